@@ -40,7 +40,7 @@ test.each(['multi-paxos', 'fast-paxos'])('with %s, a changed replay stops the no
   await crash(first);
   faulty.mockRestore();
 
-  await expect(count()).rejects.toThrow(/returns other results/);
+  await expect(count()).rejects.toThrow(/returns different results/);
   expect(await count({ changedReplay: 'accept' })).toEqual(['3']);
 });
 

@@ -173,7 +173,7 @@ describe('what an acceptor persisted', () => {
   });
 
   test('is refused if an acceptor did not write it', () => {
-    expect(() => recoverAcceptor({ records: [Uint8Array.of(99)] })).toThrow(/a record of kind 99.* written by a newer version/);
+    expect(() => recoverAcceptor({ records: [Uint8Array.of(99)] })).toThrow(/a record of unknown kind 99.* written by a newer version/);
     expect(() => recoverAcceptor({ records: [Uint8Array.of(1, 0, 0)] })).toThrow('bytes expected');
   });
 });

@@ -161,11 +161,11 @@ describe('a leader with a lease', () => {
 describe('the options of leases', () => {
   test('name what they may be', () => {
     expect(() => multiPaxos({ reads: 'quickly' as 'lease' })).toThrow('reads is "quickly"; it must be "index" or "lease"');
-    expect(() => withDefaults({ ...LEASE, clockDrift: 0.9 })).toThrow(/clockDrift is 0.9; it must be so far below 1 that a lease/);
+    expect(() => withDefaults({ ...LEASE, clockDrift: 0.9 })).toThrow(/clockDrift is 0.9; it must be far enough below 1 that a lease/);
     expect(withDefaults({ clockDrift: 0.9 }).reads).toBe('index');
   });
 
   test('are refused where others than the leader decide', () => {
-    expect(() => fastPaxos(LEASE)).toThrow('reads is "lease"; it must be "index", since others than the leader decide');
+    expect(() => fastPaxos(LEASE)).toThrow('reads is "lease"; it must be "index", because commands can be chosen without the leader');
   });
 });

@@ -7,6 +7,6 @@ test.each([
   ['@synod/speculative-paxos', () => speculativePaxos(undefined as never)],
 ])('%s says where the state machine belongs, if it was given to the group', (scope, make) => {
   expect(make).toThrow(
-    expect.objectContaining({ code: 'BAD_STATE_MACHINE', message: expect.stringMatching(`^${scope}: .* give it that first`) }),
+    expect.objectContaining({ code: 'BAD_STATE_MACHINE', message: expect.stringMatching(`^${scope}: .* as its first argument`) }),
   );
 });

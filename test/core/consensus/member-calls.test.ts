@@ -11,14 +11,14 @@ const outcomeOf = (calls: MemberCalls, changes: unknown): unknown => {
 test.each([
   [{}, 'names no node'],
   [undefined, 'names no node'],
-  [{ add: 'dd' }, '"add" is "dd", and must be a list'],
+  [{ add: 'dd' }, '"add" is "dd", but must be an array'],
   [{ remove: ['a b'] }, '"remove" names "a b"'],
   [{ replace: [7] }, '"replace" names 7'],
   [{ add: ['d'], remove: ['d'] }, 'd is named twice'],
-  [{ roles: ['d'] }, '"roles" is ["d"], and must give nodes their roles'],
+  [{ roles: ['d'] }, '"roles" is ["d"], but must map node names to roles'],
   [{ roles: { d: ['voter'] } }, '"roles" gives d ["voter"]; there are proposer, leader, acceptor, learner, *'],
-  [{ roles: { d: [] } }, 'it needs one'],
-  [{ remove: ['d'], roles: { d: ['learner'] } }, 'd is to leave, and "roles" names it'],
+  [{ roles: { d: [] } }, 'expected at least one of'],
+  [{ remove: ['d'], roles: { d: ['learner'] } }, 'd is listed in both "remove" and "roles"'],
 ])('a change such as %j is refused, and nothing is sent', (changes, said) => {
   const sent: unknown[] = [];
   const error = outcomeOf(new MemberCalls({ now: () => 0, send: (message) => sent.push(message) }), changes);

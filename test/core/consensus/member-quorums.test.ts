@@ -91,7 +91,7 @@ describe('a change of quorums', () => {
     const t = led('ABCD', '');
     expect(change(t, { quorums: counts({ phase1: 2, phase2: 2 }) })).toContain('A, B does not meet the phase-2 quorum C, D');
     const own: Quorums = (members) => majority(members);
-    expect(change(t, { quorums: own })).toContain('"quorums" is a function of your own, which other nodes might not have');
+    expect(change(t, { quorums: own })).toContain('"quorums" is a custom function, which other nodes might not have');
     expect(eras(t, 'A', 'lead')).toEqual([0]);
   });
 

@@ -21,7 +21,7 @@ describe('the sizes of messages', () => {
     expect(on(MIB, { commandBytes: 1000 })).toEqual({ commandBytes: 1000, batchBytes: 65_536, resultBytes: 704 * 1024 });
     expect(on(MIB, { batchBytes: 128 * 1024 }).commandBytes).toBe(576 * 1024);
     for (const settings of [{ commandBytes: MIB }, { resultBytes: MIB }, { batchBytes: MIB }])
-      expect(() => on(MIB, settings)).toThrow(/make messages of up to \d+ bytes, but the transport carries 1048576; lower them/);
+      expect(() => on(MIB, settings)).toThrow(/allow messages of up to \d+ bytes, but the transport carries at most 1048576\. Lower them/);
   });
 
   test('do not fit a transport that carries next to nothing', () => {

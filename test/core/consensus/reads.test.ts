@@ -136,7 +136,7 @@ describe('the other reads', () => {
     t.flow().wait(10).flow().wait(60).flow();
     expect(t.outcomeOf(read)).toMatchObject({
       code: 'BEYOND_THE_LOG',
-      message: expect.stringMatching(/^atLeast is 1000000, and the log ends at \d+: give a position that a client of this group told$/),
+      message: expect.stringMatching(/^atLeast is 1000000, but the log ends at \d+\. Pass a position returned by a client of this group$/),
     });
     t.flow().wait(1000).flow();
     expect(t.position('B')).toBeLessThan(1000);

@@ -142,7 +142,9 @@ describe('a replay under a changed program', () => {
     for (let start = 0; start < 2; start++)
       expect(await deployment.failureOf(changed)).toMatchObject({
         code: 'REPLAY_DIFFERS',
-        message: expect.stringMatching(/slot \d+ \(.*pay.*11.*\) returns other results.*previous program once.*changedReplay: 'accept'/),
+        message: expect.stringMatching(
+          /slot \d+ \(.*pay.*11.*\) returns different results.*previous program once.*changedReplay: 'accept'/,
+        ),
       });
     await (await deployment.start(previous)).stop();
     const { client } = await deployment.start(changed);
@@ -182,7 +184,7 @@ describe('a replay under a changed program', () => {
     const deployment = new Deployment();
     await deployment.crashAfter(bank(), { pay: 10 }, { pay: 10 });
     await deployment.crashAfter(bank({ fee: 5 }, multiPaxos({ changedReplay: 'accept' })));
-    expect(deployment.warnings).toEqual([expect.stringMatching(/returns other results.*the new outcome stands/)]);
+    expect(deployment.warnings).toEqual([expect.stringMatching(/returns different results.*the new outcome stands/)]);
     expect(await (await deployment.start(bank({ fee: 5 }))).client.query('balance')).toBe(970);
   });
 

@@ -51,9 +51,9 @@ describe('a node that leads', () => {
     const refused = Promise.all([
       expect(toNobody).rejects.toMatchObject({
         code: 'NO_SUCCESSOR',
-        message: expect.stringContaining(`${first} does not answer it`),
+        message: expect.stringContaining(`${first} does not respond`),
       }),
-      expect(toStranger).rejects.toMatchObject({ code: 'NO_SUCCESSOR', message: expect.stringContaining('x may not lead') }),
+      expect(toStranger).rejects.toMatchObject({ code: 'NO_SUCCESSOR', message: expect.stringContaining('x is not eligible to lead') }),
       expect(toItself).rejects.toMatchObject({ code: 'NO_SUCCESSOR' }),
     ]);
     cluster.run(100);

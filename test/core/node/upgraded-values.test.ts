@@ -179,7 +179,7 @@ describe.each(WITHOUT_FORMATS)('under %s', (_, programOf) => {
   });
 
   test.each([
-    ['add', 'returns other results'],
+    ['add', 'returns different results'],
     ['add silently', 'changes the state differently'],
   ] as const)('a replay of "%s" under changed code stops the node', async (name, how) => {
     const [program, changed] = [programOf(machine()), programOf(machine({ fee: 1 }))];

@@ -215,7 +215,7 @@ describe('a composition that cannot work is refused', () => {
 
   test('with a distinguished learner that is none', () => {
     const made = () => new Decree(apart, { learning: { distinguished: ['l', 'x'] } });
-    expect(refusal(made)).toMatchObject({ code: 'BAD_OPTION', message: expect.stringContaining('names "x", which plays no learner') });
+    expect(refusal(made)).toMatchObject({ code: 'BAD_OPTION', message: expect.stringContaining('names "x", which is not a learner') });
   });
 
   test('with values that the transport does not carry', () => {

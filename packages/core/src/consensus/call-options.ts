@@ -2,7 +2,7 @@ import { ConfigurationError } from '../errors.js';
 
 const refuse = (option: string, found: unknown, allowed: string): never => {
   const shown = typeof found === 'string' ? JSON.stringify(found) : String(found);
-  throw new ConfigurationError('BAD_OPTION', `${option} is ${shown}; allowed is ${allowed}`);
+  throw new ConfigurationError('BAD_OPTION', `${option} is ${shown}; expected ${allowed}`);
 };
 
 /**
@@ -14,9 +14,7 @@ export const callDeadline = (now: number, deadline = 5000): number =>
 
 /** Validates the log position given as `atLeast`. Throws `ConfigurationError` (`BAD_OPTION`). */
 export const positionOf = (given = 0): number =>
-  Number.isSafeInteger(given) && given >= 0
-    ? given
-    : refuse('atLeast', given, 'the position that a client of the same group told, as a number');
+  Number.isSafeInteger(given) && given >= 0 ? given : refuse('atLeast', given, 'a numeric position returned by a client of the same group');
 
 const CONSISTENCIES = ['linearizable', 'sequential', 'local'] as const;
 

@@ -140,7 +140,7 @@ export class LogExecutor {
   #prepareUndo(machine: StateMachine, command: unknown): void {
     if (this.#undos === undefined) return;
     const undo = machine.undo?.(command);
-    if (typeof undo !== 'function') throw new TypeError('its "undo" must return a function, which takes the command back');
+    if (typeof undo !== 'function') throw new TypeError('its "undo" must return a function that rolls the command back');
     this.#undos.push(undo);
   }
 }

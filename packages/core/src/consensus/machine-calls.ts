@@ -37,7 +37,7 @@ export const checkOf =
   (command: unknown, now = port.now()): void => {
     machine.validate?.(command);
     if (port.isShortOfMemory(now) && !machine.removes?.(command))
-      throw new OverloadedError('this process has hardly any memory left: give it more, or store less (docs/performance.md)');
+      throw new OverloadedError('this process is almost out of memory. Give it more memory, or store less data (docs/performance.md)');
   };
 
 /** The state machine could not reproduce the other replicas' execution, so the node stops. */
@@ -186,7 +186,7 @@ export class CalledMachine {
     const pieces = snapshot[Symbol.iterator]();
     for (const read of heads) {
       const head = pieces.next();
-      if (head.done) throw new MalformedError('a snapshot that is not whole');
+      if (head.done) throw new MalformedError('the snapshot is incomplete');
       read(new ByteReader(head.value));
     }
     const first = pieces.next();

@@ -55,7 +55,7 @@ export const machineProtocolPart = <Name extends string, Placement, Options, Com
   if (machine !== 'of the group' && typeof machine?.load !== 'function')
     throw new ConfigurationError(
       'BAD_STATE_MACHINE',
-      `${parts.scope}: this protocol executes the state machine itself; give it that first, as stateMachine(…) or state(…), and not to the group`,
+      `${parts.scope}: this protocol executes the state machine itself. Pass stateMachine(…) or state(…) as its first argument, not to the group`,
     );
   const bindParts = binding(parts, (node): [StateMachine] => [node.get(STATE_MACHINE)]);
   return new ProtocolPart((module) => {
@@ -107,7 +107,7 @@ const binding = <Name extends string, Placement, Options, Client, More extends r
 export const needRoles = (topology: Pick<Topology, 'playing'>, roles: readonly string[], protocol: string): void => {
   for (const name of roles)
     if (topology.playing(name).length === 0)
-      throw new ConfigurationError('MISSING_ROLE', `no node of the topology plays the role ${name}, and ${protocol} needs one at least`);
+      throw new ConfigurationError('MISSING_ROLE', `no node of the topology has the role ${name}, but ${protocol} needs at least one`);
 };
 
 /** Throws `ConfigurationError` (`BAD_STATE_MACHINE`) if a state machine has deadlines or versions, which need log time and log formats. */
@@ -116,11 +116,11 @@ export const refuseDeadlines = ({ deadline, versions }: Pick<StateMachine, 'dead
   if (deadline !== undefined && versions !== undefined)
     throw new ConfigurationError(
       'BAD_STATE_MACHINE',
-      `the state machine has versions, and ${protocol} cannot switch between them; use multiPaxos() or fastPaxos() for it`,
+      `the state machine has versions, but ${protocol} cannot switch between them. Use multiPaxos() or fastPaxos()`,
     );
   if (deadline !== undefined)
     throw new ConfigurationError(
       'BAD_STATE_MACHINE',
-      `the state machine has deadlines, and ${protocol} has no log time by which to keep them; take multiPaxos() for it`,
+      `the state machine has deadlines, but ${protocol} has no log time to enforce them. Use multiPaxos()`,
     );
 };

@@ -18,7 +18,7 @@ export const unknownRecord = (kind: number, before: readonly number[] = []): Sto
   new StorageError(
     'UNKNOWN_FORMAT',
     before.includes(kind)
-      ? "this version cannot read the votes in this node's data: another protocol wrote them, or a development version of Synod, from before its " +
-          'first release, which alone can read them'
-      : `this node's data hold a record of kind ${kind}, which this version of Synod does not know: they were written by a newer version. Install that version on this node, or a later one; its data are as they were`,
+      ? "this version cannot read the votes in this node's data: another protocol wrote them, or a development version of Synod from before its " +
+          'first release. Only that protocol or version can read them'
+      : `this node's data contains a record of unknown kind ${kind}: it was written by a newer version of Synod. Install that version or a later one on this node. The data is unchanged`,
   );

@@ -7,7 +7,7 @@ export const toldMutants: readonly Mutant[] = [
   {
     name: 'refused-question-told-as-refusal',
     file: outcome,
-    find: "return this.resolverPort.soon(() => this.#tell((settle) => settle.reject(this.unknown('nobody could be asked what came of it', error))));",
+    find: "return this.resolverPort.soon(() => this.#tell((settle) => settle.reject(this.unknown('no node could be queried for the outcome', error))));",
     replace: 'return this.resolverPort.soon(() => this.#tell((settle) => settle.reject(error)));',
     breaks: 'that a question is refused says nothing of what it asks about',
     protocol: 'register',

@@ -150,7 +150,7 @@ export class CallClient<Details = undefined> implements ReplicatedClient {
   }
 
   #settle(callContent: CallContent<Details>, answer: CallAnswer, settle: Settle): void {
-    if (answer.outcome === 'overloaded') return settle.reject(errorOf('overloaded', 'too many callers wait on this node', this.door));
+    if (answer.outcome === 'overloaded') return settle.reject(errorOf('overloaded', 'too many calls are pending on this node', this.door));
     if (answer.outcome === 'unknown') return settle.reject(this.#unknown(callContent, answer.number));
     const { outcome, value } = answer;
     // Only a command can be in doubt: a query has no effect either way.

@@ -36,7 +36,7 @@ interface Session {
 
 const NO_OUTCOMES: readonly CallOutcome[] = [];
 const LOST: readonly CallOutcome[] = [
-  because('lost', 'this node was silent for too long, and it is no longer known whether this happened'),
+  because('lost', 'this node was out of contact for too long, and it is no longer known whether the command took effect'),
 ];
 
 /**

@@ -30,7 +30,7 @@ export const settleOf = <Value>(subscriber: Subscriber<Value>): Settle<Value> =>
 export const encodeWithinLimit = (codec: Codec<unknown>, value: unknown, most: number, what: string): Uint8Array => {
   const bytes = codec.encode(value, most);
   if (bytes.length <= most) return bytes;
-  throw new RefusedError('TOO_LARGE', `a ${what} of ${bytes.length} bytes; at most ${most} are allowed. Nothing was sent`);
+  throw new RefusedError('TOO_LARGE', `a ${what} of ${bytes.length} bytes exceeds the limit of ${most}. Nothing was sent`);
 };
 
 /** Settles a call with the result decoded from `bytes`. */

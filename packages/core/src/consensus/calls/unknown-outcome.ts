@@ -74,7 +74,7 @@ class OutcomeResolver<Result> {
       if (error instanceof RefusedError)
         // Reject asynchronously: a caller that retries immediately must not starve the node, or the queue would stay full.
         return this.resolverPort.soon(() =>
-          this.#tell((settle) => settle.reject(this.unknown('nobody could be asked what came of it', error))),
+          this.#tell((settle) => settle.reject(this.unknown('no node could be queried for the outcome', error))),
         );
       const why = error instanceof StoppedError ? new StopErrors(this.resolverPort).gone() : errorFrom(error);
       this.#tell((settle) => settle.reject(why));

@@ -38,7 +38,7 @@ const played = (role: string, who: LogAgent, network$: Observable<Envelope>, cre
   if (roles.length !== 1 || roles[0] !== role)
     throw new ConfigurationError(
       'BAD_ROLE',
-      `the cluster gives node ${node} ${roles.join(', ')}; an agent plays one role, and here it is ${role}`,
+      `the cluster assigns ${roles.join(', ')} to node ${node}, but an agent has exactly one role, here ${role}`,
     );
   const options = withDefaults(settings);
   return agent<Message>(role, who, withCommonHandlers(options, create(options, placementOf(cluster, quorums))), network$);

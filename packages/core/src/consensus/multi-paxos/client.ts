@@ -151,8 +151,8 @@ export class MultiPaxosClient implements LogClient, GivesState {
     const errors = new StopErrors(this.multiPaxosClientPort);
     this.#upgrades.stop(errors.stopped('before it could answer'));
     this.#states.stop(errors.stopped('before the state was read'));
-    this.#changes.stop(errors.stopped('before it told more changes; go on from the last position'));
-    this.#members.stop(errors.stopped('before the change was done; it may go on'));
+    this.#changes.stop(errors.stopped('before it delivered more changes. Resume from the last position'));
+    this.#members.stop(errors.stopped('before the membership change completed; the change may still be in progress'));
     this.#calls.stop(errors);
   }
 

@@ -106,7 +106,7 @@ export const replicatedLog = (given: LogVariant, settings: MultiPaxosSettings = 
   if (options.reads !== 'index' && protocol.leases !== true)
     throw new ConfigurationError(
       'BAD_OPTION',
-      `${protocol.name}: reads is "${options.reads}"; it must be "index", since others than the leader decide`,
+      `${protocol.name}: reads is "${options.reads}"; it must be "index", because commands can be chosen without the leader`,
     );
   // These tokens are private to this part, so that a group with two such parts is rejected for having two protocols. All roles of a node
   // share the bound objects.

@@ -118,13 +118,13 @@ export const withDefaults = (given: MultiPaxosSettings): MultiPaxosOptions => {
     refuse(
       `logBytes is ${whole.logBytes}; it must be at least four times snapshot.bytes, ${4 * whole.snapshot.bytes}, or the log fills up before a snapshot lets it be truncated`,
     );
-  if (whole.format > NEWEST_FORMAT) refuse(`format is ${whole.format}; this version of Synod knows formats 1 to ${NEWEST_FORMAT}`);
+  if (whole.format > NEWEST_FORMAT) refuse(`format is ${whole.format}; this version of Synod supports formats 1 to ${NEWEST_FORMAT}`);
   if (whole.keep > MAX_KEEP_BYTES)
     refuse(`keep is ${whole.keep}; at most ${MAX_KEEP_BYTES} bytes are allowed, since each snapshot holds them`);
   check.ordered(whole.election, 'election');
   if (whole.reads === 'lease' && !(leaseTime(whole) > whole.heartbeat))
     refuse(
-      `clockDrift is ${whole.clockDrift}; it must be so far below 1 that a lease, which ends after ${whole.election.least} ms by any clock, outlasts a heartbeat, ${whole.heartbeat} ms`,
+      `clockDrift is ${whole.clockDrift}; it must be far enough below 1 that a lease, which ends after ${whole.election.least} ms by any clock, outlasts a heartbeat, ${whole.heartbeat} ms`,
     );
   return whole;
 };
@@ -153,7 +153,7 @@ export const fitToFrameSize = (options: MultiPaxosOptions, settings: MultiPaxosS
   const largest = Math.max(commandBytes + batchBytes, resultBytes) + ENVELOPE_BYTES;
   if (largest > maxFrameBytes)
     refuse(
-      `commandBytes ${commandBytes}, batchBytes ${batchBytes} and resultBytes ${resultBytes} make messages of up to ${largest} bytes, but the transport carries ${maxFrameBytes}; lower them, or give the transport a larger maxFrameBytes`,
+      `commandBytes ${commandBytes}, batchBytes ${batchBytes} and resultBytes ${resultBytes} allow messages of up to ${largest} bytes, but the transport carries at most ${maxFrameBytes}. Lower them, or give the transport a larger maxFrameBytes`,
     );
   return { ...options, commandBytes, resultBytes };
 };

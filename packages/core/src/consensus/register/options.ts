@@ -56,7 +56,7 @@ export const fitToFrameSize = (options: RegisterOptions, settings: RegisterSetti
   if (options.valueBytes <= room) return options;
   if (settings.valueBytes !== undefined || room < 1)
     check.refuse(
-      `valueBytes ${options.valueBytes} makes messages of up to ${options.valueBytes + ENVELOPE_BYTES} bytes, but the transport carries ${maxFrameBytes}; lower it, or give the transport a larger maxFrameBytes`,
+      `valueBytes ${options.valueBytes} allows messages of up to ${options.valueBytes + ENVELOPE_BYTES} bytes, but the transport carries at most ${maxFrameBytes}. Lower it, or give the transport a larger maxFrameBytes`,
     );
   return { ...options, valueBytes: room };
 };

@@ -41,7 +41,7 @@ export const register = <State>(parts: RegisterParts<State> = {}): ProtocolPart<
     if (name === '' || name.startsWith(BUILT_IN))
       throw new ConfigurationError(
         'BAD_OPTION',
-        `register: ${JSON.stringify(name)} names no change or query; names begin with another character than ${BUILT_IN}`,
+        `register: invalid name ${JSON.stringify(name)}. Names of changes and queries must not be empty or start with ${BUILT_IN}`,
       );
   const lookUp = lookUpIn({ changes, queries } as never);
   return protocolPart({

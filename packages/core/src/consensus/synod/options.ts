@@ -71,7 +71,7 @@ export const checkedLearning = (given: unknown = 'all'): Learning => {
   const distinguished: unknown = (given as { readonly distinguished?: unknown } | null)?.distinguished;
   if (!Array.isArray(distinguished) || distinguished.length === 0 || !distinguished.every((node) => typeof node === 'string'))
     return check.refuse(
-      `learning is ${shown(given)}; it must be 'all', or { distinguished: [...] } with the names of one or more nodes that play learner`,
+      `learning is ${shown(given)}; it must be 'all', or { distinguished: [...] } with the names of one or more nodes that have the learner role`,
     );
   return { distinguished: [...new Set(distinguished as string[])] };
 };
@@ -104,7 +104,7 @@ export const fitted = <Options extends Pick<SynodOptions, 'valueBytes'>>(
   const largest = valueBytes ?? Math.min(options.valueBytes, Math.max(MIN_DEFAULT_VALUE_BYTES, maxFrameBytes - ENVELOPE_BYTES));
   if (largest + ENVELOPE_BYTES > maxFrameBytes)
     by.refuse(
-      `valueBytes ${largest} makes messages of up to ${largest + ENVELOPE_BYTES} bytes, but the transport carries ${maxFrameBytes}; lower it, or give the transport a larger maxFrameBytes`,
+      `valueBytes ${largest} allows messages of up to ${largest + ENVELOPE_BYTES} bytes, but the transport carries at most ${maxFrameBytes}. Lower it, or give the transport a larger maxFrameBytes`,
     );
   return { ...options, valueBytes: largest };
 };

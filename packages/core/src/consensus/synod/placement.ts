@@ -52,6 +52,6 @@ export const checkRoles = (topology: Pick<Topology, 'playing'>, learning: Learni
     if (!learners.includes(node))
       throw new ConfigurationError(
         'BAD_OPTION',
-        `synod: learning.distinguished names ${JSON.stringify(node)}, which plays no learner; the learners are ${learners.join(', ')}`,
+        `synod: learning.distinguished names ${JSON.stringify(node)}, which is not a learner; the learners are ${learners.join(', ')}`,
       );
 };

@@ -57,7 +57,7 @@ export class LogCalls {
     this.#commands = [];
     this.#queries = [];
     for (const call of this.#waiting.removeAll()) {
-      if (unsent.has(call)) call.settle.reject(errors.stopped('before anything was sent; ask through another'));
+      if (unsent.has(call)) call.settle.reject(errors.stopped('before anything was sent. Retry on another node'));
       else if (call instanceof QueryCall) call.settle.reject(errors.stopped('before it could answer'));
       else call.settle.reject(errors.unknown('before the outcome was known; it may have happened'));
     }

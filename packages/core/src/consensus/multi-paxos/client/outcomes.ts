@@ -20,12 +20,12 @@ export const refusal = (failedSettlement: FailedSettlement, call: CommandCall | 
     case 'no room':
       return new RefusedError(
         'NO_ROOM',
-        `the disks of ${failedSettlement.nodes.join(', ')} are nearly full, so nothing new is taken, while reads go on. Make room there, then try again. Nothing happened`,
+        `the disks of ${failedSettlement.nodes.join(', ')} are nearly full, so new commands are refused; reads still work. Free disk space there, then try again. Nothing happened`,
       );
     case 'beyond the log':
       return new RefusedError(
         'BEYOND_THE_LOG',
-        `atLeast is ${(call as QueryCall).atLeast}, and the log ends at ${failedSettlement.end}: give a position that a client of this group told`,
+        `atLeast is ${(call as QueryCall).atLeast}, but the log ends at ${failedSettlement.end}. Pass a position returned by a client of this group`,
       );
     default:
       return errorOf(failedSettlement.status === 'overloaded' ? 'overloaded' : 'refused', failedSettlement.reason, door);

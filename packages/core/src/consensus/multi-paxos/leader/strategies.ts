@@ -130,11 +130,11 @@ export const strategiesOf = (
     const [way, another] = given(tokenOf(part));
     if (way === undefined) continue;
     if (another !== undefined)
-      throw new ConfigurationError('OVERLAPPING_PARTS', `a group was given more than one ${part}(…); leave all but one out`);
+      throw new ConfigurationError('OVERLAPPING_PARTS', `a group was given more than one ${part}(…). Keep only one`);
     if (!takes.includes(part))
       throw new ConfigurationError(
         'OVERLAPPING_PARTS',
-        `a group of ${name} takes no ${part}(…): its protocol has no such part, or has it in a way of its own; leave it out`,
+        `a group of ${name} does not accept ${part}(…): its protocol has no such part, or has its own built in. Remove it`,
       );
     ways[part] = way;
   }

@@ -56,7 +56,7 @@ export class LogVotingEligibility extends VotingEligibility {
     const isNew = super.learn(membership);
     const { obstacle } = this.roster;
     if (isNew && obstacle !== undefined)
-      this.context.logger.warn(`node ${this.context.self.node} neither votes nor leads any more: ${obstacle}; run a version that does`);
+      this.context.logger.warn(`node ${this.context.self.node} no longer votes or leads: ${obstacle}. Run a version that does`);
     this.announce();
     return isNew;
   }

@@ -65,7 +65,7 @@ export const checkChanges = (changes: MemberChanges) => {
 const ROLES: readonly MemberRole[] = ['proposer', 'leader', 'acceptor', 'learner', '*'];
 
 const refuse = (what: string, example = "{ replace: ['b'] }"): never => {
-  throw new RefusedError('BAD_CHANGE', `${what}; such as ${example} is allowed. Nothing was sent`);
+  throw new RefusedError('BAD_CHANGE', `${what}. A valid example is ${example}. Nothing was sent`);
 };
 
 const check = (
@@ -74,14 +74,14 @@ const check = (
   quorums?: QuorumRule,
 ): void => {
   for (const [list, nodes] of Object.entries(lists)) {
-    if (!Array.isArray(nodes)) refuse(`"${list}" is ${JSON.stringify(nodes)}, and must be a list of names of nodes`);
+    if (!Array.isArray(nodes)) refuse(`"${list}" is ${JSON.stringify(nodes)}, but must be an array of node names`);
     for (const node of nodes)
-      if (typeof node !== 'string' || !isPlainName(node)) refuse(`"${list}" names ${JSON.stringify(node)}; a name has ${PLAIN_NAME}`);
+      if (typeof node !== 'string' || !isPlainName(node)) refuse(`"${list}" names ${JSON.stringify(node)}; a name must have ${PLAIN_NAME}`);
   }
   const all = Object.values(lists).flat();
   checkRoles(roles, lists.remove);
   if (all.length === 0 && Object.keys(roles).length === 0 && quorums === undefined)
-    refuse('a change of members that names no node in "add", "remove", "replace" or "roles", and no "quorums"');
+    refuse('the membership change is empty: it names no node in "add", "remove", "replace" or "roles", and has no "quorums"');
   const twice = all.find((node, i) => all.indexOf(node) !== i);
   if (twice !== undefined) refuse(`${twice} is named twice`);
 };
@@ -92,7 +92,7 @@ const ruleIn = (quorums: unknown): QuorumRule | undefined => {
   return (
     rule ??
     refuse(
-      `"quorums" is ${typeof quorums === 'function' ? 'a function of your own' : JSON.stringify(quorums)}, which other nodes might not have; it must be one of majority, counts(…), weighted(…), grid(…), sets(…)`,
+      `"quorums" is ${typeof quorums === 'function' ? 'a custom function' : JSON.stringify(quorums)}, which other nodes might not have; it must be one of majority, counts(…), weighted(…), grid(…), sets(…)`,
       '{ quorums: counts({ phase1: 4, phase2: 2 }) }',
     )
   );
@@ -101,11 +101,11 @@ const ruleIn = (quorums: unknown): QuorumRule | undefined => {
 const checkRoles = (given: NonNullable<MemberChanges['roles']>, removed: readonly string[]): void => {
   const example = "{ roles: { d: ['learner'] } }";
   if (typeof given !== 'object' || given === null || Array.isArray(given))
-    refuse(`"roles" is ${JSON.stringify(given)}, and must give nodes their roles`, example);
+    refuse(`"roles" is ${JSON.stringify(given)}, but must map node names to roles`, example);
   for (const [node, roles] of Object.entries(given)) {
-    if (!isPlainName(node)) refuse(`"roles" names ${JSON.stringify(node)}; a name has ${PLAIN_NAME}`, example);
-    if (removed.includes(node)) refuse(`${node} is to leave, and "roles" names it`, example);
+    if (!isPlainName(node)) refuse(`"roles" names ${JSON.stringify(node)}; a name must have ${PLAIN_NAME}`, example);
+    if (removed.includes(node)) refuse(`${node} is listed in both "remove" and "roles"`, example);
     if (!Array.isArray(roles) || roles.length === 0 || !roles.every((role) => ROLES.includes(role)))
-      refuse(`"roles" gives ${node} ${JSON.stringify(roles)}; there are ${ROLES.join(', ')}, the last for all, and it needs one`, example);
+      refuse(`"roles" gives ${node} ${JSON.stringify(roles)}; expected at least one of ${ROLES.join(', ')} (* means all roles)`, example);
   }
 };

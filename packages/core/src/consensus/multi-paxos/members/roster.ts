@@ -246,7 +246,7 @@ export class Roster extends Members implements Placement {
    */
   configuration(era: number): Configuration {
     const found = configurationOf(this.membership, era);
-    if (found === undefined) throw new Error(`the members of era ${era} are not known here`);
+    if (found === undefined) throw new Error(`the members of era ${era} are unknown to this node`);
     return found;
   }
 

@@ -78,7 +78,7 @@ export class ClusterClock {
     peer.isOff = isOff;
     if (!isOff) return this.effects.notify({ event: 'clock right again', node });
     const seconds = Math.round(Math.abs(by) / 1000);
-    const reason = `the clock of node ${node} is ${seconds} s ${by > 0 ? 'ahead of' : 'behind'} those of the others; set it`;
+    const reason = `the clock of node ${node} is ${seconds} s ${by > 0 ? 'ahead of' : 'behind'} the clocks of the other nodes. Correct it`;
     this.effects.notify({ event: 'clock off', node, by: Math.round(by), reason });
     this.context.logger.warn(reason);
   }

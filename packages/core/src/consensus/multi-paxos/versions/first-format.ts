@@ -49,10 +49,10 @@ export class FirstFormat {
     const silent = missing.filter((node) => !older.includes(node));
     const format = older.length === 0 ? options.format : Math.min(options.format, facts.commonFormat(older));
     const warn = (message: string): void =>
-      context.logger.warn(`the log begins with format ${format}${message}`, { group: context.self.group });
+      context.logger.warn(`the log starts in format ${format}${message}`, { group: context.self.group });
     if (older.length > 0)
       warn(
-        `, since ${older.join(', ')} did not say that they know format ${options.format}: once all nodes run this version, "upgrade" switches it`,
+        `, because ${older.join(', ')} did not report support for format ${options.format}. Once all nodes run this version, "upgrade" switches the format`,
       );
     if (silent.length > 0) warn(` without an answer from ${silent.join(', ')}: they need a version of Synod that reads this format`);
     return format;

@@ -28,7 +28,7 @@ export class VersionGate {
         if (!this.holds(command)) return;
         throw new RefusedError(
           'NEWER_VERSION',
-          `this command needs version ${this.needs(command)} of the state machine, and version ${this.#inForce} is in force, until every node runs a program that knows the new one, and can go to it: their logs say if that fails. Nothing was sent`,
+          `this command needs state machine version ${this.needs(command)}, but version ${this.#inForce} is active. The new version activates once every node supports it and can migrate. Check the nodes' logs for migration errors. Nothing was sent`,
         );
       }),
     );

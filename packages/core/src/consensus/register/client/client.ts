@@ -163,7 +163,7 @@ export class RegisterCalls implements RegisterClient {
     for (const call of this.#waiting)
       call.settle.reject(
         unsent.has(call)
-          ? errors.stopped('before anything was sent; ask through another')
+          ? errors.stopped('before anything was sent. Retry on another node')
           : call.work.change === READ
             ? errors.stopped('before it could answer')
             : errors.unknown('before the outcome was known; it may have happened'),
@@ -178,7 +178,7 @@ export class RegisterCalls implements RegisterClient {
   #named(change: string, argument: unknown, query = ''): NamedFunctions {
     const bytes = this.#arguments.encode(argument ?? null, this.valueBytes + ARGUMENT_OVERHEAD_BYTES).slice();
     if (bytes.length > this.valueBytes + ARGUMENT_OVERHEAD_BYTES)
-      throw new RefusedError('TOO_LARGE', `an argument of ${bytes.length} bytes; at most ${this.valueBytes} are allowed. Nothing was sent`);
+      throw new RefusedError('TOO_LARGE', `an argument of ${bytes.length} bytes exceeds the limit of ${this.valueBytes}. Nothing was sent`);
     return { change, query, argument: bytes };
   }
 
@@ -231,7 +231,7 @@ export class RegisterCalls implements RegisterClient {
   /** Creates the error for an unknown outcome. `operation` is undefined if the outcome can no longer be determined. */
   #unknown(reason: string, { key, work }: Call, operation: Operation | undefined): Error {
     const change: InDoubtOperation<unknown> = {
-      mayBe: 'it may have happened, and may still until the key is read',
+      mayBe: 'it may have happened, and may still happen until the key is read',
       ask: (settle, { deadline } = {}) => {
         if (operation === undefined)
           return this.registerClientPort.soon(() => settle.reject(unknownOutcome(reason, change, this.registerClientPort)));

@@ -156,7 +156,7 @@ export class DecreeClient<Value> implements SynodClient<Value> {
     const settle = withCallMetrics(tell, this.decreeClientPort, kind === 'learn' ? 'read' : 'command');
     const call = make(this.decreeClientPort.now(), settle);
     if (this.#decided !== undefined) return settle.resolve(this.#decided);
-    if (this.#waiting.size >= this.options.callers) throw new OverloadedError(`${this.options.callers} callers wait on this node`);
+    if (this.#waiting.size >= this.options.callers) throw new OverloadedError(`${this.options.callers} calls are pending on this node`);
     this.decreeClientPort.send({ kind, call });
     // Unsubscribing discards the result but does not withdraw the value, so the call stays pending until its deadline.
     this.#waiting.add(call);
@@ -166,7 +166,7 @@ export class DecreeClient<Value> implements SynodClient<Value> {
     const { valueBytes } = this.options;
     const bytes = this.codec.encode(value, valueBytes);
     if (bytes.length > valueBytes)
-      throw new RefusedError('TOO_LARGE', `a value of ${bytes.length} bytes; at most ${valueBytes} are allowed. It was not proposed`);
+      throw new RefusedError('TOO_LARGE', `a value of ${bytes.length} bytes exceeds the limit of ${valueBytes}. It was not proposed`);
     return bytes;
   }
 
@@ -178,7 +178,7 @@ export class DecreeClient<Value> implements SynodClient<Value> {
 
   #unknown({ value }: Call): Error {
     const proposal: InDoubtOperation<Value> = {
-      mayBe: 'the value may have been decided, or come to be',
+      mayBe: 'the value may have been decided, or may be decided later',
       ask: (caller, { deadline } = {}) =>
         this.#ask('propose', (now, settle) => new Call(value, now, callDeadline(now, deadline), settle, true), caller),
     };

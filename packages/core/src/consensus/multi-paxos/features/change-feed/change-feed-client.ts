@@ -174,7 +174,7 @@ export class ChangeFeedClient {
     if (newReplica === undefined)
       throw new RefusedError(
         'CHANGES_FORGOTTEN',
-        'what comes next is forgotten, and there is no second state machine that could take the state: give the group stateMachine(() => …) or state({ … })',
+        'the next changes were truncated from the log, and no second state machine instance is available to load a snapshot. Give the group stateMachine(() => …) or state({ … })',
       );
     const replica = newReplica();
     const restoring = replica.restoring();
@@ -203,7 +203,7 @@ export class ChangeFeedClient {
       if (!(error instanceof RefusedError) || error.code !== 'BEYOND_THE_LOG') return false;
       throw new RefusedError(
         'BEYOND_THE_LOG',
-        `the position is behind slot ${slot - 1}, and the log is shorter: it was changed, or the cluster has lost data. Give it as it was told, or begin anew, without one`,
+        `the position is after slot ${slot - 1}, past the end of the log: it was modified, or the cluster lost data. Pass it exactly as it was returned, or omit it to start over`,
       );
     }
   }
@@ -221,11 +221,11 @@ const isRefused = ({ ok, withheld }: Outcome): boolean => !ok && withheld === un
 const noReplyError = (): RefusedError =>
   new RefusedError(
     'UNAVAILABLE',
-    'no node that executes the log has said what was executed: they are down, or cannot be reached, or run an older version of Synod that does not tell. Go on from the last position later',
+    'no replica responded to the request for changes: the replicas are down, unreachable, or run an older version of Synod without a change feed. Resume from the last position later',
   );
 
 const otherLog = (given: string, log: string): RefusedError =>
   new RefusedError(
     'OTHER_LOG',
-    `the position is one of ${given}, and this is ${log}: another group or cluster, or the same before it was restored from a backup. Begin anew, without a position`,
+    `the position belongs to ${given}, but this is ${log}: it comes from another group or cluster, or from before a restore from backup. Omit the position to start over`,
   );

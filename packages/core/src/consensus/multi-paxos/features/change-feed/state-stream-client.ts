@@ -70,13 +70,13 @@ export class StateStreamClient {
 const errorOf = ({ node, why }: Exclude<ReadSoFar['found'], SnapshotFragment>): RefusedError => {
   switch (why) {
     case 'busy':
-      return new OverloadedError(`node ${node} is giving its state to as many readers as it may`);
+      return new OverloadedError(`node ${node} is already streaming its state to the maximum number of readers`);
     case 'gone':
       return new RefusedError(
         'STATE_GONE',
-        `node ${node} no longer has the state that was being read: it drops it when nobody has asked for more for a minute, or when it restarts. Begin again, and read on without long pauses`,
+        `node ${node} no longer has the state that was being read: it is discarded after a minute without requests, and on restart. Start again, and read without long pauses`,
       );
     case 'silent':
-      return new RefusedError('UNAVAILABLE', `node ${node} does not go on with its state; begin again`);
+      return new RefusedError('UNAVAILABLE', `node ${node} stopped sending its state. Start again`);
   }
 };

@@ -73,10 +73,10 @@ export class DiskBackpressure implements LeaderPart {
     const { logger, self } = context;
     if (!this.isBusy) {
       effects.notify({ event: 'disks have room' });
-      logger.info('the disks have room again: new commands are taken', { group: self.group });
+      logger.info('the disks have free space again: new commands are accepted', { group: self.group });
       return;
     }
-    const reason = `the disks of ${this.#nodes.join(', ')} are nearly full: new commands are refused, reads go on. Make room there`;
+    const reason = `the disks of ${this.#nodes.join(', ')} are nearly full: new commands are refused; reads still work. Free disk space there`;
     effects.notify({ event: 'disks full', nodes: this.#nodes, reason });
     logger.warn(reason, { group: self.group });
   }

@@ -39,7 +39,7 @@ export class LeadershipTransfer {
    * caught up, because the group would be unavailable in the meantime.
    */
   handOver(leading: ActiveLeader | undefined, asked: TransferLeadership): void {
-    this.#end('it was asked again to leave the lead');
+    this.#end('another leadership transfer was requested');
     if (leading === undefined) return void this.#whyStays.set(asked, ELECTED_AGAIN);
     this.#awaited = new PendingTransfer(leading, asked, this.context.now());
     this.askAgain(leading);
@@ -76,14 +76,14 @@ export class LeadershipTransfer {
     const next = this.#furthestOf(near) ?? (isOver && otherwise === 'leave' ? this.#furthestOf(candidates) : undefined);
     if (next !== undefined) {
       this.#end(ELECTED_AGAIN);
-      this.#leaveTo(next, leading, `it was asked to leave the lead to ${next}`);
+      this.#leaveTo(next, leading, `it was asked to transfer leadership to ${next}`);
     } else if (isOver) this.#end(this.#whyNone(candidates, to, leading.commit));
   }
 
   /** Hands over leadership once the era that removed this node is settled. */
   retire(leading: ActiveLeader): void {
     const successor = this.#furthest;
-    this.#leaveTo(successor, leading, 'this node is no member any more');
+    this.#leaveTo(successor, leading, 'this node is no longer a member');
     // Redirect the local proposer, because no other node notifies a non-member.
     this.effects.send(this.context.address('proposer'), { kind: 'leaderIs', node: successor ?? '' });
   }
@@ -139,8 +139,8 @@ export class LeadershipTransfer {
 
   #whyNone(candidates: readonly string[], wanted: string | undefined, commit: number): string {
     if (candidates.length === 0) {
-      if (wanted === undefined) return 'no other node that may lead answers it';
-      return `${oneLine(wanted)} ${this.#successors.includes(wanted) ? 'does not answer it' : 'may not lead'}`;
+      if (wanted === undefined) return 'no other eligible node responds';
+      return `${oneLine(wanted)} ${this.#successors.includes(wanted) ? 'does not respond' : 'is not eligible to lead'}`;
     }
     const { learners, truncation } = this.known;
     const lacks = candidates.map((node) => {
