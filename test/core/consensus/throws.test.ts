@@ -169,7 +169,9 @@ describe('a command at which the state machine throws', () => {
   test('stops the node that has executed it alone, which passes over it once it is started again', () => {
     const t = led('A', 'B');
     t.submit('A', 'bad');
-    const named = expect.stringMatching(/command 0 of its batch \("bad"\).* See what is different here: another version of your program/);
+    const named = expect.stringMatching(
+      /command 0 of its batch \("bad"\).* Check what differs on this node: another version of your program/,
+    );
     expect(() => t.live(1000)).toThrow(expect.objectContaining({ code: 'EXECUTED_ALONE', message: named }));
     t.crash('C').start('C');
     t.submit('A', 'y');
@@ -184,8 +186,8 @@ describe('a command at which the state machine throws', () => {
     t.mute('A,B→*', 'throwsAt', 'passOver').submit('A', 'bad');
     t.live(1000);
     const alone = (advice: RegExp) => expect.objectContaining({ code: 'EXECUTED_ALONE', message: expect.stringMatching(advice) });
-    expect(() => t.heal().live(1000)).toThrow(alone(/Start it again/));
-    expect(() => t.crash('C').start('C').live(1000)).toThrow(alone(/replace this node/));
+    expect(() => t.heal().live(1000)).toThrow(alone(/Restart it/));
+    expect(() => t.crash('C').start('C').live(1000)).toThrow(alone(/Replace this node/));
   });
 
   test('stops that node also if it was started again before the log says so, and a snapshot has its effect', () => {

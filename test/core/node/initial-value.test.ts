@@ -25,7 +25,7 @@ test('programs from before there was "reads" go on with what is left of their in
   const cluster = new Cluster();
   cluster.add('a', replicated({ name: 'shop', initial: { total: 0, add: () => 1 }, commands: {} }));
   expect(cluster.log).toEqual([
-    expect.stringContaining('group shop: replicated({ … }): initial.add is a function, which no command would find there'),
+    expect.stringContaining('group shop: replicated({ … }): initial.add is a function, which would be lost before any command runs'),
   ]);
 });
 
@@ -34,7 +34,7 @@ test('the operator is told of methods that no command finds in the initial value
   const commands = { sell: (shop: Shop) => ++shop.sold };
   cluster.add('a', replicated({ name: 'shop', initial: new Shop(), commands, reads: { sold: (shop) => shop.sold } }));
   expect(cluster.log).toEqual([
-    expect.stringContaining('group shop: replicated({ … }): initial is an instance of Shop; commands find its data there, without sell'),
+    expect.stringContaining('group shop: replicated({ … }): initial is an instance of Shop; commands see only its data, without sell'),
   ]);
 });
 

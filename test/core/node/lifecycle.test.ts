@@ -106,7 +106,10 @@ describe('a node that starts', () => {
   test('fails if an actor cannot recover, and then never starts its transport', () => {
     const roles = new Map([['counters/acceptor', { records: [Uint8Array.of(99)] }]]);
     const { node, asked } = recorded({ open: () => of<Recovered>({ generation: 'g', position: 1, roles }) });
-    expect(follow(node.start$()).error).toMatchObject({ code: 'UNKNOWN_FORMAT', message: expect.stringContaining('a record of kind 99') });
+    expect(follow(node.start$()).error).toMatchObject({
+      code: 'UNKNOWN_FORMAT',
+      message: expect.stringContaining('a record of unknown kind 99'),
+    });
     expect(asked).toEqual(['open', 'stop', 'close']);
   });
 
@@ -115,7 +118,7 @@ describe('a node that starts', () => {
     const entry = record.length - sizeOfEntry(emptyEntry(EntryType.Noop, 1));
     const roles = new Map([['counters/acceptor', { records: [record.with(entry, 0x1f)] }]]);
     const { node } = recorded({ open: () => of<Recovered>({ generation: 'g', position: 1, roles }) });
-    const message = expect.stringMatching(/type 31.*written by a newer version.*Install on this node the version that the others run/);
+    const message = expect.stringMatching(/type 31.*written by a newer version.*Install the version that the other nodes run/);
     expect(follow(node.start$()).error).toMatchObject({ code: 'UNKNOWN_FORMAT', message });
   });
 
@@ -278,7 +281,7 @@ describe('a node that fails', () => {
     cluster.run(200);
     expect(failures).toHaveLength(1);
     expect(failures[0]?.message).toMatch(
-      /^the state machine threw at slot \d+, command 0 of its batch \(\{ explode: "\w" \}\): Error: this replica cannot\. Others have executed this command/,
+      /^the state machine threw at slot \d+, command 0 of its batch \(\{ explode: "\w" \}\): Error: this replica cannot\. Other replicas executed this command/,
     );
     expect(follow(node.failure$).value).toBe(failures[0]);
     expect(node.status().state).toBe('failed');

@@ -129,7 +129,7 @@ describe('a new version of a state machine', () => {
     await node('c').stop();
     expect(await failureOf(createNode(...partsOf('c', old)))).toMatchObject({
       code: 'OLDER_PROGRAM',
-      message: expect.stringMatching(/version 2 .* knows version 1 at most.*start this node with/),
+      message: expect.stringMatching(/version 2 .* supports version 1 at most.*Start this node with/),
     });
     await run(now, 'c');
     expect(await node('c').of(now).query('t')).toBe('ada');
@@ -144,7 +144,7 @@ describe('a new version of a state machine', () => {
     const third = state({ version: 3, before: first, migrate: (value) => value, apply: () => 'third', query: () => null });
     expect(await failureOf(createNode(...partsOf('c', group('ledger', multiPaxos(), third))))).toMatchObject({
       code: 'MISSING_VERSION',
-      message: expect.stringMatching(/has version 2 .* knows only 1, 3.*"before"/),
+      message: expect.stringMatching(/has version 2 .* supports only 1, 3.*"before"/),
     });
     await run(now, 'c');
     expect(await node('c').of(now).query('t')).toBe('ada');

@@ -30,7 +30,7 @@ test('where a command cannot be repeated, it is said what such a thing comes fro
   expect(() => rollBackAfterThrow(history, 'slot 3 ("x")', new Error('cannot'))).toThrow(
     expect.objectContaining({
       code: 'NOT_REPEATABLE',
-      message: expect.stringMatching(/slot 3 \("x"\).*no such file\. .*keep nothing beside the state/),
+      message: expect.stringMatching(/slot 3 \("x"\).*no such file\. .*Keep all data in the state/),
     }),
   );
 });

@@ -111,7 +111,7 @@ test('the warning reaches the logger of the node', async () => {
     logger,
   );
   expect(await node.of(counter).submit(2)).toEqual({ total: 2 });
-  expect(told).toEqual([expect.stringContaining('Change it in place')]);
+  expect(told).toEqual([expect.stringContaining('Modify it in place')]);
   await node.stop();
 });
 

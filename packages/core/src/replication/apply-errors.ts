@@ -37,15 +37,14 @@ export const rollBackAfterThrow = (history: Pick<RollbackLog, 'goBack'>, where: 
   try {
     isBack = history.goBack();
   } catch (again) {
-    const other = `When it was to do once more what it had done before, it threw as well: ${formatThrown(again)}`;
+    const other = `It also threw while replaying earlier commands for the rollback: ${formatThrown(again)}`;
     const cause =
-      'So what "apply" does depends on more than the command and the state: keep nothing beside the state, and use no clock or chance';
-    throw new ApplyError('NOT_REPEATABLE', `${threw} ${other} ${cause}. This node stops, since its state is lost; start it again`, {
+      'This means that "apply" depends on more than the command and the state. Keep all data in the state, and use no clock or randomness';
+    throw new ApplyError('NOT_REPEATABLE', `${threw} ${other} ${cause}. This node is stopping, because its state is lost. Restart it`, {
       cause: again,
     });
   }
-  if (!isBack)
-    throw new ApplyError('APPLY_FAILED', `${applyFailedMessage(where, cause)}; its state is too large to be brought back`, { cause });
+  if (!isBack) throw new ApplyError('APPLY_FAILED', `${applyFailedMessage(where, cause)}; its state is too large to roll back`, { cause });
 };
 
 /** Describes a command's position in the log, and the command itself if known. */
@@ -59,19 +58,19 @@ export const describeCommandPosition = (slot: number, command: number, what?: st
 export const stateNotKeptError = (slot: number, cause: unknown): ApplyError =>
   new ApplyError(
     'STATE_NOT_KEPT',
-    `this node cannot keep the state on its disk at slot ${slot}: ${formatThrown(cause)} It stops, and the others go on. Mend that, and start it again: nothing is lost`,
+    `this node cannot write the state to its disk at slot ${slot}: ${formatThrown(cause)} It is stopping, and the other nodes continue. Fix the cause and restart it: no data is lost`,
     { cause },
   );
 
 /** The reasons why one node throws where others do not, or vice versa, most common first. */
 const DIVERGENCE_CAUSES =
-  'another version of your program; something that "apply" reads beside the state, such as a variable, a file or a setting; another version of a library or of Node; or too little memory';
+  'another version of your program; input that "apply" reads from outside the state, such as a variable, a file or a setting; another version of a library or of Node; or too little memory';
 
 /** Builds the error for a throw at a command that may already have taken effect before this node started. */
 export const replayFailedError = (where: string, cause: unknown): ApplyError =>
   new ApplyError(
     'APPLY_FAILED',
-    `the state machine threw at ${where}: ${formatThrown(cause)} This command is from before this start, so another version of your program may have executed it. Every replica stops at it, and again after a restart, until "apply" returns a result for it: start the earlier version, or repair this one. The data are as they were`,
+    `the state machine threw at ${where}: ${formatThrown(cause)} This command was logged before the node started, so another version of your program may have executed it. Every replica stops at it, and again after a restart, until "apply" returns a result for it. Run the earlier version, or fix this one. The data is unchanged`,
     { cause },
   );
 
@@ -79,7 +78,7 @@ export const replayFailedError = (where: string, cause: unknown): ApplyError =>
 export const threwAloneError = (where: string, cause: unknown): ApplyError =>
   new ApplyError(
     'THREW_ALONE',
-    `the state machine threw at ${where}: ${formatThrown(cause)} Others have executed this command, so this node stops before it differs from them. Start it again: that helps if a query had changed its state. If it stops there again, see what is different here: ${DIVERGENCE_CAUSES}`,
+    `the state machine threw at ${where}: ${formatThrown(cause)} Other replicas executed this command, so this node is stopping before it diverges from them. Restart it, which helps if a query had modified its state. If it stops there again, check what differs on this node: ${DIVERGENCE_CAUSES}`,
     { cause },
   );
 
@@ -87,11 +86,11 @@ export const threwAloneError = (where: string, cause: unknown): ApplyError =>
 export const executedAloneError = ({ slot, commands }: SkippedCommands, kept: 'memory' | 'its data', what?: string): ApplyError =>
   new ApplyError(
     'EXECUTED_ALONE',
-    `this node has executed ${describeCommandPosition(slot, commands[0] as number, what)}, at which the state machines of the others threw, so that it has no effect. ${
+    `this node has executed ${describeCommandPosition(slot, commands[0] as number, what)}, which threw on the other replicas and has no effect there. ${
       kept === 'memory'
-        ? 'This node stops, since its state differs from theirs. Start it again: it will pass over that command'
-        : 'Its data have that effect, too: replace this node by one without data (docs/membership.md)'
-    }. See what is different here: ${DIVERGENCE_CAUSES}`,
+        ? 'This node is stopping, because its state has diverged. Restart it: it will skip that command'
+        : 'The effect is already in its stored data. Replace this node with an empty one (docs/membership.md)'
+    }. Check what differs on this node: ${DIVERGENCE_CAUSES}`,
   );
 
 /**
@@ -100,7 +99,7 @@ export const executedAloneError = ({ slot, commands }: SkippedCommands, kept: 'm
 export const divergedSnapshotError = ({ slot, commands }: SkippedCommands, node: string): ApplyError =>
   new ApplyError(
     'EXECUTED_ALONE',
-    `node ${node} has executed ${describeCommandPosition(slot, commands[0] as number)}, at which the state machines of the others threw, so that it has no effect; and its snapshot, the newest of these copies, has that effect. Restore from the copies of the other nodes alone`,
+    `node ${node} has executed ${describeCommandPosition(slot, commands[0] as number)}, which threw on the other replicas and has no effect there. Its snapshot, the newest of these copies, includes the effect. Restore from the copies of the other nodes only`,
   );
 
 /**
@@ -124,7 +123,9 @@ export const reportCommandFailures = (
     const where = `${describeCommandPosition(slot, first.command, first.what)}${times === 1 ? '' : `, and at ${times - 1} more of that batch`}`;
     const reason = `the state machine threw at ${where}: ${why}`;
     effects.notify({ event: 'command threw', reason });
-    logger.warn(`${reason} What it throws at has no effect, and the caller is told so. To refuse a command, return a result that says so`);
+    logger.warn(
+      `${reason} A command that throws has no effect, and its caller gets an error. To reject a command, return a result that indicates the rejection`,
+    );
   }
 };
 

@@ -293,7 +293,7 @@ const fittingInOrder = (sizes: readonly number[], room: number): ReadonlySet<num
 const refusePromise = (promise: Promise<unknown>): never => {
   // An unhandled rejection would terminate the process.
   promise.catch(() => {});
-  throw new TypeError('it returned a Promise, and nobody waits for that: do what must be awaited before the command is submitted');
+  throw new TypeError('it returned a Promise, which is never awaited. Do asynchronous work before submitting the command');
 };
 
 const threwOutcome = ({ index }: At, command: number): Outcome => ({

@@ -69,7 +69,7 @@ export const formatPosition = (log: string, { slot, index }: CommandBoundary): s
  */
 export const checkedOptions = (options: ChangesOptions): ChangesOptions => {
   if (typeof options === 'object' && options !== null) return options;
-  throw new ConfigurationError('BAD_OPTION', `changes was given ${shown(options)}; give it options, such as { after: position }`);
+  throw new ConfigurationError('BAD_OPTION', `changes was given ${shown(options)}. Pass an options object, such as { after: position }`);
 };
 
 const BEGIN_OPTIONS = ['first', 'state', 'now'] as const;
@@ -77,17 +77,14 @@ const BEGIN_OPTIONS = ['first', 'state', 'now'] as const;
 /** Validates the `begin` option. Throws `ConfigurationError` (`BAD_OPTION`) if it is invalid. */
 export const readBeginOption = (given: ChangesOptions['begin'] = 'first'): (typeof BEGIN_OPTIONS)[number] => {
   if (BEGIN_OPTIONS.includes(given)) return given;
-  throw new ConfigurationError('BAD_OPTION', `begin is ${shown(given)}; allowed are ${BEGIN_OPTIONS.join(', ')}`);
+  throw new ConfigurationError('BAD_OPTION', `begin is ${shown(given)}; expected one of ${BEGIN_OPTIONS.join(', ')}`);
 };
 
 /** Parses a change feed position. Throws `ConfigurationError` (`BAD_OPTION`) if it is invalid. */
 export const readPosition = (text: string): Position => {
   const [, log, slot, index] = (typeof text === 'string' && /^(.+)\/(\d{1,16})\.(\d{1,10})$/.exec(text)) || [];
   if (log !== undefined && Number.isSafeInteger(Number(slot))) return { log, slot: Number(slot), index: Number(index) };
-  throw new ConfigurationError(
-    'BAD_OPTION',
-    `after is ${shown(text)}; give the position that a change of this group had, as it was, or leave it out`,
-  );
+  throw new ConfigurationError('BAD_OPTION', `after is ${shown(text)}. Pass the unmodified position of a change of this group, or omit it`);
 };
 
 const shown = (value: unknown): string => (typeof value === 'string' ? JSON.stringify(value) : String(value));

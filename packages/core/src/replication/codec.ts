@@ -110,7 +110,7 @@ const arrays: BatchCodec<unknown> = {
   encodeAll: pack,
   decodeAll(bytes) {
     const values = unpack(bytes);
-    if (!Array.isArray(values)) throw new TypeError('a batch is an array');
+    if (!Array.isArray(values)) throw new TypeError('a batch must be an array');
     return values;
   },
 };

@@ -30,7 +30,7 @@ export const checkVersion = (version: number, before = 1): number => {
   if (Number.isInteger(version) && version > before && version <= 0xffff_ffff) return version;
   throw new ConfigurationError(
     'BAD_VERSION',
-    `version is ${typeof version === 'string' ? JSON.stringify(version) : String(version)}, and the one before is ${before}; give it a higher whole number`,
+    `version is ${typeof version === 'string' ? JSON.stringify(version) : String(version)}, and the previous version is ${before}. Use a higher integer`,
   );
 };
 
@@ -43,7 +43,7 @@ export const checkFirst = (options: object): void => {
   if (version === 1 && !('migrate' in options)) return;
   throw new ConfigurationError(
     'BAD_VERSION',
-    `${version === 1 ? 'there is "migrate"' : `version is ${String(version)}`}, but no "before"; give it what was returned for the version before, since its rules are needed until all nodes know the new ones`,
+    `${version === 1 ? '"migrate" is set' : `version is ${String(version)}`}, but "before" is missing. Pass the definition of the previous version, which is needed until all nodes support the new one`,
   );
 };
 
@@ -93,15 +93,15 @@ export const checkKnown = (machine: StateMachine, what: string, version: number)
   const known = machine.versions?.known ?? [1];
   if (known.includes(version)) return;
   const newest = Math.max(...known);
-  const has = `${what} has version ${version} of your state machine, and this program knows`;
+  const has = `${what} has version ${version} of your state machine, but this program supports`;
   if (version > newest)
     throw new StorageError(
       'OLDER_PROGRAM',
-      `${has} version ${newest} at most. It cannot go back: start this node with the program that the others run. Its data are as they were`,
+      `${has} version ${newest} at most. Downgrades are not possible. Start this node with the program that the other nodes run. Its data is unchanged`,
     );
   throw new StorageError(
     'MISSING_VERSION',
-    `${has} only ${known.join(', ')}. Put version ${version} back into the chain of "before". The data of this node are as they were`,
+    `${has} only ${known.join(', ')}. Put version ${version} back into the chain of "before". The data of this node is unchanged`,
   );
 };
 
@@ -307,7 +307,7 @@ export class VersionedMachine implements StateMachine, MachineVersions {
         if ((before.onDisk === undefined) !== (after.onDisk === undefined))
           throw new ConfigurationError(
             'BAD_VERSION',
-            `version ${next.version} of the state machine differs from the one before in "onDisk"; keep all versions on disk, or all in memory`,
+            `version ${next.version} of the state machine differs from the previous version in "onDisk". Keep all versions on disk, or all in memory`,
           );
         if (before !== this.#machine) this.#release(before);
         return after;

@@ -143,7 +143,7 @@ export class DataState<State> implements LegacyState<State> {
     if (methods.length === 0) return;
     this.toOperator(
       name,
-      `a command has put an instance of ${name} into the value, at value${pathTo(this.#value, instance) ?? ''}. It is kept as plain data, without ${methods.slice(0, 3).join(', ')}, as it would be after a restart. Make functions of its methods, which take the data`,
+      `a command has put an instance of ${name} into the value, at value${pathTo(this.#value, instance) ?? ''}. It is kept as plain data, without ${methods.slice(0, 3).join(', ')}, as it would be after a restart. Turn its methods into functions that take the data`,
     );
   }
 }

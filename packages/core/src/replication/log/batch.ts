@@ -123,7 +123,7 @@ export const decodeOutcomes = (payload: Uint8Array): readonly [Outcome, ...Outco
 const readMore = (outcomes: Outcome[], what: 'exact' | 'noData', bytes: Uint8Array): void => {
   const number = bytes.length < 4 ? outcomes.length : new DataView(bytes.buffer, bytes.byteOffset).getUint32(0);
   const outcome = outcomes[number];
-  if (outcome === undefined) throw new MalformedError('more about an outcome that is not there');
+  if (outcome === undefined) throw new MalformedError('details refer to an outcome that does not exist');
   outcomes[number] = { ...outcome, [what]: bytes.subarray(4) };
 };
 
@@ -151,5 +151,5 @@ export const readResults = (
   const rest = bytes.subarray(1);
   if (bytes[0] === ResultsLayout.Together) return { together: rest };
   if (bytes[0] === ResultsLayout.OneByOne) return { outcomes: decodeOutcomes(rest) };
-  throw new MalformedError('results of no known form');
+  throw new MalformedError('unknown encoding of results');
 };

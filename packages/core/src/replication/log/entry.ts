@@ -219,7 +219,7 @@ export const writeEntry = (entry: Entry, writer: ByteWriter): void => {
 const unknownEntry = (type: number): StorageError =>
   new StorageError(
     'UNKNOWN_FORMAT',
-    `an entry of the log has type ${type}, which this version of Synod does not know: the log was written by a newer version, and this one reads formats 1 to ${NEWEST_FORMAT}. Install on this node the version that the others run; its data are as they were`,
+    `a log entry has the unknown type ${type}: the log was written by a newer version of Synod, and this one reads formats 1 to ${NEWEST_FORMAT}. Install the version that the other nodes run. The data of this node is unchanged`,
   );
 
 /** Reads one log entry. Throws `StorageError` (`UNKNOWN_FORMAT`) or `MalformedError`. */

@@ -69,8 +69,8 @@ export const encodeMembership = (membership: Membership): Uint8Array => utf8.enc
 
 /** Decodes and validates a membership. Throws `MalformedError`. */
 export const decodeMembership = (bytes: Uint8Array): Membership => {
-  const found = parsed(bytes, 'members are told as JSON');
-  if (!isMembership(found)) throw new MalformedError('no description of members');
+  const found = parsed(bytes, 'the membership is not valid JSON');
+  if (!isMembership(found)) throw new MalformedError('invalid membership description');
   return found;
 };
 
@@ -117,8 +117,8 @@ export const ruleField: Field<QuorumRule> = {
   size: (rule) => blob.size(utf8.encode(JSON.stringify(rule))),
   write: (rule, writer) => blob.write(utf8.encode(JSON.stringify(rule)), writer),
   read(reader) {
-    const rule = parsed(blob.read(reader), 'quorums are told as JSON');
-    if (rule === undefined || !isRule(rule)) throw new MalformedError('no description of quorums');
+    const rule = parsed(blob.read(reader), 'the quorums are not valid JSON');
+    if (rule === undefined || !isRule(rule)) throw new MalformedError('invalid quorum description');
     return rule as QuorumRule;
   },
 };

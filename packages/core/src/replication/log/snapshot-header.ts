@@ -79,4 +79,4 @@ export const snapshotPositionOf = (snapshot: Uint8Array): { readonly next: numbe
 
 /** Builds the error message for data in a format that this version does not support. */
 export const newerFormatMessage = (what: string, format: number): string =>
-  `${what} has format ${format}, and this version of Synod reads formats 1 to ${NEWEST_FORMAT}; install the version that wrote it, or a later one`;
+  `${what} has format ${format}, but this version of Synod reads formats 1 to ${NEWEST_FORMAT}. Install the version that wrote it, or a later one`;

@@ -58,6 +58,6 @@ export const decodeData = ([every, exact]: readonly Uint8Array[]): unknown => {
   if (exact === undefined) return codec.decode(every as Uint8Array);
   const [form, root] = codec.decode(exact) as readonly [number, unknown];
   if (form === Form.PlainBytes) return withPlainBytes(codec.decode(every as Uint8Array));
-  if (form !== Form.Tree) throw new TypeError(`data of form ${form}: a newer version of Synod wrote them`);
+  if (form !== Form.Tree) throw new TypeError(`unknown data encoding ${form}: a newer version of Synod wrote it`);
   return dataOf(root);
 };

@@ -24,7 +24,7 @@ export const checkInitialValue = (place: string, initial: unknown, apiStyle: Api
   if (initial instanceof Entries) return remarkOnRefused(place, new Map(initial));
   const { lost, instance } = deepCopy(initial);
   if (lost !== undefined) {
-    const found = `${place}${lost.found}, which no command would find there. ${REMEDY}`;
+    const found = `${place}${lost.found}, which would be lost before any command runs. ${REMEDY}`;
     if (apiStyle === 'now') throw new ConfigurationError('BAD_STATE_MACHINE', found);
     return found;
   }
@@ -33,10 +33,10 @@ export const checkInitialValue = (place: string, initial: unknown, apiStyle: Api
 
 const remarkOnInstance = (place: string, instance: object): string => {
   const { name } = instance.constructor;
-  if ('toJSON' in instance) return `${place} is an instance of ${name}; commands find there what its toJSON returns`;
+  if ('toJSON' in instance) return `${place} is an instance of ${name}; commands see the result of its toJSON instead`;
   const without = lostMethodsOf(instance);
   if (without === '') return '';
-  return `${place} is an instance of ${name}; commands find its data there, without ${without}. Make functions of its methods, which take the data`;
+  return `${place} is an instance of ${name}; commands see only its data, without ${without}. Turn its methods into functions that take the data`;
 };
 
 /**
@@ -49,6 +49,6 @@ const remarkOnRefused = (place: string, initial: unknown): string => {
     return '';
   } catch (error) {
     if (!isNotPlain(error)) throw error;
-    return `${place}${error.found}, so commands find only a fixed copy of its data there. ${REMEDY}`;
+    return `${place}${error.found}, so commands see only a fixed copy of its data. ${REMEDY}`;
   }
 };

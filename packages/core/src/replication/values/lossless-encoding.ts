@@ -300,7 +300,7 @@ class TreeReader {
         return object;
       }
       default:
-        throw new TypeError(`data of an unknown kind, ${kind}: a newer version wrote them`);
+        throw new TypeError(`data of an unknown kind, ${kind}: a newer version wrote it`);
     }
   }
 

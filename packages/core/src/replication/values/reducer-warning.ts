@@ -4,7 +4,7 @@ import { msgpack } from '../codec.js';
 const codec = msgpack<unknown>();
 
 const WARNING =
-  '"apply" returned what looks like the next state, and did not change the one that it was given. What it returns is the answer to the caller, and nothing else: the state is what it was. Change it in place, such as value.total += 1, or Object.assign(value, next)';
+  '"apply" returned what looks like the next state, and did not modify the state that it was given. The return value is only the result for the caller, so the state is unchanged. Modify it in place, such as value.total += 1, or Object.assign(value, next)';
 
 /**
  * Warns once if `apply` is written as a reducer, which returns the next state without mutating the current one, so that every command would

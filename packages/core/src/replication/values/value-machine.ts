@@ -44,9 +44,9 @@ export const managedStateOf = (machine: object): ManagedState<unknown> | undefin
  * result.
  */
 const ASYNC_APPLY_WARNING =
-  '"apply" returned a Promise, and nobody waits for it: what "apply" does after its first await, each replica does at another time. Take "async" away from it, and do what must be awaited before the command is submitted';
+  '"apply" returned a Promise, which is never awaited: each replica would run the code after the first await at a different time. Remove "async", and do asynchronous work before submitting the command';
 
-const REJECTED_APPLY_WARNING = 'the Promise that "apply" returned was rejected, and what it did before stays';
+const REJECTED_APPLY_WARNING = 'the Promise that "apply" returned was rejected, and its earlier changes remain in the state';
 
 /**
  * Creates a state machine with its own copy of `initial`. `warn` is called if no command can change the state, if `apply` seems to return
@@ -60,7 +60,7 @@ export const valueMachine = <State, Command, Result, Query, Answer>(
   // Warn only if `query` reads the state, since its answer could never change. A stateless machine may have any initial value.
   if (!isChangeable(initial) && query?.length > 0)
     warn(
-      `initial is ${kindOf(initial)}, which no command can change: "apply" changes what is inside of the state, and what it returns is only the answer to the caller. Begin with an object, such as { value: … }, and let "apply" set its value`,
+      `initial is ${kindOf(initial)}, which no command can change: "apply" modifies the state in place, and its return value is only the result for the caller. Start with an object, such as { value: … }, and set its value in "apply"`,
     );
   let latest: Command | undefined;
   const warned = new Set<string>();
