@@ -76,7 +76,7 @@ describe('a definition is refused', () => {
       () => replicated({ initial, commands: { push }, read: { best } } as never),
       'has no option "read": it is "reads"',
     ],
-    ['"read" beside "query"', () => state({ initial, apply: push, read: best, query: best } as never), 'has "read" and "query"'],
+    ['"read" beside "query"', () => state({ initial, apply: push, read: best, query: best } as never), 'has both "read" and "query"'],
     ['a "read" that is no function', () => state({ initial, apply: push, read: 'best' } as never), 'read is string'],
   ])('for %s', (_, define, message) => {
     expect(define).toThrow(expect.objectContaining({ code: 'BAD_STATE_MACHINE', message: expect.stringContaining(message) }));

@@ -85,7 +85,7 @@ export function stateMachine(
   if (typeof create !== 'function')
     throw new ConfigurationError(
       'BAD_STATE_MACHINE',
-      `stateMachine(…): found ${create === null ? 'null' : typeof create}; give it a function that makes a new state machine, such as () => new Counter(), or a class`,
+      `stateMachine(…): found ${create === null ? 'null' : typeof create}. Pass a function that creates a new state machine, such as () => new Counter(), or a class`,
     );
   const factory: MachineDefinition['factory'] = (_warn, instance) => (before) => {
     const now = instance();
@@ -155,16 +155,13 @@ export const valuePart = (
   const machine = given as ValueMachine<unknown, unknown, unknown, unknown, unknown>;
   // Every function has an `apply` method, so a function must be rejected explicitly.
   if (typeof machine !== 'object' || typeof machine?.apply !== 'function')
-    throw new ConfigurationError(
-      'BAD_STATE_MACHINE',
-      'state({ … }) has no function "apply"; give it an object with initial, apply and read',
-    );
+    throw new ConfigurationError('BAD_STATE_MACHINE', 'state({ … }) has no function "apply". Pass an object with initial, apply and read');
   const next = 'before' in given ? (given as NextValue<unknown, unknown, unknown, unknown, unknown, unknown>) : undefined;
   if (next === undefined) checkFirst(given);
   if (next !== undefined && typeof next.migrate !== 'function')
     throw new ConfigurationError(
       'BAD_STATE_MACHINE',
-      'state({ … }) has a version before, and no function "migrate", which makes the new state of the old one',
+      'state({ … }) has "before" but no function "migrate". Add one that converts the old state to the new one',
     );
   const [named, query] = readerOf(given);
   const written = style ?? (named === 'read' ? 'now' : 'as released');
@@ -195,10 +192,10 @@ const migrated = ({ migrate }: { migrate(before: unknown): unknown }, before: un
   const now = migrate(before);
   const isObject = (value: unknown): boolean => typeof value === 'object' && value !== null;
   if (isObject(now) ? !(now instanceof Promise) : !isObject(before)) return now;
-  const found = now instanceof Promise ? 'a Promise, and nobody waits for it' : String(now);
+  const found = now instanceof Promise ? 'a Promise, which is never awaited' : String(now);
   throw new ConfigurationError(
     'BAD_STATE_MACHINE',
-    `"migrate" returned ${found}; it must return the new state, also if it changed the old one in place`,
+    `"migrate" returned ${found}. It must return the new state, even if it changed the old one in place`,
   );
 };
 
@@ -220,11 +217,11 @@ const partOf = (
   if (earlier === undefined)
     throw new ConfigurationError(
       'BAD_VERSION',
-      'before is no state machine; give it what state({ … }) or stateMachine(…) returned for the version before',
+      'before is not a state machine. Pass the result of state({ … }) or stateMachine(…) for the previous version',
     );
   const version = checkVersion(next.version, earlier.at(-1)?.version);
   if (inForce !== undefined && inForce !== 'by itself' && inForce !== 'by call')
-    throw new ConfigurationError('BAD_OPTION', `inForce is ${JSON.stringify(inForce)}; allowed are "by itself", "by call"`);
+    throw new ConfigurationError('BAD_OPTION', `inForce is ${JSON.stringify(inForce)}; expected "by itself" or "by call"`);
   const definition: MachineDefinition = {
     version,
     factory,
@@ -267,6 +264,6 @@ export function group<Command, Result, Query, Answer>(
 ): Group<LogClient<Command, Result, Query, Answer>>;
 export function group<Client>(name: string, protocol: ProtocolPart<Client>, ...parts: ContainerModule[]): Group<Client>;
 export function group(name: string, ...parts: ContainerModule[]): Group<unknown> {
-  if (!isPlainName(name)) throw new ConfigurationError('BAD_GROUP_NAME', `group name ${JSON.stringify(name)}: allowed are ${PLAIN_NAME}`);
+  if (!isPlainName(name)) throw new ConfigurationError('BAD_GROUP_NAME', `invalid group name ${JSON.stringify(name)}. Use ${PLAIN_NAME}`);
   return new Group(name, parts);
 }

@@ -40,10 +40,11 @@ const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
 const foundInstead = (part: unknown): string => {
   if (typeof part === 'function') return `the function ${part.name || 'without a name'}, which must be called to make one`;
   if (!isObject(part)) return String(part);
-  if (Array.isArray(part)) return 'a list; give each part of it by itself, as ...parts';
+  if (Array.isArray(part)) return 'an array. Spread it, as in ...parts';
   if (typeof part.then === 'function') return 'a Promise; await it first';
   if (typeof part.registry === 'function')
-    return 'a ContainerModule of Inversify 6 or older. Make it with Inversify 7 or 8, as new ContainerModule(({ bind }) => …); for a logger, a clock, chance or metrics there are logger(…), clock(…), random(…) and meter(…)';
-  if (typeof part.load === 'function') return 'a Container; give the ContainerModules that it was made of, or parentContainer(container)';
-  return `an object with ${Object.keys(part).join(', ') || 'nothing in it'}`;
+    return 'a ContainerModule of Inversify 6 or older. Create it with Inversify 7 or 8, as new ContainerModule(({ bind }) => …); for a logger, a clock, randomness or metrics, use logger(…), clock(…), random(…) and meter(…)';
+  if (typeof part.load === 'function')
+    return 'a Container. Pass the ContainerModules that it was built from, or parentContainer(container)';
+  return `an object with ${Object.keys(part).join(', ') || 'no properties'}`;
 };

@@ -118,6 +118,6 @@ const checked = (made: object): StateMachine => {
   if (missing.length === 0) return made as StateMachine;
   throw new ConfigurationError(
     'BAD_STATE_MACHINE',
-    `stateMachine(…): what the function returned has no function ${missing.map((name) => `"${name}"`).join(', ')}; it must return a new state machine with apply, query, snapshot and restore`,
+    `stateMachine(…): the value returned by the factory has no function ${missing.map((name) => `"${name}"`).join(', ')}; it must return a new state machine with apply, query, snapshot and restore`,
   );
 };

@@ -2,10 +2,11 @@ import { ConfigurationError } from '../errors.js';
 
 /** The message that the compiler shows for a command that returns a promise. */
 export type NoAsyncCommand =
-  'a command must not be async: nobody waits for it, and each replica would do the rest at another time. Await first, and give the command the outcome';
+  'a command must not be async: it is never awaited, and each replica would run the rest at a different time. Await first, and pass the result to the command';
 
 /** The message that the compiler shows for a read that returns a promise. */
-export type NoAsyncRead = 'a read must not be async: nobody waits for it. Answer from the value alone, and await the rest at the caller';
+export type NoAsyncRead =
+  'a read must not be async: it is never awaited. Compute the result from the value alone, and do asynchronous work in the caller';
 
 /** The return types of async functions and async generators. */
 type AsyncResult = PromiseLike<unknown> | AsyncIterable<unknown>;
@@ -38,8 +39,8 @@ export type NoPromises<Functions, Why> = {
 
 const ASYNC_ADVICE = {
   command:
-    'nobody waits for it, and each replica would do what follows its first await at another time. Take "async" away, await what it needs before you submit it, and give it the outcome',
-  read: 'nobody waits for it, so its caller would get no answer. Take "async" away, answer from the value alone, and await the rest at the caller',
+    'it is never awaited, and each replica would run the code after its first await at a different time. Remove "async", await its inputs before you submit it, and pass them as arguments',
+  read: 'it is never awaited, so its caller would get no result. Remove "async", compute the result from the value alone, and do asynchronous work in the caller',
 };
 
 /**

@@ -24,7 +24,6 @@ const PARENT = Symbol.for('@synod/core/parent');
 /** Returns the parent container given among `parts`, if any. Throws `ConfigurationError` (`OVERLAPPING_PARTS`) if there are several. */
 export const parentAmong = (parts: readonly unknown[]): Container | undefined => {
   const parents = new Set(parts.flatMap((part) => (part as { [PARENT]?: Container } | null | undefined)?.[PARENT] ?? []));
-  if (parents.size > 1)
-    throw new ConfigurationError('OVERLAPPING_PARTS', 'there is more than one parentContainer(…); leave all but one out');
+  if (parents.size > 1) throw new ConfigurationError('OVERLAPPING_PARTS', 'there is more than one parentContainer(…). Keep only one');
   return [...parents][0];
 };

@@ -49,7 +49,7 @@ export const readerOf = ({
 }): readonly [name: string, reader: Reader] => {
   if (read === undefined) return ['query', typeof query === 'function' ? (query as Reader) : unreadable];
   if (query !== undefined)
-    throw new ConfigurationError('BAD_STATE_MACHINE', 'state({ … }) has "read" and "query", which are the same; leave "query" out');
+    throw new ConfigurationError('BAD_STATE_MACHINE', 'state({ … }) has both "read" and "query", which are synonyms. Remove "query"');
   if (typeof read !== 'function')
     throw new ConfigurationError(
       'BAD_STATE_MACHINE',

@@ -18,7 +18,7 @@ export const ALL_ROLES = '*';
 const checked = (nodes: readonly string[]): void => {
   if (nodes.length === 0) throw new ConfigurationError('EMPTY_TOPOLOGY', 'the topology lists no node; name at least one');
   for (const node of nodes)
-    if (!isPlainName(node)) throw new ConfigurationError('BAD_NODE_ID', `node id ${JSON.stringify(node)}: allowed are ${PLAIN_NAME}`);
+    if (!isPlainName(node)) throw new ConfigurationError('BAD_NODE_ID', `invalid node id ${JSON.stringify(node)}. Use ${PLAIN_NAME}`);
   const twice = nodes.find((node, i) => nodes.indexOf(node) !== i);
   if (twice !== undefined)
     throw new ConfigurationError('DUPLICATE_NODE', `node id ${JSON.stringify(twice)} is listed twice in the topology`);
@@ -52,10 +52,7 @@ export const isSameTopology = (a: Topology, b: Topology): boolean => {
 /** Creates a topology in which every node has every role. */
 export const colocated = (nodes: readonly string[]): Topology => {
   if (!Array.isArray(nodes))
-    throw new ConfigurationError(
-      'BAD_TOPOLOGY',
-      `colocated was given ${JSON.stringify(nodes)}; give it a list: colocated(['a', 'b', 'c'])`,
-    );
+    throw new ConfigurationError('BAD_TOPOLOGY', `colocated was given ${JSON.stringify(nodes)}. Pass an array: colocated(['a', 'b', 'c'])`);
   checked(nodes);
   return make(new Map(nodes.map((node) => [node, [ALL_ROLES]])));
 };
@@ -65,6 +62,6 @@ export const topology = (roles: Readonly<Record<string, readonly string[]>>): To
   checked(Object.keys(roles));
   for (const [node, names] of Object.entries(roles))
     if (names.length === 0)
-      throw new ConfigurationError('NO_ROLES', `node ${JSON.stringify(node)} has no role; list some, or leave it out`);
+      throw new ConfigurationError('NO_ROLES', `node ${JSON.stringify(node)} has no role. List at least one, or remove the node`);
   return make(new Map(Object.entries(roles)));
 };
