@@ -170,7 +170,7 @@ describe('a backup of a running node', () => {
     const cluster = new Cluster();
     const locks = group('locks', register());
     const node = cluster.add('a', locks);
-    await expect(whole(node.backup())).rejects.toThrow(/locks \(register.*Name the other groups, counters;/);
+    await expect(whole(node.backup())).rejects.toThrow(/locks \(register.*Back up the other groups by name \(counters\)/);
     await expect(whole(node.backup(counters('a')))).rejects.toMatchObject({ code: 'UNKNOWN_GROUP' });
   });
 });

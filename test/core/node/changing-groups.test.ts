@@ -127,7 +127,9 @@ test('a group that comes after members have changed begins with the nodes that i
 
   // As the cluster began: with c, which is gone.
   cluster.replace('a', jobsOf());
-  expect(cluster.log.join('\n')).toMatch(/group jobs is new here, and begins with a, b, c, .*beginsWith\(\["a","b","d"\]\)/);
+  expect(cluster.log.join('\n')).toMatch(
+    /group jobs is new on this node and has the initial members a, b, c, .*beginsWith\(\["a","b","d"\]\)/,
+  );
 
   const jobs = jobsOf(beginsWith(['a', 'b', 'd']));
   for (const node of ['a', 'b']) cluster.replace(node, jobs);

@@ -87,7 +87,7 @@ describe('a deployment is refused', () => {
       'with two loggers',
       [transport(), memoryStorage(), counters('a'), logger(silentLogger), logger(silentLogger)],
       'OVERLAPPING_PARTS',
-      'the node has more than one logger; leave all but one out',
+      'the node has more than one logger. Keep only one',
     ],
     [
       'with quorums that nobody could ever meet',
@@ -110,23 +110,23 @@ describe('a deployment is refused', () => {
     const compose = (given: object, ...parts: unknown[]) =>
       refusal(() => createNode({ ...options, ...given }, transport(), memoryStorage(), ...(parts as Part[]))).message;
     expect(compose({ cluster: ['a', 'b'] }, counters('a'))).toBe(
-      '"cluster" is ["a","b"]; it must be what colocated([\'a\', \'b\', \'c\']) or topology({ … }) returned',
+      '"cluster" is ["a","b"]; it must be the result of colocated([\'a\', \'b\', \'c\']) or topology({ … })',
     );
     expect(compose({ self: undefined }, counters('a'))).toContain('node id undefined');
     expect(compose({}, counters('a'), undefined)).toBe('part 4 of the node is not a part: found undefined');
     expect(compose({}, group('g', multiPaxos as never, counterAt('a')))).toBe(
       'part 1 of group g is not a part: found the function multiPaxos, which must be called to make one',
     );
-    expect(compose({}, counters('a'), [memoryStorage()])).toContain('found a list; give each part of it by itself');
+    expect(compose({}, counters('a'), [memoryStorage()])).toContain('found an array. Spread it');
     expect(compose({}, counters('a'), Promise.resolve())).toContain('found a Promise; await it first');
-    expect(compose({}, counters('a'), new Container())).toContain('found a Container; give the ContainerModules');
+    expect(compose({}, counters('a'), new Container())).toContain('found a Container. Pass the ContainerModules');
     expect(compose({}, counters('a'), { id: 1, registry: () => {} })).toContain('found a ContainerModule of Inversify 6 or older');
     expect(compose({}, counters('a'), new ContainerModule((async () => {}) as never))).toContain('part 4 of the node is async');
     expect(refusal(() => memoryTransport(undefined as never)).message).toContain('new MemoryNetwork()');
     expect(refusal(() => state({ initial: 1 } as never)).message).toContain('no function "apply"');
     // Every function has an `apply`.
     expect(refusal(() => state((() => ({})) as never)).message).toContain('no function "apply"');
-    expect(refusal(() => stateMachine({ apply: () => 1 } as never)).message).toContain('found object; give it a function that makes');
+    expect(refusal(() => stateMachine({ apply: () => 1 } as never)).message).toContain('found object. Pass a function that creates');
     expect(
       compose(
         {},
@@ -195,7 +195,7 @@ describe('a deployment is refused', () => {
     [{ hartbeat: 50 }, 'there is no option hartbeat; there are heartbeat, election, commitDelay'],
     [{ window: { slots: 8, byts: 9 } }, 'there is no option window.byts; there are window.slots, window.bytes'],
     [{ toString: 1 }, 'there is no option toString'],
-    [{ window: 8 }, 'window is 8; it must be an object that may hold slots, bytes'],
+    [{ window: 8 }, 'window is 8; it must be an object with any of slots, bytes'],
     [{ election: null }, 'election is null; it must be an object'],
     [{ window: { slots: 1.5 } }, 'window.slots is 1.5; it must be a whole number from 1 to 9007199254740991'],
     [{ queue: { commands: '8' } }, 'queue.commands is "8"; it must be a whole number from 1 to 9007199254740991'],

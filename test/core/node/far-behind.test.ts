@@ -59,7 +59,9 @@ describe('a node that lacks much of the log', () => {
     const { cluster, leader, late, add } = oneFarBehind();
     const handed = expect(cluster.node(leader).transferLeadership({ to: late })).rejects.toMatchObject({
       code: 'NO_SUCCESSOR',
-      message: expect.stringMatching(new RegExp(`^node ${leader} goes on leading group counters: ${late} lacks \\d{3} slots of the log`)),
+      message: expect.stringMatching(
+        new RegExp(`^node ${leader} remains the leader of group counters: ${late} lacks \\d{3} slots of the log`),
+      ),
     });
     for (let i = 1; i <= 250; i++) expect(add(leader)).toBe(LACKS + i);
     await handed;

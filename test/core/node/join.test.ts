@@ -134,8 +134,8 @@ describe('a cluster of three', () => {
     cluster.run(3000);
     expect(started).toEqual(started.map(() => ({ completed: true })));
     expect(cluster.submit('b', 4)).toBe(7);
-    expect(cluster.log.filter((line) => line.includes('goes by its data'))).toEqual([
-      expect.stringMatching(/^node b goes by its data, which say that the cluster began with a, b, c; "cluster" says b, x/),
+    expect(cluster.log.filter((line) => line.includes('uses the initial members stored in its data'))).toEqual([
+      expect.stringMatching(/^node b uses the initial members stored in its data, a, b, c, and ignores "cluster", which lists b, x/),
     ]);
   });
 
@@ -326,7 +326,9 @@ describe('a node that joins', () => {
     expect(bad.error).toMatchObject({ code: 'BAD_ADDRESS', message: expect.stringMatching(/^join: "tcp:.* is no address/) });
     const both = { self: 'd', join: ['a'], cluster: colocated(['a']) };
     expect(() => createNode(both, counters('d'))).toThrow(/both "cluster" and "join" are given/);
-    expect(() => createNode({ self: 'd', join: [] }, counters('d'))).toThrow(/"join" is \[\]; give a list of addresses/);
+    expect(() => createNode({ self: 'd', join: [] }, counters('d'))).toThrow(
+      /"join" is \[\]\. Pass an array with at least one member address/,
+    );
   });
 
   test('needs a transport that can ask at an address', () => {
@@ -405,7 +407,7 @@ describe('a client that joins', () => {
     follow(shop.start$());
     cluster.run(3000);
     const changing = follow(shop.members.change$({ add: ['shop'] }));
-    expect(changing.error).toMatchObject({ code: 'BAD_CHANGE', message: expect.stringContaining('it is started with a storage') });
+    expect(changing.error).toMatchObject({ code: 'BAD_CHANGE', message: expect.stringContaining('start it with a storage') });
   });
 });
 

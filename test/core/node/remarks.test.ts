@@ -26,5 +26,5 @@ test('a node tells those of others that ask what its program says of itself', as
         ['b', 'grün'],
       ]),
     );
-  await expect(start('d', 'x'.repeat(1_001))).rejects.toThrow('"remark" is no text of up to 1000 characters');
+  await expect(start('d', 'x'.repeat(1_001))).rejects.toThrow('"remark" must be a string of at most 1000 characters');
 });

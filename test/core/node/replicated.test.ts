@@ -83,34 +83,34 @@ describe('refused is', () => {
     await expect(node.of(part.group).submit(['toString'])).rejects.toThrow('there is no command "toString"; there are claim, draw, reset');
     await expect(node.of(part.group).query(['claim'])).rejects.toThrow('there is no query "claim"; there are ownerOf, count, drawn');
     await expect(node.of(part).claim((() => {}) as never)).rejects.toBeInstanceOf(RefusedError);
-    expect(() => node.of('tenants' as never)).toThrow('node.of was given "tenants"; give it the part itself');
-    expect(() => node.of(part.group).changes('x/tenants/5.0' as never)).toThrow('give it options, such as { after: position }');
+    expect(() => node.of('tenants' as never)).toThrow('node.of was given "tenants". Pass the same part');
+    expect(() => node.of(part.group).changes('x/tenants/5.0' as never)).toThrow('Pass an options object, such as { after: position }');
   });
 
   test.each<[string, object, string]>([
     ['a value that nothing can change', { initial: 1, commands: {} }, 'initial is number'],
     ['what is no function', { initial: {}, commands: { add: 1 } }, 'commands.add is number; it must be a function'],
     ['a name that promises have', { initial: {}, commands: Object.fromEntries([['then', () => 1]]) }, 'cannot be called "then"'],
-    ['one name for two', { initial: {}, commands: { get: () => 1 }, reads: { get: () => 1 } }, 'get is a command and a read'],
+    ['one name for two', { initial: {}, commands: { get: () => 1 }, reads: { get: () => 1 } }, 'get is both a command and a read'],
     [
       'one name for two, in the older form',
       { initial: {}, commands: { get: () => 1 }, queries: { get: () => 1 } },
       'a command and a query',
     ],
-    ['reads and queries', { initial: {}, commands: {}, reads: {}, queries: {} }, 'has "reads" and "queries"'],
+    ['reads and queries', { initial: {}, commands: {}, reads: {}, queries: {} }, 'has both "reads" and "queries"'],
     ['nothing to do', { initial: {} }, 'commands is undefined'],
-    ['a later version without the one before', { version: 2, initial: {}, commands: {} }, 'version is 2, but no "before"'],
-    ['a migration from nothing', { migrate: () => ({}), commands: {} }, 'there is "migrate", but no "before"'],
+    ['a later version without the one before', { version: 2, initial: {}, commands: {} }, 'version is 2, but "before" is missing'],
+    ['a migration from nothing', { migrate: () => ({}), commands: {} }, '"migrate" is set, but "before" is missing'],
     ['a version before that is not there', { version: 2, before: undefined, migrate: () => ({}), commands: {} }, 'before is undefined'],
     [
       'a version that is a text',
       { version: '2', before: tenants(), migrate: () => ({}), commands: {} },
-      'version is "2", and the one before is 1',
+      'version is "2", and the previous version is 1',
     ],
     [
       'a switch that nobody knows',
       { version: 2, inForce: 'later', before: tenants(), migrate: () => ({}), commands: {} },
-      'inForce is "later"; allowed are "by itself", "by call"',
+      'inForce is "later"; expected "by itself" or "by call"',
     ],
   ])('%s', (_, options, message) => {
     expect(() => replicated(options as never)).toThrow(message);

@@ -57,5 +57,5 @@ test('the node does not start if a thread cannot, and says why', async () => {
 test('what decorates the actors of the node is refused, since it would not reach those of threads', async () => {
   const threads = given({ count: 1, open: () => ({ post: () => {}, messages$: EMPTY, close: () => EMPTY }) });
   const parts = [memoryTransport(new MemoryNetwork()), memoryStorage(), counters(), threads, decorate('learner', (actor) => actor)];
-  await expect(startNode({ self: 'a', cluster }, ...parts)).rejects.toThrow('does not reach the actors in its threads');
+  await expect(startNode({ self: 'a', cluster }, ...parts)).rejects.toThrow('does not apply to actors in worker threads');
 });

@@ -142,7 +142,7 @@ export class ComposedNode implements Node {
 
   start$(): Observable<never> {
     return defer(() => {
-      if (this.#state !== 'new') throw new StoppedError('STARTED_BEFORE', `node ${this.id} was started before; create a new one`);
+      if (this.#state !== 'new') throw new StoppedError('STARTED_BEFORE', `node ${this.id} was already started once. Create a new one`);
       this.#state = 'starting';
       // Check the certificates first: with an expired one, the node may reach no peer and never finish starting.
       this.#own.certificates.look(this.#own.scheduler.now());
@@ -179,7 +179,7 @@ export class ComposedNode implements Node {
     if (typeof part !== 'object' || part === null)
       throw new ConfigurationError(
         'UNKNOWN_GROUP',
-        `node.of was given ${typeof part === 'string' ? JSON.stringify(part) : String(part)}; give it the part itself that startNode was given, such as what replicated({ … }) returned`,
+        `node.of was given ${typeof part === 'string' ? JSON.stringify(part) : String(part)}. Pass the same part that was passed to startNode, such as the result of replicated({ … })`,
       );
     if (isActorPart(part)) return this.#userActors.clientOf(part.actorDefinition) as Client;
     return 'on' in part ? part.on(this) : this.#knownClients.of(part);
@@ -196,7 +196,7 @@ export class ComposedNode implements Node {
 
   get #knownClients(): Clients {
     if (this.#clients !== undefined) return this.#clients;
-    throw new StoppedError('NOT_RUNNING', `node ${this.id} does not know its cluster yet; wait until it has started`);
+    throw new StoppedError('NOT_RUNNING', `node ${this.id} does not know its cluster yet. Wait until it has started`);
   }
 
   status(): NodeStatus {

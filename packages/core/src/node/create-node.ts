@@ -67,9 +67,9 @@ export function* compose(
 ): Steps<ComposedNode> {
   const { self, name = 'synod', cluster, joins = false, join, remark = '' }: Partial<NodeOptions & JoinOptions> = options ?? {};
   if (typeof self !== 'string' || !isPlainName(self))
-    throw new ConfigurationError('BAD_NODE_ID', `node id ${JSON.stringify(self)}: allowed are ${PLAIN_NAME}`);
+    throw new ConfigurationError('BAD_NODE_ID', `invalid node id ${JSON.stringify(self)}. Use ${PLAIN_NAME}`);
   if (typeof remark !== 'string' || remark.length > MAX_REMARK_CHARACTERS)
-    throw new ConfigurationError('BAD_OPTION', `"remark" is no text of up to ${MAX_REMARK_CHARACTERS} characters`);
+    throw new ConfigurationError('BAD_OPTION', `"remark" must be a string of at most ${MAX_REMARK_CHARACTERS} characters`);
   if (join !== undefined) {
     checkJoin(join, cluster);
     const deployment = yield* deploymentOf(
@@ -83,7 +83,7 @@ export function* compose(
   if (typeof cluster?.playing !== 'function')
     throw new ConfigurationError(
       'BAD_TOPOLOGY',
-      `"cluster" is ${JSON.stringify(cluster)}; it must be what colocated(['a', 'b', 'c']) or topology({ … }) returned${cluster === undefined ? '; a node that joins a running cluster has "join" instead' : ''}`,
+      `"cluster" is ${JSON.stringify(cluster)}; it must be the result of colocated(['a', 'b', 'c']) or topology({ … })${cluster === undefined ? '; a node that joins a running cluster has "join" instead' : ''}`,
     );
   const identity = { self, topology: cluster, cluster: name, joins, remark };
   const deployment = yield* deploymentOf(scope, mode, identity, parts);
@@ -92,10 +92,10 @@ export function* compose(
 
 const checkJoin = (join: unknown, cluster: unknown): void => {
   if (!Array.isArray(join) || join.length === 0 || join.some((at) => typeof at !== 'string'))
-    throw new ConfigurationError('BAD_OPTION', `"join" is ${JSON.stringify(join)}; give a list of addresses of members, one at least`);
+    throw new ConfigurationError('BAD_OPTION', `"join" is ${JSON.stringify(join)}. Pass an array with at least one member address`);
   if (cluster !== undefined)
     throw new ConfigurationError(
       'BAD_OPTION',
-      'both "cluster" and "join" are given: a node of the first start has "cluster", one that comes later has "join"',
+      'both "cluster" and "join" are given. Use "cluster" for an initial member, and "join" for a node that is added later',
     );
 };

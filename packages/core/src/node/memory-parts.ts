@@ -10,7 +10,7 @@ export const memoryTransport = (network: MemoryNetwork): ContainerModule => {
   if (typeof network?.join !== 'function')
     throw new ConfigurationError(
       'BAD_OPTION',
-      'memoryTransport was given no network; make one by new MemoryNetwork(), and give it to every node',
+      'memoryTransport was given no network. Create one with new MemoryNetwork(), and pass it to every node',
     );
   return new ContainerModule(({ bind }) => {
     bind(TRANSPORT)

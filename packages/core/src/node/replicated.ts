@@ -190,7 +190,7 @@ export function replicated(given: object = {}, ...parts: ContainerModule[]): Rep
   if (reads !== undefined && queries !== undefined)
     throw new ConfigurationError(
       'BAD_STATE_MACHINE',
-      'replicated({ … }) has "reads" and "queries", which are the same; put all of them into "reads"',
+      'replicated({ … }) has both "reads" and "queries", which are synonyms. Put all of them in "reads"',
     );
   const commandOf = lookupIn<(value: unknown, argument: unknown, context: CommandContext) => unknown>(commands, 'command');
   const readerOf = lookupIn<(value: unknown, argument: unknown) => unknown>(readers, 'query');
@@ -233,7 +233,7 @@ const checkBefore = (given: object): void => {
   if (typeof before === 'object' && before !== null && 'machine' in before && 'commands' in before) return;
   throw new ConfigurationError(
     'BAD_VERSION',
-    `replicated({ … }): before is ${before === null ? 'null' : typeof before}; give it what replicated({ … }) returned for the version before`,
+    `replicated({ … }): before is ${before === null ? 'null' : typeof before}. Pass the result of replicated({ … }) for the previous version`,
   );
 };
 
@@ -246,7 +246,7 @@ const checkNames = (given: object): void => {
     if (name in given && !(right in given))
       throw new ConfigurationError(
         'BAD_STATE_MACHINE',
-        `replicated({ … }) has no option "${name}": it is "${right}", an object of functions by their names`,
+        `replicated({ … }) has no option "${name}". Use "${right}", an object that maps names to functions`,
       );
 };
 
@@ -257,18 +257,18 @@ const check = (initial: unknown, commands: unknown, readers: 'reads' | 'queries'
   };
   if (typeof initial !== 'object' || initial === null)
     refuse(
-      `initial is ${initial === null ? 'null' : typeof initial}, which no command can change; begin with an object, such as { value: … }`,
+      `initial is ${initial === null ? 'null' : typeof initial}, which no command can change. Start with an object, such as { value: … }`,
     );
   for (const [kind, functions] of Object.entries({ commands, [readers]: given })) {
     if (typeof functions !== 'object' || functions === null)
-      refuse(`${kind} is ${typeof functions}; give an object of functions by their names`);
+      refuse(`${kind} is ${typeof functions}. Pass an object that maps names to functions`);
     for (const [name, run] of Object.entries(functions as object)) {
       if (typeof run !== 'function') refuse(`${kind}.${name} is ${typeof run}; it must be a function`);
       refuseAsync(`replicated({ … }): ${kind}.${name}`, run, kind === 'commands' ? 'command' : 'read');
       // A client with a `then` method would be mistaken for a promise.
-      if (name === 'then') refuse(`${kind} cannot be called "then"; give it another name`);
+      if (name === 'then') refuse(`${kind} cannot be called "then". Rename it`);
       if (kind === readers && Object.hasOwn(commands as object, name))
-        refuse(`${name} is a command and a ${readers === 'reads' ? 'read' : 'query'}; give each its own name`);
+        refuse(`${name} is both a command and a ${readers === 'reads' ? 'read' : 'query'}. Give each its own name`);
     }
   }
 };

@@ -213,5 +213,5 @@ const typeOf = ({ protocol }: ResolvedGroup): CatalogEntry['type'] => {
 const isClient = ({ self, called = self }: NodeIdentity): RefusedError =>
   new RefusedError(
     'BAD_CHANGE',
-    `node ${called} is a client, and keeps nothing; to become a member, it is started with a storage, and "join" or "joins: true". Nothing was sent`,
+    `node ${called} is a client and stores no data. To make it a member, start it with a storage and "join" or "joins: true". Nothing was sent`,
   );

@@ -33,7 +33,7 @@ export const resyncLogTime$ = (node: AdminContext, options: BelieveClocksOptions
         if (missing.length > 0)
           throw new RefusedError(
             'UNAVAILABLE',
-            `${formatGroupNames(namesOf(missing))}: no majority of the voting nodes has told what its clocks show, and confirmed the new log time, within ${deadline} ms; try again once a majority answers`,
+            `${formatGroupNames(namesOf(missing))}: no majority of the voting nodes reported its clocks and confirmed the new log time within ${deadline} ms. Try again once a majority answers`,
           );
         return new Map(led.map(({ group }, i) => [group.name, by[i] as number]));
       }),
@@ -61,7 +61,7 @@ const leads = (node: AdminContext, group: ResolvedGroup): boolean => node.leader
 const leadsNot = (node: AdminContext, groups: readonly ResolvedGroup[]): RefusedError => {
   const others = groups.filter((group) => !leads(node, group));
   const leaders = [...new Set(others.flatMap((group) => node.leaderOf(group) ?? []))];
-  const advice = leaders.length === 0 ? 'no node does now, so try again later' : `call it at ${leaders.join(' and ')}`;
+  const advice = leaders.length === 0 ? 'there is currently no leader, so try again later' : `call it at ${leaders.join(' and ')}`;
   return new RefusedError('NOT_LEADING', `node ${node.identity.self} does not lead ${formatGroupNames(namesOf(others))}: ${advice}`);
 };
 

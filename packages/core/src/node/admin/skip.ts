@@ -54,7 +54,10 @@ export const skipInThread$ = (node: AdminContext, question: object): Observable<
     const within = callDeadline(0, deadline);
     const [role] = groupsNamed(node, groups).flatMap((group) => matchingRoles(node, group, ({ quarantines }) => quarantines));
     if (role === undefined)
-      throw new RefusedError('NOT_QUARANTINED', `node ${node.identity.self} has quarantined nothing in that group; ask a node that has`);
+      throw new RefusedError(
+        'NOT_QUARANTINED',
+        `node ${node.identity.self} has no quarantined slot in that group. Call this on a node that has one`,
+      );
     const late = `the log has not recorded the skip of slot ${slot} within ${within} ms. The node keeps trying, and needs a majority of the voting nodes; its status shows when the quarantine has ended`;
     return outcomeOf$(node, role, { kind: 'skipBatch', slot, commands, force }).pipe(
       first(),

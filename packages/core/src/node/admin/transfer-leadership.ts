@@ -57,7 +57,7 @@ export const transferLeadership$ = (node: AdminContext, options: HandOverOptions
     const deadline = callDeadline(0, options.deadline);
     const { self } = node.identity;
     const named = groupsNamed(node, names);
-    if (to === self) throw new RefusedError('NO_SUCCESSOR', `node ${self} cannot leave the lead to itself; ask the node that leads`);
+    if (to === self) throw new RefusedError('NO_SUCCESSOR', `node ${self} cannot transfer leadership to itself. Call this on the leader`);
     const led = ledBy(node, named);
     if (led.length === 0) return of(new Map<string, string>());
     const within = Math.max(deadline / 2, deadline - ELECTION_RESERVE_MS);
@@ -78,7 +78,10 @@ export const transferLeadership$ = (node: AdminContext, options: HandOverOptions
       tap((leaders) => {
         const [group, leader] = [...leaders].find(([, leader]) => to !== undefined && leader !== to) ?? [];
         if (group !== undefined)
-          throw new RefusedError('ANOTHER_LEADS', `node ${leader} leads group ${group} now, and not ${to}: ask it, too`);
+          throw new RefusedError(
+            'ANOTHER_LEADS',
+            `node ${leader} leads group ${group} now, instead of ${to}. Repeat the call on that node`,
+          );
       }),
       map((leaders) => leaders as ReadonlyMap<string, string>),
       timeout({
@@ -89,7 +92,7 @@ export const transferLeadership$ = (node: AdminContext, options: HandOverOptions
             () =>
               new RefusedError(
                 'UNAVAILABLE',
-                `${oneLine(to ?? 'another node')} does not lead ${formatGroupNames(led.map(({ group }) => group.name))} after ${deadline} ms; somebody will, as soon as a majority answers`,
+                `${oneLine(to ?? 'another node')} does not lead ${formatGroupNames(led.map(({ group }) => group.name))} after ${deadline} ms. A leader will be elected as soon as a majority answers`,
               ),
           ),
       }),
@@ -146,7 +149,7 @@ const whyStays = (node: AdminContext, group: ResolvedGroup, asked: TransferLeade
   rolesThatLead(node, group).map((role) => {
     const tells = node.system.gauges(role).whyStays as TransferBlockedReason | undefined;
     // Roles of other protocols need not expose this gauge. They step down immediately or not at all.
-    return tells === undefined ? 'no other node that may lead answers it' : tells(asked);
+    return tells === undefined ? 'no other eligible node responds' : tells(asked);
   });
 
 /** True if this node still leads the group only because it is waiting for a successor. */
@@ -165,6 +168,6 @@ const noSuccessor = (node: AdminContext, kept: readonly ResolvedGroup[], asked: 
   const why = new Set(kept.flatMap((each) => whyStays(node, each, asked)));
   return new RefusedError(
     'NO_SUCCESSOR',
-    `node ${node.identity.self} goes on leading ${formatGroupNames(kept.map(({ group }) => group.name))}: ${[...why].slice(0, MAX_LISTED_REASONS).join('; ')}`,
+    `node ${node.identity.self} remains the leader of ${formatGroupNames(kept.map(({ group }) => group.name))}: ${[...why].slice(0, MAX_LISTED_REASONS).join('; ')}`,
   );
 };

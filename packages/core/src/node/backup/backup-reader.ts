@@ -68,7 +68,7 @@ export class BackupReader {
     if (this.#end === undefined || this.#backupMetadata === undefined)
       throw new StorageError(
         'BACKUP_TRUNCATED',
-        `${this.label} ends after ${this.#byteQueue.at + this.#byteQueue.length} bytes, and the end of the backup is missing; copy it again, or use another`,
+        `${this.label} is truncated: it ends after ${this.#byteQueue.at + this.#byteQueue.length} bytes, and the end of the backup is missing. Copy it again, or use another backup`,
       );
     return { ...this.#backupMetadata, states: this.#states, founding: this.#end };
   }
@@ -83,7 +83,7 @@ export class BackupReader {
     if (version !== VERSION)
       throw new StorageError(
         'BACKUP_VERSION',
-        `${this.label} is a backup in format ${version}, and this version of Synod reads format ${VERSION}; use the version that made it, or a later one`,
+        `${this.label} is a backup in format ${version}, but this version of Synod reads format ${VERSION}. Use the version that created it, or a later one`,
       );
     this.#hasBegun = true;
   }
@@ -139,13 +139,13 @@ export class BackupReader {
   }
 
   #isNone(): StorageError {
-    return new StorageError('NO_BACKUP', `${this.label} is no backup: it does not begin as one that node.backup() made`);
+    return new StorageError('NO_BACKUP', `${this.label} is not a backup: it lacks the header that node.backup() writes`);
   }
 
   #damaged(): StorageError {
     return new StorageError(
       'BACKUP_DAMAGED',
-      `${this.label} is damaged before byte ${this.#byteQueue.at}: a checksum is wrong; copy it again, or use another`,
+      `${this.label} is damaged before byte ${this.#byteQueue.at}: checksum mismatch. Copy it again, or use another backup`,
     );
   }
 }

@@ -47,7 +47,7 @@ export const readData = async (copy: DataCopy, ...parts: readonly Part[]): Promi
   const salvagedOf = (part: GroupLike<unknown>) => {
     const { name } = groupOf(part);
     const salvaged = gathered.groups.get(name);
-    if (salvaged === undefined) throw new ConfigurationError('UNKNOWN_GROUP', `group ${name} was not given when the data were read`);
+    if (salvaged === undefined) throw new ConfigurationError('UNKNOWN_GROUP', `group ${name} was not given when the data was read`);
     return salvaged;
   };
   const { groups: _, ...origin } = gathered;

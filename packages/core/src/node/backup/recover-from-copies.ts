@@ -61,7 +61,7 @@ export const recoverFromCopies = async (
     if (data.cluster !== cluster)
       throw new StorageError(
         'FOREIGN_STORAGE',
-        `${copies[0]?.label} holds data of cluster "${cluster}", and ${label} of cluster "${data.cluster}"; give copies of one cluster`,
+        `${copies[0]?.label} holds data of cluster "${cluster}", and ${label} of cluster "${data.cluster}". Use copies from a single cluster`,
       );
     const founding = storedBootstrapSet(data);
     if (known !== undefined && founding !== undefined && !isSameCluster(known.founding, founding))
@@ -74,7 +74,7 @@ export const recoverFromCopies = async (
     salvages ??= await salvagesOf(scope, identityOf(data, label), groups, purpose);
     for (const each of waiting.splice(0)) addTo(salvages, each);
   }
-  if (salvages === undefined || cluster === undefined) throw new ConfigurationError('MISSING_PART', 'no copy of any data was given');
+  if (salvages === undefined || cluster === undefined) throw new ConfigurationError('MISSING_PART', 'no backup or data copy was given');
   const identity = known && formatClusterId(known.founding);
   return {
     cluster,
@@ -87,7 +87,7 @@ export const recoverFromCopies = async (
 const twoClusters = (cluster: string, one: string, another: string): StorageError =>
   new StorageError(
     'FOREIGN_STORAGE',
-    `${one} and ${another} hold data of different clusters, though both are named "${cluster}"; give copies of one cluster`,
+    `${one} and ${another} hold data of different clusters, though both are named "${cluster}". Use copies from a single cluster`,
   );
 
 interface LabelledCopy {
@@ -101,7 +101,7 @@ const addTo = (salvages: ReadonlyMap<string, Salvage>, { label, data }: Labelled
     if (!salvages.has(group))
       throw new ConfigurationError(
         'UNKNOWN_GROUP',
-        `${label} holds group ${JSON.stringify(group)} too, which was not given; given are ${[...salvages.keys()].join(', ')}`,
+        `${label} holds group ${JSON.stringify(group)} too, which was not given; the given groups are ${[...salvages.keys()].join(', ')}`,
       );
   for (const [group, salvage] of salvages) {
     const { node, generation, isBackup = false } = data;
@@ -134,7 +134,7 @@ const salvagesOf = async (
       if (salvage !== undefined) return [group.name, salvage];
       throw new ConfigurationError(
         'NO_SALVAGE',
-        `group ${group.name} is of ${protocol.name}, which cannot be put together from copies; only replicated logs can`,
+        `group ${group.name} uses ${protocol.name}, which cannot be recovered from copies; only replicated logs can`,
       );
     }),
   );

@@ -22,6 +22,6 @@ export const refuseHalfRestored = (node: string, recovered: Recovered): void => 
   if (isHalfRestored(recovered))
     throw new StorageError(
       'HALF_RESTORED',
-      `the data of node ${node} are incomplete, since their restore was interrupted; restore them again, from the same copies`,
+      `the data of node ${node} is incomplete, because its restore was interrupted. Restore it again from the same copies`,
     );
 };

@@ -82,7 +82,7 @@ const restore = async (
     ...origin,
     groups: new Map([...gathered.groups].map(([group, salvaged]) => [group, extractOf(salvaged)])),
   };
-  if (!(await confirm(found))) throw new ConfigurationError('NOT_CONFIRMED', 'what was found is not wanted; nothing was written');
+  if (!(await confirm(found))) throw new ConfigurationError('NOT_CONFIRMED', 'the restore was not confirmed. Nothing was written');
   const target = new Scope(scope);
   await runAsync(loadParts(target, 'the storage', [storagePart]));
   const storage = await runAsync(resolve(target.container, STORAGE));
@@ -99,7 +99,7 @@ const checkpointsOf = (groups: ReadonlyMap<string, Salvaged>, plays: (role: stri
       if (!plays(role))
         throw new ConfigurationError(
           'MISSING_ROLE',
-          `node ${self} does not play the role ${role}, for which group ${group} has data; restore a node that plays it`,
+          `node ${self} does not have the role ${role}, for which group ${group} has data. Restore a node that has this role`,
         );
       checkpoints.set(`${group}/${role}`, state);
     }
@@ -114,7 +114,7 @@ const write = async (
 ): Promise<void> => {
   try {
     const recovered = await done(storage.open({ node, cluster, newGeneration: randomHex(systemRandom(), 16) }));
-    if (recovered === undefined) throw new StorageError('STORAGE_FAILED', 'the storage opened without telling what it holds');
+    if (recovered === undefined) throw new StorageError('STORAGE_FAILED', 'the storage opened without returning its recovered data');
     refuseOtherData(recovered, node, checkpoints);
     // Write the marker first, so that no node starts on this data until the restore is marked as complete.
     await done(storage.append([{ role: RESTORE_ROLE, bytes: IN_PROGRESS }]));
@@ -135,13 +135,13 @@ const refuseOtherData = (recovered: Recovered, node: string, checkpoints: Checkp
   const isNew = position === 0 && roles.size === 0;
   const isOurs = isHalfRestored(recovered) && [...roles.keys()].every((role) => role === RESTORE_ROLE || checkpoints.has(role));
   if (!isNew && !isOurs)
-    throw new StorageError('NOT_EMPTY', `there are data of node ${node} already in the storage; restore into an empty one`);
+    throw new StorageError('NOT_EMPTY', `the storage already contains data of node ${node}. Restore into an empty storage`);
 };
 
 const sameName = (name: string, label: string): ConfigurationError =>
   new ConfigurationError(
     'SAME_CLUSTER',
-    `${label} holds data of cluster "${name}", which is the name of the new cluster too; give the new one another name, so that no node on old data ever talks with it`,
+    `${label} holds data of cluster "${name}", which is also the name of the new cluster. To keep nodes with old data from connecting to it, give the new one another name`,
   );
 
 const extractOf = ({ next, time, unproven, missing, leftOut, isQuorum, onlyUntilBackup = false }: Extract): Extract => ({

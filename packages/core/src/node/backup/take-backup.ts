@@ -55,6 +55,6 @@ const noBackup = (fixed: readonly BackupSource[], all: readonly BackupSource[]):
   const named = fixed.map(({ name, protocol }) => `${name} (${protocol.name})`).join(', ');
   return new ConfigurationError(
     'NO_BACKUP_OF_GROUP',
-    `no backup can be made of ${named} while the node runs: only replicated logs can give their state. ${others.length > 0 ? `Name the other groups, ${others.join(', ')}; and for these stop` : 'Stop'} all nodes, and copy their directories`,
+    `cannot back up ${named} while the node is running: only replicated logs support online backups. ${others.length > 0 ? `Back up the other groups by name (${others.join(', ')}). For the rest, stop` : 'Stop'} all nodes, and copy their directories`,
   );
 };

@@ -37,7 +37,7 @@ export const lastDirectoryRecord = (recovered: RecoveredRole | undefined): Direc
   if (reader.u8() !== FORMAT)
     throw new StorageError(
       'UNKNOWN_FORMAT',
-      'what this node keeps of other nodes was written by a newer version of Synod: install that version on this node, or a later one; its data are as they were',
+      "this node's stored peer directory was written by a newer version of Synod. Install that version or a later one on this node. The data is unchanged",
     );
   const state = kept.read(reader);
   return reader.remaining > 0 ? { ...state, advertised: advertisedField.read(reader) } : state;

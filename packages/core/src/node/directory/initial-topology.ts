@@ -72,11 +72,11 @@ const refuseNamesake = (identity: NodeIdentity, nodes: readonly { readonly node:
   if (nodes.some(({ node }) => node === self))
     throw new SynodError(
       'CANNOT_JOIN',
-      `node ${self} was given no storage, so it is a client, but the cluster has a node of that name: give the client another one, or, if it is that node, its storage`,
+      `node ${self} was given no storage, so it is a client, but the cluster has a node of that name. Rename the client or, if it is that node, give it its storage`,
     );
 };
 
 const isSameNames = (a: readonly string[], b: readonly string[]): boolean => a.length === b.length && a.every((node) => b.includes(node));
 
 const otherTopology = (self: string, kept: Topology, given: Topology): string =>
-  `node ${self} goes by its data, which say that the cluster began with ${kept.nodes.join(', ')}; "cluster" says ${given.nodes.join(', ')}, and is not used. To add or remove nodes, call node.members.change, or "synod members" at a terminal; in the program, "join" can take the place of "cluster"`;
+  `node ${self} uses the initial members stored in its data, ${kept.nodes.join(', ')}, and ignores "cluster", which lists ${given.nodes.join(', ')}. To add or remove nodes, call node.members.change or run "synod members". In the program, "join" can replace "cluster"`;

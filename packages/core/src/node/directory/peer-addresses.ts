@@ -130,7 +130,7 @@ export class PeerAddresses {
     if (this.#warned || this.#given.has(node) || !this.groups.has(node)) return;
     this.#warned = true;
     this.context.logger.warn(
-      `node ${node} has told nobody where others reach it, so this node can only answer it: tell its transport the host name of its machine, or run a version of Synod on it that tells addresses`,
+      `node ${node} has not advertised an address, so this node can only reply to it. Configure its transport with the host name of its machine, or run a version of Synod on it that advertises addresses`,
     );
   }
 }

@@ -80,17 +80,16 @@ export class CertificateMonitor {
 
   /** Returns the status warning for a failed certificate reload. The transport already reported the failure when it happened. */
   #wordsForFormer({ until }: Certificate, why: string): string {
-    const end = `${until <= this.clock.now() ? 'ran out' : 'run out'} on ${dateOf(until)}`;
-    return `node ${this.node} cannot use its new certificates: ${why}. It goes on with the former ones, which ${end}, and would not start again with these`;
+    const end = `${until <= this.clock.now() ? 'expired' : 'expire'} on ${dateOf(until)}`;
+    return `node ${this.node} cannot use its new certificates: ${why}. It keeps using the previous ones, which ${end}, and would fail to restart with the new ones`;
   }
 
   #wordsFor({ name, from, until }: Certificate, state: Exclude<ValidityState, 'right'>): string {
     const which = `node ${this.node} has a certificate, ${name}, that`;
-    if (state === 'not yet')
-      return `${which} is valid from ${dateOf(from)} on, and not before: no connection comes about with it. See whether the clock of this machine is right`;
-    const then = 'no new connection comes about with it, and each that breaks stays broken';
-    if (state === 'over') return `${which} ran out on ${dateOf(until)}: ${then}. Give it a new one`;
-    return `${which} runs out in ${timeText(until - this.clock.now())}, on ${dateOf(until)}: from then on ${then}. Give it a new one before`;
+    if (state === 'not yet') return `${which} is not valid until ${dateOf(from)}, so TLS connections will fail. Check this machine's clock`;
+    const then = 'new TLS connections fail, and dropped connections cannot be reopened';
+    if (state === 'over') return `${which} expired on ${dateOf(until)}: ${then}. Renew it`;
+    return `${which} expires in ${timeText(until - this.clock.now())}, on ${dateOf(until)}: from then on ${then}. Renew it before then`;
   }
 }
 

@@ -16,13 +16,13 @@ export interface Reader {
  * `CHANGED_PROTOCOL`.
  */
 export const explainRecoveryError = (error: Error, { node, group, protocol }: Reader): Error => {
-  const way = `If the group had another protocol before, give that back: the data are as they were. ${HOW_TO_CHANGE}`;
+  const way = `If the group used another protocol before, switch back to it: the data is unchanged. ${HOW_TO_CHANGE}`;
   if (error instanceof StorageError && error.code === 'UNKNOWN_FORMAT')
     return new StorageError(error.code, `${error.message}. ${way}`, { cause: error });
   const cause = error instanceof ActorError ? error.cause : error;
   if (!(cause instanceof MalformedError)) return error;
-  const what = `${protocol} cannot read the data that node ${node} has of group ${group} (${cause.message})`;
+  const what = `${protocol} cannot read the data that node ${node} has for group ${group} (${cause.message})`;
   return new ConfigurationError('CHANGED_PROTOCOL', `${what}. ${way}`, { cause });
 };
 
-const HOW_TO_CHANGE = 'To change it, add a group with the new protocol, and take the state over (docs/change-a-deployment.md)';
+const HOW_TO_CHANGE = 'To change it, add a group with the new protocol, and migrate the state (docs/change-a-deployment.md)';

@@ -26,6 +26,6 @@ export const refuseEncrypted = (node: string, { roles }: Pick<Recovered, 'roles'
   if (key === undefined) return;
   throw new StorageError(
     'ENCRYPTED',
-    `the data of node ${node} are encrypted by key ${key}, and this program does not decrypt them: give it encrypted(storage, keys) instead of the storage alone, or decryptedCopy(copy, keys) to read a copy (@synod/encryption). Nothing was changed`,
+    `the data of node ${node} is encrypted by key ${key}, but this program does not decrypt it. Use encrypted(storage, keys) instead of the storage alone, or decryptedCopy(copy, keys) to read a copy (@synod/encryption). Nothing was changed`,
   );
 };

@@ -47,11 +47,11 @@ const named = (name: string, { group }: WiredGroup, groups: readonly WiredGroup[
   };
   const log = groups.find((other) => other.group.name === name);
   if (log === undefined) return refuse(`but this node has no such group; it has ${groups.map((other) => other.group.name).join(', ')}`);
-  if (log.protocol.changesMembers !== 'by call') return refuse('which does not decide on its members; name a group of multiPaxos()');
+  if (log.protocol.changesMembers !== 'by call') return refuse('which does not manage its own membership. Name a multiPaxos() group');
   const apart = missing(identity);
   if (apart.length > 0)
     return refuse(
-      `but ${apart.join(', ')} can lead that group and ${apart.length === 1 ? 'plays' : 'play'} no proposer; add the role "proposer"`,
+      `but ${apart.join(', ')} can lead that group and ${apart.length === 1 ? 'has' : 'have'} no proposer role. Add the role "proposer"`,
     );
   return log;
 };

@@ -68,7 +68,7 @@ const renamed = (added: readonly ResolvedGroup[], left: readonly string[]): read
   added.length === 0 || left.length === 0
     ? []
     : [
-        `this node has data of ${listed(left)}, which its program does not have, and none of ${listed(added.map(({ group }) => group.name))}, which begins empty. If that is the same group with another name, give it its old name back: the data are still there`,
+        `this node has data of ${listed(left)}, which its program does not have, and none of ${listed(added.map(({ group }) => group.name))}, which starts empty. If the group was renamed, restore its old name: the data is still there`,
       ];
 
 /** Returns a warning if a new group's initial acceptors include removed nodes, for which it would wait forever. */
@@ -78,7 +78,7 @@ const cannotBegin = ({ group: { name }, topology }: ResolvedGroup, changed: read
   const gone = first.filter((node) => !members.includes(node));
   if (changed.length === 0 || gone.length === 0) return [];
   return [
-    `group ${name} is new here, and begins with ${first.join(', ')}, of which the cluster has ${gone.join(', ')} no more. If no node has the group yet, say with which nodes it begins, by a part of it: beginsWith(${JSON.stringify(members)})`,
+    `group ${name} is new on this node and has the initial members ${first.join(', ')}, but the cluster no longer has ${gone.join(', ')}. If no node has the group yet, set its initial members by adding this part to it: beginsWith(${JSON.stringify(members)})`,
   ];
 };
 

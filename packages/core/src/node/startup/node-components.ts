@@ -55,7 +55,7 @@ export class NodeComponents {
     if (threads !== undefined && threads.decorates !== true && container.isBound(ACTOR_DECORATOR))
       throw new ConfigurationError(
         'OVERLAPPING_PARTS',
-        'decorate(…) among the parts of the node does not reach the actors in its threads; give it to the groups, as a part of each',
+        'decorate(…) as a part of the node does not apply to actors in worker threads. Pass it to each group instead',
       );
     this.threads = threads;
   }

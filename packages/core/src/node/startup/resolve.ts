@@ -9,7 +9,7 @@ const unresolvable = (subject: string, thrown: unknown): Error => {
   const cause = errorFrom(thrown);
   if (cause instanceof SynodError) return cause;
   const remedy = /asynchronous/i.test(cause.message) ? '. Async bindings need startNode, and inSingletonScope()' : '';
-  return new ConfigurationError('MISSING_PART', `${subject} cannot be put together: ${cause.message}${remedy}`, { cause });
+  return new ConfigurationError('MISSING_PART', `${subject} cannot be resolved: ${cause.message}${remedy}`, { cause });
 };
 
 /** Runs steps that resolve `subject`, and converts their errors to `ConfigurationError`. */
@@ -81,6 +81,6 @@ export function* one<T>(container: Container, token: ServiceIdentifier<T>, owner
       () => getEagerly<T[]>(container, { serviceIdentifier: token, isMultiple: true }),
     ),
   );
-  if (all.length > 1) throw new ConfigurationError('OVERLAPPING_PARTS', `${owner} has more than one ${what}; leave all but one out`);
+  if (all.length > 1) throw new ConfigurationError('OVERLAPPING_PARTS', `${owner} has more than one ${what}. Keep only one`);
   return all[0] as T;
 }
