@@ -22,7 +22,7 @@ test('short files are read, too, and an empty one', () => {
 
 test('a file that is no text of these is refused, and not misread', () => {
   expect(() => textOfFile(Buffer.from('Käse', 'latin1'))).toThrow(
-    expect.objectContaining({ code: 'NOT_TEXT', message: 'it is no text in UTF-8; save it as UTF-8' }),
+    expect.objectContaining({ code: 'NOT_TEXT', message: 'it is not valid UTF-8 text. Save it as UTF-8' }),
   );
 });
 

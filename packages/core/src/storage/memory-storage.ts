@@ -24,13 +24,13 @@ export class MemoryStorage implements Storage {
 
   open(identity: StorageIdentity): Observable<Recovered> {
     return defer(() => {
-      if (this.#open) throw new StorageError('STORAGE_LOCKED', 'this memory storage is open already; give every node its own');
+      if (this.#open) throw new StorageError('STORAGE_LOCKED', 'this memory storage is already open. Give every node its own');
       this.#identity ??= identity;
       const { node, cluster, newGeneration: generation } = this.#identity;
       if (node !== identity.node || cluster !== identity.cluster)
         throw new StorageError(
           'FOREIGN_STORAGE',
-          `this memory storage holds the data of node "${node}" of cluster "${cluster}", and was given to node "${identity.node}" of cluster "${identity.cluster}"; give each node a new MemoryStorage(), and the same one again in its next life`,
+          `this memory storage holds the data of node "${node}" of cluster "${cluster}", but was given to node "${identity.node}" of cluster "${identity.cluster}". Give each node its own MemoryStorage(), and reuse it when that node restarts`,
         );
       this.#open = true;
       this.#failure = undefined;
@@ -76,7 +76,7 @@ export class MemoryStorage implements Storage {
   }
 
   #obstacle(): Error | undefined {
-    if (!this.#open) return new StorageError('STORAGE_NOT_OPEN', 'this memory storage is not open; wait for open to complete first');
+    if (!this.#open) return new StorageError('STORAGE_NOT_OPEN', 'this memory storage is not open. Wait for open to complete first');
     return this.#failure;
   }
 

@@ -9,7 +9,7 @@ export const textOfFile = (bytes: Uint8Array): string => {
   try {
     return new TextDecoder(encoding, { fatal: true }).decode(bytes);
   } catch (cause) {
-    throw new SynodError('NOT_TEXT', `it is no text in ${encoding.toUpperCase()}; save it as UTF-8`, { cause });
+    throw new SynodError('NOT_TEXT', `it is not valid ${encoding.toUpperCase()} text. Save it as UTF-8`, { cause });
   }
 };
 

@@ -46,5 +46,5 @@ export const numbersOf = (groups: readonly GroupVersions[]): ReadonlyMap<string,
 const sameNumber = (one: string, another: string): ConfigurationError =>
   new ConfigurationError(
     'SAME_GROUP_NUMBER',
-    `the names of groups ${JSON.stringify(one)} and ${JSON.stringify(another)} give the same number, by which nodes tell groups apart, so each would get messages of the other; give another name to the one that has no data yet, or to the whole if it is partitioned`,
+    `the names of groups ${JSON.stringify(one)} and ${JSON.stringify(another)} hash to the same group number, so each would receive the messages of the other. Rename the group that has no data yet or, if it is a partition, the whole partitioned group`,
   );

@@ -17,7 +17,7 @@ export class MemoryNetwork {
 
   join(at: string, transport: MemoryTransport): void {
     if (this.#nodes.has(at))
-      throw new ConfigurationError('DUPLICATE_NODE', `a node ${JSON.stringify(at)} is on this memory network already; stop it first`);
+      throw new ConfigurationError('DUPLICATE_NODE', `a node ${JSON.stringify(at)} is already on this memory network. Stop it first`);
     this.#nodes.set(at, transport);
   }
 
@@ -126,7 +126,7 @@ export class MemoryTransport implements Transport {
   whoIs(at: string): Observable<string> {
     return defer(() => {
       const found = this.network.find(checked(at));
-      if (this.#state !== 'running') throw new StoppedError('NOT_RUNNING', 'this transport asks nobody: it is not started, or stopped');
+      if (this.#state !== 'running') throw new StoppedError('NOT_RUNNING', 'this transport cannot look up an address: it is not running');
       return found === undefined ? throwError(() => nobodyAnswers(at, 'no node of this process has that name; start it')) : of(found.self);
     });
   }
