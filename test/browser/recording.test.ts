@@ -54,7 +54,7 @@ const drop = async (page: Page, name: string, bytes: Buffer): Promise<void> => {
 test('a history that failed is dropped on the page, and shows there what went wrong', async () => {
   const { page, problems } = await open();
   await drop(page, 'playground.json.gz', recorded());
-  await page.getByText(/^DurableReply does not hold: \w told of a vote in slot/).waitFor();
+  await page.getByText(/^DurableReply does not hold: \w reported a vote in slot/).waitFor();
   await page.getByText('What must hold: What an acceptor has told others, its disk knows').waitFor();
   // A little before: what it voted for is still there. In the end it is not.
   expect(await page.locator('.node.about').textContent()).not.toContain('✗');

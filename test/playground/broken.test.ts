@@ -20,7 +20,7 @@ const OFFENCES: Readonly<Record<string, string>> = {
   quorum: 'the rule "a majority has promised"',
   value: 'the rule "P2c',
   promises: 'the rule "P1a',
-  disk: 'told of a vote in slot 0 at ballot 1.a, and its next life begins without it',
+  disk: 'reported a vote in slot 0 at ballot 1.a, but restarted without it',
 };
 
 test.each(MISSING_RULES)(

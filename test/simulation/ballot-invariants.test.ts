@@ -41,7 +41,7 @@ describe('BallotUnique', () => {
     promise('b', '1.a');
     restart('a');
     stand('a', '1.a');
-    expect(violations).toEqual(['a stands with ballot 1.a, of which acceptors have heard before']);
+    expect(violations).toEqual(['a campaigns with ballot 1.a, which acceptors have already seen']);
   });
 
   test('is violated by a ballot of another owner, and by proposals at one that this life did not stand with', () => {
@@ -51,8 +51,8 @@ describe('BallotUnique', () => {
     restart('b');
     propose('b', '4.b', 0, 'x');
     expect(violations).toEqual([
-      'a stands with ballot 3.b, which it does not own',
-      'b proposes at ballot 4.b, which this life of it did not stand with',
+      'a campaigns with ballot 3.b, which it does not own',
+      'b proposes at ballot 4.b, with which it has not campaigned since it started',
     ]);
   });
 });
@@ -87,7 +87,7 @@ describe('PromiseMonotone', () => {
     expect(violations).toEqual([]);
     restart('a', promiseOf('4.b'));
     promise('a', '6.b');
-    expect(violations).toEqual(['a told of ballot 5.c, and begins again having promised 4.b; yet it promises at 6.b']);
+    expect(violations).toEqual(['a reported ballot 5.c, but restarted having promised 4.b; yet it promises at 6.b']);
   });
 
   test('is violated by a promise of a node whose disk was lost, but not if nobody had ever heard of it', () => {
@@ -99,7 +99,7 @@ describe('PromiseMonotone', () => {
     restart('b');
     promise('b', '1.b');
     promise('a', '7.b');
-    expect(violations).toEqual(['a promises 7.b, though its disk was lost after it had told of 4.b']);
+    expect(violations).toEqual(['a promises 7.b, though its disk was lost after it had reported 4.b']);
   });
 
   test('is violated by a promise of a node whose disk was lost while what it had told was on its way', () => {
@@ -109,7 +109,7 @@ describe('PromiseMonotone', () => {
     promised('a', '4.b');
     restart('a');
     promise('a', '7.b');
-    expect(violations).toEqual(['a promises 7.b, though its disk was lost after it had told of 4.b']);
+    expect(violations).toEqual(['a promises 7.b, though its disk was lost after it had reported 4.b']);
   });
 });
 
@@ -133,7 +133,7 @@ describe('VoteGuard', () => {
     wipe('a');
     restart('a');
     vote('a', '2.b', 0, 'y');
-    expect(violations).toEqual(['a votes at 2.b, though its disk was lost after it had told of 1.a']);
+    expect(violations).toEqual(['a votes at 2.b, though its disk was lost after it had reported 1.a']);
   });
 });
 
@@ -222,7 +222,7 @@ describe('DurableReply', () => {
     truncate('a', 1);
     restart('a', voteOf('2.b', 1, 'y'));
     vote('a', '2.b', 2, 'z');
-    expect(violations).toEqual(['a told of a vote in slot 0 at ballot 2.b, and its next life begins without it; yet it votes at 2.b']);
+    expect(violations).toEqual(['a reported a vote in slot 0 at ballot 2.b, but restarted without it; yet it votes at 2.b']);
   });
 
   test('is violated by a life that takes part and began without a promise that was heard, and not by one that was never told', () => {
@@ -240,8 +240,8 @@ describe('DurableReply', () => {
     restart('a');
     converge();
     expect(violations).toEqual([
-      'a told of ballot 2.b, and its next life begins with 1.c; yet it promises at 3.b',
-      'a told of ballot 2.b, and its next life begins with ⊥; yet it takes part',
+      'a reported ballot 2.b, but restarted with 1.c; yet it promises at 3.b',
+      'a reported ballot 2.b, but restarted with ⊥; yet it takes part',
     ]);
   });
 
@@ -250,7 +250,7 @@ describe('DurableReply', () => {
     votes('a', '2.b', 7, 'x');
     restart('a', promiseOf('3.c'));
     vote('a', '3.c', 8, 'x');
-    expect(violations).toEqual(['a told of a vote in slot 7 at ballot 2.b, and its next life begins without it; yet it votes at 3.c']);
+    expect(violations).toEqual(['a reported a vote in slot 7 at ballot 2.b, but restarted without it; yet it votes at 3.c']);
   });
 
   test('is violated by telling of a promise that was never made, or of a vote that was never cast, or at another ballot', () => {
@@ -260,9 +260,9 @@ describe('DurableReply', () => {
     accepted('b', '2.b', 0, 2);
     accepted('b', '1.b', 0);
     expect(violations).toEqual([
-      'a told of ballot 1.b, and never promised more than ⊥',
-      'b told of a vote in slot 1 at ballot 2.b that it never cast',
-      'b told of a vote in slot 0 at ballot 1.b that it never cast',
+      'a reported ballot 1.b, but never promised more than ⊥',
+      'b reported a vote in slot 1 at ballot 2.b that it never cast',
+      'b reported a vote in slot 0 at ballot 1.b that it never cast',
     ]);
   });
 

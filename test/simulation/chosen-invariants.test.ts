@@ -158,7 +158,7 @@ describe('Agreement', () => {
     choose('a', '1.a', 4, 'x');
     apply('b', 4, 'y');
     const [x, y] = [120, 121].map((seq) => `batch ${seq} of session 1 at log time 1`);
-    expect(violations).toEqual([`slot 4: a took for chosen ${x}, b executed ${y}`]);
+    expect(violations).toEqual([`slot 4: a considered chosen ${x}, b executed ${y}`]);
   });
 });
 

@@ -211,7 +211,7 @@ describe('NoLateEffect', () => {
   });
 
   test('is violated by a command that takes effect after one that was called long after its client gave up', () => {
-    expect(late(7100, '1.a')).toEqual(['a executed x, whose client was told "unknown" at 2000 ms, after y, which was called at 7100 ms']);
+    expect(late(7100, '1.a')).toEqual(['a executed x, whose client received "unknown" at 2000 ms, after y, which was called at 7100 ms']);
   });
 
   test('is violated by a command that takes effect after somebody has read that it did not', () => {
@@ -221,7 +221,7 @@ describe('NoLateEffect', () => {
     observer.answered?.(operation('r', { op: 'length', invokedAt: 7100, outcome: 'done', result: 0 }));
     execute(machine('a'), 0, ['x']);
     observer.traced?.('a', { event: 'apply', slot: 0, entry: { firstBallot: '1.a' } });
-    expect(violations).toEqual(['a executed x, whose client was told "unknown" at 2000 ms, after r, which was called at 7100 ms']);
+    expect(violations).toEqual(['a executed x, whose client received "unknown" at 2000 ms, after r, which was called at 7100 ms']);
   });
 
   test('says nothing of logs in which commands have no last moment', () => {
@@ -247,7 +247,7 @@ describe('Linearizable', () => {
     observer.answered?.(operation('x', { outcome: 'done', result: 0 }));
     observer.invoked?.(operation('r'));
     observer.answered?.(operation('r', { op: 'length', outcome: 'done', result: 0 }));
-    expect(violations).toEqual(['r came after x was answered, but stands before it (at 0, not above 1)']);
+    expect(violations).toEqual(['r started after x was answered, but is ordered before it (at 0, not above 1)']);
   });
 
   test('is violated by an append that takes a place before one that was read', () => {
@@ -268,6 +268,6 @@ describe('BoundedQueues', () => {
     const { violations, observer } = watch(boundedQueues(10));
     observer.sampled?.('a', { queue: 10, groups: {} });
     observer.sampled?.('b', { queue: 11, groups: {} });
-    expect(violations).toEqual(['at b 11 messages wait; 10 may']);
+    expect(violations).toEqual(['11 messages are queued at b; the limit is 10']);
   });
 });

@@ -129,7 +129,7 @@ describe('a budget', () => {
       steps: 1000,
       key: 'x',
       explanation: expect.stringMatching(
-        /^undecided \(key "x"\): .* 11 operations \(10 with unknown outcome\).* in 1000 steps; allow more/,
+        /^undecided \(key "x"\): .* 11 operations \(10 with unknown outcome\).* within 1000 steps, .* Allow more/,
       ),
     });
   });

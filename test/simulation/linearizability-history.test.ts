@@ -27,7 +27,7 @@ describe('lines', () => {
   });
 
   test.each([
-    ['{"client":', 'is no JSON: found {"client":'],
+    ['{"client":', 'is not valid JSON: found {"client":'],
     ['7', 'found 7'],
     ['[]', 'found []'],
     ['null', 'found null'],

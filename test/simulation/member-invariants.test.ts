@@ -56,7 +56,7 @@ describe('where members change', () => {
     trace('b', { event: 'promise', ballot: of(1, 'a') });
     expect(violations).toEqual([]);
     trace('b', { event: 'vote', ballot: of(1, 'a'), first: 1, entries: [] });
-    expect(violations).toEqual(['b votes at 1:1.a, whose members it is none of with data b#1']);
+    expect(violations).toEqual(['b votes at 1:1.a, but is not a member of that era with generation b#1']);
     boot('b', 'b#2');
     trace('b', { event: 'vote', ballot: of(1, 'a'), first: 1, entries: [] });
     expect(violations).toHaveLength(1);
@@ -91,7 +91,7 @@ describe('where members change', () => {
     expect(settle(5, 6, ['a', 'c'], 'c')).toEqual([]);
     expect(settle(4, 6, ['a', 'c'])).toEqual(['a proposes that era 1 is settled, with floor 4, where it has no barrier']);
     expect(settle(5, 5, ['a', 'c'])).toEqual(['a proposes that era 1 is settled, with floor 5, and its barrier there is not chosen']);
-    expect(settle(5, 6, ['a'])).toEqual([expect.stringContaining('only a of a, b, c hold all below that; 2 must')]);
+    expect(settle(5, 6, ['a'])).toEqual([expect.stringContaining('only a of a, b, c hold everything below it; 2 are required')]);
   });
 
   test('FloorKept: a later ballot begins at the floor or above', () => {
@@ -151,7 +151,7 @@ describe('where members change', () => {
     trace('c', { event: 'record', of: 'b', generation: 'b#2' });
     expect(violations).toEqual([]);
     trace('a', { event: 'record', of: 'b', generation: 'b#1' });
-    expect(violations).toEqual(['a takes machine 1 with the name b for a member, after machine 2']);
+    expect(violations).toEqual(['a treats machine 1 with the name b as a member, after machine 2']);
   });
 
   describe('NothingLost', () => {
@@ -171,7 +171,7 @@ describe('where members change', () => {
       expect(settled({ a: 5, b: 5 }).violations).toEqual([]);
       // That b held it with the data by which it is no member any more counts for nothing; that c lost its disk since is one loss.
       expect(settled({ b: 4 }).violations).toEqual([
-        'era 1 is settled with floor 5, and only c of a, b, c held all below slot 5 in snapshots; 2 must',
+        'era 1 is settled with floor 5, and only c of a, b, c held everything below slot 5 in snapshots; 2 are required',
       ]);
     });
 
@@ -181,7 +181,9 @@ describe('where members change', () => {
       boot('c', 'c#2');
       for (const node of ['a', 'c']) trace(node, { event: 'snapshotted', next: 5 });
       trace('a', { event: 'choose', ballot: of(1, 'a'), first: 9, entries: [settledEntry(1, '1.a', { era: 1, floor: 5 })] });
-      expect(violations).toEqual(['era 1 is settled with floor 5, and only a of a, b, c held all below slot 5 in snapshots; 2 must']);
+      expect(violations).toEqual([
+        'era 1 is settled with floor 5, and only a of a, b, c held everything below slot 5 in snapshots; 2 are required',
+      ]);
     });
 
     test('nothing that was chosen above the floor is left to the acceptors before', () => {
@@ -196,7 +198,7 @@ describe('where members change', () => {
       trace('a', { event: 'truncate', below: 100 });
       expect(violations).toEqual([]);
       trace('a', { event: 'truncate', below: 101 });
-      expect(violations).toEqual([expect.stringMatching(/^a has forgotten what is below slot 101, and only a of a, b, c held all/)]);
+      expect(violations).toEqual([expect.stringMatching(/^a has truncated the log below slot 101, and only a of a, b, c held everything/)]);
     });
   });
 

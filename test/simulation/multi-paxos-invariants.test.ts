@@ -29,10 +29,10 @@ describe('Validity', () => {
     const open = { ...emptyEntry(EntryType.Noop, 1), type: EntryType.Open, payload: bytes('nonce') };
     trace('a', { event: 'choose', ballot: ballot('1.a'), first: 2, entries: [noop, open] });
     expect(violations).toEqual([
-      'a took batch 120 of session 1 at log time 1 for chosen in slot 0, which nobody asked for',
-      'a took batch 121 of session 1 at log time 1 for chosen in slot 1, which nobody asked for',
-      'a took a no-op at log time 1 for chosen in slot 2, which nobody asked for',
-      'a took the opening of a session at log time 1 for chosen in slot 3, which nobody asked for',
+      'a considered batch 120 of session 1 at log time 1 chosen in slot 0, which no client requested',
+      'a considered batch 121 of session 1 at log time 1 chosen in slot 1, which no client requested',
+      'a considered a no-op at log time 1 chosen in slot 2, which no client requested',
+      'a considered the opening of a session at log time 1 chosen in slot 3, which no client requested',
     ]);
   });
 });
@@ -78,8 +78,8 @@ describe('GCSound', () => {
     wipe('b');
     truncate('c', 30);
     expect(violations).toEqual([
-      'c forgot what is below slot 40, which only 1 of a, b, c held in durable snapshots, and 2 must',
-      'c forgot what is below slot 30, and no snapshot that holds it is left',
+      'c truncated the log below slot 40, which only 1 of a, b, c held in durable snapshots; 2 are required',
+      'c truncated the log below slot 30, and no snapshot that holds it is left',
     ]);
   });
 
@@ -102,8 +102,8 @@ describe('GCSound', () => {
     snapshotted('b', 50);
     truncate('c', 40);
     expect(violations).toEqual([
-      'c forgot what is below slot 40, and no snapshot that holds it is left',
-      'c forgot what is below slot 30, and no snapshot that holds it is left',
+      'c truncated the log below slot 40, and no snapshot that holds it is left',
+      'c truncated the log below slot 30, and no snapshot that holds it is left',
     ]);
   });
 });
@@ -122,7 +122,7 @@ describe('SnapshotSound', () => {
     const { violations, trace, observer } = executed();
     observer.restored?.({ node: 'c', life: 1, ops, digest: 0 });
     trace('c', { event: 'install', next, state: { ...state, ...change } });
-    return violations.map((violation) => violation.replace(/^c goes on from a snapshot of all below slot \d, /, ''));
+    return violations.map((violation) => violation.replace(/^c resumes from a snapshot of everything below slot \d, /, ''));
   };
 
   test('holds for what the log has led to', () => {
@@ -138,7 +138,7 @@ describe('SnapshotSound', () => {
     ]);
     expect(taken({ sessions: [{ id: 1, floor: 0, results: [120] }] })).toEqual(['in which session 1 has floor 0, and not 1']);
     expect(taken({}, 2, [])).toEqual(['which has 0 commands, and not 1']);
-    expect(taken({}, 3)).toEqual(['and nobody has executed more than what is below slot 2']);
+    expect(taken({}, 3)).toEqual(['but replicas have only executed the slots below slot 2']);
   });
 });
 
@@ -163,7 +163,7 @@ describe('WindowRespected', () => {
     lead('a', '1.a', 0, 0);
     propose('a', '1.a', 4, 'x', 3);
     propose('a', '1.a', 5, 'z', 3);
-    expect(violations).toEqual(['a proposes in slot 5 for a client, but knows only what is below 3 to be chosen: the window is 2 slots']);
+    expect(violations).toEqual(['a proposes in slot 5 for a client, but knows only the slots below 3 to be chosen: the window is 2 slots']);
   });
 });
 

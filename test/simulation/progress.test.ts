@@ -40,9 +40,9 @@ describe('EventualProgress, when it does not come', () => {
   test('says that nobody leads, or more than one, and who may not vote', () => {
     const scouting = { ...machine('b', { phase: 'scouting', ballot: '9.b' }), paused: true };
     expect(describeProgress([machine('a', { phase: 'passive', formed: false }), scouting])).toEqual([
-      'nobody leads; 0 slots are known to be chosen',
+      'there is no leader; 0 slots are known to be chosen',
       'a: running, may not vote: not all acceptors have recorded its generation, knows of no leader',
-      'b: paused, stands for election (scouting)',
+      'b: paused, is campaigning (scouting)',
     ]);
     const rivals = [machine('a', { phase: 'active', ballot: '7.a' }), machine('b', { phase: 'active', ballot: '8.b' })];
     expect(describeProgress(rivals)[0]).toBe(
@@ -58,7 +58,7 @@ describe('EventualProgress, when it does not come', () => {
     const replica = (id: string, applied: number, digest: number) => ({ id, running: true, applied, stateDigest: () => digest });
     const replicas = [replica('a', 7, 1), replica('b', 7, 2), replica('c', 7, 1), replica('d', 6, 3)];
     expect(describeDifferences(replicas)).toEqual([
-      expect.stringMatching(/^all of a, c \| b have executed 7 slots, and do not hold the same state/),
+      expect.stringMatching(/^all of a, c \| b have executed 7 slots, but their states differ/),
     ]);
     expect(describeDifferences(replicas.slice(2))).toEqual([]);
   });

@@ -19,7 +19,7 @@ export const appliedTwice = (): ContainerModule =>
       if (machines === undefined)
         throw new ConfigurationError(
           'MISSING_PART',
-          'appliedTwice() needs a state machine that state(…), stateMachine(…) or replicated(…) made',
+          'appliedTwice() needs a state machine created by state(…), stateMachine(…) or replicated(…)',
         );
       const copy = machines.create();
       const apply = machine.apply.bind(machine);

@@ -53,7 +53,9 @@ export class Nemesis {
     for (const planned of plan) {
       const fault = faults.find(({ name }) => name === planned.fault);
       if (fault === undefined)
-        throw new Error(`the plan has the fault ${JSON.stringify(planned.fault)}; there are ${faults.map(({ name }) => name).join(', ')}`);
+        throw new Error(
+          `the plan has the unknown fault ${JSON.stringify(planned.fault)}; known faults are ${faults.map(({ name }) => name).join(', ')}`,
+        );
       world.scheduler.schedule(() => this.#begin(fault, planned), planned.at);
     }
   }

@@ -59,7 +59,7 @@ export class HistoryTooLong extends SynodError {
   override readonly name = 'HistoryTooLong';
 
   constructor(events: number, at: number) {
-    super('HISTORY_TOO_LONG', `given up after ${events} events, at ${at} ms; it may have gone on for ever`);
+    super('HISTORY_TOO_LONG', `aborted after ${events} events, at ${at} ms; the simulation may never terminate`);
   }
 }
 

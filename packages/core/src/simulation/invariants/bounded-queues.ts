@@ -8,7 +8,7 @@ export const boundedQueues = (most = MAX_QUEUED_MESSAGES): Invariant => ({
   name: 'BoundedQueues',
   watch: (report) => ({
     sampled: (node, { queue }) => {
-      if (queue > most) report(`at ${node} ${queue} messages wait; ${most} may`);
+      if (queue > most) report(`${queue} messages are queued at ${node}; the limit is ${most}`);
     },
   }),
 });

@@ -17,7 +17,8 @@ export const describeProgress = (machines: Iterable<Onlooked>): readonly string[
   const chosen = Math.max(0, ...seen.map(({ group }) => group?.chosen ?? 0));
   const leaders = seen.filter(({ group }) => group?.phase === 'active');
   const names = leaders.map(({ id, group }) => `${id} (ballot ${group?.ballot})`).join(' and ');
-  const leading = leaders.length === 0 ? 'nobody leads' : leaders.length === 1 ? `${names} leads` : `${names} both believe that they lead`;
+  const leading =
+    leaders.length === 0 ? 'there is no leader' : leaders.length === 1 ? `${names} leads` : `${names} both believe that they lead`;
   const hasLeaders = seen.some(({ group }) => group?.phase !== undefined) || seen.every(({ group }) => group === undefined);
   return [
     `${hasLeaders ? `${leading}; ` : ''}${chosen} slots are known to be chosen`,
@@ -43,7 +44,7 @@ const doings = ({ phase, leader, ballot, formed, admitted, noVote }: GroupStatus
       : []),
   ...(formed === true && admitted === false ? ['may not vote: no majority has recorded its start'] : []),
   ...(phase === 'active' ? [`leads ballot ${ballot}`] : []),
-  ...(phase === 'scouting' || phase === 'probing' ? [`stands for election (${phase})`] : []),
+  ...(phase === 'scouting' || phase === 'probing' ? [`is campaigning (${phase})`] : []),
   ...(phase === 'passive' ? [leader === undefined ? 'knows of no leader' : `follows ${leader} (ballot ${ballot})`] : []),
 ];
 
@@ -78,6 +79,6 @@ export const describeDifferences = (machines: Iterable<Comparable>): readonly st
     .filter(([, those]) => those.size > 1)
     .map(([applied, those]) => {
       const holders = [...those.values()].map((ids) => ids.join(', ')).join(' | ');
-      return `all of ${holders} have executed ${applied} slots, and do not hold the same state: does the state machine draw on anything but its commands and the log time?`;
+      return `all of ${holders} have executed ${applied} slots, but their states differ. Check that the state machine depends only on its commands and the log time`;
     });
 };

@@ -46,6 +46,6 @@ class LinearizableList implements Observer {
   #compare(id: string, standing: number): void {
     const floor = this.#floors.get(id);
     if (floor !== undefined && standing < floor.standing)
-      this.report(`${id} came after ${floor.by} was answered, but stands before it (at ${standing}, not above ${floor.standing})`);
+      this.report(`${id} started after ${floor.by} was answered, but is ordered before it (at ${standing}, not above ${floor.standing})`);
   }
 }

@@ -48,7 +48,7 @@ class NoLateEffect implements Observer {
     if (gaveUp !== undefined && calledAt > gaveUp.settledAt)
       this.#late.set(
         slot,
-        `${node} executed ${op}, whose client was told "unknown" at ${gaveUp.at} ms, after ${before}, which was called at ${calledAt} ms`,
+        `${node} executed ${op}, whose client received "unknown" at ${gaveUp.at} ms, after ${before}, which was called at ${calledAt} ms`,
       );
     this.#precedes(op, this.#calledAt.get(op) ?? Number.NEGATIVE_INFINITY);
   }

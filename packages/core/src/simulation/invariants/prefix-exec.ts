@@ -23,7 +23,7 @@ class PrefixExec implements Observer {
     if (ops.length < replica.done) replica.slot = -1;
     replica.done = ops.length;
     if (ops.length > this.#digests.length)
-      this.report(`${node} restored ${ops.length} commands, but nobody has executed more than ${this.#digests.length}`);
+      this.report(`${node} restored ${ops.length} commands, but no replica has executed more than ${this.#digests.length}`);
     else if (ops.length > 0) this.#compare(node, ops.length, digest);
   }
 

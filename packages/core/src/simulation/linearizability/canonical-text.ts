@@ -37,5 +37,5 @@ const sorted = (texts: string[]): string => texts.sort().join();
 const unreadable = (what: string): SynodError =>
   new SynodError(
     'NO_CANONICAL_TEXT',
-    `found ${what} where plain data is compared (text, numbers, booleans, null, arrays, plain objects, Maps, Sets): give the model a key(state), or record results as plain data`,
+    `found ${what} where plain data is compared (strings, numbers, booleans, null, arrays, plain objects, Maps, Sets). Give the model a key(state), or record results as plain data`,
   );

@@ -40,7 +40,7 @@ export const explainBlocked = <State, I extends Invocation, Result>(
 
 export const explainUndecided = (key: string | undefined, operations: readonly HistoryOperation[], steps: number): string => {
   const unknown = operations.filter(({ ret }) => ret === null).length;
-  return `undecided${ofKey(key)}: no order was found of ${operations.length} operations (${unknown} with unknown outcome), and not all were tried, in ${steps} steps; allow more steps, or judge a shorter history`;
+  return `undecided${ofKey(key)}: no valid order was found for ${operations.length} operations (${unknown} with unknown outcome) within ${steps} steps, and the search is incomplete. Allow more steps, or check a shorter history`;
 };
 
 const ofKey = (key: string | undefined): string => (key === undefined ? '' : ` (key ${JSON.stringify(key)})`);

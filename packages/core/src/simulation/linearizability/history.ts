@@ -41,7 +41,7 @@ export class HistoryError extends SynodError {
 
 const FIELDS = ['client', 'key', 'op', 'arg', 'result', 'call', 'ret', 'settledAt'] as const;
 const FORMAT_HINT =
-  'an operation is {"client": text, "key"?: text, "op": text, "arg"?: any, "result"?: any, "call": ms, "ret": ms not before call, or null if unknown, "settledAt"?: ms}';
+  'an operation is {"client": string, "key"?: string, "op": string, "arg"?: any, "result"?: any, "call": ms, "ret": ms not before call, or null if unknown, "settledAt"?: ms}';
 
 /**
  * Serializes a history as JSON lines, one operation per line, for storage or for another checker (Porcupine, Knossos). Throws
@@ -55,7 +55,7 @@ export const historyLines = (history: readonly HistoryOperation[]): string =>
       const ordered = Object.fromEntries(FIELDS.map((field) => [field, operation[field]]));
       const exact = (name: string, value: unknown): unknown => {
         if (isJson(value) || (value === undefined && name !== '')) return value;
-        throw badOperation(index, `${name} holds ${typeof value === 'object' ? 'an object that is no plain one' : String(value)}`);
+        throw badOperation(index, `${name} holds ${typeof value === 'object' ? 'a non-plain object' : String(value)}`);
       };
       return `${JSON.stringify(ordered, exact)}\n`;
     })
@@ -81,7 +81,7 @@ const parseLine = (line: string, number: number): HistoryOperation => {
   try {
     value = JSON.parse(line);
   } catch (error) {
-    throw new HistoryError('BAD_LINE', `line ${number} is no JSON: found ${shortened(line)}; ${FORMAT_HINT}`, { cause: error });
+    throw new HistoryError('BAD_LINE', `line ${number} is not valid JSON: found ${shortened(line)}; ${FORMAT_HINT}`, { cause: error });
   }
   const bad = faultOf(value);
   if (bad !== undefined) throw new HistoryError('BAD_LINE', `line ${number}: ${bad}; ${FORMAT_HINT}`);

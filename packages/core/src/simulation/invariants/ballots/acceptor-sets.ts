@@ -17,7 +17,8 @@ export class AcceptorSets {
 
   constructor(readonly quorum: QuorumSystem) {
     const { members } = quorum;
-    if (members.length > MAX_ACCEPTORS) throw new RangeError(`${members.length} acceptors; checkers of votes take up to ${MAX_ACCEPTORS}`);
+    if (members.length > MAX_ACCEPTORS)
+      throw new RangeError(`${members.length} acceptors; the vote checkers support at most ${MAX_ACCEPTORS}`);
     for (const [i, node] of members.entries()) this.#bits.set(node, 1 << i);
   }
 

@@ -58,7 +58,7 @@ class Agreement implements Observer {
       case 'choose': {
         const { first, entries } = event;
         const digests = digestsOf(entries);
-        for (const [i, entry] of entries.entries()) this.#see(first + i, entry, digests[i] as number, `${node} took for chosen`);
+        for (const [i, entry] of entries.entries()) this.#see(first + i, entry, digests[i] as number, `${node} considered chosen`);
         break;
       }
       case 'apply':

@@ -32,7 +32,7 @@ class BallotUnique implements Observer {
       case 'propose': {
         const standing = this.#standing.get(node);
         if (standing === undefined || !sameBallot(standing, event.ballot))
-          this.report(`${node} proposes at ballot ${formatBallot(event.ballot)}, which this life of it did not stand with`);
+          this.report(`${node} proposes at ballot ${formatBallot(event.ballot)}, with which it has not campaigned since it started`);
         break;
       }
       case 'promise':
@@ -43,9 +43,9 @@ class BallotUnique implements Observer {
   }
 
   #stand(node: string, ballot: Ballot): void {
-    if (ballot.node !== node) this.report(`${node} stands with ballot ${formatBallot(ballot)}, which it does not own`);
+    if (ballot.node !== node) this.report(`${node} campaigns with ballot ${formatBallot(ballot)}, which it does not own`);
     if (this.#usedBy(node).has(ballot.round))
-      this.report(`${node} stands with ballot ${formatBallot(ballot)}, of which acceptors have heard before`);
+      this.report(`${node} campaigns with ballot ${formatBallot(ballot)}, which acceptors have already seen`);
     this.#standing.set(node, ballot);
   }
 

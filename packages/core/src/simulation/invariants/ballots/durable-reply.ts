@@ -61,11 +61,11 @@ class DurableReply implements Observer {
     const said = this.#of(this.#owners.author(node, told));
     if (compareBallots(ballot, said.promised) > 0) said.promised = ballot;
     if (compareBallots(ballot, said.made) > 0)
-      this.report(`${node} told of ballot ${formatBallot(ballot)}, and never promised more than ${formatBallot(said.made)}`);
+      this.report(`${node} reported ballot ${formatBallot(ballot)}, but never promised more than ${formatBallot(said.made)}`);
     if (first === undefined || count === undefined) return;
     for (let slot = Math.max(first, said.below); slot < first + count; slot++) {
       if (slot >= this.history.below && this.history.tell(node, ballot, slot) === undefined)
-        this.report(`${node} told of a vote in slot ${slot} at ballot ${formatBallot(ballot)} that it never cast`);
+        this.report(`${node} reported a vote in slot ${slot} at ballot ${formatBallot(ballot)} that it never cast`);
       const voted = said.votes[slot];
       if (voted === undefined || compareSteps(ballot, voted) > 0) said.votes[slot] = ballot;
     }
@@ -105,10 +105,7 @@ class DurableReply implements Observer {
     const said = this.#of(owner);
     const { promised, votes, truncatedBelow } = this.evidence.began(recovered);
     if (compareBallots(promised, said.promised) < 0)
-      this.#missing.set(
-        node,
-        `${node} told of ballot ${formatBallot(said.promised)}, and its next life begins with ${formatBallot(promised)}`,
-      );
+      this.#missing.set(node, `${node} reported ballot ${formatBallot(said.promised)}, but restarted with ${formatBallot(promised)}`);
     const found = new Map<number, Step>();
     for (const { slot, ballot } of votes) found.set(slot, ballot);
     // A truncation by the previous incarnation counts only if it was recovered. Otherwise the truncated slots would look free.
@@ -116,10 +113,7 @@ class DurableReply implements Observer {
     for (let slot = said.below; slot < said.votes.length; slot++) {
       const ballot = said.votes[slot] ?? NO_BALLOT;
       if (compareSteps(found.get(slot) ?? NO_BALLOT, ballot) < 0)
-        this.#missing.set(
-          node,
-          `${node} told of a vote in slot ${slot} at ballot ${formatBallot(ballot)}, and its next life begins without it`,
-        );
+        this.#missing.set(node, `${node} reported a vote in slot ${slot} at ballot ${formatBallot(ballot)}, but restarted without it`);
     }
   }
 

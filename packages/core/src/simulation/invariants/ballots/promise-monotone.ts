@@ -29,8 +29,8 @@ export const promiseMonotone = (evidence: AcceptorEvidence, changes?: ChangingMe
           less.delete(actor.node);
           const { told, lost } = promiseTracker.of(actor.node);
           if (lost || compareBallots(memory.promised, told) >= 0) return;
-          const began = `begins again having promised ${formatBallot(memory.promised)}`;
-          less.set(actor.node, `${actor.node} told of ballot ${formatBallot(told)}, and ${began}`);
+          const began = `restarted having promised ${formatBallot(memory.promised)}`;
+          less.set(actor.node, `${actor.node} reported ballot ${formatBallot(told)}, but ${began}`);
         },
         traced: (node, traced) => {
           const { event, ballot } = traced as PromiseEvent | VoteEvent;

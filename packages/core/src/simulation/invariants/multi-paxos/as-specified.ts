@@ -334,7 +334,7 @@ class AsSpecified implements Observer {
     const effect = value.is !== 'nothing' && value.is !== 'barrier' && !late && !refused && !repeated;
     if (slot < state.executed) {
       if (this.#effects[slot] !== effect)
-        this.report(`${node} executes slot ${slot} ${effect ? 'with' : 'without'} an effect, unlike whoever came first`);
+        this.report(`${node} executes slot ${slot} ${effect ? 'with' : 'without'} an effect, unlike the first replica that executed it`);
       return;
     }
     if (!late) this.#format = Math.max(this.#format, formatOf(entry) ?? 1);

@@ -93,6 +93,6 @@ class BoundedLog implements Observer {
   }
 
   #check(node: string, what: string, found: unknown, most: number): void {
-    if (typeof found === 'number' && found > most) this.report(`at ${node} ${found} ${what}; ${most} may be`);
+    if (typeof found === 'number' && found > most) this.report(`at ${node} ${found} ${what}; the limit is ${most}`);
   }
 }

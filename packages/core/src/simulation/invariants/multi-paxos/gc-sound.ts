@@ -75,9 +75,9 @@ class GCSound implements Observer {
     const [{ learners, needed, holders }] = found as [(typeof found)[number]];
     if (!found.some(({ isEnough }) => isEnough))
       this.report(
-        `${node} forgot what is below slot ${below}, which only ${holders.length} of ${learners.join(', ')} held in durable snapshots, and ${needed} must`,
+        `${node} truncated the log below slot ${below}, which only ${holders.length} of ${learners.join(', ')} held in durable snapshots; ${needed} are required`,
       );
     else if (![...this.#held.values()].some((next) => next >= below))
-      this.report(`${node} forgot what is below slot ${below}, and no snapshot that holds it is left`);
+      this.report(`${node} truncated the log below slot ${below}, and no snapshot that holds it is left`);
   }
 }

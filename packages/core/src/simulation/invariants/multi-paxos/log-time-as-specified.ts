@@ -276,7 +276,7 @@ class LogTimes implements Observer {
     }
     const found = Math.max(least, ...by.map((at) => this.#knownOf(at).latest));
     const last = near(now.time, least, found + most);
-    const told = by.map((at) => `${at} told ${Math.round(promises?.get(at)?.log ?? 0)}`).join(', ');
+    const told = by.map((at) => `${at} reported ${Math.round(promises?.get(at)?.log ?? 0)}`).join(', ');
     this.#judge(
       node,
       'lead',

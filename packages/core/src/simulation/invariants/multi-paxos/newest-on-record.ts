@@ -31,7 +31,7 @@ export const newestOnRecord = (changes: ChangingMembers): Invariant => ({
         const machine = machines.get(of)?.indexOf(generation) ?? 0;
         const before = records.get(key) ?? 0;
         if (machine < before && !members.lists(members.newest, 'acceptor', of, generation))
-          report(`${node} takes machine ${machine + 1} with the name ${of} for a member, after machine ${before + 1}`);
+          report(`${node} treats machine ${machine + 1} with the name ${of} as a member, after machine ${before + 1}`);
         records.set(key, machine);
       },
     });

@@ -45,7 +45,7 @@ class NothingLost implements Observer {
     else if (event.event === 'truncate') {
       this.#forgotten.set(data, event.below);
       // During a reconfiguration, the next era is checked only once it is settled.
-      if (this.members.newest === this.#settled.era) this.#check(`${node} has forgotten what is below slot ${event.below}`);
+      if (this.members.newest === this.#settled.era) this.#check(`${node} has truncated the log below slot ${event.below}`);
     }
   }
 
@@ -73,7 +73,7 @@ class NothingLost implements Observer {
     const holders = learners.filter((node) => this.#most(this.#held, 'learner', node) >= begin);
     if (holders.length < needed)
       this.report(
-        `${what}, and only ${holders.join(', ') || 'nobody'} of ${learners.join(', ')} held all below slot ${begin} in snapshots; ${needed} must`,
+        `${what}, and only ${holders.join(', ') || 'none'} of ${learners.join(', ')} held everything below slot ${begin} in snapshots; ${needed} are required`,
       );
   }
 

@@ -69,6 +69,8 @@ class SettledTrue implements Observer {
     const { learners, needed } = snapshotsOf(nodesOf('acceptor'), nodesOf('learner'));
     const holders = learners.filter((learner) => (this.#held.get(this.members.present(learner)) ?? 0) >= floor);
     if (holders.length < needed)
-      this.report(`${said}, and only ${holders.join(', ') || 'nobody'} of ${learners.join(', ')} hold all below that; ${needed} must`);
+      this.report(
+        `${said}, and only ${holders.join(', ') || 'none'} of ${learners.join(', ')} hold everything below it; ${needed} are required`,
+      );
   }
 }

@@ -61,7 +61,7 @@ class SnapshotSound implements Observer {
     if (event.event === 'apply') this.#execute(node, event);
     else if ((event.event === 'install' || event.event === 'snapshotted') && event.state !== undefined) {
       const wrong = this.#wrongWith(event.next, event.state, this.#present.get(node) ?? 0);
-      if (wrong !== undefined) this.report(`${node} goes on from a snapshot of all below slot ${event.next}, ${wrong}`);
+      if (wrong !== undefined) this.report(`${node} resumes from a snapshot of everything below slot ${event.next}, ${wrong}`);
     }
   }
 
@@ -88,7 +88,7 @@ class SnapshotSound implements Observer {
 
   #wrongWith(next: number, { format, ballot = '', membership, sessions }: ReplicaMetadata, commands: number): string | undefined {
     const led = this.#led[next];
-    if (led === undefined) return `and nobody has executed more than what is below slot ${this.#led.length - 1}`;
+    if (led === undefined) return `but replicas have only executed the slots below slot ${this.#led.length - 1}`;
     if (commands !== this.#commands[next]) return `which has ${commands} commands, and not ${this.#commands[next]}`;
     const leader = ballotName(led.leader);
     if (format >= GIVEN_UP_FORMAT && ballot !== leader)

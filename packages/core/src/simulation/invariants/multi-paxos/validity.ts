@@ -38,7 +38,7 @@ class Validity implements Observer {
     } else if (event.event === 'choose') {
       for (const [i, entry] of event.entries.entries())
         if (!this.#isValid(entry))
-          this.report(`${node} took ${describeEntry(entry)} for chosen in slot ${event.first + i}, which nobody asked for`);
+          this.report(`${node} considered ${describeEntry(entry)} chosen in slot ${event.first + i}, which no client requested`);
     }
   }
 

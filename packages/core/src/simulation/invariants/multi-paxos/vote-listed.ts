@@ -20,7 +20,7 @@ export const voteListed = (changes: ChangingMembers): Invariant => ({
         const era = eraOf(ballot);
         const counts =
           members.lists(era, 'acceptor', node, data) || (event === 'promise' && members.lists(era - 1, 'acceptor', node, data));
-        if (!counts) report(`${node} ${event}s at ${formatBallot(ballot)}, whose members it is none of with data ${data}`);
+        if (!counts) report(`${node} ${event}s at ${formatBallot(ballot)}, but is not a member of that era with generation ${data}`);
       },
     });
   },

@@ -36,7 +36,7 @@ class WindowRespected implements Observer {
       const slot = first + i;
       if (slot >= found && slot >= commit + this.slots && (type === EntryType.Batch || type === EntryType.Open))
         return this.report(
-          `${node} proposes in slot ${slot} for a client, but knows only what is below ${commit} to be chosen: the window is ${this.slots} slots`,
+          `${node} proposes in slot ${slot} for a client, but knows only the slots below ${commit} to be chosen: the window is ${this.slots} slots`,
         );
     }
   }

@@ -59,7 +59,7 @@ class Lineage implements Observer {
 
   #lost(key: string, ballot: Ballot, version: number, lower: { readonly ballot: Ballot; readonly version: number }): void {
     this.report(
-      `${JSON.stringify(key)} was chosen at version ${lower.version}, ballot ${formatBallot(lower.ballot)}, and then at version ${version}, ballot ${formatBallot(ballot)}, which was not made of that`,
+      `${JSON.stringify(key)} was chosen at version ${lower.version}, ballot ${formatBallot(lower.ballot)}, and then at version ${version}, ballot ${formatBallot(ballot)}, which does not derive from it`,
     );
   }
 

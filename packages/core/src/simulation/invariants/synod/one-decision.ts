@@ -15,7 +15,7 @@ class OneDecision implements Observer {
     if (operation.outcome !== 'done') return;
     const first = (this.#first ??= operation);
     if (shown(operation) !== shown(first))
-      this.report(`${first.id} was told ${shown(first)} on ${first.node}, ${operation.id} ${shown(operation)} on ${operation.node}`);
+      this.report(`${first.id} received ${shown(first)} on ${first.node}, ${operation.id} ${shown(operation)} on ${operation.node}`);
   }
 }
 

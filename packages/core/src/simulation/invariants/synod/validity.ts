@@ -32,10 +32,10 @@ class Validity implements Observer {
 
   answered({ id, outcome, result }: Operation): void {
     const told = JSON.stringify(result);
-    if (outcome === 'done' && !this.#asked.has(told)) this.report(`${id} was told ${told}, which nobody proposed`);
+    if (outcome === 'done' && !this.#asked.has(told)) this.report(`${id} received ${told}, which no client proposed`);
   }
 
   #check(node: string, does: string, { payload }: Entry): void {
-    if (!this.#wanted.has(digestBytes(payload))) this.report(`${node} ${does} a value of ${payload.length} bytes that nobody asked for`);
+    if (!this.#wanted.has(digestBytes(payload))) this.report(`${node} ${does} a value of ${payload.length} bytes that no client requested`);
   }
 }
