@@ -11,5 +11,5 @@ const capabilitiesOf = (machine: StateMachine): readonly string[] => [
 export const checkCapabilities = (original: StateMachine, other: StateMachine, where: string): void => {
   const kept = capabilitiesOf(other);
   const lost = capabilitiesOf(original).filter((name) => !kept.includes(name));
-  check(lost.length === 0, () => `a machine has the same optional members ${where}: it lacks ${lost.join(', ')}`);
+  check(lost.length === 0, () => `a machine must have the same optional members ${where}: it lacks ${lost.join(', ')}`);
 };

@@ -61,7 +61,7 @@ class Node<Command, Result, Query, Answer> {
       this.results[this.next] = results;
       check(
         before === undefined || before === results,
-        () => `a command that comes again after a start has the result that it had: slot ${this.next} had ${before}, and has ${results}`,
+        () => `a command that is replayed after a restart must return the same result: slot ${this.next} had ${before}, and has ${results}`,
       );
       const digest = this.#machine.digest?.() ?? '';
       const known = this.digests[this.next] || digest;
@@ -69,7 +69,7 @@ class Node<Command, Result, Query, Answer> {
       check(
         digest === '' || digest === known,
         () =>
-          `a digest is that of the state after the last slot that has come, or empty: after slot ${this.next} it was ${known}, and is ${digest}`,
+          `a digest must be empty or describe the state after the last applied slot: after slot ${this.next} it was ${known}, and is ${digest}`,
       );
     }
   }
@@ -150,12 +150,18 @@ export const stateMachineSuite = <Command, Result, Query, Answer>(
       const another = other.results[slot] ?? result;
       check(
         (result ?? another) === another,
-        () => `a command has the same result at all nodes: in slot ${slot} it had ${result} at one, and ${another} at another`,
+        () => `a command must have the same result at all nodes: in slot ${slot} it had ${result} at one, and ${another} at another`,
       );
     }
     const [digest, there] = [one, other].map((node) => node.digests.at(-1));
-    check(!digest || !there || digest === there, () => `two nodes with the same log have the same digest ${when}: ${digest}, and ${there}`);
-    check(first === second, () => `two nodes with the same log have the same state ${when}: one answers ${first}, the other ${second}`);
+    check(
+      !digest || !there || digest === there,
+      () => `two nodes with the same log must have the same digest ${when}: ${digest}, and ${there}`,
+    );
+    check(
+      first === second,
+      () => `two nodes with the same log must have the same state ${when}: one answers ${first}, the other ${second}`,
+    );
   };
 
   runner.describe(`the state machine ${subject.name}`, () => {
@@ -225,7 +231,7 @@ export const stateMachineSuite = <Command, Result, Query, Answer>(
       const status = (): string => JSON.stringify([machine.versions?.inForce, machine.engine, machine.digest?.()]);
       const before = status();
       machine.onDisk?.close();
-      check(status() === before, () => `a machine that is closed tells what it told last: that was ${before}, and is ${status()}`);
+      check(status() === before, () => `a closed machine must keep reporting its last status: it was ${before}, and is ${status()}`);
       await one.crash();
       same(one, other, 'after a stop');
     });
@@ -257,7 +263,10 @@ export const stateMachineSuite = <Command, Result, Query, Answer>(
       await one.checkpoint();
       other.execute(5);
       other.install(state);
-      check(other.answers === before, () => `a state that is read later is that of its slot: it was ${before}, and is ${other.answers}`);
+      check(
+        other.answers === before,
+        () => `a snapshot that is read later must hold the state of its slot: it was ${before}, and is ${other.answers}`,
+      );
       other.execute(20);
       same(one, other, 'if one took over the state of the other');
       await one.checkpoint();

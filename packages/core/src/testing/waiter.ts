@@ -22,7 +22,7 @@ export class Waiter {
   async end<T>(what: string, call: () => ObservableInput<T>): Promise<T> {
     let late: ReturnType<typeof setTimeout> | undefined;
     const tooLate = new Promise<never>((_, reject) => {
-      late = setTimeout(() => reject(new Error(`${what}: it did not end within ${this.patience} ms`)), this.patience);
+      late = setTimeout(() => reject(new Error(`${what}: it did not finish within ${this.patience} ms`)), this.patience);
     });
     try {
       return await Promise.race([lastValueFrom(defer(call), { defaultValue: undefined as T }), tooLate]);
@@ -52,7 +52,7 @@ export class Waiter {
     let pause = INITIAL_RETRY_DELAY_MS;
     while (!done()) {
       const now = performance.now();
-      check(now < over, () => `${what}: not so after ${this.patience} ms${found() && `; ${found()}`}`);
+      check(now < over, () => `${what}: still not true after ${this.patience} ms${found() && `; ${found()}`}`);
       if (again !== undefined && now >= due) {
         again();
         due = now + pause;

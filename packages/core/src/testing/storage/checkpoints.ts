@@ -99,11 +99,11 @@ export const checkpointCases = (storageCases: StorageCases): void => {
 /** Checks that the storage reclaims more than half of `written` MiB of obsolete data. */
 const givesBackHalf = async (trial: StorageFixture, written: number, what: string): Promise<void> => {
   const { place } = trial;
-  if (place.size === undefined) throw new Error('the subject is durable, and its place has no `size`');
+  if (place.size === undefined) throw new Error('the subject is durable, but its `place` has no `size`');
   let size = Number.POSITIVE_INFINITY;
   const measure = (): void => void place.size?.().then((bytes) => (size = bytes));
   await trial.waiting.until(
-    `the space of ${what} is given back: of ${written} MiB less than half is left`,
+    `the space of ${what} must be reclaimed: less than half of ${written} MiB may remain`,
     () => size < (written / 2) * MEGABYTE,
     measure,
     () => `${size} bytes are left`,

@@ -62,13 +62,13 @@ export class Model {
     const found = new Model();
     check(
       least.generation === undefined || generation === least.generation,
-      `the generation that a storage was given first stays: it was ${least.generation}, and is ${generation}`,
+      `a storage must keep its first generation: it was ${least.generation}, and is ${generation}`,
     );
     found.#generation = generation;
     check(position >= least.records, `a record that was acknowledged is lost: ${least.records} were, and the position is ${position}`);
     check(
       position <= this.#appended.length,
-      `nothing is found that was not appended: ${this.#appended.length} records were, and the position is ${position}`,
+      `only appended records may be recovered: ${this.#appended.length} were appended, but the position is ${position}`,
     );
     found.#appended = this.#appended.slice(0, position);
     found.#acknowledged = position;
@@ -96,16 +96,16 @@ export class Model {
     const what = (): string => pieces.slice(0, 3).map(formatBytes).join(', ');
     check(
       at >= 0,
-      () => `a checkpoint is found whole, in the pieces in which it was written: of ${role} one is found that was not: ${what()}`,
+      () => `a checkpoint must be recovered whole, in the chunks in which it was written, but the checkpoint of ${role} differs: ${what()}`,
     );
-    check(at >= least, `the newest checkpoint that was acknowledged is found: of ${role} it is no. ${least}, and no. ${at} is found`);
+    check(at >= least, `the newest acknowledged checkpoint must be recovered: for ${role} it is no. ${least}, but no. ${at} was recovered`);
     return made[at];
   }
 
   #checkRecords(role: string, covers: number, position: number, records: readonly Uint8Array[]): void {
     const expected = this.#appended.flatMap((record, at) => (record.role === role && at >= covers && at < position ? [record.bytes] : []));
     const wrong = expected.findIndex((bytes, i) => records[i] === undefined || !same(bytes, records[i]));
-    const where = `the records of ${role} from position ${covers} to ${position} are found, in the order of appending`;
+    const where = `the records of ${role} from position ${covers} to ${position} must be recovered in append order`;
     check(
       wrong < 0,
       () =>

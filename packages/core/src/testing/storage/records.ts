@@ -9,7 +9,7 @@ const ROLES = ['g/acceptor', 'g/learner', 'h/acceptor'];
 export const recordCases = (storageCases: StorageCases): void => {
   storageCases.rule('says of itself what its subject says', async (trial) => {
     const { durable } = trial.place.storage().capabilities;
-    check(durable === storageCases.subject.capabilities.durable, `capabilities.durable is ${durable}, and the subject says otherwise`);
+    check(durable === storageCases.subject.capabilities.durable, `capabilities.durable is ${durable}, but the subject declares otherwise`);
   });
 
   storageCases.rule('is empty when new: position 0, the generation that it was given, no role', async (trial) => {
@@ -22,7 +22,7 @@ export const recordCases = (storageCases: StorageCases): void => {
   storageCases.rule('keeps the generation that it was given first', async (trial) => {
     for (let life = 0; life < 3; life++) {
       const { generation } = (await trial.reopen()).recovered;
-      check(generation === 'generation 1', `life ${life} has ${generation}, and the storage was given generation 1 first`);
+      check(generation === 'generation 1', `incarnation ${life} has ${generation}, but the storage was given generation 1 first`);
     }
   });
 

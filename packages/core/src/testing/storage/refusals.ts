@@ -23,7 +23,7 @@ export const refusalCases = (storageCases: StorageCases): void => {
     const { recovered } = await trial.open();
     check(
       recovered.position === 1,
-      `what was refused is not there: one record was acknowledged, and the position is ${recovered.position}`,
+      `refused records must not be stored: one record was acknowledged, and the position is ${recovered.position}`,
     );
   });
 
@@ -69,7 +69,7 @@ export const refusalCases = (storageCases: StorageCases): void => {
       const life = await trial.open();
       for (let i = 0; i < 3; i++) await life.append(record('g/acceptor', `acknowledged ${i}`));
       await life.checkpoint('g/acceptor', 2, 'acknowledged');
-      if (trial.place.fail === undefined) throw new Error('the subject says `failing`, and its place has no `fail`');
+      if (trial.place.fail === undefined) throw new Error('the subject declares `failing`, but its `place` has no `fail`');
       await trial.place.fail();
       const work = async (): Promise<void> => {
         await life.refuses(first, 'when it cannot be written');

@@ -60,7 +60,7 @@ export class StorageFixture {
     const { place } = this;
     const crashed: { readonly image: StoragePlace; readonly model: Model; readonly least: AcknowledgedWrites }[] = [];
     const crash = async (): Promise<void> => {
-      if (place.crashes === undefined) throw new Error('the subject is durable, and its place has no `crashes`');
+      if (place.crashes === undefined) throw new Error('the subject is durable, but its `place` has no `crashes`');
       const { model } = this;
       const least = model.acknowledged;
       for (const image of await place.crashes()) crashed.push({ image, model, least });

@@ -10,7 +10,7 @@ const MIN_SAME_ORDER_ROUNDS = 10;
 
 const broadcast = ({ node, transport }: Probe, text: string): boolean => {
   const taken = transport.broadcast?.(bytesOf(text));
-  check(taken !== undefined, `the subject says \`broadcasts\`, and the transport of ${node} has no \`broadcast\``);
+  check(taken !== undefined, `the subject declares \`broadcasts\`, but the transport of ${node} has no \`broadcast\``);
   return taken;
 };
 
@@ -18,7 +18,7 @@ const broadcast = ({ node, transport }: Probe, text: string): boolean => {
 const tellAll = async (trial: TransportFixture, from: Probe, to: readonly Probe[], rule: string): Promise<void> => {
   const text = trial.text(from, 'all');
   await trial.waiting.until(
-    `${rule}: ${to.map(({ node }) => node).join(' and ')} hear the broadcasts of ${from.node}`,
+    `${rule}: ${to.map(({ node }) => node).join(' and ')} receive the broadcasts of ${from.node}`,
     () => to.every((probe) => probe.hasHeard(text)),
     () => broadcast(from, text),
   );
@@ -27,7 +27,7 @@ const tellAll = async (trial: TransportFixture, from: Probe, to: readonly Probe[
 const hearing = async (trial: TransportFixture, ...nodes: readonly string[]): Promise<Probe[]> => {
   const probes = await trial.ups(...nodes);
   for (const { transport } of probes) transport.hearBroadcasts?.();
-  for (const probe of probes) await tellAll(trial, probe, probes, 'who hears broadcasts hears those of all, and its own');
+  for (const probe of probes) await tellAll(trial, probe, probes, 'a subscribed node receives all broadcasts, including its own');
   return probes;
 };
 
@@ -42,14 +42,14 @@ export const broadcastCases = (transportCases: TransportCases): void => {
     await trial.start(a);
     const [b, c] = (await trial.ups('b', 'c')) as [Probe, Probe];
     b.transport.hearBroadcasts?.();
-    for (const from of [a, b, c]) await tellAll(trial, from, [a, b], 'all may send, and those hear who want to');
+    for (const from of [a, b, c]) await tellAll(trial, from, [a, b], 'every node may broadcast, and subscribed nodes receive');
     await trial.meet(a, c, 'other frames arrive as before');
-    check(!c.heard.some((frame) => textOf(frame).includes(' to all,')), 'c heard a broadcast, and did not want to');
+    check(!c.heard.some((frame) => textOf(frame).includes(' to all,')), 'c received a broadcast without subscribing');
     const tooLarge = new Uint8Array(a.transport.capabilities.maxFrameBytes + 1);
-    check(a.transport.broadcast?.(tooLarge) === false, 'a broadcast over maxFrameBytes was taken');
+    check(a.transport.broadcast?.(tooLarge) === false, 'a broadcast over maxFrameBytes was accepted');
     await trial.stop(b);
     check(!broadcast(b, 'too late'), 'broadcast after stop returned true');
-    await tellAll(trial, c, [a], 'who has stopped hinders nobody');
+    await tellAll(trial, c, [a], 'a stopped node does not block the others');
   });
 
   transportCases.rule('brings the broadcasts of all nodes to each of them in one order, most of the time', {}, async (trial) => {
@@ -68,7 +68,7 @@ export const broadcastCases = (transportCases: TransportCases): void => {
     const alike = orders.filter((order) => new Set(order).size === 1).length;
     check(
       alike >= MIN_SAME_ORDER_ROUNDS,
-      `all nodes should hear broadcasts in one order: they did in ${alike} of ${BROADCAST_ROUNDS} rounds`,
+      `all nodes should receive broadcasts in one order: they did in ${alike} of ${BROADCAST_ROUNDS} rounds`,
     );
   });
 
@@ -78,6 +78,6 @@ export const broadcastCases = (transportCases: TransportCases): void => {
     const probes = await hearing(trial, 'a', 'b');
     const restart = await brokerOf(trial).kill();
     await restart();
-    for (const probe of probes) await tellAll(trial, probe, probes, 'once the broker is there again');
+    for (const probe of probes) await tellAll(trial, probe, probes, 'once the broker is back');
   });
 };

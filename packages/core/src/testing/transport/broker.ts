@@ -4,14 +4,14 @@ import type { Probe } from './probe.js';
 import type { TransportCases, TransportFixture } from './transport-fixture.js';
 
 export const brokerOf = ({ network }: TransportFixture): Broker => {
-  if (network.broker === undefined) throw new Error('the subject says `broker`, and its network has no `broker`');
+  if (network.broker === undefined) throw new Error('the subject declares `broker`, but its network has no `broker`');
   return network.broker;
 };
 
 /** Waits until the transport reports `unreachable`. Keeps sending in the meantime, as a real node would. */
 const awaitUnreachable = (trial: TransportFixture, node: Probe, to: string, what: string): Promise<void> =>
   trial.waiting.until(
-    `${what} is told as \`unreachable\` on status$`,
+    `${what} is reported as \`unreachable\` on status$`,
     () => node.told.some(({ status }) => status === 'unreachable'),
     () => node.transport.send(to, bytesOf('is anybody there?')),
   );
@@ -27,16 +27,16 @@ export const brokerCases = (transportCases: TransportCases): void => {
     const restart = await brokerOf(trial).kill();
     await awaitUnreachable(trial, a, 'b', 'a broker that ended');
     await restart();
-    await trial.meet(a, b, 'once the broker is there again frames arrive');
+    await trial.meet(a, b, 'once the broker is back frames arrive');
   });
 
   transportCases.rule('tells that its broker stands still, and goes on once it does', { nodes }, async (trial) => {
     const [a, b] = (await trial.ups('a', 'b')) as [Probe, Probe];
     await trial.meet(a, b, 'frames arrive');
     const resume = await brokerOf(trial).stall();
-    await awaitUnreachable(trial, a, 'b', 'a broker that stands still');
+    await awaitUnreachable(trial, a, 'b', 'a broker that hangs');
     await resume();
-    await trial.meet(a, b, 'once the broker goes on frames arrive');
+    await trial.meet(a, b, 'once the broker resumes frames arrive');
   });
 
   transportCases.rule('waits with its start for a broker that is absent, and tells so', { nodes }, async (trial) => {
@@ -61,6 +61,6 @@ export const brokerCases = (transportCases: TransportCases): void => {
     } finally {
       await resume();
     }
-    await trial.meet(await trial.up('a'), b, 'the next life is reached');
+    await trial.meet(await trial.up('a'), b, 'the next incarnation is reached');
   });
 };

@@ -8,9 +8,9 @@ const ask = async (trial: TransportFixture, client: Probe, node: Probe, rule: st
   const question = trial.text(client, node.node);
   const answer = trial.text(node, client.node);
   const asking = () => void client.transport.send(node.node, bytesOf(question));
-  await trial.waiting.until(`${rule}: ${node.node} hears the client ${client.node}`, () => node.hasHeard(question), asking);
+  await trial.waiting.until(`${rule}: ${node.node} receives a frame from the client ${client.node}`, () => node.hasHeard(question), asking);
   await trial.waiting.until(
-    `${rule}: the client ${client.node} hears the reply of ${node.node}`,
+    `${rule}: the client ${client.node} receives the reply of ${node.node}`,
     () => client.hasHeard(answer),
     () => {
       asking();
@@ -31,12 +31,12 @@ export const clientCases = (transportCases: TransportCases): void => {
     const foreign = [shop, till].find(({ node, heard }) =>
       heard.some((frame) => !new TextDecoder().decode(frame).includes(` to ${node},`)),
     );
-    check(foreign === undefined, `${foreign?.node} heard the reply to another client`);
+    check(foreign === undefined, `${foreign?.node} received the reply to another client`);
   });
 
   transportCases.rule('brings a client the replies of a node that it has asked nothing', { nodes, clients: ['shop'] }, async (trial) => {
     const [a, b, shop] = (await trial.ups('a', 'b', 'shop')) as [Probe, Probe, Probe];
-    await ask(trial, shop, a, 'a client is answered by whom it asks');
+    await ask(trial, shop, a, 'a client is answered by the node that it asked');
     await trial.reach(b, shop, 'a client is answered by another');
     await trial.stop(b);
     await trial.reach(await trial.up('b'), shop, 'a client is answered by another that has started again');
@@ -53,12 +53,12 @@ export const clientCases = (transportCases: TransportCases): void => {
     const [a, b] = (await trial.ups('a', 'b')) as [Probe, Probe];
     for (let life = 1; life <= 3; life++) {
       const shop = await trial.up('shop');
-      await ask(trial, shop, a, `life ${life} of a client is answered`);
+      await ask(trial, shop, a, `incarnation ${life} of a client is answered`);
       await trial.stop(shop);
       const heard = shop.heard.length;
       for (let i = 0; i < 10; i++) a.transport.send('shop', bytesOf('are you there?'));
-      await trial.meet(a, b, 'a client that is gone hinders nobody');
-      check(shop.heard.length === heard, 'a client that was stopped heard a frame');
+      await trial.meet(a, b, 'a client that is gone does not block the nodes');
+      check(shop.heard.length === heard, 'a client that was stopped received a frame');
     }
   });
 
@@ -66,7 +66,7 @@ export const clientCases = (transportCases: TransportCases): void => {
     const shop = await trial.up('shop');
     for (let life = 1; life <= 3; life++) {
       const a = await trial.up('a');
-      await ask(trial, shop, a, `life ${life} of a node answers a client`);
+      await ask(trial, shop, a, `incarnation ${life} of a node answers a client`);
       await trial.stop(a);
     }
   });

@@ -18,7 +18,7 @@ const carry = async (trial: TransportFixture, from: Probe, to: Probe, frames: re
   for (const one of to.heard)
     check(
       frames.some((frame) => same(one, frame)),
-      `${rule}: ${to.node} heard ${formatBytes(one)}, which nobody sent`,
+      `${rule}: ${to.node} received ${formatBytes(one)}, which was never sent`,
     );
 };
 
@@ -46,9 +46,15 @@ export const deliveryCases = (transportCases: TransportCases): void => {
   transportCases.rule('says of itself what its subject says, and a limit of frames', { nodes }, async (trial) => {
     const { clients = false, tellsPeers = false, maxFrameBytes } = trial.life('a').transport.capabilities;
     const { capabilities } = transportCases.subject;
-    check(clients === (capabilities.clients ?? false), `capabilities.clients is ${clients}, and the subject says otherwise`);
-    check(tellsPeers === (capabilities.tellsPeers ?? false), `capabilities.tellsPeers is ${tellsPeers}, and the subject says otherwise`);
-    check(Number.isSafeInteger(maxFrameBytes) && maxFrameBytes > 0, `capabilities.maxFrameBytes is ${maxFrameBytes}, no number of bytes`);
+    check(clients === (capabilities.clients ?? false), `capabilities.clients is ${clients}, but the subject declares otherwise`);
+    check(
+      tellsPeers === (capabilities.tellsPeers ?? false),
+      `capabilities.tellsPeers is ${tellsPeers}, but the subject declares otherwise`,
+    );
+    check(
+      Number.isSafeInteger(maxFrameBytes) && maxFrameBytes > 0,
+      `capabilities.maxFrameBytes is ${maxFrameBytes}, which is not a positive integer`,
+    );
   });
 
   transportCases.rule('carries frames between two nodes, both ways', { nodes }, async (trial) => {
@@ -60,10 +66,10 @@ export const deliveryCases = (transportCases: TransportCases): void => {
     const [a, b] = (await trial.ups('a', 'b')) as [Probe, Probe];
     for (let i = 0; i < 5; i++) {
       a.transport.send('a', bytesOf(trial.text(a, 'a')));
-      await trial.meet(a, b, 'a node that sends to itself and to others is heard by the others');
+      await trial.meet(a, b, 'a node that sends to itself and to others still reaches the others');
     }
     const own = a.heard.map(textOf).find((text) => text.startsWith('a to'));
-    check(own === undefined, `a node hears others alone: a heard ${JSON.stringify(own)}, which it sent`);
+    check(own === undefined, `a node must not receive its own frames: a received ${JSON.stringify(own)}, which it sent`);
   });
 
   transportCases.rule('carries frames of one byte up to its limit, whole and unchanged', { nodes }, async (trial) => {
@@ -107,7 +113,7 @@ export const deliveryCases = (transportCases: TransportCases): void => {
     await trial.meet(a, b, 'frames arrive');
     const most = a.transport.capabilities.maxFrameBytes;
     check(!a.transport.send('b', new Uint8Array(most + 1)), `send of ${most + 1} bytes, one over the limit, returned true`);
-    await trial.waiting.until('a frame over the limit is told as dropped on status$', () => a.hasDropped('b'));
+    await trial.waiting.until('a frame over the limit is reported as dropped on status$', () => a.hasDropped('b'));
     await trial.meet(a, b, 'after a frame over the limit others arrive');
     const over = b.heard.find(({ length }) => length > most);
     check(over === undefined, `a frame over the limit of ${most} bytes arrived`);
@@ -154,7 +160,7 @@ export const deliveryCases = (transportCases: TransportCases): void => {
         throw new Error(`send never throws, also for the unknown node ${JSON.stringify(name)}`, { cause: error });
       }
     }
-    await trial.meet(a, b, 'after frames for nobody others arrive');
+    await trial.meet(a, b, 'after frames for an unknown node, others arrive');
     check(![a, b].some((probe) => probe.hasHeard('lost')), 'a frame for another name arrived');
   });
 
@@ -165,6 +171,6 @@ export const deliveryCases = (transportCases: TransportCases): void => {
     );
     for (const { node, heard } of probes)
       for (const text of heard.map(textOf))
-        check(text.includes(` to ${node},`), `${node} heard ${JSON.stringify(text)}, which is for another`);
+        check(text.includes(` to ${node},`), `${node} received ${JSON.stringify(text)}, which is for another node`);
   });
 };

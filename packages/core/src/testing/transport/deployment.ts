@@ -84,7 +84,7 @@ export const deploymentCases = (transportCases: TransportCases): void => {
         for (const node of nodes) {
           sum += 1;
           const total = await deployment.add(node, 1);
-          check(total === sum, `commands are executed exactly once: ${node.id} was told ${total} and not ${sum}`);
+          check(total === sum, `commands are executed exactly once: ${node.id} returned ${total} instead of ${sum}`);
         }
       };
       await addAt(a, b, c);

@@ -53,9 +53,9 @@ export const lifecycleCases = (transportCases: TransportCases): void => {
     const heard = a.heard.length;
     for (let i = 0; i < 20; i++) b.transport.send('a', bytesOf('too late'));
     const next = await trial.up('a');
-    await trial.meet(next, b, 'the next life is reached');
-    check(a.heard.length === heard, 'after stop nothing arrives any more: the stopped life heard a frame');
-    check(!b.hasHeard('before start ') && !b.hasHeard('after stop '), 'a frame that send did not take arrived');
+    await trial.meet(next, b, 'the next incarnation is reached');
+    check(a.heard.length === heard, 'after stop nothing arrives any more: the stopped transport received a frame');
+    check(!b.hasHeard('before start ') && !b.hasHeard('after stop '), 'a frame that send did not accept arrived');
   });
 
   transportCases.rule('may be started twice: the second start changes nothing', { nodes }, async (trial) => {
@@ -84,7 +84,7 @@ export const lifecycleCases = (transportCases: TransportCases): void => {
       checkErrorType(SynodError, await trial.waiting.failure(`${what} fails`, () => probe.transport.start()), what);
     }
     const [a, b] = (await trial.ups('a', 'b')) as [Probe, Probe];
-    await trial.meet(a, b, 'the next life is reached');
+    await trial.meet(a, b, 'the next incarnation is reached');
   });
 
   transportCases.rule('leaves its place free if it is stopped while it starts', { nodes }, async (trial) => {
@@ -94,7 +94,7 @@ export const lifecycleCases = (transportCases: TransportCases): void => {
     await starting;
     mustBeFalse(first, 'b', 'after stop');
     const [a, b] = (await trial.ups('a', 'b')) as [Probe, Probe];
-    await trial.meet(a, b, 'the next life is reached');
+    await trial.meet(a, b, 'the next incarnation is reached');
   });
 
   transportCases.rule('refuses a second node of the same name while the first is up, and the first goes on', { nodes }, async (trial) => {
@@ -104,8 +104,8 @@ export const lifecycleCases = (transportCases: TransportCases): void => {
     const what = 'start of a node whose name is up already';
     checkErrorType(SynodError, await trial.waiting.failure(`${what} fails`, () => second.transport.start()), what);
     await trial.stop(second);
-    await trial.meet(a, b, 'after a second node of its name was refused the first goes on');
-    check(second.heard.length === 0, 'a node that was refused hears nothing');
+    await trial.meet(a, b, 'after a second node of its name was refused the first keeps working');
+    check(second.heard.length === 0, 'a node that was refused must receive nothing');
   });
 
   transportCases.rule('stops under load, and nothing arrives afterwards', { nodes }, async (trial) => {

@@ -24,7 +24,7 @@ const mustHave = <Name extends 'reachedAt' | 'reach' | 'forget' | 'whoIs'>(
   name: Name,
 ): NonNullable<Transport[Name]> => {
   const found = transport[name];
-  if (found === undefined) throw new Error(`the subject says \`reaches\`, and ${name} of the started node ${node} is undefined`);
+  if (found === undefined) throw new Error(`the subject declares \`reaches\`, but ${name} of the started node ${node} is undefined`);
   return (typeof found === 'function' ? found.bind(transport) : found) as NonNullable<Transport[Name]>;
 };
 
@@ -45,9 +45,9 @@ const ask = async (trial: TransportFixture, stranger: Probe, node: Probe, rule: 
   const answer = frameOf(node, stranger, trial.text(node, stranger.node));
   const heard = (probe: Probe, frame: Uint8Array) => probe.heard.some((one) => same(one, frame));
   const asking = () => void stranger.transport.send(node.node, question.slice());
-  await trial.waiting.until(`${rule}: ${node.node} hears ${stranger.node}`, () => heard(node, question), asking);
+  await trial.waiting.until(`${rule}: ${node.node} receives a frame from ${stranger.node}`, () => heard(node, question), asking);
   await trial.waiting.until(
-    `${rule}: ${stranger.node} hears the answer of ${node.node}`,
+    `${rule}: ${stranger.node} receives the answer of ${node.node}`,
     () => heard(stranger, answer),
     () => {
       asking();
@@ -100,7 +100,7 @@ export const memberCases = (transportCases: TransportCases): void => {
     const d = trial.newcomer('d');
     tell(d, a);
     await trial.start(d);
-    await ask(trial, d, a, 'what was told before the start holds after it');
+    await ask(trial, d, a, 'addresses set before the start remain valid after it');
   });
 
   transportCases.rule('finds out who is at an address, or why nobody answers', setting, async (trial) => {
@@ -113,15 +113,15 @@ export const memberCases = (transportCases: TransportCases): void => {
     );
     await trial.start(d);
     const found = await Promise.all([a, b, a].map((node) => trial.waiting.end('whoIs emits a name', whoIs(d, at(node)))));
-    check(found.join() === 'a,b,a', `whoIs emits the name of who is at the address: of a, b and a it said ${found.join()}`);
+    check(found.join() === 'a,b,a', `whoIs emits the name of the node at the address: for a, b and a it emitted ${found.join()}`);
     const gone = trial.newcomer('e');
     await trial.start(gone);
     const address = at(gone);
     await trial.stop(gone);
-    const what = 'whoIs of an address where nobody is any more';
+    const what = 'whoIs of an address whose node has stopped';
     mustBe('NOBODY_ANSWERS', await trial.waiting.failure(what, whoIs(d, address)), what);
     tell(d, a);
-    await ask(trial, d, a, 'after it asked who is there a newcomer is answered');
+    await ask(trial, d, a, 'after calling whoIs, a newcomer is answered');
   });
 
   transportCases.rule('reaches nodes that have moved, several at once, with frames under way', setting, async (trial) => {
@@ -134,7 +134,7 @@ export const memberCases = (transportCases: TransportCases): void => {
       const [b, c] = moved as [Probe, Probe];
       await trial.meet(a, b, `address ${life} of a node is used`);
       await trial.meet(a, c, `address ${life} of a node is used`);
-      await trial.meet(b, c, 'those that moved reach each other');
+      await trial.meet(b, c, 'nodes that moved reach each other');
       for (const probe of moved) await trial.stop(probe);
     }
   });
@@ -147,9 +147,12 @@ export const memberCases = (transportCases: TransportCases): void => {
     await trial.meet(a, b, 'frames arrive');
     for (let i = 0; i < 20; i++) {
       introduce(a, b);
-      await trial.meet(a, b, 'told the same address again, frames arrive');
+      await trial.meet(a, b, 'after the same address is set again, frames arrive');
     }
-    check(a.count('disconnected', 'b') === 0, 'a node that is told the same address again stays connected: it was told as disconnected');
+    check(
+      a.count('disconnected', 'b') === 0,
+      'a node that is given the same address again must stay connected: it was reported as disconnected',
+    );
   });
 
   transportCases.rule(
@@ -167,10 +170,10 @@ export const memberCases = (transportCases: TransportCases): void => {
         mustHave(a, 'forget')('b');
         for (let i = 0; i < 20; i++) a.transport.send('b', bytesOf('for nobody'));
         await trial.meet(a, c, 'beside a node that was forgotten others are reached');
-        check(a.count('connected', 'b') + a.count('disconnected', 'b') === told, 'of a node that was forgotten no status is told');
+        check(a.count('connected', 'b') + a.count('disconnected', 'b') === told, 'no status may be reported for a node that was forgotten');
         tell(a, b);
-        await trial.reach(a, b, 'a node that was forgotten is reached once its address is told again');
-        check(!b.hasHeard('for nobody'), 'a node that was forgotten heard a frame that was sent to it meanwhile');
+        await trial.reach(a, b, 'a node that was forgotten is reached once its address is set again');
+        check(!b.hasHeard('for nobody'), 'a node that was forgotten received a frame that was sent to it meanwhile');
       }
     },
   );
@@ -180,7 +183,7 @@ export const memberCases = (transportCases: TransportCases): void => {
     for (let i = 0; i < 20; i++) a.transport.send('b', bytesOf('stale'));
     mustHave(a, 'forget')('b');
     const b = await trial.up('b');
-    await ask(trial, b, a, 'a node that was forgotten is answered as any stranger is');
-    check(!b.hasHeard('stale'), 'a node that was forgotten heard what had waited for it');
+    await ask(trial, b, a, 'a node that was forgotten is answered like any unknown node');
+    check(!b.hasHeard('stale'), 'a node that was forgotten received frames that had been queued for it');
   });
 };

@@ -21,17 +21,17 @@ export const peerCases = (transportCases: TransportCases): void => {
     const lives: Probe[] = [];
     for (let life = 1; life <= 4; life++) {
       const b = await trial.up('b');
-      await trial.meet(a, b, `life ${life} of a peer is reached`);
+      await trial.meet(a, b, `incarnation ${life} of a peer is reached`);
       await trial.stop(b);
       a.transport.send('b', new Uint8Array(10));
       lives.push(b);
     }
     const heard = lives.map((probe) => probe.heard.length);
     const b = await trial.up('b');
-    await trial.meet(a, b, 'the last life of a peer is reached');
+    await trial.meet(a, b, 'the last incarnation of a peer is reached');
     check(
       lives.every((probe, i) => probe.heard.length === heard[i]),
-      'an earlier life of a node heard a frame after its stop',
+      'an earlier incarnation of a node received a frame after its stop',
     );
   });
 
@@ -53,19 +53,19 @@ export const peerCases = (transportCases: TransportCases): void => {
       for (let i = 1; !refused && !a.hasDropped('c') && taken < bound; i++) {
         send();
         // Check periodically that other peers are still served.
-        if (i % 256 === 0) await trial.meet(a, b, 'a peer that takes nothing delays no other');
+        if (i % 256 === 0) await trial.meet(a, b, 'a peer that reads nothing delays no other');
       }
       await trial.waiting.until(
-        `what waits for a peer that takes nothing is bounded: send returns false, or a drop is told, before ${bound >> 20} MiB wait`,
+        `the queue for a peer that reads nothing must be bounded: send returns false, or a drop is reported, before ${bound >> 20} MiB are queued`,
         () => refused || a.hasDropped('c'),
         send,
-        () => `${taken >> 20} MiB were taken`,
+        () => `${taken >> 20} MiB were accepted`,
       );
-      await trial.waiting.until('a drop is told on status$', () => a.hasDropped('c'), send);
-      await trial.meet(a, b, 'a peer that takes nothing, with a full queue, delays no other');
+      await trial.waiting.until('a drop is reported on status$', () => a.hasDropped('c'), send);
+      await trial.meet(a, b, 'a peer that reads nothing, with a full queue, delays no other');
       await resume();
       const c = await trial.up('c');
-      await trial.meet(a, c, 'who comes in the place of a peer that took nothing is reached');
+      await trial.meet(a, c, 'the replacement of a peer that read nothing is reached');
     },
   );
 
@@ -75,10 +75,10 @@ export const peerCases = (transportCases: TransportCases): void => {
       for (let life = 1; life <= 2; life++) {
         const b = await trial.up('b');
         const again = () => void a.transport.send('b', new Uint8Array(1));
-        await trial.waiting.until(`life ${life} of a peer is told as connected`, () => a.count('connected', 'b') >= life, again);
-        await trial.meet(a, b, 'a peer that was told as connected is reached');
+        await trial.waiting.until(`incarnation ${life} of a peer is reported as connected`, () => a.count('connected', 'b') >= life, again);
+        await trial.meet(a, b, 'a peer that was reported as connected is reached');
         await trial.stop(b);
-        await trial.waiting.until(`end ${life} of a peer is told as disconnected`, () => a.count('disconnected', 'b') >= life, again);
+        await trial.waiting.until(`stop ${life} of a peer is reported as disconnected`, () => a.count('disconnected', 'b') >= life, again);
       }
     });
 
@@ -87,10 +87,10 @@ export const peerCases = (transportCases: TransportCases): void => {
       const [a, b] = (await trial.ups('a', 'b')) as [Probe, Probe];
       await trial.meet(a, b, 'frames arrive');
       const { network } = trial;
-      if (network.intrude === undefined) throw new Error('the subject says `strangers`, and its network has no `intrude`');
+      if (network.intrude === undefined) throw new Error('the subject declares `strangers`, but its network has no `intrude`');
       for (let i = 0; i < 3; i++) {
         await network.intrude('a');
-        await trial.meet(a, b, 'after a stranger sent noise frames arrive');
+        await trial.meet(a, b, 'after an unknown sender sent garbage, frames arrive');
       }
       const most = a.transport.capabilities.maxFrameBytes;
       const over = a.heard.find(({ length }) => length > most);

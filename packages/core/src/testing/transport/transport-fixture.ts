@@ -28,7 +28,7 @@ export class TransportFixture {
 
   /** Creates an incarnation of a node on a new machine, without starting it. */
   newcomer(node: string): Probe {
-    if (this.network.newcomer === undefined) throw new Error('the subject says `reaches`, and its network has no `newcomer`');
+    if (this.network.newcomer === undefined) throw new Error('the subject declares `reaches`, but its network has no `newcomer`');
     return this.#probe(node, this.network.newcomer(node));
   }
 
@@ -65,10 +65,10 @@ export class TransportFixture {
   async reach(from: Probe, to: Probe, rule: string): Promise<void> {
     const text = this.text(from, to.node);
     await this.waiting.until(
-      `${rule}: ${to.node} hears ${from.node}`,
+      `${rule}: ${to.node} receives a frame from ${from.node}`,
       () => to.hasHeard(text),
       () => from.transport.send(to.node, bytesOf(text)),
-      () => `${to.node} heard ${to.heard.length} frames, the last ${JSON.stringify(to.heard.slice(-3).map(lastWords))}`,
+      () => `${to.node} received ${to.heard.length} frames, the last ${JSON.stringify(to.heard.slice(-3).map(lastWords))}`,
     );
   }
 
