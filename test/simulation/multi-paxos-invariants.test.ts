@@ -177,10 +177,10 @@ describe('BoundedLog', () => {
     show({ open: 10 + 8 });
     show({ waiting: 16_385 });
     show({ unforgettableBytes: 2 ** 31 });
-    expect(violations.map((one) => one.replace(/\d+ may be/, '… may be'))).toEqual([
-      'at a 18 slots are proposed and not yet chosen; … may be',
-      'at a 16385 requests wait; … may be',
-      'at a 2147483648 bytes of the log cannot be truncated; … may be',
+    expect(violations.map((one) => one.replace(/limit is \d+/, 'limit is …'))).toEqual([
+      'at a 18 slots are proposed and not yet chosen; the limit is …',
+      'at a 16385 requests wait; the limit is …',
+      'at a 2147483648 bytes of the log cannot be truncated; the limit is …',
     ]);
   });
 
@@ -205,7 +205,7 @@ describe('BoundedLog', () => {
     show(most + excepted);
     expect(violations).toEqual([]);
     show(most + excepted + 1);
-    expect(violations).toEqual([`at a ${most + excepted + 1} bytes of the log cannot be truncated; ${most + excepted} may be`]);
+    expect(violations).toEqual([`at a ${most + excepted + 1} bytes of the log cannot be truncated; the limit is ${most + excepted}`]);
     observer.booted?.('a', 2);
     show(most + 1);
     expect(violations).toHaveLength(2);

@@ -16,7 +16,7 @@ test.each([
   [{ replace: [7] }, '"replace" names 7'],
   [{ add: ['d'], remove: ['d'] }, 'd is named twice'],
   [{ roles: ['d'] }, '"roles" is ["d"], but must map node names to roles'],
-  [{ roles: { d: ['voter'] } }, '"roles" gives d ["voter"]; there are proposer, leader, acceptor, learner, *'],
+  [{ roles: { d: ['voter'] } }, '"roles" gives d ["voter"]; expected at least one of proposer, leader, acceptor, learner, *'],
   [{ roles: { d: [] } }, 'expected at least one of'],
   [{ remove: ['d'], roles: { d: ['learner'] } }, 'd is listed in both "remove" and "roles"'],
 ])('a change such as %j is refused, and nothing is sent', (changes, said) => {

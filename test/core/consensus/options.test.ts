@@ -28,6 +28,6 @@ describe('the sizes of messages', () => {
     const least = MIB - 639 * 1024;
     expect(on(least).commandBytes).toBe(1024);
     expect(() => on(least - 1)).toThrow(`commandBytes 1024, batchBytes 65536`);
-    expect(() => on(100_000)).toThrow('the transport carries 100000');
+    expect(() => on(100_000)).toThrow('the transport carries at most 100000');
   });
 });

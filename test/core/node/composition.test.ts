@@ -222,7 +222,7 @@ describe('a deployment is refused', () => {
     });
     expect(refusal(() => createNode(options, narrowing, memoryStorage(), counters('a')))).toEqual({
       code: 'BAD_OPTION',
-      message: expect.stringContaining('the transport carries 100000'),
+      message: expect.stringContaining('the transport carries at most 100000'),
     });
   });
 

@@ -93,7 +93,7 @@ describe('a client is told', () => {
     const client = Cluster.of().client('a');
     expect(follow(client.query$('total', { consistency: 'strong' as never })).error).toMatchObject({
       code: 'BAD_OPTION',
-      message: 'consistency is "strong"; allowed is linearizable, sequential, local',
+      message: 'consistency is "strong"; expected linearizable, sequential, local',
     });
     for (const atLeast of [-1, 0.5, '7'])
       expect(follow(client.query$('total', { atLeast: atLeast as never })).error).toMatchObject({ code: 'BAD_OPTION' });

@@ -41,7 +41,7 @@ export class SettingsCheck {
       return this.refuse(`${shownPath || 'the argument'} is ${shown(given)}; it must be an object with any of ${allowed.join(', ')}`);
     for (const name of Object.keys(given))
       if (!names.includes(name) && !allowed.includes(name))
-        this.refuse(`there is no option ${at(name)}; valid options are ${allowed.map(at).join(', ')}`);
+        this.refuse(`there is no option ${at(name)}; there are ${allowed.map(at).join(', ')}`);
     return Object.fromEntries(
       Object.entries(defaults).map(([name, value]) => {
         const [used, duplicate] = [...new Set([standardName(name), name])].filter((one) => Object.hasOwn(given, one));

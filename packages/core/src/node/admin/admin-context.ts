@@ -23,7 +23,7 @@ export interface AdminContext {
 export const checkOptions = (options: object, known: readonly string[]): void => {
   const unknown = Object.keys(options).find((name) => !known.includes(name));
   if (unknown !== undefined)
-    throw new ConfigurationError('BAD_OPTION', `there is no option ${oneLine(unknown)}; valid options are ${known.join(', ')}`);
+    throw new ConfigurationError('BAD_OPTION', `there is no option ${oneLine(unknown)}; there are ${known.join(', ')}`);
 };
 
 /** Returns the groups with these names, or all groups if `names` is undefined. Throws `ConfigurationError` (`UNKNOWN_GROUP`). */
