@@ -49,7 +49,7 @@ test('what is no JSON is refused with the place, and without the text that stand
   expect(() => readConfig(written('{\n  "redis": { "requirepass": TOPSECRET } }'))).toThrow(
     /: is not JSON: it cannot be read from line 2, column 29 on$/,
   );
-  expect(() => readConfig(written(Buffer.from('{ "cluster": "café" }', 'latin1')))).toThrow('it is no text in UTF-8; save it as UTF-8');
+  expect(() => readConfig(written(Buffer.from('{ "cluster": "café" }', 'latin1')))).toThrow('it is not valid UTF-8 text. Save it as UTF-8');
   expect(() => readConfig(written('{ // “all”\n  “cluster”: "demo" }'))).toThrow(
     /found a curly quotation mark in line 2, column 3; allowed are/,
   );

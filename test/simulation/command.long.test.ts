@@ -94,7 +94,7 @@ describe('a violation', () => {
     expect(violated.stderr).toContain(`look at it: npm run playground, and drop ${file} on the page`);
     const saved = await readRecording(new Blob([readFileSync(file)]));
     expect(saved).toMatchObject({ protocol: 'multi-paxos', seed: Number(seed), nodes: ['a', 'b', 'c', 'outside'] });
-    const [, node = '', slot = ''] = /: (\w) told of a vote in slot (\d+) .*without it/.exec(saved.violation ?? '') ?? [];
+    const [, node = '', slot = ''] = /: (\w) reported a vote in slot (\d+) .*without it/.exec(saved.violation ?? '') ?? [];
     const recording = recordingOf(saved);
     expect(recording.violation).toBe(saved.violation);
     const voteOf = (time: number) =>

@@ -69,5 +69,5 @@ export const contextOf = (
 const subscribedLate = ({ node, group, role }: Address): ConfigurationError =>
   new ConfigurationError(
     'LATE_ACTOR',
-    `the ${role} of group ${group} on node ${node} was subscribed to late or a second time, when the data that it had persisted were released; a decorator must subscribe to its actor exactly once, without delay`,
+    `the ${role} of group ${group} on node ${node} was subscribed to late or a second time, after its recovered data had been released. A decorator must subscribe to its actor exactly once, without delay`,
   );

@@ -221,7 +221,11 @@ export const storageFailure = (what: string, thrown: unknown): Error => {
   const cause = errorFrom(thrown);
   return cause instanceof StorageError
     ? cause
-    : new StorageError('STORAGE_FAILED', `could not ${what} the storage: ${cause.message}; the node stops, and acknowledges nothing more`, {
-        cause,
-      });
+    : new StorageError(
+        'STORAGE_FAILED',
+        `could not ${what} the storage: ${cause.message}. The node is stopping and acknowledges nothing more`,
+        {
+          cause,
+        },
+      );
 };

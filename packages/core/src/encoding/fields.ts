@@ -41,7 +41,7 @@ export const text: Field<string> = {
     try {
       return strictUtf8.decode(bytes);
     } catch {
-      throw new MalformedError('a text is not UTF-8');
+      throw new MalformedError('a string is not valid UTF-8');
     }
   },
 };

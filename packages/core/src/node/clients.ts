@@ -71,7 +71,7 @@ export class Clients {
       const hasNamesake = [...this.#clients.keys()].some(({ name }) => name === group.name);
       throw new ConfigurationError(
         'UNKNOWN_GROUP',
-        `group ${JSON.stringify(group.name)} is not a part of node ${nameOf(this.identity)}; ${hasNamesake ? 'another group of that name is: pass the same object that startNode was given' : 'hand it to startNode'}`,
+        `group ${JSON.stringify(group.name)} is not a part of node ${nameOf(this.identity)}; ${hasNamesake ? 'another group of that name is: pass the same object that startNode was given' : 'pass it to startNode'}`,
       );
     }
     return client as Client;
@@ -90,7 +90,7 @@ export class Clients {
         if (typeof each === 'string') return [this.#called(each)];
         const found = groupsIn(each);
         if (found.length > 0) return found;
-        throw new ConfigurationError('UNKNOWN_GROUP', 'node.backup was given a part without a group; give it groups, or their names');
+        throw new ConfigurationError('UNKNOWN_GROUP', 'node.backup was given a part without a group. Pass groups or group names');
       }),
     );
     for (const each of named) this.of(each);
@@ -151,12 +151,12 @@ export class Clients {
         if (doubt !== undefined)
           throw new RefusedError(
             'OTHER_CLUSTER',
-            `node ${nameOf(this.identity)} serves nobody, since its data seem to be of another cluster: ${doubt}. Nothing was sent`,
+            `node ${nameOf(this.identity)} refuses requests, because its data seems to belong to another cluster: ${doubt}. Nothing was sent`,
           );
         if (!system.has(to))
           throw new RefusedError(
             'NO_ENTRY_ROLE',
-            `node ${nameOf(this.identity)} does not play ${entry}, the role that takes requests of clients of group ${group.name}; ask through ${instead}. Nothing was sent`,
+            `node ${nameOf(this.identity)} does not have the role ${entry}, which accepts client requests for group ${group.name}; ask through ${instead}. Nothing was sent`,
           );
         if (!system.deliver({ from, to, message })) throw new OverloadedError(`the queue of node ${nameOf(this.identity)} is full`);
       },

@@ -54,7 +54,7 @@ export class Partitioned<Client> extends ContainerModule {
       if (count === undefined || Number(count) === length) continue;
       throw new ConfigurationError(
         'CHANGED_PARTITIONS',
-        `the data have ${this.name} in ${count} groups, and it is now given ${length}: its keys would be looked for in others. Give back ${count}, or another name`,
+        `the stored data has ${this.name} in ${count} groups, but ${length} are now configured, so keys would be looked up in the wrong groups. Configure ${count} again, or use another name`,
       );
     }
   }
@@ -91,7 +91,7 @@ export const partitionedClient = (clients: readonly LogClient[]): PartitionedCli
     if (typeof key === 'string') return clients[hash32(key) % clients.length] as LogClient;
     throw new RefusedError(
       'BAD_KEY',
-      `the key is ${describeValue(key)}; the first argument must be a text, the key of what follows. Nothing was sent`,
+      `the key is ${describeValue(key)}; the first argument must be the partition key, a string. Nothing was sent`,
     );
   };
   return {

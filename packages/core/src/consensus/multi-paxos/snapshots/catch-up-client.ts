@@ -95,7 +95,7 @@ export class CatchUpClient {
     if (this.#lost !== undefined && this.replica.next === 0)
       return `${this.#lost}, and no other node has offered the state yet. If none has it, put it back and start that node again, or restore a backup`;
     if (!this.#lagDetector.isBehind(this.context.now())) return undefined;
-    if (!this.#lagDetector.isLagging) return 'it has just reached the end of the log as far as it knows, and must keep up for a moment';
+    if (!this.#lagDetector.isLagging) return 'it has just reached the known end of the log, and must keep up for a moment';
     const time = this.#etaEstimator.untilNone(this.behind, this.context.now());
     return `it lacks ${this.behind} slots of the log${time ? `, which takes ${time}` : ''}`;
   }

@@ -80,7 +80,7 @@ export class FinalSnapshot {
       this.#chosenEnd = this.#votedEnd = 0;
       if (this.snapshots.isRoomShort && this.context.now() - this.#last.at >= FULL_DISK_TIMEOUT_MS) {
         this.#phase = 'abandoned';
-        return this.context.logger.warn('the disk has no room for a final snapshot, so the next start replays the log');
+        return this.context.logger.warn('there is not enough disk space for a final snapshot, so the next start replays the log');
       }
     }
     this.#watch();

@@ -183,7 +183,7 @@ export class SnapshotFetcher {
       }
       return found;
     } catch (error) {
-      this.context.logger.warn('what this node had fetched of the state of another cannot be read, and is fetched anew', { error });
+      this.context.logger.warn('the partly downloaded snapshot is unreadable and will be fetched again', { error });
       return undefined;
     }
   }
