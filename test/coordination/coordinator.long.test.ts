@@ -102,7 +102,7 @@ describe('a lock', () => {
     const turn = await work.next(1);
     await expect(b.coordinator.lock('x', () => {}, { patience: 0 })).rejects.toMatchObject({
       ...{ name: 'LockTakenError', code: 'LOCK_TAKEN' },
-      message: 'others held the lock "x" for all of 0 ms, node a at first; the work did not begin',
+      message: 'timed out after 0 ms waiting for the lock "x", which was held elsewhere, initially by node a. The work did not start',
     });
     const bored = new AbortController();
     const waits = b.coordinator.lock('x', () => {}, { signal: bored.signal });
@@ -110,7 +110,7 @@ describe('a lock', () => {
     await expect(waits).rejects.toThrow('bored');
     turn.end();
     await expect(held).resolves.toBe('a');
-    await expect(b.coordinator.lock('x', () => {}, { lease: 0 })).rejects.toThrow('the lease is 0 ms; allowed is a whole number');
+    await expect(b.coordinator.lock('x', () => {}, { lease: 0 })).rejects.toThrow('the lease is 0 ms; it must be a whole number');
   });
 
   test('is lost, with a word, once the others cannot be reached', async () => {
@@ -156,7 +156,7 @@ describe('a singleton', () => {
       throw new Error('no connection');
     });
     await vi.waitFor(
-      () => expect(failing.said.join()).toMatch(/"fragile" ended here, and another instance may begin: no connection/),
+      () => expect(failing.said.join()).toMatch(/"fragile" ended on this instance, and another instance may take over: no connection/),
       PATIENCE,
     );
     await standby.stop();
@@ -172,7 +172,7 @@ describe('what stands ready', () => {
     expect(() => a.coordinator.singleton('mailer', () => {})).toThrow(expect.objectContaining({ code: 'SAME_NAME' }));
     a.coordinator.every('0 3 * * *', 'mailer', () => {});
     expect(() => a.coordinator.every('0 4 * * *', 'mailer', () => {})).toThrow(
-      'every: there is one named "mailer" on this instance already',
+      'every: the name "mailer" is already in use on this instance',
     );
     await first.stop();
     a.coordinator.singleton('mailer', work.by('second'));
@@ -188,12 +188,12 @@ describe('what stands ready', () => {
     const untyped = coordinator as unknown as Record<'singleton' | 'every' | 'lock', (...given: unknown[]) => unknown>;
     expect(() => untyped.singleton('mailer')).toThrow('singleton: the work of "mailer" is undefined; it must be a function');
     expect(() => untyped.every('0 3 * * *', 'cleanup')).toThrow('every: the work of "cleanup" is undefined; it must be a function');
-    expect(() => untyped.singleton('', () => {})).toThrow('singleton: the name is ""; it must be a text of 1 to 200 characters');
+    expect(() => untyped.singleton('', () => {})).toThrow('singleton: the name is ""; it must be a string of 1 to 200 characters');
     await expect(untyped.lock('x', () => {}, { patience: '5s' })).rejects.toThrow('lock: timeout is "5s"; it must be a number of ms');
     await expect(untyped.lock('x', () => {}, { signal: 5_000 })).rejects.toThrow('lock: signal is 5000; it must be an AbortSignal');
     await expect(untyped.lock('x')).rejects.toMatchObject({ name: 'ConfigurationError', code: 'BAD_OPTION' });
     expect(() => coordination({ patience: Number.NaN })).toThrow('coordination: timeout is NaN; it must be a number of ms');
-    expect(() => forNodeCron(undefined as never)).toThrow('give it node.of(jobs)');
+    expect(() => forNodeCron(undefined as never)).toThrow('Pass node.of(jobs)');
   });
 });
 

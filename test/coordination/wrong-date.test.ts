@@ -75,7 +75,7 @@ test('another node skips two runs with a warning, and then takes over', async ()
   const { runs, warnings } = instance('b/1');
   await pass(4 * MINUTE);
   expect(runs).toHaveLength(2);
-  expect(warnings).toEqual([expect.stringMatching(/job "cleanup" skips its run of 2026-06-01T00:01.* that of 2026-07-01T00:01/)]);
+  expect(warnings).toEqual([expect.stringMatching(/job "cleanup" skips its run of 2026-06-01T00:01.* the run of 2026-07-01T00:01/)]);
 });
 
 test('one instance whose clock is a month behind repeats no run', () => {
@@ -100,7 +100,7 @@ test('a job runs by log time if that is a month behind, and a warning says so on
   const { runs, warnings } = cluster(30 * DAY).instance('a/1');
   await pass(4 * MINUTE);
   expect(runs.length).toBeGreaterThanOrEqual(3);
-  expect(warnings).toEqual([expect.stringContaining('job "cleanup" runs by log time')]);
+  expect(warnings).toEqual([expect.stringContaining('job "cleanup" is scheduled by log time')]);
 });
 
 test('a run that is more than a week old is skipped with a warning', async () => {

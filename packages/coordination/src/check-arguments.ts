@@ -15,10 +15,10 @@ const shown = (value: unknown): string => (typeof value === 'string' ? JSON.stri
  */
 export const checkArguments = (call: string, name: unknown, work: unknown, lease: unknown, timeout: unknown = 0): void => {
   if (typeof name !== 'string' || name === '' || name.length > MAX_NAME_CHARS)
-    refuse(call, `the name is ${shown(name)}; it must be a text of 1 to ${MAX_NAME_CHARS} characters`);
+    refuse(call, `the name is ${shown(name)}; it must be a string of 1 to ${MAX_NAME_CHARS} characters`);
   if (typeof work !== 'function') refuse(call, `the work of ${shown(name)} is ${typeof work}; it must be a function`);
   if (!Number.isInteger(lease) || (lease as number) < 1 || (lease as number) > MAX_LEASE_MS)
-    refuse(call, `the lease is ${shown(lease)} ms; allowed is a whole number from 1 to ${MAX_LEASE_MS}, which is a day`);
+    refuse(call, `the lease is ${shown(lease)} ms; it must be a whole number from 1 to ${MAX_LEASE_MS} (one day)`);
   checkTimeout(call, timeout);
 };
 

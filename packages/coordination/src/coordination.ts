@@ -69,7 +69,7 @@ export class Coordination extends ContainerModule implements OffersClient<Coordi
 export const coordination = (options: CoordinationOptions = {}): Coordination => {
   const unknown = Object.keys(options).find((name) => !['name', 'timeout', 'patience'].includes(name));
   if (unknown !== undefined)
-    throw new ConfigurationError('BAD_OPTION', `coordination: there is no option ${unknown}; there are name, timeout`);
+    throw new ConfigurationError('BAD_OPTION', `coordination: there is no option ${unknown}. The options are name, timeout`);
   const { patience = 0, timeout = patience } = options;
   checkTimeout('coordination', timeout);
   return new Coordination(options);

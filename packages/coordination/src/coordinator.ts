@@ -44,8 +44,11 @@ export class LockTakenError extends SynodError {
 
   /** `by` is the instance that held the lock when it was requested. */
   constructor(name: string, patience: number, by?: string) {
-    const first = by === undefined ? '' : `, node ${by} at first`;
-    super('LOCK_TAKEN', `others held the lock ${JSON.stringify(name)} for all of ${patience} ms${first}; the work did not begin`);
+    const first = by === undefined ? '' : `, initially by node ${by}`;
+    super(
+      'LOCK_TAKEN',
+      `timed out after ${patience} ms waiting for the lock ${JSON.stringify(name)}, which was held elsewhere${first}. The work did not start`,
+    );
   }
 }
 
@@ -128,7 +131,9 @@ export class Coordinator {
           (error) => errorFrom(error),
         );
         signal.throwIfAborted();
-        this.logger.warn(`coordination: ${JSON.stringify(name)} ended here, and another instance may begin: ${wordsOf(failed)}`);
+        this.logger.warn(
+          `coordination: ${JSON.stringify(name)} ended on this instance, and another instance may take over: ${wordsOf(failed)}`,
+        );
         if (performance.now() - began > RESTART_BACKOFF_MS.most) rest = RESTART_BACKOFF_MS.least;
         if (!(failed instanceof LeaseLostError)) await pause(rest, signal);
       }
@@ -171,7 +176,9 @@ export class Coordinator {
         } catch (error) {
           signal.throwIfAborted();
           const at = new Date(due).toISOString();
-          this.logger.error(`coordination: job ${JSON.stringify(name)}, due at ${at}, failed here: ${wordsOf(errorFrom(error))}`);
+          this.logger.error(
+            `coordination: job ${JSON.stringify(name)}, due at ${at}, failed on this instance: ${wordsOf(errorFrom(error))}`,
+          );
         }
         timer.finished(due);
       }
@@ -186,7 +193,7 @@ export class Coordinator {
     if (!Object.hasOwn(LOCK_PREFIXES, call))
       throw new ConfigurationError(
         'BAD_OPTION',
-        `holderOf: the call is ${JSON.stringify(call)}; there are ${Object.keys(LOCK_PREFIXES).join(', ')}`,
+        `holderOf: the call is ${JSON.stringify(call)}; it must be one of ${Object.keys(LOCK_PREFIXES).join(', ')}`,
       );
     const held = await this.locks.holderOf(`${LOCK_PREFIXES[call]}/${name}`);
     return held === null ? undefined : { node: nodeOf(held.holder), waiting: held.waiting ?? 0 };
@@ -208,7 +215,7 @@ export class Coordinator {
 
   /** Aborts the signals of all work. */
   end(): void {
-    this.#ending.abort(new StoppedError('NODE_STOPS', 'the node stops, so this instance gives back its locks'));
+    this.#ending.abort(new StoppedError('NODE_STOPS', 'the node is stopping, so this instance releases its locks'));
   }
 
   #standby(call: string, name: string, follow: (signal: AbortSignal) => Promise<void>): Standby {
@@ -217,7 +224,7 @@ export class Coordinator {
     if (this.#standbys.has(id))
       throw new ConfigurationError(
         'SAME_NAME',
-        `${call}: there is one named ${JSON.stringify(name)} on this instance already; give this one another name, or stop() the first`,
+        `${call}: the name ${JSON.stringify(name)} is already in use on this instance. Choose another name, or stop() the first one`,
       );
     const own = {};
     this.#standbys.set(id, own);
@@ -230,12 +237,12 @@ export class Coordinator {
     };
     const done = this.#counted(() => follow(signal))
       .catch((error) => {
-        if (!signal.aborted) this.logger.error(`coordination: ends here: ${wordsOf(errorFrom(error))}`);
+        if (!signal.aborted) this.logger.error(`coordination: stopped on this instance: ${wordsOf(errorFrom(error))}`);
       })
       .finally(end);
     return {
       stop: async () => {
-        stopped.abort(new StoppedError('STOPPED', 'this instance was told to leave it to the others'));
+        stopped.abort(new StoppedError('STOPPED', 'stop() was called on this instance'));
         end();
         await done;
       },
@@ -270,4 +277,4 @@ const aborted = (signal: AbortSignal): Promise<void> =>
     whenAborted(signal, resolve);
   });
 
-const wordsOf = (error: Error | undefined): string => oneLine(error?.message ?? 'it was told to');
+const wordsOf = (error: Error | undefined): string => oneLine(error?.message ?? 'the turn was aborted');

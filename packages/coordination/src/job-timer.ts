@@ -44,7 +44,7 @@ export class JobTimer {
       this.#clock = Date.now();
       const now = this.#clock - this.#ahead;
       if (now - due > RETENTION_MS) {
-        this.warn(`skips its run of ${iso(due)}, which is more than a week ago`);
+        this.warn(`skips its run of ${iso(due)}, which was due more than a week ago`);
         this.#due = this.schedule.following(due, now);
       } else if (now >= due) return { due, patience: (this.schedule.next(due) ?? Number.POSITIVE_INFINITY) - now };
       else if (this.#clock < before - CLOCK_TOLERANCE_MS) this.#clockWentBack(due);
@@ -60,14 +60,18 @@ export class JobTimer {
     this.#due = this.#last === undefined ? this.schedule.next(now) : this.schedule.following(this.#last, now);
     if (this.#ahead <= CLOCK_TOLERANCE_MS || this.#reported.isLate) return;
     this.#reported.isLate = true;
-    this.warn(`runs by log time, which is ${Math.round(this.#ahead / 1000)} s behind this clock; check the clocks with "synod clocks"`);
+    this.warn(
+      `is scheduled by log time, which is ${Math.round(this.#ahead / 1000)} s behind this machine's clock. Check the clocks with "synod clocks"`,
+    );
   }
 
   /** Warns that the run at `due` was refused because the run at `latest` is recorded as done. */
   superseded(due: number, latest: number): void {
     if (this.#reported.latest === latest) return;
     this.#reported.latest = latest;
-    this.warn(`skips its run of ${iso(due)} here, since that of ${iso(latest)} is done already; check the clocks of all instances`);
+    this.warn(
+      `skips its run of ${iso(due)} on this instance, because the run of ${iso(latest)} is already done. Check the clocks of all instances`,
+    );
   }
 
   /** Records that the run at `due` was granted to this instance or taken by another. */

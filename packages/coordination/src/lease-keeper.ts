@@ -13,7 +13,7 @@ export class LeaseLostError extends SynodError {
   constructor(name: string) {
     super(
       'LEASE_LOST',
-      `the lease of ${JSON.stringify(name)} ended before the work did, and others may have begun: the cluster could not be reached, or this process stood still. What the lock protects must refuse older tokens`,
+      `the lease of ${JSON.stringify(name)} expired before the work finished, so another instance may have started: the cluster was unreachable, or this process was paused. The protected resource must reject older fencing tokens`,
     );
   }
 }

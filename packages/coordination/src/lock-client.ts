@@ -246,7 +246,7 @@ export class LockClient {
 
   /** Builds the error for a lock that was granted but whose renewal was refused. The lock stays taken until the lease expires. */
   #notRenewed({ lock, token }: Grant, lease: number, cause: RefusedError): UnknownOutcomeError<LineResult> {
-    const reason = `${JSON.stringify(lock)} was granted, and could not be renewed; it is free again when its lease is over`;
+    const reason = `${JSON.stringify(lock)} was granted, but could not be renewed. It is released when its lease expires`;
     return new UnknownOutcomeError(reason, (options) => this.#client.submit$({ do: 'renew', lock, token, lease }, options), { cause });
   }
 

@@ -13,6 +13,9 @@ export interface RunCoordinator {
 export const forNodeCron = (coordinator: Coordinator): RunCoordinator => {
   // Fail at setup. Otherwise the mistake would surface only when a task runs.
   if (typeof coordinator?.claim !== 'function')
-    throw new ConfigurationError('BAD_OPTION', 'forNodeCron was given no coordinator; give it node.of(jobs), where jobs is coordination()');
+    throw new ConfigurationError(
+      'BAD_OPTION',
+      'forNodeCron was called without a coordinator. Pass node.of(jobs), where jobs is coordination()',
+    );
   return { shouldRun: (key, ttlMs) => coordinator.claim(key, ttlMs) };
 };

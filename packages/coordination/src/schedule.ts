@@ -15,7 +15,7 @@ export class Schedule {
       const cause = errorFrom(thrown);
       throw new ConfigurationError(
         'BAD_SCHEDULE',
-        `the schedule is ${JSON.stringify(pattern)} in time zone ${JSON.stringify(timezone)}: ${cause.message.replace(/\.+$/, '')}. Expected five fields, such as "0 3 * * *" for three at night, or six that begin with seconds`,
+        `the schedule is ${JSON.stringify(pattern)} in time zone ${JSON.stringify(timezone)}: ${cause.message.replace(/\.+$/, '')}. Expected five fields, such as "0 3 * * *" for 03:00 daily, or six with seconds first`,
         { cause },
       );
     }
