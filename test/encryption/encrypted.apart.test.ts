@@ -129,10 +129,10 @@ describe('encrypted data', () => {
     [
       'a text',
       { current: 'one', keys: { one: one.toString('base64') } },
-      "key one is a string; it must be 32 random bytes: Buffer.from(text, 'base64')",
+      "key one is a string; it must be 32 random bytes. To decode a string, use Buffer.from(text, 'base64')",
     ],
-    ['no name', { keys: { one } }, 'current is undefined; give it the name of the key that encrypts from now on: one'],
-    ['something else', { one }, "the keys are an object with one; give { current: 'NAME', keys: { NAME: … } }"],
+    ['no name', { keys: { one } }, 'current is undefined. Set it to the name of the key that encrypts new data: one'],
+    ['something else', { one }, "the keys are an object with one. Pass { current: 'NAME', keys: { NAME: … } }"],
   ])('say what is wrong with %s', (_, keys, message) => {
     expect(() => encrypted(memoryStorage(), keys as never)).toThrow(message);
   });

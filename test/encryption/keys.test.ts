@@ -19,7 +19,7 @@ test('keys that cannot be used while a node runs are told once, and the last one
   };
   for (const text of ['with', 'none']) now(storage.append([record(text)]));
   expect(told).toEqual([
-    expect.stringMatching(/^encryption: goes on with the keys that it has: current is "two"/),
+    expect.stringMatching(/^encryption: cannot reload the keys, and keeps using the current ones: current is "two"/),
     expect.stringContaining('the vault is closed'),
   ]);
   now(storage.close());

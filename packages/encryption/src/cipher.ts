@@ -104,7 +104,7 @@ export class Cipher {
     if (bytes[0] !== FORMAT_MARKER || bytes.length < length + TAG_BYTES)
       throw new StorageError(
         'NOT_ENCRYPTED',
-        `${place} is not encrypted, and was to be decrypted. Nothing was changed. ${ENABLE_ENCRYPTION_ADVICE}`,
+        `cannot decrypt ${place}: it is not encrypted. Nothing was changed. ${ENABLE_ENCRYPTION_ADVICE}`,
       );
     const head = bytes.subarray(0, length);
     const name = ascii.decode(head.subarray(2, length - SALT_BYTES - COUNTER_BYTES));
@@ -113,7 +113,7 @@ export class Cipher {
     if (key === undefined)
       throw new StorageError(
         'UNKNOWN_KEY',
-        `${place} was encrypted by key ${name}, and this program has only ${Object.keys(keys).join(', ')}: give it key ${name} as well. Nothing was changed`,
+        `${place} was encrypted with key ${name}, but this program has only ${Object.keys(keys).join(', ')}. Add key ${name} to its keys. Nothing was changed`,
       );
     const salt = head.subarray(length - SALT_BYTES - COUNTER_BYTES, length - COUNTER_BYTES);
     const decipher = createDecipheriv('aes-256-gcm', this.#keyOf(name, key, salt), nonceIn(head));
@@ -125,7 +125,7 @@ export class Cipher {
     } catch (cause) {
       throw new StorageError(
         'WRONG_KEY',
-        `${place} cannot be decrypted by key ${name}: either this is not the key that had that name, or the data were changed, or they are another node's. Nothing was changed`,
+        `${place} cannot be decrypted with key ${name}: a different key had that name, or the data was modified, or it belongs to another node. Nothing was changed`,
         { cause },
       );
     }
@@ -144,7 +144,7 @@ export class Cipher {
   }
 }
 
-const ENABLE_ENCRYPTION_ADVICE = 'To encrypt the data of a cluster that runs, replace its nodes one by one (docs/membership.md)';
+const ENABLE_ENCRYPTION_ADVICE = 'To encrypt the data of a running cluster, replace its nodes one by one (docs/membership.md)';
 
 const headLength = (bytes: Uint8Array): number => 2 + (bytes[1] ?? 0) + SALT_BYTES + COUNTER_BYTES;
 

@@ -19,7 +19,7 @@ export class EncryptedStorage implements Storage {
     keys: KeySource,
     logger: Logger = silentLogger,
   ) {
-    this.#cipher = new Cipher(keys, (why) => logger.error(`encryption: goes on with the keys that it has: ${why}`));
+    this.#cipher = new Cipher(keys, (why) => logger.error(`encryption: cannot reload the keys, and keeps using the current ones: ${why}`));
     if (storage.freeBytes !== undefined) this.freeBytes = () => storage.freeBytes?.() ?? Number.POSITIVE_INFINITY;
     if (storage.stateBytes !== undefined) this.stateBytes = () => storage.stateBytes?.() ?? 0;
   }

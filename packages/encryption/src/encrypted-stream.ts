@@ -40,7 +40,7 @@ async function* decrypting(bytes: Bytes, cipher: Cipher): AsyncGenerator<Uint8Ar
   for await (const chunk of bytes) {
     rest = rest.length === 0 ? chunk : Buffer.concat([rest, chunk]);
     for (let length = lengthIn(rest); rest.length >= LENGTH_PREFIX_BYTES + length; length = lengthIn(rest)) {
-      if (isWhole) throw new StorageError('STREAM_TRUNCATED', 'there is more behind the end of the encrypted stream');
+      if (isWhole) throw new StorageError('STREAM_TRUNCATED', 'unexpected data after the end of the encrypted stream');
       const part = rest.subarray(LENGTH_PREFIX_BYTES, LENGTH_PREFIX_BYTES + length);
       rest = rest.subarray(LENGTH_PREFIX_BYTES + length);
       // The end marker is the only empty chunk.
@@ -49,7 +49,7 @@ async function* decrypting(bytes: Bytes, cipher: Cipher): AsyncGenerator<Uint8Ar
       if (!isWhole) yield plain;
     }
   }
-  if (!isWhole || rest.length > 0) throw new StorageError('STREAM_TRUNCATED', 'the encrypted stream ends early: a part of it is missing');
+  if (!isWhole || rest.length > 0) throw new StorageError('STREAM_TRUNCATED', 'the encrypted stream is truncated');
 }
 
 const framed = (part: Uint8Array): Uint8Array => {
@@ -63,6 +63,6 @@ const framed = (part: Uint8Array): Uint8Array => {
 const lengthIn = (bytes: Uint8Array): number => {
   if (bytes.length < LENGTH_PREFIX_BYTES) return Number.POSITIVE_INFINITY;
   const length = new DataView(bytes.buffer, bytes.byteOffset).getUint32(0);
-  if (length > MAX_ENCRYPTED_CHUNK_BYTES) throw new StorageError('NOT_ENCRYPTED', 'this is no encrypted stream, and was to be decrypted');
+  if (length > MAX_ENCRYPTED_CHUNK_BYTES) throw new StorageError('NOT_ENCRYPTED', 'cannot decrypt the stream: it is not encrypted');
   return length;
 };

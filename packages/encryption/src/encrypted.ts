@@ -17,7 +17,10 @@ export const encrypted = (storage: ContainerModule, keys: KeySource): ContainerM
   // Validate the keys here, so that a mistake shows before the node starts.
   keysOf(keys);
   if (typeof storage?.load !== 'function')
-    throw new ConfigurationError('BAD_PART', 'encrypted was given no storage; give it one, such as fileStorage({ … }), and then the keys');
+    throw new ConfigurationError(
+      'BAD_PART',
+      'encrypted was called without a storage. Pass one, such as fileStorage({ … }), followed by the keys',
+    );
   return new ContainerModule((options) => {
     options.onActivation(STORAGE, (context, plain) => new EncryptedStorage(plain, keys, context.get(LOGGER, { optional: true })));
     return storage.load(options);

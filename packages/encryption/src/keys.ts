@@ -18,18 +18,18 @@ export type KeySource = Keys | (() => Keys);
 export const keysOf = (source: KeySource): Keys => {
   const given = typeof source === 'function' ? source() : source;
   if (typeof given?.keys !== 'object' || given.keys === null)
-    return refuse(`the keys are ${found(given)}; give { current: 'NAME', keys: { NAME: … } }`);
+    return refuse(`the keys are ${found(given)}. Pass { current: 'NAME', keys: { NAME: … } }`);
   for (const [name, key] of Object.entries(given.keys)) {
     if (!/^[\x21-\x7e]+$/.test(name) || name.length > MAX_KEY_NAME_CHARS)
-      refuse(`a key is called ${JSON.stringify(name)}; allowed are 1 to ${MAX_KEY_NAME_CHARS} characters of ASCII without spaces`);
+      refuse(`invalid key name ${JSON.stringify(name)}. Use 1 to ${MAX_KEY_NAME_CHARS} ASCII characters without spaces`);
     if (!(key instanceof Uint8Array))
-      refuse(`key ${name} is ${found(key)}; it must be ${KEY_BYTES} random bytes: Buffer.from(text, 'base64') makes them of a text`);
+      refuse(`key ${name} is ${found(key)}; it must be ${KEY_BYTES} random bytes. To decode a string, use Buffer.from(text, 'base64')`);
     if (key.length !== KEY_BYTES)
       refuse(`key ${name} has ${key.length} bytes; it must be ${KEY_BYTES} random bytes, such as randomBytes(${KEY_BYTES})`);
   }
   if (!Object.hasOwn(given.keys, given.current))
     refuse(
-      `current is ${JSON.stringify(given.current)}; give it the name of the key that encrypts from now on: ${Object.keys(given.keys).join(', ') || 'there is none yet'}`,
+      `current is ${JSON.stringify(given.current)}. Set it to the name of the key that encrypts new data: ${Object.keys(given.keys).join(', ') || 'there is none yet'}`,
     );
   return given;
 };
