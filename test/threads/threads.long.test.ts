@@ -43,7 +43,7 @@ test('a program may be the module of its own threads', async () => {
 });
 
 describe('what is no module of groups is refused, with the way to name one', () => {
-  const WAY = "give new URL('./groups.js', import.meta.url), or require.resolve('./groups')";
+  const WAY = "Pass new URL('./groups.js', import.meta.url), or require.resolve('./groups')";
   test.each([
     ['a relative path', './orders.js'],
     ['a file that is not there', new URL('nowhere.js', import.meta.url)],
@@ -54,6 +54,6 @@ describe('what is no module of groups is refused, with the way to name one', () 
 
   test('nor are 0 or 1.5 threads allowed', () => {
     for (const count of [0, 1.5])
-      expect(() => threads(count, ORDERS)).toThrow(`threads(…) was given ${count} threads; allowed are 1 to 1024`);
+      expect(() => threads(count, ORDERS)).toThrow(`threads(…) was given ${count} threads; the count must be from 1 to 1024`);
   });
 });

@@ -34,7 +34,7 @@ export interface ThreadsOptions {
  */
 export const threads = (count: number, module: URL | string, options: ThreadsOptions = {}): Part => {
   if (!Number.isInteger(count) || count < 1 || count > MAX_THREADS)
-    throw new ConfigurationError('BAD_OPTION', `threads(…) was given ${String(count)} threads; allowed are 1 to ${MAX_THREADS}`);
+    throw new ConfigurationError('BAD_OPTION', `threads(…) was given ${String(count)} threads; the count must be from 1 to ${MAX_THREADS}`);
   const url = urlOf(module);
   const timeout = timeoutOf(options);
   if (!isMainThread && (workerData as Partial<WorkerStartData> | null)?.module === url)
@@ -57,7 +57,7 @@ const timeoutOf = (options: ThreadsOptions): number => {
   if (unknown !== undefined)
     throw new ConfigurationError('BAD_OPTION', `threads(…) has no option "${unknown}"; its only option is "timeout"`);
   if (typeof timeout === 'number' && timeout >= MIN_TIMEOUT_MS) return timeout;
-  throw new ConfigurationError('BAD_OPTION', `"timeout" of threads(…) is ${String(timeout)}; give at least ${MIN_TIMEOUT_MS} ms`);
+  throw new ConfigurationError('BAD_OPTION', `"timeout" of threads(…) is ${String(timeout)}; it must be at least ${MIN_TIMEOUT_MS} ms`);
 };
 
 /**
@@ -87,14 +87,15 @@ const urlOf = (module: URL | string): string => {
   const refuse = (why: string): never => {
     throw new ConfigurationError(
       'BAD_OPTION',
-      `threads(…) needs the module that exports the groups, ${why}; give new URL('./groups.js', import.meta.url), or require.resolve('./groups')`,
+      `threads(…) needs the module that exports the groups, ${why}. Pass new URL('./groups.js', import.meta.url), or require.resolve('./groups')`,
     );
   };
-  if (!(module instanceof URL) && typeof module !== 'string') return refuse(`and was given ${module === null ? 'null' : typeof module}`);
+  if (!(module instanceof URL) && typeof module !== 'string') return refuse(`but was given ${module === null ? 'null' : typeof module}`);
   const isUrl = module instanceof URL || /^[a-z]{2,}:/i.test(module);
-  if (!isUrl && !isAbsolute(module)) return refuse(`and was given ${JSON.stringify(module)}, which each thread would look for elsewhere`);
+  if (!isUrl && !isAbsolute(module))
+    return refuse(`but was given ${JSON.stringify(module)}, a relative path that each thread would resolve differently`);
   const url = isUrl ? new URL(module) : pathToFileURL(module);
-  if (url.protocol === 'file:' && !existsSync(fileURLToPath(url))) return refuse(`and there is no ${fileURLToPath(url)}`);
+  if (url.protocol === 'file:' && !existsSync(fileURLToPath(url))) return refuse(`but ${fileURLToPath(url)} does not exist`);
   return url.href;
 };
 
@@ -108,7 +109,7 @@ const opened = (module: string): ThreadPort => {
       worker.on('message', (message: object) => subscriber.next(message));
       worker.on('error', (error) => subscriber.error(error));
       worker.on('exit', (code) => {
-        if (!isClosed) subscriber.error(new Error(`a thread of the node has ended, with code ${code}`));
+        if (!isClosed) subscriber.error(new Error(`a worker thread of the node exited with code ${code}`));
       });
     }),
     close: () =>

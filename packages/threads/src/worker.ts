@@ -12,7 +12,7 @@ export interface WorkerStartData {
   readonly argv: readonly string[];
 }
 
-if (parentPort === null) throw new Error('this module runs in the threads of a node: see threads(…)');
+if (parentPort === null) throw new Error('this module can run only in a worker thread of a node. See threads(…)');
 const parent = parentPort;
 const { module, moment, argv } = workerData as WorkerStartData;
 process.argv = [...argv];
