@@ -175,7 +175,7 @@ describe('a composition that cannot work is refused', () => {
     const made = () => decreeOn(topology({ a: ['coordinator', 'acceptor'], b: ['proposer'] }));
     expect(refusal(made)).toMatchObject({
       code: 'MISSING_ROLE',
-      message: expect.stringContaining('node b plays proposer and not learner'),
+      message: expect.stringContaining('node b has the role proposer but not learner'),
     });
   });
 

@@ -39,7 +39,7 @@ const check = new SettingsCheck('fastPaxos.fast', ['patience', 'collisions', 'ho
 /** Validates the options and applies the defaults. Throws `ConfigurationError` (`BAD_OPTION`), naming the invalid option. */
 export const withFastDefaults = (given: FastSettings): FastOptions => {
   const whole = check.merged(given, FAST_DEFAULTS) as FastOptions;
-  if (whole.collisions > 1) check.refuse(`collisions is ${whole.collisions}; it must be a part of all, above 0 and up to 1`);
+  if (whole.collisions > 1) check.refuse(`collisions is ${whole.collisions}; it must be a fraction above 0 and at most 1`);
   if (whole.steps > MAX_STEPS) check.refuse(`steps is ${whole.steps}; it must be a whole number from 1 to ${MAX_STEPS}`);
   return whole;
 };

@@ -37,6 +37,6 @@ export const checkRoles = (topology: Pick<Topology, 'playing' | 'plays'>): void 
     if (!topology.plays(node, 'learner'))
       throw new ConfigurationError(
         'MISSING_ROLE',
-        `node ${node} plays proposer and not learner; whoever proposes wants to learn what is decided`,
+        `node ${node} has the role proposer but not learner. Add learner: a proposer needs to learn the decision`,
       );
 };
