@@ -130,7 +130,7 @@ test('a node that was away while the others forgot what it missed is sent their 
 
 test('a node that plays only some of the roles is refused', () => {
   const cluster = new Cluster(topology({ a: ['*'], b: ['acceptor', 'learner'] }));
-  expect(() => cluster.begun()).toThrow(/node b must play all of leader, acceptor, learner/);
+  expect(() => cluster.begun()).toThrow(/node b must have all of the roles leader, acceptor, learner/);
 });
 
 tellsCallers((machine, limits) => epaxos(machine, undefined, limits));

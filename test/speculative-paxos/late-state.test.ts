@@ -62,11 +62,11 @@ test('an acceptor never knows less to be chosen than before', () => {
 test('an acceptor does not begin on what none has written', () => {
   const bytes = Uint8Array.of(99, 0, 0, 0, 0);
   const execution = { restore: () => ({ length: 0, hash: 0 }) };
-  expect(() => recoverState({ checkpoint: [bytes], records: [] }, execution)).toThrow('begins otherwise');
+  expect(() => recoverState({ checkpoint: [bytes], records: [] }, execution)).toThrow('does not start with its header record');
   expect(() => recoverState({ records: [bytes] }, execution)).toThrow('99');
 });
 
 test.each([SnapshotRollback, UndoRollback])('a state machine goes back behind nothing that is chosen: the node stops (%o)', (Way) => {
   const way = new Way({ length: 2 } as never);
-  expect(() => way.back(1, logOf('xy').history)).toThrow('cannot go back to slot 1');
+  expect(() => way.back(1, logOf('xy').history)).toThrow('cannot be rolled back to slot 1');
 });

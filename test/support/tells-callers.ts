@@ -98,7 +98,7 @@ export const tellsCallers = (protocol: Protocol): void => {
     };
 
     test('other quorums', () => {
-      expect(booted(protocol(totals), quorums(majority))).toThrow(/takes no other quorums/);
+      expect(booted(protocol(totals), quorums(majority))).toThrow(/does not support other quorums/);
     });
 
     test('a state machine with deadlines', () => {

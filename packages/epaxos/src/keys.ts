@@ -50,7 +50,7 @@ export const checkKeys = (keys: Partial<Keys>): void => {
     if (typeof keys[of] !== 'function')
       throw new ConfigurationError(
         'BAD_OPTION',
-        `epaxos: the keys must be { command, query }, functions that return the keys which are touched; ${of} is ${typeof keys[of]}`,
+        `epaxos: the keys must be { command, query }, functions that return the keys accessed; ${of} is ${typeof keys[of]}`,
       );
 };
 
@@ -64,7 +64,7 @@ export const touchedBy = (of: 'command' | 'query', keys: Keys, operation: unknow
   if (touched !== EVERY_KEY && !isKey(touched) && !(Array.isArray(touched) && touched.length > 0 && touched.every(isKey)))
     throw new RefusedError(
       'BAD_KEY',
-      `epaxos: keys.${of} returned ${Array.isArray(touched) ? 'a list that is empty or has something else than texts' : typeof touched}; it must return a key, which is a text, several, or EVERY_KEY. Nothing was sent`,
+      `epaxos: keys.${of} returned ${Array.isArray(touched) ? 'a list that is empty or contains a non-string' : typeof touched}; it must return a string key, a list of them, or EVERY_KEY. Nothing was sent`,
     );
   return classesOf(touched as TouchedKeys);
 };

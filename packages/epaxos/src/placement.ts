@@ -14,7 +14,7 @@ export const placementOf = (topology: Pick<Topology, 'playing'>, rule?: Quorums)
   if (rule !== undefined)
     throw new ConfigurationError(
       'BAD_QUORUMS',
-      'EPaxos counts majorities, and all nodes but one on its fast path: it takes no other quorums',
+      'EPaxos does not support other quorums: it uses majorities, and all nodes but one on its fast path',
     );
   const members = [...topology.playing('acceptor')].sort();
   return { members, quorum: quorumsOf(members) };
@@ -23,14 +23,14 @@ export const placementOf = (topology: Pick<Topology, 'playing'>, rule?: Quorums)
 /** Checks that there is an acceptor and that each member has all roles. Throws `ConfigurationError` (`MISSING_ROLE`). */
 export const checkRoles = (topology: Pick<Topology, 'playing'>): void => {
   const members = topology.playing('acceptor');
-  if (members.length === 0) throw new ConfigurationError('MISSING_ROLE', 'no node of the topology plays the role acceptor');
+  if (members.length === 0) throw new ConfigurationError('MISSING_ROLE', 'no node of the topology has the role acceptor');
   for (const role of ROLES) {
     const playing = topology.playing(role);
     const without = members.find((node) => !playing.includes(node)) ?? playing.find((node) => !members.includes(node));
     if (without !== undefined)
       throw new ConfigurationError(
         'MISSING_ROLE',
-        `EPaxos has equal members: node ${without} must play all of ${ROLES.join(', ')}, or none`,
+        `node ${without} must have all of the roles ${ROLES.join(', ')}, or none: all EPaxos members are equal`,
       );
   }
 };

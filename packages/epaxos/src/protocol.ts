@@ -83,7 +83,7 @@ export function epaxos(...given: readonly unknown[]): ProtocolPart<unknown> {
           if (purpose === 'read') return new StateSalvage(replicated);
           throw new ConfigurationError(
             'NO_SALVAGE',
-            'a group of EPaxos cannot begin with copies of data; they can be read, one at a time (readData)',
+            'an EPaxos group cannot be restored from copies of data. Read them one at a time with readData',
           );
         },
         status: ({ leader, acceptor: { silence, ...acceptor } = {}, learner: { saving: _, saveProgress: __, ...learner } = {} }) => ({

@@ -15,7 +15,7 @@ export class StateSalvage implements Salvage {
 
   add({ node, roles }: Remains): void {
     if (this.#salvaged !== undefined)
-      throw new ConfigurationError('NO_SALVAGE', `the data of node ${node} cannot be put together with others; read one copy at a time`);
+      throw new ConfigurationError('NO_SALVAGE', `the data of node ${node} cannot be merged with other copies. Read one copy at a time`);
     const acceptor = roles.get('acceptor') ?? { records: [] };
     const snapshot = [...(roles.get('learner')?.checkpoint ?? [])];
     const [head] = snapshot;

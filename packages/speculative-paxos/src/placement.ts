@@ -21,7 +21,7 @@ export const placementOf = (topology: Pick<Topology, 'playing'>, rule?: Quorums)
   if (rule !== undefined)
     throw new ConfigurationError(
       'BAD_QUORUMS',
-      'Speculative Paxos counts majorities, and three quarters of the nodes: it takes no other quorums',
+      'Speculative Paxos does not support other quorums: it uses majorities, and three quarters of the nodes on its fast path',
     );
   const members = [...topology.playing('acceptor')].sort();
   return { members, ...quorumSizes(members.length), quorum: quorumsOf(members) };
@@ -30,7 +30,7 @@ export const placementOf = (topology: Pick<Topology, 'playing'>, rule?: Quorums)
 /** Checks that there is a proposer and an acceptor. Throws `ConfigurationError` (`MISSING_ROLE`). */
 export const checkRoles = (topology: Pick<Topology, 'playing'>): void => {
   for (const role of ['proposer', 'acceptor'])
-    if (topology.playing(role).length === 0) throw new ConfigurationError('MISSING_ROLE', `no node of the topology plays the role ${role}`);
+    if (topology.playing(role).length === 0) throw new ConfigurationError('MISSING_ROLE', `no node of the topology has the role ${role}`);
 };
 
 /** Returns the leader of a view. Leadership rotates round-robin. */

@@ -64,7 +64,7 @@ class DurableReply implements Observer {
       if (isWithin(instance, table.forgotten)) continue;
       const known = table.states.get(instance) ?? NO_PROGRESS;
       if (isBehind(known, told))
-        this.#missing.set(node, `${node} told of ${words(instance, told)}, and its next life begins with ${words(instance, known)}`);
+        this.#missing.set(node, `${node} reported ${words(instance, told)}, but restarts with ${words(instance, known)}`);
     }
   }
 

@@ -14,8 +14,11 @@ export interface CommandRoute {
   giveUp(call: number): boolean;
 }
 
-const REFUSED_AS_UNSEEN = because('refused', 'it was decided that it does not happen, since nobody who answered had heard of it');
-const REFUSED_AS_NOT_LED = because('refused', 'no answer in time, and the node that was to lead it did not begin');
+const REFUSED_AS_UNSEEN = because(
+  'refused',
+  'recovery replaced the command with a no-op, because none of the responding nodes had received it',
+);
+const REFUSED_AS_NOT_LED = because('refused', 'no answer in time, and the node chosen to lead the command did not start it');
 
 /**
  * Batches and tracks this node's calls. The calls of one turn are led together, with commands, queries and reads in separate batches. A

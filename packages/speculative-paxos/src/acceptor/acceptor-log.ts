@@ -91,7 +91,7 @@ export const recoverState = ({ checkpoint = [], records }: RecoveredRole, execut
   const head = pieces.next();
   if (!head.done) {
     const reader = new ByteReader(head.value);
-    if (reader.u8() !== RecordKind.Head) throw new MalformedError('a checkpoint begins otherwise');
+    if (reader.u8() !== RecordKind.Head) throw new MalformedError('a checkpoint does not start with its header record');
     durableState.place = placeField.read(reader);
     readAdmission(durableState.admission, reader);
     const later = commandsField.read(reader).map(withCopiedPayloads);

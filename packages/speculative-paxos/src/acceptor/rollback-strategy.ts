@@ -19,6 +19,6 @@ export interface RollbackStrategy {
 
 /** Returns the error for a failed rollback, which stops the node. */
 export const rollbackError = (length: number, cause?: unknown): ExecutionError =>
-  new ExecutionError('NO_WAY_BACK', `the state cannot go back to slot ${length}${cause === undefined ? '' : `: ${String(cause)}`}`, {
+  new ExecutionError('NO_WAY_BACK', `the state cannot be rolled back to slot ${length}${cause === undefined ? '' : `: ${String(cause)}`}`, {
     cause,
   });

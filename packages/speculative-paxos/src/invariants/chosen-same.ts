@@ -44,12 +44,12 @@ class ChosenSame implements Observer {
 
   #keeps(node: string, from: number): void {
     const chosen = this.#known.get(node) ?? 0;
-    if (from < chosen) this.report(`${node} takes back its log from slot ${from} on, and knows that ${chosen} commands are chosen`);
+    if (from < chosen) this.report(`${node} rolls back its log from slot ${from}, although it knows that ${chosen} commands are chosen`);
   }
 
   #check(node: string, slot: number, hash: Hash): void {
     const known = this.#hashes.get(slot);
     if (known === undefined) this.#hashes.set(slot, hash);
-    else if (known !== hash) this.report(`${node} takes log ${hash} for chosen up to slot ${slot}, and ${known} was before`);
+    else if (known !== hash) this.report(`${node} considers log ${hash} chosen up to slot ${slot}, but ${known} was chosen before`);
   }
 }
