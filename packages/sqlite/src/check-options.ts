@@ -18,32 +18,35 @@ export const checkOptions = (given: object): void => {
   const isNext = 'before' in options;
   const allowed = isNext ? NEXT_VERSION_OPTIONS : FIRST_VERSION_OPTIONS;
   const unknown = Object.keys(options).find((name) => !allowed.includes(name));
-  if (unknown !== undefined) refuse(`there is no option ${unknown}${isNext ? ' beside "before"' : ''}; there are ${allowed.join(', ')}`);
+  if (unknown !== undefined)
+    refuse(`there is no option ${unknown}${isNext ? ' beside "before"' : ''}. The options are ${allowed.join(', ')}`);
   const sql = isNext ? 'migrate' : 'schema';
   if (typeof options[sql] !== 'string')
-    refuse(`${sql} is ${typeof options[sql]}; give it the SQL that ${isNext ? 'changes' : 'makes'} the tables`);
+    refuse(`${sql} is ${typeof options[sql]}. Pass the SQL that ${isNext ? 'changes' : 'creates'} the tables`);
   const harm = sharedTransactionProblem(options[sql] as string) ?? migrationProblem(options[sql] as string);
   if (harm !== undefined) refuse(`${sql} ${harm}`);
   for (const kind of ['write', 'read']) {
     const functions = options[kind];
-    if (typeof functions !== 'object' || functions === null) refuse(`${kind} is ${String(functions)}; give it functions by their names`);
+    if (typeof functions !== 'object' || functions === null)
+      refuse(`${kind} is ${String(functions)}. Pass an object of functions, keyed by name`);
     for (const [name, run] of Object.entries(functions as object)) {
       if (typeof run !== 'function') refuse(`${kind}.${name} is ${typeof run}; it must be a function`);
-      if (run.constructor.name === 'AsyncFunction') refuse(`${kind}.${name} is async, and SQLite waits for nothing; await before the call`);
+      if (run.constructor.name === 'AsyncFunction')
+        refuse(`${kind}.${name} is async, but SQLite calls are synchronous. Await before the call instead`);
     }
   }
   const both = Object.keys(options.write as object).find((name) => Object.hasOwn(options.read as object, name));
-  if (both !== undefined) refuse(`write and read both have ${both}; give one of them another name`);
+  if (both !== undefined) refuse(`write and read both have ${both}. Rename one of them`);
   if (!isNext) return;
   const { version, before } = options as {
     readonly version: unknown;
     readonly before: { readonly versions?: readonly { version: number }[] };
   };
   const last = before?.versions?.at(-1)?.version;
-  if (last === undefined) refuse('before is no database; give it what sqlite({ … }) returned for the version before');
+  if (last === undefined) refuse('before is not a database. Pass what sqlite({ … }) returned for the previous version');
   if (!Number.isInteger(version) || (version as number) <= (last as number))
     throw new ConfigurationError(
       'BAD_VERSION',
-      `sqlite({ … }): version is ${String(version)}, and the one before is ${last}; give it a higher whole number`,
+      `sqlite({ … }): version is ${String(version)}, but the previous version is ${last}. Use a higher whole number`,
     );
 };

@@ -96,7 +96,7 @@ const load = (): LoadedDriver => {
     const why = (cause as Error).message.split('\n')[0];
     throw new ConfigurationError(
       'MISSING_PACKAGE',
-      `sqlite({ … }) needs the package better-sqlite3, or a Node whose SQLite has serialize(): Node 24.16 or later, but not 25 or 26.0. This is Node ${node}, and the package cannot be loaded: ${why}. Install it: npm install better-sqlite3${node.startsWith('20.') ? '@12' : ''}. It has a script to run, which pnpm leaves out until you say "pnpm approve-builds"`,
+      `sqlite({ … }) needs the package better-sqlite3, or a Node whose SQLite has serialize(): Node 24.16 or later, but not 25 or 26.0. This is Node ${node}, and the package cannot be loaded: ${why}. Install it: npm install better-sqlite3${node.startsWith('20.') ? '@12' : ''}. pnpm skips its install script until you run "pnpm approve-builds"`,
       { cause },
     );
   }

@@ -59,7 +59,7 @@ export class IncomingFile {
     } catch (cause) {
       throw new StorageError(
         'STATE_NOT_KEPT',
-        `this node cannot write ${this.path}, which comes from another node: ${(cause as Error).message}. Mend that, and start it again: nothing is lost`,
+        `this node cannot write ${this.path}, which it is fetching from another node: ${(cause as Error).message}. Fix the cause and restart the node: nothing is lost`,
         { cause },
       );
     }

@@ -34,7 +34,7 @@ export class MemoryDatabaseStore implements DatabaseStore {
         )
           throw new StorageError(
             'STATE_ELSEWHERE',
-            'this database lies in files of its own, in the directory "state" beside the log: open them with any SQLite tool, or take a backup from a running node',
+            'this database is stored in its own files, in the directory "state" next to the log. Open them with any SQLite tool, or take a backup from a running node',
           );
         return new Database(Buffer.concat(pieces).fill(1, WAL_FLAG_OFFSETS.first, WAL_FLAG_OFFSETS.end), ...how);
       },

@@ -23,9 +23,9 @@ const pragmasIn = (sql: string): readonly string[] => statementsIn(sql).flatMap(
 /** If this SQL is not valid as a schema or migration, returns the reason and the remedy, as a sentence without its subject. */
 export const migrationProblem = (sql: string): string | undefined => {
   const setting = pragmasIn(sql).find((text) => !HARMLESS_PRAGMAS.test(text));
-  if (setting !== undefined) return `has PRAGMA ${setting}, which would not hold at every node, or not for long. Leave it out`;
+  if (setting !== undefined) return `has PRAGMA ${setting}, which would not take effect on every node, or would not persist. Remove it`;
   const other = statementsIn(sql).find((each) => TRANSACTION_CONTROL.test(each));
-  return other && `has ${other}, and is one transaction already. Leave out BEGIN, COMMIT, END, ROLLBACK, VACUUM and ATTACH`;
+  return other && `has ${other}, but already runs as one transaction. Remove BEGIN, COMMIT, END, ROLLBACK, VACUUM and ATTACH`;
 };
 
 /** True if the SQL has a pragma that turns foreign keys off. */

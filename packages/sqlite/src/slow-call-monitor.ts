@@ -21,7 +21,7 @@ export class SlowCallMonitor {
       if (now - began > SLOW_CALL_THRESHOLD_MS && now - (this.#toldAt.get(name) ?? Number.NEGATIVE_INFINITY) > WARNING_INTERVAL_MS) {
         this.#toldAt.set(name, now);
         this.tell(
-          `${name} took ${Math.round(now - began)} ms, in which this node did nothing else: from ${SLOW_CALL_THRESHOLD_MS} ms on, another may be elected. Do it in several calls${name.startsWith('read.') ? ' or in a read-only transaction' : ''}, or see whether an index is missing`,
+          `${name} took ${Math.round(now - began)} ms and blocked this node; a pause of ${SLOW_CALL_THRESHOLD_MS} ms or more can trigger an election. Run it in several calls${name.startsWith('read.') ? ' or in a read-only transaction' : ''}, or check for a missing index`,
         );
       }
     }

@@ -63,11 +63,11 @@ test.each([
 
 test.each([
   ['PRAGMA recursive_triggers = ON', 'has PRAGMA recursive_triggers = ON'],
-  ['BEGIN TRANSACTION; DROP TABLE orders; COMMIT', 'is one transaction already'],
-  ['DROP TABLE orders; COMMIT TRANSACTION', 'has COMMIT TRANSACTION, and is one transaction already'],
-  ['CREATE TRIGGER t AFTER INSERT ON users BEGIN SELECT CASE WHEN 1 THEN 2 END; END; end;', 'has end, and'],
-  ['ROLLBACK; DROP TABLE orders', 'has ROLLBACK, and'],
-  ['DROP TABLE orders; VACUUM;', 'is one transaction already'],
+  ['BEGIN TRANSACTION; DROP TABLE orders; COMMIT', 'already runs as one transaction'],
+  ['DROP TABLE orders; COMMIT TRANSACTION', 'has COMMIT TRANSACTION, but already runs as one transaction'],
+  ['CREATE TRIGGER t AFTER INSERT ON users BEGIN SELECT CASE WHEN 1 THEN 2 END; END; end;', 'has end, but'],
+  ['ROLLBACK; DROP TABLE orders', 'has ROLLBACK, but'],
+  ['DROP TABLE orders; VACUUM;', 'already runs as one transaction'],
 ])('what a migration cannot do is refused before a node starts: %s', (sql, told) => {
   expect(() => machineWith(sql)).toThrow(told);
 });
