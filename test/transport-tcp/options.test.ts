@@ -32,8 +32,8 @@ test.each<[string, object, Partial<NodeIdentity>, string | undefined]>([
 });
 
 test.each<[string, object, RegExp, Partial<NodeIdentity>?]>([
-  ['a', { peers }, /lists node a; give listen/],
-  ['shop', { listen, peers }, /node shop has listen, but the topology lists a, b, c; list it, or leave listen out/],
+  ['a', { peers }, /lists node a, but listen is missing/],
+  ['shop', { listen, peers }, /node shop has listen, but the topology lists a, b, c\. List it, or omit listen/],
   ['a', { listen }, /peers is undefined; expected an object/],
   ['a', { listen, peers: { b: peers.b } }, /peers lacks c/],
   ['shop', { peers: {} }, /peers is empty/],
@@ -45,10 +45,10 @@ test.each<[string, object, RegExp, Partial<NodeIdentity>?]>([
   ['a', { listen, peers, host: '10.0.0.1:7101' }, /host is "10\.0\.0\.1:7101"; expected the host name or address/],
   ['a', { listen, peers, heartbeat: 0 }, /heartbeat is 0; allowed: a whole number from 10 to 60000/],
   ['a', { listen, peers, queueBytes: 2_000 }, /queueBytes is 2000; allowed: at least maxFrameBytes/],
-  ['a', { listen, peers, maxFrames: 1 }, /unknown option maxFrames; known are listen, peers, host, tls, maxFrameBytes/],
-  ['d', {}, /has a storage, so it may become a member: give listen/, joinsAsNode],
-  ['d', { listen }, /a node that joins must tell others where it is; give its host/, joinsAsNode],
-  ['d', { listen: '10.0.0.4:7101', peers }, /peers names a; with "join" a node is told/, joinsAsNode],
+  ['a', { listen, peers, maxFrames: 1 }, /unknown option maxFrames\. The options are listen, peers, host, tls, maxFrameBytes/],
+  ['d', {}, /has a storage, so it may become a member, but listen is missing/, joinsAsNode],
+  ['d', { listen }, /a joining node must advertise its address\. Set host/, joinsAsNode],
+  ['d', { listen: '10.0.0.4:7101', peers }, /peers names a, but with "join" a node gets the other addresses/, joinsAsNode],
   ['shop', { listen }, /has no storage, so it is a client, and needs no listen/, joinsAsClient],
 ])('%s may not have %j: %s', (self, options, message, identity) => {
   expect(() => make(self, options, identity)).toThrow(

@@ -100,12 +100,12 @@ test('who asks where nobody answers is told why', async () => {
   const foreign = await alone('a', {}, 'another');
   expect(await why(free)).toBe(`NOBODY_ANSWERS: cannot find out who is at ${free}: nobody answers at ${free}`);
   expect(await why('kv..b:7101')).toMatch(/^NOBODY_ANSWERS: .*the host name "kv\.\.b" of kv\.\.b:7101 is unknown/);
-  expect(await why(at(stranger))).toMatch(/somebody else is there: it does not speak synod-tcp/);
+  expect(await why(at(stranger))).toMatch(/unexpected peer: it does not speak synod-tcp/);
   expect(await why(at(silent))).toMatch(/takes connections at .*, and ends them without a word/);
   expect(await why(at(frozen))).toMatch(
     /takes connections at .*, and says nothing; if it is a node, its process is suspended, or has too much to do$/,
   );
-  expect(await why(placeOf(foreign))).toMatch(/somebody else is there: it is of another cluster/);
+  expect(await why(placeOf(foreign))).toMatch(/unexpected peer: it is of another cluster/);
 });
 
 test('a question leaves no trace at the node that is asked, and a node can ask itself', async () => {

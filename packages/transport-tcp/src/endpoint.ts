@@ -30,6 +30,6 @@ export const formatEndpoint = ({ host, port }: Endpoint): string => (host.includ
 /** Parses an address to connect to. Throws `SynodError` `BAD_ADDRESS`. */
 export const parseAddress = (at: unknown): Endpoint => {
   const endpoint = parseEndpoint(at);
-  if (endpoint === undefined || !isConnectable(endpoint)) throw badAddress(at, `${ENDPOINT_FORMATS}, at which others can connect`);
+  if (endpoint === undefined || !isConnectable(endpoint)) throw badAddress(at, `${ENDPOINT_FORMATS}, reachable by other nodes`);
   return endpoint;
 };

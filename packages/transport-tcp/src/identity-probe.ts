@@ -44,7 +44,7 @@ export class IdentityProbe {
   }
 
   close(): void {
-    const stopped = new StoppedError('STOPPED', 'the transport was stopped while it asked who is there');
+    const stopped = new StoppedError('STOPPED', 'the transport was stopped during an identity probe');
     for (const socket of this.#open) socket.destroy(stopped);
   }
 
@@ -66,7 +66,7 @@ export class IdentityProbe {
           for (const hello of reader.read(chunk)) return named(this.#nameIn(hello, socket));
         } catch (error) {
           if (!(error instanceof WireError)) throw error;
-          failed(new Error(`somebody else is there: ${error.message}`));
+          failed(new Error(`unexpected peer: ${error.message}`));
         }
       });
       socket.on('error', (error) => giveUp(error));

@@ -85,38 +85,47 @@ const endpointOf = (key: string, text: unknown): Endpoint =>
 const checkPlace = ({ self, topology, join, joins = false }: NodeIdentity, { listen }: TcpOptions): void => {
   const listed = topology.nodes.includes(self);
   if (listed && listen === undefined)
-    refuse('BAD_OPTION', `the topology lists node ${self}; give listen, where nodes and clients reach it, as "0.0.0.0:7101"`);
+    refuse(
+      'BAD_OPTION',
+      `the topology lists node ${self}, but listen is missing. Set it to the address for nodes and clients, such as "0.0.0.0:7101"`,
+    );
   if (joins && listen === undefined)
-    refuse('BAD_OPTION', `node ${self} has a storage, so it may become a member: give listen; or, to a client, no storage`);
+    refuse(
+      'BAD_OPTION',
+      `node ${self} has a storage, so it may become a member, but listen is missing. Set listen, or remove the storage if it is a client`,
+    );
   if (listed || joins || listen === undefined) return;
   if (join !== undefined)
-    refuse('BAD_OPTION', `node ${self} has no storage, so it is a client, and needs no listen; give a storage to what may become a member`);
-  refuse('NODE_NOT_LISTED', `node ${self} has listen, but the topology lists ${topology.nodes.join(', ')}; list it, or leave listen out`);
+    refuse(
+      'BAD_OPTION',
+      `node ${self} has no storage, so it is a client, and needs no listen. Remove listen, or add a storage if it may become a member`,
+    );
+  refuse('NODE_NOT_LISTED', `node ${self} has listen, but the topology lists ${topology.nodes.join(', ')}. List it, or omit listen`);
 };
 
 const peersOf = ({ self, topology, join }: NodeIdentity, { listen, peers }: TcpOptions): Map<string, Endpoint> => {
   const others = topology.nodes.filter((node) => node !== self);
   if (peers === undefined && others.length === 0) return new Map();
   if (typeof peers !== 'object' || peers === null || Array.isArray(peers))
-    return refuse('BAD_OPTION', `peers is ${JSON.stringify(peers)}; expected an object: where each node listens, by its id`);
+    return refuse('BAD_OPTION', `peers is ${JSON.stringify(peers)}; expected an object that maps node ids to addresses`);
   const found = new Map<string, Endpoint>();
   const seen = new Map<string, string>();
   for (const [node, text] of Object.entries(peers)) {
     if (node === self) continue;
-    if (join !== undefined) refuse('BAD_OPTION', `peers names ${node}; with "join" a node is told where the others are`);
+    if (join !== undefined) refuse('BAD_OPTION', `peers names ${node}, but with "join" a node gets the other addresses from the cluster`);
     if (!others.includes(node)) refuse('UNKNOWN_NODE', `peers names ${node}; the topology lists ${topology.nodes.join(', ')}`);
     const endpoint = endpointOf(`peers.${node}`, text);
     const at = formatEndpoint(endpoint);
-    if (!isConnectable(endpoint)) refuse('BAD_ENDPOINT', `peers.${node} is ${at}; expected one address and port that can be connected to`);
+    if (!isConnectable(endpoint)) refuse('BAD_ENDPOINT', `peers.${node} is ${at}; expected one address and port to connect to`);
     const other = seen.get(at);
-    if (other !== undefined) refuse('BAD_ENDPOINT', `peers.${other} and peers.${node} are both ${at}; each node has its own`);
+    if (other !== undefined) refuse('BAD_ENDPOINT', `peers.${other} and peers.${node} are both ${at}. Each node needs its own address`);
     seen.set(at, node);
     found.set(node, endpoint);
   }
   const missing = others.filter((node) => !found.has(node));
   if (listen !== undefined && missing.length > 0)
-    refuse('MISSING_PEER', `peers lacks ${missing.join(', ')}, which the topology lists; give where each listens`);
-  if (others.length > 0 && found.size === 0) refuse('BAD_OPTION', 'peers is empty; give where at least one node listens');
+    refuse('MISSING_PEER', `peers lacks ${missing.join(', ')}, which the topology lists. Add the address of each`);
+  if (others.length > 0 && found.size === 0) refuse('BAD_OPTION', 'peers is empty. Add the address of at least one node');
   return found;
 };
 
@@ -135,7 +144,7 @@ const hereOf = ({ self }: NodeIdentity, { peers, host }: TcpOptions, listen: End
 export const settingsOf = (given: TcpOptions, identity: NodeIdentity): Settings => {
   const options = underOwnName(given, 'listen', 'bind', (message) => refuse('BAD_OPTION', message));
   const unknown = Object.keys(options).find((key) => !KEYS.includes(key));
-  if (unknown !== undefined) refuse('BAD_OPTION', `unknown option ${unknown}; known are ${KEYS.join(', ')}`);
+  if (unknown !== undefined) refuse('BAD_OPTION', `unknown option ${unknown}. The options are ${KEYS.join(', ')}`);
   checkPlace(identity, options);
   const listen = options.listen === undefined ? undefined : endpointOf('listen', options.listen);
   const peers = peersOf(identity, options);
@@ -143,7 +152,7 @@ export const settingsOf = (given: TcpOptions, identity: NodeIdentity): Settings 
   if (listen !== undefined && here === undefined && !identity.topology.nodes.includes(identity.self))
     refuse(
       'BAD_OPTION',
-      `listen is ${options.listen}, and a node that joins must tell others where it is; give its host: the name or address`,
+      `listen is ${options.listen}, but a joining node must advertise its address. Set host to its host name or address`,
     );
   return { listen, peers, here, limits: checkLimits(options, DEFAULTS, BOUNDS, (message) => refuse('BAD_OPTION', message)) };
 };
