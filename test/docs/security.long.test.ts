@@ -122,7 +122,7 @@ test('the configuration and the program for NATS make a deployment that a listed
   );
   const stranger = await machine(root, 'stranger', makeNkey);
   await writeFile(join(cwd, 'nkey.seed'), await readFile(join(stranger.cwd, 'nkey.seed')), { flag: 'w' });
-  await expect(exec(process.execPath, ['client.js', 'shop-1'], { cwd, timeout: 30_000 })).rejects.toThrow('does not let this user in');
+  await expect(exec(process.execPath, ['client.js', 'shop-1'], { cwd, timeout: 30_000 })).rejects.toThrow('rejected this user');
 });
 
 test('the commands and the program for TCP make certificates, and a deployment that lets in whom they name', async () => {

@@ -55,7 +55,7 @@ test.concurrent('npm start says where nodes that find no NATS server look for on
   const server = `127.0.0.1:${workshop.ports[3]}`;
   const file = workshop.write('nats.json', { transport: 'nats', servers: [server], nodes: [{ id: 'a' }] });
   const start = workshop.program('start.js', '--verbose', '--config', file);
-  await start.prints(`waits for a NATS server: ${server}: nobody listens there (ECONNREFUSED); start one`);
+  await start.prints(`waiting for a NATS server: ${server}: connection refused (ECONNREFUSED). Start one`);
   await start.prints(`node a: still starting, or finding no NATS server at ${server} (`);
   await start.prints(`or finds no server at ${server} (`);
   start.child.kill('SIGINT');

@@ -16,7 +16,7 @@ const meet = async (options: Parameters<typeof started>[1]) => {
 
 const refused = (options: Parameters<typeof started>[1]) => probe('a', options).transport.start();
 
-const WRONG = { code: 'NOT_AUTHORIZED', message: expect.stringMatching(/does not let this user in: .*check the credentials/) };
+const WRONG = { code: 'NOT_AUTHORIZED', message: expect.stringMatching(/rejected this user: .*Check the credentials/) };
 
 test('a user and a password are asked for and let in', async () => {
   const { url: servers } = await runningNatsServer('authorization { user: synod, password: secret }');
@@ -60,7 +60,7 @@ test('a server that offers TLS, and does not insist on it, is used in plain text
   await meet({ servers, tls: null });
   await expect(refused({ servers })).rejects.toMatchObject({
     code: 'TLS_FAILED',
-    message: expect.stringContaining('null wants plain text'),
+    message: expect.stringContaining('null selects plain text'),
   });
 });
 
@@ -87,7 +87,7 @@ test('certificates are taken from files, and a file that is not there is an erro
 
 test('a server that an unknown authority vouches for is an error at once', async () => {
   const { port } = await runningNatsServer(await tlsConfiguration(await authority()));
-  const failure = { code: 'TLS_FAILED', message: expect.stringMatching(/127\.0\.0\.1:\d+: .*certificate.*check the option tls/) };
+  const failure = { code: 'TLS_FAILED', message: expect.stringMatching(/127\.0\.0\.1:\d+: .*certificate.*Check the option tls/) };
   await expect(refused({ servers: `tls://127.0.0.1:${port}` })).rejects.toMatchObject(failure);
   await expect(refused({ servers: `tls://127.0.0.1:${port}`, tls: { ca: (await authority()).certificate } })).rejects.toMatchObject(
     failure,
@@ -117,7 +117,7 @@ test('a user that may not use the subjects is an error that names them', async (
   for (const user of ['reader', 'writer'])
     await expect(refused({ servers, user, pass: 'x' })).rejects.toMatchObject({
       code: 'NOT_AUTHORIZED',
-      message: expect.stringMatching(/synod\.test\.a.*let it publish and subscribe to synod\.test\.>/),
+      message: expect.stringMatching(/synod\.test\.a.*Allow it to publish and subscribe to synod\.test\.>/),
     });
   await meet({ servers, user: 'enough', pass: 'x' });
 });

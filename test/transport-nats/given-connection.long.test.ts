@@ -48,7 +48,7 @@ describe.each(CLIENTS)('a connection of %s', (_, connect) => {
     });
     await other.flush();
     await first.kill();
-    expect((await told(a, 'refused')).reason).toBe('another node a: both answer to the id');
+    expect((await told(a, 'refused')).reason).toBe('another node a: both use the same id');
   });
 
   test('stays open when the transport stops, and other subscriptions go on', async () => {
@@ -119,7 +119,7 @@ describe.each(CLIENTS)('a connection of %s', (_, connect) => {
     await connection.close();
     await expect(probe('a', { connection }).transport.start()).rejects.toMatchObject({
       code: 'CONNECT_FAILED',
-      message: expect.stringContaining('give an open one'),
+      message: expect.stringContaining('Pass an open one'),
     });
   });
 

@@ -33,7 +33,10 @@ test('a second node of an id that is up does not start, says why, and the first 
   const second = probe('a', { servers: server.url });
   const error = await second.transport.start().catch((thrown: unknown) => thrown);
   expect(error).toBeInstanceOf(SynodError);
-  expect(error).toMatchObject({ code: 'DUPLICATE_NODE', message: expect.stringMatching(/^a node "a" is up already.*stop it first/) });
+  expect(error).toMatchObject({
+    code: 'DUPLICATE_NODE',
+    message: expect.stringMatching(/^a node "a" is already connected.*Stop it first/),
+  });
   expect(second.transport.send('b', bytes('x'))).toBe(false);
   a.transport.send('b', bytes('the first'));
   await heard(b, 'the first');
@@ -100,7 +103,7 @@ test('a server that takes less than a frame is an error that says what to do', a
   const a = probe('a', { servers: server.url, maxFrameBytes: 8192 });
   await expect(a.transport.start()).rejects.toMatchObject({
     code: 'MAX_PAYLOAD',
-    message: expect.stringMatching(/up to 4096 bytes, and maxFrameBytes is 8192; raise max_payload/),
+    message: expect.stringMatching(/up to 4096 bytes, but maxFrameBytes is 8192\. Raise max_payload/),
   });
 });
 
@@ -131,5 +134,5 @@ test('a node that finds another under its id after an outage says so', async () 
   nats.subscribe('synod.test.a.here', { callback: (_, message) => void (message.reply && message.respond()) });
   await nats.flush();
   await a.transport.unwrap().close();
-  expect((await told(a, 'refused')).reason).toBe('another node a: both answer to the id');
+  expect((await told(a, 'refused')).reason).toBe('another node a: both use the same id');
 });

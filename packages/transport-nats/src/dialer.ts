@@ -27,17 +27,13 @@ export interface Failure {
 /** Returns the configuration error that caused a failure, or undefined if retrying may help. */
 export const permanentErrorOf = ({ server, error }: Failure): SynodError | undefined => {
   if (isUnauthorized(error))
-    return new SynodError(
-      'NOT_AUTHORIZED',
-      `the NATS server ${server} does not let this user in: ${error.message}; check the credentials`,
-      {
-        cause: error,
-      },
-    );
+    return new SynodError('NOT_AUTHORIZED', `the NATS server ${server} rejected this user: ${error.message}. Check the credentials`, {
+      cause: error,
+    });
   if (isTlsFailure(error))
     return new SynodError(
       'TLS_FAILED',
-      `no trusted TLS connection to the NATS server ${server}: ${error.message}; check the option tls (null wants plain text, where the server allows that)`,
+      `no trusted TLS connection to the NATS server ${server}: ${error.message}. Check the option tls (null selects plain text, if the server allows it)`,
       {
         cause: error,
       },

@@ -85,16 +85,16 @@ export class DuplicateNodeDetector {
 }
 
 const whyUnanswered = (error: Error, node: string): string => {
-  if (isForbidden(error)) return `the NATS server does not let this user ask: ${error.message}`;
+  if (isForbidden(error)) return `the NATS server denies this user permission to send the request: ${error.message}`;
   if (isNoResponders(error)) return `no node ${node} of this cluster is connected to the NATS servers`;
   if (isUnanswered(error))
-    return 'the node is connected to NATS and does not answer: it is busy, or of a version that does not say who it is';
+    return 'the node is connected to NATS but does not answer: it is busy, or runs a version without identity probes';
   return error.message;
 };
 
 export const permissionError = (error: Error, { own, here }: Subjects): SynodError =>
   new SynodError(
     'NOT_AUTHORIZED',
-    `the NATS server does not let this user use ${own} and ${here}: ${error.message}; let it publish and subscribe to ${own.slice(0, own.lastIndexOf('.'))}.>`,
+    `the NATS server denies this user access to ${own} and ${here}: ${error.message}. Allow it to publish and subscribe to ${own.slice(0, own.lastIndexOf('.'))}.>`,
     { cause: error },
   );

@@ -87,4 +87,4 @@ export class ExternalUplink implements Uplink {
 }
 
 const closed = (cause?: unknown): SynodError =>
-  new SynodError('CONNECT_FAILED', 'the given NATS connection is closed; give an open one', { cause });
+  new SynodError('CONNECT_FAILED', 'the given NATS connection is closed. Pass an open one', { cause });

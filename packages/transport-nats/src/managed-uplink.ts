@@ -169,7 +169,7 @@ export class ManagedUplink implements Uplink {
   }
 
   #tellSlow(at: string): void {
-    const reason = 'the server takes new connections, and nothing from this one: it is slow, or one of its subscribers is';
+    const reason = 'the server accepts new connections, but is not reading from this one: it is slow, or one of its subscribers is';
     this.#context.tell({ status: 'slow', at, reason });
     this.#context.logger.warn(`transport-nats: ${at}: ${reason}`);
   }
@@ -186,14 +186,14 @@ export class ManagedUplink implements Uplink {
     this.#trouble = trouble;
     this.#context.tell({ status: 'unreachable', at, reason });
     const { logger } = this.#context;
-    const sentence = `transport-nats: waits for a NATS server: ${reason}; start one, or correct the option servers, which names ${at}`;
+    const sentence = `transport-nats: waiting for a NATS server: ${reason}. Start one, or correct the option servers, which is ${at}`;
     logger.warn(sentence);
     // During startup without a logger, the caller has no node yet whose events could explain the delay.
     if (logger === silentLogger && this.#staying === undefined) process.emitWarning(sentence);
   }
 }
 
-const wordsOf = ({ message }: Error): string => (message.includes('ECONNREFUSED') ? 'nobody listens there (ECONNREFUSED)' : message);
+const wordsOf = ({ message }: Error): string => (message.includes('ECONNREFUSED') ? 'connection refused (ECONNREFUSED)' : message);
 
 const throwIfAny = (error: Error | undefined): void => {
   if (error !== undefined) throw error;

@@ -123,9 +123,10 @@ export class NatsTransport implements Transport {
   /** Checks that a node named `at` is running, and resolves to that name. */
   async whoIs(at: string): Promise<string> {
     this.#subjects.hereOf(at);
-    if (!this.#lifetime.running) throw new StoppedError('NOT_RUNNING', 'this transport asks nobody: it is not started, or stopped');
+    if (!this.#lifetime.running)
+      throw new StoppedError('NOT_RUNNING', 'cannot send an identity probe: this transport is not started, or stopped');
     const { link } = this.#uplink;
-    if (link === undefined) throw nobodyAnswers(at, 'this node is connected to no NATS server');
+    if (link === undefined) throw nobodyAnswers(at, 'this node is not connected to a NATS server');
     if (at !== this.self) await link.find(at);
     return at;
   }

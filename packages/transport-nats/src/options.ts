@@ -86,12 +86,12 @@ const quoted = (names: Iterable<string>): string => [...names].map((name) => JSO
 
 const checkKeys = (options: NatsOptions, known: readonly string[]): void => {
   const unknown = Object.keys(options).filter((key) => !known.includes(key));
-  if (unknown.length > 0) refuse(`unknown option ${quoted(unknown)}; known are ${known.join(', ')}`);
+  if (unknown.length > 0) refuse(`unknown option ${quoted(unknown)}. The options are ${known.join(', ')}`);
 };
 
 const checkText = (options: NatsServersOptions, key: 'user' | 'pass' | 'token' | 'nkey' | 'creds'): void => {
   const value: unknown = options[key];
-  if (value !== undefined && (typeof value !== 'string' || value === '')) refuse(`${key} is empty or no text`);
+  if (value !== undefined && (typeof value !== 'string' || value === '')) refuse(`${key} is empty or not a string`);
 };
 
 /** Builds the authenticator for the options. Error messages omit the rejected value, because it is a secret. */
@@ -101,7 +101,7 @@ const authenticatorOf = ({ nkey, creds, authenticator }: NatsServersOptions): Au
     try {
       nkeys.fromSeed(encoder.encode(nkey));
     } catch {
-      refuse('nkey is not the seed of an nkey; give what begins with "SU"');
+      refuse('nkey is not an nkey seed. Pass the seed, which starts with "SU"');
     }
     return nkeyAuthenticator(encoder.encode(nkey));
   }
@@ -110,12 +110,12 @@ const authenticatorOf = ({ nkey, creds, authenticator }: NatsServersOptions): Au
     try {
       made('nonce');
     } catch {
-      refuse('creds holds no user’s JWT and seed; give what is in the credentials file, not its path');
+      refuse('creds does not contain a user JWT and seed. Pass the contents of the credentials file, not its path');
     }
     return made;
   }
   if (authenticator !== undefined && typeof authenticator !== 'function')
-    refuse('authenticator is no function; make one with nkeyAuthenticator, jwtAuthenticator, … of the nats package');
+    refuse('authenticator is not a function. Create one with nkeyAuthenticator, jwtAuthenticator, … of the nats package');
   return authenticator;
 };
 
@@ -123,12 +123,11 @@ const checkAccess = (options: NatsServersOptions): ServerAccess => {
   const { servers, secure } = checkServers(options.servers);
   for (const key of ['user', 'pass', 'token', 'nkey', 'creds'] as const) checkText(options, key);
   const identities = AUTH_OPTIONS.filter((key) => options[key] !== undefined);
-  if (identities.length > 1) refuse(`${identities.join(' and ')} are given; give one way to authenticate`);
-  if (options.pass !== undefined && options.user === undefined) refuse('pass is given without user; give both');
+  if (identities.length > 1) refuse(`${identities.join(' and ')} are given. Use only one authentication method`);
+  if (options.pass !== undefined && options.user === undefined) refuse('pass is given without user. Set both');
   const { tls = secure ? {} : undefined, user, pass, token } = options;
   if (tls !== undefined && typeof tls !== 'object') refuse(`tls is ${JSON.stringify(tls)}; expected an object, or null for plain text`);
-  if (tls === null && secure)
-    refuse('tls is null, which means plain text, and a server is given as tls://; give it as nats://, or leave out tls');
+  if (tls === null && secure) refuse('tls is null, which means plain text, but a server is given as tls://. Use nats://, or omit tls');
   const authenticator = authenticatorOf(options);
   return {
     servers,
@@ -143,15 +142,15 @@ const checkAccess = (options: NatsServersOptions): ServerAccess => {
 /** Validates the options. Throws `ConfigurationError`, naming the invalid option without revealing secrets. */
 export const checkOptions = (options: NatsOptions): CheckedOptions => {
   if (options.connection !== undefined) {
-    if (options.servers !== undefined) refuse('connection and servers are given; give the one or the other');
+    if (options.servers !== undefined) refuse('both connection and servers are given. Set only one of them');
     checkKeys(options, CONNECTION_KEYS);
     const { connection } = options;
     const missing = METHODS.filter((method) => typeof (connection as unknown as Record<string, unknown>)?.[method] !== 'function');
     if (missing.length > 0)
-      refuse(`connection has no ${missing.join(', ')}; give what connect() of nats 2 or of @nats-io/transport-node 3 resolves to`);
+      refuse(`connection has no ${missing.join(', ')}. Pass the result of connect() from nats 2 or @nats-io/transport-node 3`);
     return { limits: checkLimits(options, DEFAULTS, BOUNDS, refuse), connection };
   }
-  if (options.servers === undefined) refuse('neither servers nor connection is given; give servers: ["nats://<host>:<port>", …]');
+  if (options.servers === undefined) refuse('neither servers nor connection is given. Set servers: ["nats://<host>:<port>", …]');
   checkKeys(options, SERVERS_KEYS);
   const access = checkAccess(options);
   return { limits: checkLimits(options, DEFAULTS, BOUNDS, refuse), access };

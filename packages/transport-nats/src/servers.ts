@@ -1,6 +1,6 @@
 import { ConfigurationError } from '@synod/core';
 
-const SERVER_FORMATS = 'nats://<host>:<port> or tls://<host>:<port>, of a name, an IPv4 or a bracketed IPv6 address';
+const SERVER_FORMATS = 'nats://<host>:<port> or tls://<host>:<port>, where the host is a name, an IPv4 address or a bracketed IPv6 address';
 const SERVER = /^(?:(nats|tls):\/\/)?(\[[0-9A-Fa-f:.]+\]|[A-Za-z0-9_.-]+)(?::(\d{1,5}))?\/?$/;
 const DEFAULT_PORT = 4222;
 
@@ -18,7 +18,7 @@ export const checkServers = (given: unknown): { readonly servers: readonly strin
   const servers = list.map((server) => {
     // Do not echo the value, because it may contain a password.
     if (typeof server === 'string' && server.includes('@'))
-      throw bad('<user>@<host>', 'no user in a server; give the options user and pass, or token');
+      throw bad('<user>@<host>', 'a server URL without credentials. Use the options user and pass, or token');
     const [, scheme, host, port = `${DEFAULT_PORT}`] = (typeof server === 'string' && SERVER.exec(server)) || [];
     if (host === undefined) throw bad(server, SERVER_FORMATS);
     if (Number(port) === 0 || Number(port) > 65_535) throw bad(server, 'a port from 1 to 65535');

@@ -25,7 +25,7 @@ export interface UplinkContext extends LinkContext {
 export const duplicateNodeError = (self: string, link: Link): SynodError =>
   new SynodError(
     'DUPLICATE_NODE',
-    `a node ${JSON.stringify(self)} is up already, as the NATS server ${link.connection.getServer()} knows; stop it first, or choose another id`,
+    `a node ${JSON.stringify(self)} is already connected to the NATS server ${link.connection.getServer()}. Stop it first, or choose another id`,
   );
 
 /** Throws `SynodError` `MAX_PAYLOAD` if the server's payload limit is below the max frame size. */
@@ -34,7 +34,7 @@ export const checkPayload = ({ limits }: LinkContext, link: Link): void => {
   if (maxPayload < limits.maxFrameBytes)
     throw new SynodError(
       'MAX_PAYLOAD',
-      `the NATS server ${connection.getServer()} takes messages of up to ${maxPayload} bytes, and maxFrameBytes is ${limits.maxFrameBytes}; raise max_payload in its configuration, or lower maxFrameBytes`,
+      `the NATS server ${connection.getServer()} accepts messages of up to ${maxPayload} bytes, but maxFrameBytes is ${limits.maxFrameBytes}. Raise max_payload in its configuration, or lower maxFrameBytes`,
     );
 };
 
@@ -52,7 +52,7 @@ export const warnOfDuplicate = ({ self, logger, tally }: UplinkContext, link: Li
   link.taken().then(
     (taken) => {
       if (!taken) return;
-      tally.refused(`another node ${self}: both answer to the id`);
+      tally.refused(`another node ${self}: both use the same id`);
       logger.error(`transport-nats: ${duplicateNodeError(self, link).message}`);
     },
     // The connection was lost again. The next one repeats the check.
