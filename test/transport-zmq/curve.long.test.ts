@@ -19,22 +19,30 @@ import {
 import { bytes, connected, frames, heard, insist, probe, refusals, started, texts, told } from './support.js';
 
 test.each<[string, (at: Endpoints) => void, RegExp]>([
-  ['a client without a key', ({ door }) => withoutKey(door, 'DEALER'), /at door: somebody without CURVE/],
+  ['a client without a key', ({ door }) => withoutKey(door, 'DEALER'), /at door: a peer without CURVE/],
   ['a client whose key is not on the list', (at) => atDoor(at, withKeys(keys.stranger)), /at door: a key that is not in curve.clients/],
-  ['a client with the key of a listed node', (at) => atDoor(at, withKeys(keys.b)), /at door: the key of node b; nodes come in at bind/],
+  [
+    'a client with the key of a listed node',
+    (at) => atDoor(at, withKeys(keys.b)),
+    /at door: the key of node b; nodes must connect to bind/,
+  ],
   [
     'a client that takes the node for another',
     (at) => atDoor(at, withKeys(keys.shop, keys.stranger.publicKey)),
-    /at door: what cannot be decrypted/,
+    /at door: a handshake that cannot be decrypted/,
   ],
   [
     'a client that does not own its public key',
     (at) => atDoor(at, withKeys({ ...keys.stranger, publicKey: keys.shop.publicKey })),
     /at door: /,
   ],
-  ['a node without a key', ({ peers }) => withoutKey(peers.a, 'PUSH'), /at bind: somebody without CURVE/],
+  ['a node without a key', ({ peers }) => withoutKey(peers.a, 'PUSH'), /at bind: a peer without CURVE/],
   ['a node whose key is not of a listed one', (at) => atBind(at, withKeys(keys.stranger)), /at bind: a key that is not in curve.nodes/],
-  ['a node with the key of a client', (at) => atBind(at, withKeys(keys.shop)), /at bind: the key of a client; clients come in at door/],
+  [
+    'a node with the key of a client',
+    (at) => atBind(at, withKeys(keys.shop)),
+    /at bind: the key of a client; clients must connect to door/,
+  ],
 ])('%s gets nothing in, is counted each time, and is logged once', async (_, intrude, reason) => {
   const at = await endpoints();
   const a = await started('a', ofA(at));
@@ -89,9 +97,9 @@ test('who has CURVE and who has not do not meet, and both are told why', async (
   const a = await started('a', { bind: at.peers.a, peers: at.peers, door: at.door });
   const shop = await started('shop', ofClient(at));
   shop.transport.send('a', bytes('let me in'));
-  await refusals(a, /at door: somebody with CURVE/, 2);
+  await refusals(a, /at door: a peer with CURVE/, 2);
   await refusals(shop, /by a: .* CURVE/, 2);
-  expect(a.log.map(({ message }) => message)).toEqual(['transport-zmq: refused at door: somebody with CURVE, or with a password']);
+  expect(a.log.map(({ message }) => message)).toEqual(['transport-zmq: refused at door: a peer with CURVE, or with a password']);
   await talks(await started('plain', { doors: { a: at.door } }), a, 'hello');
   expect(await texts(a)).toEqual(['hello']);
 });

@@ -44,7 +44,7 @@ test('a message of several parts is refused, and the next frame arrives', async 
   await push.send(['two', 'parts']);
   await push.send('one part');
   expect(await texts(b)).toEqual(['one part']);
-  expect((await told(b, 'refused')).reason).toContain('several parts');
+  expect((await told(b, 'refused')).reason).toContain('multipart');
 });
 
 test('nodes meet over UNIX domain sockets', async () => {

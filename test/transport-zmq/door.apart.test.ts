@@ -143,7 +143,7 @@ test('nobody comes in under the name of a listed node, under no name, or with pa
   expect(impostor.reason).toContain('at the door');
   let others = 0;
   await told(a, 'refused', ({ reason }) => {
-    if (reason.includes('not a frame of a client')) others += Number(/\((\d+) times\)/.exec(reason)?.[1] ?? 1);
+    if (reason.includes('not a client frame')) others += Number(/\((\d+) times\)/.exec(reason)?.[1] ?? 1);
     return others === 3;
   });
   expect(await frames(a, 1)).toEqual([Buffer.from('hello')]);

@@ -46,10 +46,10 @@ describe('accepted are', () => {
 
 describe('refused, naming what is wrong and what is allowed, is', () => {
   test.each<[string, string, unknown, string, RegExp]>([
-    ['neither bind nor doors', 'a', { peers }, 'BAD_OPTION', /neither bind nor doors; give bind and peers/],
-    ['nothing at all for a client', 'z', {}, 'BAD_OPTION', /"z" has neither bind nor doors; give doors/],
-    ['both bind and doors', 'a', { bind, peers, doors }, 'BAD_OPTION', /one or the other/],
-    ['doors on a listed node', 'a', { doors }, 'BAD_OPTION', /"a" is listed in the topology; give bind and peers/],
+    ['neither bind nor doors', 'a', { peers }, 'BAD_OPTION', /neither bind nor doors\. Set bind and peers/],
+    ['nothing at all for a client', 'z', {}, 'BAD_OPTION', /"z" has neither bind nor doors\. Set doors/],
+    ['both bind and doors', 'a', { bind, peers, doors }, 'BAD_OPTION', /Do not combine them/],
+    ['doors on a listed node', 'a', { doors }, 'BAD_OPTION', /"a" is listed in the topology\. Set bind and peers/],
     ['bind on a node that is not listed', 'z', { bind, peers }, 'NODE_NOT_LISTED', /"z" has bind.*"a", "b", "c"/],
     ['no endpoint of a listed node', 'a', { bind, peers: { b: peers.b } }, 'MISSING_PEER', /peers lacks "c"/],
     ['no peers', 'a', { bind }, 'BAD_OPTION', /peers is undefined; expected an object/],
@@ -61,11 +61,17 @@ describe('refused, naming what is wrong and what is allowed, is', () => {
     ['an endpoint without a port', 'a', { bind, peers: { ...peers, b: 'tcp://b' } }, 'BAD_ENDPOINT', /peers\.b is "tcp:\/\/b"/],
     ['an endpoint that is no text', 'a', { bind: 7101, peers }, 'BAD_ENDPOINT', /bind is 7101/],
     ['a port that does not exist', 'a', { bind: 'tcp://*:70000', peers }, 'BAD_ENDPOINT', /up to 65535/],
-    ['a peer at a wildcard address', 'a', { bind, peers: { ...peers, b: bind } }, 'BAD_ENDPOINT', /peers\.b is .*no wildcard/],
+    ['a peer at a wildcard address', 'a', { bind, peers: { ...peers, b: bind } }, 'BAD_ENDPOINT', /peers\.b is .*without a wildcard/],
     ['a path that is too long', 'a', { bind: `ipc:///${'x'.repeat(200)}`, peers }, 'BAD_ENDPOINT', /1 to 107 bytes/],
     ['two nodes at one endpoint', 'a', { bind, peers: { b: peers.b, c: peers.b } }, 'BAD_ENDPOINT', /peers\.b and peers\.c are both/],
     ['a door at the endpoint of the nodes', 'a', { bind, peers, door: bind }, 'BAD_ENDPOINT', /bind and door are both/],
-    ['an option that does not exist', 'a', { bind, peers, dor: bind }, 'BAD_OPTION', /unknown option "dor"; known are bind, peers, door/],
+    [
+      'an option that does not exist',
+      'a',
+      { bind, peers, dor: bind },
+      'BAD_OPTION',
+      /unknown option "dor"\. The options are bind, peers, door/,
+    ],
     ['a limit out of bounds', 'a', { bind, peers, queueFrames: 0 }, 'BAD_OPTION', /queueFrames is 0; allowed: .* from 1 to/],
     ['a limit that is no number', 'a', { bind, peers, heartbeat: '1s' }, 'BAD_OPTION', /heartbeat is "1s".* ms/],
     ['a queue too small for one frame', 'a', { bind, peers, queueBytes: 4096 }, 'BAD_OPTION', /queueBytes is 4096.*maxFrameBytes/],
@@ -99,11 +105,7 @@ describe('a node that joins, which the topology lists alone or not at all,', () 
   });
 
   test.each<[string, unknown, RegExp]>([
-    [
-      'every address and no host',
-      { bind },
-      /bind is tcp:\/\/0\.0\.0\.0:7101, and a node that joins must tell others where it is; give its host/,
-    ],
+    ['every address and no host', { bind }, /bind is tcp:\/\/0\.0\.0\.0:7101, but a joining node must advertise its address\. Set host/],
     ['a host with a port', { bind, host: 'd:7101' }, /host is "d:7101"; allowed: .* without a port/],
     ['every address as its host', { bind, host: '0.0.0.0' }, /host is "0\.0\.0\.0"/],
   ])('is refused with %s', (_, options, message) => {
@@ -115,9 +117,9 @@ describe('refused, without a word of what may be secret, is a curve', () => {
   const shop = { secretKey: keys.shop.secretKey, nodes };
   const withB = (b: unknown) => ({ ...ofA, nodes: { ...nodes, b } });
   test.each<[string, string, object, string, RegExp]>([
-    ['that is null', 'a', { curve: null }, 'BAD_OPTION', /curve is no object/],
-    ['that is empty, of a client', 'z', { curve: '' }, 'BAD_OPTION', /curve is no object/],
-    ['that is no object', 'a', { curve: keys.a.secretKey }, 'BAD_OPTION', /curve is no object/],
+    ['that is null', 'a', { curve: null }, 'BAD_OPTION', /curve is not an object/],
+    ['that is empty, of a client', 'z', { curve: '' }, 'BAD_OPTION', /curve is not an object/],
+    ['that is no object', 'a', { curve: keys.a.secretKey }, 'BAD_OPTION', /curve is not an object/],
     [
       'with an option that does not exist',
       'a',
@@ -133,16 +135,10 @@ describe('refused, without a word of what may be secret, is a curve', () => {
       'BAD_KEY',
       /has 41 characters/,
     ],
-    [
-      'with a key that is no Z85',
-      'a',
-      { curve: withB(`~${nodes.b.slice(1)}`) },
-      'BAD_KEY',
-      /curve\.nodes\.b has a character that Z85 has not/,
-    ],
-    ['with a key beyond 32 bytes', 'a', { curve: withB('#'.repeat(40)) }, 'BAD_KEY', /curve\.nodes\.b has .*more than its bytes/],
-    ['with a key that is no text', 'a', { curve: withB(7) }, 'BAD_KEY', /curve\.nodes\.b is no text/],
-    ['without nodes', 'a', { curve: { secretKey: keys.a.secretKey } }, 'BAD_OPTION', /curve\.nodes is no object/],
+    ['with a key that is no Z85', 'a', { curve: withB(`~${nodes.b.slice(1)}`) }, 'BAD_KEY', /curve\.nodes\.b has a character outside Z85/],
+    ['with a key beyond 32 bytes', 'a', { curve: withB('#'.repeat(40)) }, 'BAD_KEY', /curve\.nodes\.b has .*out of range/],
+    ['with a key that is no text', 'a', { curve: withB(7) }, 'BAD_KEY', /curve\.nodes\.b is not a string/],
+    ['without nodes', 'a', { curve: { secretKey: keys.a.secretKey } }, 'BAD_OPTION', /curve\.nodes is not an object/],
     ['without the key of a node', 'a', { curve: { ...ofA, nodes: { a: nodes.a, b: nodes.b } } }, 'MISSING_KEY', /curve\.nodes lacks "c"/],
     ['with an empty list of keys', 'a', { curve: withB([]) }, 'BAD_KEY', /curve\.nodes\.b is an empty list/],
     ['with one key for two nodes', 'a', { curve: withB(nodes.a) }, 'BAD_KEY', /curve\.nodes\.a and curve\.nodes\.b are the same key/],
@@ -152,10 +148,10 @@ describe('refused, without a word of what may be secret, is a curve', () => {
       'a',
       { curve: { ...ofA, secretKey: keys.b.secretKey } },
       'BAD_KEY',
-      /curve\.secretKey is not of node "a"/,
+      /curve\.secretKey does not belong to node "a"/,
     ],
-    ['without clients at a door', 'a', { door, curve: ofA }, 'MISSING_KEY', /curve\.clients is missing; list/],
-    ['whose clients are no list', 'a', { door, curve: { ...ofA, clients: nodes.b } }, 'BAD_OPTION', /curve\.clients is no list/],
+    ['without clients at a door', 'a', { door, curve: ofA }, 'MISSING_KEY', /curve\.clients is missing\. List/],
+    ['whose clients are no list', 'a', { door, curve: { ...ofA, clients: nodes.b } }, 'BAD_OPTION', /curve\.clients is not an array/],
     [
       'with a node among its clients',
       'a',
@@ -163,8 +159,8 @@ describe('refused, without a word of what may be secret, is a curve', () => {
       'BAD_KEY',
       /curve\.nodes\.b and curve\.clients\[0\] are the same/,
     ],
-    ['of a client with clients', 'z', { curve: { ...shop, clients: [] } }, 'BAD_OPTION', /curve\.clients is for a listed node/],
-    ['of a client with the key of a node', 'z', { curve: ofA }, 'BAD_KEY', /curve\.secretKey is that of curve\.nodes\.a/],
+    ['of a client with clients', 'z', { curve: { ...shop, clients: [] } }, 'BAD_OPTION', /curve\.clients is only for a listed node/],
+    ['of a client with the key of a node', 'z', { curve: ofA }, 'BAD_KEY', /curve\.secretKey belongs to curve\.nodes\.a/],
   ])('%s', (_, self, options, code, message) => {
     const error = refusal(self, { ...(self === 'a' ? { bind, peers } : { doors }), ...options });
     expect(error.code).toBe(code);
@@ -192,7 +188,7 @@ describe('a node that joins by an address', () => {
 
   test('is told which of the two it is, if its options are those of the other', () => {
     expect(joining(false, { bind: 'tcp://10.0.0.9:7101' })).toThrow(/"z" has no storage, so it is a client, and needs no bind/);
-    expect(joining(true, { doors: {} })).toThrow(/"z" has a storage, so it may become a member: give bind/);
-    expect(joining(false, { doors })).toThrow(/doors names "a"; with "join" a node is told where the others are/);
+    expect(joining(true, { doors: {} })).toThrow(/"z" has a storage, so it may become a member, but bind is missing/);
+    expect(joining(false, { doors })).toThrow(/doors names "a", but with "join" a node gets the other addresses from the cluster/);
   });
 });

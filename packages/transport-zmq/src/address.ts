@@ -10,7 +10,7 @@ const MAX_ADDRESS_BYTES = 1_024;
 /** Suffixes that follow the node endpoint in an advertised address. A manually entered address has neither. */
 const CLIENT_ENDPOINT_SUFFIX = ' door ';
 const NO_CLIENT_ENDPOINT_SUFFIX = ' no door';
-const EXPECTED = 'tcp://<host>:<port>, tcp://[<IPv6>]:<port> or ipc://<path>, at which others can connect';
+const EXPECTED = 'tcp://<host>:<port>, tcp://[<IPv6>]:<port> or ipc://<path>, reachable by other nodes';
 
 /**
  * Returns the endpoint of an address that this kind of caller connects to, or undefined if the node has none for it. A single, manually

@@ -46,10 +46,11 @@ const publicKeyOf = (secret: Uint8Array): string => {
 
 /** Validates and decodes a key. Error messages omit the value, because it may be all or part of a secret key. */
 const checkKey = (option: string, given: unknown): Uint8Array => {
-  const expected = 'expected a key: a text of 40 characters of Z85, as newCurveKeys makes it';
-  if (typeof given !== 'string') return refuse('BAD_KEY', `${option} is ${given === undefined ? 'missing' : 'no text'}; ${expected}`);
-  if (given.length !== 40) return refuse('BAD_KEY', `${option} has ${given.length} characters (is a line break among them?); ${expected}`);
-  return fromZ85(given) ?? refuse('BAD_KEY', `${option} has a character that Z85 has not, or says more than its bytes can; ${expected}`);
+  const expected = 'expected a key: a string of 40 Z85 characters, as returned by newCurveKeys';
+  if (typeof given !== 'string') return refuse('BAD_KEY', `${option} is ${given === undefined ? 'missing' : 'not a string'}; ${expected}`);
+  if (given.length !== 40)
+    return refuse('BAD_KEY', `${option} has ${given.length} characters (does it include a line break?); ${expected}`);
+  return fromZ85(given) ?? refuse('BAD_KEY', `${option} has a character outside Z85, or encodes a value that is out of range; ${expected}`);
 };
 
 const KEYS = ['secretKey', 'nodes', 'clients'];
@@ -60,41 +61,48 @@ export const checkCurve = (
   { self, topology }: NodeIdentity,
   { bind, door }: { readonly bind?: string; readonly door?: string },
 ): CurveKeys => {
-  if (typeof given !== 'object' || given === null) refuse('BAD_OPTION', 'curve is no object; give { secretKey, nodes }, or leave it out');
-  if (!capability.curve) refuse('CURVE_MISSING', 'curve is given, but this build of ZeroMQ has no CURVE; install one that has');
+  if (typeof given !== 'object' || given === null) refuse('BAD_OPTION', 'curve is not an object. Pass { secretKey, nodes }, or omit it');
+  if (!capability.curve) refuse('CURVE_MISSING', 'curve is given, but this build of ZeroMQ does not support CURVE. Install one that does');
   const unknown = Object.keys(given).filter((key) => !KEYS.includes(key));
-  if (unknown.length > 0) refuse('BAD_OPTION', `unknown option ${quoted(unknown)} of curve; known are ${KEYS.join(', ')}`);
+  if (unknown.length > 0) refuse('BAD_OPTION', `unknown option ${quoted(unknown)} of curve. The options are ${KEYS.join(', ')}`);
   const secretKey = given.secretKey;
   const publicKey = publicKeyOf(checkKey('curve.secretKey', secretKey));
   /** Maps each public key to the option that lists it, to detect a key that is used twice. */
   const owners = new Map<string, string>();
   const own = (option: string, key: unknown): string => {
     checkKey(option, key);
-    if (key === secretKey) refuse('BAD_KEY', `${option} is the secret key of this node; give public keys there, and make a new pair`);
+    if (key === secretKey)
+      refuse('BAD_KEY', `${option} is the secret key of this node. Use public keys there, and generate a new key pair`);
     const other = owners.get(key as string);
-    if (other !== undefined) refuse('BAD_KEY', `${other} and ${option} are the same key; each node and each client has its own`);
+    if (other !== undefined) refuse('BAD_KEY', `${other} and ${option} are the same key. Each node and each client needs its own`);
     owners.set(key as string, option);
     return key as string;
   };
 
   if (typeof given.nodes !== 'object' || given.nodes === null || Array.isArray(given.nodes))
-    refuse('BAD_OPTION', 'curve.nodes is no object; give the public key of each node, by its id');
+    refuse('BAD_OPTION', 'curve.nodes is not an object. Map each node id to its public key');
   const nodes = new Map<string, readonly string[]>();
   for (const [node, keys] of Object.entries(given.nodes)) {
-    if (Array.isArray(keys) && keys.length === 0) refuse('BAD_KEY', `curve.nodes.${node} is an empty list; give the node's public key`);
+    if (Array.isArray(keys) && keys.length === 0) refuse('BAD_KEY', `curve.nodes.${node} is an empty list. Add the node's public key`);
     nodes.set(node, Array.isArray(keys) ? keys.map((key, i) => own(`curve.nodes.${node}[${i}]`, key)) : [own(`curve.nodes.${node}`, keys)]);
   }
   const isNode = bind !== undefined;
   const missing = new Set([...topology.nodes, ...(isNode ? [self] : [])].filter((node) => !nodes.has(node)));
-  if (missing.size > 0) refuse('MISSING_KEY', `curve.nodes lacks ${quoted(missing)}; give the public key of every node`);
+  if (missing.size > 0) refuse('MISSING_KEY', `curve.nodes lacks ${quoted(missing)}. Add the public key of every node`);
 
   if (isNode && !nodes.get(self)!.includes(publicKey))
-    refuse('BAD_KEY', `curve.secretKey is not of node ${quoted([self])}: its public key is ${publicKey}, which curve.nodes.${self} is not`);
-  if (!isNode && given.clients !== undefined) refuse('BAD_OPTION', 'curve.clients is for a listed node: a client lets nobody in');
+    refuse(
+      'BAD_KEY',
+      `curve.secretKey does not belong to node ${quoted([self])}: its public key is ${publicKey}, which does not match curve.nodes.${self}`,
+    );
+  if (!isNode && given.clients !== undefined)
+    refuse('BAD_OPTION', 'curve.clients is only for a listed node: a client accepts no connections');
   if (door !== undefined && given.clients === undefined)
-    refuse('MISSING_KEY', 'curve.clients is missing; list the public keys that may come in at door (an empty list: nobody)');
-  if (given.clients !== undefined && !Array.isArray(given.clients)) refuse('BAD_OPTION', 'curve.clients is no list; give public keys');
+    refuse('MISSING_KEY', 'curve.clients is missing. List the public keys that may connect to door (an empty list allows none)');
+  if (given.clients !== undefined && !Array.isArray(given.clients))
+    refuse('BAD_OPTION', 'curve.clients is not an array. Pass an array of public keys');
   const clients = new Set((given.clients ?? []).map((key, i) => own(`curve.clients[${i}]`, key)));
-  if (!isNode && owners.has(publicKey)) refuse('BAD_KEY', `curve.secretKey is that of ${owners.get(publicKey)}; a client has its own`);
+  if (!isNode && owners.has(publicKey))
+    refuse('BAD_KEY', `curve.secretKey belongs to ${owners.get(publicKey)}. A client needs its own key`);
   return { secretKey, publicKey, nodes, clients };
 };

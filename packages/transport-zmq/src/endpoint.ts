@@ -29,7 +29,7 @@ export const checkEndpoint = (key: string, endpoint: unknown, use: EndpointUse):
   if (host === undefined || port === undefined) throw bad(key, endpoint, ENDPOINT_FORMATS[use]);
   if (port !== '*' && Number(port) > 65_535) throw bad(key, endpoint, 'a port up to 65535');
   if (use === 'connect' && (WILDCARD_ADDRESSES.has(host) || port === '*' || Number(port) === 0))
-    throw bad(key, endpoint, 'one address and port that can be connected to, no wildcard');
+    throw bad(key, endpoint, 'one address and port to connect to, without a wildcard');
 };
 
 export const isConnectable = (endpoint: string): boolean => {

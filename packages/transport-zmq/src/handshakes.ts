@@ -6,9 +6,9 @@ export const handshakeFailureReason = (event: Event, curve: CurveKeys | undefine
   if (event.type !== 'handshake:error:protocol') return undefined;
   switch (event.error.code) {
     case 'ERR_ZMTP_MECHANISM_MISMATCH':
-      return curve ? 'somebody without CURVE' : 'somebody with CURVE, or with a password';
+      return curve ? 'a peer without CURVE' : 'a peer with CURVE, or with a password';
     case 'ERR_ZMTP_CRYPTOGRAPHIC':
-      return 'what cannot be decrypted: meant for another key, or changed on its way';
+      return 'a handshake that cannot be decrypted: it was meant for another key, or modified in transit';
     default:
       return `${event.type}: ${event.error.message} (${event.error.code})`;
   }

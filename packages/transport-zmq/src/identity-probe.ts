@@ -25,7 +25,7 @@ export class IdentityProbe {
    */
   async ask(at: string, silence: string, ways: readonly SendProbe[]): Promise<string> {
     const number = String(++this.#last);
-    let why = 'no connection came about';
+    let why = 'no connection was established';
     const refused = new Set<SendProbe>();
     /** The first explicit refusal reason. Only one of several keys may produce one. */
     let heard: string | undefined;
@@ -64,6 +64,6 @@ export class IdentityProbe {
   }
 
   close(): void {
-    for (const { fail } of this.#open.values()) fail(new StoppedError('STOPPED', 'the transport was stopped while it asked who is there'));
+    for (const { fail } of this.#open.values()) fail(new StoppedError('STOPPED', 'the transport was stopped during an identity probe'));
   }
 }

@@ -127,12 +127,14 @@ const checkEndpoints = (key: string, given: unknown, { topology, self, join }: N
   const seen = new Map<string, string>();
   for (const [node, endpoint] of Object.entries(given as object)) {
     if (node === self) continue;
-    if (join !== undefined) refuse('BAD_OPTION', `${key} names ${quoted([node])}; with "join" a node is told where the others are`);
+    if (join !== undefined)
+      refuse('BAD_OPTION', `${key} names ${quoted([node])}, but with "join" a node gets the other addresses from the cluster`);
     if (!topology.nodes.includes(node))
       refuse('UNKNOWN_NODE', `${key} names ${quoted([node])}; the topology lists ${quoted(topology.nodes)}`);
     checkEndpoint(`${key}.${node}`, endpoint, 'connect');
     const other = seen.get(endpoint);
-    if (other !== undefined) refuse('BAD_ENDPOINT', `${key}.${other} and ${key}.${node} are both ${endpoint}; each node has its own`);
+    if (other !== undefined)
+      refuse('BAD_ENDPOINT', `${key}.${other} and ${key}.${node} are both ${endpoint}. Each node needs its own endpoint`);
     seen.set(endpoint, node);
   }
 };
@@ -141,7 +143,7 @@ const checkServer = (options: ZmqServerOptions, identity: NodeIdentity): void =>
   checkEndpoint('bind', options.bind, 'bind');
   if (options.door !== undefined) checkEndpoint('door', options.door, 'bind');
   if (options.door === options.bind && !/:(\*|0)$/.test(options.bind))
-    refuse('BAD_ENDPOINT', `bind and door are both ${options.bind}; nodes and clients come in at different endpoints`);
+    refuse('BAD_ENDPOINT', `bind and door are both ${options.bind}. Nodes and clients need different endpoints`);
   if (options.host !== undefined && !isConnectable(endpointAt(options.host, '1')))
     refuse('BAD_OPTION', `host is ${JSON.stringify(options.host)}; allowed: the host name or address of this machine, without a port`);
   const { self, topology } = identity;
@@ -149,18 +151,21 @@ const checkServer = (options: ZmqServerOptions, identity: NodeIdentity): void =>
   if (others.length > 0 || options.peers !== undefined) checkEndpoints('peers', options.peers, identity);
   const missing = others.filter((node) => options.peers?.[node] === undefined);
   if (missing.length > 0)
-    refuse('MISSING_PEER', `peers lacks ${quoted(missing)}, which the topology lists; give the endpoint that each binds`);
+    refuse('MISSING_PEER', `peers lacks ${quoted(missing)}, which the topology lists. Add the endpoint that each binds`);
   if (!topology.nodes.includes(self) && isWildcard(options.bind) && options.host === undefined && options.peers?.[self] === undefined)
-    refuse('BAD_OPTION', `bind is ${options.bind}, and a node that joins must tell others where it is; give its host: the name or address`);
+    refuse('BAD_OPTION', `bind is ${options.bind}, but a joining node must advertise its address. Set host to its host name or address`);
 };
 
 const checkClient = (doors: Readonly<Record<string, string>>, identity: NodeIdentity): void => {
   const { self, topology, join, joins } = identity;
   checkEndpoints('doors', doors, identity);
   if (Object.keys(doors).length === 0 && topology.nodes.length > 0)
-    refuse('BAD_OPTION', 'doors is empty; give the door of at least one node');
+    refuse('BAD_OPTION', 'doors is empty. Add the client endpoint (door) of at least one node');
   if (join !== undefined && joins)
-    refuse('BAD_OPTION', `node ${quoted([self])} has a storage, so it may become a member: give bind; or, to a client, no storage`);
+    refuse(
+      'BAD_OPTION',
+      `node ${quoted([self])} has a storage, so it may become a member, but bind is missing. Set bind, or remove the storage if it is a client`,
+    );
 };
 
 /**
@@ -169,31 +174,31 @@ const checkClient = (doors: Readonly<Record<string, string>>, identity: NodeIden
  */
 export const checkOptions = (options: ZmqOptions, identity: NodeIdentity): Required<ZmqLimits> => {
   const unknown = Object.keys(options).filter((key) => !KEYS.includes(key));
-  if (unknown.length > 0) refuse('BAD_OPTION', `unknown option ${quoted(unknown)}; known are ${KEYS.join(', ')}`);
+  if (unknown.length > 0) refuse('BAD_OPTION', `unknown option ${quoted(unknown)}. The options are ${KEYS.join(', ')}`);
   const { self, topology } = identity;
   const listed = topology.nodes.includes(self);
   if (options.doors !== undefined && (options.bind ?? options.door ?? options.peers) !== undefined)
-    refuse('BAD_OPTION', 'doors is for a client, bind, peers and door are for a listed node; give the one or the other');
+    refuse('BAD_OPTION', 'doors is for a client, while bind, peers and door are for a listed node. Do not combine them');
   const joinsAsClient = identity.join !== undefined && !identity.joins;
   if (joinsAsClient && options.bind !== undefined)
     refuse(
       'BAD_OPTION',
-      `node ${quoted([self])} has no storage, so it is a client, and needs no bind; give a storage to what may become a member`,
+      `node ${quoted([self])} has no storage, so it is a client, and needs no bind. Remove bind, or add a storage if it may become a member`,
     );
   if (options.doors !== undefined || joinsAsClient) {
-    if (listed) refuse('BAD_OPTION', `node ${quoted([self])} is listed in the topology; give bind and peers instead of doors`);
+    if (listed) refuse('BAD_OPTION', `node ${quoted([self])} is listed in the topology. Set bind and peers instead of doors`);
     checkClient(options.doors ?? {}, identity);
   } else if (options.bind !== undefined) {
     if (!listed && !identity.joins && topology.nodes.length > 0)
       refuse(
         'NODE_NOT_LISTED',
-        `node ${quoted([self])} has bind, but the topology lists ${quoted(topology.nodes)}; list it, or give doors to make it a client`,
+        `node ${quoted([self])} has bind, but the topology lists ${quoted(topology.nodes)}. List it, or set doors to make it a client`,
       );
     checkServer(options, identity);
   } else
     refuse(
       'BAD_OPTION',
-      `node ${quoted([self])} has neither bind nor doors; give ${listed ? 'bind and peers' : 'doors: the endpoints of the nodes’ doors'}`,
+      `node ${quoted([self])} has neither bind nor doors. Set ${listed ? 'bind and peers' : 'doors to the client endpoints of the nodes'}`,
     );
   return checkLimits(options, DEFAULTS, BOUNDS, (message) => refuse('BAD_OPTION', message));
 };

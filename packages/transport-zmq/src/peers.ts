@@ -47,7 +47,7 @@ export class Peers {
       this.#later.add(node);
       this.#connections.delete(node);
       const left = old?.close() ?? [];
-      if (old?.connected) this.#away(node, endpoint === undefined ? 'it has no door any more' : `it is at ${endpoint} now`);
+      if (old?.connected) this.#away(node, endpoint === undefined ? 'it no longer has a client endpoint' : `it is at ${endpoint} now`);
       this.#open(node, endpoint, left);
     }
     for (const frame of waiting) this.#connections.get(node)?.outbox.send(frame);

@@ -7,7 +7,7 @@ export const frameOf =
   (tally: Tally) =>
   (parts: readonly Buffer[]): Uint8Array | undefined => {
     if (parts.length === 1) return parts[0];
-    tally.refused('a message of several parts');
+    tally.refused('a multipart message');
     return undefined;
   };
 
@@ -25,7 +25,7 @@ export const receive = async (
     } catch (error) {
       // Closing a socket rejects the pending receive. `EAGAIN` means that zeromq.js saw a message that was gone by the time it read.
       if (socket.closed || (error as { code?: string }).code === 'EAGAIN') continue;
-      logger.error('transport-zmq: receiving failed, no frame will come in here any more', { error });
+      logger.error('transport-zmq: receiving failed, and this socket will deliver no further frames', { error });
       return;
     }
 };

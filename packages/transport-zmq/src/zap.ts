@@ -52,7 +52,7 @@ export class Zap {
         await socket.send(this.answer(await socket.receive()));
       } catch (error) {
         if (socket.closed || (error as { code?: string }).code === 'EAGAIN') continue;
-        this.#logger.error('transport-zmq: a request for authentication was lost', { error });
+        this.#logger.error('transport-zmq: an authentication request was lost', { error });
         await delay(RECEIVE_RETRY_DELAY_MS, undefined, { ref: false });
       }
   }
@@ -80,10 +80,10 @@ export class Zap {
     const node = this.#nodes.get(key);
     if (at === 'bind') {
       if (node !== undefined) return undefined;
-      return this.#keys.clients.has(key) ? 'the key of a client; clients come in at door' : 'a key that is not in curve.nodes';
+      return this.#keys.clients.has(key) ? 'the key of a client; clients must connect to door' : 'a key that is not in curve.nodes';
     }
     if (this.#keys.clients.has(key)) return undefined;
-    return node === undefined ? 'a key that is not in curve.clients' : `the key of node ${node}; nodes come in at bind`;
+    return node === undefined ? 'a key that is not in curve.clients' : `the key of node ${node}; nodes must connect to bind`;
   }
 }
 

@@ -14,7 +14,7 @@ const load = (): typeof ZeroMQ => {
     const cause = errorFrom(thrown);
     throw new ConfigurationError(
       'NO_ADDON',
-      `zmqTransport: zeromq does not load: ${cause.message.split('\n')[0]}. Beside a program that is a bundle, install zeromq (docs/install.md)`,
+      `zmqTransport: zeromq failed to load: ${cause.message.split('\n')[0]}. If the program is bundled, install zeromq alongside it (docs/install.md)`,
       { cause },
     );
   }
