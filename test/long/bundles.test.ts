@@ -43,17 +43,17 @@ const hasSqlite = process.getBuiltinModule?.('node:sqlite') !== undefined;
 test('a storage whose native part was put into a bundle says so, and works once that is installed beside', async () => {
   const inFiles = opening('@synod/storage-file', 'fileStorage');
   expect(await printedBy(inFiles)).toMatch(
-    hasSqlite ? /^opened/ : /^NO_LOCK .*data\/LOCK cannot be locked: fs-native-extensions finds no binary, since it was put into a bundle/,
+    hasSqlite ? /^opened/ : /^NO_LOCK .*data\/LOCK cannot be locked: fs-native-extensions cannot find its binary, because it was bundled/,
   );
   expect(await printedBy(inFiles, 'fs-native-extensions')).toMatch(/^opened/);
   expect(await printedBy(opening('@synod/storage-level', 'levelStorage'), 'fs-native-extensions')).toMatch(
-    /^NO_ADDON .*classic-level does not load: .* --external:classic-level/,
+    /^NO_ADDON .*classic-level failed to load: .* --external:classic-level/,
   );
 });
 
 test('so does the transport over ZeroMQ', async () => {
   const program = `import('@synod/transport-zmq')
     .then(({ zmqTransport }) => console.log('loaded', typeof zmqTransport), ({ code, message }) => console.log(code, message));`;
-  expect(await printedBy(program)).toMatch(/^NO_ADDON zmqTransport: zeromq does not load: .* install zeromq/);
+  expect(await printedBy(program)).toMatch(/^NO_ADDON zmqTransport: zeromq failed to load: .* install zeromq/);
   expect(await printedBy(program, 'zeromq')).toMatch(/^loaded/);
 });

@@ -4,12 +4,12 @@ import { failure, IDENTITY, storageOn } from './support.js';
 
 test.each([
   ['EACCES', 'chown -R the directory'],
-  ['EROFS', 'mount it for writing'],
-  ['ENOTDIR', 'name a directory that is absent, empty or this node'],
+  ['EROFS', 'Remount it read-write'],
+  ['ENOTDIR', 'Specify a directory that is absent, empty or this node'],
   ['EMFILE', 'raise the limit'],
-  ['ENOLCK', 'use a local disk'],
-  ['EIO', 'the log of the kernel says more'],
-  ['EWHAT', 'See to the cause. Then start the node again'],
+  ['ENOLCK', 'Use a local disk'],
+  ['EIO', 'see the kernel log'],
+  ['EWHAT', 'Fix the cause. Then start the node again'],
 ])('a storage that cannot be opened for %s says what to do', (code, advice) => {
   const disk = new MemoryDisk();
   disk.fails = (operation) => operation === 'lock' && code;

@@ -214,7 +214,7 @@ test('an error while it is closed is told as any other, and leaves no file open'
 });
 
 test.each([
-  ['a gigabyte', 'persist less in a turn', Array.from({ length: 1024 }, () => ({ role: 'a', bytes: MEBIBYTE }))],
+  ['a gigabyte', 'Persist less in one turn', Array.from({ length: 1024 }, () => ({ role: 'a', bytes: MEBIBYTE }))],
   ['a role with a name of 64 KiB', 'at most 65535 fit', [record('a', 'x'.repeat(65_536))]],
 ])('a batch with %s is refused before anything is written: no frame can hold it', (_, message, batch) => {
   const { disk, storage } = opened();

@@ -83,7 +83,7 @@ test.each(['a disk', 'a quota'])('that %s is full is told once, and that there i
   for (let seconds = 1; seconds < 6; seconds++) scheduler.schedule(() => append('small'), seconds * AGAIN - 150);
   scheduler.schedule(() => Object.assign(full, { full: false }), 6 * AGAIN + 1);
   scheduler.flush();
-  expect(told).toEqual([expect.stringContaining('the disk of ./data/a is full'), './data/a has room again: it goes on']);
+  expect(told).toEqual([expect.stringContaining('the disk of ./data/a is full'), './data/a has free space again: writes resume']);
 });
 
 test.each(['EMFILE', 'ENFILE'])('a process with too many files open (%s) makes its next segment when it may open one again', (code) => {
@@ -133,13 +133,13 @@ test('a node that starts for the first time on a full disk says so', () => {
   expect(failure(storageOn(full).storage.open(IDENTITY))).toMatchObject({
     name: 'StorageError',
     code: 'NO_SPACE',
-    message: expect.stringContaining('Make room, then start the node again'),
+    message: expect.stringContaining('Free up space, then start the node again'),
   });
 });
 
 test.each([
-  [3, 100, 'is nearly full: 3 MiB of 100 MiB are free, and 10 MiB should be. Make room'],
-  [3, 3, 'is too small: 3 MiB of 3 MiB are free, and 4 MiB should be. Give it a larger one'],
+  [3, 100, 'is nearly full: 3 MiB of 100 MiB are free, and 10 MiB should be. Free up space'],
+  [3, 3, 'is too small: 3 MiB of 3 MiB are free, and 4 MiB should be. Use a larger one'],
 ])('it is told once, while there is time to act, that %i MiB of %i are not enough', (free, total, text) => {
   const roomy = Object.assign(new MemoryDisk(), { space: () => of({ free: free << 20, total: total << 20 }) });
   const { open, append, warnings } = storageOn(roomy, { segmentBytes: 1 << 20 });
@@ -251,7 +251,7 @@ test('a checkpoint that does not fit beside the one that it replaces is not begu
   const made = smallDisk(700 * KB, 400 * KB);
   const written = made.small.history.filter((operation) => operation.startsWith('write checkpoint')).length;
   const waiting = made.checkpoint('role 0', 400 * KB);
-  expect(made.errors).toEqual([expect.stringContaining('has no room for the next checkpoint')]);
+  expect(made.errors).toEqual([expect.stringContaining('has no space for the next checkpoint')]);
   for (let i = 0; i < 100; i++) made.append('x'.repeat(900));
   let10SecondsPass(made);
   expect([waiting.state, drafts(made.small)]).toEqual(['running', []]);
@@ -379,7 +379,7 @@ test('that appends find room is not told as news while a checkpoint waits for mo
   for (let ms = 0; ms < 3 * AGAIN; ms += 5) scheduler.schedule(() => now(room.until(1)), ms);
   scheduler.maxFrames = 3 * AGAIN;
   scheduler.flush();
-  expect(told).toEqual([expect.stringContaining('has no room for the next checkpoint')]);
+  expect(told).toEqual([expect.stringContaining('has no space for the next checkpoint')]);
 });
 
 test('a small checkpoint is written though it leaves less than the reserve: it gives back more than it takes', () => {

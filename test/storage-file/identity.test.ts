@@ -54,7 +54,7 @@ test('a storage that another holds is refused with a message that says what to d
   const error = failure(storageOn(disk).storage.open(IDENTITY));
   expect(error).toMatchObject({ name: 'StorageError', code: 'STORAGE_LOCKED' });
   expect(error.message).toContain('./data/a is in use by another process');
-  expect(error.message).toContain('stop that process');
+  expect(error.message).toContain('Stop that process');
 });
 
 test('a storage that was refused leaves the lock to the one that has it, also when it is closed', () => {

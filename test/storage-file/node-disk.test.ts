@@ -295,7 +295,7 @@ test('a copy that is not there, is no directory, or cannot be read, is refused a
   mkdirSync(join(around, 'odd', 'IDENTITY'), { recursive: true });
   const refusal = (name: string) => done(fileCopy({ directory: join(around, name) }).read());
   await expect(refusal('nothing')).rejects.toMatchObject({ code: 'NO_DATA', message: expect.stringMatching(/^there is no \S+nothing$/) });
-  await expect(refusal('file')).rejects.toMatchObject({ code: 'NO_DATA', message: expect.stringMatching(/file is no directory$/) });
+  await expect(refusal('file')).rejects.toMatchObject({ code: 'NO_DATA', message: expect.stringMatching(/file is not a directory$/) });
   await expect(refusal('empty')).rejects.toMatchObject({ code: 'NO_DATA', message: expect.stringContaining('there is no file IDENTITY') });
   await expect(refusal('odd')).rejects.toMatchObject({
     code: 'STORAGE_FAILED',

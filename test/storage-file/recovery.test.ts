@@ -13,11 +13,11 @@ test.each(table)('row $row', ({ arrange, found, warns }) => {
     const error = failure(storage.open(IDENTITY));
     expect(error).toMatchObject({ name: 'StorageError', code: 'DAMAGED_LOG' });
     expect(error.message).toContain(
-      `./data/a/${found.file} is ${found.offset === 'missing' ? 'missing, and it holds what was acknowledged' : `damaged at byte ${found.offset}:`}`,
+      `./data/a/${found.file} is ${found.offset === 'missing' ? 'missing, and it held acknowledged records' : `damaged at byte ${found.offset}:`}`,
     );
-    expect(error.message).toContain('Bring back the disk as it was last written');
+    expect(error.message).toContain('Restore the disk as it was last written');
     expect(error.message, 'a way on if there is no such disk').toMatch(
-      /move the data aside, without deleting them, start the node with an empty directory, and replace it/,
+      /move the data aside without deleting it, start the node with an empty directory, and replace it/,
     );
     expect(new Map([...disk.names.keys()].map((name) => [name, disk.contents(name)])), 'nothing was changed').toEqual(before);
     return;

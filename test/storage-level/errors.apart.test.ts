@@ -60,7 +60,7 @@ test('a copy that cannot be read says why, and leaves the data to their node', a
   onTestFinished(() => void vi.unstubAllEnvs());
   await expect(done(levelCopy({ directory: at }).read())).rejects.toMatchObject({
     code: 'STORAGE_FAILED',
-    message: expect.stringMatching(/cannot be read: ENOENT.*let TMPDIR name another directory/),
+    message: expect.stringMatching(/cannot be read: ENOENT.*set TMPDIR to another directory/),
   });
   await life(at, (_, recovered) => expect(contents(recovered)).toEqual(['one']));
 });

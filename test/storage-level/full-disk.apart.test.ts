@@ -28,7 +28,7 @@ test('on a full disk an append waits for room, and goes on by itself; operators 
   expect(await full).toContain(`the disk of ${at} is full`);
   expect(told).toEqual([expect.stringContaining('is nearly full: 0 MiB of 1024 MiB are free')]);
   free = GIGABYTE;
-  await vi.waitFor(() => expect(told.slice(1)).toEqual([`${at} has room again: it goes on`, 'appended', 'closed']), 10_000);
+  await vi.waitFor(() => expect(told.slice(1)).toEqual([`${at} has free space again: writes resume`, 'appended', 'closed']), 10_000);
   await life(at, (_, recovered) => expect(contents(recovered)).toEqual(['one']));
 });
 

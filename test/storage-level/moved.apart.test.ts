@@ -28,7 +28,7 @@ test('a database whose logs were removed while nobody used it is refused', async
   removeAll(at, /\.log$/);
   await expect(life(at, () => {})).rejects.toMatchObject({
     code: 'DAMAGED_LOG',
-    message: expect.stringContaining('its *.log are missing'),
+    message: expect.stringContaining('its *.log files are missing'),
   });
 });
 

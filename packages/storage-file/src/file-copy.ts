@@ -20,7 +20,7 @@ export const fileCopy = ({ directory }: { readonly directory: string }): DataCop
         catchError(() => of(undefined)),
         switchMap((found) => {
           if (!found?.isDirectory())
-            throw new StorageError('NO_DATA', found === undefined ? `there is no ${label}` : `${label} is no directory`);
+            throw new StorageError('NO_DATA', found === undefined ? `there is no ${label}` : `${label} is not a directory`);
           return copy.read();
         }),
       ),

@@ -94,8 +94,8 @@ const isBundled = !/\/file-lock\.[jt]s$/.test(import.meta.url ?? '');
 
 const whyNoAddon = (): string =>
   isBundled
-    ? 'fs-native-extensions finds no binary, since it was put into a bundle. Leave it out of that, and install it beside: with esbuild ' +
-      '--external:fs-native-extensions, with others as "external" (docs/install.md)'
+    ? 'fs-native-extensions cannot find its binary, because it was bundled. Exclude it from the bundle and install it alongside: with esbuild ' +
+      '--external:fs-native-extensions, with other bundlers as "external" (docs/install.md)'
     : `fs-native-extensions has no binary for ${process.platform}-${process.arch} with this C library, and Node ${process.versions.node} has ` +
       "no SQLite. Run Node 22.13 or later, or an image with glibc (Debian's, not Alpine's)";
 

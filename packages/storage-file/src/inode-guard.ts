@@ -69,7 +69,7 @@ export class InodeGuard {
   async #lookAt(path: string): Promise<Error | undefined> {
     try {
       const { dev, ino } = await stat(path, { bigint: true });
-      return dev === this.opened.dev && ino === this.opened.ino ? undefined : this.#moved('another one is there');
+      return dev === this.opened.dev && ino === this.opened.ino ? undefined : this.#moved('a different one is there');
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
       return code === 'ENOENT' || code === 'ENOTDIR' ? this.#moved('nothing is there') : (error as Error);
@@ -84,9 +84,9 @@ export class InodeGuard {
   #moved(found: string): StorageError {
     return new StorageError(
       'DATA_MOVED',
-      `${this.path} was moved, replaced or removed while the node used it: ${found} now. The node stops, since what it writes would not be ` +
-        'found again. Put the directory that it had back in its place, then start the node again; never start it on a copy. If that ' +
-        'directory is gone, so is what the node promised: the other nodes serve without it, until you start it with an empty one, and ' +
+      `${this.path} was moved, replaced or removed while the node used it: ${found} now. The node is stopping, because its writes would be ` +
+        'lost. Put the original directory back, then start the node again; never start it on a copy. If that ' +
+        "directory is gone, so are the node's promises: the other nodes serve without it until you start it with an empty one and " +
         'replace it (docs/membership.md)',
     );
   }

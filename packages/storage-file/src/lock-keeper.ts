@@ -55,8 +55,8 @@ const answerOf = (keeper: ChildProcess): Promise<string | undefined> =>
 const gone = (path: string): StorageError =>
   new StorageError(
     'NO_LOCK',
-    `${path} is not locked any more: the process "synod: keeps ${path}", which did that for this one, was ended. The node stops, since another ` +
-      'may have taken its directory. Start it again',
+    `${path} is no longer locked: the helper process "synod: keeps ${path}", which held the lock, was terminated. The node is stopping, because another ` +
+      'process may have taken its directory. Start it again',
   );
 
 /**

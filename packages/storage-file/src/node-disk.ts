@@ -205,8 +205,8 @@ export class NodeDisk implements Disk {
     if (this.#lock === undefined || this.#lock.add(fd)) return;
     throw new StorageError(
       'STORAGE_LOCKED',
-      `${path} is in use by another process, running or suspended, although ${this.lockName} was free: somebody removed it. Stop that ` +
-        `process first. ${this.lockName} is no sign of a crash, and never in the way of a start: leave it where it is`,
+      `${path} is in use by another process, running or suspended, although ${this.lockName} was free: the lock file was removed. Stop that ` +
+        `process first. Never remove ${this.lockName}: it does not indicate a crash, and a leftover one never blocks a start`,
     );
   }
 

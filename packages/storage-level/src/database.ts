@@ -25,8 +25,8 @@ const library = (directory: string): typeof Level => {
     const cause = errorFrom(thrown);
     throw new StorageError(
       'NO_ADDON',
-      `the database in ${directory} cannot be opened, for classic-level does not load: ${cause.message.split('\n')[0]}. If the program is a bundle, leave ` +
-        'classic-level out of that, and install it beside: with esbuild --external:classic-level, with others as "external" (docs/install.md)',
+      `the database in ${directory} cannot be opened, because classic-level failed to load: ${cause.message.split('\n')[0]}. If the program is bundled, exclude ` +
+        'classic-level from the bundle and install it alongside: with esbuild --external:classic-level, with other bundlers as "external" (docs/install.md)',
       { cause },
     );
   }

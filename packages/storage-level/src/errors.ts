@@ -2,7 +2,7 @@ import { errorFrom, StorageError, SynodError } from '@synod/core';
 import { adviceOn, STAYS_OUT } from '@synod/storage-file/log';
 
 // A node restored from an older copy would have lost Paxos promises, which is worse than a node that is down.
-const DATA_LOSS_ADVICE = `this node must not go on with what is left. Bring back the disk as it was last written (an older copy will not do); ${STAYS_OUT}`;
+const DATA_LOSS_ADVICE = `this node must not run on the remaining data. Restore the disk as it was last written (an older copy will not do); ${STAYS_OUT}`;
 
 export const corruptLogError = (directory: string, what: string, cause?: Error): StorageError =>
   new StorageError(
@@ -16,27 +16,27 @@ export const corruptLogError = (directory: string, what: string, cause?: Error):
 export const corruptCheckpointError = (directory: string, key: string): StorageError =>
   new StorageError(
     'DAMAGED_CHECKPOINT',
-    `the database in ${directory} is damaged at ${key}: it was acknowledged, and what it replaced is gone, so ${DATA_LOSS_ADVICE}`,
+    `the database in ${directory} is damaged at ${key}: it was acknowledged, and the records that it replaced are deleted, so ${DATA_LOSS_ADVICE}`,
   );
 
 export const corruptIdentityError = (directory: string, what: string): StorageError =>
   new StorageError(
     'DAMAGED_IDENTITY',
-    `${what}, so whose data ${directory} holds is unknown. Bring back the disk as it was last written; ${STAYS_OUT}`,
+    `${what}, so the owner of the data in ${directory} is unknown. Restore the disk as it was last written; ${STAYS_OUT}`,
   );
 
 /** Creates the error for a directory that holds the files of `@synod/storage-file`. */
 export const otherStorageError = (directory: string, name: string): StorageError =>
   new StorageError(
     'FOREIGN_STORAGE',
-    `${directory} holds ${name}, which @synod/storage-file wrote: with another storage this node would forget what is there. Go on with ` +
-      'that storage, or, to change it, give this node an empty directory, and take it in again: members.change({ replace: [its name] }). One node after the other (docs/change-a-deployment.md)',
+    `${directory} holds ${name}, which @synod/storage-file wrote: a different storage would ignore that data. Keep using ` +
+      'that storage. To switch, start this node with an empty directory and replace it, one node at a time: members.change({ replace: [its name] }) (docs/change-a-deployment.md)',
   );
 
 export const lockedError = (directory: string): StorageError =>
   new StorageError(
     'STORAGE_LOCKED',
-    `${directory} is in use by another storage, of this process or of another, running or suspended; stop it, or give this node a ` +
+    `${directory} is in use by another storage, in this process or in another, running or suspended. Stop it, or give this node a ` +
       'directory of its own',
   );
 
@@ -61,10 +61,10 @@ export const storageFailed = (directory: string, thrown: unknown): Error => {
   const cause = root(errorFrom(thrown));
   if (cause.code === 'LEVEL_LOCKED') return lockedError(directory);
   if (cause.code === 'LEVEL_CORRUPTION') return corruptLogError(directory, `LevelDB says "${cause.message}"`, cause);
-  const failed = `the storage in ${directory} failed: ${cause.message}; it acknowledges nothing more.`;
+  const failed = `the storage in ${directory} failed: ${cause.message}; it acknowledges no further writes.`;
   const code = codeOf(cause);
   return code === 'ENOSPC'
-    ? new StorageError('NO_SPACE', `${failed} Make room, then start the node again: what was acknowledged is kept`, { cause })
+    ? new StorageError('NO_SPACE', `${failed} Free up space, then start the node again: all acknowledged writes are kept`, { cause })
     : new StorageError('STORAGE_FAILED', `${failed} ${adviceOn(code)}`, { cause });
 };
 
@@ -75,6 +75,6 @@ export const CLOSE_TIMEOUT_MS = 4_000;
 export const closeTimeoutError = (directory: string): StorageError =>
   new StorageError(
     'DISK_HANGS',
-    `the database in ${directory} cannot be closed: the disk has not answered for ${CLOSE_TIMEOUT_MS / 1000} s. What was acknowledged is ` +
-      'kept. The directory stays locked until this process ends, which process.exit() would put off until the disk answers: end it with SIGKILL',
+    `the database in ${directory} cannot be closed: the disk has not responded for ${CLOSE_TIMEOUT_MS / 1000} s. All acknowledged writes are ` +
+      'kept. The directory stays locked until this process exits, and process.exit() would block until the disk responds. End the process with SIGKILL',
   );

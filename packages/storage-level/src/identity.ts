@@ -53,8 +53,8 @@ export const identify = async (
   if (found.cluster !== cluster || found.node !== node)
     throw new StorageError(
       'FOREIGN_STORAGE',
-      `${directory} holds the data of node "${found.node}" of cluster "${found.cluster}", and was given to node "${node}" of cluster "${cluster}". ` +
-        `If the configuration is the wrong one, start with that of "${found.node}" of "${found.cluster}"; if the directory is, name that of "${node}" of "${cluster}", or an empty one if that node is new`,
+      `${directory} holds the data of node "${found.node}" of cluster "${found.cluster}", but was opened by node "${node}" of cluster "${cluster}". ` +
+        `If the configuration is wrong, use that of "${found.node}" of "${found.cluster}". If the directory is wrong, use that of "${node}" of "${cluster}", or an empty one if that node is new`,
     );
   return { generation: found.generation, isOldFormat: found.format < FORMAT };
 };

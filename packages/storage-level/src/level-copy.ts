@@ -24,7 +24,7 @@ export const levelCopy = ({ directory }: { readonly directory: string }): DataCo
 const readCopy = async (directory: string): Promise<LeftData> => {
   const names = await readdir(directory).catch((): string[] => []);
   if (!names.includes('CURRENT'))
-    throw new StorageError('NO_DATA', `${directory} holds no data of a node: there is no file CURRENT of LevelDB in it`);
+    throw new StorageError('NO_DATA', `${directory} holds no node data: there is no LevelDB file CURRENT in it`);
   // A running node would have created the lock file.
   const held = names.includes(LOCK) ? await LockedDirectory.take(directory) : undefined;
   let temporary = directory;
@@ -54,7 +54,7 @@ const readCopy = async (directory: string): Promise<LeftData> => {
 const unreadable = (directory: string, cause: Error): StorageError =>
   new StorageError(
     'STORAGE_FAILED',
-    `${directory} cannot be read: ${cause.message}. Its log is copied into ${tmpdir()} first; if there is no room, let TMPDIR name another directory`,
+    `${directory} cannot be read: ${cause.message}. Its log is copied into ${tmpdir()} first. If that has too little free space, set TMPDIR to another directory`,
     { cause },
   );
 

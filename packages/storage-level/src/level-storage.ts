@@ -81,7 +81,7 @@ export class LevelStorage implements Storage {
       if (length > MAX_BATCH_BYTES)
         throw new StorageError(
           'BATCH_TOO_LARGE',
-          `a batch takes ${length} bytes; at most ${MAX_BATCH_BYTES} are written at once, so persist less in a turn`,
+          `a batch of ${length} bytes exceeds the limit of ${MAX_BATCH_BYTES} per write. Persist less in one turn`,
         );
       if (records.length === 0) return;
       let { position } = this.#found;
@@ -111,7 +111,7 @@ export class LevelStorage implements Storage {
       if (covers > position)
         throw new StorageError(
           'INVALID_CHECKPOINT',
-          `the checkpoint of ${role} covers all below ${covers}, but the log ends at ${position}; a checkpoint may cover only what is durable`,
+          `the checkpoint of ${role} covers all records below ${covers}, but the log ends at ${position}. A checkpoint may cover only durable records`,
         );
       await this.#upgrade?.();
       const number = this.#found.nextNumber++;

@@ -101,6 +101,6 @@ export class LockedDirectory {
   #missingLog(names: readonly string[]): Error | undefined {
     return names.some(isLog)
       ? undefined
-      : corruptLogError(this.disk.directory, 'its *.log are missing, which hold the newest records, and no messages');
+      : corruptLogError(this.disk.directory, 'its *.log files are missing; they hold the newest records, and are not diagnostic logs');
   }
 }

@@ -31,7 +31,7 @@ function* identityOf(disk: Disk, label: string): Steps<Uint8Array | undefined> {
 
 function* whoseData(disk: Disk, label: string): Steps<{ readonly cluster: string; readonly node: string }> {
   const bytes = yield* identityOf(disk, label);
-  if (bytes === undefined) throw new StorageError('NO_DATA', `${label} holds no data of a node: there is no file ${IDENTITY_FILE} in it`);
+  if (bytes === undefined) throw new StorageError('NO_DATA', `${label} holds no node data: there is no file ${IDENTITY_FILE} in it`);
   const [, body = ''] = new TextDecoder().decode(bytes).split('\n');
   try {
     const { cluster, node } = JSON.parse(body) as { cluster: string; node: string };

@@ -24,7 +24,7 @@ const LOW_SPACE_DISK_DIVISOR = 10;
 /** Fraction of the reserve that appends leave free, for a storage that writes everything twice. */
 const APPEND_RESERVE_FRACTION = 3 / 4;
 
-const PAUSE_CONSEQUENCE = 'what still fits the log is taken, then this node votes for nothing more';
+const PAUSE_CONSEQUENCE = 'this node keeps writing while the log has space, then stops voting';
 
 interface DiskSpaceBudgetOptions {
   /** The unit in bytes in which the log allocates space. */
@@ -159,21 +159,21 @@ export class Room<L extends Pick<Lifecycle, 'check'> = Lifecycle> {
           this.#fullAt = this.options.scheduler.now();
           yield* whenFull(error);
         } else if (hasTooManyFiles(error)) {
-          const short = `too many files are open, so ${this.options.label} cannot open its next`;
-          yield* this.pause(`${short}: ${PAUSE_CONSEQUENCE}. Raise the limit (ulimit -n) or let clients go`);
+          const short = `too many files are open, so ${this.options.label} cannot open its next file`;
+          yield* this.pause(`${short}: ${PAUSE_CONSEQUENCE}. Raise the limit (ulimit -n) or disconnect clients`);
         } else throw error;
       }
     }
   }
 
   #waitForSpace(): Steps<void> {
-    return this.pause(`the disk of ${this.options.label} is full: ${PAUSE_CONSEQUENCE}. Make room`);
+    return this.pause(`the disk of ${this.options.label} is full: ${PAUSE_CONSEQUENCE}. Free up space`);
   }
 
   /** Logs the shortage and its remedy, then waits for `ms`, but at least a second. Throws if the storage is closed. */
   *pause(what: string, ms = 0): Steps<void> {
     const { logger, scheduler } = this.options;
-    if (!this.#waiting) logger.error(`${what}, and it goes on by itself`);
+    if (!this.#waiting) logger.error(`${what}; the node then resumes automatically`);
     this.#waiting = true;
     const pause = Math.min(MAX_PAUSE_MS, Math.max(DISK_FULL_RETRY_MS, ms));
     this.#waitsUntil = Math.max(this.#waitsUntil, scheduler.now() + pause);
@@ -213,7 +213,7 @@ export class Room<L extends Pick<Lifecycle, 'check'> = Lifecycle> {
     const enough = Math.max(least * segmentBytes, Math.min(most * segmentBytes, total / LOW_SPACE_DISK_DIVISOR));
     const short = free < enough;
     if (short && !this.#short) {
-      const [is, must] = enough > total ? ['too small', 'Give it a larger one'] : ['nearly full', 'Make room'];
+      const [is, must] = enough > total ? ['too small', 'Use a larger one'] : ['nearly full', 'Free up space'];
       const left = `${megabytes(free)} of ${megabytes(total)} are free, and ${megabytes(enough)} should be`;
       logger.warn(`the disk of ${label} is ${is}: ${left}. ${must} before writes have to wait`);
     }
@@ -228,7 +228,7 @@ export class Room<L extends Pick<Lifecycle, 'check'> = Lifecycle> {
   #hasRoom(): void {
     // Allow some slack, because a timer may fire a millisecond early.
     if (!this.#waiting || this.options.scheduler.now() < this.#waitsUntil - DISK_FULL_RETRY_MS / 100) return;
-    this.options.logger.info(`${this.options.label} has room again: it goes on`);
+    this.options.logger.info(`${this.options.label} has free space again: writes resume`);
     this.#waiting = false;
   }
 }

@@ -6,7 +6,7 @@ import { isDiskFull } from './resource-errors.js';
 export const pathOf = (label: string, name: string): string => `${label}/${name}`;
 
 // A node restored from an older copy would have lost Paxos promises, which is worse than a node that is down.
-const DATA_LOSS_ADVICE = `this node must not go on with what is left. Bring back the disk as it was last written (an older copy will not do); ${STAYS_OUT}`;
+const DATA_LOSS_ADVICE = `this node must not run on the remaining data. Restore the disk as it was last written (an older copy will not do); ${STAYS_OUT}`;
 
 export const corruptLogError = (label: string, name: string, offset: number, what: string): StorageError =>
   new StorageError(
@@ -18,36 +18,36 @@ export const corruptLogError = (label: string, name: string, offset: number, wha
 export const missingFileError = (label: string, name: string, code: 'DAMAGED_LOG' | 'DAMAGED_CHECKPOINT'): StorageError =>
   new StorageError(
     code,
-    `${pathOf(label, name)} is missing, and it holds what was acknowledged. If this is a copy that was made while the node ran, make another: ` +
-      `with the node stopped, or by a snapshot of the whole volume. Otherwise ${DATA_LOSS_ADVICE}`,
+    `${pathOf(label, name)} is missing, and it held acknowledged records. If this directory was copied while the node was running, copy it again: ` +
+      `with the node stopped, or from a snapshot of the whole volume. Otherwise ${DATA_LOSS_ADVICE}`,
   );
 
 export const corruptCheckpointError = (label: string, name: string, offset: number): StorageError =>
   new StorageError(
     'DAMAGED_CHECKPOINT',
-    `${pathOf(label, name)} is damaged at byte ${offset}: it was acknowledged, and what it replaced is gone, so ${DATA_LOSS_ADVICE}`,
+    `${pathOf(label, name)} is damaged at byte ${offset}: it was acknowledged, and the records that it replaced are deleted, so ${DATA_LOSS_ADVICE}`,
   );
 
 // The identity file is written once, so a copy of any age can restore it.
 export const corruptIdentityError = (label: string, what: string): StorageError =>
   new StorageError(
     'DAMAGED_IDENTITY',
-    `${what}, so whose data ${label} holds is unknown. Restore that file from a copy of any age; ${STAYS_OUT}`,
+    `${what}, so the owner of the data in ${label} is unknown. Restore that file from a copy of any age; ${STAYS_OUT}`,
   );
 
 /** Creates the error for a directory that holds the files of another storage implementation. */
 export const otherStorageError = (label: string, name: string, writer: string): StorageError =>
   new StorageError(
     'FOREIGN_STORAGE',
-    `${label} holds ${name}, which ${writer} wrote: with another storage this node would forget what is there. Go on with that ` +
-      'storage, or, to change it, give this node an empty directory, and take it in again: members.change({ replace: [its name] }). One node after the other (docs/change-a-deployment.md)',
+    `${label} holds ${name}, which ${writer} wrote: a different storage would ignore that data. Keep using that ` +
+      'storage. To switch, start this node with an empty directory and replace it, one node at a time: members.change({ replace: [its name] }) (docs/change-a-deployment.md)',
   );
 
 /** Wraps a disk error in a `StorageError` that explains its consequence and the remedy. */
 export const storageFailed = (label: string, cause: Error): StorageError => {
-  const failed = `the storage in ${label} failed: ${cause.message}; it acknowledges nothing more.`;
+  const failed = `the storage in ${label} failed: ${cause.message}; it acknowledges no further writes.`;
   return isDiskFull(cause)
-    ? new StorageError('NO_SPACE', `${failed} Make room, then start the node again: what was acknowledged is kept`, { cause })
+    ? new StorageError('NO_SPACE', `${failed} Free up space, then start the node again: all acknowledged writes are kept`, { cause })
     : new StorageError('STORAGE_FAILED', `${failed} ${adviceOn((cause as { code?: unknown }).code)}`, { cause });
 };
 
@@ -58,6 +58,6 @@ export const CLOSE_TIMEOUT_MS = 4_000;
 export const closeTimeoutError = (label: string): StorageError =>
   new StorageError(
     'DISK_HANGS',
-    `the storage in ${label} cannot be closed: the disk has not answered for ${CLOSE_TIMEOUT_MS / 1000} s. What was acknowledged is kept. The ` +
-      'directory stays locked until this process ends, which process.exit() would put off until the disk answers: end it with SIGKILL',
+    `the storage in ${label} cannot be closed: the disk has not responded for ${CLOSE_TIMEOUT_MS / 1000} s. All acknowledged writes are kept. The ` +
+      'directory stays locked until this process exits, and process.exit() would block until the disk responds. End the process with SIGKILL',
   );

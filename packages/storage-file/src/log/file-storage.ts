@@ -74,7 +74,7 @@ export class FileStorage implements Storage {
           if (covers > log.position) {
             throw new StorageError(
               'INVALID_CHECKPOINT',
-              `the checkpoint of ${role} covers all below ${covers}, but the log ends at ${log.position}; a checkpoint may cover only what is durable`,
+              `the checkpoint of ${role} covers all records below ${covers}, but the log ends at ${log.position}. A checkpoint may cover only durable records`,
             );
           }
           yield* upgrade() ?? [];
@@ -137,7 +137,7 @@ export class FileStorage implements Storage {
     const held = this.#contents?.facts;
     if (!held && !isOldFormat)
       throw names.includes(MANIFEST_FILE)
-        ? corruptLogError(label, MANIFEST_FILE, 0, 'neither of its two copies is whole')
+        ? corruptLogError(label, MANIFEST_FILE, 0, 'neither of its two copies is intact')
         : missingFileError(label, MANIFEST_FILE, 'DAMAGED_LOG');
 
     const checkpoints = new CheckpointStore(this.#room, generation);

@@ -56,8 +56,8 @@ export function* readIdentity(file: DiskFile, expected: StorageIdentity, label: 
   if (found.cluster !== expected.cluster || found.node !== expected.node) {
     throw new StorageError(
       'FOREIGN_STORAGE',
-      `${label} holds the data of node "${found.node}" of cluster "${found.cluster}", and was given to node "${expected.node}" of cluster "${expected.cluster}". ` +
-        `If the configuration is the wrong one, start with that of "${found.node}" of "${found.cluster}"; if the directory is, name that of "${expected.node}" of "${expected.cluster}", or an empty one if that node is new`,
+      `${label} holds the data of node "${found.node}" of cluster "${found.cluster}", but was opened by node "${expected.node}" of cluster "${expected.cluster}". ` +
+        `If the configuration is wrong, use that of "${found.node}" of "${found.cluster}". If the directory is wrong, use that of "${expected.node}" of "${expected.cluster}", or an empty one if that node is new`,
     );
   }
   return { generation: found.generation, isOldFormat: Number(format) < FORMAT };
@@ -72,6 +72,6 @@ export function* lockDirectory(disk: Disk, label: string): Steps<void> {
   if (yield* wait(disk.lock())) return;
   throw new StorageError(
     'STORAGE_LOCKED',
-    `${label} is in use by another process, running or suspended, or by another node of this one; stop that process or node, or give this node a directory of its own`,
+    `${label} is in use by another process, running or suspended, or by another node in this process. Stop that process or node, or give this node a directory of its own`,
   );
 }

@@ -89,7 +89,7 @@ export class LogReader {
     for (let frame: FrameHeader | undefined; (frame = findFrame(bytes, view, offset, salt)); offset += frameBytes(frame)) {
       if (!this.isAt(frame.start)) {
         const { sequence } = frame.start;
-        throw this.damaged(number, offset, `frame ${sequence} stands where frame ${this.end?.sequence} should follow`);
+        throw this.damaged(number, offset, `found frame ${sequence} where frame ${this.end?.sequence} was expected`);
       }
       this.#take(frame, bytes, view, offset);
     }
@@ -126,7 +126,8 @@ export class LogReader {
     } catch (error) {
       throw storageFailed(this.label, errorFrom(error));
     }
-    if (copyRecords({ number, bytes, salt }, new Map([[share, list]])) !== share.live) throw this.damaged(number, 0, 'it was whole before');
+    if (copyRecords({ number, bytes, salt }, new Map([[share, list]])) !== share.live)
+      throw this.damaged(number, 0, 'it was intact when it was last read');
     return list;
   }
 

@@ -74,7 +74,7 @@ export class Log {
         if (length > MAX_FRAME_BYTES)
           throw new StorageError(
             'BATCH_TOO_LARGE',
-            `a batch takes ${length} bytes; at most ${MAX_FRAME_BYTES} are written at once, so persist less in a turn`,
+            `a batch of ${length} bytes exceeds the limit of ${MAX_FRAME_BYTES} per write. Persist less in one turn`,
           );
         const { tail, capacity } = this.#active;
         if (records.length === 0) subscriber.complete();

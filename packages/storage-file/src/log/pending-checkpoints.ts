@@ -164,7 +164,7 @@ export class PendingCheckpoints {
   /** Reports that the checkpoint does not fit, and waits. The log cannot be truncated until the checkpoint is written. */
   #waitForRoom(pause?: number): Steps<void> {
     const { label } = this.room.options;
-    return this.room.pause(`the disk of ${label} has no room for the next checkpoint, and so the log grows. Make room`, pause);
+    return this.room.pause(`the disk of ${label} has no space for the next checkpoint, so the log keeps growing. Free up space`, pause);
   }
 
   get #now(): number {
