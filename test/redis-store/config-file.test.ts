@@ -41,25 +41,25 @@ test('a configuration is read as any editor saves it, with comments and commas a
 
 test('the path of a Windows folder does not lose its backslashes', () => {
   const text = (path: string): string => JSON.stringify(file()).replace('".synod"', `"${path}" /* "\\d" */`);
-  expect(() => readConfig(written(text('C:\\data')))).toThrow(/found a single backslash in line 1, column \d+; allowed are two/);
+  expect(() => readConfig(written(text('C:\\data')))).toThrow(/found a single backslash in line 1, column \d+\. Double it/);
   expect(readConfig(written(text('/C:\\\\data\\u0021'))).data).toBe('/C:\\data!');
 });
 
 test('what is no JSON is refused with the place, and without the text that stands there', () => {
   expect(() => readConfig(written('{\n  "redis": { "requirepass": TOPSECRET } }'))).toThrow(
-    /: is not JSON: it cannot be read from line 2, column 29 on$/,
+    /: is not JSON: syntax error at line 2, column 29$/,
   );
   expect(() => readConfig(written(Buffer.from('{ "cluster": "café" }', 'latin1')))).toThrow('it is not valid UTF-8 text. Save it as UTF-8');
   expect(() => readConfig(written('{ // “all”\n  “cluster”: "demo" }'))).toThrow(
-    /found a curly quotation mark in line 2, column 3; allowed are/,
+    /found a curly quotation mark in line 2, column 3; expected a straight one/,
   );
-  expect(() => readConfig(written('\r\n'))).toThrow(/kv\.json: is empty; allowed is JSON$/);
+  expect(() => readConfig(written('\r\n'))).toThrow(/kv\.json: is empty; expected JSON$/);
 });
 
 test('a file that is not there or not JSON is refused by name', () => {
   expect(() => readConfig('/nowhere/kv.json')).toThrow('/nowhere/kv.json: cannot be read: ENOENT');
   const path = written('{}');
   renameSync(path, `${path}.txt`);
-  expect(() => readConfig(path)).toThrow(/ENOENT.*; there is \S+kv\.json\.txt: rename that$/);
+  expect(() => readConfig(path)).toThrow(/ENOENT.*; \S+kv\.json\.txt exists, so rename that file$/);
   expect(() => readConfig(new URL(import.meta.url).pathname)).toThrow('is not JSON');
 });

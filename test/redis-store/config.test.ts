@@ -45,10 +45,8 @@ test('a node that joins agrees by the protocol of the store, and talks over its 
   expect(await joiningConfig(joining)).toMatchObject({ protocol: 'multi-paxos', transport: 'tcp' });
   expect((await joiningConfig({ ...joining, protocol: 'fast-paxos' })).protocol).toBe('fast-paxos');
   expect((await joiningConfig({ ...joining, transport: undefined })).transport).toBe('zmq');
-  await expect(joiningConfig({ ...joining, transport: 'nats' })).rejects.toThrow('--transport: found "nats"; allowed is one of zmq, tcp');
-  await expect(joiningConfig({ ...joining, protocol: 'epaxos' })).rejects.toThrow(
-    'whose members are for good those that the store began with',
-  );
+  await expect(joiningConfig({ ...joining, transport: 'nats' })).rejects.toThrow('--transport: found "nats"; expected one of zmq, tcp');
+  await expect(joiningConfig({ ...joining, protocol: 'epaxos' })).rejects.toThrow('whose members are fixed');
   await expect(joiningConfig({ ...joining, protocol: 'raft' })).rejects.toThrow('allowed is "multi-paxos", "fast-paxos" or "epaxos"');
 });
 

@@ -63,7 +63,7 @@ test('clients that hold more together than the node can are turned away, those f
   const large = await Promise.all(Array.from({ length: 4 }, () => RawClient.to(port)));
   for (const client of large) client.send(unfinished(3 << 20));
   const rest = await Promise.race(large.map((client) => client.rest()));
-  expect(rest).toMatch(/^-UNAVAILABLE all clients of this node together hold more than it can/);
+  expect(rest).toMatch(/^-UNAVAILABLE the clients of this node exceed its memory limit/);
   small.send('x\r\n');
   await small.expect('+OK\r\n');
   small.send('INFO stats\r\n');

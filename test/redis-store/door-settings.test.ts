@@ -64,7 +64,7 @@ test.each([
   ],
   [{ tls: { cert: 'cert.pem' } }, 'redis.tls.key: found nothing; allowed is the path of a PEM file'],
   [{ tls: { cert: 'none.pem', key: 'none.pem' } }, 'none.pem", which cannot be read: ENOENT'],
-  [{ tls: { cert: 'cert.pem', key: 'cert.pem' } }, 'redis.tls: found files that are no certificate and its key'],
+  [{ tls: { cert: 'cert.pem', key: 'cert.pem' } }, 'redis.tls: found files that are not a certificate and its key'],
 ])('what cannot be is refused by its key, without a word of a password: %j', (redis, problem) => {
   expect(() => settingsFrom(redis, { 'cert.pem': 'no certificate' })).toThrow(problem);
 });
@@ -73,7 +73,7 @@ test('clients leave a node the files that it needs for its log and the other nod
   expect(effectiveMaxClients(1_000, Number.POSITIVE_INFINITY)).toEqual({ maxclients: 1_000 });
   expect(effectiveMaxClients(1_000, 1_024)).toEqual({
     maxclients: 746,
-    why: '746 instead of 1000, since this process may open 1024 files; "ulimit -n" allows more',
+    why: '746 instead of 1000, since this process may open only 1024 files. Raise the limit with "ulimit -n"',
   });
   expect([effectiveMaxClients(1_000, 256).maxclients, effectiveMaxClients(100, 256).maxclients]).toEqual([128, 100]);
 });

@@ -91,7 +91,7 @@ test.each<[variables: Record<string, string>, problem: string]>([
   [{ SYNOD_PEERS: 'd=x:1,a=x:1' }, 'SYNOD_PEERS: found "x:1", which stands at SYNOD_PEERS too; allowed is one that nobody else has'],
   [{ SYNOD_ADDRESS: 'kv-d' }, 'SYNOD_ADDRESS: found "tcp://kv-d"; allowed is an endpoint, "tcp://HOST:PORT"'],
   [{ SYNOD_ADDRESS: 'd:1', SYNOD_REDIS: '7001' }, 'SYNOD_REDIS: found "7001"; allowed is "HOST:PORT", such as "127.0.0.1:7001"'],
-  [{ SYNOD_ADDRESS: 'd:1', SYNOD_TLS_KEY: 'k', SYNOD_TLS_CA: 'c' }, 'SYNOD_TLS_CERT: found nothing; allowed is the path of a PEM file'],
+  [{ SYNOD_ADDRESS: 'd:1', SYNOD_TLS_KEY: 'k', SYNOD_TLS_CA: 'c' }, 'SYNOD_TLS_CERT: found nothing; expected the path of a PEM file'],
   [{ SYNOD_ADDRESS: 'd:1', SYNOD_REDIS_PASSWORD_FILE: '/nowhere' }, 'SYNOD_REDIS_PASSWORD_FILE: found "/nowhere", which cannot be read'],
 ])('what cannot be used is told by the name of its variable: %j', (variables, problem) => {
   expect(() => configIn({ SYNOD_PEERS: PEERS, ...variables }, 'd')).toThrow(problem);
@@ -124,11 +124,11 @@ describe('a guard that the environment asks for', () => {
   });
 
   test.each<[variables: Record<string, string>, more: object, problem: string]>([
-    [{ SYNOD_REDIS_PASSWORD: '' }, {}, 'SYNOD_REDIS_PASSWORD: found an empty text; allowed is a password'],
-    [{ SYNOD_REDIS_PASSWORD_FILE: '' }, {}, 'SYNOD_REDIS_PASSWORD: found an empty text; allowed is a password'],
-    [{ SYNOD_REDIS_PASSWORD_FILE: fileWith('\n') }, {}, 'SYNOD_REDIS_PASSWORD: found an empty text; allowed is a password'],
-    [{ SYNOD_REDIS_PASSWORD: 'x' }, { redis: { requirepass: 'y' } }, 'found with another password in kv.json (redis)'],
-    [{ SYNOD_REDIS_PASSWORD: 'x' }, { redis: { users: { default: 'y' } } }, 'found with another password in kv.json (redis)'],
+    [{ SYNOD_REDIS_PASSWORD: '' }, {}, 'SYNOD_REDIS_PASSWORD: found an empty string; expected a password'],
+    [{ SYNOD_REDIS_PASSWORD_FILE: '' }, {}, 'SYNOD_REDIS_PASSWORD: found an empty string; expected a password'],
+    [{ SYNOD_REDIS_PASSWORD_FILE: fileWith('\n') }, {}, 'SYNOD_REDIS_PASSWORD: found an empty string; expected a password'],
+    [{ SYNOD_REDIS_PASSWORD: 'x' }, { redis: { requirepass: 'y' } }, 'conflicts with another password in kv.json (redis)'],
+    [{ SYNOD_REDIS_PASSWORD: 'x' }, { redis: { users: { default: 'y' } } }, 'conflicts with another password in kv.json (redis)'],
     [{ SYNOD_TLS_KEY: 'k', SYNOD_TLS_CERT: 'c', SYNOD_TLS_CA: 'a' }, { transport: 'zmq' }, 'SYNOD_TLS_KEY: found with the transport "zmq"'],
   ])('and cannot be there ends the start: %j with %j', (variables, more, problem) => {
     expect(() => guarded(variables, described(more))).toThrow(problem);
@@ -138,7 +138,7 @@ describe('a guard that the environment asks for', () => {
 test('a token that cannot be used is refused without being told', () => {
   const operator = { host: '127.0.0.1', port: 0 };
   expect(() => new OperatorPort({ id: 'a', operator }, { SYNOD_TOKEN: 'short' })).toThrow(
-    /^SYNOD_TOKEN: found a token that cannot be used; allowed are 8 characters/,
+    /^SYNOD_TOKEN: found a token that cannot be used; expected at least 8 visible ASCII characters/,
   );
   expect(new OperatorPort({ id: 'a' }, { SYNOD_TOKEN: 'short' }).parts).toEqual([]);
 });

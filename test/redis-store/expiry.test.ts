@@ -152,7 +152,7 @@ test('a time by the clocks is refused while the log does not tell its own, and n
     if (sent === 'write TIME') throw new RefusedError('UNAVAILABLE', 'nobody leads');
   };
   client.send(`SET a v EXAT ${soon}\r\n`);
-  await client.expect('-UNAVAILABLE the cluster did not tell its time, by which this command is to be understood; nothing happened\r\n');
+  await client.expect('-UNAVAILABLE this command needs the log time of the cluster, which is unavailable; nothing happened\r\n');
   store.before = () => {};
   client.send(`SET a v EXAT ${soon}\r\nEXISTS a\r\n`);
   await client.expect('+OK\r\n:1\r\n');

@@ -44,7 +44,7 @@ test('a node that cannot learn the format answers UNAVAILABLE, and serves once i
 test('a log that really is old keeps its rules', async () => {
   const [first, last] = [await startingNode(1), await startingNode(TYPES_FORMAT)];
   first.send(bulk('RPUSH', 'jobs', 'one'));
-  await first.expect('-ERR the cluster was made by an older version');
+  await first.expect('-ERR the cluster was created by an older version');
   last.send(FORMAT_MS);
   await last.expect('$11\r\n-2147483648\r\n');
 });

@@ -44,7 +44,7 @@ test('a node that lost its disk is taken in again by one command, and another le
   expect(await members('remove', 'a', 'b')).toEqual([1, expect.stringContaining('no node would be left')]);
   expect(await members('remove', 'b')).toEqual([0, expect.stringContaining('done: b may be turned off')]);
   expect(await members('add', 'b')).toEqual([0, expect.stringContaining('done: b takes part')]);
-  expect(await members('dismiss', 'a')).toEqual([2, expect.stringContaining('allowed are add, replace, remove')]);
+  expect(await members('dismiss', 'a')).toEqual([2, expect.stringContaining('Use add, replace, remove')]);
 });
 
 test('a node that joins a store with a password, and was given none, lets no Redis clients in', async () => {
@@ -57,7 +57,7 @@ test('a node that joins a store with a password, and was given none, lets no Red
     ...['--node', 'd', '--cluster', 'test', '--join', `tcp://127.0.0.1:${peer}`, '--data', join(workshop.directory, 'joined')],
     ...['--address', `tcp://127.0.0.1:${other}`, '--redis', `127.0.0.1:${joined}`],
   );
-  await d.prints('node d lets no Redis clients in: the other members want a password of them, and this node was given none');
+  await d.prints('node d lets no Redis clients in: the other members require a password from Redis clients, but this node has none');
   await d.prints('node d serves: peers on');
   await expect(RawClient.to(joined)).rejects.toThrow('ECONNREFUSED');
 });

@@ -8,7 +8,7 @@ const atOldPlace = (name: string, ...args: readonly string[]): Program =>
 test.each([
   ['main', 'node', 'Runs one node'],
   ['start', 'start', 'Starts all nodes'],
-  ['members', 'members', 'Shows and changes which nodes are the members'],
+  ['members', 'members', 'Shows and changes the members'],
   ['cli', 'cli', 'Sends one command'],
   ['demo', 'demo', 'Shows that the store loses nothing'],
 ])('examples/kv/dist/%s.js runs the program where it is now, and says so', async (name, command, does) => {

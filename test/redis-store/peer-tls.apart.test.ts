@@ -81,7 +81,7 @@ test.each<[what: string, spoil: (place: string) => unknown, told: RegExp]>([
   [
     'the certificate of another node',
     (place) => certify(place, 'a', 'b'),
-    /^kv\.json: tls\.cert: found ".*\/a\.pem", a certificate for CN=b; allowed is one for a, .* "\{node\}" in a path stands for the id/,
+    /^kv\.json: tls\.cert: found ".*\/a\.pem", a certificate for CN=b; expected one for a, .* "\{node\}" in a path stands for the id/,
   ],
   [
     'the certificate of another authority, though of the same name,',

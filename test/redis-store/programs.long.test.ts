@@ -37,7 +37,7 @@ describe('npm start', () => {
     expect(code).toBe(1);
     const redis = workshop.ports.slice(0, 3).map((port) => `127.0.0.1:${port}`);
     expect(output).toContain(
-      `The store did not start. It runs already on these data, ${join(workshop.directory, 'data')}: PID ${holder.child.pid}, Redis on ${redis.join(', ')}. Use it, or stop it`,
+      `The store did not start. It is already running on the data in ${join(workshop.directory, 'data')}: PID ${holder.child.pid}, Redis on ${redis.join(', ')}. Use it, or stop it`,
     );
   });
 

@@ -34,7 +34,7 @@ test('a new cluster begins from copies of an old one, and what a node holds can 
     expect.stringMatching(/kv\.json: cluster: SAME_CLUSTER: .* give the new one another name/),
   ]);
   const file = workshop.write('next.json', { cluster: 'next', data: 'next', nodes });
-  expect(await restore(file)).toEqual([0, expect.stringContaining('node a of the new cluster "next" has what cluster "test" held')]);
+  expect(await restore(file)).toEqual([0, expect.stringContaining('node a of the new cluster "next" has the data of cluster "test"')]);
 
   const [code, output] = await workshop.program('main.js', '--read', join(workshop.directory, 'next', 'a')).ending();
   expect([code, output]).toEqual([0, expect.stringContaining('*3\r\n$3\r\nSET\r\n$5\r\norder\r\n$4\r\npaid\r\n')]);
@@ -56,12 +56,12 @@ test('a backup of a running store begins a new cluster, and can be read as Redis
 
   const [code, output] = await workshop.program('main.js', '--read', file).ending();
   expect([code, output]).toEqual([0, expect.stringContaining('*3\r\n$3\r\nSET\r\n$5\r\norder\r\n$4\r\npaid\r\n')]);
-  expect(output).toContain('All that was acknowledged before the backup began is in it');
+  expect(output).toContain('It contains every write acknowledged before the backup started');
   const restore = (...from: string[]) =>
     workshop.program('main.js', '--node', 'a', '--config', workshop.write('next.json', { nodes }), '--restore', ...from).ending();
   await writeFile(`${file}.half`, readFileSync(file).subarray(0, 300));
   expect(await restore(`${file}.half`)).toEqual([1, expect.stringContaining('BACKUP_TRUNCATED')]);
-  expect(await restore(file)).toEqual([0, expect.stringContaining('All that was acknowledged before the backup began is there')]);
+  expect(await restore(file)).toEqual([0, expect.stringContaining('Every write acknowledged before the backup started is restored')]);
   const next = workshop.program('main.js', '--node', 'a', '--config', workshop.write('next.json', { nodes }));
   await next.prints('leads');
   expect(await workshop.cli(workshop.ports[0] as number, 'GET', 'order')).toBe('paid');
@@ -82,7 +82,7 @@ test('who restores from a backup and too few directories is told what may be mis
   const [code, output] = await workshop
     .program('main.js', '--node', 'a', '--config', workshop.write('next.json', { nodes }), '--restore', file, directory)
     .ending();
-  expect([code, output]).toEqual([0, expect.stringContaining('MISSING, perhaps: what was acknowledged since then, up to all of it')]);
+  expect([code, output]).toEqual([0, expect.stringContaining('POSSIBLY MISSING: any or all writes acknowledged since then')]);
 });
 
 test('what a node without a leader holds can be read too, and not be restored', async () => {
@@ -103,7 +103,7 @@ test('what a node without a leader holds can be read too, and not be restored', 
   expect(await workshop.program('main.js', '--read', data).ending()).toEqual([1, expect.stringContaining('add --protocol epaxos')]);
   expect(await workshop.program('main.js', '--node', 'a', '--config', file, '--restore', data).ending()).toEqual([
     2,
-    expect.stringContaining('found "epaxos", which cannot begin with copies of data'),
+    expect.stringContaining('found "epaxos", which cannot be restored from copies of data'),
   ]);
 });
 

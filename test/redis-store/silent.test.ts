@@ -33,7 +33,7 @@ const failureOf = async (waiting: Promise<unknown>): Promise<string> => {
 
 test('whoever gives the port of a program that says nothing is told so, and does not wait for ever', async () => {
   const at = await program(() => {});
-  expect(await failureOf(connectToStore(at, {}))).toContain(`127.0.0.1:${at.port}: a program listens there, and does not answer`);
+  expect(await failureOf(connectToStore(at, {}))).toContain(`127.0.0.1:${at.port}: a program listens there, but does not answer`);
 });
 
 test('a change of members ends when the node that was asked falls silent', async () => {

@@ -32,13 +32,13 @@ describe('options', () => {
   });
 
   test.each<[args: readonly string[], told: string]>([
-    [['--nonsense'], '--nonsense: no such option; allowed are --seconds, --verbose'],
-    [['-x', 'word'], '-x: no such option; allowed are --seconds, --verbose'],
-    [['--seconds'], '--seconds: found no value; --help tells what is allowed'],
-    [['--seconds='], '--seconds: found no value; --help tells what is allowed'],
-    [['-s', '--verbose'], '-s: found no value; --help tells what is allowed'],
-    [['--verbose=yes'], '--verbose: found the value "yes"; allowed is none'],
-    [['word', '--verbose'], 'found "word"; allowed are the options --seconds, --verbose'],
+    [['--nonsense'], '--nonsense: no such option. The options are --seconds, --verbose'],
+    [['-x', 'word'], '-x: no such option. The options are --seconds, --verbose'],
+    [['--seconds'], '--seconds: needs a value; see --help'],
+    [['--seconds='], '--seconds: needs a value; see --help'],
+    [['-s', '--verbose'], '-s: needs a value; see --help'],
+    [['--verbose=yes'], '--verbose: takes no value, but found "yes"'],
+    [['word', '--verbose'], 'unexpected argument "word". The options are --seconds, --verbose'],
   ])('%j are refused in a line that says what was found and what is allowed', (args, told) => {
     expect(() => onlyOptions(OPTIONS, args)).toThrow(new UsageError(told));
   });
@@ -48,13 +48,13 @@ describe('options', () => {
     [' ', 'a number from 0.5 to 9', 'a whole number from 1 to 9'],
     ['10', 'a number from 0.5 to 9', 'a whole number from 1 to 9'],
   ])('that should be numbers and are %j are refused with the bounds', (text, number, whole) => {
-    expect(() => numberFrom('n', text, 0.5, 9)).toThrow(new UsageError(`--n: found ${JSON.stringify(text)}; allowed is ${number}`));
-    expect(() => wholeNumberFrom('n', text, 1, 9)).toThrow(new UsageError(`--n: found ${JSON.stringify(text)}; allowed is ${whole}`));
+    expect(() => numberFrom('n', text, 0.5, 9)).toThrow(new UsageError(`--n: found ${JSON.stringify(text)}; expected ${number}`));
+    expect(() => wholeNumberFrom('n', text, 1, 9)).toThrow(new UsageError(`--n: found ${JSON.stringify(text)}; expected ${whole}`));
   });
 
   test('that should be whole numbers are not rounded', () => {
     expect(numberFrom('n', '1.5', 1, 9)).toBe(1.5);
-    expect(() => wholeNumberFrom('n', '1.5', 1, 9)).toThrow('allowed is a whole number from 1 to 9');
+    expect(() => wholeNumberFrom('n', '1.5', 1, 9)).toThrow('expected a whole number from 1 to 9');
   });
 });
 
@@ -81,29 +81,31 @@ test('every program ends without a word once nobody reads what it prints', async
 test('every program that is called wrongly says so in a line, and ends with 2', async () => {
   const calls: Readonly<Record<string, string>> = {
     'demo.js --nonsense':
-      '--nonsense: no such option; allowed are --seconds, --writers, --protocol, --transport, --storage, --verbose, --help',
-    'demo.js --writers -1': '--writers: found "-1"; allowed is a whole number from 1 to 500',
+      '--nonsense: no such option. The options are --seconds, --writers, --protocol, --transport, --storage, --verbose, --help',
+    'demo.js --writers -1': '--writers: found "-1"; expected a whole number from 1 to 500',
     'start.js all':
-      'found "all"; allowed are the options --config, --port, --protocol, --transport, --servers, --storage, --verbose, --help',
+      'unexpected argument "all". The options are --config, --port, --protocol, --transport, --servers, --storage, --verbose, --help',
     'demo.js --storage memory':
-      '--storage: found "memory", which dies with the processes that the demo kills; allowed is one of file, level',
+      '--storage: found "memory", which loses its data when the demo kills a process; expected one of file, level',
     'demo.js --transport memory':
-      '--transport: found "memory", over which all nodes are one process, and the demo kills processes; allowed is one of zmq, tcp, nats',
-    'start.js --protocol raft': '--protocol: found "raft"; allowed is one of multi-paxos, fast-paxos, epaxos',
-    'demo.js --protocol raft': '--protocol: found "raft"; allowed is one of multi-paxos, fast-paxos, epaxos',
-    'start.js --config kv.json --protocol fast-paxos': '--config: found with --protocol, which the file says; allowed is one or the other',
-    'bench/main.js --protocol raft': '--protocol: found "raft"; allowed is one of multi-paxos, fast-paxos, epaxos, multi-paxos-leases',
-    'start.js --transport udp': '--transport: found "udp"; allowed is one of zmq, tcp, nats',
-    'start.js --servers nats://127.0.0.1:4222': '--servers: found without --transport nats; allowed is with it',
-    'start.js --config kv.json --storage level': '--config: found with --storage, which the file says; allowed is one or the other',
-    'bench/main.js --storage tape': '--storage: found "tape"; allowed is one of file, level, memory',
+      '--transport: found "memory", which runs all nodes in one process, but the demo kills processes; expected one of zmq, tcp, nats',
+    'start.js --protocol raft': '--protocol: found "raft"; expected one of multi-paxos, fast-paxos, epaxos',
+    'demo.js --protocol raft': '--protocol: found "raft"; expected one of multi-paxos, fast-paxos, epaxos',
+    'start.js --config kv.json --protocol fast-paxos':
+      '--config cannot be combined with --protocol, which the file specifies. Use one or the other',
+    'bench/main.js --protocol raft': '--protocol: found "raft"; expected one of multi-paxos, fast-paxos, epaxos, multi-paxos-leases',
+    'start.js --transport udp': '--transport: found "udp"; expected one of zmq, tcp, nats',
+    'start.js --servers nats://127.0.0.1:4222': '--servers requires --transport nats',
+    'start.js --config kv.json --storage level':
+      '--config cannot be combined with --storage, which the file specifies. Use one or the other',
+    'bench/main.js --storage tape': '--storage: found "tape"; expected one of file, level, memory',
     'start.js --config /nowhere.json': "/nowhere.json: cannot be read: ENOENT: no such file or directory, open '/nowhere.json'",
-    'main.js': '--node ID is missing; --help tells more',
+    'main.js': '--node ID is missing; see --help',
     'main.js --node z': '--node z: no such node; the built-in configuration has a, b, c',
-    'cli.js': 'found no command; allowed is one, such as GET greeting; --help tells more',
+    'cli.js': 'no command given. Pass one, such as GET greeting; see --help',
     'cli.js --cacert /nowhere.pem PING':
-      '--cacert: found "/nowhere.pem", which cannot be read: ENOENT: no such file or directory, open \'/nowhere.pem\'; allowed is a PEM file',
-    'cli.js -p abc PING': '--port: found "abc"; allowed is a whole number from 1 to 65535',
+      '--cacert: found "/nowhere.pem", which cannot be read: ENOENT: no such file or directory, open \'/nowhere.pem\'; expected a PEM file',
+    'cli.js -p abc PING': '--port: found "abc"; expected a whole number from 1 to 65535',
   };
   const found = await Promise.all(
     Object.keys(calls).map(async (call) => {
@@ -125,7 +127,7 @@ test('what looks like an option behind the command of cli.js belongs to the comm
 test('cli.js says how to give the password that a store wants', async () => {
   const port = await openDoor({ users: { default: 'secret' } });
   expect(await workshop.cli(port, 'GET', 'k')).toBe(
-    `127.0.0.1:${port} wants a password: give --askpass or --pass PASSWORD, and --user NAME unless it is that of all`,
+    `127.0.0.1:${port} requires a password. Use --askpass or --pass PASSWORD, with --user NAME unless it is the default user's`,
   );
 });
 

@@ -56,7 +56,7 @@ describe('npm run simulate', () => {
   });
 
   test.each([
-    [['--nodes', 'three'], '--nodes: found "three"; allowed is a whole number from 1 to 26'],
+    [['--nodes', 'three'], '--nodes: found "three"; expected a whole number from 1 to 26'],
     [['--protocol', 'raft'], `--protocol: found "raft"; allowed are ${Object.keys(PROTOCOLS).join(', ')}`],
     [['--faults', 'network,rain'], '--faults: found "rain"; allowed are network, disk, process, client with commas between, all or none'],
     [['--mutant', 'none-such'], '--mutant: found "none-such"; --list tells what is allowed'],

@@ -186,7 +186,7 @@ test('commands that gather, and acceptors that are spared, belong to what walks 
 test.each([
   [['--protocol', 'raft'], '--protocol: found "raft"; allowed are multi-paxos, '],
   [['--planted', 'none-such'], '--planted: found "none-such"; --list tells what is allowed'],
-  [['--nodes', '3,many'], '--nodes: found "many"; allowed is a whole number from 1 to 26'],
+  [['--nodes', '3,many'], '--nodes: found "many"; expected a whole number from 1 to 26'],
   [['--speed', '9'], '--speed: no such option'],
 ])('%j is refused, and what is allowed is said', (args, said) => {
   expect(() => readExploreOptions(args)).toThrow(said);

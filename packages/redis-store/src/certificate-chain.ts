@@ -15,7 +15,7 @@ const hasSigned = (issuer: X509Certificate, certificate: X509Certificate): boole
 export const isSignedBy = (ca: Buffer, cert: Buffer): boolean => {
   const authorities = certificatesIn(ca);
   const [own, ...others] = certificatesIn(cert);
-  if (own === undefined) throw new Error('no certificate in PEM');
+  if (own === undefined) throw new Error('the file contains no PEM certificate');
   const chain = new Set([own]);
   // The loop also visits the certificates that are added during the iteration.
   for (const certificate of chain) {

@@ -25,12 +25,12 @@ export const chosenDeployment = async (
   if (config !== undefined && given.length === 0) return config;
   if (config !== undefined)
     throw new UsageError(
-      `--config: found with ${given.map((name) => `--${name}`).join(', ')}, which the file says; allowed is one or the other`,
+      `--config cannot be combined with ${given.map((name) => `--${name}`).join(', ')}, which the file specifies. Use one or the other`,
     );
   const protocol = choiceFrom('protocol', parts.protocol ?? 'multi-paxos', PROTOCOLS);
   const said = parts.transport === undefined ? undefined : choiceFrom('transport', parts.transport, TRANSPORTS);
   const storage = choiceFrom('storage', parts.storage ?? 'file', STORAGES);
-  if (parts.servers !== undefined && said !== 'nats') throw new UsageError('--servers: found without --transport nats; allowed is with it');
+  if (parts.servers !== undefined && said !== 'nats') throw new UsageError('--servers requires --transport nats');
   const ports = await portsFor(parts.port);
   const [first] = ports.redis;
   const areUsual = isDeepStrictEqual(ports, portsFrom(DEFAULT_FIRST_PORT));
@@ -50,9 +50,7 @@ export const chosenDeployment = async (
 
 const natsServer = async (): Promise<string> => {
   const server = await NatsServer.start();
-  console.log(`nats-server on ${server.url}, PID ${server.pid}; it ends with this program`);
-  void server.ended.then(() =>
-    console.error('nats-server ended: the nodes hear nothing of each other until this program is started again'),
-  );
+  console.log(`nats-server on ${server.url}, PID ${server.pid}; it stops when this program exits`);
+  void server.ended.then(() => console.error('nats-server exited: the nodes cannot communicate until this program is restarted'));
   return server.url;
 };

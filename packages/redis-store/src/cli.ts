@@ -9,7 +9,7 @@ const HELP = `Sends one command to the store and prints the reply: a small redis
   redis-store cli [OPTIONS] COMMAND [WORD…]
 
 ${ACCESS_HELP}
-  -n, --db NUMBER      the database, 0 unless given
+  -n, --db NUMBER      the database, 0 by default
   --help               this text
 `;
 
@@ -26,7 +26,7 @@ const show = (reply: unknown, indent = ''): string => {
 
 const send = async (at: ListenAddress, clientAccess: ClientAccess, words: readonly string[]): Promise<void> => {
   const [command, ...rest] = words;
-  if (command === undefined) throw new UsageError('found no command; allowed is one, such as GET greeting; --help tells more');
+  if (command === undefined) throw new UsageError('no command given. Pass one, such as GET greeting; see --help');
   const redis = await connectToStore(at, clientAccess);
   try {
     console.log(show(await redis.call(command, ...rest)));

@@ -2,15 +2,15 @@
 
 const HELP = `A replicated store that any Redis client can use.
 
-  redis-store [start] [OPTIONS]   all nodes of a store on this machine, until Ctrl-C: three, unless a file says otherwise
-  redis-store node [OPTIONS]      one node, on each machine of a deployment
-  redis-store members [OPTIONS]   shows and changes which nodes are members, while they serve
+  redis-store [start] [OPTIONS]   runs all nodes of a store on this machine, until Ctrl-C (three by default)
+  redis-store node [OPTIONS]      runs one node, on each machine of a deployment
+  redis-store members [OPTIONS]   shows and changes the members of a running cluster
   redis-store cli [OPTIONS]       sends one command, for machines without redis-cli
   redis-store import URL          copies a running Redis into the store
   redis-store export URL          copies the store into a running Redis
   redis-store demo [OPTIONS]      kills the leader, loses a disk, kills all nodes, and checks that nothing is lost
 
-Each has --help.
+Each command has --help.
 `;
 
 const PROGRAMS: ReadonlyMap<string, () => Promise<unknown>> = new Map<string, () => Promise<unknown>>([
@@ -32,6 +32,6 @@ else if (program !== undefined) {
   await program();
 } else if (word.startsWith('-')) await import('./start.js');
 else {
-  console.error(`found ${JSON.stringify(word)}; allowed are ${[...PROGRAMS.keys()].join(', ')}; --help tells more`);
+  console.error(`unknown command ${JSON.stringify(word)}. The commands are ${[...PROGRAMS.keys()].join(', ')}; see --help`);
   process.exitCode = 2;
 }

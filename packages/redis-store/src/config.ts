@@ -117,7 +117,7 @@ export const readConfig = (file: string): KvConfig => {
     text = textOfFile(readFileSync(file));
   } catch (error) {
     // Editors on Windows add `.txt`, and Windows hides the extension.
-    const longer = existsSync(`${file}.txt`) ? `; there is ${file}.txt: rename that` : '';
+    const longer = existsSync(`${file}.txt`) ? `; ${file}.txt exists, so rename that file` : '';
     throw new ConfigError(`${file}: cannot be read: ${(error as Error).message}${longer}`);
   }
   return parseConfig(parseLenientJson(text, file), file, dirname(resolve(file)));

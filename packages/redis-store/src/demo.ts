@@ -16,20 +16,20 @@ import {
 } from './program.js';
 
 const HELP = `Shows that the store loses nothing: writes through a real Redis client while the leader is killed, a disk is lost, and every node killed.
-By epaxos nobody leads: a node is killed, another cut off, a disk lost, and every node killed.
+With epaxos, which has no leader, one node is killed, another cut off, a disk lost, and every node killed.
 
   redis-store demo [OPTIONS]      or, in a clone of the repository: npm run demo [-- OPTIONS]
 
-  --seconds 2      between one event and the next
-  --writers 16     clients that write at a time
+  --seconds 2      time between faults
+  --writers 16     number of concurrent clients
   --protocol multi-paxos
-                   by what they agree: multi-paxos, fast-paxos or epaxos
-  --transport tcp  what the nodes talk over: tcp, zmq, or nats, for which a nats-server is started
-  --storage file   where they keep their data: file, or level
-  --verbose        tells what the nodes tell
+                   consensus protocol: multi-paxos, fast-paxos or epaxos
+  --transport tcp  transport between nodes: tcp, zmq, or nats (starts a nats-server)
+  --storage file   storage backend: file or level
+  --verbose        prints the nodes' logs
   --help           this text
 
-Its nodes listen on free ports, and keep their data in the system's temporary directory. It ends with 0 if nothing was lost.
+The nodes listen on free ports, and keep their data in the system's temporary directory. The exit code is 0 if nothing was lost.
 `;
 
 /** Max time between two events, in addition to two pauses of `--seconds`. */
@@ -65,7 +65,7 @@ const loseDisk = async (store: TrialStore, id: string): Promise<void> => {
   tell(`${id} killed, and its disk lost; it runs again with an empty one`);
   const since = performance.now();
   await store.replace(id, await store.leader());
-  tell(`${id} replaced: it votes again, ${(performance.now() - since).toFixed(0)} ms after that was asked for`);
+  tell(`${id} replaced: it votes again, ${(performance.now() - since).toFixed(0)} ms after the request`);
 };
 
 /**
@@ -73,9 +73,9 @@ const loseDisk = async (store: TrialStore, id: string): Promise<void> => {
  * lost its disk serves clients but never votes again.
  */
 const troubleEqualNodes = async (store: TrialStore, [cutOff, lost]: readonly [string, string], seconds: number): Promise<void> => {
-  tell(`${cutOff} suspended with SIGSTOP: the others hear nothing of it`);
+  tell(`${cutOff} suspended with SIGSTOP: the others cannot reach it`);
   await store.suspend(cutOff, seconds * 1000);
-  tell(`${cutOff} goes on`);
+  tell(`${cutOff} resumed`);
   await sleep(seconds * 1000);
   await store.lose(lost);
   await store.start(lost);
@@ -173,7 +173,7 @@ const OPTIONS = {
 const betweenProcesses = (text: string): TransportName => {
   if (text === 'memory')
     throw new UsageError(
-      '--transport: found "memory", over which all nodes are one process, and the demo kills processes; allowed is one of zmq, tcp, nats',
+      '--transport: found "memory", which runs all nodes in one process, but the demo kills processes; expected one of zmq, tcp, nats',
     );
   return choiceFrom('transport', text, TRANSPORTS);
 };
@@ -182,7 +182,7 @@ const betweenProcesses = (text: string): TransportName => {
 const killable = (text: string): StorageName => {
   const storage = choiceFrom('storage', text, STORAGES);
   if (storage === 'memory')
-    throw new UsageError('--storage: found "memory", which dies with the processes that the demo kills; allowed is one of file, level');
+    throw new UsageError('--storage: found "memory", which loses its data when the demo kills a process; expected one of file, level');
   return storage;
 };
 

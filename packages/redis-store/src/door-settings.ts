@@ -63,10 +63,10 @@ const checked = <T extends { readonly cert: Buffer; readonly key: Buffer }>(file
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ERR_OSSL_X509_KEY_VALUES_MISMATCH')
       throw new ConfigError(
-        `${file}: redis.tls: found a key and a certificate that do not belong together; perhaps only one of them was renewed. Allowed is the certificate that was made for the key`,
+        `${file}: redis.tls: the key and the certificate do not match; perhaps only one of them was renewed. Use the certificate that was issued for the key`,
       );
     throw new ConfigError(
-      `${file}: redis.tls: found files that are no certificate and its key (${(error as Error).message}); allowed are two PEM files that belong together`,
+      `${file}: redis.tls: found files that are not a certificate and its key (${(error as Error).message}); expected two matching PEM files`,
     );
   }
 };

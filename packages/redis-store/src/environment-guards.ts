@@ -23,7 +23,7 @@ const redisPasswordIn = (env: Environment, { redis }: Pick<NodeConfig, 'redis'>)
   const named = env[PASSWORD] !== undefined || env[`${PASSWORD}_FILE`] !== undefined;
   if (password || redis === undefined || !named) return password || undefined;
   throw new ConfigError(
-    `${PASSWORD}: found an empty text; allowed is a password of at least one character, or no such variable, for a port that is open to everybody`,
+    `${PASSWORD}: found an empty string; expected a password of at least one character. Unset the variable to allow clients without a password`,
   );
 };
 
@@ -32,7 +32,7 @@ const peerTlsIn = (env: Environment, directory: string): PeerTls | undefined => 
   const paths = Object.entries(TLS).map(([part, name]) => [part, name, env[name]?.trim() || undefined] as const);
   if (paths.every(([, , path]) => path === undefined)) return undefined;
   const missing = paths.find(([, , path]) => path === undefined);
-  if (missing !== undefined) throw new ConfigError(`${missing[1]}: found nothing; allowed is the path of a PEM file`);
+  if (missing !== undefined) throw new ConfigError(`${missing[1]}: found nothing; expected the path of a PEM file`);
   return Object.fromEntries(paths.map(([part, , path]) => [part, resolve(directory, path!)])) as PeerTls;
 };
 
@@ -45,12 +45,10 @@ export const withSecuritySettings = (config: KvConfig, self: NodeConfig, env: En
   const password = redisPasswordIn(env, self);
   const said = redis?.requirepass ?? redis?.users?.default;
   if (password !== undefined && said !== undefined && said !== password)
-    throw new ConfigError(`${PASSWORD}: found with another password in ${file} (redis); allowed is one or the other`);
+    throw new ConfigError(`${PASSWORD}: conflicts with another password in ${file} (redis). Set only one of them`);
   const tls = config.tls ?? peerTlsIn(env, directory);
   if (tls !== undefined && transport !== 'tcp')
-    throw new ConfigError(
-      `${TLS.key}: found with the transport "${transport}"; allowed is it with "tcp": others do not use these certificates`,
-    );
+    throw new ConfigError(`${TLS.key}: found with the transport "${transport}", but only "tcp" uses these certificates`);
   return {
     ...config,
     ...(tls && { tls }),

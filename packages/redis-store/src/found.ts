@@ -13,8 +13,8 @@ export const describeValue = (found: unknown): string => {
 
 /** Like `describeValue`, for keys that hold passwords or may hold one by mistake. A string is shown only if it looks like an address. */
 export const describeSensitiveValue = (found: unknown, place: string): string => {
-  if (found === '') return 'an empty text';
+  if (found === '') return 'an empty string';
   if (/^redis\.(requirepass|users)/.test(place)) return `something else (${typeof found})`;
   if (typeof found !== 'string' || /^[\d.:[\]*]+$|^[\w.-]+:\d+$|-----BEGIN/.test(found)) return describeValue(found);
-  return 'a text that is not told, since it may be a password';
+  return 'a string that is not shown, since it may be a password';
 };

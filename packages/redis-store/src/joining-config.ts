@@ -40,9 +40,7 @@ export const joiningConfig = async ({
   const places = join.split(',').map((place) => place.trim());
   if (config !== undefined) return joined(readConfig(config), places);
   if (address === undefined)
-    throw new UsageError(
-      '--join: found without --address; allowed is with it, such as --address tcp://10.0.0.4:7101, or with a --config that lists the node',
-    );
+    throw new UsageError('--join requires --address, such as --address tcp://10.0.0.4:7101, or a --config that lists the node');
   const self = {
     id,
     address,
@@ -64,6 +62,6 @@ export const joiningConfig = async ({
 const joined = (config: KvConfig, join: readonly string[]): KvConfig => {
   if (config.protocol !== 'epaxos') return { ...config, join };
   throw new UsageError(
-    '--join: found with the protocol "epaxos", whose members are for good those that the store began with; allowed is it with "multi-paxos" and "fast-paxos"',
+    '--join is not supported with the protocol "epaxos", whose members are fixed. It requires "multi-paxos" or "fast-paxos"',
   );
 };

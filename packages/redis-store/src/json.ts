@@ -13,12 +13,12 @@ const CURLY_QUOTES = /[\u2018-\u201f\u00ab\u00bb]/;
  * text there may contain a password.
  */
 export const parseLenientJson = (text: string, file: string): unknown => {
-  if (text.trim() === '') throw new ConfigError(`${file}: is empty; allowed is JSON`);
+  if (text.trim() === '') throw new ConfigError(`${file}: is empty; expected JSON`);
   for (const { 0: piece, index } of text.matchAll(STRINGS_AND_COMMENTS)) {
     const [before] = INVALID_ESCAPE.exec(piece) ?? [];
     if (before === undefined) continue;
     const place = placeOf(text, index + before.length);
-    throw new ConfigError(`${file}: is not JSON: found a single backslash in ${place}; allowed are two for one, as in "C:\\\\data"`);
+    throw new ConfigError(`${file}: is not JSON: found a single backslash in ${place}. Double it, as in "C:\\\\data"`);
   }
   try {
     return JSON5.parse(text);
@@ -26,10 +26,10 @@ export const parseLenientJson = (text: string, file: string): unknown => {
     const curly = text.replaceAll(STRINGS_AND_COMMENTS, (piece) => ' '.repeat(piece.length)).search(CURLY_QUOTES);
     if (curly >= 0)
       throw new ConfigError(
-        `${file}: is not JSON: found a curly quotation mark in ${placeOf(text, curly + 1)}; allowed are straight ones: "`,
+        `${file}: is not JSON: found a curly quotation mark in ${placeOf(text, curly + 1)}; expected a straight one: "`,
       );
     const { lineNumber, columnNumber } = error as { readonly lineNumber?: number; readonly columnNumber?: number };
-    throw new ConfigError(`${file}: is not JSON: it cannot be read from line ${lineNumber}, column ${columnNumber} on`);
+    throw new ConfigError(`${file}: is not JSON: syntax error at line ${lineNumber}, column ${columnNumber}`);
   }
 };
 

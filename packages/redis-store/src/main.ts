@@ -41,55 +41,57 @@ const HELP = `Runs one node of the replicated store, and serves Redis clients.
   redis-store node --node ID [--config FILE] --restore FROM…
   redis-store node --read FROM [--protocol epaxos]
 
-  --node ID      which node of the file this process is
-  --config FILE  the deployment, the same for all its nodes; unless given: a, b, c on this machine, as "redis-store start" has them
-  --join ADDRESS where a member of a running store listens to the others, such as tcp://10.0.0.1:7101: the node learns the rest there. Then
-                 "synod members add ID" takes it in. --address is where this node listens and is found, --redis where it serves Redis
-                 clients, --operator where it answers operators, --data the directory above that of its data (.synod), --cluster the
-                 name of the store (demo), --protocol fast-paxos if that is what it agrees by. Or --config, if the file lists the node.
-                 The next starts are the same; it asks nobody any more
-  --json         what the node tells, one JSON object a line, instead of sentences
-  --restore FROM… begins a new cluster instead: makes the data of this node from the file of a backup, or from copies of an old cluster's
-                 data, one directory a node, as many as there are, made at whatever time. FILE must give the new cluster another name
-                 ("cluster"). The copies are only read; the other nodes begin with empty data
-  --read FROM    writes to stdout what the file of a backup holds, or the data directory of one node, as commands for "redis-cli --pipe",
-                 and to stderr how far that goes. Starts nothing, and changes nothing there. If a node agreed by epaxos, --protocol must say
-                 so
+  --node ID      the id of this node
+  --config FILE  the deployment, the same for all nodes. Default: a, b and c on this machine, as with "redis-store start"
+  --join ADDRESS joins a running store through a member's peer address, such as tcp://10.0.0.1:7101. Then add the node with
+                 "synod members add ID". --address is this node's peer address, --redis its address for Redis clients, --operator that of
+                 its admin server, --data the parent of its data directory (.synod), --cluster the name of the store (demo). Add
+                 --protocol fast-paxos if the store uses it. Or pass --config, if the file lists the node. Restart the node with the same
+                 options; it does not need the member at ADDRESS again
+  --json         logs one JSON object per line, instead of text
+  --restore FROM… bootstraps a new cluster: creates this node's data from a backup file, or from copies of an old cluster's data
+                 directories, one per node, as many as exist, taken at any time. FILE must give the new cluster a different name
+                 ("cluster"). The copies are not modified; the other nodes start with empty data
+  --read FROM    writes the contents of a backup file or of one node's data directory to stdout, as commands for "redis-cli --pipe", and
+                 reports on stderr how complete they are. Starts no node, and does not modify FROM. Data written with epaxos needs
+                 --protocol epaxos
   --help         this text
 
-FILE is JSON, in which comments may stand:
+FILE is JSON, and may contain comments:
 
   { "cluster": "demo", "data": ".synod",
     "nodes": [ { "id": "a", "address": "tcp://127.0.0.1:7101", "redis": "127.0.0.1:7001" }, … ] }
 
-"address" is where the node listens to the others, and where they find it; "redis", which may be left out, where it serves Redis
-clients; "listen", where it listens instead if "address" is none of its own, such as "tcp://0.0.0.0:7101". A node may have "roles", a list of proposer, leader, acceptor, learner. Client nodes come in at "address", too. The nodes
-talk over TCP unless "transport" is "zmq" or "nats", the same for all of them at any time. Over ZeroMQ a node may have "client",
-an endpoint where client nodes come in; over NATS nodes have no "address", and the file has "servers", a list such as
-["nats://127.0.0.1:4222"]. "protocol" is "multi-paxos" unless it is "fast-paxos", and stays what it was when the data were first
-written; "storage" is "file" unless it is "level" or "memory". A relative "data" begins at the file's directory; each node has a
-directory in it.
+"address" is the node's listen address for peers and client nodes, and the address that they connect to. "redis" (optional) is its address
+for Redis clients. "listen" overrides the listen address if "address" is not local, such as "tcp://0.0.0.0:7101". "roles" (optional) is a
+list of proposer, leader, acceptor, learner.
+
+Nodes use TCP unless "transport" is "zmq" or "nats"; all nodes must use the same transport at any time. With ZeroMQ a node may have
+"client", an endpoint for client nodes. With NATS nodes have no "address", and the file has "servers", a list such as
+["nats://127.0.0.1:4222"]. "protocol" is "multi-paxos" (default), "fast-paxos" or "epaxos", and cannot change once data is written.
+"storage" is "file" (default), "level" or "memory". A relative "data" is resolved against the file's directory; each node has a
+subdirectory in it.
 
 "announce" at a node, "HOST" or "HOST:PORT", is where Sentinel replies send its Redis clients. Set it behind a port mapping, or to the
 name in the TLS certificate. With --join, use --announce.
 
-"operator" at a node, such as "127.0.0.1:7300", is where it answers operators, over HTTP: /livez, /readyz, /metrics, /status (@synod/operator).
-Who acts there gives the token that the node has in its environment, SYNOD_TOKEN; if it has none, only programs on its machine may.
+"operator" at a node, such as "127.0.0.1:7300", is the address of its HTTP admin server: /livez, /readyz, /metrics, /status (@synod/operator).
+Admin actions require the token in the node's SYNOD_TOKEN; without one, only programs on the same machine may perform them.
 
-"reads": "lease" lets the node that leads answer reads without asking the others. That relies on clocks: where virtual machines are
-suspended, a read may miss what was written meanwhile (docs/calls.md). It is "index" unless given, and may be changed one node after the other.
+"reads": "lease" lets the leader answer reads without contacting the other nodes. That relies on clocks: if a virtual machine is suspended,
+a read may miss writes made in the meantime (docs/calls.md). The default is "index". It can be changed one node at a time.
 
-"redis" beside "nodes", which may be left out, is for the Redis port of every node: an object with "requirepass", a password; "users", such
-as { "shop": "its password" }; "tls", with the paths "cert" and "key", and "ca" if clients must have certificates too; "timeout", the
-seconds after which a silent client is disconnected; "maxclients", 1000 unless given.
+"redis" at the top level (optional) configures the Redis port of every node: an object with "requirepass", a password; "users", such as
+{ "shop": "its password" }; "tls", with the paths "cert" and "key", and "ca" to require client certificates; "timeout", the seconds after
+which an idle client is disconnected; "maxclients", 1000 by default.
 
-"tls" beside "nodes", which may be left out, encrypts what nodes say to each other over TCP, and lets in those alone who have a certificate: an
-object with the paths "key", "cert" and "ca", in which {node} stands for the id of each node. docs/security.md tells how to make them.
+"tls" at the top level (optional) encrypts the TCP traffic between nodes, and accepts only peers with a certificate: an object with the
+paths "key", "cert" and "ca", in which {node} stands for the id of each node. docs/security.md explains how to create them.
 
 ${ENVIRONMENT_HELP}
 
-What the node tells goes to stdout, why it ended to stderr. It exits with 2 if it was called or configured wrongly, with 1 if it
-failed, with 0 after SIGINT or SIGTERM, which stop it cleanly; if its disk does not answer within seconds it kills itself.
+The node logs to stdout, and prints fatal errors to stderr. The exit code is 2 after a usage or configuration error, 1 after a failure, and
+0 after SIGINT or SIGTERM, which stop the node cleanly; if its disk does not respond within seconds, it kills itself.
 `;
 
 /**
@@ -103,7 +105,7 @@ const RECOVERY_PROGRESS_INTERVAL_MS = 5_000;
 /** Max time in ms to wait for other members to report whether they require a Redis password. */
 const PASSWORD_CHECK_TIMEOUT_MS = 5_000;
 const CLIENTS_REFUSED_REASON =
-  'the other members want a password of them, and this node was given none: start it again with SYNOD_REDIS_PASSWORD, or SYNOD_REDIS_PASSWORD_FILE';
+  'the other members require a password from Redis clients, but this node has none. Restart it with SYNOD_REDIS_PASSWORD or SYNOD_REDIS_PASSWORD_FILE';
 
 type EventReporter = (event: NodeEvent) => void;
 
@@ -255,13 +257,13 @@ try {
   if (!restores) rejectPositionals(OPTIONS, words);
   if (help) console.log(HELP);
   else if (from !== undefined) await read(from, own.protocol === undefined ? undefined : choiceFrom('protocol', own.protocol, PROTOCOLS));
-  else if (node === undefined) throw new UsageError('--node ID is missing; --help tells more');
+  else if (node === undefined) throw new UsageError('--node ID is missing; see --help');
   else {
     const described = await nodeDeployment({ node, join, config, ...own }, process.env, console.error);
     const self = nodeOf(described, node);
     const deployment = withSecuritySettings(described, self, process.env);
     if (restores && words.length === 0)
-      throw new UsageError('--restore: found nothing behind it; allowed are the file of a backup, or copies of data, one directory a node');
+      throw new UsageError('--restore needs an argument: a backup file, or copies of data directories, one per node');
     ignoreOutputErrors();
     if (restores) await restore(deployment, self, words);
     else await run(deployment, self, json);

@@ -2,26 +2,26 @@ import { CHANGES, changeMembers, doneText, faultToleranceWarning, isChange, nonM
 import { ACCESS_HELP, ACCESS_OPTIONS, accessFrom, addressFrom, connectToStore } from './operator/connect.js';
 import { exitOnBrokenPipe, exitWithError, ignoreOutputErrors, positionalsLast, readOptions, UsageError } from './program.js';
 
-const HELP = `Shows and changes which nodes are the members of the cluster, while it serves.
+const HELP = `Shows and changes the members of a running cluster.
 
-  redis-store members [OPTIONS]                 the members
-  redis-store members [OPTIONS] add NODE…       takes in nodes that are running, with empty data
-  redis-store members [OPTIONS] replace NODE…   takes in members that lost their data, or run on other machines without it
-  redis-store members [OPTIONS] remove NODE…    lets members go; they may be down
-  redis-store members [OPTIONS] change NODE… --roles ROLES  gives members other roles
+  redis-store members [OPTIONS]                 lists the members
+  redis-store members [OPTIONS] add NODE…       adds nodes that are running with empty data
+  redis-store members [OPTIONS] replace NODE…   readmits members that lost their data, or moved to another machine without it
+  redis-store members [OPTIONS] remove NODE…    removes members; they may be down
+  redis-store members [OPTIONS] change NODE… --roles ROLES  changes the roles of members
 
-  --roles ROLES        proposer, leader, acceptor and learner in any combination, such as learner,proposer for nodes that never vote; or *,
-                       which is what a node that is added has unless said
+  --roles ROLES        any combination of proposer, leader, acceptor and learner, such as learner,proposer for nodes that never vote; or *,
+                       the default for add
 
 ${ACCESS_HELP}
   --help               this text
 
-It says what a change waits for, and ends when it is done: from then on nobody needs what was removed or replaced. It may be ended before
-that, and called again: the change goes on.
+The command reports what a change is waiting for, and exits when it is complete: the cluster then no longer needs the removed or replaced
+nodes. You can interrupt the command and run it again: the change continues.
 `;
 
 const INTERRUPTED =
-  'interrupted: a change that has begun goes on without this command, and one that still waited to begin is given up. Give the same command again to know, and to wait for its end';
+  'interrupted: a change that has started continues without this command, and one that was still waiting to start is abandoned. Run the same command again to see its state and wait for it to complete';
 
 const OPTIONS = { ...ACCESS_OPTIONS, roles: { type: 'string' }, help: { type: 'boolean', default: false } } as const;
 
@@ -33,11 +33,12 @@ try {
   if (values.help) console.log(HELP);
   else {
     if (change !== undefined && !isChange(change))
-      throw new UsageError(`found ${JSON.stringify(change)}; allowed are ${CHANGES.join(', ')}, or nothing to see the members`);
-    if (change !== undefined && nodes.length === 0)
-      throw new UsageError(`${change}: found no node; allowed are names of nodes, such as ${change} b`);
+      throw new UsageError(`unknown action ${JSON.stringify(change)}. Use ${CHANGES.join(', ')}, or no action to list the members`);
+    if (change !== undefined && nodes.length === 0) throw new UsageError(`${change} needs at least one node name, such as ${change} b`);
     if (change !== undefined && (change === 'change' ? roles === undefined : roles !== undefined && change !== 'add'))
-      throw new UsageError(`${change}: found ${roles === undefined ? 'no' : 'a'} --roles; allowed is it with add, and needed with change`);
+      throw new UsageError(
+        `${change} ${roles === undefined ? 'needs' : 'does not take'} --roles: it is optional for add and required for change`,
+      );
     const redis = await connectToStore(addressFrom(values), await accessFrom(values));
     const ask = (...asked: readonly string[]): Promise<unknown> => redis.call('SYNOD', ...asked);
     if (change === undefined) for (const node of (await ask('MEMBERS')) as readonly string[]) console.log(node);

@@ -37,11 +37,11 @@ export const peerTlsOf =
     const other = strangerIn(cert, node);
     if (other !== undefined)
       throw new Error(
-        `tls.cert: found ${JSON.stringify(pathOf('cert'))}, a certificate for ${other}; allowed is one for ${node}, as common name or DNS name. "{node}" in a path stands for the id of each node`,
+        `tls.cert: found ${JSON.stringify(pathOf('cert'))}, a certificate for ${other}; expected one for ${node}, as common name or DNS name. "{node}" in a path stands for the id of each node`,
       );
     if (isForeign(cert, ca))
       throw new Error(
-        `tls.cert: found ${JSON.stringify(pathOf('cert'))}, which no authority in ${JSON.stringify(pathOf('ca'))} has signed; allowed is one that an authority in tls.ca has signed, followed by those between the two, if any`,
+        `tls.cert: found ${JSON.stringify(pathOf('cert'))}, which no authority in ${JSON.stringify(pathOf('ca'))} has signed; expected a certificate signed by an authority in tls.ca, followed by any intermediate certificates`,
       );
     return { key, cert, ca };
   };

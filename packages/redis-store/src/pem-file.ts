@@ -7,7 +7,7 @@ import { describeValue } from './found.js';
  * it.
  */
 export const readPem = (path: string): Buffer => {
-  if (path.includes('-----BEGIN')) throw new Error(`found ${describeValue(path)}; allowed is its path`);
+  if (path.includes('-----BEGIN')) throw new Error(`found ${describeValue(path)}; expected its path`);
   try {
     return Buffer.from(pemOfFile(readFileSync(path)));
   } catch (error) {

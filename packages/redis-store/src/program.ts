@@ -51,14 +51,14 @@ interface OptionToken {
 
 const check = ({ name, rawName, value, inlineValue }: OptionToken, options: Options): void => {
   const option = options[name];
-  if (option === undefined) throw new UsageError(`${rawName}: no such option; allowed are ${namesOf(options)}`);
+  if (option === undefined) throw new UsageError(`${rawName}: no such option. The options are ${namesOf(options)}`);
   if (option.type === 'boolean') {
-    if (value !== undefined) throw new UsageError(`${rawName}: found the value ${JSON.stringify(value)}; allowed is none`);
+    if (value !== undefined) throw new UsageError(`${rawName}: takes no value, but found ${JSON.stringify(value)}`);
     return;
   }
   // A value that starts with `-` is taken for the next option, unless it is a negative number.
   const forgotten = value === undefined || value === '' || (!inlineValue && /^-\D/.test(value));
-  if (forgotten) throw new UsageError(`${rawName}: found no value; --help tells what is allowed`);
+  if (forgotten) throw new UsageError(`${rawName}: needs a value; see --help`);
 };
 
 const namesOf = (options: Options): string =>
@@ -75,14 +75,14 @@ export const onlyOptions = <O extends Options>(options: O, args?: readonly strin
 
 /** Throws `UsageError` if there is a positional argument. */
 export const rejectPositionals = (options: Options, words: readonly string[]): void => {
-  if (words.length > 0) throw new UsageError(`found ${JSON.stringify(words[0])}; allowed are the options ${namesOf(options)}`);
+  if (words.length > 0) throw new UsageError(`unexpected argument ${JSON.stringify(words[0])}. The options are ${namesOf(options)}`);
 };
 
 /** Parses an option's value as a number from `least` to `most`. Throws `UsageError`. */
 export const numberFrom = (option: string, text: string, least: number, most: number): number => {
   const value = Number(text);
   if (text.trim() === '' || !(value >= least && value <= most))
-    throw new UsageError(`--${option}: found ${JSON.stringify(text)}; allowed is a number from ${least} to ${most}`);
+    throw new UsageError(`--${option}: found ${JSON.stringify(text)}; expected a number from ${least} to ${most}`);
   return value;
 };
 
@@ -90,14 +90,14 @@ export const numberFrom = (option: string, text: string, least: number, most: nu
 export const wholeNumberFrom = (option: string, text: string, least: number, most: number): number => {
   const value = Number(text);
   if (text.trim() === '' || !Number.isInteger(value) || value < least || value > most)
-    throw new UsageError(`--${option}: found ${JSON.stringify(text)}; allowed is a whole number from ${least} to ${most}`);
+    throw new UsageError(`--${option}: found ${JSON.stringify(text)}; expected a whole number from ${least} to ${most}`);
   return value;
 };
 
 /** Parses an option's value as one of `choices`. Throws `UsageError`. */
 export const choiceFrom = <T extends string>(option: string, text: string, choices: readonly T[]): T => {
   const found = choices.find((each) => each === text);
-  if (found === undefined) throw new UsageError(`--${option}: found ${JSON.stringify(text)}; allowed is one of ${choices.join(', ')}`);
+  if (found === undefined) throw new UsageError(`--${option}: found ${JSON.stringify(text)}; expected one of ${choices.join(', ')}`);
   return found;
 };
 

@@ -4,7 +4,7 @@ const allowed = (what: string): { error: string } => ({ error: what });
 
 const PASSWORD = allowed('a password of at least one character');
 const password = z.string(PASSWORD).min(1, PASSWORD);
-const USERS = allowed('an object with a password for each user, of which "default" is who gives no name');
+const USERS = allowed('an object with a password for each user, where "default" is for clients that send no user name');
 const PATH = allowed('the path of a PEM file');
 const path = z
   .string(PATH)

@@ -11,16 +11,15 @@ const HELP = `Starts all nodes of the replicated store on this machine, and stay
 
   redis-store start [OPTIONS]     or, in a clone of the repository: npm start [-- OPTIONS]
 
-  --config FILE        the deployment (see redis-store node --help); unless given: three nodes, a, b and c,
-                       Redis on ports 7001 to 7003 or, if somebody has these, the next free ones; data below .synod/
-  --port N             Redis on ports N to N+2; the nodes talk to each other a hundred above, and answer
-                       operators three hundred above
+  --config FILE        the deployment (see redis-store node --help). Default: three nodes, a, b and c, with
+                       Redis on ports 7001 to 7003 or, if these are in use, the next free ones; data under .synod/
+  --port N             Redis on ports N to N+2; the peer ports start at N+100, and the admin ports at N+300
   --protocol multi-paxos
-                       by what they agree: multi-paxos, or fast-paxos or epaxos, which have data of their own
-  --transport tcp      what those three talk over: tcp, zmq or nats; unless given what they did before, and TCP at first
-  --servers URL,URL    of NATS; unless given a nats-server is started, on a free port
-  --storage file       where they keep their data: file, level, or memory
-  --verbose            tells what the nodes tell
+                       consensus protocol: multi-paxos, fast-paxos or epaxos, each with its own data
+  --transport tcp      transport between the three nodes: tcp, zmq or nats. Default: that of the last run, initially tcp
+  --servers URL,URL    NATS servers. Default: starts a nats-server on a free port
+  --storage file       storage backend: file, level or memory
+  --verbose            prints the nodes' logs
   --help               this text
 `;
 

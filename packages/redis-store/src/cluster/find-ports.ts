@@ -17,7 +17,7 @@ const taken = async ({ redis, peers, clients }: PortRange): Promise<readonly num
 /** Describes the running store nodes that use these ports, for an error message. Returns an empty string if there are none. */
 const holdersOf = async ({ redis }: PortRange): Promise<string> => {
   const nodes = await respondingNodes(redis.map((port, i) => ({ id: 'abc'.charAt(i), redis: { host: '127.0.0.1', port } })));
-  return nodes.length === 0 ? '' : ` by a store that runs already: ${namesOf(nodes)}. Use it, or stop it: ${howToStop(nodes)}`;
+  return nodes.length === 0 ? '' : ` by a store that is already running: ${namesOf(nodes)}. Use it, or stop it: ${howToStop(nodes)}`;
 };
 
 /** Returns the port range for `--port`. Throws `UsageError` if one of its ports is in use. */
@@ -28,7 +28,7 @@ const portsAskedFor = async (text: string): Promise<PortRange> => {
   if (other === undefined) return ports;
   const holders = await holdersOf(ports);
   throw new UsageError(
-    `--port: found ${first}, but port ${other} is in use${holders || '; allowed is a port N where N to N+2, N+100 to N+102 and N+200 to N+202 are free, and N+300 to N+302 for operators, who otherwise get others; without --port free ones are found'}`,
+    `--port: found ${first}, but port ${other} is in use${holders || '. Choose a port N where N to N+2, N+100 to N+102 and N+200 to N+202 are free, or omit --port to find free ones. The admin ports are N+300 to N+302 if those are free'}`,
   );
 };
 
@@ -57,7 +57,5 @@ const firstFreePorts = async (): Promise<PortRange> => {
     if (found === undefined) holders = await holdersOf(ports);
     found ??= other;
   }
-  throw new Error(
-    `port ${found} is in use, and so are those that were tried instead; choose a first one that is free: npm start -- --port N`,
-  );
+  throw new Error(`port ${found} is in use, and so are the alternatives that were tried. Choose a free first port: npm start -- --port N`);
 };

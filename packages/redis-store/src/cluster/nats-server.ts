@@ -14,7 +14,7 @@ const START_TIMEOUT_MS = 10_000;
 const found = (): string => {
   const path = findNatsServer();
   if (path === undefined)
-    throw new Error(`there is no nats-server on this machine: ${HOW_TO_GET_NATS_SERVER}. Or name servers that run: --servers`);
+    throw new Error(`there is no nats-server on this machine: ${HOW_TO_GET_NATS_SERVER}. Or list running servers with --servers`);
   return path;
 };
 

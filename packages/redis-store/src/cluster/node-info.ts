@@ -42,7 +42,7 @@ export const oneShotClient = ({ host, port }: ListenAddress, clientAccess: Clien
   redis.once('connect', () => {
     const silent = setTimeout(() => {
       redis.stream.destroy(
-        new Error('a program listens there, and does not answer: it is no node, or the node is suspended or has too much to do'),
+        new Error('a program listens there, but does not answer: it is not a node, or the node is suspended or overloaded'),
       );
     }, REPLY_TIMEOUT_MS);
     for (const over of ['ready', 'close']) redis.once(over, () => clearTimeout(silent));

@@ -35,7 +35,7 @@ export const describeRunningStore = (config: KvConfig): string | undefined => {
   const note = noted(config);
   if (note === undefined || !isAlive(note.pid)) return undefined;
   const { pid, redis } = note;
-  return `It runs already on these data, ${config.data}: PID ${pid}${redis.length === 0 ? '' : `, Redis on ${redis.join(', ')}`}. Use it, or stop it (Ctrl-C there, or kill ${pid}); to have a second store beside it, give that another "data" in a file of its own (--config)`;
+  return `It is already running on the data in ${config.data}: PID ${pid}${redis.length === 0 ? '' : `, Redis on ${redis.join(', ')}`}. Use it, or stop it (Ctrl-C there, or kill ${pid}). To run a second store, give it a different "data" in its own file (--config)`;
 };
 
 const noted = (config: KvConfig): RunFile | undefined => {

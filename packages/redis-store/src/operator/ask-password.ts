@@ -13,7 +13,7 @@ export const askPassword = async (): Promise<string> => {
   lines.once('SIGINT', () => process.exit(130));
   try {
     for await (const line of lines) return line;
-    throw new UsageError('--askpass: found nothing to read; allowed is a password, typed or from a pipe');
+    throw new UsageError('--askpass: no password was entered. Type one, or pipe it to stdin');
   } finally {
     lines.close();
     if (stdin.isTTY) stderr.write('\n');

@@ -16,12 +16,12 @@ export const ACCESS_OPTIONS = {
 } as const;
 
 /** The `--help` text for `ACCESS_OPTIONS`. */
-export const ACCESS_HELP = `  -h, --host HOST      127.0.0.1 unless given
-  -p, --port PORT      7001 unless given
-  -a, --pass PASSWORD  where the store wants one; unless given, REDISCLI_AUTH of the environment
-  --askpass            it is asked for, and not shown
-  --user NAME          whose password it is, unless it is that of all
-  --cacert FILE        by TLS, with a server whose certificate this authority has signed`;
+export const ACCESS_HELP = `  -h, --host HOST      127.0.0.1 by default
+  -p, --port PORT      7001 by default
+  -a, --pass PASSWORD  the password, if the store requires one; REDISCLI_AUTH by default
+  --askpass            prompts for the password without echoing it
+  --user NAME          the user to authenticate as, if not the default user
+  --cacert FILE        connects with TLS, and verifies the server's certificate against this CA`;
 
 /** Returns the address given by `--host` and `--port`. Throws `UsageError`. */
 export const addressFrom = ({ host, port }: { readonly host: string; readonly port: string }): ListenAddress => ({
@@ -46,7 +46,7 @@ export const readCaCertificate = (file: string, option = '--cacert'): Buffer => 
   try {
     return readPem(file);
   } catch (error) {
-    throw new UsageError(`${option}: ${(error as Error).message}; allowed is a PEM file`);
+    throw new UsageError(`${option}: ${(error as Error).message}; expected a PEM file`);
   }
 };
 
@@ -60,10 +60,12 @@ export const connectToStore = async (at: ListenAddress, clientAccess: ClientAcce
   });
   await redis.connect().catch(() => {
     if (refusal?.message.startsWith('NOAUTH'))
-      throw new Error(`${host}:${port} wants a password: give --askpass or --pass PASSWORD, and --user NAME unless it is that of all`);
+      throw new Error(
+        `${host}:${port} requires a password. Use --askpass or --pass PASSWORD, with --user NAME unless it is the default user's`,
+      );
     // The server is listening but the handshake failed, as with a wrong password or an untrusted certificate.
     if (refusal !== undefined && !refusal.message.includes('ECONNREFUSED')) throw new Error(`${host}:${port}: ${refusal.message}`);
-    throw new Error(`nobody answers at ${host}:${port}; npm start starts a store`);
+    throw new Error(`cannot connect to ${host}:${port}. To start a store, run npm start`);
   });
   return redis;
 };

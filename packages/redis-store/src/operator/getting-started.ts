@@ -19,7 +19,7 @@ const tryIt = (config: KvConfig, doors: readonly [ListenAddress, ListenAddress])
   const [at, other] = doors.map(({ host, port }) => `${host === '127.0.0.1' ? '' : `-h ${host} `}-p ${port}${entry}`);
   const lines = (program: string): string => `  ${program} ${at} SET greeting hello\n  ${program} ${other} GET greeting\n`;
   const tls = config.redis?.tls;
-  if (tls?.ca !== undefined) return `Redis clients need a certificate of an authority in ${tls.ca}.\n`;
+  if (tls?.ca !== undefined) return `Redis clients need a certificate signed by a CA in ${tls.ca}.\n`;
   const first = `Try, with any Redis client:\n${lines('redis-cli')}`;
   // The bundled client verifies the server and would need the CA, so it is not suggested with TLS.
   return tls === undefined ? `${first}or, if there is no redis-cli here:\n${lines(commandText('cli'))}` : first;
@@ -32,7 +32,7 @@ const tryIt = (config: KvConfig, doors: readonly [ListenAddress, ListenAddress])
 export const gettingStartedText = (config: KvConfig, listening: readonly NodeConfig[]): string => {
   const doors = listening.flatMap(({ redis }) => (redis === undefined ? [] : [redis]));
   const [first, second = first] = doors as [ListenAddress?, ListenAddress?];
-  const stop = 'Ctrl-C stops all nodes; the data stays, and the next start goes on from there.\n';
+  const stop = 'Ctrl-C stops all nodes; the data stays, and the next start continues from there.\n';
   if (first === undefined) return stop;
   const operators = listening.flatMap(({ operator }) => operator ?? []);
   const acceptors = acceptorsOf(config);
@@ -42,9 +42,9 @@ ${tryIt(config, [first, second!])}${
   operators.length === 0
     ? ''
     : `See it live, in a browser: http://${formatHostPort(operators[0]!)}
-What is wrong, if anything is:
+To diagnose problems:
   ${synodText()} why --at ${operators.map(({ host, port }) => `${host}:${port}`).join(',')}
 `
-}Any node takes any command.${need < acceptors.length ? ` Kill one (kill -9 PID) and go on: ${need} of ${acceptors.length} are enough.` : ''}
+}Any node accepts any command.${need < acceptors.length ? ` Kill one (kill -9 PID) and continue: ${need} of ${acceptors.length} are enough.` : ''}
 ${stop}`;
 };

@@ -13,7 +13,7 @@ export class OperatorPort {
   /** The port's URL, once it is listening. */
   url: string | undefined;
   /** Returns the reason why Redis clients should not be sent here, regardless of the node's own health. */
-  #whyNotReady: () => string | undefined = () => 'Redis clients are not let in yet';
+  #whyNotReady: () => string | undefined = () => 'Redis clients are not accepted yet';
 
   /** `places` are the admin addresses of all nodes. Throws `ConfigError` if the token is invalid. */
   constructor({ operator: at }: NodeConfig, env: Environment = process.env, places: Readonly<Record<string, string>> = {}) {
@@ -23,7 +23,7 @@ export class OperatorPort {
     }
     const token = readSecret(env, TOKEN);
     if (token !== undefined && !/^[\x21-\x7e]{8,}$/.test(token))
-      throw new ConfigError(`${TOKEN}: found a token that cannot be used; allowed are 8 characters or more, visible ones of ASCII`);
+      throw new ConfigError(`${TOKEN}: found a token that cannot be used; expected at least 8 visible ASCII characters`);
     const listening = (url: string): void => {
       this.url = url;
     };

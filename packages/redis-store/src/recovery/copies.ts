@@ -22,11 +22,11 @@ export const completenessText = ({ next, time, unproven, missing, leftOut }: Ext
     : `the state after ${next} entries of the log; the last was written at ${new Date(time).toISOString()}, ${ageText(Date.now() - time)} ago`,
   ...(unproven > 0
     ? [
-        `${unproven === 1 ? 'the last entry is' : `the last ${unproven} entries are`} in it, but ${of} do not show that a majority had ${unproven === 1 ? 'it' : 'them'}: whoever sent ${unproven === 1 ? 'it' : 'them'} may not have been told OK`,
+        `${unproven === 1 ? 'the last entry is' : `the last ${unproven} entries are`} in it, but ${of} do not show that a majority had ${unproven === 1 ? 'it' : 'them'}: the client that sent ${unproven === 1 ? 'it' : 'them'} may not have received OK`,
       ]
     : []),
   ...(missing > 0 ? [`MISSING: the next ${missing} entries were acknowledged, and are not in ${of}`] : []),
-  ...(leftOut > 0 ? [`left out: ${leftOut} later entries, of which ${of} cannot tell whether, or after what, they were executed`] : []),
+  ...(leftOut > 0 ? [`left out: ${leftOut} later entries, because ${of} cannot show whether, or in which order, they were executed`] : []),
 ];
 
 const UNITS = [

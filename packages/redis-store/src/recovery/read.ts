@@ -15,13 +15,13 @@ export const read = async (from: string, protocol: ProtocolName = 'multi-paxos')
   console.error(`reading ${from}`);
   const data = await readData(openDataCopy(from), store).catch((error) => {
     if (!(error instanceof StorageError && error.code === 'UNKNOWN_FORMAT' && hasLeader(protocol))) throw error;
-    throw new Error(`If the store agreed by epaxos, add --protocol epaxos. Otherwise: ${error.message}`);
+    throw new Error(`If the store used epaxos, add --protocol epaxos. Otherwise: ${error.message}`);
   });
   for (const command of dump(data.queryOf(store))) if (!process.stdout.write(command)) await once(process.stdout, 'drain');
   const node = data.nodes.join();
   const [whose, rest] = isBackup(from)
-    ? [`the backup that node ${node} made`, 'All that was acknowledged before the backup began is in it.']
-    : [`the data of node ${node}`, 'What the other nodes acknowledged since, without this one, is not in it.'];
+    ? [`the backup that node ${node} made`, 'It contains every write acknowledged before the backup started.']
+    : [`the data of node ${node}`, 'It lacks later writes that the other nodes acknowledged without this one.'];
   console.error(`all keys of ${isBackup(from) ? 'the backup' : `node ${node}`} of cluster "${data.cluster}" were written`);
   for (const line of completenessText(data.extractOf(store), whose)) console.error(line);
   console.error(rest);

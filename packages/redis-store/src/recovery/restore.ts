@@ -13,25 +13,24 @@ import { completenessText, isBackup, openDataCopy } from './copies.js';
  */
 const wholenessText = ({ isQuorum, onlyUntilBackup }: Extract, from: readonly string[]): readonly string[] => {
   if (!isQuorum) return [PERHAPS_MISSING];
-  if (!onlyUntilBackup)
-    return ['All that was acknowledged before the first copy was made is there; of what came later, some may be missing.'];
-  const before = 'All that was acknowledged before the backup began is there.';
-  return from.every(isBackup) ? [`${before} What was written since then is not.`] : [before, MISSING_SINCE];
+  if (!onlyUntilBackup) return ['Every write acknowledged before the first copy was made is restored; later writes may be missing.'];
+  const before = 'Every write acknowledged before the backup started is restored.';
+  return from.every(isBackup) ? [`${before} Later writes are not.`] : [before, MISSING_SINCE];
 };
 
 const MISSING_SINCE =
-  'MISSING, perhaps: what was acknowledged since then, up to all of it. The directories are of fewer than a majority, and the other nodes need not ' +
-  'have told these of it. If the directory of another node can still be found, restore from that, too.';
+  'POSSIBLY MISSING: any or all writes acknowledged since then. The directories come from fewer than a majority of the nodes, and these ' +
+  'may not have received those writes. If you can still find the directory of another node, restore from that too.';
 
 const PERHAPS_MISSING =
-  'MISSING, perhaps: these are copies of fewer than a majority, not counting nodes that had lost their data, which need not know of all that was acknowledged.';
+  'POSSIBLY MISSING: acknowledged writes. The copies come from fewer than a majority of the nodes, not counting nodes that had lost their data.';
 
 /** Asks the user to confirm possible data loss by typing the new cluster's name. */
 const isTyped = async (cluster: string): Promise<boolean> => {
   const terminal = createInterface({ input: process.stdin, output: process.stdout });
   try {
     // Ctrl-C counts as a refusal.
-    const typed = await terminal.question(`To begin cluster "${cluster}" without what is missing, type its name: `).catch(() => '');
+    const typed = await terminal.question(`To create cluster "${cluster}" without the missing data, type its name: `).catch(() => '');
     return typed.trim() === cluster;
   } finally {
     terminal.close();
@@ -47,7 +46,7 @@ export const restore = async (config: KvConfig, self: NodeConfig, from: readonly
   const { protocol, reads, changedReplay } = config;
   if (protocol === 'epaxos')
     throw new ConfigError(
-      `${config.file}: protocol: found "epaxos", which cannot begin with copies of data; allowed with --restore are "multi-paxos" and "fast-paxos"`,
+      `${config.file}: protocol: found "epaxos", which cannot be restored from copies of data. --restore requires "multi-paxos" or "fast-paxos"`,
     );
   const target = dataDirectoryOf(config, self);
   const store = storeGroup({ protocol, reads, changedReplay });
@@ -70,14 +69,14 @@ export const restore = async (config: KvConfig, self: NodeConfig, from: readonly
   });
   const extract = restored.groups.get(store.name);
   const restoredFrom = from.every(isBackup) ? 'the backup' : `the copies of ${restored.nodes.join(', ')}`;
-  console.log(`\nnode ${self.id} of the new cluster "${config.cluster}" has what cluster "${restored.cluster}" held:`);
+  console.log(`\nnode ${self.id} of the new cluster "${config.cluster}" has the data of cluster "${restored.cluster}":`);
   if (extract !== undefined)
     for (const line of [...completenessText(extract, restoredFrom), ...wholenessText(extract, from)]) console.log(`  ${line}`);
   const others = config.nodes.filter((node) => node !== self).map(({ id }) => id);
   console.log(
     `\nNow start node ${self.id}${others.length > 0 ? `, and with the same file ${others.join(' and ')}, whose data must be empty: they catch up from it` : ''}.`,
   );
-  console.log('Keep what it was restored from until INFO synod shows the same synod_applied at every node.');
+  console.log('Keep the backup or the copies until INFO synod shows the same synod_applied at every node.');
 };
 
 const failure = (error: unknown, config: KvConfig, self: NodeConfig): Error => {

@@ -112,7 +112,7 @@ const reply: LocalHandler = ([word], session) => {
 const onOrOff: LocalHandler = ([word]) => (/^(on|off)$/i.test(word!) ? OK : SYNTAX_ERROR);
 
 /** The CLIENT command, which inspects, configures and closes connections. */
-export const CLIENT: LocalCommand = containerOf('connection')('CLIENT', 'tells of connections, and ends them', [
+export const CLIENT: LocalCommand = containerOf('connection')('CLIENT', 'inspects and closes connections', [
   { name: 'ID', arity: 2, run: (_args, { id }) => id },
   { name: 'INFO', arity: 2, run: (_args, session) => listOf([session]) },
   { name: 'LIST', arity: -2, run: list },

@@ -11,7 +11,7 @@ import { TRANSACTION_COMMANDS } from './transaction-commands.js';
 
 const container = containerOf('server')(
   'COMMAND',
-  'tells what commands there are',
+  'describes the supported commands',
   commandSubcommands(() => COMMANDS),
 );
 const COMMAND: LocalCommand = {

@@ -10,7 +10,7 @@ import { DEFAULT_USER, type Session } from './session.js';
 const PONG = new Status('PONG');
 const WRONG_PASSWORD = new Failure('WRONGPASS invalid username-password pair or user is disabled.');
 const HELLO_WITHOUT_PASSWORD = new Failure(
-  'NOAUTH HELLO must be called with the client already authenticated, or with AUTH <user> <password> behind the version',
+  'NOAUTH HELLO must be called with the client already authenticated, or with AUTH <user> <password> after the version',
 );
 
 const ping = ([message, ...more]: readonly string[], { subscriptions, protocol }: Session): Reply => {
@@ -90,11 +90,11 @@ const connection = localCommandsOf('connection');
 
 /** Redis's connection commands: PING, ECHO, SELECT, AUTH, HELLO, RESET and QUIT. */
 export const CONNECTION_COMMANDS: readonly LocalCommand[] = [
-  connection('PING', -1, 'fast', ping, 'answers PONG, or what it is given'),
-  connection('ECHO', 2, 'fast', ([message]) => message!, 'answers what it is given'),
-  connection('SELECT', 2, 'fast', select, 'goes on in another database, 0 to 15'),
-  connection('AUTH', -2, 'fast no_auth', auth, 'gives a password, with or without a user'),
+  connection('PING', -1, 'fast', ping, 'returns PONG, or its argument'),
+  connection('ECHO', 2, 'fast', ([message]) => message!, 'returns its argument'),
+  connection('SELECT', 2, 'fast', select, 'selects a database, 0 to 15'),
+  connection('AUTH', -2, 'fast no_auth', auth, 'authenticates with a password and an optional user'),
   connection('HELLO', -1, 'fast no_auth', hello, 'chooses RESP2 or RESP3, with AUTH and SETNAME'),
-  connection('RESET', 1, 'fast no_auth', reset, 'makes the connection as good as new'),
-  connection('QUIT', -1, 'fast no_auth', quit, 'ends the connection'),
+  connection('RESET', 1, 'fast no_auth', reset, 'resets the state of the connection'),
+  connection('QUIT', -1, 'fast no_auth', quit, 'closes the connection'),
 ];

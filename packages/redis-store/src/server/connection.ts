@@ -21,7 +21,7 @@ const NO_BUFFERED_BYTES = { received: 0, unsent: 0 } as const;
 const UNAUTHENTICATED_CHUNK_BYTES = 4_096;
 
 const CLIENT_EVICTED = unavailable(
-  'all clients of this node together hold more than it can, in unfinished commands and replies that they do not read, and this one holds most: it did nothing of what was not answered before',
+  'the clients of this node exceed its memory limit for unfinished commands and unread replies, and this client uses the most. Its unanswered commands were not executed',
 );
 
 const PREVIOUS_OUTCOME_UNKNOWN = unavailable('the outcome of the command before it is unknown, so nothing happened');

@@ -28,5 +28,8 @@ export const maxPeerConnections = (files = openFiles()): number => Math.max(16, 
 export const effectiveMaxClients = (wanted: number, files = openFiles()): { readonly maxclients: number; readonly why?: string } => {
   const most = files - Math.min(maxPeerConnections(files) + RESERVED_DESCRIPTORS, Math.ceil(files / 2));
   if (!(most < wanted)) return { maxclients: wanted };
-  return { maxclients: most, why: `${most} instead of ${wanted}, since this process may open ${files} files; "ulimit -n" allows more` };
+  return {
+    maxclients: most,
+    why: `${most} instead of ${wanted}, since this process may open only ${files} files. Raise the limit with "ulimit -n"`,
+  };
 };

@@ -19,11 +19,13 @@ import type { QueuedCall } from './transaction.js';
 
 const NO_PASSWORD = new Failure('NOAUTH Authentication required.');
 const UPGRADE_REQUIRED = new Failure(
-  'ERR the cluster was made by an older version, whose nodes cannot do this: once all have been replaced, send SYNOD UPGRADE; nothing happened',
+  'ERR the cluster was created by an older version that does not support this command: upgrade all nodes, then send SYNOD UPGRADE; nothing happened',
 );
-const LEADER_REQUIRED = new Failure('ERR a store without a leader ("protocol": "epaxos") has strings and hashes alone; nothing happened');
+const LEADER_REQUIRED = new Failure(
+  'ERR a store without a leader ("protocol": "epaxos") supports only strings and hashes; nothing happened',
+);
 
-const LOG_TIME_UNAVAILABLE = unavailable('the cluster did not tell its time, by which this command is to be understood; nothing happened');
+const LOG_TIME_UNAVAILABLE = unavailable('this command needs the log time of the cluster, which is unavailable; nothing happened');
 
 /** DEBUG TALLY is refused within MULTI: its counters differ between nodes and restarts, while a transaction's reply is replicated. */
 const TALLY_IN_TRANSACTION = new Failure('ERR DEBUG TALLY is not allowed inside a transaction');

@@ -64,7 +64,7 @@ const naming =
  * Redis Sentinel emulation, which lets Sentinel clients fail over between nodes. Every node accepts writes, so each names itself as the
  * master. A node that is not serving names no master, and the client asks the next node.
  */
-export const SENTINEL: LocalCommand = containerOf('sentinel')('SENTINEL', 'tells clients where the nodes are', [
+export const SENTINEL: LocalCommand = containerOf('sentinel')('SENTINEL', 'returns the addresses of the nodes', [
   {
     name: 'GET-MASTER-ADDR-BY-NAME',
     arity: 3,

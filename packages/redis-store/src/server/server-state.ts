@@ -218,7 +218,7 @@ export class ServerState {
       const [next, keys] = page as [string, string[]];
       for (const key of keys) found.push(key);
       bytes += replyWeight(keys);
-      if (bytes > LIMITS.keysBytes) return new Failure(`ERR KEYS would answer more than ${LIMITS.keysBytes} bytes: use SCAN`);
+      if (bytes > LIMITS.keysBytes) return new Failure(`ERR KEYS would return more than ${LIMITS.keysBytes} bytes: use SCAN`);
       cursor = next;
       if (cursor === '0') return found;
     }

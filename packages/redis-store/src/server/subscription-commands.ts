@@ -35,10 +35,10 @@ const command = localCommandsOf('pubsub');
 
 /** The pub/sub commands that the server handles: (P)SUBSCRIBE, (P)UNSUBSCRIBE and PUBSUB. */
 export const SUBSCRIPTION_COMMANDS: readonly LocalCommand[] = [
-  command('SUBSCRIBE', -2, 'pubsub', subscribing('channels'), 'listens to channels'),
-  command('UNSUBSCRIBE', -1, 'pubsub', unsubscribing('channels'), 'listens to channels no more'),
-  command('PSUBSCRIBE', -2, 'pubsub', subscribing('patterns'), 'listens to all channels that match patterns'),
-  command('PUNSUBSCRIBE', -1, 'pubsub', unsubscribing('patterns'), 'listens to patterns no more'),
+  command('SUBSCRIBE', -2, 'pubsub', subscribing('channels'), 'subscribes to channels'),
+  command('UNSUBSCRIBE', -1, 'pubsub', unsubscribing('channels'), 'unsubscribes from channels'),
+  command('PSUBSCRIBE', -2, 'pubsub', subscribing('patterns'), 'subscribes to all channels that match patterns'),
+  command('PUNSUBSCRIBE', -1, 'pubsub', unsubscribing('patterns'), 'unsubscribes from patterns'),
   containerOf('pubsub')('PUBSUB', 'counts the subscriptions of all nodes', [
     {
       name: 'CHANNELS',

@@ -23,11 +23,11 @@ const transactions = localCommandsOf('transactions');
 
 /** The transaction commands: MULTI, EXEC, DISCARD, WATCH and UNWATCH. */
 export const TRANSACTION_COMMANDS: readonly LocalCommand[] = [
-  transactions('MULTI', 1, 'fast', multi, 'queues what follows'),
+  transactions('MULTI', 1, 'fast', multi, 'starts a transaction'),
   // This handler runs only outside a transaction. Within one, `interpret` sends EXEC to the store.
-  transactions('EXEC', 1, '', () => new Failure('ERR EXEC without MULTI'), 'does at once what is queued'),
-  transactions('DISCARD', 1, 'fast', discard, 'forgets what is queued'),
+  transactions('EXEC', 1, '', () => new Failure('ERR EXEC without MULTI'), 'executes the queued commands atomically'),
+  transactions('DISCARD', 1, 'fast', discard, 'discards the queued commands'),
   // This handler runs only within a transaction. Outside one, `interpret` sends WATCH to the store.
-  transactions('WATCH', -2, 'fast', () => new Failure('ERR WATCH inside MULTI is not allowed'), 'lets EXEC do nothing if a key changes'),
-  transactions('UNWATCH', 1, 'fast', unwatch, 'forgets what is watched'),
+  transactions('WATCH', -2, 'fast', () => new Failure('ERR WATCH inside MULTI is not allowed'), 'aborts EXEC if a key changes'),
+  transactions('UNWATCH', 1, 'fast', unwatch, 'stops watching all keys'),
 ];

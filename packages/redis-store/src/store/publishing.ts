@@ -16,6 +16,6 @@ export const PUBLISH: StoreCommand = storeCommandsOf('pubsub')(
     databases.publish(channel!, message!);
     return hasLegacyRules() ? 0 : databases.subscribers.receivers(channel!, new GlobMatcher());
   },
-  'tells those who have subscribed to a channel',
+  'publishes a message to the subscribers of a channel',
   ['fast'],
 );

@@ -7,7 +7,7 @@ const bitmap = storeCommandsOf('bitmap');
 export const BIT_COMMANDS: readonly StoreCommand[] = [
   bitmap(230, 'SETBIT', 4, 'write', ONE_KEY, bits.setbit, 'sets a bit'),
   bitmap(231, 'GETBIT', 3, 'read', ONE_KEY, bits.getbit, 'one bit'),
-  bitmap(232, 'BITCOUNT', -2, 'read', ONE_KEY, bits.bitcount, 'how many bits are 1'),
-  bitmap(233, 'BITPOS', -3, 'read', ONE_KEY, bits.bitpos, 'the first bit that is 1, or 0'),
+  bitmap(232, 'BITCOUNT', -2, 'read', ONE_KEY, bits.bitcount, 'counts the bits that are 1'),
+  bitmap(233, 'BITPOS', -3, 'read', ONE_KEY, bits.bitpos, 'returns the position of the first bit that is 1, or 0'),
   bitmap(234, 'BITOP', -4, 'write', [2, -1, 1], bits.bitop, 'combines the bits of values'),
 ];

@@ -15,19 +15,19 @@ const READONLY = ['readonly'];
 export const STREAM_COMMANDS: readonly StoreCommand[] = [
   stream(180, 'XADD', -5, 'write', ONE_KEY, streams.xadd, 'adds an entry'),
   stream(181, 'XTRIM', -4, 'write', ONE_KEY, streams.xtrim, 'deletes the first entries'),
-  stream(182, 'XLEN', 2, 'read', ONE_KEY, streams.xlen, 'how many entries there are'),
+  stream(182, 'XLEN', 2, 'read', ONE_KEY, streams.xlen, 'counts the entries'),
   stream(183, 'XDEL', -3, 'write', ONE_KEY, streams.xdel, 'deletes entries'),
   stream(184, 'XRANGE', -4, 'read', ONE_KEY, streams.xrange, 'entries from one id to another'),
-  stream(185, 'XREVRANGE', -4, 'read', ONE_KEY, streams.xrevrange, 'the same, from the last on'),
-  stream(186, 'XREAD', -4, 'read', NO_KEYS, xread, 'what came after an id, or will come', ['readonly', 'blocking', 'movablekeys']),
-  stream(200, 'XGROUP', -2, 'write', SECOND_KEY, groups.xgroup, 'makes, changes and deletes groups of consumers'),
-  stream(201, 'XREADGROUP', -7, 'write', NO_KEYS, groupReading.xreadgroup, 'gives a consumer what its group has not had yet', [
+  stream(185, 'XREVRANGE', -4, 'read', ONE_KEY, streams.xrevrange, 'entries from one id to another, in descending order'),
+  stream(186, 'XREAD', -4, 'read', NO_KEYS, xread, 'entries after an id, optionally blocking', ['readonly', 'blocking', 'movablekeys']),
+  stream(200, 'XGROUP', -2, 'write', SECOND_KEY, groups.xgroup, 'creates, changes and deletes consumer groups'),
+  stream(201, 'XREADGROUP', -7, 'write', NO_KEYS, groupReading.xreadgroup, 'delivers entries to a consumer of a group', [
     ...['write', 'blocking', 'movablekeys'],
   ]),
   stream(202, 'XACK', -4, 'write', ONE_KEY, groupReading.xack, 'acknowledges entries'),
-  stream(203, 'XPENDING', -3, 'write', ONE_KEY, info.xpending, 'what was not acknowledged', READONLY),
+  stream(203, 'XPENDING', -3, 'write', ONE_KEY, info.xpending, 'the unacknowledged entries of a group', READONLY),
   stream(204, 'XCLAIM', -6, 'write', ONE_KEY, claiming.xclaim, 'takes over entries of another consumer'),
-  stream(205, 'XAUTOCLAIM', -6, 'write', ONE_KEY, claiming.xautoclaim, 'the same for all that others have had for long'),
-  stream(206, 'XINFO', -2, 'write', SECOND_KEY, info.xinfo, 'tells of a stream, its groups and consumers', READONLY),
+  stream(205, 'XAUTOCLAIM', -6, 'write', ONE_KEY, claiming.xautoclaim, 'takes over entries that have been pending for too long'),
+  stream(206, 'XINFO', -2, 'write', SECOND_KEY, info.xinfo, 'describes a stream, its groups and consumers', READONLY),
   stream(207, 'XSETID', -3, 'write', ONE_KEY, groups.xsetid, 'sets the last id'),
 ];
