@@ -85,5 +85,5 @@ test('an "undo" that brings back exactly what was passes the check of simulation
 
 test('an "undo" that leaves something behind is found out', () => {
   const forgetful = speculativePaxos(totals(() => {}));
-  expect(() => live(group('totals', forgetful, checkedUndo()))).toThrow(/"undo" does not restore the state/);
+  expect(() => live(group('totals', forgetful, checkedUndo()))).toThrow(/"undo" does not bring back the state/);
 });

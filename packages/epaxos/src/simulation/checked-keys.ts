@@ -51,9 +51,9 @@ const checked = (machine: StateMachine, keys: Keys): StateMachine => {
         throw wrong(
           before,
           done,
-          `${textOf(differs.command)} returns ${short(String(one.results.get(differs)))}, or ${short(String(other.results.get(differs)))}`,
+          `${textOf(differs.command)} answers ${short(String(one.results.get(differs)))}, or ${short(String(other.results.get(differs)))}`,
         );
-      if (one.state !== other.state) throw wrong(before, done, `the resulting state is ${short(one.state)}, or ${short(other.state)}`);
+      if (one.state !== other.state) throw wrong(before, done, `they leave ${short(one.state)}, or ${short(other.state)}`);
     }
     machine.restore(pieces);
     const asked = queries.filter(({ classes }) => !interfere(classes, done.classes));
@@ -63,7 +63,7 @@ const checked = (machine: StateMachine, keys: Keys): StateMachine => {
       const now = answerOf(() => query(each.query));
       if (now !== answers[i])
         throw new Error(
-          `the command ${textOf(command)} and the query ${textOf(each.query)} have no key in common, but the command changes its result from ${short(String(answers[i]))} to ${short(now)}: ${ADVICE}`,
+          `the keys say that the command ${textOf(command)} touches nothing which the query ${textOf(each.query)} reads, and it changes the answer from ${short(String(answers[i]))} to ${short(now)}: ${ADVICE}`,
         );
     });
     remember(commands, done, RECENT_CHECK_COUNTS.commands);
@@ -76,10 +76,12 @@ const checked = (machine: StateMachine, keys: Keys): StateMachine => {
   return machine;
 };
 
-const ADVICE = 'replicas would diverge. Give both a key in common';
+const ADVICE = 'nodes would come to differ. Let the keys of both have one in common';
 
 const wrong = (one: ExecutedCommand, other: ExecutedCommand, what: string): Error =>
-  new Error(`${textOf(one.command)} and ${textOf(other.command)} have no key in common, but their order matters: ${what}; ${ADVICE}`);
+  new Error(
+    `the keys say that ${textOf(one.command)} and ${textOf(other.command)} do not touch each other, and yet it matters which comes first: ${what}; ${ADVICE}`,
+  );
 
 const remember = <T>(list: T[], latest: T, most: number): void => {
   list.push(latest);

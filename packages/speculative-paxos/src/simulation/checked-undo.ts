@@ -19,7 +19,8 @@ const checked = (machine: StateMachine): StateMachine => {
     const undo = undoing(command);
     return () => {
       undo();
-      if (contentsOf(machine) !== before) throw new Error(`"undo" does not restore the state from before ${JSON.stringify(command)}`);
+      if (contentsOf(machine) !== before)
+        throw new Error(`"undo" does not bring back the state as it was before ${JSON.stringify(command)}`);
     };
   };
   return machine;
