@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { root } from './packages.js';
 
 /** What it is made of. */
-const SOURCES = ['packages/playground/src', 'packages/operator/src', 'scripts/live-page.js'];
+const SOURCES = ['packages/playground/src', 'packages/operator/src', 'packages/core/src/text', 'scripts/live-page.js'];
 
 const newestIn = (path) => {
   const { mtimeMs } = statSync(path);
@@ -36,7 +36,7 @@ export const makeLivePage = async (file) => {
     logLevel: 'warn',
     plugins: [forBrowsers],
     // All that the page takes of the core. While npm prepares the package, no other package is linked.
-    resolve: { alias: { '@synod/core/text': join(root, 'packages/core/src/text/one-line.ts') } },
+    resolve: { alias: { '@synod/core/text': join(root, 'packages/core/src/text/index.ts') } },
     oxc: { jsx: { runtime: 'automatic', importSource: 'preact' } },
     build: {
       write: false,

@@ -55,7 +55,7 @@ test.each(deployments())('with $name three nodes serve, and go on when the one t
     const backups = join(machines.directory, 'backups');
     mkdirSync(backups);
     const here = command.map((word) => (word === folder ? backups : word.replace(/^\/opt\/synod/, program)));
-    expect(await run(deployment.backup, here).ending()).toEqual([0, expect.stringContaining('holds cluster shop')]);
+    expect(await run(deployment.backup, here).ending()).toEqual([0, expect.stringContaining('contains cluster shop')]);
     expect(readdirSync(backups)).toEqual([expect.stringMatching(/^shop-.*\.backup$/)]);
   }
 

@@ -43,7 +43,9 @@ test.each<[before: Deployment, after: Deployment]>([
   await expect(start(after)).rejects.toMatchObject({
     name: 'ConfigurationError',
     code: 'CHANGED_ACCEPTORS',
-    message: expect.stringMatching(/^node a has voted in group adder under .+, and is now given .+; give back the protocol, the acceptors/),
+    message: expect.stringMatching(
+      /^node a has voted in group adder under .+, but is now configured with .+ Restore the previous protocol, acceptors/,
+    ),
   });
   const again = await start(before);
   expect(await again.of(DEPLOYMENTS[before]).query({})).toBe(1);

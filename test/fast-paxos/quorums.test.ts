@@ -92,7 +92,7 @@ describe('quorums that do not meet are refused', () => {
       fc.property(sized, ({ n, ...given }) => {
         const make = () => fastQuorumsOf(acceptors(n), fastCounts(given));
         if (given.phase1 + given.phase2 > n && given.phase1 + 2 * given.fast > 2 * n) expect(safe(make())).toBe(true);
-        else expect(refusal(make)).toMatch(/does not meet the phase-2 quorum|have no acceptor in common/);
+        else expect(refusal(make)).toMatch(/does not intersect the phase-2 quorum|have no acceptor in common/);
       }),
     );
   });
@@ -120,7 +120,7 @@ describe('quorums that do not meet are refused', () => {
           for (const make of ways) {
             const said = refusal(make);
             const found = /the phase-1 quorum (.+) and the fast quorums (.+) and (.+) have no acceptor in common/.exec(said);
-            if (found === null) expect(said).toContain('does not meet the phase-2 quorum');
+            if (found === null) expect(said).toContain('does not intersect the phase-2 quorum');
             else {
               const [one, two, three] = found.slice(1).map((text) => text.split(', ')) as [string[], string[], string[]];
               expect([literal.isPhase1(new Set(one)), literal.isFast(new Set(two)), literal.isFast(new Set(three))]).toEqual([
@@ -138,10 +138,10 @@ describe('quorums that do not meet are refused', () => {
   test('and counts, sets and rules that make no sense', () => {
     const said = (rule: Quorums) => refusal(() => fastQuorumsOf(acceptors(4), rule));
     expect(said(fastCounts({ fast: 5 }))).toContain('fastCounts: fast is 5; it must be a whole number from 1 to 4');
-    expect(said(fastCounts({ phase1: 1, fast: 4 }))).toContain('the phase-1 quorum a1 does not meet');
+    expect(said(fastCounts({ phase1: 1, fast: 4 }))).toContain('the phase-1 quorum a1 does not intersect');
     expect(said(fastSets({ phase1: [['a1']], phase2: [['a1']], fast: [] }))).toContain('fast is empty');
     expect(said(fastSets({ phase1: [['a1']], phase2: [[]], fast: [['a1']] }))).toContain('phase2[0] is empty');
-    expect(said(fastSets({ phase1: [['a9']], phase2: [['a1']], fast: [['a1']] }))).toContain('names "a9", which is no acceptor');
+    expect(said(fastSets({ phase1: [['a9']], phase2: [['a1']], fast: [['a1']] }))).toContain('names "a9", which is not an acceptor');
   });
 
   test('and listed sets without a common member, also of so many acceptors that not all sets of them can be tried', () => {
@@ -160,14 +160,12 @@ describe('quorums that do not meet are refused', () => {
         ['a3', 'a4'],
       ]),
     ])
-      expect(refusal(() => fastQuorumsOf(acceptors(4), rule))).toContain(
-        'has no fast quorums, and Fast Paxos needs them; give quorums(...)',
-      );
+      expect(refusal(() => fastQuorumsOf(acceptors(4), rule))).toContain('has no fast quorums, which Fast Paxos needs; pass fastMajority');
   });
 
   test('a rule by which not even all can choose', () => {
     const never: Quorums = (members) => ({ ...fastMajority(members), isFast: () => false });
-    expect(refusal(() => fastQuorumsOf(acceptors(3), never))).toContain('all acceptors together are no fast quorum');
+    expect(refusal(() => fastQuorumsOf(acceptors(3), never))).toContain('all acceptors together are not a fast quorum');
   });
 });
 

@@ -20,7 +20,7 @@ test.each(['zmq', 'tcp', 'nats'] as const)(
     await cluster.start('b');
     const replaced = cluster.change('replace', 'b');
     await cluster.pause('b');
-    expect(await replaced).toContain('done: b takes part with the data that it has now');
+    expect(await replaced).toContain('done: b is a member with its current data');
 
     // The leader dies when the log has decided on the next members, and before those are at work.
     await Promise.all([cluster.start('d', 'a'), cluster.start('e', 'c')]);
@@ -30,7 +30,7 @@ test.each(['zmq', 'tcp', 'nats'] as const)(
     await cluster.kill(leader);
     await cluster.serves();
     await cluster.start(leader);
-    expect(await added).toContain('done: d, e take part');
+    expect(await added).toContain('done: d, e are members');
 
     // The leader itself is let go, with one more; a newcomer dies meanwhile.
     const gone = [await cluster.leader(), 'a', 'b'].filter((id, at, all) => all.indexOf(id) === at).slice(0, 2);
@@ -38,7 +38,7 @@ test.each(['zmq', 'tcp', 'nats'] as const)(
     const stays = ['e', 'd'].find((id) => !gone.includes(id))!;
     await cluster.kill(stays);
     await cluster.start(stays, 'c');
-    expect(await removed).toContain('may be turned off');
+    expect(await removed).toContain('can be shut down');
     for (const id of gone) await cluster.turnOff(id);
 
     for (const { what, ok, found } of await cluster.end()) expect(`${what}: ${ok ? 'yes' : found}`).toBe(`${what}: yes`);

@@ -43,7 +43,7 @@ test('the command gives the token that a file has, whatever the editor, and show
   const json = await called({ SYNOD_TOKEN_FILE: file }, 'backup', join(folder, 'x'), '--at', at, '--json');
   expect(JSON.parse(json[0]!)).toEqual({ error: { code: 'NO_SUCCESSOR', message: `there is no ${FORGED}` } });
   expect(await called({}, 'backup', join(folder, 'x'), '--at', at)).toEqual([
-    expect.stringContaining('wants its token: give that by --token TOKEN, SYNOD_TOKEN or'),
+    expect.stringContaining('requires a token: pass its token with --token TOKEN, SYNOD_TOKEN or'),
   ]);
 });
 
@@ -56,10 +56,10 @@ test('a token that cannot be used is refused before anybody is asked, and is not
     called({ SYNOD_TOKEN_FILE: '/dev/null' }, ...at),
   ]);
   expect([both, none, odd, empty]).toEqual([
-    ['synod: SYNOD_TOKEN: found with SYNOD_TOKEN_FILE; allowed is one or the other'],
-    ['synod: SYNOD_TOKEN_FILE: found a name, which cannot be read: ENOENT; allowed is the path of a file that has the secret'],
-    ['synod: --token: found a token that no node can have; allowed are visible characters of ASCII'],
-    ['synod: SYNOD_TOKEN: found a token that no node can have; allowed are visible characters of ASCII'],
+    ['synod: SYNOD_TOKEN: SYNOD_TOKEN_FILE is also set; set only one of them'],
+    ['synod: SYNOD_TOKEN_FILE: found a name, which cannot be read: ENOENT; expected the path of a file that contains the secret'],
+    ['synod: --token: invalid token; use only visible ASCII characters'],
+    ['synod: SYNOD_TOKEN: invalid token; use only visible ASCII characters'],
   ]);
 });
 
@@ -86,6 +86,6 @@ test('a node that is suspended in the middle of an answer is not waited for', as
   const { port } = server.address() as AddressInfo;
   const place = { host: '127.0.0.1', port, text: 'a:7300' };
   await expect(jsonFrom(place, await sendRequest(place, '/status'), 50)).rejects.toThrow(
-    /^the node at a:7300 broke off its answer: .+ it is suspended/,
+    /^the node at a:7300 closed the connection during its response: .+ it is suspended/,
   );
 });

@@ -22,7 +22,7 @@ test('a backup holds what was acknowledged, and is there only when it is whole',
   await node('a').of(counters).submit(41);
   const file = join(await folder(), 'shop.backup');
   const { exit, out } = await synod(['backup', file, '--at', at()]);
-  expect([exit, out]).toEqual([0, expect.stringMatching(/shop\.backup holds cluster \S+, as node [abc] gave it: \d+ bytes\n$/)]);
+  expect([exit, out]).toEqual([0, expect.stringMatching(/shop\.backup contains cluster \S+, as read from node [abc]: \d+ bytes\n$/)]);
   const copy = backupCopy('shop.backup', () => createReadStream(file));
   expect((await readData(copy, counters)).queryOf(counters)(undefined as never)).toBe(42);
 });
@@ -61,7 +61,7 @@ test('older backups are deleted once the name of the new one is durable, and not
   const sync = vi.spyOn(fs, 'fsync').mockImplementation(fsync as never);
   onTestFinished(() => sync.mockRestore());
   const backUp = () => called('backup', where, '--keep', '1', '--at', at());
-  expect(await backUp()).toMatchObject({ exit: 1, errors: expect.stringContaining('the disk does not confirm its name (EIO') });
+  expect(await backUp()).toMatchObject({ exit: 1, errors: expect.stringContaining('its folder could not be synced (EIO') });
   expect(await readdir(where)).toContain(old);
   expect((await backUp()).exit).toBe(0);
   expect(there.map((names) => names.includes(old))).toEqual([true, true]);
@@ -121,7 +121,7 @@ test('a backup that cannot be made leaves nothing behind, and says why', async (
   );
   await writeFile(join(where, 'last'), 'the last one');
   expect((await call(join(where, 'last'), await breaksOff())).errors).toBe(
-    'synod: no backup was made: the node broke off; ask again, or another node\n',
+    'synod: no backup was made: the node closed the connection; try again, or use another node\n',
   );
   expect([await readdir(where), await readFile(join(where, 'last'), 'utf8')]).toEqual([['last'], 'the last one']);
   const told = await called('restore', 'x', '--to', 'data/a');
@@ -140,7 +140,7 @@ test('a backup that is interrupted leaves nothing behind, and says so', async ()
   const where = await folder();
   const half = expect.poll(() => readdir(where), { timeout: 60_000 }).toEqual([expect.stringMatching(/^last\..+\.part$/)]);
   const { exit, errors } = await synod(['backup', join(where, 'last'), '--at', await breaksOff(false)], undefined, half);
-  expect([exit, errors]).toEqual([1, 'synod: no backup was made: it was interrupted; what was there before is as it was\n']);
+  expect([exit, errors]).toEqual([1, 'synod: no backup was made: it was interrupted; existing files are unchanged\n']);
   expect(await readdir(where)).toEqual([]);
 });
 

@@ -18,8 +18,8 @@ const withClocks = async (token?: string) => {
 test('log time that is behind the clocks is shown, and set right once somebody agrees to what that ends', async () => {
   const { at, leader, node, clocks } = await withClocks('the-right-one');
   const call = (...more: string[]) => called('clocks', '--at', at(), ...more);
-  expect((await call()).out).toBe(`GROUP     LEADER  LOG TIME\ncounters  ${leader()}       right\n`);
-  expect(await call('believe')).toMatchObject({ exit: 0, out: 'log time is right in group counters\n' });
+  expect((await call()).out).toBe(`GROUP     LEADER  LOG TIME\ncounters  ${leader()}       in sync\n`);
+  expect(await call('believe')).toMatchObject({ exit: 0, out: 'log time is in sync in group counters\n' });
   clocks.ahead = HOUR;
   expect((await call()).out).toMatch(
     /counters +\w +(1 h|59 min \d+ s) behind the clocks\n\nIt catches up by itself, in about (8 h|7 h 59 min)\. .*"synod clocks believe"/,
@@ -29,18 +29,18 @@ test('log time that is behind the clocks is shown, and set right once somebody a
   expect([asked.exit, asked.errors]).toEqual([
     2,
     expect.stringMatching(
-      /^synod: Everything in group counters that was to end within the next (1 h|59 min \d+ s) by log time ends at once: keys that expire, deadlines of state machines, and locks under rules before version 3\. By the clocks of a, b and c it is \d{4}-\d\d-\d\d \d\d:\d\d:\d\d UTC; make sure that this is right\. With --yes/,
+      /^synod: Everything in group counters that is due within the next (1 h|59 min \d+ s) of log time expires immediately: keys, deadlines of state machines, and locks under rules before version 3\. By the clocks of a, b and c it is \d{4}-\d\d-\d\d \d\d:\d\d:\d\d UTC; check that this is correct\. Pass --yes/,
     ),
   ]);
   const refused = await answered(['clocks', 'believe', '--at', at()], () => Promise.reject(new CliError(1, 'nothing was changed')));
   expect([refused.exit, refused.errors]).toEqual([1, 'synod: nothing was changed\n']);
   expect(node(leader()).status().groups.counters?.logTimeAhead).toBeLessThan(-HOUR + 60_000);
 
-  expect((await call('believe', '--yes')).errors).toMatch(/wants its token: give that by --token/);
+  expect((await call('believe', '--yes')).errors).toMatch(/requires a token: pass its token with --token/);
   const set = await call('believe', '--yes', '--token', 'the-right-one');
   expect([set.exit, set.out]).toEqual([
     0,
-    expect.stringMatching(/^group counters: log time went forward by (1 h|59 min \d+ s), and is right now\n$/),
+    expect.stringMatching(/^group counters: log time advanced by (1 h|59 min \d+ s), and is now in sync\n$/),
   ]);
   expect(JSON.parse((await call('--json')).out)).toEqual({
     groups: [{ group: 'counters', leader: leader(), behind: 0 }],
@@ -58,12 +58,12 @@ test('the node that leads must be among those that are asked, and words and grou
   clocks.ahead = HOUR;
   const other = ['a', 'b', 'c'].find((id) => id !== leader()) as string;
   const elsewhere = ['--at', at(other)];
-  expect((await called('clocks', ...elsewhere)).out).toContain(`not known: name the port of ${leader()}, too (--at)`);
+  expect((await called('clocks', ...elsewhere)).out).toContain(`unknown: add the port of ${leader()} to --at`);
   expect(await called('clocks', 'believe', '--yes', ...elsewhere)).toMatchObject({
     exit: 1,
-    errors: expect.stringContaining(`name the port of ${leader()}, too (--at)`),
+    errors: expect.stringContaining(`add the port of ${leader()} to --at`),
   });
-  expect((await called('clocks', 'beleive', '--at', at())).errors).toContain('there is no "beleive"; there is "believe"');
+  expect((await called('clocks', 'beleive', '--at', at())).errors).toContain('unknown action "beleive"; use "believe"');
   expect((await called('clocks', '--group', 'orders', '--at', at())).errors).toContain('there is no group "orders"');
   const json = await called('clocks', 'believe', '--yes', '--json', '--group', 'counters', '--at', at());
   expect(JSON.parse(json.out)).toEqual({ forward: { counters: expect.closeTo(HOUR, -4) } });
@@ -84,11 +84,11 @@ test('a leader of an older version is named, whether its status tells or its por
   };
   const silent = await older(({ groups }) => delete groups.counters?.logTimeAhead);
   const without = await older(({ groups }) => Object.assign(groups.counters ?? {}, { logTimeAhead: -HOUR }));
-  expect((await called('clocks', '--at', silent)).out).toContain(`not known: ${leader()} runs an older version`);
+  expect((await called('clocks', '--at', silent)).out).toContain(`unknown: ${leader()} runs an older version`);
   for (const place of [silent, without])
     expect(await called('clocks', 'believe', '--yes', '--at', place)).toEqual({
       exit: 1,
       out: '',
-      errors: `synod: ${leader()}, which leads group counters, runs an older version that cannot be told so: install this version there, or have a node lead that runs it ("synod transfer --to NODE")\n`,
+      errors: `synod: ${leader()}, which leads group counters, runs an older version that does not support this: install this version there, or move leadership to a node that runs it ("synod transfer --to NODE")\n`,
     });
 });

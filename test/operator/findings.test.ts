@@ -54,7 +54,7 @@ test('nothing is found where nothing is wrong', () => {
 });
 
 test.each<[string, readonly StatusResult[], string]>([
-  ['a wrong clock', [answer('a'), answer('b'), answer('c', {}, 9000)], 'The clock of c is 9.0 s ahead of those of the others.'],
+  ['a wrong clock', [answer('a'), answer('b'), answer('c', {}, 9000)], 'The clock of c is 9.0 s ahead of the other clocks.'],
   ['different versions', [answer('a'), answer('b', { version: '1.1.0' })], 'The nodes run different versions: a 1.0.0, b 1.1.0.'],
   [
     'programs that do not know the next version of the state machine',
@@ -62,12 +62,12 @@ test.each<[string, readonly StatusResult[], string]>([
       answer('a', { groups: { ledger: { roles: [], leader: 'a', version: 1, newestVersion: 2 } } }),
       answer('b', { groups: { ledger: { roles: [], leader: 'a', version: 1, newestVersion: 1 } } }),
     ],
-    'Version 2 of the state machine of group ledger is not in force yet: the program of b does not know it.',
+    'Version 2 of the state machine of group ledger is not active yet: the program of b does not support it.',
   ],
   [
     'refused messages',
     [answer('a', { refusal: 'a frame of another cluster' })],
-    'Node a refuses messages of others: a frame of another cluster.',
+    'Node a refuses messages from other nodes: a frame of another cluster.',
   ],
   [
     'a certificate that runs out',
@@ -82,18 +82,22 @@ test.each<[string, readonly StatusResult[], string]>([
     ],
     'Node b is catching up in group counters: it fetches the state of a, and has 3 MB of it.',
   ],
-  ['little room', [answer('a', { freeBytes: 80e6 })], 'There is little room on the disk of a (80 MB left).'],
-  ['no room', [answer('a', { freeBytes: 0 })], 'The disk of a is full. What still fits its log is taken; then a votes for nothing more'],
-  ['a clock that is days off', [answer('a'), answer('b'), answer('c', {}, 3 * 86_400_000)], 'The clock of c is 3 days ahead of those'],
+  ['little room', [answer('a', { freeBytes: 80e6 })], 'Free space is low on the disk of a (80 MB left).'],
+  ['no room', [answer('a', { freeBytes: 0 })], 'The disk of a is full. Once the space reserved for its log is used up, a stops voting'],
+  [
+    'a clock that is days off',
+    [answer('a'), answer('b'), answer('c', {}, 3 * 86_400_000)],
+    'The clock of c is 3 days ahead of the other clocks',
+  ],
   [
     'a node that is late with its work',
     [answer('b', { lately: { seconds: 60, syncs: NO_TIMES, lag: { count: 200, mean: 450 }, leaderChanges: 0 } })],
-    'Node b is late with its work, by 450 ms on average',
+    'Node b has an average event-loop lag of 450 ms',
   ],
   [
     'restless elections',
     [answer('b', { lately: { seconds: 60, syncs: NO_TIMES, lag: NO_TIMES, leaderChanges: 9 } })],
-    'The lead has changed 9 times within 60 s',
+    'The leader has changed 9 times within 60 s',
   ],
   [
     'a node that is far behind, as the leader was told',
@@ -118,7 +122,7 @@ test('of two clocks that differ neither is called wrong, and a difference is tol
   const warnings = [{ event: 'clock off', reason: 'the clock of node a is 9 s behind those of the others; set it', at: 999_000 }];
   const two = foundIn(answer('a', { warnings }), answer('b', {}, 9000), silence('c', HANGS)).filter(({ code }) => code.startsWith('CLOCK'));
   expect(two.map(({ text, nodes }) => [text.split('.')[0], nodes])).toEqual([['The clocks of a and b are 9', ['a', 'b']]]);
-  expect(two[0]?.advice).toMatch(/^Compare them with the right time first/);
+  expect(two[0]?.advice).toMatch(/^Compare the clocks with a reliable time source/);
   expect(foundIn(answer('a', { warnings })).map(({ code }) => code)).toContain('CLOCK_OFF');
 });
 
@@ -127,7 +131,7 @@ test('of log time that is behind, the command is named that sets it right', () =
   const [finding] = foundIn(answer('a', { warnings: [{ event: 'log time behind', reason, at: 1 }] }), answer('b'), answer('c'));
   expect(finding).toMatchObject({
     code: 'LOG_TIME_BEHIND',
-    text: 'a: Log time is 90 s behind the clocks; if you cannot wait, "synod clocks believe" sets it right at once.',
+    text: 'a: Log time is 90 s behind the clocks; if you cannot wait, run "synod clocks believe".',
     advice: expect.stringContaining('"synod clocks believe"'),
   });
 });
@@ -138,9 +142,9 @@ test('a refusal counts as long as it is repeated, and leads to the certificates 
   });
   expect(foundIn(answer('a', refused(20_000)))).toEqual([]);
   const adviceTo = (...answers: readonly StatusResult[]) => foundIn(...answers).find(({ code }) => code === 'REFUSED')?.advice;
-  expect(adviceTo(answer('a', refused(2_000)), answer('b'))).toMatch(/^Something else speaks to that port/);
+  expect(adviceTo(answer('a', refused(2_000)), answer('b'))).toMatch(/^Another program connects to that port/);
   const certificates = [{ name: 'tls.cert', from: 0, until: 1, warning: 'node b has a certificate, tls.cert, that ran out' }];
-  expect(adviceTo(answer('a', refused(2_000)), answer('b', { certificates }))).toMatch(/^Look at the certificates of both ends/);
+  expect(adviceTo(answer('a', refused(2_000)), answer('b', { certificates }))).toMatch(/^Check the certificates of both ends/);
 });
 
 test('of a node that was started twice the second is to be stopped, and no network is to be mended', () => {
@@ -154,10 +158,10 @@ test('of a node that was started twice the second is to be stopped, and no netwo
   expect(others).toEqual([]);
   expect(finding).toMatchObject({
     code: 'DUPLICATE_NODE',
-    text: 'Two nodes run under the name b. a and c listen to that at 10.0.0.2:7101, and refuse the other.',
-    advice: expect.stringMatching(/^Stop the other: that at 10\.0\.0\.2:7101 goes on/),
+    text: 'Two nodes run under the name b. a and c accept the one at 10.0.0.2:7101, and refuse the duplicate.',
+    advice: expect.stringMatching(/^Stop the duplicate; the node at 10\.0\.0\.2:7101 is not affected/),
   });
-  expect(foundIn(copy).find(({ code }) => code === 'DUPLICATE_NODE')?.text).toContain('The others listen to that at 10.0.0.2:7101');
+  expect(foundIn(copy).find(({ code }) => code === 'DUPLICATE_NODE')?.text).toContain('The other nodes accept the one at 10.0.0.2:7101');
   expect(foundIn(answer('a', refused('from 10.0.0.9', 20_000)), answer('c'))).toEqual([]);
 });
 
@@ -194,11 +198,15 @@ test('nodes that hold other states after the same part of the log are told apart
   expect(foundIn(holding('a', '2.0.0', [1024, 'other']), b, c).map(({ code }) => code)).toEqual(['SEVERAL_VERSIONS']);
   const [finding] = foundIn(holding('a', '1.0.0', [1024, 'other'], [1080, 'w']), b, c);
   expect(finding).toMatchObject({ code: 'REPLICAS_DIFFER', nodes: ['a'], groups: ['counters'] });
-  expect(finding?.text).toMatch(/^Node a holds another state than b and c in group counters/);
+  expect(finding?.text).toMatch(/^The state of a differs from that of b and c in group counters/);
   expect(finding?.advice).toMatch(/^Take a backup now, before any node is stopped or restarted.*"synod members replace a"/);
   // Of two that differ nobody can tell which is right, and a node that is emptied takes over the state of whichever it asks.
   const [undecided] = foundIn(holding('a', '1.0.0', [1080, 'w']), b, holding('c', '1.0.0', [1100, 'y']));
-  expect(undecided).toMatchObject({ code: 'REPLICAS_DIFFER', nodes: ['c', 'b'], advice: expect.stringContaining('empty no directory') });
+  expect(undecided).toMatchObject({
+    code: 'REPLICAS_DIFFER',
+    nodes: ['c', 'b'],
+    advice: expect.stringContaining('do not empty any directory'),
+  });
   expect(undecided?.advice).not.toContain('members replace');
 });
 
@@ -208,7 +216,7 @@ test('nodes whose databases are of different versions are told apart', () => {
   const [finding, ...others] = foundIn(by('a', 'SQLite 3.50.0'), by('b', 'SQLite 3.53.1'), by('c', 'SQLite 3.50.0'));
   expect(others).toEqual([]);
   expect(finding).toMatchObject({ code: 'SEVERAL_ENGINES', weight: 'note', groups: ['counters'] });
-  expect(finding?.text).toContain('a and c by SQLite 3.50.0, b by SQLite 3.53.1');
+  expect(finding?.text).toContain('a and c with SQLite 3.50.0, b with SQLite 3.53.1');
 });
 
 test('of a node that has just gone on, and others that miss it, nobody says that the network is cut', () => {
@@ -216,7 +224,7 @@ test('of a node that has just gone on, and others that miss it, nobody says that
   const away = { a: 'connected', b: 'connected', c: 'disconnected' } as const;
   const found = foundIn(answer('a', { peers: away }), answer('b', { peers: away }), answer('c', { lately }));
   expect(found.map(({ code, weight, text }) => [code, weight, text])).toEqual([
-    ['STOOD_STILL', 'note', 'Node c stood still for 12.0 s, has just gone on, and is about to find the others.'],
+    ['STOOD_STILL', 'note', 'Node c was stalled for 12.0 s, has just resumed, and is reconnecting.'],
   ]);
 });
 
@@ -234,10 +242,10 @@ test('builds of one version are told apart, and the older ones named where their
   const adviceOn = (...versions: readonly string[]) =>
     foundIn(...versions.map((version, i) => answer('abc'.charAt(i), { version }))).map(({ advice }) => advice);
   const [old, newer] = ['0.1.0+20261222T1430.ab12cd3', '0.1.0+20270105T0900.9f9f9f9'];
-  expect(adviceOn(newer, old, newer)).toEqual([expect.stringContaining('Bring b, which is older, to the newest')]);
-  expect(adviceOn('0.1.0', newer, '0.1.0')).toEqual([expect.stringContaining('Bring a and c, which are older, to the newest')]);
+  expect(adviceOn(newer, old, newer)).toEqual([expect.stringContaining('Upgrade b, which is older, to the newest')]);
+  expect(adviceOn('0.1.0', newer, '0.1.0')).toEqual([expect.stringContaining('Upgrade a and c, which are older, to the newest')]);
   // Built where git could not tell when.
-  expect(adviceOn(newer, '0.1.0+ab12cd3')).toEqual([expect.stringContaining('"synod --version" tells that of an installation')]);
+  expect(adviceOn(newer, '0.1.0+ab12cd3')).toEqual([expect.stringContaining('"synod --version" prints the version of an installation')]);
   expect(adviceOn(old, '0.1.0+ab12cd3', old)).toEqual([]);
 });
 
@@ -264,7 +272,7 @@ test('of a node on another transport the cause is told, and not all that comes o
   expect(found.map(({ code, nodes }) => [code, nodes])).toEqual([['SEVERAL_TRANSPORTS', ['c']]]);
   expect(found[0]?.text).toContain('a and b TCP, c ZeroMQ');
   expect(found[0]?.advice).toMatch(/^Start c with TCP/);
-  expect(among(['TCP with TLS', 'TCP with TLS', 'TCP'])[0]?.text).toContain('Where one encrypts, all must');
+  expect(among(['TCP with TLS', 'TCP with TLS', 'TCP'])[0]?.text).toContain('If one node encrypts, all must');
   expect(among(['TCP', 'TCP', 'TCP']).map(({ code }) => code)).toContain('CUT_OFF');
 });
 
@@ -277,7 +285,7 @@ test('of a node that was removed nothing is told but that its address may be lef
   };
   const found = foundIn(answer('a', left), answer('b', left), silence('c', NOTHING_LISTENS));
   expect(found.map(({ code, advice }) => [code, advice])).toEqual([
-    ['NOBODY_ANSWERS', expect.stringContaining('Leave out that address if its node was removed')],
+    ['NOBODY_ANSWERS', expect.stringContaining('Omit that address if its node was removed')],
   ]);
 });
 
@@ -290,16 +298,20 @@ test('nodes that are away for one reason are told in one sentence, and nobody is
   };
   expect(missing((node) => `nobody answers at ${node}:7101`)).toEqual([
     ['NO_LEADER', expect.anything(), expect.stringMatching(/^Start b and c, or/)],
-    ['AWAY', 'Nodes b and c do not answer a: nobody answers at b:7101 and c:7101.', expect.stringMatching(/^Start them/)],
+    ['AWAY', 'Nodes b and c do not answer a: no response from b:7101 and c:7101.', expect.stringMatching(/^Start them/)],
   ]);
   expect(missing(() => 'it is of another cluster')).toEqual([
-    ['NO_LEADER', expect.anything(), expect.stringMatching(/^See below why b and c cannot be reached, though somebody answers there/)],
+    [
+      'NO_LEADER',
+      expect.anything(),
+      expect.stringMatching(/^See below why b and c cannot be reached, although the address accepts connections/),
+    ],
     ['AWAY', expect.anything(), expect.stringMatching(/^A node of another cluster runs at that address\. Correct the address/)],
   ]);
   expect(missing((node) => `no trust between this node and ${node}:7101`)[1]).toEqual([
     'AWAY',
     expect.anything(),
-    expect.stringMatching(/^Look at the certificates/),
+    expect.stringMatching(/^Check the certificates/),
   ]);
 });
 
@@ -346,14 +358,12 @@ const member = (node: string, first: number): StatusResult =>
 test('nodes of different clusters are never put together, and it is said which are whose', () => {
   const [a, b, c] = [answer('a'), answer('b', { cluster: 'test' }), answer('c')];
   expect(() => assertSingleCluster([a, b, c])).toThrow(
-    /^these are nodes of 2 different clusters; ask one at a time:\n {2}--at a:7300,c:7300 {3}cluster "shop", a, c\n {2}--at b:7300 {3}cluster "test", b\nIf they belong/,
+    /^these nodes belong to 2 different clusters; query one at a time:\n {2}--at a:7300,c:7300 {3}cluster "shop", a, c\n {2}--at b:7300 {3}cluster "test", b\nIf they belong/,
   );
   expect(() => assertSingleCluster([member('a', 7101), member('b', 7201)])).toThrow(/ 2 different clusters/);
   expect(() => assertSingleCluster([member('a', 7101), member('b', 7101), a, c])).not.toThrow();
   const [mine, another] = [answer('a', { identity: '0123456789abcdef' }), answer('b', { identity: 'fedcba9876543210' })];
-  expect(() => assertSingleCluster([mine, another, mine])).toThrow(
-    / 2 different clusters.*\n.*\n.*\n.*some run on the data of another cluster/,
-  );
+  expect(() => assertSingleCluster([mine, another, mine])).toThrow(/ 2 different clusters.*\n.*\n.*\n.*some use another cluster's data/);
 });
 
 test('while a node starts, neither it nor the network is blamed that it is not heard', () => {
@@ -379,10 +389,10 @@ test('where a certificate has run out, that is told before the nodes that it kee
   } as const;
   const found = foundIn(answer('a', cutOff), answer('b', cutOff), answer('c', c));
   expect(found.map(({ code }) => code)).toEqual(['CERTIFICATE_RUNS_OUT', 'CUT_OFF', 'CUT_OFF', 'CUT_OFF']);
-  for (const { advice } of found.slice(1)) expect(advice).toMatch(/^Give c a new certificate first/);
+  for (const { advice } of found.slice(1)) expect(advice).toMatch(/^Renew the certificate of c first/);
   const refused = { event: 'refused', at: 999_000, reason: 'from 10.0.0.3: no certificate that this node believes' } as const;
   const others = foundIn(answer('a', { ...cutOff, warnings: [refused] }), answer('b', cutOff), answer('c'));
-  expect(others.map(({ advice }) => advice.split(':')[0])).toEqual(Array(2).fill('Look at the certificates of both ends'));
+  expect(others.map(({ advice }) => advice.split(':')[0])).toEqual(Array(2).fill('Check the certificates of both ends'));
 });
 
 test('a node that takes connections and does not answer stands still, whether the others have noticed or not', () => {
@@ -391,9 +401,9 @@ test('a node that takes connections and does not answer stands still, whether th
     const view = viewOf([answer('a', changed), answer('b', changed), silence('c', HANGS)]);
     const found = findingsOf(view);
     expect(found.map(({ code, nodes }) => [code, nodes])).toEqual([['STANDS_STILL', ['c']]]);
-    expect(found[0]?.text).toBe('Node c stands still: c:7300 takes connections, and does not answer.');
+    expect(found[0]?.text).toBe('Node c is hung: c:7300 accepts connections, but does not respond.');
     expect(hasProblems(found)).toBe(true);
-    expect(statusText(view, found).join('\n')).toMatch(/^c +stands still /m);
+    expect(statusText(view, found).join('\n')).toMatch(/^c +hung /m);
   }
 });
 
@@ -406,8 +416,8 @@ test('where data are lost, it depends on the others whether the node can be repl
     return found.find(({ code }) => code === 'OLD_DATA')?.advice;
   };
   expect(adviceWhere(['a', 'b', 'c'], 'c')).toContain('start it with an empty directory, and run "synod members replace b"');
-  expect(adviceWhere(['a', 'b', 'c'])).toContain('If they are lost, start the other nodes first');
-  expect(adviceWhere(['a', 'b'])).toContain('If they are lost, so is a majority: "synod recover"');
+  expect(adviceWhere(['a', 'b', 'c'])).toContain('If that data is lost, start the other nodes first');
+  expect(adviceWhere(['a', 'b'])).toContain('If that data is lost, the cluster has lost its majority: see "synod recover"');
 });
 
 test('of a node that executed something else than most, and stopped for that, it is said so', () => {
@@ -415,17 +425,17 @@ test('of a node that executed something else than most, and stopped for that, it
   const peers = { a: 'connected', b: 'disconnected', c: 'connected' } as const;
   const found = foundIn(answer('a', { groups, peers }), answer('c', { groups, peers }), silence('b', NOTHING_LISTENS));
   expect(found.map(({ code, nodes }) => [code, nodes])).toEqual([['ANSWERED_ALONE', ['b']]]);
-  expect(found[0]?.text).toContain('It had executed slots 4 to 7 of group counters otherwise than others');
-  expect(found[0]?.advice).toMatch(/a query changes what it reads.*run "synod members replace b"/);
+  expect(found[0]?.text).toContain('It diverged from the other nodes at slots 4 to 7 of group counters');
+  expect(found[0]?.advice).toMatch(/a query modifies the state.*run "synod members replace b"/);
 });
 
 test('nobody is told to start a node that stands still, though it is missed for a majority', () => {
   const groups = { counters: { roles: ['acceptor'], obstacle: 'no node leads', members: NODES } };
   const alone = answer('a', { groups, peers: { b: 'disconnected', c: 'disconnected' } });
   const [still] = foundIn(alone, silence('b', HANGS), silence('c', HANGS));
-  expect(still?.advice).toMatch(/^Get b and c to go on, which stand still/);
+  expect(still?.advice).toMatch(/^Resume b and c, which are hung/);
   const [mixed] = foundIn(alone, silence('b', NOTHING_LISTENS), silence('c', HANGS));
-  expect(mixed?.advice).toMatch(/^Start those of b and c that do not run/);
+  expect(mixed?.advice).toMatch(/^Start those of b and c that are not running/);
 });
 
 test('without a majority nobody is told to replace members', () => {
@@ -447,7 +457,7 @@ test('the lead is moved only to a disk that is much faster, and ports are asked 
   const ofA = (...others: readonly StatusResult[]) => foundIn(disk('a', 63), ...others).find(({ nodes }) => nodes.includes('a'));
   expect(ofA(disk('b', 83), disk('c', 90))?.advice).not.toContain('synod transfer');
   expect(ofA(disk('b', 2), disk('c', 90))?.advice).toContain('"synod transfer --to b"');
-  expect(ofA(disk('b', 2, 3), disk('c', 2, 3))?.text).toContain('(the others have written too little lately to compare)');
+  expect(ofA(disk('b', 2, 3), disk('c', 2, 3))?.text).toContain('(the other nodes have too few recent writes to compare)');
   expect(ofA()?.text).toContain('--at');
 });
 
@@ -470,7 +480,7 @@ test('a network is not blamed for what is over a second later', async () => {
     ),
   );
   const { exit, out } = await called('why', '--at', at.join(','));
-  expect([exit, out]).toEqual([0, 'All is well: a, b and c are there, group counters serves, and a leads.\n']);
+  expect([exit, out]).toEqual([0, 'All is well: a, b and c are up, group counters serves, and a leads.\n']);
   expect(cut).toHaveLength(1);
 });
 
@@ -488,5 +498,5 @@ test('a change of members goes to a node that runs, and says at once that it wai
   );
   const { exit, out } = await called('members', 'replace', 'b', '--yes', '--at', at.join(','));
   expect([exit, asked]).toEqual([0, ['c']]);
-  expect(out).toMatch(/^group counters: nothing can be decided now, so the change waits until a majority of the voting nodes answers/);
+  expect(out).toMatch(/^group counters: nothing can be decided now, so the change waits until a majority of the voting nodes responds/);
 });

@@ -35,10 +35,10 @@ test('a change of members goes on through another node when the one that was ask
   const first = leader();
   const { exit, out } = await answered(['members', 'add', 'd', '--at', at()], undefined, (line) => {
     if (line.includes('was not heard of')) void node(first).stop();
-    if (line.includes('going on through')) void start('d');
+    if (line.includes('continuing through')) void start('d');
   });
-  expect(out).toMatch(/^the node at \S+ does not answer any more; going on through [abc]$/m);
-  expect([exit, out.split('\n').at(-2)]).toEqual([0, 'done: d takes part']);
+  expect(out).toMatch(/^the node at \S+ stopped responding; continuing through [abc]$/m);
+  expect([exit, out.split('\n').at(-2)]).toEqual([0, 'done: d is a member']);
 });
 
 test('whoever agreed to a change is asked again if others vote by then', async () => {
@@ -51,9 +51,9 @@ test('whoever agreed to a change is asked again if others vote by then', async (
   });
   expect(questions).toEqual([
     expect.stringContaining('Then a and b vote'),
-    expect.stringMatching(/^Meanwhile the members have changed\. .*Then a alone votes/),
+    expect.stringMatching(/^The members have changed in the meantime\. .*Then a is the only voter/),
   ]);
-  expect([exit, out.split('\n').at(-2)]).toEqual([0, 'done: c may be turned off, and its data deleted']);
+  expect([exit, out.split('\n').at(-2)]).toEqual([0, 'done: c can be shut down, and its data deleted']);
 });
 
 test('the lead is transferred though the node that has it is gone when it is asked', async () => {
@@ -73,5 +73,5 @@ test('a backup that one node breaks off is taken from another', async () => {
   const gone = new Set<string>();
   const gates = await Promise.all(['a', 'b'].map((id) => gateTo(url(id), '/backup', () => undefined, gone)));
   const { exit, out } = await called('backup', join(where, 'shop'), '--at', gates.join());
-  expect([exit, out]).toEqual([0, expect.stringContaining(`as node ${gone.has(url('a')) ? 'b' : 'a'} gave it`)]);
+  expect([exit, out]).toEqual([0, expect.stringContaining(`as read from node ${gone.has(url('a')) ? 'b' : 'a'}`)]);
 });

@@ -77,7 +77,7 @@ test('one node tells viewers of all, and why one is silent', async () => {
   const { hour } = await viewer.hears((news): news is HourNews => 'hour' in news && news.node === 'b');
   expect(hour).toMatchObject({ every: 30_000, curves: { commands: [] } });
   await node('c').stop();
-  expect((await viewer.hears(isSilent('c'))).problem.message).toMatch(/^nobody answers at 127\.0\.0\.1:\d+: nothing listens there$/);
+  expect((await viewer.hears(isSilent('c'))).problem.message).toMatch(/^no response from 127\.0\.0\.1:\d+: nothing listens there$/);
   await node('a').stop();
   await viewer.ended;
 });
@@ -141,8 +141,8 @@ test('what is no node, or does not come to an end, is told as such, and no more 
   const places = { a: `127.0.0.1:${own}`, b: `127.0.0.1:${stranger}`, c: `127.0.0.1:${endless}` };
   const { url } = await threeNodes({ nodes: places });
   const viewer = await Viewer.at(url('a'));
-  expect((await viewer.hears(isSilent('b'))).problem.message).toBe(`what answers at ${places.b} is no node of Synod`);
-  expect((await viewer.hears(isSilent('c'))).problem.message).toBe(`the node at ${places.c} does not come to an end with its answer`);
+  expect((await viewer.hears(isSilent('b'))).problem.message).toBe(`the server at ${places.b} is not a Synod node`);
+  expect((await viewer.hears(isSilent('c'))).problem.message).toBe(`the node at ${places.c} did not finish its response in time`);
   for (let more = 1; more < 10; more++) await Viewer.at(url('a'));
   expect((await fetch(`${url('a')}/live`)).status).toBe(503);
 });

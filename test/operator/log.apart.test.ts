@@ -36,9 +36,9 @@ test.each([
   const { exit, out, errors } = await called('log', directory);
   expect([exit, errors]).toEqual([0, '']);
   expect(out).toMatch(
-    /^node a of cluster shop, generation [0-9a-f]{32}, in \S+: whole, \d+ records written\n\ngroup counters\n {2}(leader|acceptor): /,
+    /^node a of cluster shop, generation [0-9a-f]{32}, in \S+: intact, \d+ records written\n\ngroup counters\n {2}(leader|acceptor): /,
   );
-  expect(out).toMatch(/promised \d+\.a; all below slot \d+ is chosen/);
+  expect(out).toMatch(/promised \d+\.a; chosen below slot \d+/);
   expect(out).toMatch(/counters +acceptor votes at \d+\.a for slot \d+ = batch 3 of session/);
   expect(await readdir(directory)).toEqual(before);
   const whole = JSON.parse((await called('log', directory, '--json', '--last', '1')).out);

@@ -112,11 +112,11 @@ test('if nobody is served, a node writes down what happened, once', async () => 
   trace$.next(vote(5));
   const line = nextLine();
   for (const seconds of [3, 33]) events$.next({ event: 'unavailable', group: 'shop', seconds, reason: 'no node leads' });
-  expect(await line).toContain('group shop has served nobody for 3 s: no node leads');
+  expect(await line).toContain('group shop has been unavailable for 3 s: no node leads');
   const [text = '', ...others] = files();
   expect(others).toEqual([]);
   const [trace] = tracesIn(text);
-  expect(trace).toMatchObject({ node: 'a', why: 'group shop has served nobody for 3 s: no node leads' });
+  expect(trace).toMatchObject({ node: 'a', why: 'group shop has been unavailable for 3 s: no node leads' });
   expect(trace?.events.map(({ event }) => event)).toEqual(['vote', 'says', 'says']);
 });
 
@@ -143,7 +143,10 @@ test('of a process that was killed there is left what it said, and who was elect
   next.start();
   const [trace, ...others] = readdirSync(directory).flatMap((name) => tracesIn(unpacked(join(directory, name))));
   expect(others).toEqual([]);
-  expect(trace).toMatchObject({ node: 'a', why: 'the process of node a ended before the node had stopped, as when it is killed' });
+  expect(trace).toMatchObject({
+    node: 'a',
+    why: 'the process of node a exited before the node had stopped, for example because it was killed',
+  });
   expect(trace?.events.map(({ event }) => event)).toEqual(['lead', 'says']);
   await killed.stop();
   await next.stop();
@@ -167,8 +170,8 @@ test('"synod record" collects what all nodes recorded, and the playground shows 
   const { exit, out } = await called('record', to, '--at', `${cluster.at()},127.0.0.1:${(old.address() as AddressInfo).port}`);
   expect(exit).toBe(0);
   expect(out).toMatch(/now\.trace\.gz +\S+ \w+ +a and b +now/);
-  expect(out).toContain('node c is not in it: node c records nothing: start it with the part recorder()');
-  expect(out).toContain('node old is not in it: its version of Synod is too old to record; upgrade node old');
+  expect(out).toContain('node c is not included: node c has no recorder: start it with the recorder() part');
+  expect(out).toContain('node old is not included: its version of Synod is too old to record; upgrade node old');
   const { protocol, nodes, violation, lines } = recordingOfTraces(tracesIn(unpacked(join(to, 'now.trace.gz'))));
   expect({ protocol, nodes, violation }).toEqual({ protocol: 'multi-paxos', nodes: ['a', 'b', 'c'], violation: undefined });
   expect(lines.some(({ text }) => /acceptor votes at .* for slot \d+ = b #1$/.test(text))).toBe(true);

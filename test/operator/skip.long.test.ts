@@ -35,7 +35,7 @@ test.each([
     const hanging = start(...args);
     const at = args.length > 0 ? await hanging.lineWith('http://') : undefined;
     await hanging.lineWith('stuck');
-    if (at !== undefined && fault === 'loop') expect((await called('why', '--at', at)).errors).toContain('kill it and start it again');
+    if (at !== undefined && fault === 'loop') expect((await called('why', '--at', at)).errors).toContain('kill and restart the node');
     await (fault === 'loop' ? hanging.kill() : hanging.exited);
   }
 

@@ -28,7 +28,7 @@ const whyUntil = async (at: string, code: string, meanwhile?: () => Promise<unkn
 test('of a healthy cluster it says that all is well, and who leads', async () => {
   const { at, leader } = await threeNodes();
   const { exit, out } = await synod(['why', '--at', at()]);
-  expect([exit, out]).toEqual([0, `All is well: a, b and c are there, group counters serves, and ${leader()} leads.\n`]);
+  expect([exit, out]).toEqual([0, `All is well: a, b and c are up, group counters serves, and ${leader()} leads.\n`]);
 });
 
 test('without a quorum it says first that nothing can be decided, and which nodes to start', async () => {
@@ -39,7 +39,7 @@ test('without a quorum it says first that nothing can be decided, and which node
   const { exit, out } = await called('why', '--at', all);
   expect(exit).toBe(1);
   expect(out).toMatch(/^1\. Nothing can be decided in group counters\. No node leads/);
-  expect(out).toContain('Start b and c, or mend the network');
+  expect(out).toContain('Start b and c, or repair the network');
 });
 
 /** A disk that others fill. */
@@ -80,7 +80,7 @@ test('one slow disk is found by comparing the nodes', async () => {
   do found = await whyUntil(at(), 'SLOW_DISK', write);
   while (found.nodes.join() !== 'b' || !found.text.includes(' and c '));
   const { text } = found;
-  expect(text).toMatch(/^The disk of b takes \d+ ms until a record is durable \(a \S+ ms and c \S+ ms\)/);
+  expect(text).toMatch(/^The disk of b takes \d+ ms to make a record durable \(a \S+ ms and c \S+ ms\)/);
 });
 
 test('a node whose data were lost has no vote, and there is a command for it', async () => {
@@ -88,7 +88,7 @@ test('a node whose data were lost has no vote, and there is a command for it', a
   await node('c').stop();
   await start('c', new MemoryStorage());
   const { text, advice } = await whyUntil(at(), 'NO_VOTE');
-  expect(text).toMatch(/^Node c has no vote in group counters\. The others know it by other data/);
+  expect(text).toMatch(/^Node c has no vote in group counters\. The cluster has other data on record for it/);
   expect(advice).toContain('synod members replace c');
 });
 
@@ -122,7 +122,7 @@ test('a node that was started with an old copy of its data is said to have stopp
   await firstValueFrom(node('c').failure$);
   const { text, advice } = await whyUntil(at(), 'OLD_DATA');
   expect(text).toContain('it had an old copy of its data');
-  expect(advice).toMatch(/^Bring back the newest data/);
+  expect(advice).toMatch(/^Restore its newest data/);
 });
 
 /** A network cable that is pulled between a node and `other`. */
@@ -154,5 +154,5 @@ test('two nodes that do not reach each other are told from nodes that are down',
   cables.get('a')?.pull('b');
   cables.get('b')?.pull('a');
   const { text } = await whyUntil(at(), 'CUT_OFF');
-  expect(text).toBe('b cannot reach a, which runs and is heard by c: no answer from 10.0.0.2:7101.');
+  expect(text).toBe('b cannot reach a, which is running and is connected to c: no answer from 10.0.0.2:7101.');
 });

@@ -1,3 +1,4 @@
+import type { SynodError } from '@synod/core';
 import type { CellView, NodeView } from '@synod/playground/history';
 import {
   nodesOf,
@@ -73,7 +74,7 @@ test('what a quorum is, is said in a few words', () => {
 });
 
 test.each([
-  ['synod', { kind: 'counts', phase1: 2, phase2: 2 }, 'the phase-1 quorum a, b does not meet the phase-2 quorum c, d'],
+  ['synod', { kind: 'counts', phase1: 2, phase2: 2 }, 'the phase-1 quorum a, b does not intersect the phase-2 quorum c, d'],
   ['synod', { kind: 'counts', phase1: 5, phase2: 2 }, 'it must be a whole number from 1 to 4'],
   ['synod', { kind: 'grid', rows: 3 }, '4 nodes do not fill 3 rows'],
   ['synod', { kind: 'grid', rows: 0 }, '4 nodes do not fill 0 rows'],
@@ -95,7 +96,7 @@ test.each([
   try {
     quorumsOf({ protocol: 'fast-paxos', quorums: { kind: 'counts', ...numbers } }, nodesOf(4));
   } catch (error) {
-    message = tellRefusal((error as Error).message);
+    message = tellRefusal(error as SynodError, 4);
   }
   expect(message).toContain(told);
   expect(message).not.toMatch(/phase/);

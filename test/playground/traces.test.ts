@@ -52,7 +52,11 @@ describe('traces of three nodes', () => {
   });
 
   test('that were written several times are one', () => {
-    const half = traces.map((trace) => ({ ...trace, events: trace.events.slice(0, trace.events.length / 2), why: 'node b has been away' }));
+    const half = traces.map((trace) => ({
+      ...trace,
+      events: trace.events.slice(0, trace.events.length / 2),
+      why: 'node b has been disconnected',
+    }));
     const [once, twice] = [traces, [...traces, ...half]].map((all) => recordingOfTraces(all).lines);
     expect(twice).toEqual(once);
   });

@@ -19,34 +19,35 @@ import { withProgress } from '../../packages/redis-store/src/operator/with-progr
 test('which way a node is served is a sentence', () => {
   const reason = 'leader c does not answer this node';
   expect(eventText({ event: 'served through another', node: 'b', reason })).toBe(`serves through b: ${reason}`);
-  expect(eventText({ event: 'leader answers', leader: 'c' })).toBe('is answered by leader c again');
+  expect(eventText({ event: 'leader answers', leader: 'c' })).toBe('gets responses from leader c again');
 });
 
 test('a node that is no member says so when it hears who is', () => {
   const changed: NodeEvent = { event: 'members changed', members: ['a', 'b'], left: [], settled: true };
-  expect(eventText(changed, 'a')).toBe('has these members now: a, b');
-  expect(eventText(changed, 'c')).toBe('is no member; the members are a, b');
+  expect(eventText(changed, 'a')).toBe('now has these members: a, b');
+  expect(eventText(changed, 'c')).toBe('is not a member; the members are a, b');
   const leaving = { ...changed, settled: false, leaves: true };
-  expect(eventText(leaving, 'c')).toBe('leaves, and must stay on until that is done; the members will be a, b');
+  expect(eventText(leaving, 'c')).toBe('is being removed, and must keep running until that completes; the members will be a, b');
 });
 
 test('whoever runs the store is told the command, where programs are told the call', () => {
   const newest = { version: 1, era: 1, members: [{ node: 'c', data: 'lost', roles: ['acceptor'], at: '' }] };
   const why = (node: string, hasOperators = true): string =>
     withCliCommands(
-      noVoteReason({ newest, settled: { era: 1, floor: 1 } }, { self: { node, group: 'kv', role: 'acceptor' }, generation: 'new' }, false),
+      noVoteReason({ newest, settled: { era: 1, floor: 1 } }, { self: { node, group: 'kv', role: 'acceptor' }, generation: 'new' }, false)
+        .text,
       hasOperators,
     );
-  expect(why('c')).toContain(': "synod members replace c" takes it in with these');
-  expect(why('d')).toBe('it is no member yet: "synod members add d" takes it in');
+  expect(why('c')).toContain(': "synod members replace c" admits it with its current data');
+  expect(why('d')).toBe('it is not a member yet: "synod members add d" adds it');
   // Where nobody answers that command, the one that speaks Redis.
-  expect(why('d', false)).toBe(`it is no member yet: "${commandText('members')} add d" takes it in`);
+  expect(why('d', false)).toBe(`it is not a member yet: "${commandText('members')} add d" adds it`);
 });
 
 test('a node that joins says where it asks, and its name once', () => {
   expect(eventText({ event: 'waiting', reason: 'node d asks where it may join' }, 'd')).toBe('asks where it may join');
   const recovering: NodeEvent = { event: 'still recovering', data: 'data/d', join: 'tcp://10.0.0.1:7101', seconds: 5 };
-  expect(eventText(recovering)).toBe('still recovers its data from data/d, or asks at tcp://10.0.0.1:7101 where it may join (5 s)');
+  expect(eventText(recovering)).toBe('is still recovering its data from data/d, or is trying to join through tcp://10.0.0.1:7101 (5 s)');
   const reason = 'node d asks at tcp://10.0.0.1:7101 where it may join, and has no answer yet';
   expect(eventText({ ...recovering, reason }, 'd')).toBe(
     'has not started yet (5 s): it asks at tcp://10.0.0.1:7101 where it may join, and has no answer yet',
@@ -54,16 +55,16 @@ test('a node that joins says where it asks, and its name once', () => {
 });
 
 test('what is said of a change that is done fits one node and several', () => {
-  expect(doneText('add', ['d', 'e'])).toBe('done: d, e take part');
-  expect(doneText('remove', ['c'])).toBe('done: c may be turned off, and its data deleted');
-  expect(nonMembersMessage(['a', 'bb'], ['a at tcp://10.0.0.1:7101', 'b'])).toBe('bb is no member now; the members are a, b');
+  expect(doneText('add', ['d', 'e'])).toBe('done: d, e are members');
+  expect(doneText('remove', ['c'])).toBe('done: c can be shut down, and its data deleted');
+  expect(nonMembersMessage(['a', 'bb'], ['a at tcp://10.0.0.1:7101', 'b'])).toBe('bb is not a member; the members are a, b');
   expect(nonMembersMessage(['a'], ['a'])).toBeUndefined();
 });
 
 test('what the store may lose after a change is said where few are left to vote', () => {
   const members = ['a at 10.0.0.1:7101', 'b at 10.0.0.2:7101 (does not answer)', 'c', 'd at 10.0.0.4:7101 as learner, proposer'];
   expect(faultToleranceWarning('remove', ['c'], undefined, members)).toMatch(/^Then a and b vote, and both are needed/);
-  expect(faultToleranceWarning('change', ['b', 'c'], 'learner', members)).toMatch(/^Then a alone votes/);
+  expect(faultToleranceWarning('change', ['b', 'c'], 'learner', members)).toMatch(/^Then a is the only voter/);
   expect(faultToleranceWarning('remove', ['d'], undefined, members)).toBeUndefined();
   expect(faultToleranceWarning('replace', ['c'], undefined, members)).toBeUndefined();
 });
@@ -71,7 +72,12 @@ test('what the store may lose after a change is said where few are left to vote'
 describe('what goes on', () => {
   const dropped = (count: number): NodeEvent => ({ event: 'transport', status: 'dropped', node: 'b', count, reason: 'not connected' });
   const connected: NodeEvent = { event: 'transport', status: 'connected', node: 'b' };
-  const closed = (suffix = ''): NodeEvent => ({ event: 'transport', status: 'refused', reason: `by b: it closes${suffix}` });
+  const closed = (count = 1): NodeEvent => ({
+    event: 'transport',
+    status: 'refused',
+    reason: 'by b: it closes',
+    ...(count > 1 && { reason: 'reworded', repeated: { reason: 'by b: it closes', count } }),
+  });
 
   /** What is told of events that come at these ms, with when. */
   const told = (events: readonly (readonly [at: number, event: NodeEvent])[], until: number): string[] => {
@@ -116,7 +122,7 @@ describe('what goes on', () => {
   });
 
   test('is one thing though the transport says each time how often', () => {
-    expect(told([[0, closed()] as const, [1000, closed(' (4 times)')] as const, [2000, closed(' (5 times)')] as const], 40_000)).toEqual([
+    expect(told([[0, closed()] as const, [1000, closed(4)] as const, [2000, closed(5)] as const], 40_000)).toEqual([
       '0 refused by b: it closes',
       '30000 refused 9 times in 30 s: by b: it closes',
     ]);
@@ -169,9 +175,9 @@ describe('who leads', () => {
 
 test.each<[NodeEvent, string]>([
   [{ event: 'leading', group: 'kv', role: 'leader', ballot: '2.b', from: 9 }, 'leads (ballot 2.b)'],
-  [{ event: 'stepped down', ballot: '1.b', reason: 'preempted by 12.c' }, 'leads no longer: c took over'],
-  [{ event: 'stepped down', ballot: '1.b', reason: 'preempted by 2:3.c' }, 'leads no longer: c took over'],
-  [{ event: 'stepped down', ballot: '1.b', reason: 'it leaves' }, 'leads no longer: it leaves'],
+  [{ event: 'stepped down', ballot: '1.b', reason: 'preempted by 12.c' }, 'stepped down: c took over'],
+  [{ event: 'stepped down', ballot: '1.b', reason: 'preempted by 2:3.c' }, 'stepped down: c took over'],
+  [{ event: 'stepped down', ballot: '1.b', reason: 'it leaves' }, 'stepped down: it leaves'],
   [{ event: 'disks full', nodes: ['a'], reason: 'the disk of a is full' }, 'warns: the disk of a is full'],
   [{ event: 'waiting', reason: 'waits for a server' }, 'waits for a server'],
   [{ event: 'transport', status: 'slow', at: 'broker:4222', reason: 'it is slow' }, 'waits for broker:4222: it is slow'],
@@ -215,7 +221,7 @@ test('whoever changes members is told what to do if the node that was asked answ
     ({ status, options: { host: '127.0.0.1', port: 7001 }, call: () => Promise.reject(new Error(message)) }) as unknown as Redis;
   const change = (redis: Redis): Promise<void> => changeMembers(redis, 'replace', ['b']);
   await expect(change(asked('end', 'Connection is closed.'))).rejects.toThrow(
-    /127.0.0.1:7001 answers no longer; .* ask another node for the same/,
+    /127.0.0.1:7001 stopped responding\. .* send the same command to another node/,
   );
   await expect(change(asked('ready', 'ERR no node would be left'))).rejects.toThrow('ERR no node would be left');
 });

@@ -82,5 +82,7 @@ test('INFO tells that no node leads, and SYNOD that the members stay', async () 
   expect(info).toContain('synod_role:equal\r\nsynod_leader:\r\n');
   expect(info).toContain('synod_protocol:epaxos\r\n');
   expect(await clients[1]!.call('SYNOD', 'UPGRADE')).toBe('format 2');
-  await expect(clients[1]!.call('SYNOD', 'REPLACE', 'c')).rejects.toThrow('of a store with "protocol": "multi-paxos" members can change');
+  await expect(clients[1]!.call('SYNOD', 'REPLACE', 'c')).rejects.toThrow(
+    'members can change only in a store with "protocol": "multi-paxos"',
+  );
 });

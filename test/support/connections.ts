@@ -148,7 +148,7 @@ export const testConnections = ({ started, probe, helloOfB }: Wire): void => {
     const a = await started('a', { listen: peers.a, peers, maxConnections: 1 });
     await dial(peers.a);
     await closed(await dial(peers.a));
-    await refused(a, /beyond the 1 of maxConnections/);
+    await refused(a, /above the limit of 1 \(maxConnections\)/);
   });
 
   test('a port in use is an error that says so, and whoever has it goes on', async () => {

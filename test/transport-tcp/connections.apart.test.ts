@@ -53,7 +53,7 @@ test('a frame that is too long for the node that gets it is dropped and told, an
   await connected(b, 'a');
   for (const frame of [bytes('before'), new Uint8Array(300_000), bytes('after')]) b.transport.send('a', frame);
   await heard(a, 'after');
-  await refused(a, /^from 127\.0\.0\.1: a frame of more than 1024 bytes; give all nodes the same maxFrameBytes$/);
+  await refused(a, /^from 127\.0\.0\.1: a frame of more than 1024 bytes; configure all nodes with the same maxFrameBytes$/);
   await b.transport.stop();
   expect((await lastValueFrom(b.status$.pipe(toArray()))).filter(({ status }) => status === 'disconnected')).toEqual([]);
 });
@@ -79,7 +79,7 @@ test('a peer whose host name nobody knows is told with the reason, and holds up 
   expect(reason).toBe(
     'the host name "kv..b" of kv..b:7101 is unknown to the name server and the hosts file; correct it, or start the machine that has it',
   );
-  expect(a.log).toEqual([`transport-tcp: no way to b: ${reason}`]);
+  expect(a.log).toEqual([`transport-tcp: cannot connect to b: ${reason}`]);
 });
 
 test('a peer that nobody finds is told of, with the address', async () => {

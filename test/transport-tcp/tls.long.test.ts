@@ -54,12 +54,12 @@ test('whoever has a certificate of another authority, or none, is not let in, an
   const a = await alone('a', { tls: await signed(ours, 'a') });
   const peers = { a: placeOf(a) };
   const stranger = await started('shop', { peers, tls: await signed(theirs, 'shop', ours) }, ['a']);
-  await refused(a, /^from 127\.0\.0\.1: no certificate that this node believes: (CERT_SIGNATURE_FAILURE|UNABLE|SELF_SIGNED)/);
+  await refused(a, /^from 127\.0\.0\.1: no trusted certificate: (CERT_SIGNATURE_FAILURE|UNABLE|SELF_SIGNED)/);
   expect(await told(stranger, 'disconnected')).toMatchObject({
-    reason: expect.stringMatching(/ends them without a word; if it is a node, its log/),
+    reason: expect.stringMatching(/closes them before the handshake; if it is a node, check its log/),
   });
   await started('till', { peers }, ['a']);
-  await refused(a, /^from 127\.0\.0\.1: it does not use TLS, and this node does: all nodes and clients have it, or none$/);
+  await refused(a, /^from 127\.0\.0\.1: it does not use TLS, but this node does: all nodes and clients have it, or none$/);
   const nameless = connectSecurely({ port: Number(peers.a.split(':')[1]), host: '127.0.0.1', rejectUnauthorized: false });
   await closed(nameless.on('error', () => {}));
   await refused(a, /believes: UNABLE_TO_GET_ISSUER_CERT/);
@@ -72,7 +72,7 @@ test('a node of another authority, or without TLS, learns nothing of who connect
   const plain = await alone('b');
   const tls = await signed(ours, 'shop');
   const shop = await started('shop', { peers: { a: placeOf(impostor), b: placeOf(plain) }, tls }, ['a', 'b']);
-  for (const [node, reason] of Object.entries({ a: /^no trust between/, b: /does not use TLS, and this node does: .* or none$/ }))
+  for (const [node, reason] of Object.entries({ a: /^no trust between/, b: /does not use TLS, but this node does: .* or none$/ }))
     expect(await told(shop, 'disconnected', (event) => event.node === node)).toMatchObject({ reason: expect.stringMatching(reason) });
   await expect(shop.transport.whoIs(placeOf(impostor))).rejects.toMatchObject({
     code: 'NOBODY_ANSWERS',
@@ -86,8 +86,8 @@ test('a certificate lets nobody speak for another, wherever he connects', async 
   const a = await started('a', { listen: peers.a, peers, tls: await signed(ours, 'a') });
   // b has the certificate of c, and is dialled, too.
   await started('b', { listen: peers.b, peers, tls: await signed(ours, 'c') });
-  await refused(a, /^from 127\.0\.0\.1: it says that it is b, and its certificate \(CN=c\) does not/);
-  await refused(a, /^at b: it says that it is b, and its certificate \(CN=c\) does not/);
+  await refused(a, /^from 127\.0\.0\.1: it claims to be b, but its certificate \(CN=c\) does not/);
+  await refused(a, /^at b: it claims to be b, but its certificate \(CN=c\) does not/);
   expect(await told(a, 'disconnected', ({ node }) => node === 'b')).toMatchObject({
     reason: expect.stringContaining('its certificate (CN=c)'),
   });
@@ -102,7 +102,7 @@ test('a frame in the name of another node ends the connection of who sends it, a
   shop.transport.send('a', frameFrom('shop'));
   expect(await texts(a)).toEqual([textOf(frameFrom('shop'))]);
   shop.transport.send('a', frameFrom('b'));
-  await refused(a, /^from 127\.0\.0\.1: node shop sends in the name of "b"/);
+  await refused(a, /^from 127\.0\.0\.1: node shop sent a frame that claims to be from "b"/);
   await a.transport.stop();
   expect(await lastValueFrom(a.frames$.pipe(toArray()))).toHaveLength(1);
 });
@@ -116,7 +116,7 @@ test('the id may be one of the names of a certificate, and its case counts', asy
   const shop = await started('shop', { peers: { a: placeOf(a) }, tls: await issue('shop', 'two.example.org') }, ['a']);
   await connected(shop, 'a');
   await started('Shop', { peers: { a: placeOf(a) }, tls: await issue('shop', 'shop') }, ['a']);
-  await refused(a, /it says that it is Shop, and its certificate \(CN=shop\) does not/);
+  await refused(a, /it claims to be Shop, but its certificate \(CN=shop\) does not/);
 });
 
 test('certificates are renewed without a restart: each connection has those of its time', async () => {
@@ -128,13 +128,13 @@ test('certificates are renewed without a restart: each connection has those of i
   tls = { ...tls, cert: 'half of a file' };
   const till = await started('till', { peers: { a: placeOf(a) }, tls: await signed(ours, 'till') }, ['a']);
   await connected(till, 'a');
-  expect(a.log).toEqual([expect.stringMatching(/goes on with the certificates that it has: tls\.key and tls\.cert are no key/)]);
-  expect(a.transport.certificates?.()[0]).toMatchObject({ notReplaced: expect.stringContaining('tls.key and tls.cert are no key') });
+  expect(a.log).toEqual([expect.stringMatching(/keeps using its current certificates: tls\.key and tls\.cert are not a PEM key/)]);
+  expect(a.transport.certificates?.()[0]).toMatchObject({ notReplaced: expect.stringContaining('tls.key and tls.cert are not a PEM key') });
   const own = tls.key;
   tls = await signed(ours, 'a');
   expect(a.transport.certificates?.()[0]).not.toHaveProperty('notReplaced');
   tls = { ...tls, key: own };
-  expect(a.transport.certificates?.()[0]).toMatchObject({ notReplaced: expect.stringContaining('do not belong together') });
+  expect(a.transport.certificates?.()[0]).toMatchObject({ notReplaced: expect.stringContaining('do not match') });
   tls = await signed(theirs, 'a');
   const others = await started('other', { peers: { a: placeOf(a) }, tls: await signed(theirs, 'other') }, ['a']);
   await connected(others, 'a');
@@ -174,20 +174,20 @@ test('a connection that says something else under TLS is refused like any other'
 test('who goes before he has shown a certificate is told by his address, and a node without TLS asks whether the other has it', async () => {
   const a = await alone('a', { tls: await signed(ours, 'a'), heartbeat: 20 });
   (await dial(placeOf(a))).end();
-  await refused(a, /^from 127\.0\.0\.1: it ended the connection before it was let in$/);
+  await refused(a, /^from 127\.0\.0\.1: it closed the connection during the TLS handshake$/);
   const plain = await alone('b');
   await expect(plain.transport.whoIs(placeOf(a))).rejects.toMatchObject({
     code: 'NOBODY_ANSWERS',
-    message: expect.stringMatching(/Perhaps it uses TLS, and this node does not: all nodes and clients have it, or none/),
+    message: expect.stringMatching(/It may use TLS, which this node does not: all nodes and clients have it, or none/),
   });
 });
 
 test.each<[string, (tls: TcpTls) => unknown, RegExp]>([
   ['nothing', () => null, /tls\.key is missing/],
-  ['no authority', ({ key, cert }) => ({ key, cert }), /tls\.ca is missing; give the PEM text/],
+  ['no authority', ({ key, cert }) => ({ key, cert }), /tls\.ca is missing; pass the PEM text/],
   ['an empty authority', (tls) => ({ ...tls, ca: '' }), /tls\.ca is missing/],
-  ['an authority that is none', (tls) => ({ ...tls, ca: 'ca.pem' }), /tls\.ca is no certificate in PEM/],
-  ['a key that is none', (tls) => ({ ...tls, key: 'a.key' }), /tls\.key and tls\.cert are no key and its certificate in PEM/],
+  ['an authority that is none', (tls) => ({ ...tls, ca: 'ca.pem' }), /tls\.ca is not a PEM certificate/],
+  ['a key that is none', (tls) => ({ ...tls, key: 'a.key' }), /tls\.key and tls\.cert are not a PEM key and its certificate/],
 ])('with %s a node is not made, rather than go without encryption', async (_, change, message) => {
   const tls = change(await signed(ours, 'a')) as TcpTls;
   for (const given of [tls, () => tls])

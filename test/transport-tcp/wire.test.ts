@@ -55,7 +55,7 @@ test('a hello tells who it is to those of the same cluster and version alone', (
   expect(() => readHello(writeHello({ node: 'a', kind: 'node' }, 'another'), cluster)).toThrow('another cluster');
   expect(() => readHello(writeHello({ node: 'a b', kind: 'node' }, cluster), cluster)).toThrow('no valid node id');
   expect(() => readHello(Buffer.from('synod-tcp/1\na\nour shop'), cluster)).toThrow('does not speak synod-tcp/2');
-  expect(() => writeHello({ node: 'a', kind: 'node' }, 'x'.repeat(1_024))).toThrow('take a shorter one');
+  expect(() => writeHello({ node: 'a', kind: 'node' }, 'x'.repeat(1_024))).toThrow('use a shorter one');
 });
 
 test('what later versions say of their kind behind it does not matter', () => {

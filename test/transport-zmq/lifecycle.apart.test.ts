@@ -39,7 +39,7 @@ test('a path where a node listens, or where a file is, is not taken over', async
   const file = join(at, 'precious');
   await writeFile(file, 'data');
   const over = probe('a', { bind: `ipc://${file}`, peers }, ['a', 'b']);
-  await expect(over.transport.start()).rejects.toMatchObject({ message: expect.stringContaining('no socket') });
+  await expect(over.transport.start()).rejects.toMatchObject({ message: expect.stringContaining('not a socket') });
 });
 
 test('a stale socket file of a process that was killed does not keep a node from starting', async () => {

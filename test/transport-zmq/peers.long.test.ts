@@ -33,7 +33,7 @@ test('a peer that takes connections and says nothing is told of as that, and not
   onTestFinished(() => void silent.close());
   const a = await started('a', { bind: peers.a, peers });
   expect(await told(a, 'disconnected', ({ node }) => node === 'b')).toMatchObject({
-    reason: expect.stringContaining(`takes connections at ${peers.b}, and says nothing; if it is a node, its process is suspended`),
+    reason: expect.stringContaining(`${peers.b} accepts connections, but sends nothing; if it is a node, its process is suspended`),
   });
   expect(a.log).toHaveLength(1);
 });

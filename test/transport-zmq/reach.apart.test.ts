@@ -107,10 +107,10 @@ test('who asks where nobody answers is told why', async () => {
     why(mail),
     why(reachedAt(foreign)),
   ]);
-  expect(nobody).toBe(`NOBODY_ANSWERS: cannot find out who is at ${free}: nobody answers at ${free}`);
+  expect(nobody).toBe(`NOBODY_ANSWERS: cannot identify the node at ${free}: nobody answers at ${free}`);
   expect(noHost).toMatch(/^NOBODY_ANSWERS: .*the host name "no-such-host.invalid"/);
   expect(noNode).toContain(`${mail} closes the connection: is it another kind of endpoint`);
-  expect(silent).toMatch(/does not say who he is: is it a node of this cluster, .* can it reach this node at tcp:/);
+  expect(silent).toMatch(/the handshake got no reply\. Check that it is a node of this cluster .* it can reach this node at tcp:/);
 });
 
 test('a question that is under way when the transport stops ends', async () => {

@@ -82,7 +82,7 @@ test('a peer whose host name nobody knows is told with the reason, and holds up 
   expect(reason).toBe(
     'the host name "kv..b" of tcp://kv..b:7101 is unknown to the name server and the hosts file; correct it, or start the machine that has it',
   );
-  expect(a.log.map(({ message }) => message)).toEqual([`transport-zmq: no way to b: ${reason}`]);
+  expect(a.log.map(({ message }) => message)).toEqual([`transport-zmq: cannot connect to b: ${reason}`]);
 });
 
 test('a peer is reached by its host name', async () => {

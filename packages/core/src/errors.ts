@@ -1,4 +1,5 @@
 import { knowCopies } from './package-copies.js';
+import type { ErrorDiagnosis } from './text/diagnosis.js';
 
 /** Base class of every error that Synod throws deliberately. `code` is stable across versions; the message is human-readable. */
 export class SynodError extends Error {
@@ -7,13 +8,16 @@ export class SynodError extends Error {
   }
 
   override readonly name: string = 'SynodError';
+  /** Typed details, if this kind of error has any. */
+  declare readonly diagnosis?: ErrorDiagnosis;
 
   constructor(
     readonly code: string,
     message: string,
-    options?: { cause?: unknown },
+    options?: { cause?: unknown; diagnosis?: ErrorDiagnosis | undefined },
   ) {
     super(message, options);
+    if (options?.diagnosis !== undefined) this.diagnosis = options.diagnosis;
   }
 }
 

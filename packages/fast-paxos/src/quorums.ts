@@ -1,5 +1,5 @@
 import type { QuorumSystem, Quorums } from '@synod/core';
-import { atLeast, onlyMembers, quorumsOf, refuse, wholeNumber } from '@synod/core/consensus';
+import { atLeast, describeGap, onlyMembers, quorumsOf, refuse, wholeNumber } from '@synod/core/consensus';
 import { describeTriple, findUnsafeTriple, minFatalLosses } from './quorum-intersection.js';
 
 /**
@@ -71,10 +71,12 @@ export const fastCounts =
     const phase1 = wholeNumber('fastCounts: phase1', given.phase1 ?? moreThanHalf(length), length);
     const phase2 = wholeNumber('fastCounts: phase2', given.phase2 ?? moreThanHalf(length), length);
     const fast = wholeNumber('fastCounts: fast', given.fast, length);
+    const gap = { phase1: members.slice(0, phase1), phase2: members.slice(-phase2) };
     if (phase1 + phase2 <= length)
-      refuse(
-        `fastCounts: the phase-1 quorum ${members.slice(0, phase1).join(', ')} does not meet the phase-2 quorum ${members.slice(-phase2).join(', ')}; phase1 ${phase1} and phase2 ${phase2} must together be more than the ${length} acceptors`,
-      );
+      refuse(`fastCounts: ${describeGap(gap)}; phase1 ${phase1} and phase2 ${phase2} must together be more than the ${length} acceptors`, {
+        code: 'QUORUMS_DISJOINT',
+        ...gap,
+      });
     if (phase1 + 2 * fast <= 2 * length) {
       const missed = length - fast;
       // Build a counterexample: two fast quorums that each omit a different part of the phase-1 quorum, as large as possible.
@@ -83,6 +85,7 @@ export const fastCounts =
       const triple = { phase1: members.slice(0, phase1), fast: [one, other] } as const;
       refuse(
         `fastCounts: ${describeTriple(triple)}; phase1 ${phase1} and twice fast, ${2 * fast}, must together be more than ${2 * length}, twice the acceptors`,
+        { code: 'FAST_QUORUMS_DISJOINT', ...triple },
       );
     }
     return system(
@@ -106,9 +109,9 @@ export const fastSets =
   ({ phase1, phase2, fast }: FastSets): FastQuorums =>
   (members) => {
     for (const [phase, quorums] of Object.entries({ phase1, phase2, fast })) {
-      if (quorums.length === 0) refuse(`fastSets: ${phase} is empty; give one quorum at least`);
+      if (quorums.length === 0) refuse(`fastSets: ${phase} is empty; list at least one quorum`);
       for (const [i, quorum] of quorums.entries()) {
-        if (quorum.length === 0) refuse(`fastSets: ${phase}[${i}] is empty; nobody is no quorum`);
+        if (quorum.length === 0) refuse(`fastSets: ${phase}[${i}] is empty; a quorum needs at least one acceptor`);
         onlyMembers(`fastSets: ${phase}[${i}]`, quorum, members);
       }
     }
@@ -116,13 +119,15 @@ export const fastSets =
       for (const two of phase2)
         if (!one.some((node) => two.includes(node)))
           refuse(
-            `fastSets: the phase-1 quorum ${one.join(', ')} does not meet the phase-2 quorum ${two.join(', ')}; every one of the first must have an acceptor in common with every one of the second`,
+            `fastSets: ${describeGap({ phase1: one, phase2: two })}; every phase-1 quorum must have an acceptor in common with every phase-2 quorum`,
+            { code: 'QUORUMS_DISJOINT', phase1: one, phase2: two },
           );
       for (const [i, two] of fast.entries())
         for (const three of fast.slice(i))
           if (!one.some((node) => two.includes(node) && three.includes(node)))
             refuse(
               `fastSets: ${describeTriple({ phase1: one, fast: [two, three] })}; every phase-1 quorum must have an acceptor in common with any two fast quorums at once`,
+              { code: 'FAST_QUORUMS_DISJOINT', phase1: one, fast: [two, three] },
             );
     }
     const holdsOne = (quorums: FastSets['fast']) => (nodes: ReadonlySet<string>) =>
@@ -152,7 +157,7 @@ export const fastQuorumsOf = (acceptors: readonly string[], rule: Quorums = fast
   const made = quorumsOf(acceptors, rule);
   if (!isFastSystem(made))
     return refuse(
-      `${made.fingerprint} has no fast quorums, and Fast Paxos needs them; give quorums(...) fastMajority, twoThirds, fastCounts(...) or fastSets(...)`,
+      `${made.fingerprint} has no fast quorums, which Fast Paxos needs; pass fastMajority, twoThirds, fastCounts(...) or fastSets(...) to quorums(...)`,
     );
   // An empty set of acceptors is reported elsewhere.
   if (acceptors.length === 0) return made;
@@ -162,10 +167,10 @@ export const fastQuorumsOf = (acceptors: readonly string[], rule: Quorums = fast
     ['phase-2', made.isPhase2(all)],
     ['fast', made.isFast(all)],
   ] as const)
-    if (!enough) refuse(`${made.fingerprint}: all acceptors together are no ${what} quorum, so nothing could ever be chosen`);
+    if (!enough) refuse(`${made.fingerprint}: all acceptors together are not a ${what} quorum, so nothing could ever be chosen`);
   const triple = findUnsafeTriple(made);
   if (triple !== undefined)
-    refuse(`${made.fingerprint}: ${describeTriple(triple)}; who asks the first cannot tell which of two values the others chose`);
+    refuse(`${made.fingerprint}: ${describeTriple(triple)}; a leader that asks the first cannot determine which of two values was chosen`);
   return system(made.members, made, made.fingerprint);
 };
 

@@ -1,4 +1,4 @@
-# Alert rules for Prometheus: what the operators of Synod must hear of. In prometheus.yml:
+# Alert rules for Prometheus. In prometheus.yml:
 #
 #   rule_files: [alerts.yaml]
 #
@@ -14,8 +14,8 @@ groups:
         annotations:
           summary: Nothing can be decided in group {{ $labels.group }}
           description: >-
-            No node that answers can serve callers of group {{ $labels.group }}: fewer than a majority are up and hear each other. "synod why"
-            says what is in the way. Start the nodes that are down; if their data are lost for good, see docs/backup.md.
+            No responding node can serve group {{ $labels.group }}: fewer than a majority are up and connected. Run "synod why" for the
+            cause. Start the nodes that are down; if their data is permanently lost, see docs/backup.md.
 
       - alert: SynodNodeCutOff
         expr: synod_group_blocked == 1 unless on (namespace, job, group) min by (namespace, job, group) (synod_group_blocked) == 1
@@ -23,8 +23,9 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} cannot serve group {{ $labels.group }}, and others can"
-          description: The others do not hear this node, or it does not hear them. "synod why" says whom it misses, and what to do.
+          summary: "{{ $labels.instance }} cannot serve group {{ $labels.group }}, although other nodes can"
+          description: >-
+            This node and the other nodes cannot reach each other. Run "synod why" for the missing connections and the remedy.
 
       - alert: SynodNodeDown
         expr: up == 0 and on (job, instance) max_over_time(synod_node_running[1d]) == 1
@@ -32,8 +33,10 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} does not answer"
-          description: The group goes on while a majority is there. The next node that is lost may be one too many. "synod why" says how to bring this one back, or replace it.
+          summary: "{{ $labels.instance }} does not respond"
+          description: >-
+            The group stays available while a majority is up, but one more failure may stop it. Run "synod why" to see how to restart or
+            replace this node.
 
       - alert: SynodNodeNotRunning
         expr: synod_node_running == 0
@@ -41,8 +44,9 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} has not come to run"
-          description: Its process is there, and it still recovers its data, waits for something, or has failed. Its log says which.
+          summary: "{{ $labels.instance }} is not running"
+          description: >-
+            Its process is up, but it is still recovering its data, is waiting for something, or has failed. Check its log.
 
       - alert: SynodNodeWithoutVote
         expr: synod_group_has_vote == 0
@@ -52,8 +56,8 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has no vote in group {{ $labels.group }}"
           description: >-
-            Its data were lost or replaced, so the others do not count it: one node less may fail. If they cannot come back, take it in with
-            those of now: "synod members replace", and its name.
+            Its data was lost or replaced, so the cluster tolerates one failure less. If the data cannot be restored, admit the node with
+            its current data: "synod members replace NODE".
 
       - alert: SynodLearnerBehind
         expr: max by (namespace, job, group, node) (synod_learner_lag_entries) > 10000
@@ -62,7 +66,8 @@ groups:
           severity: warning
         annotations:
           summary: Node {{ $labels.node }} is {{ $value }} entries behind in group {{ $labels.group }}
-          description: It is down, or slower than the group for long. What is read there waits until it has caught up.
+          description: >-
+            The node is down, or has been slower than the group for a long time. Its reads wait until it has caught up.
 
       - alert: SynodLogGrows
         expr: max by (namespace, job, group) (synod_group_unforgettable_log_bytes) > 1e9
@@ -72,8 +77,8 @@ groups:
         annotations:
           summary: "{{ $value | humanize1024 }}B of the log of group {{ $labels.group }} cannot be truncated"
           description: >-
-            A node that is away or slow has not executed it, and too few others hold it in a snapshot. Bring that node back, or remove it
-            from the members, before disks fill.
+            An unreachable or slow node has not executed it, and too few other nodes have it in a snapshot. Bring that node back, or remove
+            it from the members, before the disks fill up.
 
       - alert: SynodSlowDisk
         expr: >-
@@ -83,7 +88,8 @@ groups:
           severity: warning
         annotations:
           summary: One sync in a hundred takes {{ $value | humanizeDuration }} on {{ $labels.instance }}
-          description: Every command waits for the disks of a majority. Other programs may use that disk, or it is about to fail.
+          description: >-
+            Every command waits for the disks of a majority. Check whether other programs use that disk, or whether it is failing.
 
       - alert: SynodDiskNearlyFull
         expr: synod_disk_free_bytes < 1e9
@@ -92,7 +98,9 @@ groups:
           severity: warning
         annotations:
           summary: The disk of {{ $labels.instance }} has {{ $value | humanize1024 }}B left
-          description: Make room there, and delete nothing in the directory of the node. Once the disks of too many nodes are nearly full, new commands are refused, and reads go on.
+          description: >-
+            Free some space, but do not delete files in the data directory. Once too many disks are nearly full, new commands are refused;
+            reads still work.
 
       - alert: SynodCertificateRunsOut
         expr: synod_certificate_warning == 1
@@ -100,9 +108,10 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The certificate {{ $labels.certificate }} of {{ $labels.instance }} runs out within days, has run out, or cannot be replaced
+          summary: The certificate {{ $labels.certificate }} of {{ $labels.instance }} expires within days, has expired, or cannot be replaced
           description: >-
-            Without a new one no connection comes about with it any more, and each that breaks stays broken. "synod why" says when that is, and what is wrong with a new one.
+            Once it has expired, new connections fail, and broken ones are not re-established. Run "synod why" for the expiry time, or for
+            the problem with its replacement.
 
       - alert: SynodClockOff
         expr: abs(synod_clock_timestamp_seconds - timestamp(synod_clock_timestamp_seconds)) > 5
@@ -112,8 +121,8 @@ groups:
         annotations:
           summary: The clock of {{ $labels.instance }} and that of Prometheus are {{ $value | humanizeDuration }} apart
           description: >-
-            If this fires for all nodes, the clock of Prometheus is wrong. Nothing is lost by a wrong clock, but what expires may do so at a wrong
-            time once those of a majority are wrong. Set the clock, and have all kept right (NTP).
+            If this fires for all nodes, the clock of Prometheus is wrong. A wrong clock loses no data, but keys and deadlines may expire at
+            the wrong time if a majority of the clocks is wrong. Correct the clock, and keep all clocks synchronized (NTP).
 
       - alert: SynodRestlessElections
         expr: max by (namespace, job, group) (increase(synod_leader_changes_total[15m])) > 4
@@ -122,7 +131,7 @@ groups:
         annotations:
           summary: The leader of group {{ $labels.group }} changed {{ $value | humanize }} times in 15 minutes
           description: >-
-            Nodes lose each other, or are held up for seconds: look at synod_event_loop_lag_seconds, synod_sync_duration_seconds and
+            Nodes lose their connections, or stall for seconds: check synod_event_loop_lag_seconds, synod_sync_duration_seconds and
             synod_peer_connected.
 
       - alert: SynodMembersChangingForLong
@@ -131,8 +140,9 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: A change of the members of group {{ $labels.group }} is not done
-          description: Until it is, the group may need the old nodes as well as the new ones. "synod why" says what it waits for.
+          summary: A membership change in group {{ $labels.group }} has not completed
+          description: >-
+            Until it completes, the group may need both the old and the new nodes. Run "synod why" to see what it is waiting for.
 
       - alert: SynodCommandsNotDone
         expr: >-
@@ -142,10 +152,10 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value | humanizePercentage }} of the commands of group {{ $labels.group }} are not done"
+          summary: "{{ $value | humanizePercentage }} of the commands of group {{ $labels.group }} did not succeed"
           description: >-
-            They were refused, or nobody knows whether they happened. Too few nodes may answer, too many callers wait, or disks are nearly
-            full: "synod why" says which.
+            They were refused, or their outcome is unknown. Too few nodes may be responding, too many calls may be queued, or disks may be
+            nearly full: run "synod why" for the cause.
 
       - alert: SynodNodeHeldUp
         expr: >-
@@ -154,5 +164,6 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} is held up for {{ $value | humanizeDuration }} at a time"
-          description: The process has too little of a processor, or does too much in one go. The others may take it for dead.
+          summary: "{{ $labels.instance }} stalls for {{ $value | humanizeDuration }} at a time"
+          description: >-
+            The process lacks CPU, or blocks the event loop for too long. The other nodes may consider it dead.

@@ -1,5 +1,5 @@
 import type { NodeEvent } from '@synod/core';
-import { oneLine } from '@synod/core/text';
+import { legacyText, oneLine } from '@synod/core/text';
 import { spanText, withCommands } from './command/format.js';
 
 /**
@@ -18,22 +18,23 @@ const textOfEvent = (event: NodeEvent, self?: string): string => {
     case 'following':
       return `follows ${event.leader} (ballot ${event.ballot})`;
     case 'stepped down':
-      return `leads no longer: ${whyNoLonger(String(event.reason))}`;
+      return `stepped down: ${stepDownReason(event)}`;
     case 'members changed':
-      if (event.leaves === true) return `leaves, and must stay on until that is done; the members will be ${textOf(event.members)}`;
-      return `${isStranger(event.members, self) ? 'is no member; the members are' : 'has these members now:'} ${textOf(event.members)}${event.settled && textOf(event.left) !== '' ? `; ${textOf(event.left)} may be turned off` : ''}`;
+      if (event.leaves === true)
+        return `is being removed, and must keep running until that completes; the members will be ${textOf(event.members)}`;
+      return `${isStranger(event.members, self) ? 'is not a member; the members are' : 'now has these members:'} ${textOf(event.members)}${event.settled && textOf(event.left) !== '' ? `; ${textOf(event.left)} can be shut down` : ''}`;
     case 'change waits':
-      return `waits with the change of members: ${event.reason}`;
+      return `is waiting to change the members: ${event.reason}`;
     case 'generation refused':
       return `may not vote: ${withCommands(String(event.reason))}`;
     case 'served through another':
       return `serves through ${event.node}: ${event.reason}`;
     case 'leader answers':
-      return `is answered by leader ${event.leader} again`;
+      return `gets responses from leader ${event.leader} again`;
     case 'unavailable':
-      return `has served nobody for ${event.seconds} s: ${event.reason}`;
+      return `has been unavailable for ${event.seconds} s: ${event.reason}`;
     case 'available':
-      return `serves now, after ${event.seconds} s in which it could not`;
+      return `is available again after ${event.seconds} s`;
     case 'clock off':
       return clockText(event);
     case 'disks full':
@@ -41,23 +42,23 @@ const textOfEvent = (event: NodeEvent, self?: string): string => {
     case 'log time behind':
       return `warns: ${withCommands(String(event.reason))}`;
     case 'clock right again':
-      return `finds the clock of ${event.node} right again`;
+      return `reports that the clock of ${event.node} is in sync again`;
     case 'certificate right again':
       return `has a new certificate ${event.certificate}`;
     case 'disks have room':
-      return 'takes new commands again: the disks have room';
+      return 'accepts new commands again: the disks have free space';
     case 'clocks believed':
-      return `was told that the clocks are right: log time went forward by ${spanText(Number(event.by))}`;
+      return `resynchronized log time with the clocks: it advanced by ${spanText(Number(event.by))}`;
     case 'log time right again':
-      return 'finds log time right again';
+      return 'reports that log time is in sync again';
     case 'session evicted':
-      return 'lost its session to others that were busier; its next command opens another';
+      return 'had its session evicted by busier clients; its next command opens a new one';
     case 'failed':
       return `failed: ${event.reason}`;
     case 'snapshot transfer':
-      return `is far behind, and fetches a snapshot from ${event.from}`;
+      return `is far behind, and is fetching a snapshot from ${event.from}`;
     case 'snapshot installed':
-      return `took over the snapshot of ${event.from}`;
+      return `installed a snapshot from ${event.from}`;
     case 'waiting':
     case 'certificates refused':
     case 'certificate runs out':
@@ -71,12 +72,12 @@ const textOfEvent = (event: NodeEvent, self?: string): string => {
 
 const clockText = ({ node, by, reason }: NodeEvent): string =>
   typeof by === 'number'
-    ? `warns: the clock of ${node} is ${spanText(Math.abs(by))} ${by > 0 ? 'ahead of' : 'behind'} those of the others; set it`
+    ? `warns: the clock of ${node} is ${spanText(Math.abs(by))} ${by > 0 ? 'ahead of' : 'behind'} the other clocks; correct it`
     : `warns: ${reason}`;
 
-const whyNoLonger = (reason: string): string => {
-  const [, other] = /^preempted by (?:\d+:)?\d+\.(.+)$/.exec(reason) ?? [];
-  return other === undefined ? reason : `${other} took over`;
+const stepDownReason = ({ reason, preemptedBy }: NodeEvent): string => {
+  const other = preemptedBy ?? legacyText.preemptedBy(String(reason));
+  return other === undefined ? String(reason) : `${other} took over`;
 };
 
 const isStranger = (members: unknown, self: string | undefined): boolean =>
@@ -87,7 +88,7 @@ const textOf = (nodes: unknown): string => (nodes as readonly string[]).join(', 
 const transportText = (event: NodeEvent): string => {
   switch (event.status) {
     case 'listening':
-      return `listens to the others at ${event.at}`;
+      return `listens for peers at ${event.at}`;
     case 'unreachable':
       return `cannot reach ${event.at}: ${event.reason}`;
     case 'connected':

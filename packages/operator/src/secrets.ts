@@ -11,7 +11,7 @@ export type Environment = Readonly<Record<string, string | undefined>>;
  */
 export const secretIn = (env: Environment, name: string, refuse: (message: string) => never): string | undefined => {
   const [said, path] = [env[name], env[`${name}_FILE`]?.trim()];
-  if (said) return path ? refuse(`${name}: found with ${name}_FILE; allowed is one or the other`) : said.trim();
+  if (said) return path ? refuse(`${name}: ${name}_FILE is also set; set only one of them`) : said.trim();
   if (!path) return undefined;
   try {
     return textOfFile(readFileSync(path)).trim();
@@ -20,7 +20,7 @@ export const secretIn = (env: Environment, name: string, refuse: (message: strin
     const isPath = /^(\.{0,2}|[A-Za-z]:)[\\/]/.test(path);
     const { code, message } = error as NodeJS.ErrnoException;
     return refuse(
-      `${name}_FILE: found ${isPath ? JSON.stringify(path) : 'a name'}, which cannot be read: ${isPath ? message : code}; allowed is the path of a file that has the secret`,
+      `${name}_FILE: found ${isPath ? JSON.stringify(path) : 'a name'}, which cannot be read: ${isPath ? message : code}; expected the path of a file that contains the secret`,
     );
   }
 };

@@ -130,11 +130,11 @@ const explain = (issue: z.core.$ZodIssue, input: unknown): string => {
       const alike = meantBy(key, issue.message);
       return alike === undefined ? (settingMeantBy(key) ?? []) : pathText([...issue.path, alike]);
     });
-    return `${keys}: found, but there is no such key; ${meant.length === 0 ? '' : `${meant.join(', ')} is meant? `}allowed is ${issue.message}`;
+    return `${keys}: unknown key; ${meant.length === 0 ? '' : `did you mean ${meant.join(', ')}? `}expected ${issue.message}`;
   }
   const found = issue.path.reduce<unknown>((value, key) => (value as Record<PropertyKey, unknown> | undefined)?.[key], input);
   const told = /^(redis|tls)\b|\.(redis|operator)$/.test(place) ? describeSensitiveValue(found, place) : describeValue(found);
-  return `${place === '' ? 'the file' : place}: found ${told}; allowed is ${issue.message}`;
+  return `${place === '' ? 'the file' : place}: found ${told}; expected ${issue.message}`;
 };
 
 /** Returns the allowed key that equals `key` except for case, "-" and "_". */
@@ -156,15 +156,14 @@ const conflicts = (config: Raw): string[] => {
   const seen = new Map<string, string>();
   const once = (kind: string, value: string, place: string): void => {
     const other = seen.get(`${kind} ${value}`);
-    if (other !== undefined)
-      problems.push(`${place}: found ${JSON.stringify(value)}, which stands at ${other} too; allowed is one that nobody else has`);
+    if (other !== undefined) problems.push(`${place}: found ${JSON.stringify(value)}, which ${other} also has; expected a unique value`);
     seen.set(`${kind} ${value}`, place);
   };
   for (const [i, { id, address, redis, announce, client, operator, roles }] of nodes.entries()) {
     once('id', id, `nodes[${i}].id`);
     if (nodes.length > 1 && address !== undefined && WILDCARD_ENDPOINT.test(address))
       problems.push(
-        `nodes[${i}].address: found ${JSON.stringify(address)}, which the other nodes cannot connect to; allowed is an address and a port that they can`,
+        `nodes[${i}].address: found ${JSON.stringify(address)}, which the other nodes cannot connect to; expected a reachable address and port`,
       );
     if (address !== undefined) once('place', address.replace('tcp://', ''), `nodes[${i}].address`);
     if (client !== undefined) once('place', client.replace('tcp://', ''), `nodes[${i}].client`);
@@ -174,28 +173,28 @@ const conflicts = (config: Raw): string[] => {
     if (redis === undefined) continue;
     if (redis.port !== 0) once('place', `${redis.host}:${redis.port}`, `nodes[${i}].redis`);
     if (roles !== undefined && !roles.includes('proposer'))
-      problems.push(`nodes[${i}].redis: found, but roles has no "proposer"; allowed is "redis" at nodes that propose`);
+      problems.push(`nodes[${i}].redis: found, but roles has no "proposer"; only a proposer can have "redis"`);
   }
   if (config.redis?.requirepass !== undefined && config.redis.users?.default !== undefined)
-    problems.push('redis.requirepass: found with redis.users.default, which is the same user; allowed is one or the other');
+    problems.push('redis.requirepass: found with redis.users.default, which is the same user; set only one of them');
   if (config.reads !== undefined && config.reads !== 'index' && config.protocol === 'fast-paxos')
     problems.push(
-      `reads: found "${config.reads}" with the protocol "fast-paxos"; allowed is "index", since others than the leader decide there`,
+      `reads: found "${config.reads}" with the protocol "fast-paxos"; expected "index", because in that protocol other nodes decide without the leader`,
     );
   if (config.protocol === 'epaxos') return [...problems, ...conflictsWithoutLeader(config)];
   const missing = REQUIRED_ROLES.filter((role) => !nodes.some(({ roles }) => roles === undefined || roles.includes(role)));
   if (missing.length > 0)
     problems.push(
-      `nodes: found none with the role ${missing.join(', none with ')}; allowed is one at least for each of ${REQUIRED_ROLES.join(', ')}`,
+      `nodes: found none with the role ${missing.join(', none with ')}; expected at least one for each of ${REQUIRED_ROLES.join(', ')}`,
     );
   return problems;
 };
 
 /** Returns the conflicts specific to a leaderless protocol, in which each node leads its own callers' commands. */
 const conflictsWithoutLeader = ({ reads, nodes }: Raw): readonly string[] => [
-  ...(reads === undefined ? [] : [`reads: found with the protocol "epaxos", which has no leader to read from; allowed is no "reads"`]),
+  ...(reads === undefined ? [] : [`reads: found with the protocol "epaxos", which has no leader to read from; remove "reads"`]),
   ...(nodes as readonly NodeConfig[]).flatMap(({ roles }, i) =>
-    roles === undefined ? [] : [`nodes[${i}].roles: found with the protocol "epaxos", whose nodes all play every role; allowed are none`],
+    roles === undefined ? [] : [`nodes[${i}].roles: found with the protocol "epaxos", whose nodes all play every role; remove "roles"`],
   ),
 ];
 

@@ -88,10 +88,10 @@ export const startStoreNode = async (
 ): Promise<StoreNode> => {
   const storage = storageIn(config.storage, dataDirectoryOf(config, self), logger);
   let starting = true;
-  const warn = (message: string): void => {
+  const warn = (message: string, details: { readonly code?: unknown } = {}): void => {
     const reason = message.replace(/^transport-\w+: /, '');
     if (starting) tell({ event: 'waiting', reason });
-    else if (reason.startsWith('goes on with the certificates')) tell({ event: 'certificates refused', reason });
+    else if (details.code === 'CERTIFICATES_NOT_REPLACED') tell({ event: 'certificates refused', reason });
   };
   try {
     return await startStoreOn(

@@ -2,26 +2,26 @@ import { ConfigError, type KvConfig, parseConfig } from './config.js';
 import { describeValue } from './found.js';
 import type { Environment } from './secrets.js';
 
-export const ENVIRONMENT_HELP = `Without --config and --join the deployment may stand in the environment instead, as in containers:
+export const ENVIRONMENT_HELP = `Without --config and --join, the deployment can be configured by environment variables, as in containers:
 
-  SYNOD_PEERS      the nodes that the store began with, and where others find them, over TCP: a=kv-a:7101,b=kv-b:7101,c=kv-c:7101
-  SYNOD_NODE       which node this process is, unless --node says it. If SYNOD_PEERS does not list it, it joins those (see --join)
-  SYNOD_ADDRESS    where others find a node that joins, such as kv-d:7101
-  SYNOD_LISTEN     where the node listens to the others; unless given at its own address, or if that is a name other than localhost at all of the machine
+  SYNOD_PEERS      the store's initial nodes and their TCP addresses: a=kv-a:7101,b=kv-b:7101,c=kv-c:7101
+  SYNOD_NODE       this node's id, unless --node is given. If SYNOD_PEERS does not list it, it joins those nodes (see --join)
+  SYNOD_ADDRESS    the address of a joining node, such as kv-d:7101
+  SYNOD_LISTEN     where the node listens for peers. Default: its own address, or all interfaces if that is a host name other than localhost
   SYNOD_CLUSTER    the name of the store (demo)
-  SYNOD_DATA       the directory above that of its data (.synod)
+  SYNOD_DATA       the parent of its data directory (.synod)
   SYNOD_REDIS      where it serves Redis clients, HOST:PORT
   SYNOD_ANNOUNCE   where Sentinel replies send its Redis clients, HOST or HOST:PORT
-  SYNOD_OPERATOR   where it answers operators, HOST:PORT
+  SYNOD_OPERATOR   its admin address, HOST:PORT
 
 Any of these without SYNOD_PEERS is an error. Names are looked up at each connection, so nodes may get other addresses.
-With --config and --join, too, the environment may hold:
+These variables also apply with --config and --join:
 
-  SYNOD_REDIS_PASSWORD   what Redis clients must give, as "requirepass" in a file
+  SYNOD_REDIS_PASSWORD   the password for Redis clients, like "requirepass" in a file
   SYNOD_TLS_KEY, SYNOD_TLS_CERT, SYNOD_TLS_CA   paths as in "tls" of a file
-  SYNOD_TOKEN      what operators must give
+  SYNOD_TOKEN      the token for operators
 
-Secrets may stand in files: SYNOD_REDIS_PASSWORD_FILE and SYNOD_TOKEN_FILE are their paths.`;
+Secrets can be stored in files: SYNOD_REDIS_PASSWORD_FILE and SYNOD_TOKEN_FILE are their paths.`;
 
 /** Stands in for the file name in messages about a configuration from the environment. */
 export const ENVIRONMENT = 'the environment';
@@ -43,7 +43,7 @@ export const environmentConfig = (env: Environment, id: string, directory = proc
   const listed = peers.find((peer) => peer.id === id);
   if (listed === undefined && set(env.SYNOD_ADDRESS) === undefined)
     throw new ConfigError(
-      `SYNOD_ADDRESS: found nothing, and SYNOD_PEERS does not list node ${id}; allowed is where others find it, such as kv-${id}:7101, so that it joins them`,
+      `SYNOD_ADDRESS: not set, and SYNOD_PEERS does not list node ${id}; to join these nodes, set it to this node's address, such as kv-${id}:7101`,
     );
   const address = listed?.address ?? endpointOf(env.SYNOD_ADDRESS!);
   const listen = set(env.SYNOD_LISTEN);
@@ -85,7 +85,7 @@ const peersIn = (text: string): readonly { readonly id: string; readonly address
     .map((each) => {
       const [, id, place] = /^\s*([^\s=]+)=(\S+)\s*$/.exec(each) ?? [];
       if (id !== undefined && place !== undefined) return { id, address: endpointOf(place) };
-      throw new ConfigError(`SYNOD_PEERS: found ${describeValue(each)}; allowed is ID=HOST:PORT for each node, with commas between`);
+      throw new ConfigError(`SYNOD_PEERS: found ${describeValue(each)}; expected ID=HOST:PORT for each node, separated by commas`);
     });
 
 const parsed = (deployment: object, directory: string, joins: boolean): KvConfig => {
@@ -95,7 +95,7 @@ const parsed = (deployment: object, directory: string, joins: boolean): KvConfig
     if (!(error instanceof ConfigError)) throw error;
     const inVariables = error.message
       .replaceAll(new RegExp(`^${ENVIRONMENT}: ([^:]+):`, 'gm'), (_, key: string) => `${variableOf(key, joins)}:`)
-      .replaceAll(/(?<=stands at )\S+/g, (key) => variableOf(key, joins));
+      .replaceAll(/\bnodes\[\d+\]\.\w+/g, (key) => variableOf(key, joins));
     throw new ConfigError(...inVariables.split('\n'));
   }
 };

@@ -1,3 +1,4 @@
+import type { ConnectionDiagnosis } from '@synod/core/text';
 import { whyNoAddress } from '@synod/core/transport';
 import { type Endpoint, formatEndpoint } from './endpoint.js';
 import { describeTlsError, isPlaintextPeerError, TLS_MISMATCH_ADVICE } from './tls-errors.js';
@@ -7,6 +8,7 @@ import { WireError } from './wire.js';
 export interface ConnectFailure {
   /** A human-readable sentence. */
   readonly reason: string;
+  readonly diagnosis: ConnectionDiagnosis | undefined;
   /** True if the cause is definite, so there is no need to wait and see whether it is transient. */
   readonly certain: boolean;
 }
@@ -21,22 +23,37 @@ export const explainConnectFailure = (
   { taken, silent, secure }: { readonly taken: boolean; readonly silent: boolean; readonly secure: boolean },
 ): ConnectFailure => {
   const at = formatEndpoint(endpoint);
-  if (error instanceof WireError) return { reason: error.message, certain: true };
+  if (error instanceof WireError) return { reason: error.message, diagnosis: error.diagnosis, certain: true };
   if (error?.syscall === 'getaddrinfo')
-    return { reason: `the host name ${JSON.stringify(endpoint.host)} of ${at} ${whyNoAddress(error)}`, certain: true };
+    return {
+      reason: `the host name ${JSON.stringify(endpoint.host)} of ${at} ${whyNoAddress(error)}`,
+      diagnosis: { code: 'HOST_NOT_FOUND', at },
+      certain: true,
+    };
   if (error !== undefined && isPlaintextPeerError(error))
-    return { reason: `whoever is at ${at} does not use TLS, and this node does: ${TLS_MISMATCH_ADVICE}`, certain: true };
+    return {
+      reason: `the peer at ${at} does not use TLS, but this node does: ${TLS_MISMATCH_ADVICE}`,
+      diagnosis: { code: 'TLS_MISMATCH' },
+      certain: true,
+    };
   // TLS error codes contain an underscore (CERT_HAS_EXPIRED), while OS error codes do not (ECONNRESET).
-  if (error?.code?.includes('_')) return { reason: `no trust between this node and ${at}: ${describeTlsError(error)}`, certain: true };
-  if (!taken) return { reason: `nobody answers at ${at}`, certain: false };
+  if (error?.code?.includes('_'))
+    return {
+      reason: `no trust between this node and ${at}: ${describeTlsError(error)}`,
+      diagnosis: { code: 'TLS_UNTRUSTED' },
+      certain: true,
+    };
+  if (!taken) return { reason: `nobody answers at ${at}`, diagnosis: { code: 'NO_RESPONSE', at }, certain: false };
   if (silent)
     return {
-      reason: `somebody takes connections at ${at}, and says nothing; if it is a node, its process is suspended, or has too much to do`,
+      reason: `${at} accepts connections, but sends nothing; if it is a node, its process is suspended or overloaded`,
+      diagnosis: { code: 'HANDSHAKE_TIMEOUT', at },
       certain: false,
     };
-  const perhaps = secure ? '' : `. Perhaps it uses TLS, and this node does not: ${TLS_MISMATCH_ADVICE}`;
+  const perhaps = secure ? '' : `. It may use TLS, which this node does not: ${TLS_MISMATCH_ADVICE}`;
   return {
-    reason: `somebody takes connections at ${at}, and ends them without a word; if it is a node, its log says why${perhaps}`,
+    reason: `${at} accepts connections, but closes them before the handshake; if it is a node, check its log${perhaps}`,
+    diagnosis: { code: 'CONNECTION_CLOSED', at },
     certain: false,
   };
 };

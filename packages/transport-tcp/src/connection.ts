@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
+import type { ConnectionDiagnosis } from '@synod/core/text';
 import { FrameReader } from './frame-reader.js';
 import { SendQueue } from './send-queue.js';
 import { checkName, checkSender } from './tls.js';
@@ -90,8 +91,8 @@ export class Connection {
   }
 
   /** Sends the reason for a refusal, and closes the connection. */
-  refuse(reason: string): void {
-    this.tcpTransportContext.refused(`${this.name}: ${reason}`);
+  refuse(reason: string, diagnosis: ConnectionDiagnosis): void {
+    this.tcpTransportContext.refused(`${this.name}: ${reason}`, diagnosis);
     this.socket.end(writeRefusal(reason));
   }
 
@@ -140,7 +141,7 @@ export class Connection {
     } catch (error) {
       if (!(error instanceof WireError)) throw error;
       this.#why = error;
-      this.tcpTransportContext.refused(`${this.name}: ${error.message}`);
+      this.tcpTransportContext.refused(`${this.name}: ${error.message}`, error.diagnosis);
       this.socket.destroy();
     }
   }
@@ -155,7 +156,7 @@ export class Connection {
     this.#silence = 0;
     const { maxFrameBytes: most } = limits;
     this.#reader.allow(most, () =>
-      this.tcpTransportContext.refused(`${this.name}: a frame of more than ${most} bytes; give all nodes the same maxFrameBytes`),
+      this.tcpTransportContext.refused(`${this.name}: a frame of more than ${most} bytes; configure all nodes with the same maxFrameBytes`),
     );
   }
 

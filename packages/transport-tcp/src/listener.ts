@@ -1,6 +1,7 @@
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { createServer as createSecureServer, type TLSSocket } from 'node:tls';
 import { SynodError } from '@synod/core';
+import type { ConnectionDiagnosis, Diagnosed } from '@synod/core/text';
 import { type Endpoint, formatEndpoint } from './endpoint.js';
 import type { Certificates } from './tls.js';
 import { describeTlsError, isPlaintextPeerError, TLS_MISMATCH_ADVICE } from './tls-errors.js';
@@ -18,7 +19,7 @@ export interface ListenerOptions {
   readonly patience: number;
   readonly accept: (socket: Socket) => void;
   /** Called with the reason whenever a connection is refused. */
-  readonly refused: (reason: string) => void;
+  readonly refused: (reason: string, diagnosis?: ConnectionDiagnosis) => void;
 }
 
 /** A node's listening socket. */
@@ -42,13 +43,14 @@ export class Listener {
     const { maxConnections, certificates, accept, refused } = options;
     const server = certificates === undefined ? createServer({ noDelay: true }, accept) : secureServer(certificates, options);
     server.maxConnections = maxConnections;
-    server.on('drop', () => refused(`a connection beyond the ${maxConnections} of maxConnections`));
+    server.on('drop', () => refused(`a connection above the limit of ${maxConnections} (maxConnections)`));
     const port = new Listener(server);
     const { host, port: number } = endpoint;
     await new Promise<void>((bound, failed) => {
       server.once('error', (cause: NodeJS.ErrnoException) => {
         const why = REMEDIES[cause.code ?? ''] ?? cause.message;
-        failed(new SynodError('BIND_FAILED', `listen: cannot listen at ${formatEndpoint(endpoint)}: ${why}`, { cause }));
+        const diagnosis = { code: 'CANNOT_LISTEN', option: 'listen', errno: cause.code } as const;
+        failed(new SynodError('BIND_FAILED', `listen: cannot listen at ${formatEndpoint(endpoint)}: ${why}`, { cause, diagnosis }));
       });
       // For `*`, omit the host to listen on both IPv4 and IPv6.
       server.listen({ port: number, exclusive: true, ...(host !== '*' && { host }) }, bound);
@@ -65,17 +67,17 @@ export class Listener {
   }
 }
 
-const whyNoHandshake = (error: Error): string =>
+const handshakeFailure = (error: Error): Diagnosed<ConnectionDiagnosis> =>
   isPlaintextPeerError(error)
-    ? `it does not use TLS, and this node does: ${TLS_MISMATCH_ADVICE}`
-    : `TLS does not come about: ${describeTlsError(error)}`;
+    ? { text: `it does not use TLS, but this node does: ${TLS_MISMATCH_ADVICE}`, diagnosis: { code: 'TLS_MISMATCH' } }
+    : { text: `the TLS handshake failed: ${describeTlsError(error)}`, diagnosis: { code: 'TLS_UNTRUSTED' } };
 
 const secureServer = (certificates: Certificates, { patience, accept, refused }: ListenerOptions): Server => {
   /** Remote addresses with a TLS handshake in progress. They are tracked here because a closed TLS socket does not report its address. */
   const awaited = new Set<string>();
   const placeOf = ({ remoteAddress, remotePort }: Socket): string => `${remoteAddress} ${remotePort}`;
-  const refuse = (socket: TLSSocket, why: string): void => {
-    refused(`from ${socket.remoteAddress}: ${why}`);
+  const refuse = (socket: TLSSocket, { text, diagnosis }: Diagnosed<ConnectionDiagnosis>): void => {
+    refused(`from ${socket.remoteAddress}: ${text}`, diagnosis);
     socket.destroy();
   };
   let shown = certificates.current();
@@ -85,7 +87,7 @@ const secureServer = (certificates: Certificates, { patience, accept, refused }:
     (socket) => {
       awaited.delete(placeOf(socket));
       if (socket.authorized) accept(socket);
-      else refuse(socket, `no certificate that this node believes: ${socket.authorizationError}`);
+      else refuse(socket, { text: `no trusted certificate: ${socket.authorizationError}`, diagnosis: { code: 'TLS_UNTRUSTED' } });
     },
   );
   // Prepend the listener, so that it runs before the TLS server handles the connection.
@@ -93,14 +95,14 @@ const secureServer = (certificates: Certificates, { patience, accept, refused }:
     const current = certificates.current();
     if (current !== shown) server.setSecureContext({ ...current, minVersion: 'TLSv1.3' });
     shown = current;
-    const [place, { remoteAddress = 'somebody' }] = [placeOf(socket), socket];
+    const [place, { remoteAddress = 'an unknown address' }] = [placeOf(socket), socket];
     awaited.add(place);
     socket.once('close', () => {
-      if (awaited.delete(place) && server.listening) refused(`from ${remoteAddress}: it ended the connection before it was let in`);
+      if (awaited.delete(place) && server.listening) refused(`from ${remoteAddress}: it closed the connection during the TLS handshake`);
     });
   });
   server.on('tlsClientError', (error, socket) => {
-    if (awaited.delete(placeOf(socket))) refuse(socket, whyNoHandshake(error));
+    if (awaited.delete(placeOf(socket))) refuse(socket, handshakeFailure(error));
   });
   return server;
 };

@@ -110,7 +110,11 @@ export class Peer {
     this.#dialled = undefined;
     this.#connection = undefined;
     if (wasConnected)
-      this.events.status({ status: 'disconnected', node: this.node, ...(why instanceof WireError && { reason: why.message }) });
+      this.events.status({
+        status: 'disconnected',
+        node: this.node,
+        ...(why instanceof WireError && { reason: why.message, ...(why.diagnosis && { diagnosis: why.diagnosis }) }),
+      });
     else
       this.#notReached(
         explainConnectFailure(why, this.endpoint, {
@@ -125,14 +129,14 @@ export class Peer {
   }
 
   /** Reports why the node is unreachable once the failure is definite or persistent, and again if the reason changes. */
-  #notReached({ reason, certain }: ConnectFailure): void {
+  #notReached({ reason, diagnosis, certain }: ConnectFailure): void {
     const now = performance.now();
     this.#awaySince ??= now;
     if (certain) this.#strangerAt = now;
     else if (now - this.#awaySince < UNREACHABLE_AFTER_MS || now - this.#strangerAt < DEFINITE_FAILURE_TTL_MS) return;
     if (reason === this.#told) return;
     this.#told = reason;
-    if (certain) this.tcpTransportContext.parts.logger.warn(`transport-tcp: no way to ${this.node}: ${reason}`);
-    this.events.status({ status: 'disconnected', node: this.node, reason });
+    if (certain) this.tcpTransportContext.parts.logger.warn(`transport-tcp: cannot connect to ${this.node}: ${reason}`);
+    this.events.status({ status: 'disconnected', node: this.node, reason, ...(diagnosis && { diagnosis }) });
   }
 }

@@ -79,7 +79,9 @@ export class TcpTransport implements Transport {
     const certificates =
       options.tls === undefined
         ? undefined
-        : new Certificates(options.tls, (why) => logger.warn(`transport-tcp: goes on with the certificates that it has: ${why}`));
+        : new Certificates(options.tls, (why) =>
+            logger.warn(`transport-tcp: keeps using its current certificates: ${why}`, { code: 'CERTIFICATES_NOT_REPLACED' }),
+          );
     if (certificates !== undefined)
       this.certificates = () => {
         const current = certificatesOf(certificates.current());
@@ -148,7 +150,7 @@ export class TcpTransport implements Transport {
 
   async whoIs(at: string): Promise<string> {
     const endpoint = parseAddress(at);
-    if (!this.#lifetime.running) throw new StoppedError('NOT_RUNNING', 'this transport asks nobody: it is not started, or stopped');
+    if (!this.#lifetime.running) throw new StoppedError('NOT_RUNNING', 'the transport is not running: it has not started, or has stopped');
     return this.#identityProbe.ask(endpoint);
   }
 
@@ -192,7 +194,7 @@ export class TcpTransport implements Transport {
         certificates: this.#tcpTransportContext.parts.certificates,
         patience: MAX_SILENT_HEARTBEATS * limits.heartbeat,
         accept: (socket) => this.#accept(socket),
-        refused: (reason) => this.#tcpTransportContext.refused(reason),
+        refused: (reason, diagnosis) => this.#tcpTransportContext.refused(reason, diagnosis),
       });
       if (twin !== undefined) throw runsAlready(this.self, formatEndpoint(twin));
       this.#number = this.#listener.number;
@@ -221,7 +223,7 @@ export class TcpTransport implements Transport {
       hello: ({ node, kind }) => {
         const peer = this.#peers.get(node);
         if (node === this.self) throw new WireError(`it has this node's own id, ${node}`);
-        if (kind === 'client' && peer !== undefined) throw new WireError(`a client has the id of node ${node}; give it another`);
+        if (kind === 'client' && peer !== undefined) throw new WireError(`a client has the id of node ${node}; use another id`);
         const visitors = kind === 'client' ? this.#clients : this.#callers;
         const first = kind === 'client' ? undefined : visitors.first(node);
         if (first !== undefined) this.#duplicateNodeDetector.came(connection, first);
@@ -243,7 +245,7 @@ export class TcpTransport implements Transport {
     const { node = '' } = first;
     const peer = this.#peers.get(node);
     const at = peer?.connected ? formatEndpoint(peer.endpoint) : String(first.socket.remoteAddress);
-    connection.refuse(runsAlready(node, at).message);
+    connection.refuse(runsAlready(node, at).message, { code: 'DUPLICATE_NODE', node, at });
   }
 
   readonly #frame = (frame: Uint8Array, connection: Connection): void => {

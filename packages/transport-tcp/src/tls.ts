@@ -32,13 +32,13 @@ const checked = (given: TcpTls): TcpTls => {
     const found: unknown = given?.[part];
     // Require all three, because without `ca` Node would trust all public certificate authorities.
     if ((typeof found !== 'string' && !Buffer.isBuffer(found)) || found.length === 0)
-      throw new Error(`tls.${part} is missing; give the PEM text, or a Buffer with it`);
+      throw new Error(`tls.${part} is missing; pass the PEM text as a string or a Buffer`);
   }
   const { key, cert, ca } = given;
   try {
     new X509Certificate(ca);
   } catch {
-    throw new Error('tls.ca is no certificate in PEM');
+    throw new Error('tls.ca is not a PEM certificate');
   }
   try {
     createSecureContext({ key, cert, ca });
@@ -47,9 +47,9 @@ const checked = (given: TcpTls): TcpTls => {
     // This mismatch typically happens when only one of the two was renewed.
     if (code === 'ERR_OSSL_X509_KEY_VALUES_MISMATCH')
       throw new Error(
-        'tls.key and tls.cert do not belong together: give the certificate that was made for this key, or the key that it was made for',
+        'tls.key and tls.cert do not match: use the certificate that was issued for this key, or the key of this certificate',
       );
-    throw new Error(`tls.key and tls.cert are no key and its certificate in PEM: ${message}`);
+    throw new Error(`tls.key and tls.cert are not a PEM key and its certificate: ${message}`);
   }
   return { key, cert, ca };
 };
@@ -105,7 +105,10 @@ export const checkName = (socket: Socket, node: string): void => {
   const certificate = socket.getPeerX509Certificate();
   // Compare the matched name exactly, because `checkHost` ignores case and node ids are case-sensitive.
   if (certificate?.checkHost(node, { subject: 'always', wildcards: false }) !== node)
-    throw new WireError(`it says that it is ${node}, and its certificate (${certificate?.subject.replaceAll('\n', ', ')}) does not`);
+    throw new WireError(
+      `it claims to be ${node}, but its certificate (${certificate?.subject.replaceAll('\n', ', ')}) does not name that node`,
+      { code: 'TLS_UNTRUSTED' },
+    );
 };
 
 /**
@@ -114,5 +117,6 @@ export const checkName = (socket: Socket, node: string): void => {
  */
 export const checkSender = (frame: Uint8Array, node: string): void => {
   const sender = senderOf(frame);
-  if (sender !== undefined && sender !== node) throw new WireError(`node ${node} sends in the name of ${JSON.stringify(sender)}`);
+  if (sender !== undefined && sender !== node)
+    throw new WireError(`node ${node} sent a frame that claims to be from ${JSON.stringify(sender)}`);
 };

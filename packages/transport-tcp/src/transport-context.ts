@@ -1,4 +1,5 @@
 import type { Logger } from '@synod/core';
+import type { ConnectionDiagnosis } from '@synod/core/text';
 import type { Tally } from '@synod/core/transport';
 import type { Connection } from './connection.js';
 import type { TcpLimits } from './options.js';
@@ -27,8 +28,8 @@ export class TcpTransportContext {
   constructor(readonly parts: TcpContextOptions) {}
 
   /** Counts a refusal, but logs each reason only once, because a refused peer retries forever. */
-  refused(reason: string): void {
-    this.parts.tally.refused(reason);
+  refused(reason: string, diagnosis?: ConnectionDiagnosis): void {
+    this.parts.tally.refused(reason, diagnosis);
     if (this.#logged.size >= MAX_LOGGED_REFUSALS || this.#logged.has(reason)) return;
     this.#logged.add(reason);
     this.parts.logger.warn(`transport-tcp: refused ${reason}`);

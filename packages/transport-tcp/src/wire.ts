@@ -1,4 +1,5 @@
 import { ConfigurationError } from '@synod/core';
+import { type ConnectionDiagnosis, legacyText } from '@synod/core/text';
 import { isPlainName } from '@synod/core/transport';
 
 /**
@@ -41,7 +42,6 @@ export class SegmentedFrame {
 }
 
 const VERSION = 'synod-tcp/2';
-export const UNKNOWN_PROTOCOL_REASON = `it does not speak ${VERSION}: another program is there, or a node with another transport`;
 export const PREFIX_BYTES = 4;
 /** Max size in bytes of a hello. No larger frame is accepted before the hello. */
 export const MAX_HELLO_BYTES = 1_024;
@@ -50,7 +50,17 @@ export const MAX_HELLO_BYTES = 1_024;
 export const MAX_WIRE_FRAME_BYTES = 1024 ** 3;
 
 /** The received data is not in this transport's protocol, or is not meant for this node. */
-export class WireError extends Error {}
+export class WireError extends Error {
+  constructor(
+    message: string,
+    readonly diagnosis?: ConnectionDiagnosis,
+  ) {
+    super(message);
+  }
+}
+
+export const unknownProtocol = (): WireError =>
+  new WireError(`it does not speak ${VERSION}: another program is there, or a node with another transport`, { code: 'OTHER_PROTOCOL' });
 
 export const prefix = (length: number): Buffer => {
   const bytes = Buffer.allocUnsafe(PREFIX_BYTES);
@@ -85,7 +95,7 @@ export const writeRefusal = (reason: string): Buffer => prefixed(Buffer.from(`${
 export const checkRefusal = (frame: Uint8Array): void => {
   if (frame[0] !== REFUSAL_PREFIX.charCodeAt(0) || frame.length > MAX_HELLO_BYTES) return;
   const text = Buffer.from(frame).toString();
-  if (text.startsWith(REFUSAL_PREFIX)) throw new WireError(text.slice(REFUSAL_PREFIX.length));
+  if (text.startsWith(REFUSAL_PREFIX)) throw new WireError(text.slice(REFUSAL_PREFIX.length), legacyText.warning(text));
 };
 
 /** The handshake message, which identifies the sender. */
@@ -106,15 +116,18 @@ const FRAGMENTS_CAPABILITY = 'parts';
 export const writeHello = ({ node, kind, takesParts }: Hello, cluster: string): Uint8Array => {
   const hello = Buffer.from(`${VERSION}\n${node}\n${kind}${takesParts ? ` ${FRAGMENTS_CAPABILITY}` : ''}\n${cluster}`);
   if (hello.length > MAX_HELLO_BYTES)
-    throw new ConfigurationError('BAD_OPTION', `tcpTransport: the cluster's name has ${cluster.length} characters; take a shorter one`);
+    throw new ConfigurationError(
+      'BAD_OPTION',
+      `tcpTransport: the cluster name is too long (${cluster.length} characters); use a shorter one`,
+    );
   return hello;
 };
 
 /** Decodes a hello. Throws `WireError` if it is invalid or from another cluster. */
 export const readHello = (hello: Uint8Array, cluster: string): Hello => {
   const [version, node = '', kind = '', ...name] = Buffer.from(hello).toString().split('\n');
-  if (version !== VERSION) throw new WireError(UNKNOWN_PROTOCOL_REASON);
-  if (name.join('\n') !== cluster) throw new WireError('it is of another cluster');
+  if (version !== VERSION) throw unknownProtocol();
+  if (name.join('\n') !== cluster) throw new WireError('it is a member of another cluster', { code: 'OTHER_CLUSTER' });
   if (!isPlainName(node)) throw new WireError('it has no valid node id');
   const [what, ...more] = kind.split(' ');
   return { node, kind: what === 'client' ? 'client' : 'node', ...(more.includes(FRAGMENTS_CAPABILITY) && { takesParts: true }) };

@@ -75,12 +75,12 @@ export class ConnectionManager {
   async whoIs(at: string): Promise<string> {
     const endpoint = endpointIn(at, this.#caller) ?? at;
     const ways = this.#connectionServices;
-    if (ways === undefined) throw new StoppedError('NOT_RUNNING', 'this transport asks nobody: it is not started, or stopped');
+    if (ways === undefined) throw new StoppedError('NOT_RUNNING', 'the transport is not running: it has not started, or has stopped');
     const { here, dialer } = ways;
     if (this.#caller === 'node' && here === undefined)
-      throw nobodyAnswers(at, 'nobody can, as this node does not know where it is reached; give it the option host');
-    const back = this.#caller === 'client' ? '' : `, and can it reach this node at ${here}`;
-    const silence = `somebody takes connections there, and does not say who he is: is it a node of this cluster, and of a version that does${back}?`;
+      throw nobodyAnswers(at, 'no reply can arrive, because this node does not know its own address; set the option host');
+    const back = this.#caller === 'client' ? '' : `, and that it can reach this node at ${here}`;
+    const silence = `the address accepts connections, but the handshake got no reply. Check that it is a node of this cluster and runs a recent version${back}`;
     return this.#identityProbe.ask(at, silence, dialer.waysTo(endpoint));
   }
 

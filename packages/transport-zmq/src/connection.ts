@@ -1,4 +1,5 @@
 import type { Logger } from '@synod/core';
+import type { ConnectionDiagnosis } from '@synod/core/text';
 import type { TransportStatus } from '@synod/core/transport';
 import type { Event } from 'zeromq';
 import type { ConnectionMonitor } from './connection-monitor.js';
@@ -102,7 +103,7 @@ export class Connection {
   beat(): void {
     if (this.#phase !== 'connected') return;
     if (this.#parts.pulse.beat(this.outbox.sent)) this.#greet();
-    else this.#renew('it is connected, and answers no more');
+    else this.#renew('it is connected, but has stopped responding');
   }
 
   /** Sends a control frame only while connected, so that it never evicts a frame queued for a disconnected node. */
@@ -136,13 +137,13 @@ export class Connection {
         this.#greet();
         return this.#parts.report({ status: 'connected', node: this.#parts.node });
       case 'handshake:error:auth':
-        this.#why = `${this.#parts.endpoint} does not let in the key of this node`;
+        this.#why = `${this.#parts.endpoint} rejects the key of this node`;
         return;
       case 'handshake:error:protocol':
         // After data that cannot be decrypted, ZeroMQ stops reading from the connection but keeps it open, so reconnect.
-        if (this.#phase === 'connected') return this.#renew('what it sends cannot be decrypted');
+        if (this.#phase === 'connected') return this.#renew('its messages cannot be decrypted');
         if (event.error.code === 'ERR_ZMTP_MECHANISM_MISMATCH')
-          this.#why = `${this.#parts.endpoint} ${this.#parts.curve ? 'has no' : 'wants'} CURVE`;
+          this.#why = `${this.#parts.endpoint} ${this.#parts.curve ? 'does not use' : 'requires'} CURVE`;
         return;
       case 'connect:retry':
         this.#endpointResolver.failed();
@@ -164,7 +165,7 @@ export class Connection {
     if (now - this.#unanswered < UNREACHABLE_AFTER_MS) return;
     this.#unanswered = Number.POSITIVE_INFINITY;
     const { node, endpoint, report } = this.#parts;
-    report({ status: 'disconnected', node, reason: `nobody answers at ${endpoint}` });
+    report({ status: 'disconnected', node, reason: `nobody answers at ${endpoint}`, diagnosis: { code: 'NO_RESPONSE', at: endpoint } });
   }
 
   #disconnected(): void {
@@ -176,9 +177,10 @@ export class Connection {
       this.outbox.disconnected();
       report({ status: 'disconnected', node: node });
     } else if (performance.now() - this.#reachedAt > 0.9 * HANDSHAKE_TIMEOUT_MS) {
-      this.#tellLost(
-        `somebody takes connections at ${endpoint}, and says nothing; if it is a node, its process is suspended, or has too much to do`,
-      );
+      this.#tellLost(`${endpoint} accepts connections, but sends nothing; if it is a node, its process is suspended or overloaded`, {
+        code: 'HANDSHAKE_TIMEOUT',
+        at: endpoint,
+      });
     } else {
       const kind = 'another kind of endpoint (nodes connect to what a node binds, clients to its door)';
       const others = 'or a node with another transport';
@@ -232,11 +234,11 @@ export class Connection {
     }
   }
 
-  #tellLost(why: string): void {
+  #tellLost(why: string, diagnosis?: ConnectionDiagnosis): void {
     if (why === this.#lost) return;
     this.#lost = why;
     const { node, report, logger } = this.#parts;
-    report({ status: 'disconnected', node, reason: why });
-    logger.warn(`transport-zmq: no way to ${node}: ${why}`);
+    report({ status: 'disconnected', node, reason: why, ...(diagnosis && { diagnosis }) });
+    logger.warn(`transport-zmq: cannot connect to ${node}: ${why}`);
   }
 }

@@ -65,7 +65,7 @@ export class Dialer {
     const { curve } = shared;
     const keys = curve?.nodes.get(node) ?? [];
     if (curve !== undefined && keys.length === 0) {
-      const reason = `curve.nodes has no key of ${node}; add it, and start this node again`;
+      const reason = `curve.nodes has no key of ${node}; add it and restart this node`;
       report({ status: 'disconnected', node, reason });
       refusals.tell(`to connect to ${node}: ${reason}`);
       return undefined;

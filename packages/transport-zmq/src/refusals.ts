@@ -23,6 +23,6 @@ export class Refusals {
     this.#logged.add(line);
     this.#logger.warn(`transport-zmq: refused ${reason}`, details);
     if (this.#logged.size === MAX_LOGGED_REFUSALS)
-      this.#logger.warn(`transport-zmq: ${MAX_LOGGED_REFUSALS} refusals were logged; from here on they are only counted, on status$`);
+      this.#logger.warn(`transport-zmq: ${MAX_LOGGED_REFUSALS} refusals were logged; further ones are only counted, on status$`);
   }
 }

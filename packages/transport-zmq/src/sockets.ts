@@ -137,7 +137,10 @@ const REMEDIES: Readonly<Record<string, string>> = {
 };
 
 const bindError = (key: string, endpoint: string, code: string, cause?: unknown): SynodError =>
-  new SynodError('BIND_FAILED', `${key}: cannot listen at ${endpoint}: ${REMEDIES[code] ?? code}`, { cause });
+  new SynodError('BIND_FAILED', `${key}: cannot listen at ${endpoint}: ${REMEDIES[code] ?? code}`, {
+    cause,
+    diagnosis: { code: 'CANNOT_LISTEN', option: key, errno: code },
+  });
 
 /**
  * Throws if an `ipc` path is in use. ZeroMQ would unlink and replace anything at that path, even a running node's socket or a regular file.
@@ -145,7 +148,10 @@ const bindError = (key: string, endpoint: string, code: string, cause?: unknown)
 const checkPath = async (key: string, endpoint: string, path: string): Promise<void> => {
   const found = await lstat(path).catch(() => undefined);
   if (found === undefined) return;
-  if (!found.isSocket()) throw new SynodError('BIND_FAILED', `${key}: cannot listen at ${endpoint}: a file that is no socket is there`);
+  if (!found.isSocket())
+    throw new SynodError('BIND_FAILED', `${key}: cannot listen at ${endpoint}: the path exists and is not a socket`, {
+      diagnosis: { code: 'CANNOT_LISTEN', option: key },
+    });
   const inUse = await new Promise<boolean>((resolve) => {
     const probe = connect(path, () => resolve(true)).once('error', () => resolve(false));
     probe.once('connect', () => probe.destroy());

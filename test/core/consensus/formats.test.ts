@@ -71,7 +71,7 @@ describe('the format of a log', () => {
     t.live(2500);
     await expect(upgraded).rejects.toMatchObject({
       code: 'OLD_NODES',
-      message: expect.stringMatching(/^B did not say .*members\.change\(\{ remove: \['B'\] \}\)/),
+      message: expect.stringMatching(/^B did not confirm .*members\.change\(\{ remove: \['B'\] \}\)/),
     });
     expect(formatAt(t, 'A')).toBe(1);
   });

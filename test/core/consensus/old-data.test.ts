@@ -147,7 +147,7 @@ describe('an old copy of the data of a node', () => {
       /^the data of node B is an old copy: .*in group log the data ends in epoch 2, and does not contain the epoch 2 that C has on record/,
     );
     expect(message).toMatch(
-      /old copy.*must not vote.*bring back its newest data.*start the node with an empty directory, and replace it.*Only if a majority/,
+      /old copy.*must not vote.*Restore its newest data.*start the node with an empty directory and replace it.*Only if a majority/,
     );
     // It has not voted: with its newest data the two that are left know of x.
     t.putBack('B', newest).live(3000);

@@ -44,7 +44,7 @@ describe('quorums that a rule makes all meet, and others are refused', () => {
       fc.property(sized, ({ size, ...given }) => {
         const make = () => counts(given)(nodes(size));
         if (given.phase1 + given.phase2 > size) expect(findDisjointQuorums(make())).toBeUndefined();
-        else expect(refusal(make)).toContain('does not meet the phase-2 quorum');
+        else expect(refusal(make)).toContain('does not intersect the phase-2 quorum');
       }),
     );
   });
@@ -62,7 +62,7 @@ describe('quorums that a rule makes all meet, and others are refused', () => {
         const misses = subsets(members).some((one) => weigh(one) >= phase1 && weigh(rest(one)) >= phase2);
         const make = () =>
           weighted({ weights: Object.fromEntries(members.map((node, i) => [node, weights[i]!])), phase1, phase2 })(members);
-        if (misses) expect(refusal(make)).toContain('does not meet');
+        if (misses) expect(refusal(make)).toContain('does not intersect');
         else expect(findDisjointQuorums(make())).toBeUndefined();
       }),
     );
@@ -111,7 +111,7 @@ describe('quorums that a rule makes all meet, and others are refused', () => {
       fingerprint: 'anybody',
     });
     expect(refusal(() => quorumsOf(nodes(3), anybody))).toBe(
-      'anybody: the phase-1 quorum a does not meet the phase-2 quorum c; what the second chooses, a leader that asks the first does not see',
+      'anybody: the phase-1 quorum a does not intersect the phase-2 quorum c; what the second chooses, a leader that asks the first does not see',
     );
   });
 });
@@ -121,14 +121,14 @@ describe('a rule is refused', () => {
     [
       'S5: two and two of four',
       counts({ phase1: 2, phase2: 2 }),
-      'counts: the phase-1 quorum a, b does not meet the phase-2 quorum c, d; phase1 2 and phase2 2 must together be more than the 4 acceptors',
+      'counts: the phase-1 quorum a, b does not intersect the phase-2 quorum c, d; phase1 2 and phase2 2 must together be more than the 4 acceptors',
     ],
     ['with more than there are', counts({ phase1: 5, phase2: 1 }), 'counts: phase1 is 5; it must be a whole number from 1 to 4'],
     ['with a part of an acceptor', counts({ phase1: 4, phase2: 1.5 }), 'counts: phase2 is 1.5; it must be a whole number from 1 to 4'],
     [
       'with a weight for somebody else',
       weighted({ weights: { a: 1, b: 1, c: 1, e: 1 } }),
-      'weighted: weights names "e", which is no acceptor; the acceptors are a, b, c, d',
+      'weighted: weights names "e", which is not an acceptor; the acceptors are a, b, c, d',
     ],
     [
       'without a weight for somebody',
@@ -138,17 +138,17 @@ describe('a rule is refused', () => {
     [
       'with weights that leave two apart',
       weighted({ weights: { a: 3, b: 1, c: 1, d: 1 }, phase1: 3, phase2: 3 }),
-      'weighted: the phase-1 quorum a does not meet the phase-2 quorum b, c, d; phase1 3 and phase2 3 should together be more than 6, which all weigh',
+      'weighted: the phase-1 quorum a does not intersect the phase-2 quorum b, c, d; phase1 3 and phase2 3 should together be more than 6, which all weigh',
     ],
     ['without rows', grid([]), 'grid: there is no row, or an empty one; give rows of acceptors'],
     ['with rows of two lengths', grid([['a', 'b'], ['c']]), 'grid: row 1 holds 1 acceptors, and row 0 2; rows must be of one length'],
     ['with a grid that lacks somebody', grid([['a'], ['b'], ['c']]), 'grid: d is in it 0 times; every acceptor must be in it once'],
-    ['without sets', sets({ phase1: [['a']], phase2: [] }), 'sets: phase2 is empty; give one quorum at least'],
-    ['with an empty set', sets({ phase1: [[]], phase2: [['a']] }), 'sets: phase1[0] is empty; nobody is no quorum'],
+    ['without sets', sets({ phase1: [['a']], phase2: [] }), 'sets: phase2 is empty; list at least one quorum'],
+    ['with an empty set', sets({ phase1: [[]], phase2: [['a']] }), 'sets: phase1[0] is empty; a quorum needs at least one acceptor'],
     [
       'with sets that do not meet',
       sets({ phase1: [['a', 'b']], phase2: [['b'], ['c', 'd']] }),
-      'sets: the phase-1 quorum a, b does not meet the phase-2 quorum c, d; every phase-1 quorum must have an acceptor in common with every phase-2 quorum',
+      'sets: the phase-1 quorum a, b does not intersect the phase-2 quorum c, d; every phase-1 quorum must have an acceptor in common with every phase-2 quorum',
     ],
   ])('%s', (_, rule, message) => {
     expect(refusal(() => rule(nodes(4)))).toBe(message);
@@ -162,7 +162,7 @@ describe('a rule is refused', () => {
 
   test('when the node is made', () => {
     const cluster = new Cluster();
-    expect(refusal(() => cluster.add('a', quorums(counts({ phase1: 1, phase2: 1 }))))).toContain('does not meet');
+    expect(refusal(() => cluster.add('a', quorums(counts({ phase1: 1, phase2: 1 }))))).toContain('does not intersect');
   });
 });
 
@@ -234,7 +234,9 @@ describe('five acceptors, of which two choose and four elect', () => {
     const cluster = formed();
     added(cluster, 'a');
     stop(cluster, 'e');
-    expect(() => cluster.add('e')).toThrow(/voted in group counters under counts\(4,2;a,b,c,d,e\), and is now given majority\(a,b,c,d,e\)/);
+    expect(() => cluster.add('e')).toThrow(
+      /voted in group counters under counts\(4,2;a,b,c,d,e\), but is now configured with majority\(a,b,c,d,e\)/,
+    );
   });
 });
 

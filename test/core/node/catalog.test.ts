@@ -250,7 +250,7 @@ describe('during a rollout', () => {
     const cluster = Deployment.of(orders, invoices).deploy(['d'], orders);
     const change = cluster.begin('d', { add: ['d'] });
     cluster.run(2000);
-    expect(change.value).toEqual({ group: 'invoices', waitsFor: expect.stringContaining('not in the program of d') });
+    expect(change.value).toEqual({ group: 'invoices', waitsFor: expect.stringContaining('missing from the program of d') });
     expect(cluster.members('a', 'orders')).toEqual(['a', 'b', 'c']);
   });
 

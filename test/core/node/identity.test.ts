@@ -87,7 +87,7 @@ test('a node that reaches another cluster by a wrong address gives nobody there 
   const [prod, another] = [clusters.node('prod-b').status().identity, clusters.node('test-a').status().identity];
   const said = (node: string, theirs: unknown, ours: unknown) =>
     expect.stringContaining(
-      `node ${node} is of another cluster, though that is named "synod" too: its identity is ${theirs}, and that of this node's cluster ${ours}`,
+      `node ${node} is a member of another cluster that is also named "synod": its cluster id is ${theirs}, and this node's is ${ours}`,
     );
   expect(clusters.log).toContainEqual(said('a', another, prod));
   expect(clusters.log).toContainEqual(said('b', prod, another));
@@ -124,7 +124,7 @@ test('a node on the data of another cluster is a stranger to those whose place i
   const local = follow(clusters.client('prod-c').query$({ of: 'total' } as never, { consistency: 'local' }));
   clusters.run(100);
   expect(local.error).toMatchObject({ code: 'OTHER_CLUSTER', message: expect.stringContaining('node c serves nobody') });
-  expect(clusters.log).toContainEqual(expect.stringContaining('or one of the two nodes runs on the data of another cluster'));
+  expect(clusters.log).toContainEqual(expect.stringContaining("or one of the two nodes uses another cluster's data"));
   expect(clusters.add1('prod-a')).toBe(2);
 });
 
@@ -247,5 +247,5 @@ test('a member that does not introduce itself is refused as soon as no older ver
   say('b', { kind: 'askCluster' });
   expect(refused()).toBeUndefined();
   say('b', news);
-  expect(refused()).toContain('node b does not say to which cluster it belongs: it runs an older version of Synod');
+  expect(refused()).toContain('node b sends no cluster id: it runs an older version of Synod');
 });

@@ -260,11 +260,11 @@ describe('what an operator sees of a change of members', () => {
     const cluster = new TwoGroups();
     cluster.outside('d', memoryStorage());
     cluster.run(10_000);
-    expect(ofCounters(cluster, 'd')).toMatchObject({ noVote: "it is no member yet: node.members.change({ add: ['d'] }) takes it in" });
+    expect(ofCounters(cluster, 'd')).toMatchObject({ noVote: "it is not a member yet: node.members.change({ add: ['d'] }) adds it" });
     cluster.change('a', { add: ['d'], remove: ['c'] });
     cluster.run(10_000);
     expect(ofCounters(cluster, 'd')?.noVote).toBeUndefined();
-    expect(ofCounters(cluster, 'c')).toMatchObject({ noVote: 'it is no member any more: it may be turned off, and its data deleted' });
+    expect(ofCounters(cluster, 'c')).toMatchObject({ noVote: 'it is no longer a member: it can be shut down and its data deleted' });
     // Neither has believed that nobody leads, though no leader talks to them.
     expect(cluster.log).toEqual([]);
   });
@@ -277,9 +277,10 @@ describe('what an operator sees of a change of members', () => {
       if (isEmpty) cluster.storages.delete('c');
       cluster.add('c', stockAt('c'));
       cluster.run(20_000);
-      expect(ofCounters(cluster, 'c')).toMatchObject({ noVote: expect.stringContaining('it is no member'), members: ['a', 'b'] });
+      const code = isEmpty ? 'NOT_YET_MEMBER' : 'REMOVED';
+      expect(ofCounters(cluster, 'c')).toMatchObject({ noVoteDiagnosis: { code }, members: ['a', 'b'] });
       expect(ofCounters(cluster, 'c')?.obstacle).toBeUndefined();
     }
-    expect(cluster.log.filter((line) => line.includes('served nobody'))).toEqual([]);
+    expect(cluster.log.filter((line) => line.includes('has been unavailable'))).toEqual([]);
   });
 });

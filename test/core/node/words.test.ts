@@ -3,7 +3,7 @@ import { describe, expect, test, vi } from 'vitest';
 import { Cluster, counters, follow } from './cluster.js';
 
 const FIRST_START =
-  'waiting for c, which has never been here with this group: the first start needs every voting node once (a, b, c), later ones a majority';
+  'waiting for c, which has never run this group: the first start needs every voting node once (a, b, c); later starts need a majority';
 
 describe('a group that nobody serves', () => {
   test('says for whom it waits at its first start: in the log, in the status, and to whoever submits', () => {
@@ -16,11 +16,11 @@ describe('a group that nobody serves', () => {
       message: `no leader could be reached in time (${FIRST_START}; calls with a longer { deadline } wait for that); nothing happened`,
     });
     expect(cluster.node('b').status().groups.counters?.obstacle).toBe(FIRST_START);
-    const line = `group counters has served nobody for 3 s: ${FIRST_START}`;
+    const line = `group counters has been unavailable for 3 s: ${FIRST_START}`;
     expect(cluster.log).toEqual([line, line]);
     cluster.add('c');
     cluster.run(3000);
-    const NOW = 'group counters serves now, after 5 s in which it could not';
+    const NOW = 'group counters is available again after 5 s';
     expect(cluster.log.slice(2)).toEqual([NOW, NOW]);
     expect(cluster.node('b').status().groups.counters).not.toHaveProperty('obstacle');
   });
@@ -52,7 +52,7 @@ describe('a group that nobody serves', () => {
     cluster.run(5000);
     for (const self of ['b', 'c'])
       expect(cluster.node(self).status().groups.counters?.obstacle).toContain(
-        'a has those of a cluster that was there before: never delete them',
+        'a has the data of an existing cluster: do not delete that data',
       );
   });
 
@@ -70,12 +70,12 @@ describe('a group that nobody serves', () => {
     cluster.add('b');
     cluster.run(1000);
     expect(obstacle()).toBe(
-      '1 of 3 voting nodes can vote, and 2 are needed; waiting for b and c; this node refuses frames: node b does not know to which cluster it belongs, since it is new, or because of lost data, and waits until most of the others have told it',
+      '1 of 3 voting nodes can vote, and 2 are needed; waiting for b and c; this node refuses frames: node b does not know its cluster id, since it is new or because of lost data, and is waiting to learn it from a majority of the other nodes',
     );
     cluster.add('c');
     cluster.run(1000);
     expect(cluster.log.filter((line) => line.includes('was lost or replaced'))).toEqual([
-      expect.stringMatching(/^the data of node b was lost or replaced.*What memoryStorage\(\) keeps is lost with every restart/),
+      expect.stringMatching(/^the data of node b was lost or replaced.*memoryStorage\(\) loses its data at every restart/),
     ]);
   });
 
@@ -84,7 +84,7 @@ describe('a group that nobody serves', () => {
     for (const self of ['b', 'c']) follow(cluster.node(self).stop$());
     cluster.run(20_000);
     expect(cluster.log).toEqual([
-      expect.stringMatching(/^group counters has served nobody for \d+ s: no node leads: enough of the voting/),
+      expect.stringMatching(/^group counters has been unavailable for \d+ s: no node leads: a quorum of the voting/),
     ]);
   });
 });

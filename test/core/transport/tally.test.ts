@@ -31,7 +31,7 @@ test('what is refused is told with how often', () => {
   tally.refused('other noise');
   scheduler.flush();
   expect(told).toEqual([
-    { status: 'refused', reason: 'noise (2 times)' },
+    { status: 'refused', reason: 'noise (2 times)', repeated: { reason: 'noise', count: 2 } },
     { status: 'refused', reason: 'other noise' },
   ]);
 });

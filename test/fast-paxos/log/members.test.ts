@@ -162,7 +162,7 @@ describe('members of Fast Paxos change', () => {
     t.live(2000);
     expect(t.outcomeOf(more)).toMatchObject({
       code: 'CHANGE_REFUSED',
-      message: expect.stringContaining('does not meet the phase-2 quorum'),
+      message: expect.stringContaining('does not intersect the phase-2 quorum'),
     });
     const others = t.changeMembers('A', { add: ['E'], remove: ['D'] });
     t.live(5000);

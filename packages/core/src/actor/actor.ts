@@ -1,4 +1,5 @@
 import type { Observable, SchedulerLike } from 'rxjs';
+import type { ObstacleDiagnosis } from '../text/diagnosis.js';
 import type { Address } from './address.js';
 import type { Effect } from './effect.js';
 import type { Envelope, Message } from './envelope.js';
@@ -38,6 +39,7 @@ export interface RoleGauges {
   applied?: number | undefined;
   /** Human-readable reason why the role cannot decide anything at present. */
   obstacle?: string | undefined;
+  obstacleDiagnosis?: ObstacleDiagnosis | undefined;
   [detail: string]: unknown;
 }
 

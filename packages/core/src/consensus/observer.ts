@@ -92,7 +92,7 @@ export interface Observer {
   /** An actor whose role is in `overhears` takes a message from its mailbox. From now on the message is binding for its sender. */
   received?(envelope: Envelope): void;
   /** A node logs a message. */
-  logged?(node: string, level: LogLevel, message: string): void;
+  logged?(node: string, level: LogLevel, message: string, details?: object): void;
   invoked?(operation: Operation): void;
   answered?(operation: Operation): void;
   /** Called periodically with the status of a running node. */

@@ -1,6 +1,7 @@
 import { throwError } from 'rxjs';
 import { StoppedError } from '../errors.js';
 import { UnknownOutcomeError } from '../replication/client.js';
+import { legacyText } from '../text/legacy-text.js';
 import type { ClientPort } from '../wiring/protocol.js';
 
 /** Builds the errors for calls that are still pending when their node stops or fails. After a failure, the errors include its cause. */
@@ -31,7 +32,7 @@ export class StopErrors {
    * retries until the outcome is known would then loop forever.
    */
   gone(): StoppedError {
-    const text = `the node has ${this.#how}, and no other can tell what came of this: read through another whether it happened${this.#why}`;
+    const text = `the node has ${this.#how}, and no other node can resolve the outcome of this call: read from another node to see whether it took effect${this.#why}`;
     return new StoppedError('STOPPED', text, this.#options);
   }
 }
@@ -39,5 +40,5 @@ export class StopErrors {
 /** Extends the reason for a missed deadline with the reason why the group is unavailable, if the node knows one. */
 export const withObstacle = (reason: string, { obstacle }: Pick<ClientPort, 'obstacle'>): string => {
   const known = obstacle?.();
-  return known === undefined ? reason : `${reason} (${known}; calls with a longer { deadline } wait for that)`;
+  return known === undefined ? reason : `${reason} (${known}${legacyText.DEADLINE_ADVICE})`;
 };

@@ -2,6 +2,7 @@ import type { ContainerModule } from 'inversify';
 import type { Observable } from 'rxjs';
 import type { Envelope } from '../actor/envelope.js';
 import type { TracedEvent } from '../actor/tracer.js';
+import type { ConnectionDiagnosis } from '../text/diagnosis.js';
 import type { Group } from '../wiring/group.js';
 import type { Partitioned } from '../wiring/partitioned.js';
 import type { GroupStatus } from '../wiring/protocol.js';
@@ -34,6 +35,8 @@ export interface NodeStatus {
   readonly peers: Readonly<Record<string, 'connected' | 'disconnected'>>;
   /** A human-readable reason for each peer that is disconnected, if the transport knows it. */
   readonly whyDisconnected?: Readonly<Record<string, string>>;
+  /** The codes of the reasons in `whyDisconnected`, where the transport gives one. */
+  readonly disconnectDiagnoses?: Readonly<Record<string, ConnectionDiagnosis>>;
   /** The reason why the node rejected a frame, if it did so within the last ten seconds. */
   readonly refusal?: string;
   /** Approximate free disk space, in bytes; absent if the storage cannot report it. */

@@ -268,8 +268,8 @@ export class Host {
       received: (envelope: Envelope) => {
         if (process.alive) observers.received(envelope);
       },
-      logged: (node: string, level: LogLevel, message: string) => {
-        if (process.alive) observers.logged(node, level, message);
+      logged: (node: string, level: LogLevel, message: string, details?: object) => {
+        if (process.alive) observers.logged(node, level, message, details);
       },
     };
   }

@@ -68,8 +68,8 @@ export class Observers implements Required<Omit<Observer, 'traces' | 'hears'>> {
     for (const observer of interested) observer.received(envelope);
   }
 
-  logged(node: string, level: LogLevel, message: string): void {
-    for (const observer of this.observers) observer.logged?.(node, level, message);
+  logged(node: string, level: LogLevel, message: string, details?: object): void {
+    for (const observer of this.observers) observer.logged?.(node, level, message, details);
   }
 
   invoked(operation: Operation): void {

@@ -26,9 +26,9 @@ export const simulated = ({ id, scheduler, random, wallClock, transport, tracing
     bind(MEMORY).toConstantValue({ isShort: () => false });
     bind(LOGGER).toConstantValue({
       debug: () => {},
-      info: (message) => observer.logged(id, 'info', message),
-      warn: (message) => observer.logged(id, 'warn', message),
-      error: (message) => observer.logged(id, 'error', message),
+      info: (message, details) => observer.logged(id, 'info', message, details),
+      warn: (message, details) => observer.logged(id, 'warn', message, details),
+      error: (message, details) => observer.logged(id, 'error', message, details),
     });
   });
 

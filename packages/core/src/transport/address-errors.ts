@@ -8,15 +8,18 @@ export const badAddress = (found: unknown, expected: string): SynodError => {
   const shown = String(JSON.stringify(found));
   return new SynodError(
     'BAD_ADDRESS',
-    `${shown.length > MAX_QUOTED_CHARACTERS ? `${shown.slice(0, MAX_QUOTED_CHARACTERS)}…` : shown} is no address of a node; expected ${expected}`,
+    `${shown.length > MAX_QUOTED_CHARACTERS ? `${shown.slice(0, MAX_QUOTED_CHARACTERS)}…` : shown} is not a node address; expected ${expected}`,
   );
 };
 
 /** For transports: creates the error that `whoIs` fails with when no node responds. `why` gives the diagnosis and what to check. */
 export const nobodyAnswers = (at: string, why: string): SynodError =>
-  new SynodError('NOBODY_ANSWERS', `cannot find out who is at ${at}: ${why}`);
+  new SynodError('NOBODY_ANSWERS', `cannot identify the node at ${at}: ${why}`);
 
-/** For transports: creates the error that `start` fails with if a node of the same name is already running. */
+/**
+ * For transports: creates the error that `start` fails with if a node of the same name is already running. The TCP transport sends this
+ * message to the refused peer, so it must not change.
+ */
 export const runsAlready = (node: string, at: string): SynodError =>
   new SynodError(
     'DUPLICATE_NODE',

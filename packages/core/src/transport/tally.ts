@@ -1,4 +1,5 @@
 import { asyncScheduler, type SchedulerLike, type Subscription } from 'rxjs';
+import type { ConnectionDiagnosis } from '../text/diagnosis.js';
 import type { TransportStatus } from './transport.js';
 
 /** Min interval in ms between two reports. */
@@ -7,7 +8,7 @@ const REPORT_INTERVAL_MS = 1_000;
 /** For transports: counts dropped frames, and reports them at most once a second per node and reason. */
 export class Tally {
   readonly #dropped = new Map<string, Map<string, number>>();
-  readonly #refused = new Map<string, number>();
+  readonly #refused = new Map<string, { readonly count: number; readonly diagnosis: ConnectionDiagnosis | undefined }>();
   readonly #report: (status: TransportStatus) => void;
   readonly #scheduler: SchedulerLike;
   #timer: Subscription | undefined;
@@ -27,8 +28,8 @@ export class Tally {
   }
 
   /** Counts incoming data that was not a valid frame. */
-  refused(reason: string): void {
-    this.#refused.set(reason, (this.#refused.get(reason) ?? 0) + 1);
+  refused(reason: string, diagnosis?: ConnectionDiagnosis): void {
+    this.#refused.set(reason, { count: (this.#refused.get(reason)?.count ?? 0) + 1, diagnosis });
     this.#wake();
   }
 
@@ -55,6 +56,12 @@ export class Tally {
     this.#dropped.clear();
     this.#refused.clear();
     for (const [node, reasons] of dropped) for (const [reason, count] of reasons) this.#report({ status: 'dropped', node, count, reason });
-    for (const [reason, count] of refused) this.#report({ status: 'refused', reason: count === 1 ? reason : `${reason} (${count} times)` });
+    for (const [reason, { count, diagnosis }] of refused)
+      this.#report({
+        status: 'refused',
+        reason,
+        ...(diagnosis && { diagnosis }),
+        ...(count > 1 && { reason: `${reason} (${count} times)`, repeated: { reason, count } }),
+      });
   }
 }

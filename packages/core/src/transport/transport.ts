@@ -1,4 +1,5 @@
 import type { Observable, ObservableInput } from 'rxjs';
+import type { ConnectionDiagnosis } from '../text/diagnosis.js';
 
 /** A connection status event. It is advisory: protocols do not depend on it, but a leader whose connections are lost is replaced sooner. */
 export type TransportStatus =
@@ -9,12 +10,17 @@ export type TransportStatus =
   /** The broker that relays all frames is reachable, but is accepting very few frames. */
   | { readonly status: 'slow'; readonly at: string; readonly reason: string }
   | { readonly status: 'connected'; readonly node: string }
-  /** A peer is disconnected. `reason` is a sentence that explains why the peer is unreachable, if that is known. */
-  | { readonly status: 'disconnected'; readonly node: string; readonly reason?: string }
+  /** A peer is disconnected. `reason` is a sentence that explains why the peer is unreachable, if that is known; `diagnosis` is its code. */
+  | { readonly status: 'disconnected'; readonly node: string; readonly reason?: string; readonly diagnosis?: ConnectionDiagnosis }
   /** Frames for `node` were dropped. `count` is the number since the last such event. */
   | { readonly status: 'dropped'; readonly node: string; readonly count: number; readonly reason: string }
-  /** Incoming data was not a valid frame and was dropped. */
-  | { readonly status: 'refused'; readonly reason: string };
+  /** Incoming data was not a valid frame and was dropped. If the event stands for several refusals, `repeated` describes them. */
+  | {
+      readonly status: 'refused';
+      readonly reason: string;
+      readonly diagnosis?: ConnectionDiagnosis;
+      readonly repeated?: { readonly reason: string; readonly count: number };
+    };
 
 /** A certificate that this node presents to peers or uses to verify them. Times are in ms since 1970. */
 export interface Certificate {

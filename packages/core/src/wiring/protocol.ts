@@ -5,6 +5,7 @@ import type { Notice } from '../actor/effect.js';
 import type { Message } from '../actor/envelope.js';
 import type { Meter } from '../actor/meter.js';
 import type { MessageCodec } from '../encoding/message-codec.js';
+import type { NoVoteDiagnosis, ObstacleDiagnosis } from '../text/diagnosis.js';
 import type { AcceptorChangeCheck } from './dependent-group.js';
 import type { Purpose, Salvage } from './salvage.js';
 import type { QuarantinedBatch } from './skip.js';
@@ -38,8 +39,12 @@ export interface GroupStatus {
   readonly change?: string;
   /** Human-readable reason why the members give this node no vote, if that is the case. */
   readonly noVote?: string;
+  /** The code of `noVote`. Absent if the node runs an older version of Synod. */
+  readonly noVoteDiagnosis?: NoVoteDiagnosis;
   /** Human-readable reason why the group is unavailable (cannot decide), as far as this node knows. Absent if there is no such reason. */
   readonly obstacle?: string;
+  /** The code of `obstacle`. Absent if the node runs an older version of Synod. */
+  readonly obstacleDiagnosis?: ObstacleDiagnosis;
   /** True if the group has never served. It starts serving as soon as every voting node runs it. */
   readonly isNew?: boolean;
   /** While the group is unavailable: the nodes whose program does not include it, among the nodes that have answered. */
@@ -51,6 +56,7 @@ export interface GroupStatus {
 export interface BriefStatus {
   readonly leader?: string | undefined;
   readonly obstacle?: string | undefined;
+  readonly obstacleDiagnosis?: ObstacleDiagnosis | undefined;
   readonly members?: readonly string[] | undefined;
   readonly membersVersion?: number | undefined;
   readonly change?: string | undefined;

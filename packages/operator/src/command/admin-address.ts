@@ -22,7 +22,7 @@ const placeFrom = (text: string, option: string): AdminAddress => {
   const [, host, port] = /^(?:http:\/\/)?(\[[0-9a-fA-F:.]+\]|[^:\s/]+):(\d{1,5})\/?$/.exec(text) ?? [];
   if (host === undefined || Number(port) > 65_535)
     throw usageError(
-      `${option}: ${JSON.stringify(text)} is no address; give HOST:PORT, such as ${DEFAULT_ADDRESS}, several with commas between them`,
+      `${option}: ${JSON.stringify(text)} is not an address; expected HOST:PORT, such as ${DEFAULT_ADDRESS}, or several separated by commas`,
     );
   return { host: host.replace(/^\[(.*)\]$/, '$1'), port: Number(port), text: `${host}:${port}` };
 };

@@ -17,7 +17,7 @@ export const fileFor = async (path: string, cluster: string, keeps: boolean): Pr
   const found = await stat(path).catch((): Stats | undefined => undefined);
   if (found?.isDirectory())
     return join(path, `${cluster}-${new Date().toISOString().slice(0, 19).replaceAll(':', '-')}Z${BACKUP_EXTENSION}`);
-  if (keeps) throw usageError(`--keep counts the backups in a folder, and ${path} is none`);
+  if (keeps) throw usageError(`${path} is not a folder; --keep applies only to a folder of backups`);
   return path;
 };
 
@@ -67,7 +67,7 @@ const keepNames = async (file: string): Promise<void> => {
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (!SYNC_UNSUPPORTED_CODES.includes(String(code)))
-      throw new Error(`${file} is whole, but the disk does not confirm its name (${message}). Older backups were left`);
+      throw new Error(`${file} is complete, but its folder could not be synced (${message}). Older backups were kept`);
   }
 };
 
@@ -78,7 +78,7 @@ const wordingOf = (error: NodeJS.ErrnoException, file: string): string => {
   const { code, message } = error;
   if (code === 'ENOENT') return `there is no folder ${file.endsWith('/') ? file : dirname(file)}`;
   if (code === 'ENOSPC') return `the disk of ${file} is full`;
-  if (isBrokenOff(error)) return 'the node broke off; ask again, or another node';
+  if (isBrokenOff(error)) return 'the node closed the connection; try again, or use another node';
   return message;
 };
 

@@ -17,22 +17,22 @@ const PROGRESS_INTERVAL_MS = 500;
 /** The `synod backup` command, which writes an online backup of a cluster to a file. */
 export const backup: Command = {
   usage: 'backup FILE|FOLDER [--keep N]',
-  summary: 'writes all that the groups hold into a file, while all serve',
-  help: `All that was acknowledged before it began is in it. The file gets its name only when it is whole and checked, so the last backup stays if this one
-fails. In a folder it is named after the cluster and the time.
+  summary: 'writes the state of all groups to a file, while the cluster keeps serving',
+  help: `The backup contains everything that was acknowledged before it started. The file gets its name only once it is complete and verified, so a
+failed backup leaves the previous one intact. In a folder, the file is named after the cluster and the time.
 
   synod backup shop.backup
-  synod backup /var/backups/synod --keep 7      each night, by cron: the newest seven stay
+  synod backup /var/backups/synod --keep 7      nightly from cron: keeps the newest seven
 
-Groups without a log (registers, a single decree) have no such backup: then name the others by --group.
+Groups without a log (registers, a single decree) cannot be backed up this way: select the other groups with --group.
 
-"synod restore" says how it becomes a cluster again.`,
+"synod restore" explains how to restore a cluster from it.`,
   options: ['at', 'token', 'group', 'keep', 'json', 'help'],
   words: 1,
   run: async ({ places, token, words: [path], values, say }) => {
-    if (path === undefined) throw usageError('backup: name the file or the folder, such as "synod backup shop.backup"');
+    if (path === undefined) throw usageError('backup: specify a file or folder, such as "synod backup shop.backup"');
     const keep = values.keep === undefined ? undefined : Number(values.keep);
-    if (keep !== undefined && !(Number.isInteger(keep) && keep > 0)) throw usageError('--keep needs a whole number above 0');
+    if (keep !== undefined && !(Number.isInteger(keep) && keep > 0)) throw usageError('--keep needs a positive integer');
     // Import lazily: only this command needs the library itself, which is slow to load.
     const { deleteOld, fileFor, writeChecked } = await import('./backup-file.js');
     const groups = new URLSearchParams((values.group ?? []).map((name) => ['group', name] as [string, string]));
@@ -40,9 +40,11 @@ Groups without a log (registers, a single decree) have no such backup: then name
       const file = await fileFor(path, cluster, keep !== undefined);
       const answer = await sendRequest(place, `/backup?${groups}`, { token, within: FIRST_BYTE_TIMEOUT_MS });
       if (answer.statusCode !== 200) await jsonFrom(place, answer);
-      answer.setTimeout(IDLE_TIMEOUT_MS, () => answer.destroy(Object.assign(new Error('it fell silent'), { code: 'ECONNRESET' })));
+      answer.setTimeout(IDLE_TIMEOUT_MS, () =>
+        answer.destroy(Object.assign(new Error('the node stopped sending'), { code: 'ECONNRESET' })),
+      );
       const size = await interruptible((interrupted) => {
-        interrupted.addEventListener('abort', () => answer.destroy(new Error('it was interrupted; what was there before is as it was')));
+        interrupted.addEventListener('abort', () => answer.destroy(new Error('it was interrupted; existing files are unchanged')));
         return writeChecked(file, answer, progress());
       });
       return { file, size, node, cluster };
@@ -52,7 +54,7 @@ Groups without a log (registers, a single decree) have no such backup: then name
     if (values.json) say(JSON.stringify({ file, bytes: size, cluster, node, deleted }));
     else
       say(
-        `${file} holds cluster ${cluster}, as node ${node} gave it: ${bytesText(size)}${deleted.length > 0 ? `; deleted ${deleted.join(', ')}` : ''}`,
+        `${file} contains cluster ${cluster}, as read from node ${node}: ${bytesText(size)}${deleted.length > 0 ? `; deleted ${deleted.join(', ')}` : ''}`,
       );
     return EXIT.well;
   },
@@ -91,7 +93,7 @@ const giverAmong = async (places: readonly AdminAddress[], gone: readonly string
   );
   const leads = ({ node, groups }: OperatorStatus): boolean => Object.values(groups).some(({ leader }) => leader === node);
   const found = running.find(({ status }) => !leads(status)) ?? running[0];
-  if (found === undefined) throw new CliError(EXIT.wrong, 'no node that answers runs yet; "synod status" shows them', 'NOT_RUNNING');
+  if (found === undefined) throw new CliError(EXIT.wrong, 'none of the responding nodes is running yet; see "synod status"', 'NOT_RUNNING');
   const { node, cluster = 'synod' } = found.status;
   return { place: found.place, node, cluster };
 };

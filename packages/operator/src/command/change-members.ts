@@ -47,7 +47,7 @@ export const changeMembers = async (invocation: Invocation, requestedChange: Req
   if (strangers !== undefined)
     throw new CliError(
       EXIT.wrong,
-      `${strangers}. Nothing was changed${change === 'replace' ? '; "synod members add" takes in new nodes' : ''}`,
+      `${strangers}. Nothing was changed${change === 'replace' ? '; "synod members add" adds new nodes' : ''}`,
       'NO_MEMBER',
     );
   for (const { name: group } of viewOf(answers).groups.filter(isBlocked))
@@ -93,7 +93,7 @@ const agreed = async (invocation: Invocation, requestedChange: RequestedChange, 
   let plan = first;
   let shown: string | undefined;
   while (plan.question !== undefined && plan.voters !== shown) {
-    await invocation.confirm(shown === undefined ? plan.question : `Meanwhile the members have changed. ${plan.question}`);
+    await invocation.confirm(shown === undefined ? plan.question : `The members have changed in the meantime. ${plan.question}`);
     shown = plan.voters;
     plan = planOf(membershipViews(await fetchStatuses(invocation.places)), invocation, requestedChange);
   }
@@ -102,7 +102,7 @@ const agreed = async (invocation: Invocation, requestedChange: RequestedChange, 
 };
 
 const NO_MAJORITY =
-  'nothing can be decided now, so the change waits until a majority of the voting nodes answers: start them. If their disks are lost for good, "synod recover" says what to do';
+  'nothing can be decided now, so the change waits until a majority of the voting nodes responds: start them. If their disks are permanently lost, see "synod recover"';
 
 /** Submits the change and reports its progress until it completes. Fails over to another node if the contacted one goes away. */
 const follow = async (
@@ -130,7 +130,7 @@ const follow = async (
     plan = next.voters === plan.voters ? next : await agreed(invocation, requestedChange, next);
     const { node } = plan.through;
     if (values.json) say(JSON.stringify({ gone: place.text, through: node }));
-    else say(`the node at ${place.text} does not answer any more; going on through ${node}`);
+    else say(`the node at ${place.text} stopped responding; continuing through ${node}`);
   }
 };
 
@@ -188,7 +188,7 @@ const others = async (
     if (signal.aborted || performance.now() > end)
       throw new CliError(
         EXIT.wrong,
-        `the node at ${text} is gone, and no other answers${places.length === 1 ? ' at the one address that was given (--at HOST:PORT,HOST:PORT names several)' : ''}; a change that has begun goes on: ask for the same again once a node answers`,
+        `the node at ${text} stopped responding, and no other node responds${places.length === 1 ? ' (only one address was given; pass several with --at HOST:PORT,HOST:PORT)' : ''}. A change that has started continues: run the same command again once a node responds`,
         'NODE_GONE',
       );
     await sleep(FAILOVER_RETRY_MS, undefined, { signal }).catch(() => undefined);
@@ -200,15 +200,17 @@ const others = async (
  * its log by then. The remaining groups are asked only after that group is done.
  */
 const INTERRUPTED_MESSAGE =
-  'interrupted, and the change goes on without this command, in the group that was told last; if it cannot begin within 10 minutes, it is given up. "synod members" shows what has become of it. Give the same command again to wait for its end, and to change the groups that come after it';
+  'interrupted. The change continues in the group that was reported last; if it cannot start within 10 minutes, it is abandoned. "synod members" shows its result. Run the same command again to wait for it, and to change the remaining groups';
 
 const whatItMeans = (change: MemberChange, nodes: readonly string[], force: boolean): string => {
   const who = formatList(nodes);
   const means = {
-    add: `${who} will take part.`,
-    change: `${who} will play other roles.`,
-    remove: `${who} will have no vote any more, and the others must decide without.`,
-    replace: `${who} will take part with the data of now; former data never vote again.`,
+    add: `${who} will join the cluster.`,
+    change: `${who} will get new roles.`,
+    remove: `${who} will no longer vote, and the remaining nodes must form a quorum.`,
+    replace: `${who} will rejoin with the current data; the previous data can never vote again.`,
   }[change];
-  return force ? `${means} By force: if newcomers are then lost before the change is done, the members can never be changed again.` : means;
+  return force
+    ? `${means} With --force: if the new nodes are lost before the change completes, the members can never be changed again.`
+    : means;
 };

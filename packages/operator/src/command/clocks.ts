@@ -10,10 +10,10 @@ import { resyncLogTime } from './resync-log-time.js';
 /** The `synod clocks` command, which shows the skew between log time and the wall clocks, and can correct it. */
 export const clocks: Command = {
   usage: 'clocks [believe]',
-  summary: 'how log time stands to the clocks, by which keys expire; sets it right at once',
-  help: `Log time follows the clocks of a majority, but slowly: so a clock that jumps ends nothing too early. If all machines were suspended, or all clocks
-set forward, it is behind, and what is to end by it ends late. "believe" says that the clocks are right, and that it is to catch up at once.
-It says first what that will end.
+  summary: 'shows the skew between the clocks and log time, which expires keys; resynchronizes it',
+  help: `Log time follows the clocks of a majority, but slowly, so that a clock that jumps expires nothing early. If all machines were suspended, or all
+clocks were set forward, log time lags, and keys and deadlines expire late. "believe" confirms that the clocks are correct, and advances
+log time immediately. It first shows what will expire.
 
   synod clocks
   synod clocks believe --group orders`,
@@ -22,7 +22,8 @@ It says first what that will end.
   run: (call) => {
     const [word] = call.words;
     if (word === undefined) return show(call);
-    if (word !== 'believe') throw usageError(`clocks: there is no ${JSON.stringify(word)}; there is "believe", or nothing to see them`);
+    if (word !== 'believe')
+      throw usageError(`clocks: unknown action ${JSON.stringify(word)}; use "believe", or no action to show the clocks`);
     return resyncLogTime(call);
   },
 };
@@ -35,16 +36,17 @@ const show = async ({ places, values, say }: Invocation): Promise<Exit> => {
     say(JSON.stringify({ groups: times, clocks: Object.fromEntries(known) }, undefined, 2));
     return EXIT.well;
   }
-  if (times.length === 0) say('no group has a log time: their protocols have none');
+  if (times.length === 0) say('no group has a log time: their protocols do not use one');
   else for (const line of table([['GROUP', 'LEADER', 'LOG TIME'], ...times.map(cells)])) say(line);
   if ([...known.values()].some((ahead) => ahead !== 0)) {
     say('');
-    for (const line of table([['NODE', 'CLOCK'], ...[...known].map(([node, ahead]) => [node, standing(-ahead, 'most')])])) say(line);
+    for (const line of table([['NODE', 'CLOCK'], ...[...known].map(([node, ahead]) => [node, standing(-ahead, 'the majority')])]))
+      say(line);
   }
   const [behind, ahead] = [1, -1].map((side) => Math.max(0, ...times.map((time) => side * (time.behind ?? 0)))) as [number, number];
   if (behind > 0)
     say(
-      `\nIt catches up by itself, in about ${spanText(8 * behind)}. If the clocks are right, "synod clocks believe" sets it right at once`,
+      `\nIt catches up by itself, in about ${spanText(8 * behind)}. If the clocks are correct, "synod clocks believe" resynchronizes it immediately`,
     );
   if (ahead > 0) say(`\nWhere it is ahead, it runs more slowly until the clocks have caught up, in about ${spanText(8 * ahead)}`);
   return EXIT.well;
@@ -57,10 +59,10 @@ const cells = ({ group, leader = '-', behind, unknown }: LogTimeView): readonly 
 ];
 
 const standing = (behind: number, what: string): string =>
-  behind === 0 ? 'right' : `${spanText(Math.abs(behind))} ${behind > 0 ? 'behind' : 'ahead of'} ${what}`;
+  behind === 0 ? 'in sync' : `${spanText(Math.abs(behind))} ${behind > 0 ? 'behind' : 'ahead of'} ${what}`;
 
 const UNKNOWN: Readonly<Record<Required<LogTimeView>['unknown'], (leader: string) => string>> = {
-  'no leader': () => 'not known: no node leads',
-  'leader not asked': (leader) => `not known: name the port of ${leader}, too (--at)`,
-  'older version': (leader) => `not known: ${leader} runs an older version`,
+  'no leader': () => 'unknown: no node leads',
+  'leader not asked': (leader) => `unknown: add the port of ${leader} to --at`,
+  'older version': (leader) => `unknown: ${leader} runs an older version`,
 };

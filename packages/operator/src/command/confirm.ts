@@ -3,11 +3,11 @@ import { CliError, EXIT, usageError } from './cli-error.js';
 
 /** Prompts the user at the terminal for confirmation. Throws `CliError` unless the answer is yes, or if stdin is not a terminal. */
 export const confirm = async (what: string): Promise<void> => {
-  if (!process.stdin.isTTY) throw usageError(`${what} With --yes it is done without asking`);
+  if (!process.stdin.isTTY) throw usageError(`${what} Pass --yes to confirm without a prompt`);
   const terminal = createInterface({ input: process.stdin, output: process.stderr });
   try {
     // Ctrl-C counts as no.
-    const answer = await terminal.question(`${what} Go on? [y/N] `).catch(() => '\n');
+    const answer = await terminal.question(`${what} Continue? [y/N] `).catch(() => '\n');
     if (!/^y(es)?$/i.test(answer.trim())) throw new CliError(EXIT.wrong, 'nothing was changed', 'NOT_CONFIRMED');
   } finally {
     terminal.close();

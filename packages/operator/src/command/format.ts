@@ -1,12 +1,14 @@
+import { legacyText } from '@synod/core/text';
+
 /** The reason given for a refused connection: the host is up, but nothing listens on the port. */
 export const NOTHING_LISTENS = 'nothing listens there';
 
 /** The reason given when an address accepts connections but does not respond. */
-export const HANGS = 'a program listens there, and does not answer: it is suspended, or has too much to do';
+export const HANGS = 'the process accepts connections, but does not respond: it is suspended or overloaded';
 
 /** Advice for a hung process. */
 export const HUNG_PROCESS_ADVICE =
-  'If it stays busy, a command may never finish: kill it and start it again. After it has hung twice at that command, it quarantines it';
+  'If it stays busy, a command may never finish: kill and restart the node. After hanging twice at the same command, the node quarantines it';
 
 /** Formats a list: "a", "a and b", "a, b and c". A long list is cut to its first `most` names, followed by the number of the rest. */
 export const formatList = (names: readonly string[], most = 5): string => {
@@ -62,13 +64,10 @@ export const countText = (count: number): string => count.toLocaleString('en-US'
 
 /** Adapts a node's message to the CLI: replaces API calls with the equivalent `synod` commands, and removes options that the CLI lacks. */
 export const withCommands = (text: string): string =>
-  text
-    .replace('call node.believeClocks() at the node that leads', '"synod clocks believe" sets it right at once')
-    .replace('; calls with a longer { deadline } wait for that', '')
-    .replace(
-      /node\.members\.change\(\{ (add|replace|remove): \[([^\]]+)\] \}\)/g,
-      (_, change, nodes: string) => `"synod members ${change} ${nodes.replace(/[',]/g, '')}"`,
-    );
+  legacyText
+    .withMemberCommands(text, (change, nodes) => `"synod members ${change} ${nodes.join(' ')}"`)
+    .replace(legacyText.BELIEVE_CLOCKS_ADVICE, 'run "synod clocks believe"')
+    .replace(legacyText.DEADLINE_ADVICE, '');
 
 /**
  * Capitalizes a string and ends it with exactly one period. A leading node name, recognized by being short or containing digits, keeps its

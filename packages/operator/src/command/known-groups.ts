@@ -7,7 +7,7 @@ export const groupsIn = ({ groups }: ClusterView, names: readonly string[] | und
   const unknown = names?.find((name) => !groups.some((group) => group.name === name));
   if (unknown === undefined) return groups.filter(({ name }) => names?.includes(name) ?? true);
   throw usageError(
-    `--group: there is no group ${JSON.stringify(unknown)}; there are ${formatList(
+    `--group: there is no group ${JSON.stringify(unknown)}; the groups are ${formatList(
       groups.map(({ name }) => name),
       20,
     )}`,

@@ -19,7 +19,7 @@ export const membershipViews = (answers: readonly StatusResult[]): readonly [Mem
   const known = answers.flatMap((answer) => ('status' in answer ? knownOf(answer.place, answer.status) : []));
   const [first, ...others] = known.sort((a, b) => Number(b.leads) - Number(a.leads) || Number(b.runs) - Number(a.runs));
   if (first === undefined)
-    throw new CliError(EXIT.wrong, 'no node that answers knows its cluster yet; "synod why" says what it waits for', 'NOT_RUNNING');
+    throw new CliError(EXIT.wrong, 'none of the responding nodes knows its cluster yet; run "synod why" for the cause', 'NOT_RUNNING');
   return [first, ...others];
 };
 

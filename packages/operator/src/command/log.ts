@@ -7,18 +7,18 @@ const DEFAULT_RECORD_COUNT = 20;
 /** The `synod log` command, which inspects the data directory of a stopped node. */
 export const log: Command = {
   usage: 'log FOLDER [--last N]',
-  summary: 'what a node that does not run has on its disk, and whether that is damaged',
-  help: `Reads the data directory, of either storage, and changes nothing: whose it is, the checkpoints, and what the last records say. Damage is told with
-file and offset. Of a node that runs it says so: take a copy of nothing else than a stopped one.
+  summary: 'inspects the data directory of a stopped node, and checks it for corruption',
+  help: `Reads a data directory of either storage without modifying it, and shows its owner, its checkpoints and its last records. Corruption is reported
+with file and offset. If the node is running, the command reports that: copy the directory only while the node is stopped.
 
   synod log ./data/a
   synod log ./data/a --last 500 | less`,
   options: ['last', 'json', 'help'],
   words: 1,
   run: async ({ words: [directory], values, say }) => {
-    if (directory === undefined) throw usageError('log: name the data directory of a node, such as "synod log ./data/a"');
+    if (directory === undefined) throw usageError('log: specify the data directory of a node, such as "synod log ./data/a"');
     const last = values.last === undefined ? DEFAULT_RECORD_COUNT : Number(values.last);
-    if (!(Number.isInteger(last) && last >= 0)) throw usageError('--last needs a whole number');
+    if (!(Number.isInteger(last) && last >= 0)) throw usageError('--last needs a non-negative integer');
     // Import lazily: only this command needs the storages, which are slow to load.
     const [{ traceLine }, { readNode }, { nodeText }] = await Promise.all([
       import('@synod/core'),

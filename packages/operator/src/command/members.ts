@@ -12,13 +12,13 @@ type Change = (typeof CHANGES)[number];
 /** The `synod members` command, which lists the members or reconfigures the cluster. */
 export const members: Command = {
   usage: 'members [add|remove|replace|change NODE…]',
-  summary: 'who the members are; takes nodes in, lets them go, or gives them new data, while all serve',
-  help: `It says what a change waits for, and ends when it is done: from then on nobody needs what was removed or replaced. It may be ended before that, and
-called again: the change goes on.
+  summary: 'lists the members; adds, removes or replaces nodes while the cluster keeps serving',
+  help: `A change shows what it is waiting for, and exits when it completes: from then on, removed nodes and replaced data are no longer needed. The
+command can be interrupted and run again: the change continues.
 
   synod members
   synod members add d e          nodes that are running, with empty data
-  synod members remove c         members that are to go; they may be down
+  synod members remove c         members to remove; they may be down
   synod members replace b        members that lost their data, and run again with empty data
   synod members add e --roles learner,proposer       a node that keeps a copy, and never votes
   synod members change a --roles acceptor,learner    a member that no longer leads`,
@@ -28,11 +28,11 @@ called again: the change goes on.
     const [change, ...nodes] = call.words;
     if (change === undefined) return list(call);
     if (!isChange(change))
-      throw usageError(`members: there is no ${JSON.stringify(change)}; there are ${CHANGES.join(', ')}, or nothing to see them`);
-    if (nodes.length === 0) throw usageError(`members ${change}: name a node behind it, such as "synod members ${change} b"`);
+      throw usageError(`members: unknown action ${JSON.stringify(change)}; use ${CHANGES.join(', ')}, or no action to list the members`);
+    if (nodes.length === 0) throw usageError(`members ${change}: specify a node, such as "synod members ${change} b"`);
     const { roles } = call.values;
     if (change === 'change' ? roles === undefined : roles !== undefined && change !== 'add')
-      throw usageError(`members ${change}: ${roles === undefined ? 'say what they are to play by' : 'there is no'} --roles`);
+      throw usageError(`members ${change}: --roles is ${roles === undefined ? 'required' : 'not allowed'}`);
     return changeMembers(call, { change, nodes });
   },
 };
@@ -45,7 +45,7 @@ const list = async ({ places, values, say }: Invocation): Promise<Exit> => {
   else {
     const rows = list.map(({ node, roles, at = '-', answers }) => [node, answers ? 'yes' : 'no', at, roles.join(', ')]);
     for (const line of table([['NODE', 'ANSWERS', 'AT', 'ROLES'], ...rows])) say(line);
-    if (leaving.length > 0) say(`\n${formatList(leaving)} must stay on until the change is done that leaves them out`);
+    if (leaving.length > 0) say(`\n${formatList(leaving)} must keep running until the removal completes`);
   }
   return EXIT.well;
 };

@@ -13,14 +13,14 @@ const IDLE_TIMEOUT_MS = 30_000;
 /** `synod record`: downloads the traces that all nodes have recorded, into files that the playground can open. */
 export const record: Command = {
   usage: 'record [FOLDER]',
-  summary: 'collects what all nodes have recorded, to see in the playground what happened',
-  help: `Nodes with the part recorder() remember the last minutes: who stood, promised, voted and led, and what they told. When something goes wrong, they
-write that down. This brings it all here: "now", and a file for each time at which something went wrong, with all nodes that were there.
+  summary: 'collects the recorded traces of all nodes, for viewing in the playground',
+  help: `Nodes with the recorder() part keep the last minutes in memory: elections, promises, votes and events. When an incident occurs, they write that
+to disk. This command downloads all of it: "now", and one file per incident with the traces of all nodes that recorded it.
 
   synod record
   synod record last-night --at 10.0.0.1:7300,10.0.0.2:7300,10.0.0.3:7300
 
-What callers have written is not in it, unless the nodes were told to record that, too. Open a file in the playground: drop it on the page.`,
+The contents of commands are not included, unless the nodes are configured to record them. To open a file, drop it on the playground page.`,
   options: ['at', 'token', 'json', 'help'],
   words: 1,
   run: async ({ places, token, words: [given], values, say }) => {
@@ -40,7 +40,7 @@ What callers have written is not in it, unless the nodes were told to record tha
     const files = await moments.end();
     if (files.length === 0) throw missing[0]?.problem ?? new CliError(EXIT.wrong, 'no node has recorded anything', 'NO_RECORDER');
     const silent = answers.flatMap((answer) => ('problem' in answer ? [answer] : []));
-    const notes = [...missing.map(({ node, problem }) => `node ${node} is not in it: ${problem.message}`), ...unresponsiveText(silent)];
+    const notes = [...missing.map(({ node, problem }) => `node ${node} is not included: ${problem.message}`), ...unresponsiveText(silent)];
     if (values.json) say(JSON.stringify({ folder, files, missing: notes }));
     else {
       for (const row of table(files.map(({ file, nodes, why, bytes }) => [file, bytesText(bytes), formatList(nodes), why]))) say(row);
@@ -63,7 +63,7 @@ const collect = async (place: AdminAddress, { node }: OperatorStatus, token: str
     throw new CliError(EXIT.wrong, `its version of Synod is too old to record; upgrade node ${node}`, 'OLD_NODE');
   }
   if (answer.statusCode !== 200) await jsonFrom(place, answer);
-  answer.setTimeout(IDLE_TIMEOUT_MS, () => answer.destroy(new Error('it fell silent')));
+  answer.setTimeout(IDLE_TIMEOUT_MS, () => answer.destroy(new Error('the node stopped sending')));
   await moments.take(node, answer);
 };
 

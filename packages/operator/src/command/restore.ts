@@ -1,33 +1,33 @@
 import { EXIT, usageError } from './cli-error.js';
 import type { Command } from './command.js';
 
-const BACKUP_HELP = `A backup holds the state of the groups, and only the program of the nodes knows those: so it is the program that restores.
-In a program of your own, once, with the nodes stopped and under a new name of the cluster:
+const BACKUP_HELP = `A backup contains the state of the groups, which only the nodes' program can interpret, so that program must restore it.
+In your own program, run this once, with the nodes stopped and a new cluster name:
 
   import { createReadStream } from 'node:fs';
   const backup = backupCopy('shop.backup', () => createReadStream('shop.backup'));
   await restoreNode({ self: 'a', name: 'shop-2', cluster }, [backup], fileStorage({ directory: './data/a' }), ...groups);
 
-The store that speaks Redis does it by --restore:
+For the Redis-compatible store, use --restore:
 
   redis-store node --node a --config kv.json --restore shop.backup
 
-Then start that node, and the others with empty data: they catch up from it. docs/backup.md tells all of it.`;
+Then start that node, and the others with empty data: they catch up from it. See docs/backup.md.`;
 
 const LOST_MAJORITY_HELP = `While a majority of the voting nodes can come back with their newest data, there is nothing to recover: start them, and run
 "synod members replace NODE" for each that lost its data.
 
-If a majority is lost for good, what is left becomes a new cluster. Stop all nodes, give the new one another name, and have the program of the nodes
-restore the first of it, from the newest backup and the directories that are left ("synod log FOLDER" shows what they hold):
+If a majority is permanently lost, the remaining data becomes a new cluster. Stop all nodes, choose a new cluster name, and restore its first
+node with the nodes' program, from the newest backup and the remaining directories ("synod log FOLDER" shows their contents):
 
   const copies = [backupCopy('shop.backup', () => createReadStream('shop.backup')), fileCopy({ directory: './old/c' })];
   await restoreNode({ self: 'a', name: 'shop-2', cluster }, copies, fileStorage({ directory: './data/a' }), ...groups);
 
-The store that speaks Redis does it by --restore:
+For the Redis-compatible store, use --restore:
 
   redis-store node --node a --config kv.json --restore shop.backup old/c
 
-It says what may be missing. docs/backup.md tells all of it.`;
+The restore reports what may be missing. See docs/backup.md.`;
 
 /**
  * Creates a command that only prints instructions, because the operation needs the deployment's group definitions, which the CLI does not
@@ -43,19 +43,19 @@ const told = (name: string, summary: string, how: string): Command => ({
   run: async ({ values, say }) => {
     if (values.json) throw usageError(`nothing was restored.\n${how}`);
     say(how);
-    throw usageError('nothing was restored: only the program of the nodes can do that, as told here');
+    throw usageError('nothing was restored: only the program of the nodes can restore, as described here');
   },
 });
 
 /** `synod restore`: explains how to restore a cluster from a backup. */
-export const restore = told('restore', 'says how a backup becomes a cluster again', BACKUP_HELP);
+export const restore = told('restore', 'explains how to restore a cluster from a backup', BACKUP_HELP);
 
 /**
  * `synod recover`: prints the steps for recovering from the loss of a majority, and succeeds. With arguments the user expects an actual
  * recovery, so it fails as `restore` does.
  */
 export const recover: Command = {
-  ...told('recover', 'says what to do when a majority of the nodes is lost', LOST_MAJORITY_HELP),
+  ...told('recover', 'explains what to do when a majority of the nodes is lost', LOST_MAJORITY_HELP),
   run: async ({ values, words, say }) => {
     if (words.length > 0 || values.to !== undefined) throw usageError(`nothing was restored.\n${LOST_MAJORITY_HELP}`);
     say(values.json ? JSON.stringify({ steps: LOST_MAJORITY_HELP }) : LOST_MAJORITY_HELP);

@@ -31,7 +31,7 @@ export const resyncLogTime = async (invocation: Invocation): Promise<Exit> => {
   const forward = behind.length === 0 ? {} : await setForward(invocation, view, namesOf(behind));
   if (values.json) say(JSON.stringify({ forward }));
   else if (behind.length === 0) say(nothingToDo(times));
-  else for (const [group, by] of Object.entries(forward)) say(`group ${group}: log time went forward by ${spanText(by)}, and is right now`);
+  else for (const [group, by] of Object.entries(forward)) say(`group ${group}: log time advanced by ${spanText(by)}, and is now in sync`);
   return EXIT.well;
 };
 
@@ -44,9 +44,11 @@ const questionOf = (view: ClusterView, behind: readonly LogTimeView[]): string =
   const off = clocks.filter(([, ahead]) => ahead !== 0).map(([node]) => node);
   const now = new Date(Date.now() + clockHere(view)).toISOString().replace('T', ' ').replace(/\..*/, ' UTC');
   return [
-    `Everything in ${groupsText(namesOf(behind))} that was to end within the next ${spanText(most)} by log time ends at once: keys that expire, deadlines of state machines, and locks under rules before version 3.`,
-    `By the ${right.length === 1 ? 'clock' : 'clocks'} of ${formatList(right)} it is ${now}; make sure that this is right.`,
-    ...(off.length > 0 ? [`${formatList(off)} ${off.length === 1 ? 'has another time' : 'have other times'}, and must be set.`] : []),
+    `Everything in ${groupsText(namesOf(behind))} that is due within the next ${spanText(most)} of log time expires immediately: keys, deadlines of state machines, and locks under rules before version 3.`,
+    `By the ${right.length === 1 ? 'clock' : 'clocks'} of ${formatList(right)} it is ${now}; check that this is correct.`,
+    ...(off.length > 0
+      ? [`${formatList(off)} ${off.length === 1 ? 'shows a different time' : 'show different times'}, and must be corrected.`]
+      : []),
   ].join(' ');
 };
 
@@ -58,9 +60,9 @@ const clockHere = (view: ClusterView): number => {
 };
 
 const nothingToDo = (times: readonly LogTimeView[]): string => {
-  if (times.length === 0) return 'there is nothing to set: the protocols of these groups have no log time';
+  if (times.length === 0) return 'there is nothing to resynchronize: the protocols of these groups have no log time';
   const ahead = times.filter((time) => (time.behind ?? 0) < 0);
-  if (ahead.length === 0) return `log time is right in ${groupsText(namesOf(times))}`;
+  if (ahead.length === 0) return `log time is in sync in ${groupsText(namesOf(times))}`;
   const most = Math.max(...ahead.map((time) => -(time.behind ?? 0)));
   return `log time is up to ${spanText(most)} ahead of the clocks in ${groupsText(namesOf(ahead))}: it never goes back, but runs more slowly until they have caught up, in about ${spanText(8 * most)}`;
 };
@@ -89,7 +91,7 @@ const setForward = async (invocation: Invocation, first: ClusterView, groups: re
     }
     if (left.size === 0) return forward;
     if (performance.now() > end)
-      throw cliError ?? new CliError(EXIT.wrong, `no node leads ${groupsText([...left])} now; "synod why" says why`, 'NO_LEADER');
+      throw cliError ?? new CliError(EXIT.wrong, `no node leads ${groupsText([...left])} now; run "synod why" for the cause`, 'NO_LEADER');
     await sleep(LEADER_POLL_INTERVAL_MS);
   }
 };
@@ -107,12 +109,12 @@ const refuseUnknown = (times: readonly LogTimeView[]): void => {
   const leaders = (groups: readonly LogTimeView[]): readonly string[] => [...new Set(groups.flatMap(({ leader }) => leader ?? []))];
   const [headless, unasked, old] = [because('no leader'), because('leader not asked'), because('older version')];
   if (headless.length > 0)
-    throw new CliError(EXIT.wrong, `no node leads ${groupsText(namesOf(headless))}; "synod why" says what to do`, 'NO_LEADER');
+    throw new CliError(EXIT.wrong, `no node leads ${groupsText(namesOf(headless))}; run "synod why" for the cause`, 'NO_LEADER');
   if (unasked.length > 0) {
     const names = formatList(leaders(unasked));
     throw new CliError(
       EXIT.wrong,
-      `only the node that leads can set log time: name the port of ${names}, too (--at), or name other groups (--group)`,
+      `only the leader can resynchronize log time: add the port of ${names} to --at, or select other groups with --group`,
       'LEADER_NOT_ASKED',
     );
   }
@@ -122,6 +124,6 @@ const refuseUnknown = (times: readonly LogTimeView[]): void => {
 const older = (nodes: readonly string[], groups: readonly string[]): CliError =>
   new CliError(
     EXIT.wrong,
-    `${formatList(nodes)}, which ${nodes.length === 1 ? 'leads' : 'lead'} ${groupsText(groups)}, ${nodes.length === 1 ? 'runs' : 'run'} an older version that cannot be told so: install this version there, or have a node lead that runs it ("synod transfer --to NODE")`,
+    `${formatList(nodes)}, which ${nodes.length === 1 ? 'leads' : 'lead'} ${groupsText(groups)}, ${nodes.length === 1 ? 'runs' : 'run'} an older version that does not support this: install this version there, or move leadership to a node that runs it ("synod transfer --to NODE")`,
     'OLDER_VERSION',
   );

@@ -16,7 +16,7 @@ export const skip: Command = {
   summary: 'cancels a command that never finishes, once the nodes have quarantined it',
   help: `A node that repeatedly dies or hangs at one slot of the log starts without executing it, and "synod why" names the slot. This records in the log
 that the commands of that slot have no effect; their callers get a refusal. It is refused if any node has executed them, or may still do so.
-If a node does not answer, it needs --force: results that this node may have given for the slot are void then.
+If a node does not answer, it needs --force: any results that this node returned for the slot are then void.
 
 With --command, the other commands of the slot take effect. The node first tries them on a copy of the state. If it hangs or dies then, one of
 them is at fault: nothing was skipped, so restart it and name that command too.
@@ -25,7 +25,7 @@ them is at fault: nothing was skipped, so restart it and name that command too.
   options: ['at', 'token', 'group', 'command', 'force', 'yes', 'json', 'help'],
   words: 1,
   run: async ({ places, words: [word = ''], values, token, say, confirm }) => {
-    if (!/^\d+$/.test(word)) throw usageError('skip: name the slot that "synod why" shows, such as "synod skip 1207"');
+    if (!/^\d+$/.test(word)) throw usageError('skip: specify the slot that "synod why" shows, such as "synod skip 1207"');
     const slot = Number(word);
     if (values.command?.some((each) => !/^\d+$/.test(each)))
       throw usageError('skip: --command takes the number that "synod why" shows in front of a command, such as "--command 2"');
@@ -35,10 +35,10 @@ them is at fault: nothing was skipped, so restart it and name that command too.
     if (found === undefined)
       throw new CliError(
         EXIT.wrong,
-        `no node that was asked has quarantined slot ${slot}; "synod why" shows what is wrong`,
+        `none of the queried nodes has quarantined slot ${slot}; "synod why" shows what is wrong`,
         'NOT_QUARANTINED',
       );
-    if (another !== undefined) throw usageError(`slot ${slot} is quarantined in several groups; name one with --group`);
+    if (another !== undefined) throw usageError(`slot ${slot} is quarantined in several groups; select one with --group`);
     const { group, commands, batch, threw, nodes } = found;
     const all = threw === undefined || batch === undefined ? commands : `those of ${commands} that throw`;
     const cancelled = chosen?.map((position) => batch?.[position] ?? `number ${position}`).join(', ') ?? all;

@@ -18,13 +18,13 @@ export const statusText = (clusterView: ClusterView, findings: readonly Finding[
       : manyGroups(clusterView.groups)),
     ...(clusterView.silent.length > 0 ? ['', ...unresponsiveText(clusterView.silent)] : []),
     ...(others.length > 0
-      ? ['', `Only ${formatList(asked)} answered here. For all of ${formatList(others)} name their ports, too: --at HOST:PORT,HOST:PORT`]
+      ? ['', `Only ${formatList(asked)} responded. For the full status of ${formatList(others)}, pass all ports: --at HOST:PORT,HOST:PORT`]
       : []),
-    ...(findings.length > 0 ? ['', '"synod why" tells what that means, and what to do'] : []),
+    ...(findings.length > 0 ? ['', 'Run "synod why" for causes and remedies'] : []),
   ];
 };
 
-const NODE_HEADERS = ['NODE', 'STATE', 'READY', 'LEADS', 'BEHIND', 'SYNC', 'SLOWEST', 'FREE', 'VERSION', 'WHAT IS WRONG'];
+const NODE_HEADERS = ['NODE', 'STATE', 'READY', 'LEADS', 'BEHIND', 'SYNC', 'SLOWEST', 'FREE', 'VERSION', 'PROBLEMS'];
 
 const nodeCells = (node: NodeView, { groups }: ClusterView, findings: readonly Finding[]): readonly string[] => {
   const { name, status } = node;
@@ -34,7 +34,7 @@ const nodeCells = (node: NodeView, { groups }: ClusterView, findings: readonly F
   const wrong = findings.filter(({ nodes, short }) => short !== '' && nodes.includes(name)).map(({ short }) => short);
   return [
     name,
-    status?.state ?? (node.hangs ? 'stands still' : isUp(node) ? 'not asked' : 'away'),
+    status?.state ?? (node.hangs ? 'hung' : isUp(node) ? 'not asked' : 'unreachable'),
     status === undefined ? '?' : status.notReady === undefined ? 'yes' : 'no',
     leads === 0 ? '-' : `${leads} of ${groups.length}`,
     behind.length === 0 ? '?' : countText(Math.max(...behind)),
@@ -65,7 +65,7 @@ const stateOf = (group: GroupView): string => {
 };
 
 const manyGroups = (groups: readonly GroupView[]): readonly string[] => {
-  const blocked = groups.filter((group) => stateOf(group) === 'nothing can be decided').map(({ name }) => name);
+  const blocked = groups.filter(isBlocked).map(({ name }) => name);
   if (blocked.length === 0) return [`${groups.length} groups, and all serve`];
   return [`${groups.length} groups; ${groups.length - blocked.length} serve, and nothing can be decided in ${groupsText(blocked)}`];
 };

@@ -13,9 +13,10 @@ const WATCH_INTERVAL_MS = 1_000;
 /** `synod status`: prints the nodes, the groups and their problems. */
 export const status: Command = {
   usage: 'status [--watch]',
-  summary: 'the nodes and groups, and what is wrong with them',
-  help: `STATE is "away" if no other node hears it, and "stands still" if it takes connections and does not answer. READY says whether callers may be sent there, BEHIND how many entries it has not executed.
-SYNC is how long its disk took on average within the last minute, and SLOWEST how long at most; FREE is the room on it.
+  summary: 'shows the nodes and groups, and their problems',
+  help: `STATE is "unreachable" if no other node can reach the node, and "hung" if it accepts connections but does not respond. READY shows whether it can
+take requests, and BEHIND how many entries it has not executed. SYNC and SLOWEST are its mean and max disk sync time in the last minute; FREE is
+its free disk space.
 
   synod status
   synod status --at 10.0.0.1:7300,10.0.0.2:7300,10.0.0.3:7300 --watch

@@ -13,6 +13,6 @@ export const tokenFrom = (given: string | undefined, env: NodeJS.ProcessEnv): st
   };
   const token = given ?? secretIn(env, TOKEN, refuse);
   if (token !== undefined && !/^[\x21-\x7e]+$/.test(token))
-    refuse(`${given === undefined ? TOKEN : '--token'}: found a token that no node can have; allowed are visible characters of ASCII`);
+    refuse(`${given === undefined ? TOKEN : '--token'}: invalid token; use only visible ASCII characters`);
   return token;
 };

@@ -16,11 +16,11 @@ const LEADER_POLL_INTERVAL_MS = 500;
 /** `synod transfer`: transfers leadership to another node, without waiting for an election timeout. */
 export const transfer: Command = {
   usage: 'transfer [--to NODE] [--group NAME]',
-  summary: 'another node leads from now on, and nobody waits for an election',
-  help: `Finds the nodes that lead among those at --at, and has them leave the lead: to NODE, or to whichever others have executed most. A node that
-lacks much catches up first, while the old leader goes on. If that takes more than a few seconds, the lead stays where it is.
+  summary: 'transfers leadership to another node, without waiting for an election',
+  help: `Finds the leaders among the nodes at --at, and transfers their leadership to NODE, or to the nodes that have executed the most. A lagging node
+catches up first, while the old leader keeps serving. If that takes more than a few seconds, leadership does not move.
 
-  synod transfer                     before a machine is taken away; name the port of that one alone
+  synod transfer                     before shutting down a machine; pass only its port
   synod transfer --to b --group orders`,
   options: ['at', 'token', 'to', 'group', 'json', 'help'],
   words: 0,
@@ -31,7 +31,7 @@ lacks much catches up first, while the old leader goes on. If that takes more th
     const wanted = groupsIn(view, values.group);
     if (to !== undefined && !view.nodes.some(({ name }) => name === to))
       throw usageError(
-        `--to: there is no node ${JSON.stringify(to)}; there are ${formatList(
+        `--to: there is no node ${JSON.stringify(to)}; the nodes are ${formatList(
           view.nodes.map(({ name }) => name),
           20,
         )}`,
@@ -40,12 +40,12 @@ lacks much catches up first, while the old leader goes on. If that takes more th
     const moved = Object.keys(leaders);
     const asked = view.nodes.filter(({ status }) => status !== undefined).map(({ name }) => name);
     const leads = [...new Set(wanted.flatMap(({ leader }) => leader ?? []))];
-    const leading = `${formatList(leads)} ${leads.length === 1 ? 'has' : 'have'}`;
+    const leading = `${formatList(leads)} ${leads.length === 1 ? 'is the leader' : 'are the leaders'}`;
     if (moved.length === 0 && to === undefined && wanted.some(({ leader }) => leader !== undefined)) {
       say(
         values.json
           ? JSON.stringify({ leaders })
-          : `${formatList(asked)} ${asked.length === 1 ? 'leads' : 'lead'} nothing, and may be stopped; ${leading} the lead`,
+          : `${formatList(asked)} ${asked.length === 1 ? 'leads' : 'lead'} no group, and can be stopped; ${leading}`,
       );
       return EXIT.well;
     }
@@ -101,7 +101,7 @@ const move = async (call: Invocation, first: ClusterView, wanted: ClusterView['g
         cliError ??
         new CliError(
           EXIT.wrong,
-          `${to ?? 'no other node'} ${to === undefined ? 'leads' : 'does not lead'} ${groupsText([...left])} yet; "synod why" says why`,
+          `${to ?? 'no other node'} ${to === undefined ? 'leads' : 'does not lead'} ${groupsText([...left])} yet; run "synod why" for the cause`,
           'NO_LEADER',
         )
       );
@@ -126,13 +126,13 @@ const refuse = ({ nodes }: ClusterView, groups: ClusterView['groups'], to: strin
   if (leaders.length === 0)
     throw new CliError(
       EXIT.wrong,
-      `no node leads ${groupsText(groups.map(({ name }) => name))}; "synod why" says what to do, unless the protocol has no leader: then there is nothing to transfer`,
+      `no node leads ${groupsText(groups.map(({ name }) => name))}; run "synod why" for the cause. If the protocol is leaderless, there is nothing to transfer`,
       'NO_LEADER',
     );
   const asked = nodes.filter(({ status }) => status !== undefined).map(({ name }) => name);
   throw new CliError(
     EXIT.wrong,
-    `${formatList(leaders)} ${leaders.length === 1 ? 'leads' : 'lead'}, and only ${formatList(asked)} answered: name the port of ${formatList(leaders)}, too (--at)`,
+    `${formatList(leaders)} ${leaders.length === 1 ? 'leads' : 'lead'}, but only ${formatList(asked)} responded: add the port of ${formatList(leaders)} to --at`,
     'LEADER_NOT_ASKED',
   );
 };

@@ -11,8 +11,8 @@ import { formatList, groupsText } from './format.js';
 /** `synod why`: diagnoses the cluster and prints its problems, most severe first, with remedies. */
 export const why: Command = {
   usage: 'why',
-  summary: 'why nothing commits, a node has no vote, or all is slow; and what to do',
-  help: `Asks all nodes that it is given, compares what they say, and tells what is wrong in sentences, the most important first.
+  summary: 'diagnoses why nothing commits, a node has no vote, or the cluster is slow',
+  help: `Queries the given nodes, compares their status, and lists each problem with its remedy, most severe first.
 
   synod why
   synod why --at 10.0.0.1:7300,10.0.0.2:7300,10.0.0.3:7300`,
@@ -23,14 +23,14 @@ export const why: Command = {
     const { view, findings } = await lookUntilSure(places);
     if (values.json) say(JSON.stringify({ well: !hasProblems(findings), findings }, undefined, 2));
     else {
-      if (!hasProblems(findings)) say(`${allIsWell(view)}${findings.length > 0 ? '\n\nGood to know:' : ''}`);
+      if (!hasProblems(findings)) say(`${allIsWell(view)}${findings.length > 0 ? '\n\nNotes:' : ''}`);
       findings.forEach(({ text, advice }, i) => {
         say(`${i + 1}. ${text}${advice === '' ? '' : `\n   ${advice}`}`);
       });
       const others = unqueriedNodes(view);
       if (others.length > 0)
         say(
-          `\n${formatList(others)} ${others.length === 1 ? 'was' : 'were'} not asked: name all ports (--at HOST:PORT,HOST:PORT) to have disks and clocks compared`,
+          `\n${formatList(others)} ${others.length === 1 ? 'was' : 'were'} not queried: pass all ports (--at HOST:PORT,HOST:PORT) to compare disks and clocks`,
         );
     }
     return hasProblems(findings) ? EXIT.wrong : EXIT.well;
@@ -65,5 +65,5 @@ const allIsWell = ({ nodes, groups }: ClusterView): string => {
       : groups.length > 3
         ? `all ${groups.length} groups serve`
         : `${groupsText(groups.map(({ name }) => name))} ${groups.length === 1 ? 'serves' : 'serve'}`;
-  return `All is well: ${formatList(nodes.map(({ name }) => name))} ${nodes.length === 1 ? 'is' : 'are'} there, ${served}${led}.`;
+  return `All is well: ${formatList(nodes.map(({ name }) => name))} ${nodes.length === 1 ? 'is' : 'are'} up, ${served}${led}.`;
 };

@@ -18,13 +18,17 @@ export const refusalOf = (request: IncomingMessage, token: string | undefined): 
   if (token !== undefined)
     return isSame(authorization ?? '', `Bearer ${token}`)
       ? undefined
-      : { status: 401, reason: 'give the token of this node: "Authorization: Bearer TOKEN"' };
+      : { status: 401, reason: 'missing or wrong token; send the token of this node: "Authorization: Bearer TOKEN"' };
   if (!isLoopback(request.socket.remoteAddress ?? ''))
-    return { status: 403, reason: 'only programs on the machine of this node may do that; to do it from elsewhere, give the node a token' };
+    return {
+      status: 403,
+      reason: 'this request is allowed only from the machine of this node; to allow it from elsewhere, configure a token',
+    };
   if (origin !== undefined || request.headers['sec-fetch-site'] !== undefined || !isLoopback(nameIn(host ?? '')))
     return {
       status: 403,
-      reason: 'no web page may do that, and the address must be localhost or 127.0.0.1; otherwise give the node a token',
+      reason:
+        'this request is not allowed from a web page, or with a host other than localhost or 127.0.0.1; to allow it, configure a token',
     };
   return undefined;
 };

@@ -13,7 +13,8 @@ const MAX_LISTENERS = 0.8 * MAX_CONNECTIONS;
 
 /** `GET /events`: streams the node's status and then its events, as server-sent events. `listeners` is the set of all open streams. */
 export const events = (node: Node, response: ServerResponse, listeners: Set<ServerResponse>): void => {
-  if (listeners.size >= MAX_LISTENERS) return text(response, 503, `${MAX_LISTENERS} others listen already; listen to another node`);
+  if (listeners.size >= MAX_LISTENERS)
+    return text(response, 503, `the limit of ${MAX_LISTENERS} listeners is reached; connect to another node`);
   listeners.add(response);
   response.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store' });
   const tell = (event: string, data: unknown): void => {

@@ -14,7 +14,7 @@ export const traces = async (node: Node, response: ServerResponse): Promise<void
   const recorder = recorderOf(node);
   if (recorder === undefined)
     return json(response, 404, {
-      error: { code: 'NO_RECORDER', message: `node ${node.id} records nothing: start it with the part recorder()` },
+      error: { code: 'NO_RECORDER', message: `node ${node.id} has no recorder: start it with the recorder() part` },
     });
   response.writeHead(200, { 'content-type': 'application/gzip', 'cache-control': 'no-store' });
   await pipeline(packed(recorder), response);

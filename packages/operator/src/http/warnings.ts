@@ -1,4 +1,5 @@
 import type { Node, NodeEvent } from '@synod/core';
+import type { ConnectionDiagnosis } from '@synod/core/text';
 import type { Subscription } from 'rxjs';
 import { eventText } from '../event-text.js';
 
@@ -8,6 +9,8 @@ const MAX_WARNINGS = 50;
 /** A warning that a node has raised and not cleared. */
 export interface Warning extends NodeEvent {
   readonly reason: string;
+  /** The code of `reason`, for a warning of the transport that has one. */
+  readonly diagnosis?: ConnectionDiagnosis;
   /** When the warning was last raised, in ms since the epoch. */
   readonly at: number;
 }
@@ -45,7 +48,12 @@ export class Warnings {
     if (typeof reason !== 'string' || status === 'disconnected' || event.event === 'unavailable') return;
     const key = keyOf(event);
     this.#known.delete(key);
-    this.#known.set(key, { ...event, reason, at: Date.now() });
+    this.#known.set(key, {
+      ...event,
+      reason,
+      ...(event.reason === 'connection lost' && { diagnosis: { code: 'CONNECTION_LOST' } }),
+      at: Date.now(),
+    });
     if (this.#known.size > MAX_WARNINGS) this.#known.delete(this.#known.keys().next().value as string);
   }
 }

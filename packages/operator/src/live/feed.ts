@@ -40,7 +40,8 @@ export class Feed {
   constructor(private readonly options: FeedOptions) {}
 
   watch(response: ServerResponse): void {
-    if (this.#viewers.size >= MAX_VIEWERS) return text(response, 503, `${MAX_VIEWERS} others look already; look at another node`);
+    if (this.#viewers.size >= MAX_VIEWERS)
+      return text(response, 503, `the limit of ${MAX_VIEWERS} viewers is reached; connect to another node`);
     response.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store' });
     const { self, others } = this.options;
     response.write(eventOf('nodes', line({ self, others: Object.fromEntries(others.map(({ name, text: at }) => [name, at])) })));

@@ -12,11 +12,7 @@ export const page = async (response: ServerResponse): Promise<void> => {
   try {
     html = await readFile(PAGE, 'utf8');
   } catch {
-    return text(
-      response,
-      404,
-      `the page is not there: ${PAGE.pathname} comes with @synod/operator, and a program that was bundled needs it beside it`,
-    );
+    return text(response, 404, `the page is missing: ${PAGE.pathname} ships with @synod/operator; copy it next to a bundled program`);
   }
   const [, script = ''] = /<script[^>]*>(.*?)<\/script>/s.exec(html) ?? [];
   const hash = createHash('sha256').update(script).digest('base64');

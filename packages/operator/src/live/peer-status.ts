@@ -22,7 +22,7 @@ export const fetchStatusText = async (
 ): Promise<string> => {
   const answer = await sendRequest(place, path, { signal, within: RESPONSE_TIMEOUT_MS });
   const late = setTimeout(
-    () => answer.destroy(new Error(`the node at ${place.text} does not come to an end with its answer`)),
+    () => answer.destroy(new Error(`the node at ${place.text} did not finish its response in time`)),
     RESPONSE_TIMEOUT_MS,
   );
   try {
@@ -31,5 +31,5 @@ export const fetchStatusText = async (
     clearTimeout(late);
     if (!answer.readableEnded) answer.destroy();
   }
-  throw new Error(`what answers at ${place.text} is no node of Synod`);
+  throw new Error(`the server at ${place.text} is not a Synod node`);
 };

@@ -102,39 +102,34 @@ const seconds = (name: string, help: string, labels: readonly string[], measure:
 
 /** All metrics that a Synod node exports, through any exporter. The names are stable, because dashboards and alerts depend on them. */
 export const METRICS: readonly Metric[] = [
-  gauge('synod_node_running', '1 while the node runs, 0 while it starts or after it has ended', [], ({ status }) => [
+  gauge('synod_node_running', '1 while the node runs, 0 while it starts or after it has stopped', [], ({ status }) => [
     { labels: {}, value: status.state === 'running' ? 1 : 0 },
   ]),
   gauge('synod_build_info', '1, with the version of Synod that this node runs', ['version'], ({ status: { version } }) =>
     version === undefined ? [] : [{ labels: { version }, value: 1 }],
   ),
-  gauge('synod_clock_timestamp_seconds', 'What the clock of this node shows: to compare it with others', [], () => [
+  gauge('synod_clock_timestamp_seconds', 'Wall-clock time of this node, for comparison with other nodes', [], () => [
     { labels: {}, value: Date.now() / 1000 },
   ]),
   gauge('synod_peer_connected', '1 if the transport has a connection to that node', ['peer'], ({ status }) =>
     Object.entries(status.peers).map(([peer, state]) => ({ labels: { peer }, value: state === 'connected' ? 1 : 0 })),
   ),
-  gauge('synod_queue_messages', 'Messages that wait for their turn on this node', [], ({ status }) => [
-    { labels: {}, value: status.queue },
-  ]),
-  gauge('synod_unsynced_records', 'Records that are handed to the storage and not durable yet', [], ({ status }) => [
+  gauge('synod_queue_messages', 'Messages waiting in the queue of this node', [], ({ status }) => [{ labels: {}, value: status.queue }]),
+  gauge('synod_unsynced_records', 'Records passed to the storage that are not durable yet', [], ({ status }) => [
     { labels: {}, value: status.unsynced },
   ]),
-  gauge(
-    'synod_disk_free_bytes',
-    'Roughly how much can be written before the disk of this node is full, if its storage can tell',
-    [],
-    ({ status: { freeBytes } }) => (freeBytes === undefined ? [] : [{ labels: {}, value: freeBytes }]),
+  gauge('synod_disk_free_bytes', 'Approximate free disk space of this node, if its storage reports it', [], ({ status: { freeBytes } }) =>
+    freeBytes === undefined ? [] : [{ labels: {}, value: freeBytes }],
   ),
   gauge(
     'synod_certificate_expiry_timestamp_seconds',
-    'When a certificate runs out that this node uses, by the option that has it',
+    'Expiry time of a certificate that this node uses, by option',
     ['certificate'],
     ({ status: { certificates = [] } }) => certificates.map(({ name, until }) => ({ labels: { certificate: name }, value: until / 1000 })),
   ),
   gauge(
     'synod_certificate_warning',
-    '1 if a certificate has run out, is to be renewed, or cannot be replaced by the new one',
+    '1 if a certificate has expired, is due for renewal, or has an unusable replacement',
     ['certificate'],
     ({ status: { certificates = [] } }) =>
       certificates.map(({ name, warning }) => ({ labels: { certificate: name }, value: warning === undefined ? 0 : 1 })),
@@ -147,7 +142,7 @@ export const METRICS: readonly Metric[] = [
   ),
   gauge(
     'synod_group_has_leader',
-    '1 if this node knows who leads the group',
+    '1 if this node knows the leader of the group',
     GROUP,
     ofGroups(({ leader, ballot }) => (ballot === undefined ? undefined : leader === undefined ? 0 : 1)),
   ),
@@ -159,25 +154,25 @@ export const METRICS: readonly Metric[] = [
   ),
   gauge(
     'synod_group_has_vote',
-    '0 if the others have left this node without a vote in the group',
+    '0 if this node has no vote in the group',
     GROUP,
     ofGroups(({ noVote }) => (noVote === undefined ? 1 : 0)),
   ),
   gauge(
     'synod_group_chosen_index',
-    'Every entry of the log below it is chosen, as far as this node knows',
+    'Slot below which every log entry is chosen, as far as this node knows',
     GROUP,
     ofGroups(({ chosen }) => chosen),
   ),
   gauge(
     'synod_group_applied_index',
-    'Every entry of the log below it is executed on this node',
+    'Slot below which every log entry is executed on this node',
     GROUP,
     ofGroups(({ applied }) => applied),
   ),
   gauge(
     'synod_learner_lag_entries',
-    'How many chosen entries a node has not executed, as the leader of the group was told',
+    'Chosen entries that a node has not executed, as reported to the leader',
     ['group', 'node'],
     ({ status }) =>
       Object.entries(status.groups).flatMap(([group, { executed, chosen = 0 }]) =>
@@ -195,13 +190,13 @@ export const METRICS: readonly Metric[] = [
   ),
   gauge(
     'synod_group_changing_members',
-    '1 while a change of members is under way',
+    '1 while a membership change is in progress',
     GROUP,
     ofGroups(({ members, change }) => (members === undefined ? undefined : change === undefined ? 0 : 1)),
   ),
   gauge(
     'synod_group_waiting_requests',
-    'Requests that wait at the leader on this node until they are proposed',
+    'Requests waiting to be proposed by the leader on this node',
     GROUP,
     ofGroups(({ waiting }) => number(waiting)),
   ),
@@ -213,41 +208,41 @@ export const METRICS: readonly Metric[] = [
   ),
   gauge(
     'synod_group_unforgettable_log_bytes',
-    'Size of the log that cannot be truncated until a node has executed it that is away or slow',
+    'Size of the log that cannot be truncated until an unreachable or slow node has executed it',
     GROUP,
     ofGroups(({ unforgettableBytes }) => number(unforgettableBytes)),
   ),
   counter(
     'synod_commands_total',
-    'Commands that callers of this node have sent, by what became of them',
+    'Commands that callers of this node have sent, by outcome',
     ['group', 'outcome'],
     counted('commands', 'outcome'),
   ),
   counter(
     'synod_reads_total',
-    'Reads that callers of this node have asked for, by what became of them',
+    'Reads that callers of this node have requested, by outcome',
     ['group', 'outcome'],
     counted('reads', 'outcome'),
   ),
   counter('synod_ballots_total', 'Ballots with which this node stood for election', GROUP, countOf('ballots')),
-  counter('synod_leader_changes_total', 'How often this node has heard of another leader', GROUP, countOf('leader.changes')),
+  counter('synod_leader_changes_total', 'Leader changes that this node has observed', GROUP, countOf('leader.changes')),
   counter('synod_messages_handled_total', 'Messages that the roles of this node have handled', [], ({ status }) => [
     { labels: {}, value: status.handled },
   ]),
   counter('synod_messages_lost_total', 'Messages that this node could not deliver, by reason', ['reason'], counted('messages', 'reason')),
-  counter('synod_frames_dropped_total', 'Frames that the transport did not take', [], countOf('frames.dropped')),
+  counter('synod_frames_dropped_total', 'Frames that the transport dropped', [], countOf('frames.dropped')),
   counter(
     'synod_frames_refused_total',
-    'Frames of others that this node does not understand or accept, by reason',
+    'Incoming frames that this node rejected, by reason',
     ['reason'],
     counted('frames.refused', 'reason'),
   ),
-  seconds('synod_command_duration_seconds', 'Time until a caller had the result of a command', GROUP, 'command'),
-  seconds('synod_read_duration_seconds', 'Time until a caller had the answer to a read', GROUP, 'read'),
+  seconds('synod_command_duration_seconds', 'Latency of commands, as seen by callers', GROUP, 'command'),
+  seconds('synod_read_duration_seconds', 'Latency of reads, as seen by callers', GROUP, 'read'),
   seconds('synod_sync_duration_seconds', 'Time until records were durable', [], 'sync'),
   seconds('synod_snapshot_duration_seconds', 'Time until a snapshot was durable', GROUP, 'snapshot'),
-  seconds('synod_turn_duration_seconds', 'Time for which this node handled messages before the event loop went on', [], 'turn'),
-  seconds('synod_event_loop_lag_seconds', 'By how much timers came late', [], 'lag'),
+  seconds('synod_turn_duration_seconds', 'Time spent handling messages before yielding to the event loop', [], 'turn'),
+  seconds('synod_event_loop_lag_seconds', 'Event-loop lag: the delay of timers', [], 'lag'),
   {
     type: 'histogram',
     unit: 'items',

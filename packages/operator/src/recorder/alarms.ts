@@ -14,7 +14,7 @@ export class Alarms {
   hear({ event, group, status, node, reason, seconds }: NodeEvent): void {
     if (event === 'unavailable' && !this.#unserved.has(group)) {
       this.#unserved.add(group);
-      this.raise(`group ${group} has served nobody for ${seconds} s: ${reason}`);
+      this.raise(`group ${group} has been unavailable for ${seconds} s: ${reason}`);
     } else if (event === 'available') this.#unserved.delete(group);
     else if (event === 'replicas differ') this.raise(String(reason));
     else if (event === 'transport' && status === 'disconnected') this.#leaves(node);
@@ -27,7 +27,10 @@ export class Alarms {
 
   #leaves(node: unknown): void {
     if (this.#away.has(node)) return;
-    const missed = setTimeout(() => this.raise(`node ${node} has been away for ${MAX_DISCONNECTED_MS / 1000} s`), MAX_DISCONNECTED_MS);
+    const missed = setTimeout(
+      () => this.raise(`node ${node} has been disconnected for ${MAX_DISCONNECTED_MS / 1000} s`),
+      MAX_DISCONNECTED_MS,
+    );
     this.#away.set(node, missed.unref());
   }
 

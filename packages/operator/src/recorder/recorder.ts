@@ -117,7 +117,7 @@ export class Recorder {
     try {
       this.files?.writeAtOnce([left]);
     } catch (error) {
-      this.logger.warn(`what the last process of node ${this.node.id} recorded could not be kept: ${(error as Error).message}`);
+      this.logger.warn(`could not keep the trace of the previous process of node ${this.node.id}: ${(error as Error).message}`);
     }
   }
 
@@ -138,9 +138,9 @@ export class Recorder {
     this.#written = performance.now();
     this.#writing = files
       .write(serializeTraceAsync(traceHeaderOf(this.node, this.#life, why), this.memory), this.#ended.signal)
-      .then((path) => logger.info(`wrote what happened to ${path}: ${why}`))
+      .then((path) => logger.info(`wrote a trace to ${path}: ${why}`))
       .catch((error: Error) => {
-        if (!this.#ended.signal.aborted) logger.warn(`what happened could not be written down: ${error.message}`);
+        if (!this.#ended.signal.aborted) logger.warn(`could not write the trace: ${error.message}`);
       });
     await this.#writing;
     this.#writing = undefined;
@@ -151,7 +151,7 @@ export class Recorder {
       this.files?.writeAtOnce(serializeTrace(traceHeaderOf(this.node, this.#life, why), this.memory));
       this.#running?.end();
     } catch (error) {
-      this.logger.warn(`what happened could not be written down: ${(error as Error).message}`);
+      this.logger.warn(`could not write the trace: ${(error as Error).message}`);
     }
   }
 }

@@ -52,7 +52,7 @@ export class RotatingTraceFile {
       const events = others.filter((line) => !line.startsWith('{"kind":'));
       const { at } = JSON.parse(events.at(-1) ?? first) as { readonly at?: number };
       const last = at ?? clock.at;
-      const why = `the process of node ${node} ended before the node had stopped, as when it is killed`;
+      const why = `the process of node ${node} exited before the node had stopped, for example because it was killed`;
       const whole: TraceHeader = { ...head, why, clock: { at: last, time: clock.time - clock.at + last } };
       return `${[JSON.stringify(whole), ...events].join('\n')}\n`;
     } catch {

@@ -1,3 +1,4 @@
+import type { SynodError } from '@synod/core';
 import { counts, grid, majority, type QuorumSystem, type Quorums } from '@synod/core';
 import { fastCounts, fastMajority, twoThirds } from '@synod/fast-paxos';
 import type { Scene } from './scene.js';
@@ -92,19 +93,18 @@ export const quorumsOf = (scene: Pick<Scene, 'protocol' | 'quorums'>, acceptors:
   return (ruleOf(scene) ?? usual.make({}))(acceptors);
 };
 
-/** Rewrites an error about invalid quorums in the terms that the playground's controls use. */
-export const tellRefusal = (message: string): string =>
-  message
-    .replace(/^\w+: /, '')
-    .replace(
-      /the phase-1 quorum ([^;]+) does not meet the phase-2 quorum ([^;]+)/,
-      'the promises of $1 and the votes of $2 have no node in common',
-    )
-    .replace('the phase-1 quorum', 'the promises of')
-    .replace('the fast quorums', 'the fast votes of')
-    .replace(/phase1 (\d+)/, '$1 promises')
-    .replace(/phase2 (\d+)/, '$1 votes')
-    .replace('twice fast,', 'twice the fast votes,');
+/** Describes an error about invalid quorums in the terms that the playground's controls use. */
+export const tellRefusal = ({ message, diagnosis }: Pick<SynodError, 'message' | 'diagnosis'>, acceptors: number): string => {
+  if (diagnosis?.code === 'QUORUMS_DISJOINT') {
+    const { phase1, phase2 } = diagnosis;
+    return `the promises of ${phase1.join(', ')} and the votes of ${phase2.join(', ')} have no node in common; ${phase1.length} promises and ${phase2.length} votes must together be more than the ${acceptors} acceptors`;
+  }
+  if (diagnosis?.code === 'FAST_QUORUMS_DISJOINT') {
+    const { phase1, fast } = diagnosis;
+    return `the promises of ${phase1.join(', ')} and the fast votes of ${fast.map((nodes) => nodes.join(', ')).join(' and ')} have no acceptor in common; ${phase1.length} promises and twice the fast votes, ${2 * fast[0].length}, must together be more than ${2 * acceptors}, twice the acceptors`;
+  }
+  return message.replace(/^\w+: /, '');
+};
 
 /** Describes the minimal quorums, such as "any 2 of 3". */
 const tellSets = (members: readonly string[], isQuorum: (nodes: ReadonlySet<string>) => boolean): string => {

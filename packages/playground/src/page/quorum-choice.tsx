@@ -1,3 +1,4 @@
+import type { SynodError } from '@synod/core';
 import { useState } from 'preact/hooks';
 import { clusterOf } from '../history/cluster.js';
 import { type QuorumRule, quorumKindsOf, quorumsOf, tellRefusal } from '../history/quorums.js';
@@ -22,7 +23,7 @@ export const QuorumChoice = ({ scene, choose }: Props) => {
       quorumsOf({ ...scene, quorums: next }, acceptors);
       choose(next);
     } catch (error) {
-      refuse({ rule: next, scene, why: tellRefusal((error as Error).message) });
+      refuse({ rule: next, scene, why: tellRefusal(error as SynodError, acceptors.length) });
     }
   };
   return (

@@ -25,7 +25,7 @@ export class LocalStore {
   #leads!: (leader: string) => void;
   #stopping = false;
   /** The most recent reason that a node gave for being unable to decide. */
-  #obstacle = 'enough of the nodes that vote must be up, and hear each other';
+  #obstacle = 'a quorum of the voting nodes must be up and connected';
 
   constructor(
     private readonly config: KvConfig,
@@ -91,7 +91,7 @@ export class LocalStore {
       const others = await this.#startedAgain();
       if (others.length > 0)
         say(
-          `stopped, but for ${namesOf(others)}: started again by another program, and still running. To stop what is left: ${howToStop(others)}`,
+          `stopped, except for ${namesOf(others)}: restarted by another program, and still running. To stop the rest: ${howToStop(others)}`,
         );
       else if (code === 0) say('stopped');
     }
@@ -106,7 +106,7 @@ export class LocalStore {
       const { servers } = this.config;
       const or = servers === undefined ? '' : `, or finding no NATS server at ${servers.join(', ')}`;
       const [old, fresh] = [waiting.filter((id) => this.#keptData.has(id)), waiting.filter((id) => !this.#keptData.has(id))];
-      if (old.length > 0) say(`node ${old.join(', ')}: still recovering what is on the disk${or} (${seconds} s)`);
+      if (old.length > 0) say(`node ${old.join(', ')}: still recovering its data${or} (${seconds} s)`);
       if (fresh.length > 0) say(`node ${fresh.join(', ')}: still starting${or} (${seconds} s)`);
     };
     const failure = await withProgress(Promise.all(all), PROGRESS_INTERVAL_MS, recovering).catch((error: NotStartedError) => error);
@@ -122,11 +122,12 @@ export class LocalStore {
         ? describeRunningStore(this.config)
         : undefined;
       const others = running === undefined ? await respondingNodes(this.config.nodes.filter((_, i) => !this.#processes[i]!.running)) : [];
-      const held = others.length === 0 ? failure.message : `It runs already: ${namesOf(others)}. Use it, or stop it: ${howToStop(others)}`;
+      const held =
+        others.length === 0 ? failure.message : `It is already running: ${namesOf(others)}. Use it, or stop it: ${howToStop(others)}`;
       console.error(`The store did not start. ${running ?? held}`);
       return this.stop(failures.every(({ reason }) => reason.exitCode === EXIT_USAGE) ? EXIT_USAGE : EXIT_FAILURE);
     }
-    for (const { id, reason } of failures) console.error(`Node ${id} did not start; the others do. ${reason.message}`);
+    for (const { id, reason } of failures) console.error(`Node ${id} did not start; the other nodes continue. ${reason.message}`);
   }
 
   async #ended({ id, ended, lastError }: NodeProcess): Promise<void> {
@@ -141,7 +142,7 @@ export class LocalStore {
     const need = majorityOf(acceptors);
     say(`node ${id} ended (${how})${code ? `: ${lastError}` : ''}`);
     say(
-      `  of the ${acceptors.length} that vote ${running} run here, and ${need} are needed: the store ${running >= need ? 'goes on' : 'answers nothing until there are more'}`,
+      `  ${running} of ${acceptors.length} voting nodes run here, and ${need} are needed: the store ${running >= need ? 'is still available' : 'is unavailable until more are running'}`,
     );
     say(`  to start it again:  ${commandText('node')} --node ${id}${this.configFile === undefined ? '' : ` --config ${this.configFile}`}`);
     if (!this.#processes.some((each) => each.running)) await this.stop(elsewhere.length === 0 ? EXIT_FAILURE : 0);

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type MemberChange, mayLose, noMembers, votersOf } from '@synod/operator';
 import type { Redis } from 'ioredis';
+import { parseMemberLines } from '../server/member-lines.js';
 
 export { changeDone as doneText } from '@synod/operator';
 
@@ -34,9 +35,7 @@ export const faultToleranceWarning = (
   roles: string | undefined,
   members: readonly string[],
 ): string | undefined => {
-  const known = members
-    .filter((member) => !member.includes(' leaves, '))
-    .map((member) => ({ node: member.split(' ')[0] as string, roles: (/ as ([a-z, ]+)/.exec(member)?.[1] ?? '*').trim().split(', ') }));
+  const known = parseMemberLines(members);
   const { before, after } = votersOf(known, change, nodes, roles?.split(','));
   return after.length === before.length || after.length === 0 || after.length > 2 ? undefined : mayLose(after);
 };
@@ -67,5 +66,5 @@ const whyNot = ({ status, options }: Pick<Redis, 'status' | 'options'>, error: E
   status === 'ready'
     ? error
     : new Error(
-        `the node at ${options.host}:${options.port} answers no longer; a change that has begun goes on: ask another node for the same`,
+        `the node at ${options.host}:${options.port} stopped responding. A change that has started continues: send the same command to another node`,
       );

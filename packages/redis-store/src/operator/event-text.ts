@@ -20,7 +20,7 @@ const textOfEvent = (event: NodeEvent, self: string | undefined, hasOperators: b
       // If the node has given a reason, that is the cause of the wait.
       if (event.reason !== undefined)
         return `has not started yet (${event.seconds} s): ${String(event.reason).replace(`node ${self} `, 'it ')}`;
-      return `${event.event === 'still starting' ? 'is still starting' : `still recovers its data from ${event.data}`}${event.servers === undefined ? '' : `, or finds no server at ${event.servers}`}${event.join === undefined ? '' : `, or asks at ${event.join} where it may join`} (${event.seconds} s)`;
+      return `${event.event === 'still starting' ? 'is still starting' : `is still recovering its data from ${event.data}`}${event.servers === undefined ? '' : `, or finds no server at ${event.servers}`}${event.join === undefined ? '' : `, or is trying to join through ${event.join}`} (${event.seconds} s)`;
     default:
       return nodeEventText(event, self);
   }

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { ConfigurationError, StorageError, SynodError } from '@synod/core';
+import { legacyText } from '@synod/core/text';
 import { ConfigError, dataDirectoryOf, type KvConfig, type NodeConfig } from '../config.js';
 import { commandText } from './command-text.js';
 
@@ -12,16 +13,14 @@ export const startFailure = (thrown: unknown, config: KvConfig, self: NodeConfig
   if (thrown instanceof StorageError && thrown.code === 'FOREIGN_STORAGE')
     return new ConfigError(`${config.file}: data: ${textOf(thrown)}`);
   if (thrown instanceof StorageError) return storageFailure(thrown, config, self);
-  if (thrown instanceof SynodError && thrown.code === 'BIND_FAILED') {
-    const key = thrown.message.startsWith('door') ? 'client' : 'address';
-    const { message, cause } = thrown;
-    // The transport detects a Unix socket that is in use by itself, so there is no system error code.
-    const code = message.includes('in use') ? 'EADDRINUSE' : (cause as NodeJS.ErrnoException | undefined)?.code;
-    return listenFailure(code ?? message, config, self, key);
-  }
-  const text = `node ${self.id} did not start: ${textOf(thrown)}`;
-  const joins = thrown instanceof SynodError && thrown.code === 'CANNOT_JOIN';
-  return new Error(joins ? text.replace('give "join"', 'give --join').replace('"name" the', '--cluster the') : text);
+  const diagnosis = thrown instanceof SynodError ? thrown.diagnosis : undefined;
+  if (diagnosis?.code === 'CANNOT_LISTEN')
+    return listenFailure(diagnosis.errno ?? (thrown as Error).message, config, self, diagnosis.option === 'door' ? 'client' : 'address');
+  if (diagnosis?.code === 'NO_CLUSTER_FOUND')
+    return new Error(
+      `node ${self.id} did not start: CANNOT_JOIN: found no cluster ${JSON.stringify(diagnosis.cluster)} to join: set --join to the address of a running member, and --cluster to the name of its cluster. Attempts: ${diagnosis.attempts.join('; ')}`,
+    );
+  return new Error(`node ${self.id} did not start: ${textOf(thrown)}`);
 };
 
 /** Returns the error for a failure to listen on the address at `key`. `code` is the system's error code. */
@@ -36,11 +35,11 @@ export const listenFailure = (
   const found = typeof place === 'object' ? `${place.host}:${place.port}` : place;
   if (code === 'EADDRINUSE')
     return new Error(
-      `node ${self.id} cannot listen at ${found}: the address is in use. If the store runs there already, use that or stop it; ` +
+      `node ${self.id} cannot listen at ${found}: the address is in use. If the store is already running there, use it or stop it; ` +
         `if it is another program, stop that or change ${name} in ${config.file}`,
     );
   return new ConfigError(
-    `${config.file}: ${name}: found ${JSON.stringify(found)}, where node ${self.id} cannot listen (${code}); allowed is ${ADVICE_BY_ERROR_CODE[code] ?? 'an address of this machine'}`,
+    `${config.file}: ${name}: found ${JSON.stringify(found)}, where node ${self.id} cannot listen (${code}); expected ${ADVICE_BY_ERROR_CODE[code] ?? 'an address of this machine'}`,
   );
 };
 
@@ -54,8 +53,8 @@ export const storageFailure = (error: StorageError, config: KvConfig, self: Node
   const directory = dataDirectoryOf(config, self);
   if (error.code === 'STORAGE_LOCKED')
     return new Error(
-      `node ${self.id} cannot use ${directory} (STORAGE_LOCKED): another process does, running or suspended. If that is this store, ` +
-        `started before, use it or stop it; to have a second store beside it, give that another "data" and other ports in a file of its own (--config)`,
+      `node ${self.id} cannot use ${directory} (STORAGE_LOCKED): another process, running or suspended, has locked it. If that is this store, ` +
+        `use it or stop it; to run a second store, configure another "data" and other ports in a separate file (--config)`,
     );
   const more = error.code === 'OLD_DATA' ? `. ${restoreText(config, self)}` : '';
   return new Error(`node ${self.id}, data in ${directory}: ${textOf(error)}${more}`);
@@ -69,7 +68,7 @@ const restoreText = ({ file, cluster, data, nodes }: KvConfig, self: NodeConfig)
   const copies = `${data}-copies`;
   const command = [commandText('node'), '--node', self.id, '--config', file, '--restore', ...nodes.map(({ id }) => join(copies, id))];
   return (
-    `To do that, which ends the cluster that the others may still serve, stop all nodes, move the copies out of the way ` +
+    `Restoring ends the cluster, which the other nodes may still be serving. To restore, stop all nodes, move the copies out of the way ` +
     `(mv ${data} ${copies}), change "cluster" in ${file} from ${JSON.stringify(cluster)} to another name, and run ` +
     `${command.join(' ')} ; then start all nodes with that file, the others with empty data`
   );
@@ -80,10 +79,10 @@ const misfit = (error: ConfigurationError, config: KvConfig, self: NodeConfig): 
   const { file, nodes } = config;
   if (error.code === 'CANNOT_LISTEN')
     return listenFailure((error.cause as NodeJS.ErrnoException | undefined)?.code ?? error.message, config, self, 'operator');
-  if (error.code === 'BAD_TLS') return new ConfigError(`${file}: ${error.message.replace('tcpTransport: ', '')}`);
+  if (error.code === 'BAD_TLS') return new ConfigError(`${file}: ${textOf(error.cause ?? error)}`);
   if (error.code === 'BAD_SERVER') return new ConfigError(`${file}: servers: ${textOf(error)}`);
   if (error.code === 'CHANGED_ACCEPTORS' && isOtherProtocol(error)) return new ConfigError(`${file}: protocol: ${textOf(error)}`);
-  const [, option, peer] = /^(?:tcp|zmq)Transport: (bind|listen|door|peers\.([A-Za-z0-9_-]+))\b/.exec(error.message) ?? [];
+  const { option, peer } = legacyText.addressOption(error.message);
   const node = nodes.find(({ id }) => id === peer) ?? self;
   const key = option === undefined ? '' : `[${nodes.indexOf(node)}].${option === 'door' ? 'client' : 'address'}`;
   return new ConfigError(`${file}: nodes${key}: ${textOf(error)}`);
@@ -93,7 +92,8 @@ const misfit = (error: ConfigurationError, config: KvConfig, self: NodeConfig): 
  * True if a `CHANGED_ACCEPTORS` error is due to a change of protocol. Fast Paxos prefixes its quorums with its name, and Multi-Paxos does
  * not.
  */
-const isOtherProtocol = ({ message }: Error): boolean => message.includes(' under fast-paxos/') !== message.includes(' given fast-paxos/');
+const isOtherProtocol = ({ diagnosis }: SynodError): boolean =>
+  diagnosis?.code === 'QUORUMS_CHANGED' && diagnosis.before.startsWith('fast-paxos/') !== diagnosis.now.startsWith('fast-paxos/');
 
 /** Returns an error's message, prefixed with its code if it is a `SynodError`. */
 export const textOf = (thrown: unknown): string => {

@@ -1,4 +1,5 @@
 import type { NodeEvent } from '@synod/core';
+import type { TransportStatus } from '@synod/core/transport';
 import { asyncScheduler, Observable, type SchedulerLike, type Subscription } from 'rxjs';
 
 /** Interval in ms between summaries of a recurring event. */
@@ -98,13 +99,11 @@ const keyOf = ({ event, status, node, reason }: NodeEvent): string | undefined =
     : undefined;
 
 /**
- * Separates an event from its number of occurrences. The transport aggregates each second's events, and puts the number in `count` or at
- * the end of the reason.
+ * Separates an event from its number of occurrences. The transport aggregates each second's events, and puts the number in `count` or
+ * `repeated`.
  */
 const countedOf = (event: NodeEvent): { readonly plain: NodeEvent; readonly times: number } => {
   if (typeof event.count === 'number') return { plain: event, times: event.count };
-  const [suffix, times] = / \((\d+) times\)$/.exec(String(event.reason)) ?? [];
-  return suffix === undefined
-    ? { plain: event, times: 1 }
-    : { plain: { ...event, reason: String(event.reason).slice(0, -suffix.length) }, times: Number(times) };
+  const { repeated, ...plain } = event as NodeEvent & Pick<Extract<TransportStatus, { status: 'refused' }>, 'repeated'>;
+  return repeated === undefined ? { plain: event, times: 1 } : { plain: { ...plain, reason: repeated.reason }, times: repeated.count };
 };

@@ -1,3 +1,4 @@
+import { legacyText } from '@synod/core/text';
 import { commandText } from './command-text.js';
 
 /**
@@ -5,7 +6,7 @@ import { commandText } from './command-text.js';
  * is the store's `members` command, which uses the Redis port.
  */
 export const withCliCommands = (text: string, hasOperators: boolean): string =>
-  text.replace(
-    /node\.members\.change\(\{ (add|replace): \['([^']+)'\] \}\)/g,
-    hasOperators ? '"synod members $1 $2"' : `"${commandText('members')} $1 $2"`,
+  legacyText.withMemberCommands(
+    text,
+    (change, nodes) => `"${hasOperators ? 'synod members' : commandText('members')} ${change} ${nodes.join(' ')}"`,
   );

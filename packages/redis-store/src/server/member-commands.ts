@@ -2,6 +2,7 @@ import { type Member, type MemberChanges, type MemberRole, type Members, Refused
 import { lastValueFrom, tap } from 'rxjs';
 import { Failure, type Reply, Status } from '../store/reply.js';
 import type { Subcommand } from './local-command.js';
+import { leavingLine, memberLine } from './member-lines.js';
 import { failureOfChange } from './outcome.js';
 
 /** Max time in ms that a client waits for a membership change. The client can repeat the command to get its progress. */
@@ -18,7 +19,7 @@ const changing =
     } catch (error) {
       if (!(error instanceof RefusedError)) return failureOfChange(error);
       if (error.code === 'FIXED_MEMBERS')
-        return new Failure(`ERR ${error.message}; of a store with "protocol": "multi-paxos" members can change`);
+        return new Failure(`ERR ${error.message}; members can change only in a store with "protocol": "multi-paxos"`);
       // The other change may belong to a client that has since disconnected. In that case its call ends at its timeout.
       if (error.code === 'BUSY') return new Status('waiting: this node is at another change of members');
       return error.code === 'UNAVAILABLE' ? new Status(`waiting: ${waitsFor}`) : new Failure(`ERR ${error.message}`);
@@ -47,7 +48,7 @@ export const MEMBER_COMMANDS: readonly Subcommand[] = [
   {
     name: 'MEMBERS',
     arity: 2,
-    run: (_args, _session, { backend: { members } }) => [...members.list().map(memberText), ...members.leaving().map(leavingText)],
+    run: (_args, _session, { backend: { members } }) => [...members.list().map(memberLine), ...members.leaving().map(leavingLine)],
   },
   // An argument such as `d=learner,proposer` also sets the node's roles. Adding one node to a single-node cluster requires `force`; in a
   // larger cluster the existing members remain a majority.
@@ -80,13 +81,3 @@ const rolesIn = (nodes: readonly string[]): NonNullable<MemberChanges['roles']> 
   Object.fromEntries(
     nodes.filter((text) => text.includes('=')).map((text) => [nameIn(text), (text.split('=')[1] as string).split(',') as MemberRole[]]),
   );
-
-const leavingText = (node: string): string => `${node} leaves, and must stay on until that is done`;
-
-const memberText = ({ node, at, answers, roles }: Member): string =>
-  [
-    node,
-    ...(at === undefined ? [] : [`at ${at.replace(/ no door$/, '').replace(' door ', ', for clients at ')}`]),
-    ...(roles.length < 4 ? [`as ${roles.join(', ')}`] : []),
-    ...(answers ? [] : ['(does not answer)']),
-  ].join(' ');

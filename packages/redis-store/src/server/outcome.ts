@@ -1,8 +1,9 @@
 import { QueryError, RefusedError, StoppedError, UnknownOutcomeError } from '@synod/core';
+import { legacyText } from '@synod/core/text';
 import { Failure } from '../store/reply.js';
 
 /** Advice that is stripped from Synod's error messages, because a Redis client cannot set a deadline. */
-const ADVICE = '; calls with a longer { deadline } wait for that';
+const ADVICE = legacyText.DEADLINE_ADVICE;
 
 /**
  * Converts an error from the group into a Redis error reply, which above all shows whether the command may have been executed. The first

@@ -1,3 +1,4 @@
+import { legacyText } from '@synod/core/text';
 import { GlobMatcher } from '../store/glob.js';
 import { Failure, OK, type Reply, Status } from '../store/reply.js';
 import { containerOf, type LocalCommand, type LocalHandler, localCommandsOf } from './local-command.js';
@@ -6,9 +7,7 @@ import { failureOfChange } from './outcome.js';
 import { MapReply, TextReply } from './resp.js';
 import type { ServerState } from './server-state.js';
 
-const READ_ONLY = new Failure(
-  'ERR CONFIG SET is not supported: what can be set stands in the configuration file, and counts when the node is started again',
-);
+const READ_ONLY = new Failure('ERR CONFIG SET is not supported: change the configuration file and restart the node');
 
 const configOf = (patterns: readonly string[], door: ServerState): MapReply => {
   const matcher = new GlobMatcher();
@@ -31,8 +30,7 @@ const upgrade: LocalHandler = async (_args, _session, { backend }) => {
   } catch (error) {
     const failure = failureOfChange(error);
     // The error suggests removing nodes that are permanently gone. Translate that API call into the SYNOD command.
-    const remove = (_: string, nodes: string): string => `SYNOD REMOVE ${nodes.replace(/[',]/g, '')}`;
-    return new Failure(failure.error.replace(/node\.members\.change\(\{ remove: \[([^\]]+)\] \}\)/, remove));
+    return new Failure(legacyText.withMemberCommands(failure.error, (change, nodes) => `SYNOD ${change.toUpperCase()} ${nodes.join(' ')}`));
   }
 };
 
@@ -40,17 +38,22 @@ const server = localCommandsOf('server');
 
 /** Redis's server commands (INFO, ROLE, CONFIG), plus SYNOD and KEYS. */
 export const SERVER_COMMANDS: readonly LocalCommand[] = [
-  server('INFO', -1, '', async (args, _session, door) => new TextReply(await door.info(args)), 'tells of this node, and of all databases'),
-  server('ROLE', 1, 'fast', role, 'tells whether this node takes writes'),
-  containerOf('server')('CONFIG', 'GET tells the settings that Redis has too', [
+  server(
+    'INFO',
+    -1,
+    '',
+    async (args, _session, door) => new TextReply(await door.info(args)),
+    'returns information about this node and all databases',
+  ),
+  server('ROLE', 1, 'fast', role, 'returns whether this node accepts writes'),
+  containerOf('server')('CONFIG', 'GET returns the settings that Redis also has', [
     { name: 'GET', arity: -3, run: (patterns, _session, door) => configOf(patterns, door) },
     { name: 'SET', arity: -4, run: () => READ_ONLY },
     { name: 'RESETSTAT', arity: 2, run: (_args, _session, door): Promise<Reply> => door.forgetTraffic().then(() => OK) },
   ]),
-  containerOf('server')(
-    'SYNOD',
-    'changes the members of the cluster, and the version of its log: UPGRADE, once all nodes have got a new one',
-    [{ name: 'UPGRADE', arity: 2, run: upgrade }, ...MEMBER_COMMANDS],
-  ),
-  localCommandsOf('generic')('KEYS', 2, 'readonly', keys, 'names all keys that match a pattern'),
+  containerOf('server')('SYNOD', 'changes the members of the cluster; UPGRADE upgrades the log format once all nodes run a new version', [
+    { name: 'UPGRADE', arity: 2, run: upgrade },
+    ...MEMBER_COMMANDS,
+  ]),
+  localCommandsOf('generic')('KEYS', 2, 'readonly', keys, 'returns all keys that match a pattern'),
 ];

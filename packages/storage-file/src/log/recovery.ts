@@ -117,7 +117,7 @@ function* readFrames(
       throw missingFileError(label, segmentFiles.name(number), 'DAMAGED_LOG');
     if (later.length > 0) later.push(image);
     else if (front && tail && !(tail.clean && reader.isAt(front))) {
-      throw reader.damaged(tail.image.number, tail.offset, `frame ${reader.end?.sequence} is not whole, and the next segment was begun`);
+      throw reader.damaged(tail.image.number, tail.offset, `frame ${reader.end?.sequence} is incomplete, but the next segment exists`);
     } else if (gap) {
       if (tail) reader.seal(tail.image);
       reader.skip(number, gap);
@@ -131,7 +131,7 @@ function* readFrames(
   if (!tail) {
     const [begun] = later;
     throw begun
-      ? reader.damaged(begun.number, 0, 'the log should go on there')
+      ? reader.damaged(begun.number, 0, 'the log should continue there')
       : missingFileError(label, segmentFiles.name(expected), 'DAMAGED_LOG');
   }
   return { tail, later };
@@ -150,22 +150,23 @@ const judge = (reader: LogReader, { tail, later }: LogTail, { covers, held, logg
   );
   const stop = tail.clean && begun ? { segment: begun.number, offset: 0 } : { segment: number, offset: tail.offset };
   if (mark > sequence) {
-    throw reader.damaged(stop.segment, stop.offset, `frame ${sequence} is not there or not whole, and it was acknowledged`);
+    throw reader.damaged(stop.segment, stop.offset, `frame ${sequence} is missing or incomplete, but it was acknowledged`);
   }
-  if (begun && !tail.clean) throw reader.damaged(number, tail.offset, `frame ${sequence} is not whole, and the next segment was begun`);
+  if (begun && !tail.clean) throw reader.damaged(number, tail.offset, `frame ${sequence} is incomplete, but the next segment exists`);
   const next = later[0];
-  if (next && later.length > 1) throw reader.damaged(next.number, 0, 'it does not begin with a frame, and later segments were made');
+  if (next && later.length > 1) throw reader.damaged(next.number, 0, 'it does not begin with a frame, but later segments exist');
   for (const [role, covered] of covers) {
     if (covered > position) {
       throw reader.damaged(
         number,
         tail.offset,
-        `the log ends at position ${position}, and the checkpoint of ${role} covers all below ${covered}`,
+        `the log ends at position ${position}, but the checkpoint of ${role} covers everything below ${covered}`,
       );
     }
   }
   if (tail.clean && !begun) return;
-  logger.warn('the log ended in a batch that was being written in a crash and was never acknowledged; it is cut off', {
+  logger.warn('truncated a torn tail: the log ended in a batch that was being written during a crash and was never acknowledged', {
+    code: 'TORN_TAIL',
     file: pathOf(label, segmentFiles.name(stop.segment)),
     offset: stop.offset,
     sequence,

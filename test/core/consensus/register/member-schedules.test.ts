@@ -84,14 +84,14 @@ describe('when the acceptors of registers change', () => {
     expect(read.settlement).toEqual(done(5));
   });
 
-  test('a proposer that is no member any more keeps nobody waiting, and says what may have happened', () => {
+  test('a proposer that is no longer a member keeps nobody waiting, and says what may have happened', () => {
     const t = new Bench();
     const proposed = t.ask('P1', set(5));
     t.deliver('P1→*', 'prepare').deliver('*→P1', 'promise').lose('P1→*');
     const waiting = t.ask('P1', set(6));
     t.leave('P1');
-    expect(proposed.settlement).toMatchObject({ status: 'unknown', reason: 'P1 is no member any more' });
-    expect(waiting.settlement).toMatchObject({ status: 'refused', reason: 'P1 is no member any more' });
+    expect(proposed.settlement).toMatchObject({ status: 'unknown', reason: 'P1 is no longer a member' });
+    expect(waiting.settlement).toMatchObject({ status: 'refused', reason: 'P1 is no longer a member' });
     expect(t.read('P1').settlement).toMatchObject({ status: 'refused' });
   });
 

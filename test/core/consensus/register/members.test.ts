@@ -54,7 +54,7 @@ test('a call that a removed node may have carried out ends soon: nobody else can
   expect(cluster.change('a', { remove: ['b'] })).toBe('done');
   cluster.run(1000);
   for (const { error } of open)
-    expect(error).toMatchObject({ code: 'UNKNOWN_OUTCOME', message: expect.stringContaining('b is no member any more') });
+    expect(error).toMatchObject({ code: 'UNKNOWN_OUTCOME', message: expect.stringContaining('b is no longer a member') });
 });
 
 test('a node that loses its disk again after it was replaced is served by the others', () => {

@@ -1,4 +1,5 @@
 import type { Invariant, Operation } from '@synod/core/simulation';
+import { legacyText } from '@synod/core/text';
 
 /**
  * The one exception to "a read settles it" (docs/calls.md): a node that works for a caller on another node stops by its own clock, so it continues for as
@@ -30,7 +31,7 @@ export class LateHosts {
       answered: (operation) => {
         const { settledBy, node, reason = '' } = operation;
         // A member that has lost its data asks others, too.
-        if (settledBy !== 'read' || (this.proposes(node) && !reason.includes('no proposer answered'))) return;
+        if (settledBy !== 'read' || (this.proposes(node) && !reason.includes(legacyText.NO_PROPOSER_ANSWERED))) return;
         this.#unknown.push(operation);
         // The caller may have read the clock of its host before that stood still.
         postpone(operation, Math.max(0, ...[...this.#stood].map(([host, ms]) => (host === node ? 0 : ms))));

@@ -20,8 +20,8 @@ export const SMALL_LOG = { segmentBytes: 4096, markDelay: 20 };
 export const tornTail: Coverage = {
   name: 'torn tail',
   watch: (seen) => ({
-    logged: (_node, _level, message) => {
-      if (message.includes('never acknowledged; it is cut off')) seen();
+    logged: (_node, _level, _message, details = {}) => {
+      if ('code' in details && details.code === 'TORN_TAIL') seen();
     },
   }),
 };

@@ -20,6 +20,7 @@ import {
   type Workload,
   type World,
 } from '@synod/core/simulation';
+import { legacyText } from '@synod/core/text';
 import { catchError, map, type Observable } from 'rxjs';
 import { NoPlaceError, RuledList } from '../ruled-list.js';
 import { small } from './common.js';
@@ -37,7 +38,7 @@ const commandThrew: Coverage = {
   name: 'command threw',
   watch: (seen) => ({
     answered: ({ reason }) => {
-      if (reason?.startsWith('the state machine threw at ')) seen();
+      if (reason !== undefined && legacyText.isCommandThrew(reason)) seen();
     },
   }),
 };

@@ -5,6 +5,7 @@ import type { Message } from '../../actor/envelope.js';
 import { exposeGauges } from '../../actor/gauges.js';
 import { extended, type Role } from '../../actor/react.js';
 import { ConfigurationError } from '../../errors.js';
+import type { Diagnosed, NoVoteDiagnosis } from '../../text/diagnosis.js';
 import type { QuorumSystem } from '../quorum.js';
 import type { SmallState } from '../small-state.js';
 import type { RecordEvent } from '../trace-events.js';
@@ -62,7 +63,10 @@ export interface KnownMembers {
 const STATIC_MEMBERS: KnownMembers = { changes: 0, joins: false, isNewcomer: () => false, refused: () => {} };
 
 /** The `GroupStatus.noVote` reason of an acceptor whose generation was refused. */
-const GENERATION_MISMATCH = 'the others know it by other data, which were lost or replaced';
+const GENERATION_MISMATCH: Diagnosed<NoVoteDiagnosis> = {
+  text: 'the cluster has other data on record for it: its data directory was lost or replaced',
+  diagnosis: { code: 'DATA_REPLACED' },
+};
 
 /** The reason why an acceptor that is not admitted ignores a message. */
 export const NOT_ADMITTED = 'not formed, or this life is not on record with a majority yet';
@@ -129,7 +133,8 @@ export class Admission implements Role<AdmissionMessage> {
       epoch: () => lastEpochOf(state.epochs).epoch,
       refuses: () => (this.#refuses.size > 0 ? Object.fromEntries(this.#refuses) : undefined),
       // Acceptors that support reconfiguration expose further reasons.
-      noVote: () => this.noVote,
+      noVote: () => this.noVoteReason?.text,
+      noVoteDiagnosis: () => this.noVoteReason?.diagnosis,
     });
   }
 
@@ -163,6 +168,11 @@ export class Admission implements Role<AdmissionMessage> {
 
   /** Human-readable reason why this acceptor cannot vote, if the others have another generation on record for it. */
   get noVote(): string | undefined {
+    return this.noVoteReason?.text;
+  }
+
+  /** `noVote` with its code. */
+  get noVoteReason(): Diagnosed<NoVoteDiagnosis> | undefined {
     const newest = [...this.#enrolments.values()].at(-1);
     // Ignore a refusal once enrolment is granted: it may come from an acceptor that learned late that this node was replaced.
     return newest?.refused && !newest.granted ? GENERATION_MISMATCH : undefined;
@@ -306,5 +316,6 @@ export const admitted = <In extends Message>(acceptor: Admitting<In>): Role<In> 
 const changedQuorums = ({ node, group }: Address, before: string, now: string): ConfigurationError =>
   new ConfigurationError(
     'CHANGED_ACCEPTORS',
-    `node ${node} has voted in group ${group} under ${before}, and is now given ${now}; give back the protocol, the acceptors and the quorums that it had. None can be exchanged by changing the configuration: what was acknowledged might be lost (docs/change-a-deployment.md says how to change them)`,
+    `node ${node} has voted in group ${group} under ${before}, but is now configured with ${now}, so acknowledged commands could be lost. Restore the previous protocol, acceptors and quorums; docs/change-a-deployment.md explains how to change them safely`,
+    { diagnosis: { code: 'QUORUMS_CHANGED', before, now } },
   );

@@ -1,6 +1,7 @@
 import type { ActorContext } from '../../actor/actor.js';
 import type { Effects } from '../../actor/effect.js';
 import { StorageError } from '../../errors.js';
+import type { Diagnosed, ObstacleDiagnosis } from '../../text/diagnosis.js';
 import { lagAllowanceMs } from '../lag-allowance.js';
 import { type DataEpoch, type DataEpochs, includesEpoch, lastEpochOf, NO_EPOCHS } from './data-epochs.js';
 import type { Enrol, Enrolled, EnrolTimer } from './messages.js';
@@ -150,11 +151,18 @@ export class Enrolment {
   #show(): void {
     const { gauges } = this.context;
     gauges.unformed = !this.#granted && !this.#refused && this.needs === 'either' && this.#formed.size === 0;
-    if (this.#granted || this.#refused) gauges.obstacle = undefined;
-    else if (this.needs === 'a majority') gauges.obstacle = this.#laterStart();
-    else if (this.#isAcceptor && this.#formed.size === 0) gauges.obstacle = this.#firstStart();
+    const obstacle = this.#obstacle();
+    gauges.obstacle = obstacle?.text;
+    gauges.obstacleDiagnosis = obstacle?.diagnosis;
+  }
+
+  #obstacle(): Diagnosed<ObstacleDiagnosis> | undefined {
+    if (this.#granted || this.#refused) return undefined;
+    if (this.needs === 'a majority') return this.#laterStart();
+    if (this.#isAcceptor && this.#formed.size === 0) return this.#firstStart();
     // Do not mention a first start, because the cluster may have been formed long ago.
-    else gauges.obstacle = `waiting for ${listed(this.#silent)} to answer`;
+    const nodes = this.#silent;
+    return { text: `waiting for ${listed(nodes)} to answer`, diagnosis: { code: 'AWAITING_VOTERS', nodes } };
   }
 
   /** True if this enrolment belongs to an acceptor. Only acceptors have epochs. */
@@ -166,22 +174,27 @@ export class Enrolment {
     return this.acceptors.filter((node) => !this.#agreed.has(node));
   }
 
-  #firstStart(): string {
+  #firstStart(): Diagnosed<ObstacleDiagnosis> {
     const missing = this.#silent;
-    const who = `${listed(missing)}, which ${missing.length === 1 ? 'has' : 'have'} never been here with this group`;
-    return `waiting for ${who}: the first start needs every voting node once (${this.acceptors.join(', ')}), later ones a majority`;
+    const who = `${listed(missing)}, which ${missing.length === 1 ? 'has' : 'have'} never run this group`;
+    const text = `waiting for ${who}: the first start needs every voting node once (${this.acceptors.join(', ')}); later starts need a majority`;
+    return { text, diagnosis: { code: 'AWAITING_BOOTSTRAP', nodes: missing } };
   }
 
-  #laterStart(): string {
+  #laterStart(): Diagnosed<ObstacleDiagnosis> {
     const { acceptors } = this;
     const newcomers = acceptors.filter((node) => this.#agreed.has(node) && !this.#formed.has(node));
     const missing = this.#silent;
     const need = Math.floor(acceptors.length / 2) + 1;
-    return [
+    const text = [
       `${this.#formed.size} of ${acceptors.length} voting nodes can vote, and ${need} are needed`,
       ...(missing.length > 0 ? [`waiting for ${listed(missing)}`] : []),
       ...(newcomers.length > 0 ? [`${listed(newcomers)} may not vote, because of lost data`] : []),
     ].join('; ');
+    return {
+      text,
+      diagnosis: newcomers.length > 0 ? { code: 'VOTERS_LOST_DATA', nodes: newcomers } : { code: 'AWAITING_VOTERS', nodes: missing },
+    };
   }
 
   #ask(node: string): void {
@@ -200,7 +213,7 @@ export class Enrolment {
     this.#refused = true;
     this.#show();
     const { self } = this.context;
-    const reason = `the data of node ${self.node} was lost or replaced, so it must not vote under this name (its data has generation ${this.context.generation}, and ${node} has ${generation} on record). The others serve without it, and it only learns, until its data is back or, if the members of all groups can change, the cluster takes it in with its new data: node.members.change({ replace: ['${self.node}'] }), see docs/membership.md. (What memoryStorage() keeps is lost with every restart: nodes that vote need a storage on disk.)`;
+    const reason = `the data of node ${self.node} was lost or replaced, so it must not vote under this name (its data has generation ${this.context.generation}, but ${node} has ${generation} on record). It only learns, and the other nodes serve without it. Restore its data; or, if all groups support membership changes, admit it with its new data: node.members.change({ replace: ['${self.node}'] }), see docs/membership.md. (memoryStorage() loses its data at every restart: voting nodes need a storage on disk.)`;
     this.effects.notify({ event: 'generation refused', by: node, reason });
   }
 }
@@ -211,5 +224,5 @@ const listed = (nodes: readonly string[]): string => [nodes.slice(0, -1).join(',
 const oldData = ({ self: { node, group } }: ActorContext, last: DataEpoch, by: string, { epoch }: DataEpoch): StorageError =>
   new StorageError(
     'OLD_DATA',
-    `the data of node ${node} is an old copy: what the node promised and voted after it was made is missing (in group ${group} the data ends in epoch ${last.epoch}, and does not contain the epoch ${epoch} that ${by} has on record). It must not vote, or what was acknowledged might be lost; bring back its newest data. Until then the others serve without it. If the newest are lost, start the node with an empty directory, and replace it (docs/membership.md). Only if a majority of the nodes stops like this, and has nothing newer, make a new cluster of the copies (docs/backup.md)`,
+    `the data of node ${node} is an old copy: it lacks the node's later promises and votes (in group ${group} the data ends in epoch ${last.epoch}, and does not contain the epoch ${epoch} that ${by} has on record). The node must not vote, or acknowledged commands could be lost; the other nodes serve without it. Restore its newest data. If that is lost, start the node with an empty directory and replace it (docs/membership.md). Only if a majority of the nodes stops with this error and has no newer data, restore a new cluster from the copies (docs/backup.md)`,
   );

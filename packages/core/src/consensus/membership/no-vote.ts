@@ -1,22 +1,30 @@
 import type { ActorContext } from '../../actor/actor.js';
 import type { Membership } from '../../replication/log/membership.js';
+import type { Diagnosed, NoVoteDiagnosis } from '../../text/diagnosis.js';
 
 /**
- * Returns the human-readable reason why an acceptor that the newest configuration does not count cannot vote. `hasPromised` is true if it
+ * Returns the reason why an acceptor that the newest configuration does not count cannot vote. `hasPromised` is true if it
  * once counted, with its current generation.
  */
 export const noVoteReason = (
   { newest, before, settled }: Membership,
   { self: { node }, generation }: Pick<ActorContext, 'self' | 'generation'>,
   hasPromised: boolean,
-): string => {
+): Diagnosed<NoVoteDiagnosis> => {
   const member = newest.members.find((each) => each.node === node);
-  if (member?.data === generation) return `it is a member that does not vote: it plays ${member.roles.join(', ')}`;
+  if (member?.data === generation) {
+    const { roles } = member;
+    return { text: `it is a non-voting member with the roles ${roles.join(', ')}`, diagnosis: { code: 'NOT_A_VOTER', roles } };
+  }
   if (member !== undefined)
-    return `the members know it by other data, which it had before: node.members.change({ replace: ['${node}'] }) takes it in with these`;
-  if (!hasPromised) return `it is no member yet: node.members.change({ add: ['${node}'] }) takes it in`;
+    return {
+      text: `the cluster has other data on record for it: node.members.change({ replace: ['${node}'] }) admits it with its current data`,
+      diagnosis: { code: 'DATA_REPLACED' },
+    };
+  if (!hasPromised)
+    return { text: `it is not a member yet: node.members.change({ add: ['${node}'] }) adds it`, diagnosis: { code: 'NOT_YET_MEMBER' } };
   const isNeeded = settled.era < newest.era && before?.members.some((each) => each.node === node);
   return isNeeded
-    ? 'it is to leave, and must stay on until that change is done'
-    : 'it is no member any more: it may be turned off, and its data deleted';
+    ? { text: 'it is being removed, and must keep running until that change completes', diagnosis: { code: 'LEAVING' } }
+    : { text: 'it is no longer a member: it can be shut down and its data deleted', diagnosis: { code: 'REMOVED' } };
 };

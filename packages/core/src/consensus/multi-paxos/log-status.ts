@@ -1,3 +1,4 @@
+import type { ObstacleDiagnosis } from '../../text/diagnosis.js';
 import type { BriefStatus, Gauges } from '../../wiring/protocol.js';
 import type { LeaderWays } from './leader/strategies.js';
 
@@ -34,11 +35,18 @@ export const briefLogStatus = ({ leader = {}, acceptor = {}, proposer = {} }: Ga
   const hears = hearsLeaders(leader);
   const nobodyLeads = hears ? [leaderlessReason, underWay].filter(Boolean).join('; ') : undefined;
   // An acceptor that is not a voter is not waiting for admission, and its node is served by the voters.
-  const waits = acceptor.noVote === undefined ? acceptor.obstacle : undefined;
+  const waiting = acceptor.noVote === undefined && acceptor.obstacle !== undefined ? acceptor : leader;
+  const [obstacle, obstacleDiagnosis]: readonly [unknown, ObstacleDiagnosis | undefined] =
+    unknownQuorums !== undefined
+      ? [unknownQuorums, { code: 'UNKNOWN_QUORUMS' }]
+      : waiting.obstacle !== undefined
+        ? [waiting.obstacle, waiting.obstacleDiagnosis]
+        : [nobodyLeads, hears ? { code: 'NO_LEADER' } : undefined];
   return {
     // A proposer with nothing to send does not notice that its leader is gone.
     leader: hears ? leader.leader : proposer.leader,
-    obstacle: unknownQuorums ?? waits ?? leader.obstacle ?? nobodyLeads,
+    obstacle,
+    obstacleDiagnosis,
     change: leader.change ?? change,
     ...(members !== undefined && { members, membersVersion }),
   } as BriefStatus;
@@ -52,7 +60,7 @@ const hearsLeaders = (leader: Readonly<Record<string, unknown>>): boolean => 'ph
 
 /** Returns the status message for a group without a leader. `election` is the group's custom election rule, which may name no live node. */
 export const leaderlessReason = (election: LeaderWays['election']): string =>
-  `no node leads: enough of the voting nodes must be up, and hear each other${election === undefined ? '' : ', and election(…) must name one that is up'}`;
+  `no node leads: a quorum of the voting nodes must be up and connected${election === undefined ? '' : ', and election(…) must name one that is up'}`;
 
 /**
  * Returns the highest of the given numbers. Each role learns the commit index separately and all values are valid, so the highest is the

@@ -21,6 +21,7 @@ export const counts = (given: Counts): Quorums =>
       const gap = { phase1: members.slice(0, phase1), phase2: members.slice(-phase2) };
       refuse(
         `counts: ${describeGap(gap)}; phase1 ${phase1} and phase2 ${phase2} must together be more than the ${members.length} acceptors`,
+        { code: 'QUORUMS_DISJOINT', ...gap },
       );
     }
     return {

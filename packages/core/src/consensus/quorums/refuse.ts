@@ -1,16 +1,17 @@
 import { ConfigurationError } from '../../errors.js';
+import type { ErrorDiagnosis } from '../../text/diagnosis.js';
 import type { DisjointQuorums } from './intersection.js';
 
-const named = (nodes: readonly string[]): string => (nodes.length === 0 ? 'of nobody' : nodes.join(', '));
+const named = (nodes: readonly string[]): string => (nodes.length === 0 ? '(empty)' : nodes.join(', '));
 
 /** Throws `ConfigurationError` (`BAD_QUORUMS`). A helper for authors of quorum rules. */
-export const refuse = (message: string): never => {
-  throw new ConfigurationError('BAD_QUORUMS', message);
+export const refuse = (message: string, diagnosis?: ErrorDiagnosis): never => {
+  throw new ConfigurationError('BAD_QUORUMS', message, { diagnosis });
 };
 
 /** Returns a human-readable description of two disjoint quorums. */
 export const describeGap = ({ phase1, phase2 }: DisjointQuorums): string =>
-  `the phase-1 quorum ${named(phase1)} does not meet the phase-2 quorum ${named(phase2)}`;
+  `the phase-1 quorum ${named(phase1)} does not intersect the phase-2 quorum ${named(phase2)}`;
 
 /**
  * Returns `value` if it is an integer from 1 to `most`, and otherwise throws `ConfigurationError` (`BAD_QUORUMS`). `what` names the value
@@ -25,5 +26,5 @@ export const wholeNumber = (what: string, value: unknown, most: number): number 
 export const onlyMembers = (what: string, nodes: Iterable<string>, members: readonly string[]): void => {
   for (const node of nodes)
     if (!members.includes(node))
-      refuse(`${what} names ${JSON.stringify(node)}, which is no acceptor; the acceptors are ${members.join(', ')}`);
+      refuse(`${what} names ${JSON.stringify(node)}, which is not an acceptor; the acceptors are ${members.join(', ')}`);
 };

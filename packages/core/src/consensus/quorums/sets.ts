@@ -12,9 +12,9 @@ export interface Sets {
 export const sets = ({ phase1, phase2 }: Sets): Quorums =>
   namedRule('sets', { phase1, phase2 }, (members) => {
     for (const [phase, quorums] of Object.entries({ phase1, phase2 })) {
-      if (quorums.length === 0) refuse(`sets: ${phase} is empty; give one quorum at least`);
+      if (quorums.length === 0) refuse(`sets: ${phase} is empty; list at least one quorum`);
       for (const [i, quorum] of quorums.entries()) {
-        if (quorum.length === 0) refuse(`sets: ${phase}[${i}] is empty; nobody is no quorum`);
+        if (quorum.length === 0) refuse(`sets: ${phase}[${i}] is empty; a quorum needs at least one acceptor`);
         onlyMembers(`sets: ${phase}[${i}]`, quorum, members);
       }
     }
@@ -23,6 +23,7 @@ export const sets = ({ phase1, phase2 }: Sets): Quorums =>
         if (!one.some((node) => two.includes(node)))
           refuse(
             `sets: ${describeGap({ phase1: one, phase2: two })}; every phase-1 quorum must have an acceptor in common with every phase-2 quorum`,
+            { code: 'QUORUMS_DISJOINT', phase1: one, phase2: two },
           );
     const holdsOne = (quorums: Sets['phase1']) => (nodes: ReadonlySet<string>) =>
       quorums.some((quorum) => quorum.every((node) => nodes.has(node)));

@@ -64,7 +64,7 @@ export const fetchTopology$ = (parts: JoinComponents): Observable<JoinReply> =>
               const error = errorFrom(thrown);
               if (error instanceof SynodError && error.code === 'BAD_ADDRESS')
                 return throwError(() => new ConfigurationError('BAD_ADDRESS', `join: ${error.message}`, { cause: error }));
-              if (silent.get(at) !== error.message) logger.warn(`node ${called} asks where it may join, and goes on: ${error.message}`);
+              if (silent.get(at) !== error.message) logger.warn(`node ${called} cannot join yet, and keeps trying: ${error.message}`);
               silent.set(at, error.message);
               return EMPTY;
             }),
@@ -78,7 +78,7 @@ export const fetchTopology$ = (parts: JoinComponents): Observable<JoinReply> =>
     );
     const waits$ = timer(WAIT_LOG_DELAY_MS, scheduler).pipe(
       tap(() => {
-        if (silent.size === 0) logger.warn(`node ${self} asks at ${join.join(', ')} where it may join, and has no answer yet`);
+        if (silent.size === 0) logger.warn(`node ${self} is trying to join through ${join.join(', ')}, and has no response yet`);
       }),
       ignoreElements(),
     );
@@ -96,7 +96,7 @@ const askNode$ = (
   at: string,
   { identity: { self, cluster }, transport, scheduler }: JoinComponents,
 ): Observable<TopologyResponse> => {
-  if (node === self) return throwError(() => new SynodError('NOBODY_ANSWERS', `at ${at} is this node itself`));
+  if (node === self) return throwError(() => new SynodError('NOBODY_ANSWERS', `${at} is this node's own address`));
   const addresses = new AddressBook();
   const codec = new FrameCodec(self, cluster, addresses, [NODES_WIRE]);
   const answers$ = new Observable<TopologyResponse>((subscriber) =>
@@ -133,7 +133,7 @@ const askNode$ = (
           () =>
             new SynodError(
               'NOBODY_ANSWERS',
-              `node ${node} is at ${at}, and does not say what its cluster began with: either that cluster has another name than ${JSON.stringify(cluster)}, which this node was given, or it has a node ${self} that runs, or node ${node} is still starting, or runs an older version`,
+              `node ${node} at ${at} did not send its cluster's initial configuration. Check that the cluster is named ${JSON.stringify(cluster)}, that it has no running node ${self}, and that node ${node} has finished starting and does not run an older version`,
             ),
         ),
     }),
@@ -143,5 +143,6 @@ const askNode$ = (
 const cannotJoin = ({ self, called = self, cluster }: NodeIdentity, reasons: readonly string[]): SynodError =>
   new SynodError(
     'CANNOT_JOIN',
-    `node ${called} found no cluster ${JSON.stringify(cluster)} to join within ${JOIN_TIMEOUT_MS / 1000} s: give "join" the address of a member that runs, and "name" the name of its cluster. What was tried: ${reasons.join('; ')}`,
+    `node ${called} found no cluster ${JSON.stringify(cluster)} to join within ${JOIN_TIMEOUT_MS / 1000} s: set "join" to the address of a running member, and "name" to the name of its cluster. Attempts: ${reasons.join('; ')}`,
+    { diagnosis: { code: 'NO_CLUSTER_FOUND', cluster, attempts: reasons } },
   );

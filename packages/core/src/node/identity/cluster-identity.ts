@@ -32,12 +32,12 @@ const openings = (introduction: ClusterIdHeader): EncodedHeaders => {
 
 const unknown = (node: string): HandshakeRejection => ({
   why: 'introduction',
-  detail: `node ${node} does not know to which cluster it belongs, since it is new, or because of lost data, and waits until most of the others have told it`,
+  detail: `node ${node} does not know its cluster id, since it is new or because of lost data, and is waiting to learn it from a majority of the other nodes`,
 });
 
 const notYet = (node: string): HandshakeRejection => ({
   why: 'introduction',
-  detail: `this node is new, or has lost its data, and ${node} has those of a cluster that was there before: never delete them. This node comes in once most of the others agree with ${node}; if a majority has lost its data, see docs/backup.md`,
+  detail: `this node is new or has lost its data, but ${node} has the data of an existing cluster: do not delete that data. This node joins once a majority of the other nodes agrees with ${node}; if a majority has lost its data, see docs/backup.md`,
 });
 
 /** Max number of nodes tracked. A bound is needed because clients keep connecting under new names. */
@@ -289,7 +289,7 @@ export class ClusterIdentity implements ClusterIdHandshake {
   }
 
   #stranger(from: string, identity: string): HandshakeRejection {
-    const detail = `node ${from} is of another cluster, though that is named ${JSON.stringify(this.self.cluster)} too: its identity is ${identity}, and that of this node's cluster ${this.text}. Nothing of it is taken. Either an address leads to the wrong cluster, or one of the two nodes runs on the data of another cluster: give it its own again. A cluster that was restored is a new one: stop all nodes of the old`;
+    const detail = `node ${from} is a member of another cluster that is also named ${JSON.stringify(this.self.cluster)}: its cluster id is ${identity}, and this node's is ${this.text}. Its messages are ignored. Either an address points to the wrong cluster, or one of the two nodes uses another cluster's data: correct the address or the data directory. A restored cluster has a new id: stop all nodes of the old one`;
     this.#clusterIdCheck.isStranger(from, detail);
     return { why: 'cluster', detail };
   }
@@ -297,7 +297,7 @@ export class ClusterIdentity implements ClusterIdHandshake {
   #old(from: string): HandshakeRejection {
     return {
       why: 'cluster',
-      detail: `node ${from} does not say to which cluster it belongs: it runs an older version of Synod, which cannot read the log any more; upgrade it, or, if it is of another cluster, correct the address`,
+      detail: `node ${from} sends no cluster id: it runs an older version of Synod, which can no longer read the log. Upgrade it; or, if it is a member of another cluster, correct the address`,
     };
   }
 }

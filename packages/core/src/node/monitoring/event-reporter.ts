@@ -100,7 +100,7 @@ export class EventReporter {
   looked(): void {
     const lines = this.#lines.splice(0);
     for (const line of lines.slice(0, MAX_LINES_PER_CHECK)) this.logger.warn(line);
-    if (lines.length > MAX_LINES_PER_CHECK) this.logger.warn(`the same of ${lines.length - MAX_LINES_PER_CHECK} other groups`);
+    if (lines.length > MAX_LINES_PER_CHECK) this.logger.warn(`the same applies to ${lines.length - MAX_LINES_PER_CHECK} other groups`);
   }
 
   end(): void {
@@ -112,8 +112,8 @@ export class EventReporter {
     this.#events$.next(event);
     this.#lines.push(
       reason === undefined
-        ? `group ${group} serves now, after ${seconds} s in which it could not`
-        : `group ${group} has served nobody for ${seconds} s: ${reason}`,
+        ? `group ${group} is available again after ${seconds} s`
+        : `group ${group} has been unavailable for ${seconds} s: ${reason}`,
     );
   }
 }

@@ -1,5 +1,6 @@
 import type { AddressBook } from '../../actor/address.js';
 import type { ActorSystem } from '../../actor/system.js';
+import type { ObstacleDiagnosis } from '../../text/diagnosis.js';
 import type { BriefStatus, Gauges, GroupStatus } from '../../wiring/protocol.js';
 import type { NodeIdentity } from '../../wiring/tokens.js';
 import type { MissingGroups } from '../directory/missing-groups-probe.js';
@@ -19,14 +20,14 @@ export interface GroupStatusInputs {
 /** Returns a group's status, built from the gauges of its roles on this node. */
 export const statusOf = (resolved: ResolvedGroup, groupStatusInputs: GroupStatusInputs): GroupStatus => {
   const gauges = gaugesOf(resolved, groupStatusInputs);
-  const { obstacle: _, unformed: __, stalled: ___, ...status } = resolved.protocol.status(gauges);
+  const { obstacle: _, obstacleDiagnosis: __, unformed: ___, stalled: ____, ...status } = resolved.protocol.status(gauges);
   const obstacle = obstacleIn(resolved, gauges, groupStatusInputs);
   const lackedBy = groupStatusInputs.lackedBy?.get(resolved.group.name);
   return {
     ...status,
     protocol: resolved.protocol.name,
     roles: Object.keys(gauges),
-    ...(obstacle !== undefined && { obstacle }),
+    ...(obstacle !== undefined && { obstacle, obstacleDiagnosis: diagnosisIn(resolved, gauges) }),
     ...(isNew(gauges, groupStatusInputs) && { isNew: true }),
     ...(obstacle !== undefined && lackedBy !== undefined && { lackedBy }),
   };
@@ -58,6 +59,12 @@ const gaugesOf = ({ group, protocol }: ResolvedGroup, { identity, addresses, sys
 /** Returns the `stalled` gauge, if any role has it. It is set for the roles of a blocked worker thread, whose other gauges are stale. */
 const stallIn = (gauges: Gauges): string | undefined =>
   Object.values(gauges).find(({ stalled }) => stalled !== undefined)?.stalled as string | undefined;
+
+const diagnosisIn = ({ protocol }: ResolvedGroup, gauges: Gauges): ObstacleDiagnosis => {
+  if (stallIn(gauges) !== undefined) return { code: 'THREAD_BLOCKED' };
+  const { obstacleDiagnosis }: BriefStatus = (protocol.brief ?? protocol.status)(gauges);
+  return obstacleDiagnosis ?? { code: 'UNAVAILABLE' };
+};
 
 const obstacleIn = (
   { group, protocol }: ResolvedGroup,

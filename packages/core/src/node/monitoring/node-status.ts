@@ -33,6 +33,7 @@ export const nodeStatus = (
     unsynced: groupStatusInputs.system?.unsynced ?? 0,
     peers: { ...traffic.peers },
     whyDisconnected: { ...traffic.whyDisconnected },
+    disconnectDiagnoses: { ...traffic.disconnectDiagnoses },
     ...(refusal !== undefined && { refusal }),
     ...(freeBytes !== undefined && Number.isFinite(freeBytes) && { freeBytes }),
     ...(stateBytes !== undefined && { stateBytes }),

@@ -21,7 +21,7 @@ export const unavailableReason = (
   return [
     ...(obstacle !== undefined ? [obstacle] : []),
     ...(away.length > 0 ? [`not connected to ${away.map((node) => node + because(whyDisconnected[node])).join(', ')}`] : []),
-    ...(lackedBy.length > 0 ? [`this group is not in the program of ${lackedBy.join(', ')}`] : []),
+    ...(lackedBy.length > 0 ? [`this group is missing from the program of ${lackedBy.join(', ')}`] : []),
     ...(refusal !== undefined ? [`this node refuses frames: ${refusal}`] : []),
   ].join('; ');
 };

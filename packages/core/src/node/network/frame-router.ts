@@ -3,6 +3,7 @@ import type { AddressBook } from '../../actor/address.js';
 import type { Envelope } from '../../actor/envelope.js';
 import type { ActorSystem, Outbox } from '../../actor/system.js';
 import type { Tracer } from '../../actor/tracer.js';
+import type { ConnectionDiagnosis } from '../../text/diagnosis.js';
 import type { ClusterIdHandshake } from '../../transport/cluster-id-handshake.js';
 import { type ForwardToThread, FrameCodec, type FrameRefusal, type GroupWire } from '../../transport/frame.js';
 import type { Transport, TransportStatus } from '../../transport/transport.js';
@@ -30,6 +31,7 @@ interface Refusal {
 export class FrameRouter {
   readonly peers: Record<string, 'connected' | 'disconnected'> = {};
   readonly whyDisconnected: Record<string, string> = {};
+  readonly disconnectDiagnoses: Record<string, ConnectionDiagnosis> = {};
   readonly #lostAt = new Map<string, number>();
   #tellLost: (node: string) => void = () => {};
   #answersAgain = Number.NEGATIVE_INFINITY;
@@ -88,6 +90,7 @@ export class FrameRouter {
     this.#lostAt.delete(node);
     delete this.peers[node];
     delete this.whyDisconnected[node];
+    delete this.disconnectDiagnoses[node];
   }
 
   /** Starts delivering messages from other nodes to `system`. */
@@ -120,6 +123,8 @@ export class FrameRouter {
       const wasConnected = this.peers[status.node] === 'connected';
       this.peers[status.node] = status.status;
       delete this.whyDisconnected[status.node];
+      delete this.disconnectDiagnoses[status.node];
+      if (status.status === 'disconnected' && status.diagnosis !== undefined) this.disconnectDiagnoses[status.node] = status.diagnosis;
       if (status.status === 'disconnected' && status.reason !== undefined) this.whyDisconnected[status.node] = status.reason;
       if (status.status === 'disconnected' && wasConnected) {
         this.#lostAt.set(status.node, this.scheduler.now());

@@ -71,7 +71,7 @@ export const withoutContainers = (groups: readonly WiredGroup[]): readonly Resol
 const SINGLETON_PARTS: readonly (readonly [ServiceIdentifier, what: string])[] = [
   [SCHEDULER, 'scheduler'],
   [WALL_CLOCK, 'wall clock'],
-  [RANDOM, 'source of chance (RANDOM)'],
+  [RANDOM, 'source of randomness (RANDOM)'],
   [LOGGER, 'logger'],
   [METRICS, 'metrics'],
 ];
@@ -130,7 +130,7 @@ export function* deploymentOf(scope: Scope, mode: Mode, given: NodeIdentity, par
   if (identity.join !== undefined && transport.whoIs === undefined)
     throw new ConfigurationError(
       'CANNOT_JOIN',
-      `the transport of node ${identity.self} reaches only the nodes that it is given when it is made, so it cannot ask at an address; instead of "join" give "cluster": what the cluster began with, and, if it is to become a member, "joins: true"`,
+      `the transport of node ${identity.self} has a fixed set of peers, so it cannot join through an address. Instead of "join", set "cluster" to the cluster's initial topology, and add "joins: true" if the node should become a member`,
     );
   container.bind(LIMITS).toConstantValue(transport.capabilities);
   yield* preload(container, [SERVICE, CERTIFICATES, THREADS, MEMORY, TRACING, ACTOR_DECORATOR, GROUP]);
@@ -164,7 +164,7 @@ export const isMemberOrJoining = ({ self, topology, joins = false }: NodeIdentit
  * Returns the warning for a client that was given a storage. A client needs none, so this may be a listed node whose name is misspelled.
  */
 const misplaced = ({ self, topology }: NodeIdentity): string =>
-  `node ${self} was given a storage, but is not in the topology (${topology.nodes.join(', ')}): it joins as a client, which votes for nothing and keeps nothing. If it is to be one of them, correct "self"; if it is a client, leave the storage out`;
+  `node ${self} was given a storage, but is not in the topology (${topology.nodes.join(', ')}): it joins as a client, which neither votes nor stores data. If it should be one of these nodes, correct "self"; if it is a client, omit the storage`;
 
 /**
  * Resolves the groups of a deployment. Throws `ConfigurationError`: `MISSING_PART`, `OVERLAPPING_PARTS`, `UNKNOWN_ROLE`, or the error of a
@@ -250,14 +250,14 @@ const checkRoles = (container: Container, topology: Topology, groups: readonly W
       if (role !== ALL_ROLES && !all.includes(role))
         throw new ConfigurationError(
           'UNKNOWN_ROLE',
-          `the topology gives node ${node} the role ${JSON.stringify(role)}, which no group has; there are ${all.join(', ')}`,
+          `the topology gives node ${node} the role ${JSON.stringify(role)}, which no group has; the roles are ${all.join(', ')}`,
         );
   const checkDecorated = (scope: Container, known: readonly string[], where: string): void => {
     for (const { role } of scope.isCurrentBound(ACTOR_DECORATOR) ? scope.getAll(ACTOR_DECORATOR) : [])
       if (role !== ALL_ROLES && !known.includes(role))
         throw new ConfigurationError(
           'UNKNOWN_ROLE',
-          `decorate(${JSON.stringify(role)}, …) ${where}; the roles there are ${known.join(', ')}`,
+          `decorate(${JSON.stringify(role)}, …) ${where}; the available roles are ${known.join(', ')}`,
         );
   };
   checkDecorated(container, [...all, ...actorsIn(container).map(({ name }) => name)], 'names a role that no group has');

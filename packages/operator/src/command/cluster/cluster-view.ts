@@ -1,5 +1,7 @@
 import type { GroupStatus } from '@synod/core';
+import { type ConnectionDiagnosis, legacyText } from '@synod/core/text';
 import type { OperatorStatus } from '../../http/status.js';
+import type { Warning } from '../../http/warnings.js';
 import type { AdminAddress } from '../admin-address.js';
 import type { CliError } from '../cli-error.js';
 import { HANGS } from '../format.js';
@@ -17,7 +19,7 @@ export interface NodeView {
   /** The nodes that are in contact with this node. */
   readonly heardBy: readonly string[];
   /** The nodes that have no connection to this node, each with the reason if it is known. */
-  readonly missedBy: readonly { readonly node: string; readonly why?: string }[];
+  readonly missedBy: readonly { readonly node: string; readonly why?: string; readonly diagnosis?: ConnectionDiagnosis | undefined }[];
 }
 
 /** The state of one group, as inferred from the status responses. */
@@ -63,6 +65,9 @@ export const viewOf = (answers: readonly StatusResult[]): ClusterView => {
   };
 };
 
+/** Returns the code of a warning. Nodes of older releases send only the text. */
+export const diagnosisOf = ({ diagnosis, reason }: Warning): ConnectionDiagnosis | undefined => diagnosis ?? legacyText.warning(reason);
+
 export const isHanging = ({ problem }: ClusterView['silent'][number]): boolean => problem.message.endsWith(HANGS);
 
 /**
@@ -84,9 +89,9 @@ const heard = (
     heardBy: others.filter(hears).map(({ node }) => node),
     missedBy: others
       .filter((other) => !hears(other))
-      .map(({ node, whyDisconnected }) => {
+      .map(({ node, whyDisconnected, disconnectDiagnoses }) => {
         const why = whyDisconnected?.[name];
-        return { node, ...(why !== undefined && { why }) };
+        return { node, ...(why !== undefined && { why, diagnosis: disconnectDiagnoses?.[name] ?? legacyText.disconnect(why) }) };
       }),
   };
 };

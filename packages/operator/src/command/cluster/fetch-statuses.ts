@@ -28,7 +28,7 @@ export const fetchStatuses = async (places: readonly AdminAddress[], signal?: Ab
   if (first.exit !== EXIT.nobodyAnswers) throw first;
   const advice = silent.some(({ problem }) => problem.message.endsWith(HANGS))
     ? HUNG_PROCESS_ADVICE
-    : 'Start the nodes with the part operator(), and name its ports with --at HOST:PORT,HOST:PORT or SYNOD_AT. If one does not start, its own log says why';
+    : 'Start the nodes with the operator() part, and pass its ports with --at HOST:PORT,HOST:PORT or SYNOD_AT. If a node does not start, check its log';
   throw new CliError(EXIT.nobodyAnswers, `${unresponsiveText(silent).join('; ')}. ${advice}`, first.code);
 };
 

@@ -20,11 +20,11 @@ export const assertSingleCluster = (answers: readonly StatusResult[]): void => {
   const names = new Set(clusters.map(([first]) => first?.status.cluster));
   const advice =
     names.size === 1
-      ? '\nIf they belong together, some run on the data of another cluster: give each its own again.'
-      : '\nIf they belong together, give them the same name of the cluster, and data that began with it: they refuse each other.';
+      ? "\nIf they belong together, some use another cluster's data: restart each with its own data directory."
+      : '\nIf they belong together, they need the same cluster name, and data that was created under that name: they currently refuse each other.';
   throw new CliError(
     EXIT.wrong,
-    `these are nodes of ${clusters.length} different clusters; ask one at a time:\n${lines.join('\n')}${advice}`,
+    `these nodes belong to ${clusters.length} different clusters; query one at a time:\n${lines.join('\n')}${advice}`,
     'SEVERAL_CLUSTERS',
   );
 };

@@ -7,12 +7,12 @@ import type { NodeDataSummary, RoleDataSummary } from './read.js';
 const PHRASES: Phrasebook = {
   events: {
     ...multiPaxosPhrases.events,
-    commit: 'knows that all below slot {below} is chosen',
-    members: ({ members }) => `hears that the members are ${(members as readonly string[]).join(', ')}`,
+    commit: 'knows that all slots below {below} are chosen',
+    members: ({ members }) => `learns that the members are ${(members as readonly string[]).join(', ')}`,
     lease: 'grants leases of up to {longest} ms',
     enrol: 'has {other} on record, in epoch {epoch}',
     formed: 'may vote, under {quorums}',
-    epoch: 'begins another epoch',
+    epoch: 'starts a new epoch',
     'on record': 'is on record everywhere',
   },
 };
@@ -27,11 +27,11 @@ export const nodeText = (left: NodeDataSummary, last: number): readonly string[]
   const told = (last === 0 ? [] : events.slice(-last)).map((event) => ({ ...event, node: String(event.group) }));
   const lines = transcriptOf(told, { phrasebook: PHRASES, shows: () => true }).map((line) => line.slice(TIME_COLUMN_CHARS));
   return [
-    `node ${node} of cluster ${cluster}, generation ${generation}, in ${directory}: whole, ${countText(position)} records written`,
+    `node ${node} of cluster ${cluster}, generation ${generation}, in ${directory}: intact, ${countText(position)} records written`,
     ...[...new Set(roles.map(({ group }) => group))]
       .filter(isOfProgram)
       .flatMap((group) => ['', `group ${group}`, ...roles.filter((role) => role.group === group).flatMap(roleText)]),
-    ...(lines.length > 0 ? ['', `the last ${told.length} of ${events.length} records of logs`, ...lines.map((line) => `  ${line}`)] : []),
+    ...(lines.length > 0 ? ['', `the last ${told.length} of ${events.length} log records`, ...lines.map((line) => `  ${line}`)] : []),
   ].map(oneLine);
 };
 
@@ -59,9 +59,9 @@ const logText = ({
   ...(votes.count === 0 && chosen === 0
     ? ['no votes yet']
     : [
-        `promised ${promised}; all below slot ${chosen} is chosen, and below ${truncatedBelow} forgotten`,
+        `promised ${promised}; chosen below slot ${chosen}, truncated below slot ${truncatedBelow}`,
         votes.count === 0 ? 'no votes' : `votes for ${countText(votes.count)} slots, from ${votes.first} to ${votes.end - 1}`,
       ]),
-  `epoch ${epoch}, ${formed ? `formed under ${quorums}` : 'not formed: it never had the right to vote'}`,
+  `epoch ${epoch}, ${formed ? `formed under ${quorums}` : 'not formed: it was never eligible to vote'}`,
   ...(members === undefined ? [] : [`the members are ${members.join(', ')}`]),
 ];

@@ -4,31 +4,33 @@ import { findDuplicates } from './duplicate-nodes.js';
 import { type Check, type Finding, groupByValue } from './finding.js';
 import { acceptsConnections, peersUnableToReach } from './reachability.js';
 import { haveSeveralTransports } from './transports.js';
-import { awaitsBootstrap, unavailableReason, waitsForLostData } from './unavailable-reason.js';
+import { awaitsBootstrap, type UnavailableReason, unavailableReason } from './unavailable-reason.js';
 
 /** Reports groups that cannot decide because they have no leader. */
 export const withoutLeader: Check = (view) => {
-  const blocked = view.groups.flatMap((group): [string, string][] => {
+  const blocked = new Map<string, { readonly why: UnavailableReason; readonly groups: readonly string[] }>();
+  for (const group of view.groups) {
     const why = unavailableReason(group);
-    return why === undefined ? [] : [[group.name, why]];
-  });
+    if (why !== undefined) blocked.set(why.text, { why, groups: [...(blocked.get(why.text)?.groups ?? []), group.name] });
+  }
   const away = view.nodes.filter((node) => !isUp(node)).map(({ name }) => name);
   const beginning = view.nodes.filter(isWarmingUp).map(({ name }) => name);
-  return [...groupByValue(blocked)].map(([why, groups]) => ({
+  return [...blocked.values()].map(({ why, groups }) => ({
     code: 'NO_LEADER',
     weight: 'nothing commits',
-    text: `Nothing can be decided in ${groupsText(groups)}. ${sentence(withCommands(why))}`,
-    advice: waitsForLostData(why)
-      ? 'Bring back the former data of these nodes. If they are lost for good, so is a majority: "synod recover" says what to do then.'
-      : haveSeveralTransports(view.nodes)
-        ? 'See below: the nodes use different transports.'
-        : away.length > 0 && awaitsBootstrap(view)
-          ? `${bringBack(view, away)}. Nothing is lost: nothing was ever written here.`
-          : away.length > 0
-            ? `${bringBack(view, away)}: a majority of those that vote must hear each other, then they go on by themselves. If their disks are lost for good, "synod recover" says what to do.`
-            : beginning.length > 0
-              ? `Wait: ${formatList(beginning)} ${beginning.length === 1 ? 'is' : 'are'} starting.`
-              : 'Do what the reason says; the group goes on by itself once a majority of the nodes that vote hear each other.',
+    text: `Nothing can be decided in ${groupsText(groups)}. ${sentence(withCommands(why.text))}`,
+    advice:
+      why.code === 'VOTERS_LOST_DATA'
+        ? 'Restore the previous data of these nodes. If it is permanently lost, the cluster has lost its majority: see "synod recover".'
+        : haveSeveralTransports(view.nodes)
+          ? 'See below: the nodes use different transports.'
+          : away.length > 0 && awaitsBootstrap(view)
+            ? `${bringBack(view, away)}. No data is lost: nothing has been written yet.`
+            : away.length > 0
+              ? `${bringBack(view, away)}: the group resumes once a majority of the voting nodes is connected. If their disks are permanently lost, see "synod recover".`
+              : beginning.length > 0
+                ? `Wait: ${formatList(beginning)} ${beginning.length === 1 ? 'is' : 'are'} starting.`
+                : 'Fix the cause above; the group resumes once a majority of the voting nodes is connected.',
     short: '',
     nodes: away,
     groups,
@@ -41,9 +43,9 @@ const bringBack = ({ nodes, silent }: ClusterView, away: readonly string[]): str
   const answered = nodes
     .filter(({ name, missedBy: peersUnableToReach }) => away.includes(name) && acceptsConnections(peersUnableToReach))
     .map(({ name }) => name);
-  if (answered.length > 0) return `See below why ${formatList(answered)} cannot be reached, though somebody answers there`;
-  if (still.length > 0) return `Get ${formatList(still)} to go on, which ${still.length === 1 ? 'stands' : 'stand'} still`;
-  return `Start ${silent.some(isHanging) ? `those of ${formatList(away)} that do not run` : formatList(away)}, or mend the network between the nodes`;
+  if (answered.length > 0) return `See below why ${formatList(answered)} cannot be reached, although the address accepts connections`;
+  if (still.length > 0) return `Resume ${formatList(still)}, which ${still.length === 1 ? 'is' : 'are'} hung`;
+  return `Start ${silent.some(isHanging) ? `those of ${formatList(away)} that are not running` : formatList(away)}, or repair the network between the nodes`;
 };
 
 /**
@@ -68,9 +70,9 @@ export const cutOffFromLeader: Check = ({ nodes, groups }) => {
     return {
       code: 'SERVES_NOBODY',
       weight: 'may soon',
-      text: `Node ${node} serves nobody in ${groupsText(names)}, though others do. ${sentence(withCommands(obstacle))}`,
-      advice: `Mend the way from ${node} to the others; until then, send callers to those.`,
-      short: 'serves nobody',
+      text: `Node ${node} cannot serve requests in ${groupsText(names)}, although other nodes can. ${sentence(withCommands(obstacle))}`,
+      advice: `Repair the network between ${node} and the other nodes; until then, send requests to them.`,
+      short: 'unavailable',
       nodes: [node],
       groups: names,
     };
@@ -80,9 +82,9 @@ export const cutOffFromLeader: Check = ({ nodes, groups }) => {
 /** A disk with fewer free bytes than this is reported as nearly full. Logs and snapshots need some headroom. */
 const LOW_DISK_SPACE_BYTES = 1_000_000_000;
 
-const DO_NOT_DELETE_ADVICE = 'Delete nothing in the directory of a node.';
+const DO_NOT_DELETE_ADVICE = "Do not delete files in a node's data directory.";
 
-const FREE_SPACE_ADVICE = `Make room there until ${bytesText(LOW_DISK_SPACE_BYTES)} are free, or give the node a larger disk. It goes on by itself. ${DO_NOT_DELETE_ADVICE}`;
+const FREE_SPACE_ADVICE = `Free at least ${bytesText(LOW_DISK_SPACE_BYTES)}, or enlarge the disk. No restart is needed. ${DO_NOT_DELETE_ADVICE}`;
 
 /** Reports disks that are so full that new commands are refused, or soon will be. */
 export const fullDisks: Check = ({ nodes, groups }) => {
@@ -105,8 +107,8 @@ export const fullDisks: Check = ({ nodes, groups }) => {
       return {
         code: 'DISKS_FULL',
         weight: 'nothing commits',
-        text: `New commands are refused in ${groupsText([...new Set(inGroups)])}, and reads go on: the ${disksOf(list, withRoom)} nearly full.`,
-        advice: `Make room there, or give them larger disks; then new commands are taken again, without a restart. ${DO_NOT_DELETE_ADVICE}`,
+        text: `New commands are refused in ${groupsText([...new Set(inGroups)])}, but reads still work: the ${disksOf(list, withRoom)} ${list.length === 1 ? 'is' : 'are'} nearly full.`,
+        advice: `Free some space or enlarge the disks; new commands are then accepted again, without a restart. ${DO_NOT_DELETE_ADVICE}`,
         short: 'disk full',
         nodes: list,
         groups: [...new Set(inGroups)],
@@ -124,7 +126,7 @@ export const fullDisks: Check = ({ nodes, groups }) => {
 const noRoom = (name: string): Finding => ({
   code: 'LITTLE_ROOM',
   weight: 'may soon',
-  text: `The disk of ${name} is full. What still fits its log is taken; then ${name} votes for nothing more, and the cluster must do without it, as if it were down.`,
+  text: `The disk of ${name} is full. Once the space reserved for its log is used up, ${name} stops voting, as if it were down.`,
   advice: FREE_SPACE_ADVICE,
   short: 'disk full',
   nodes: [name],
@@ -133,11 +135,11 @@ const noRoom = (name: string): Finding => ({
 const littleRoom = (names: readonly string[], withRoom: (names: readonly string[]) => string): Finding => ({
   code: 'LITTLE_ROOM',
   weight: 'may soon',
-  text: `There is little room on the ${disksOf(names, withRoom).replace(/ (is|are)$/, '')}. Once too few nodes have any, new commands will be refused.`,
+  text: `Free space is low on the ${disksOf(names, withRoom)}. Once too few nodes have free space, new commands are refused.`,
   advice: FREE_SPACE_ADVICE,
   short: 'disk nearly full',
   nodes: names,
 });
 
 const disksOf = (names: readonly string[], withRoom: (names: readonly string[]) => string): string =>
-  `${names.length === 1 ? 'disk' : 'disks'} of ${withRoom(names)} ${names.length === 1 ? 'is' : 'are'}`;
+  `${names.length === 1 ? 'disk' : 'disks'} of ${withRoom(names)}`;

@@ -23,9 +23,9 @@ export const divergedReplicas: Check = ({ nodes, groups }) => {
     return {
       code: 'REPLICAS_DIFFER',
       weight: 'may soon',
-      text: `${few.length === 1 ? 'Node' : 'Nodes'} ${formatList(few)} ${few.length === 1 ? 'holds' : 'hold'} another state than ${formatList(most)} in ${groupsText(names)}, though all have executed the same part of the log. So callers are answered one thing here and another there. A disk has lost what it had confirmed, as with a power failure and a cache that is not protected from it; or a query changes what it reads; or a state machine uses a clock, or chance; or the nodes run programs with different rules.`,
-      advice: `Take a backup now, before any node is stopped or restarted, since what was acknowledged may be in the memory of one alone: "synod backup" with --at of ${isClear ? formatList(few) : 'each'}. ${isClear ? `Then stop ${formatList(few)}, start ${few.length === 1 ? 'it' : 'them'} with an empty directory, and run "synod members replace ${few.join(' ')}": so ${few.length === 1 ? 'it takes' : 'they take'} over what most hold.` : undecided(most.length + few.length < nodes.length)} Look at the disks of all.`,
-      short: 'another state',
+      text: `The state of ${formatList(few)} differs from that of ${formatList(most)} in ${groupsText(names)}, although all have executed the same part of the log, so callers get different results from different nodes. Possible causes: a disk lost acknowledged writes, as after a power failure with an unprotected cache; a query modifies the state; the state machine uses a clock or randomness; or the nodes run programs with different rules.`,
+      advice: `Take a backup now, before any node is stopped or restarted, because acknowledged writes may exist only in one node's memory: run "synod backup" with --at of ${isClear ? formatList(few) : 'each node'}. ${isClear ? `Then stop ${formatList(few)}, start ${few.length === 1 ? 'it' : 'them'} with an empty directory, and run "synod members replace ${few.join(' ')}" to copy the majority's state.` : undecided(most.length + few.length < nodes.length)} Check the disks of all nodes.`,
+      short: 'diverged',
       nodes: isClear ? few : [...few, ...most],
       groups: names,
     };
@@ -37,7 +37,7 @@ export const divergedReplicas: Check = ({ nodes, groups }) => {
  * and wiping two of three nodes loses the majority.
  */
 const undecided = (areSomeMissing: boolean): string =>
-  `${areSomeMissing ? 'Once the other nodes have executed as much, this command says which state most hold: wait for that, and empty no directory before. If it does not, decide' : 'Empty no directory. Decide'} whose state is to stay, and make a new cluster of its backup: "synod restore" says how.`;
+  `${areSomeMissing ? 'Once the other nodes have caught up, this command shows which state the majority has: wait for that, and do not empty any directory before. If there is no majority, decide' : 'Do not empty any directory. Decide'} which state to keep, and restore a new cluster from its backup: see "synod restore".`;
 
 /** Partitions the nodes by state digest, largest set first. Returns undefined if all digests taken at the same position agree. */
 const partsOf = ({ told }: GroupView, nodes: ClusterView['nodes']): readonly (readonly string[])[] | undefined => {

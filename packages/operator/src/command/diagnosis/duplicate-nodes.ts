@@ -1,9 +1,8 @@
 import type { NodeView } from '../cluster/cluster-view.js';
+import { diagnosisOf } from '../cluster/cluster-view.js';
 import { formatList } from '../format.js';
 import { type Check, groupByValue } from './finding.js';
 
-/** Matches the warning with which a node refuses a peer that has the same name as a connected one. */
-const ALREADY_RUNS = /node (\S+) already runs at (\S+), and goes on/;
 /** Max age in ms of a duplicate-node warning that still counts. A refused node retries within seconds, which renews the warning. */
 const MAX_WARNING_AGE_MS = 15_000;
 
@@ -16,15 +15,13 @@ interface DuplicateNode {
   readonly by: readonly string[];
 }
 
-/** True if a warning reports that a peer was refused because a node of the same name is already running. */
-export const isDuplicateWarning = (reason: string): boolean => ALREADY_RUNS.test(reason);
-
 /** Returns the duplicated node names that recent warnings report. */
 export const findDuplicates = (nodes: readonly NodeView[]): readonly DuplicateNode[] => {
   const told = nodes.flatMap(({ name: by, status }) =>
-    (status?.warnings ?? []).flatMap(({ reason, at }): [string, string][] => {
-      const [, name, place] = ALREADY_RUNS.exec(reason) ?? [];
-      return name === undefined || at <= (status?.time ?? 0) - MAX_WARNING_AGE_MS ? [] : [[by, JSON.stringify([name, place])]];
+    (status?.warnings ?? []).flatMap((warning): [string, string][] => {
+      const found = diagnosisOf(warning);
+      const isRecent = warning.at > (status?.time ?? 0) - MAX_WARNING_AGE_MS;
+      return found?.code === 'DUPLICATE_NODE' && isRecent ? [[by, JSON.stringify([found.node, found.at])]] : [];
     }),
   );
   return [...groupByValue(told)].map(([key, by]) => {
@@ -38,8 +35,8 @@ export const duplicateNodes: Check = ({ nodes }) =>
   findDuplicates(nodes).map(({ name, at, by }) => ({
     code: 'DUPLICATE_NODE',
     weight: 'may soon',
-    text: `Two nodes run under the name ${name}. ${by.length === 0 ? 'The others' : formatList(by)} ${by.length === 1 ? 'listens' : 'listen'} to that at ${at}, and ${by.length === 1 ? 'refuses' : 'refuse'} the other.`,
-    advice: `Stop the other: that at ${at} goes on, unharmed. For one more node, take a name of its own and an empty directory.`,
+    text: `Two nodes run under the name ${name}. ${by.length === 0 ? 'The other nodes' : formatList(by)} ${by.length === 1 ? 'accepts' : 'accept'} the one at ${at}, and ${by.length === 1 ? 'refuses' : 'refuse'} the duplicate.`,
+    advice: `Stop the duplicate; the node at ${at} is not affected. To add a node, start it with its own name and an empty directory.`,
     short: 'runs twice',
     nodes: [name],
   }));

@@ -12,9 +12,9 @@ export const engineMismatches: Check = ({ groups }) => {
     return {
       code: 'SEVERAL_ENGINES',
       weight: 'note',
-      text: `The nodes execute ${groupsText(names)} by different versions: ${known.map(([engine, nodes]) => `${formatList(nodes)} by ${engine}`).join(', ')}.`,
+      text: `The nodes execute ${groupsText(names)} with different engine versions: ${known.map(([engine, nodes]) => `${formatList(nodes)} with ${engine}`).join(', ')}.`,
       advice:
-        'They compare what they do, and one that does something else than most stops. Bring all to the same soon: install the same versions of the packages, and of Node.',
+        'The replicas compare their results, and one that diverges from the majority stops. Install the same versions of the packages and of Node.js on all nodes soon.',
       short: '',
       nodes: [],
       groups: names,

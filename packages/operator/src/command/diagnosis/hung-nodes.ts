@@ -14,9 +14,9 @@ export const hungNodes: Check = ({ nodes, silent }) => {
     {
       code: 'STANDS_STILL',
       weight: 'may soon',
-      text: `${who} ${isOne ? 'stands' : 'stand'} still: ${names.length > 0 ? formatList(places) : 'somebody there'} ${isOne || names.length === 0 ? 'takes connections, and does' : 'take connections, and do'} not answer.`,
-      advice: `The process is suspended ("kill -CONT PID" wakes it), or has too much to do, as for a while when it starts with many data. Do not start it a second time while it runs. ${HUNG_PROCESS_ADVICE}.`,
-      short: 'stands still',
+      text: `${who} ${isOne ? 'is' : 'are'} hung: ${names.length > 0 ? formatList(places) : 'a process there'} ${isOne || names.length === 0 ? 'accepts connections, but does' : 'accept connections, but do'} not respond.`,
+      advice: `The process is suspended ("kill -CONT PID" resumes it) or overloaded, for example while it loads a large state. Do not start a second instance while it runs. ${HUNG_PROCESS_ADVICE}.`,
+      short: 'hung',
       nodes: names,
     },
   ];

@@ -39,15 +39,15 @@ export const slowDisks: Check = ({ nodes, groups }) => {
     const compared =
       middle === undefined
         ? nodes.some((node) => node.name !== name && node.status === undefined)
-          ? 'name the ports of the other nodes, too (--at), to see whether theirs are faster'
-          : 'the others have written too little lately to compare'
+          ? 'pass the ports of the other nodes with --at to compare their disks'
+          : 'the other nodes have too few recent writes to compare'
         : `${formatList(others.map((other) => `${other.name} ${msText(other.mean)}`))}`;
     return [
       {
         code: 'SLOW_DISK',
         weight: 'slow',
-        text: `The disk of ${name} takes ${msText(mean)} until a record is durable (${compared}). Commands wait for it whenever its vote is needed${leads ? ', and it leads' : ''}.`,
-        advice: `See what else writes there, or whether the disk fails.${leads && faster !== undefined ? ` Until then "synod transfer --to ${faster}" has another node lead.` : ''}`,
+        text: `The disk of ${name} takes ${msText(mean)} to make a record durable (${compared}). Commands wait for it whenever its vote is needed${leads ? ', and it leads' : ''}.`,
+        advice: `Check for other writers on that disk, and whether it is failing.${leads && faster !== undefined ? ` Until then, move leadership with "synod transfer --to ${faster}".` : ''}`,
         short: 'slow disk',
         nodes: [name],
       },
@@ -75,10 +75,9 @@ export const overloadedNodes: Check = ({ nodes }) =>
       {
         code: 'BUSY',
         weight: 'slow',
-        text: `Node ${name} is late with its work, by ${msText(late)} on average: its process, or its machine, has too much to do.`,
-        advice:
-          'Look for long computations in the program, other programs on the machine, and garbage collection near the limit of its memory.',
-        short: 'too much to do',
+        text: `Node ${name} has an average event-loop lag of ${msText(late)}: its process or its machine is overloaded.`,
+        advice: 'Look for long computations in the program, other programs on the machine, and garbage collection near the memory limit.',
+        short: 'overloaded',
         nodes: [name],
       },
     ];
@@ -98,8 +97,8 @@ export const skewedClocks: Check = ({ nodes }) => {
         code: 'CLOCK_OFF',
         weight: Math.abs(by) < SEVERE_CLOCK_SKEW_MS ? 'note' : 'may soon',
         // With only two clocks, there is no way to know which one is right.
-        text: `${known.length === 2 ? `The clocks of ${one} and ${other} are ${msText(Math.abs(by))} apart` : `The clock of ${name} is ${msText(Math.abs(by))} ${by > 0 ? 'ahead of' : 'behind'} those of the others`}. Nothing is lost by that, but what expires may do so at a wrong time.`,
-        advice: 'Compare them with the right time first, then set what is wrong, and have all kept right (NTP).',
+        text: `${known.length === 2 ? `The clocks of ${one} and ${other} are ${msText(Math.abs(by))} apart` : `The clock of ${name} is ${msText(Math.abs(by))} ${by > 0 ? 'ahead of' : 'behind'} the other clocks`}. No data is lost, but keys and deadlines may expire at the wrong time.`,
+        advice: 'Compare the clocks with a reliable time source, correct the wrong ones, and keep all synchronized (NTP).',
         short: 'wrong clock',
         nodes: known.length === 2 ? known.map((each) => each.name) : [name],
       },
@@ -120,8 +119,8 @@ export const frequentElections: Check = ({ nodes }) => {
     {
       code: 'RESTLESS',
       weight: 'slow',
-      text: `The lead has changed ${most.changes} times within ${most.seconds} s; commands wait each time.`,
-      advice: 'If nobody moved it by "synod transfer", look for nodes that are too busy, and for a network that loses much.',
+      text: `The leader has changed ${most.changes} times within ${most.seconds} s; commands wait each time.`,
+      advice: 'Unless "synod transfer" caused this, look for overloaded nodes and packet loss.',
       short: '',
       nodes: [],
     },
@@ -142,11 +141,11 @@ export const blockedUpgrades: Check = ({ groups }) =>
       {
         code: 'OLDER_PROGRAMS',
         weight: 'note',
-        text: `Version ${newest} of the state machine of group ${name} is not in force yet${old.length === 0 ? '' : `: the program of ${formatList(old)} does not know it`}.`,
+        text: `Version ${newest} of the state machine of group ${name} is not active yet${old.length === 0 ? '' : `: the program of ${formatList(old)} does not support it`}.`,
         advice:
           old.length === 0
-            ? 'It will be within seconds, once all nodes that execute are there, unless it waits for "upgrade", or its "migrate" fails: see the log.'
-            : `Start ${formatList(old)} with the new program. Until then commands are executed by the rules of version ${inForce}.`,
+            ? 'It activates within seconds once all nodes that execute the log are up, unless it waits for "upgrade" or its "migrate" fails: check the log.'
+            : `Start ${formatList(old)} with the new program. Until then, commands are executed under the rules of version ${inForce}.`,
         short: '',
         nodes: old,
         groups: [name],

@@ -2,7 +2,7 @@ import { type QuarantineView, quarantinesOf } from '../cluster/quarantines.js';
 import { formatList } from '../format.js';
 import type { Check, Finding } from './finding.js';
 
-const RETRY_ADVICE = 'stop the node in an orderly way (SIGTERM) and start it: it then tries the command again';
+const RETRY_ADVICE = 'stop the node gracefully (SIGTERM) and start it: it then retries the command';
 const MAX_LISTED_COMMANDS = 20;
 
 const contentsOf = ({ commands, batch }: QuarantineView): string => {
@@ -41,7 +41,7 @@ export const quarantined: Check = ({ groups }) =>
     return {
       code: 'COMMAND_QUARANTINED',
       weight: executedBy.length > 0 ? 'may soon' : 'nothing commits',
-      text: `${subject} ${formatList(nodes)} ${cause} at slot ${slot} of group ${group}, and execute${s} nothing from there on. The slot holds ${contentsOf(found)}.${threw === undefined ? '' : ` It throws ${threw}`}`,
+      text: `${subject} ${formatList(nodes)} ${cause} at slot ${slot} of group ${group}, and execute${s} nothing from there on. The slot contains ${contentsOf(found)}.${threw === undefined ? '' : ` It throws ${threw}`}`,
       advice: adviceFor(found),
       short: `quarantines slot ${slot}`,
       nodes,

@@ -1,3 +1,4 @@
+import { type ConnectionDiagnosis, legacyText } from '@synod/core/text';
 import { type ClusterView, hasJustResumed, isBlocked, isHanging, isUp, isWarmingUp, type NodeView } from '../cluster/cluster-view.js';
 import { unresponsiveText } from '../cluster/unresponsive-text.js';
 import { countText, formatList, groupsText, msText, NOTHING_LISTENS, sentence, withCommands } from '../format.js';
@@ -11,22 +12,23 @@ export const unreachableMembers: Check = (view) => {
   const known = view.nodes
     .filter((node) => !isUp(node) && !node.hangs && node.missedBy.length > 0)
     .map(({ name, missedBy: peersUnableToReach }): [string, string] => {
-      const whys = [...new Set(whysOf(peersUnableToReach).map((why) => (why.startsWith(NO_RESPONSE_PREFIX) ? NO_RESPONSE_PREFIX : why)))];
+      // Null stands for any address that does not respond, so that such nodes share a finding.
+      const whys = [
+        ...new Set(peersUnableToReach.flatMap(({ why, diagnosis }) => (diagnosis?.code === 'NO_RESPONSE' ? [null] : (why ?? [])))),
+      ];
       return [
         name,
         JSON.stringify([peersUnableToReach.map(({ node }) => node), whys, refusedIn(view, name, 'old data'), aloneIn(view, name)]),
       ];
     });
   return [...groupByValue(known)].map(([key, names]) => {
-    const [by, whys, hadOldData, alone] = JSON.parse(key) as [string[], string[], boolean, string | null];
+    const [by, whys, hadOldData, alone] = JSON.parse(key) as [string[], (string | null)[], boolean, string | null];
     const groups = view.groups.filter(({ members }) => names.some((name) => members.includes(name))).map(({ name }) => name);
     const unreachableMembers = view.nodes.filter((node) => !isUp(node));
     const isMajority = 2 * unreachableMembers.length >= view.nodes.length;
-    const places = view.nodes
-      .filter(({ name }) => names.includes(name))
-      .flatMap(({ missedBy: peersUnableToReach }) => whysOf(peersUnableToReach));
-    const silent = new Set(places.filter((why) => why.startsWith(NO_RESPONSE_PREFIX)).map((why) => why.slice(NO_RESPONSE_PREFIX.length)));
-    const reasons = whys.map((why) => (why === NO_RESPONSE_PREFIX ? NO_RESPONSE_PREFIX + formatList([...silent]) : why));
+    const failures = view.nodes.filter(({ name }) => names.includes(name)).flatMap(({ missedBy }) => missedBy);
+    const silent = new Set(failures.flatMap(({ diagnosis }) => (diagnosis?.code === 'NO_RESPONSE' ? diagnosis.at : [])));
+    const reasons = whys.map((why) => why ?? `no response from ${formatList([...silent])}`);
     const found = awayNodes(
       names,
       `${formatList(by)}${reasons.length > 0 ? `: ${formatList(reasons)}` : ''}`,
@@ -41,9 +43,9 @@ export const unreachableMembers: Check = (view) => {
       view.silent.some(isHanging),
     );
     if (awaitsBootstrap(view))
-      return { ...found, advice: `Start ${names.length === 1 ? 'it' : 'them'}; if that fails, the node's own log says why.` };
+      return { ...found, advice: `Start ${names.length === 1 ? 'it' : 'them'}; if that fails, check the node's log.` };
     if (alone !== null) return executedAlone(found, alone);
-    const [advice] = hadOldData ? [] : whys.flatMap((why) => adviceFor(why) ?? []);
+    const [advice] = hadOldData ? [] : failures.flatMap(({ diagnosis }) => adviceFor(diagnosis) ?? []);
     return { ...found, ...(advice !== undefined && { advice }) };
   });
 };
@@ -64,42 +66,37 @@ const aloneIn = ({ groups }: ClusterView, name: string): string | null => {
 const executedAlone = (found: Finding, where: string): Finding => ({
   ...found,
   code: 'ANSWERED_ALONE',
-  text: `${found.text} It had executed ${where} otherwise than others, so it stopped, as it must.`,
-  advice: `Its own log says where its state differs, and what has changed it. Usually its program has other rules than that of the others, a query changes what it reads, or "apply" uses a clock or chance. Correct that. Its state may be wrong: start it with an empty directory, and run "synod members replace ${found.nodes.join(' ')}".`,
-  short: 'executed something else, and stopped',
+  text: `${found.text} It diverged from the other nodes at ${where}, and stopped itself.`,
+  advice: `Its log shows where its state differs and what changed it. Usually its program has different rules from the other nodes, a query modifies the state, or "apply" uses a clock or randomness. Fix that. Its state may be wrong: start it with an empty directory, and run "synod members replace ${found.nodes.join(' ')}".`,
+  short: 'diverged and stopped',
 });
-
-/** The prefix with which a transport reports that an address does not respond. */
-const NO_RESPONSE_PREFIX = 'nobody answers at ';
-
-const whysOf = (peersUnableToReach: NodeView['missedBy']): readonly string[] => peersUnableToReach.flatMap(({ why }) => why ?? []);
 
 /** True if an unreachable node's address accepts connections, so that starting the node would not help. */
 export const acceptsConnections = (peersUnableToReach: NodeView['missedBy']): boolean =>
-  peersUnableToReach.some(({ why }) => adviceFor(why) !== undefined);
+  peersUnableToReach.some(({ diagnosis }) => adviceFor(diagnosis) !== undefined);
 
 /** Returns advice for the case that an address accepts connections, but the peer there is not accepted as the expected node. */
-const adviceFor = (why = ''): string | undefined =>
-  why.includes('of another cluster')
-    ? 'A node of another cluster runs at that address. Correct the address where it is wrong; or stop that node, and start the right one there.'
-    : why.includes('another program is there')
-      ? 'Something else than a node of this cluster runs at that address, or a node with another transport. Correct the address, or start that node with the transport of the others.'
-      : why.startsWith('no trust') || why.includes('does not use TLS')
-        ? CERTIFICATE_ADVICE
-        : undefined;
+const adviceFor = (diagnosis: ConnectionDiagnosis | undefined): string | undefined => diagnosis && ADVICE_BY_CODE[diagnosis.code];
+
+const ADVICE_BY_CODE: Readonly<Partial<Record<ConnectionDiagnosis['code'], string>>> = {
+  OTHER_CLUSTER: 'A node of another cluster runs at that address. Correct the address; or stop that node, and start the right one there.',
+  OTHER_PROTOCOL:
+    'Another program runs at that address, or a node with another transport. Correct the address, or start that node with the same transport as the others.',
+  TLS_UNTRUSTED: CERTIFICATE_ADVICE,
+  TLS_MISMATCH: CERTIFICATE_ADVICE,
+};
 
 /** True if the cluster can replace members. Groups without a log keep their initial members. */
 const canReplace = ({ groups }: ClusterView): boolean =>
   groups.some(({ told }) => [...told.values()].some(({ members }) => members !== undefined));
 
 /** Advice for when no majority is available, which a membership change requires. */
-const START_NODES_ADVICE =
-  'start the other nodes first: without a majority nothing can be replaced. If their disks are lost, too, "synod recover" says what to do';
+const START_NODES_ADVICE = 'start the other nodes first: a replacement needs a majority. If their disks are also lost, see "synod recover"';
 
 /** Advice for when all other nodes are already running, and are still not a majority. */
-const LOST_MAJORITY_ADVICE = 'so is a majority: "synod recover" says what to do then';
+const LOST_MAJORITY_ADVICE = 'the cluster has lost its majority: see "synod recover"';
 
-const NON_VOTER_ADVICE = 'If its data are lost for good, it serves callers and never votes again: these groups keep their members.';
+const NON_VOTER_ADVICE = 'If its data is permanently lost, it serves requests but never votes again: these groups have fixed members.';
 
 const awayNodes = (
   nodes: readonly string[],
@@ -119,9 +116,9 @@ const awayNodes = (
     return {
       code: 'OLD_DATA',
       weight: 'may soon',
-      text: `${text} When started last, it had an old copy of its data, without what it has promised since; so it stopped, as it must.`,
-      advice: `Bring back the newest data, and start it. If they are lost, ${lost}.`,
-      short: 'had old data, and stopped',
+      text: `${text} At its last start it had an old copy of its data, which lacks its later promises, so it stopped itself.`,
+      advice: `Restore its newest data and start it. If that data is lost, ${lost}.`,
+      short: 'stopped with old data',
       nodes,
       groups,
     };
@@ -129,8 +126,8 @@ const awayNodes = (
     code: 'AWAY',
     weight: 'may soon',
     text,
-    advice: `Start ${mayRun ? (isOne ? 'it, unless it runs' : 'those that do not run') : isOne ? 'it' : 'them'}; if that fails, the node's own log says why. ${withoutMajority ? 'If so many disks are lost for good that no majority is left, "synod recover" says what to do then.' : mayReplace ? `If the machine is lost, start ${isOne ? 'a node of the same name' : 'nodes of the same names'} elsewhere with an empty directory, and run ${replace}. Of another name, take the new one in by "synod members add", and then remove ${formatList(nodes)}.` : NON_VOTER_ADVICE}`,
-    short: 'away',
+    advice: `Start ${mayRun ? (isOne ? 'it, unless it is running' : 'those that are not running') : isOne ? 'it' : 'them'}; if that fails, check the node's log. ${withoutMajority ? 'If a majority of the disks is permanently lost, see "synod recover".' : mayReplace ? `If the machine is lost, start ${isOne ? 'a node of the same name' : 'nodes of the same names'} elsewhere with an empty directory, and run ${replace}. To use another name, add the new node with "synod members add", and then remove ${formatList(nodes)}.` : NON_VOTER_ADVICE}`,
+    short: 'unreachable',
     nodes,
     groups,
   };
@@ -164,14 +161,14 @@ export const partitions: Check = ({ nodes }) =>
       return {
         code: 'CUT_OFF',
         weight: 'may soon',
-        text: `${formatList(by)} cannot reach ${name}, which ${[...(status ? ['runs'] : []), ...(heardBy.length > 0 ? [`is heard by ${formatList(heardBy)}`] : [])].join(' and ')}${whys.length > 0 ? `: ${formatList(whys)}` : ''}.`,
+        text: `${formatList(by)} cannot reach ${name}, which ${[...(status ? ['is running'] : []), ...(heardBy.length > 0 ? [`is connected to ${formatList(heardBy)}`] : [])].join(' and ')}${whys.length > 0 ? `: ${formatList(whys)}` : ''}.`,
         advice:
           ranOut.length > 0
-            ? `Give ${formatList(ranOut)} a new certificate first: with one that has run out no new connection comes about.`
-            : whys.some((why) => why.startsWith('no trust'))
+            ? `Renew the certificate of ${formatList(ranOut)} first: new connections fail with an expired one.`
+            : peersUnableToReach.some(({ diagnosis }) => diagnosis?.code === 'TLS_UNTRUSTED')
               ? CERTIFICATE_ADVICE
-              : `If that lasts for more than a few seconds, look whether ${name} runs, at the network and the firewalls between them, and at the address that ${formatList(by)} ${by.length === 1 ? 'has' : 'have'} for ${name}.`,
-        short: `not heard by ${formatList(by)}`,
+              : `If this lasts more than a few seconds, check that ${name} is running, the network and firewalls between them, and the address that ${formatList(by)} ${by.length === 1 ? 'has' : 'have'} for ${name}.`,
+        short: `unreachable from ${formatList(by)}`,
         nodes: [name],
       };
     });
@@ -181,25 +178,27 @@ export const withoutVote: Check = ({ nodes, groups, ...view }) => [
   ...[
     ...groupByValue(
       groups.flatMap(({ name, told }) =>
-        [...told].flatMap(([node, { noVote }]): [string, string][] =>
-          noVote === undefined ? [] : [[name, JSON.stringify([node, noVote])]],
+        [...told].flatMap(([node, { noVote, noVoteDiagnosis }]): [string, string][] =>
+          noVote === undefined
+            ? []
+            : [[name, JSON.stringify([node, noVote, (noVoteDiagnosis ?? legacyText.noVote(noVote))?.code === 'DATA_REPLACED'])]],
         ),
       ),
     ),
   ].map(([key, names]): Finding => {
-    const [node, why] = JSON.parse(key) as [string, string];
-    // Any other reason for having no vote is a deliberate configuration.
-    const hasLostData = why.includes('other data');
+    // Any reason other than lost data is a deliberate configuration.
+    const [node, why, hasLostData] = JSON.parse(key) as [string, string, boolean];
     const isStuck = groups.some((group) => names.includes(group.name) && isBlocked(group));
-    const known = isStuck ? why.replace(/: node\.members\.change.*/, '') : why;
+    // The node's own text recommends a membership change, which is impossible without a majority.
+    const known = isStuck ? legacyText.withoutMemberAdvice(why) : why;
     const replace = isStuck ? START_NODES_ADVICE : `run "synod members replace ${node}"`;
     return {
       code: 'NO_VOTE',
       weight: hasLostData ? 'may soon' : 'note',
       text: `Node ${node} has no vote in ${groupsText(names)}. ${sentence(withCommands(known))}`,
       advice: hasLostData
-        ? `If its former data are still there, start it with them. ${canReplace({ nodes, groups, ...view }) ? `If they are lost for good, ${replace}.` : NON_VOTER_ADVICE}`
-        : 'If that is what you want, there is nothing to do.',
+        ? `If its previous data still exists, start it with that. ${canReplace({ nodes, groups, ...view }) ? `If that data is permanently lost, ${replace}.` : NON_VOTER_ADVICE}`
+        : 'If this is intended, no action is needed.',
       short: 'no vote',
       nodes: [node],
       groups: names,
@@ -215,20 +214,20 @@ export const notRunning: Check = ({ nodes, groups }) =>
     const { state } = status;
     const found = { code: 'NOT_RUNNING', weight: 'may soon', nodes: [name] } as const;
     if (state !== 'running' && state !== 'starting')
-      return [{ ...found, text: `Node ${name} has ${state}.`, advice: 'Its own log says why. Start it again.', short: state }];
-    const wait = { ...found, advice: 'Wait for it; its own log says what it waits for.', short: 'starting' };
-    if (state === 'starting') return [{ ...wait, text: `Node ${name} is starting: it reads its data, or looks for its cluster.` }];
+      return [{ ...found, text: `Node ${name} has ${state}.`, advice: 'Check its log, and restart it.', short: state }];
+    const wait = { ...found, advice: 'Wait for it; its log shows what it is waiting for.', short: 'starting' };
+    if (state === 'starting') return [{ ...wait, text: `Node ${name} is starting: it is loading its data or looking for its cluster.` }];
     const isAlone =
       peersUnableToReach.length > 0 || groups.some(({ leader, told }) => leader !== undefined && told.get(name)?.obstacle !== undefined);
     if (hasJustResumed(node) && isAlone)
       return [
         {
-          ...{ code: 'STOOD_STILL', weight: 'note', nodes: [name], short: 'has just gone on' },
-          text: `Node ${name} stood still for ${msText(status.lately.stoodStill ?? 0)}, has just gone on, and is about to find the others.`,
-          advice: 'If nobody suspended it, nor its machine, that had too much to do.',
+          ...{ code: 'STOOD_STILL', weight: 'note', nodes: [name], short: 'just resumed' },
+          text: `Node ${name} was stalled for ${msText(status.lately.stoodStill ?? 0)}, has just resumed, and is reconnecting.`,
+          advice: 'Unless the process or its machine was suspended, it was overloaded.',
         },
       ];
-    return isWarmingUp(node) && isAlone ? [{ ...wait, text: `Node ${name} has just started, and is about to find the others.` }] : [];
+    return isWarmingUp(node) && isAlone ? [{ ...wait, text: `Node ${name} has just started, and is connecting to the other nodes.` }] : [];
   });
 
 /** Max lag in log entries that is not reported. */
@@ -247,8 +246,8 @@ export const laggingNodes: Check = (view) => {
     ...[...most].map(([node, { group, entries }]) => ({
       code: 'BEHIND',
       weight: 'slow' as const,
-      text: `Node ${node} is ${countText(entries)} entries behind in group ${group}: what is read there with "stale" is old, and if others fail it must catch up first.`,
-      advice: `Look again in a minute. If it does not come nearer, ${node} has too little processor, disk or network for what is written.`,
+      text: `Node ${node} is ${countText(entries)} entries behind in group ${group}: its "stale" reads return old data, and if other nodes fail it must catch up first.`,
+      advice: `Check again in a minute. If the lag is not shrinking, ${node} lacks the CPU, disk or network capacity for the write load.`,
       short: `${countText(entries)} entries behind`,
       nodes: [node],
       groups: [group],
@@ -269,7 +268,7 @@ const fetching = ({ nodes, groups }: ClusterView): readonly Finding[] =>
         code: 'BEHIND',
         weight: 'slow',
         text: `Node ${node} is catching up in ${groupsText(of.map(({ name }) => name))}: ${first.told.get(node)?.catchingUp}. Until it has caught up it is not ready, and should not lead.`,
-        advice: `Look again in a minute. If it does not come nearer, ${node} has too little processor, disk or network for what is written.`,
+        advice: `Check again in a minute. If the lag is not shrinking, ${node} lacks the CPU, disk or network capacity for the write load.`,
         short: 'catching up',
         nodes: [node],
         groups: of.map(({ name }) => name),
@@ -287,7 +286,7 @@ export const unresponsiveAddresses: Check = ({ silent, nodes }) => {
     weight: 'note',
     text: sentence(text),
     advice: nodes.every(isUp)
-      ? 'All nodes hear each other, so nothing is wrong with them. Leave out that address if its node was removed, or correct it: it must be the port of operator().'
+      ? 'All nodes are connected to each other. Omit that address if its node was removed, or correct it: it must be the port of operator().'
       : '',
     short: '',
     nodes: [],

@@ -1,3 +1,4 @@
+import { legacyText } from '@synod/core/text';
 import type { NodeView } from '../cluster/cluster-view.js';
 import { formatList } from '../format.js';
 import { type Check, groupByValue } from './finding.js';
@@ -25,15 +26,15 @@ export const transportMismatches: Check = ({ nodes }) => {
   if (others.length === 0) return [];
   const few = others.flatMap(([, names]) => names);
   const isClear = most.length > few.length;
-  const plain = new Set(known.map(([transport]) => transport.replace(/ with .*/, '')));
-  const what = plain.size === 1 ? 'Where one encrypts, all must, with keys that belong together' : 'Messages of one are nothing to another';
+  const plain = new Set(known.map(([transport]) => legacyText.plainTransport(transport)));
+  const what = plain.size === 1 ? 'If one node encrypts, all must, with matching keys' : 'Transports do not interoperate';
   return [
     {
       code: 'SEVERAL_TRANSPORTS',
       weight: 'may soon',
-      text: `The nodes use different transports, and so do not hear each other: ${known.map(([transport, names]) => `${formatList(names)} ${transport}`).join(', ')}. ${what}.`,
-      advice: `Start ${isClear ? `${formatList(few)} with ${usual}` : 'all with the same'}: see "transport" and the keys in the configuration, or the part in the program.`,
-      short: 'another transport',
+      text: `The nodes use different transports, so they cannot communicate: ${known.map(([transport, names]) => `${formatList(names)} ${transport}`).join(', ')}. ${what}.`,
+      advice: `Start ${isClear ? `${formatList(few)} with ${usual}` : 'all nodes with the same transport'}: check "transport" and the keys in the configuration, or the transport part in the program.`,
+      short: 'transport mismatch',
       nodes: isClear ? few : [...most, ...few],
     },
   ];

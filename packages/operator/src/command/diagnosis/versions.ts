@@ -42,7 +42,7 @@ export const versionSkew: Check = ({ nodes }) => {
       code: 'SEVERAL_VERSIONS',
       weight: 'note',
       text: `The nodes run different versions: ${known.map(({ name, version }) => `${name} ${version}`).join(', ')}.`,
-      advice: `They understand each other. Bring ${old.length > 0 ? `${formatList(old)}, which ${old.length === 1 ? 'is' : 'are'} older, to the newest` : 'all to the same; "synod --version" tells that of an installation'} soon.`,
+      advice: `The versions are compatible. Upgrade ${old.length > 0 ? `${formatList(old)}, which ${old.length === 1 ? 'is' : 'are'} older, to the newest version soon` : 'all nodes to the same version soon; "synod --version" prints the version of an installation'}.`,
       short: '',
       nodes: old,
     },

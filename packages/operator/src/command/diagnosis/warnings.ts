@@ -1,6 +1,6 @@
-import { isUp, isWarmingUp, type NodeView } from '../cluster/cluster-view.js';
+import type { ConnectionDiagnosis } from '@synod/core/text';
+import { diagnosisOf, isUp, isWarmingUp, type NodeView } from '../cluster/cluster-view.js';
 import { bytesText, groupsText, sentence, withCommands } from '../format.js';
-import { isDuplicateWarning } from './duplicate-nodes.js';
 import { type Check, type Finding, groupByValue } from './finding.js';
 import { haveSeveralTransports } from './transports.js';
 
@@ -15,8 +15,6 @@ const LONG_LOG_BYTES = 256_000_000;
 
 /** Warning events that stay in effect until the node reports that they have ended. */
 const PERSISTENT_EVENTS = ['clock off', 'disks full', 'log time ahead', 'log time behind', 'served through another'];
-
-const CONNECTION_LOST = 'connection lost';
 
 /** Warning events that are skipped here, because other status fields cover them. */
 const SKIPPED_EVENTS = ['disks full', 'generation refused', 'change waits', 'stepped down', 'failed', 'certificate runs out'];
@@ -33,37 +31,40 @@ export const warnings: Check = ({ nodes }) => {
       .filter(({ status: kind }) => !hasStrangers || (kind !== 'refused' && kind !== 'dropped'))
       // The status has the current connection state, so past "not connected" drops add nothing.
       .filter(({ status: kind, reason }) => kind !== 'dropped' || reason !== 'not connected')
-      .filter(({ reason }) => !isDuplicateWarning(reason))
+      .filter((warning) => diagnosisOf(warning)?.code !== 'DUPLICATE_NODE')
       // Frames that the node still refuses are reported by `refusals`.
       .filter(({ event, reason }) => event !== 'frame refused' || status?.refusal === undefined || !reason.endsWith(status.refusal))
       // If several clocks are known, `clocks` compares their current values instead.
       .filter(({ event }) => event !== 'clock off' || nodes.filter(({ clock }) => clock !== undefined).length < 2)
       // Frames in flight are expected to be lost when a peer restarts, stalls or leaves the cluster.
       .filter(
-        ({ status: kind, reason, node }) =>
-          kind !== 'dropped' ||
-          !reason.endsWith(CONNECTION_LOST) ||
-          node === undefined ||
-          (settled.includes(String(node)) && status?.peers[String(node)] !== 'connected'),
+        (warning) =>
+          warning.status !== 'dropped' ||
+          diagnosisOf(warning)?.code !== 'CONNECTION_LOST' ||
+          warning.node === undefined ||
+          (settled.includes(String(warning.node)) && status?.peers[String(warning.node)] !== 'connected'),
       )
       .filter(
         ({ event, status: kind, at }) =>
           !SKIPPED_EVENTS.includes(event) &&
           (PERSISTENT_EVENTS.includes(event) || at > (status?.time ?? 0) - (kind === 'refused' ? MAX_REFUSAL_AGE_MS : MAX_WARNING_AGE_MS)),
       )
-      .map(({ event, status: kind, reason }): [string, string] => [name, JSON.stringify([kind ?? event, reason])]),
+      .map((warning): [string, string] => [
+        name,
+        JSON.stringify([warning.status ?? warning.event, warning.reason, diagnosisOf(warning)?.code]),
+      ]),
   );
   return [...groupByValue(told)].map(([key, tellers]): Finding => {
     const names = [...new Set(tellers)];
-    const [kind, reason] = JSON.parse(key) as [string, string];
+    const [kind, reason, code] = JSON.parse(key) as [string, string, ConnectionDiagnosis['code'] | null];
     const isBroker = kind === 'unreachable';
     return {
       code: kind.toUpperCase().replaceAll(' ', '_'),
       weight: isBroker ? 'nothing commits' : 'note',
       text: `${names.join(', ')}: ${sentence(withCommands(reason))}`,
       advice: isBroker
-        ? 'All messages go through that broker: start it again, or mend the way to it.'
-        : kind === 'refused' && (reason.includes('certificate') || nodes.some(hasExpiredCertificate))
+        ? 'All messages go through that broker: restart it, or repair the network to it.'
+        : kind === 'refused' && (code === 'TLS_UNTRUSTED' || nodes.some(hasExpiredCertificate))
           ? CERTIFICATE_ADVICE
           : (ADVICE[kind] ?? ''),
       short: isBroker ? 'has no broker' : '',
@@ -73,15 +74,14 @@ export const warnings: Check = ({ nodes }) => {
 };
 
 /** Advice for when one end of a TLS connection does not trust the other. */
-export const CERTIFICATE_ADVICE =
-  'Look at the certificates of both ends: until when they hold, for whom they are, and who has signed them.';
+export const CERTIFICATE_ADVICE = 'Check the certificates of both ends: their expiry, their names and their issuer.';
 
 const ADVICE: Readonly<Record<string, string>> = {
-  refused: 'Something else speaks to that port, or nodes that do not belong together do: look at addresses, keys and names of clusters.',
-  'frame refused': 'Look at the addresses and at the names of the clusters: nodes of another one may have that of this node.',
+  refused: 'Another program connects to that port, or a node of another cluster: check addresses, keys and cluster names.',
+  'frame refused': "Check the addresses and cluster names: nodes of another cluster may be configured with this node's address.",
   'log time behind':
-    'Make sure that the clocks are right ("synod clocks" shows them). Then "synod clocks believe" says what will end at once, and sets log time right.',
-  dropped: 'Look for a network that is too slow for what is written, or a node that has too much to do.',
+    'Check that the clocks are correct ("synod clocks" shows them). Then run "synod clocks believe": it shows what will expire immediately, and resynchronizes log time.',
+  dropped: 'Check whether the network is too slow for the write load, or a node is overloaded.',
 };
 
 /** Reports nodes that have recently refused frames, from any sender. */
@@ -93,9 +93,8 @@ export const refusals: Check = ({ nodes }) =>
           {
             code: 'FRAMES_REFUSED',
             weight: 'may soon',
-            text: `Node ${name} refuses messages of others: ${status.refusal}.`,
-            advice:
-              'Nodes that belong together need the same name of the cluster, the same groups and protocols; others need other addresses.',
+            text: `Node ${name} refuses messages from other nodes: ${status.refusal}.`,
+            advice: 'Nodes of one cluster need the same cluster name, groups and protocols; other nodes need different addresses.',
             short: 'refuses messages',
             nodes: [name],
           },
@@ -123,7 +122,7 @@ const certificatesOf = (nodes: readonly NodeView[], isMeant: (until: number, now
                 code: 'CERTIFICATE_NOT_REPLACED',
                 weight: 'may soon',
                 text: sentence(warning),
-                advice: `Put a key and the certificate that was made for it in place. The node takes them within a minute; do not restart it before.`,
+                advice: 'Install a key with its matching certificate. The node loads them within a minute; do not restart it before that.',
                 short: 'new certificate refused',
                 nodes: [name],
               },
@@ -134,8 +133,8 @@ const certificatesOf = (nodes: readonly NodeView[], isMeant: (until: number, now
                 weight: 'may soon',
                 text: sentence(warning),
                 advice:
-                  'Put the new one in place of the old file. Connections between nodes use it within a minute; for a port for callers, restart the node.',
-                short: until > (status?.time ?? 0) ? 'certificate runs out' : 'certificate has run out',
+                  'Replace the old file with a new certificate. Connections between nodes use it within a minute; for a client port, restart the node.',
+                short: until > (status?.time ?? 0) ? 'certificate expires soon' : 'certificate expired',
                 nodes: [name],
               },
             ],
@@ -154,8 +153,8 @@ export const pendingMemberChanges: Check = ({ groups }) =>
     ([change, names]): Finding => ({
       code: 'MEMBERS_CHANGING',
       weight: 'note',
-      text: `A change of members is under way in ${groupsText([...new Set(names)])}. ${sentence(withCommands(change))}`,
-      advice: 'Leave the nodes on that are to go until it is done; "synod members" shows them.',
+      text: `A membership change is in progress in ${groupsText([...new Set(names)])}. ${sentence(withCommands(change))}`,
+      advice: 'Keep the nodes that are being removed running until it completes; "synod members" lists them.',
       short: '',
       nodes: [],
       groups: [...new Set(names)],
@@ -172,8 +171,8 @@ export const longLogs: Check = ({ groups }) =>
       {
         code: 'LONG_LOG',
         weight: 'may soon',
-        text: `${bytesText(bytes)} of the log of group ${name} must be kept until ${slowest?.[0] ?? 'a node that is away'} has executed them, and it grows.`,
-        advice: `Bring that node back. If it is gone for good, take it out: "synod members remove ${slowest?.[0] ?? 'NODE'}".`,
+        text: `${bytesText(bytes)} of the log of group ${name} must be kept until ${slowest?.[0] ?? 'an unreachable node'} has executed them, and the log keeps growing.`,
+        advice: `Bring that node back. If it is permanently gone, remove it: "synod members remove ${slowest?.[0] ?? 'NODE'}".`,
         short: '',
         nodes: [],
         groups: [name],

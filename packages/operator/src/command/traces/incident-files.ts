@@ -42,7 +42,7 @@ export class IncidentFiles {
     };
     await pipeline(Readable.from(packed), createGunzip(), linesOf, sort).catch((error: NodeJS.ErrnoException) => {
       if (error.code === 'ENOSPC' || error.syscall === 'open') throw cannotWrite(this.folder, error);
-      throw new CliError(EXIT.wrong, `node ${node} broke off: ${error.message}`, 'NOBODY_ANSWERS');
+      throw new CliError(EXIT.wrong, `node ${node} closed the connection: ${error.message}`, 'NOBODY_ANSWERS');
     });
   }
 

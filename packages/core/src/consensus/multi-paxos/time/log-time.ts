@@ -1,5 +1,6 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
+import { legacyText } from '../../../text/legacy-text.js';
 import { LogClock } from '../../log-clock.js';
 import type { MultiPaxosMessage } from '../messages.js';
 import type { ClusterClock } from './cluster-clock.js';
@@ -57,8 +58,8 @@ export class LeaderTime {
     const seconds = Math.round(by / 1000);
     const reason =
       wrong === 'ahead'
-        ? `log time is ${seconds} s ahead of the clocks, as a wrong clock had it once: absolute deadlines come early until it has found back, in about ${8 * seconds} s`
-        : `log time is ${seconds} s behind the clocks, because these were set forward, all machines were suspended, or messages of the last leader came late: deadlines come late until it has caught up, in about ${8 * seconds} s; if the clocks are right and you cannot wait, call node.believeClocks() at the node that leads`;
+        ? `log time is ${seconds} s ahead of the clocks, because a clock was wrong earlier: absolute deadlines expire early until the clocks catch up, in about ${8 * seconds} s`
+        : `log time is ${seconds} s behind the clocks, because the clocks were set forward, all machines were suspended, or messages of the previous leader were delayed: deadlines expire late until it has caught up, in about ${8 * seconds} s; if the clocks are correct and you cannot wait, ${legacyText.BELIEVE_CLOCKS_ADVICE}`;
     if (wrong === 'ahead') this.effects.notify({ event: 'log time ahead', by, reason });
     else this.effects.notify({ event: 'log time behind', by, reason });
     this.context.logger.warn(reason);

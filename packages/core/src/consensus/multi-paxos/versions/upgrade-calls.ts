@@ -30,7 +30,7 @@ export class UpgradeCalls {
         reject(
           new RefusedError(
             'UNAVAILABLE',
-            'no leader answered that knows of formats; if one was asked, the log may have the newest format soon: ask again to be told',
+            'no leader that supports format upgrades answered; if one received the request, the upgrade may still complete. Call upgrade again to find out',
           ),
         );
       else if (isDone) resolve(known.format);
@@ -38,14 +38,14 @@ export class UpgradeCalls {
         reject(
           new RefusedError(
             'UNAVAILABLE',
-            `the log still has format ${known.format}, and may have the newest one soon: ask again to be told. If that stays so, the node that leads runs an older version: start it with this one`,
+            `the log still has format ${known.format}, but the upgrade may still complete. Call upgrade again to find out. If the format does not change, the leader runs an older version: restart it with this one`,
           ),
         );
       else
         reject(
           new RefusedError(
             'OLD_NODES',
-            `${known.missing.join(', ')} did not say that they know the newest format. Start them with this version of Synod; or, if they are gone for good, take them out: node.members.change({ remove: [${known.missing.map((node) => `'${node}'`).join(', ')}] }). Then upgrade again. The log still has format ${known.format}`,
+            `${known.missing.join(', ')} did not confirm support for the newest format. Start them with this version of Synod; or, if they are permanently gone, remove them: node.members.change({ remove: [${known.missing.map((node) => `'${node}'`).join(', ')}] }). Then upgrade again. The log still has format ${known.format}`,
           ),
         );
   }
