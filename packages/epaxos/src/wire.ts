@@ -86,7 +86,7 @@ export const leaderWire: WireMessages<
 };
 
 /**
- * Message kinds that older versions do not know. Only ever append, with a version number that no release has used: `fields.since(7, …)`.
+ * Message kinds that older versions do not know. Only ever append, with a version number that no release has used: `fields.since(9, …)`.
  */
 export const laterLeaderWire = {
   clockIs: fields.since(7, fields.message<ClockReading>('clockIs', { life: fields.index, clock: fields.index })),
