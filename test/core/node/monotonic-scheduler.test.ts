@@ -22,6 +22,76 @@ test('work that never runs out leaves the event loop its turns, and is done in o
   expect(done).toEqual(done.map((_, i) => i));
 });
 
+/** Schedules work that requests one shared microtask, as a node requests a turn. Resolves to what each of these turns found waiting. */
+const turnsFor = (delays: readonly number[], whenScheduled = (): void => {}): Promise<number[][]> =>
+  new Promise((resolve) => {
+    const turns: number[][] = [];
+    const waiting: number[] = [];
+    const turn = (): void => {
+      turns.push(waiting.splice(0));
+      if (turns.flat().length === delays.length) resolve(turns);
+    };
+    for (const [i, delay] of delays.entries())
+      monotonicScheduler.schedule(() => {
+        if (waiting.push(i) === 1) monotonicScheduler.schedule(turn);
+      }, delay);
+    whenScheduled();
+  });
+
+test('work for the next iteration of the event loop shares one turn', async () => {
+  expect(await turnsFor([0.001, 1, 0.5])).toEqual([[0, 1, 2]]);
+});
+
+test('timers that are due together share one turn', async () => {
+  const blockUntilDue = (): void => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
+  expect(await turnsFor([2, 2, 2], blockUntilDue)).toEqual([[0, 1, 2]]);
+});
+
+test('work that is scheduled for the next iteration during an iteration waits for another one', async () => {
+  const order: string[] = [];
+  await new Promise<void>((resolve) =>
+    monotonicScheduler.schedule(() => {
+      setImmediate(() => order.push('event loop'));
+      monotonicScheduler.schedule(() => resolve(void order.push('work')), 1);
+    }, 1),
+  );
+  expect(order).toEqual(['event loop', 'work']);
+});
+
+test.each([0, 1, 5, 20_000])('work with a delay of %i ms that throws or is cancelled does not affect other work', async (delay) => {
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval', 'Date'] });
+  const uncaught = vi.spyOn(globalThis, 'queueMicrotask').mockImplementation(() => {});
+  onTestFinished(() => {
+    uncaught.mockRestore();
+    vi.useRealTimers();
+  });
+  const done: string[] = [];
+  const last = new Promise<void>((resolve) => {
+    monotonicScheduler.schedule(() => {
+      cancelled.unsubscribe();
+      throw new Error('broken');
+    }, delay);
+    const cancelled = monotonicScheduler.schedule(() => done.push('cancelled'), delay);
+    monotonicScheduler.schedule(() => resolve(void done.push('last')), delay);
+  });
+  vi.advanceTimersByTime(delay + 1000);
+  await last;
+  expect(done).toEqual(['last']);
+  expect(uncaught).toHaveBeenCalledTimes(1);
+  expect(uncaught.mock.calls[0]?.[0]).toThrow('broken');
+});
+
+test('fake timers run a timer and the turn that it requests, and an abandoned fake timer does not block real ones', async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const turns = turnsFor([50]);
+  await vi.advanceTimersByTimeAsync(50);
+  expect(await turns).toEqual([[0]]);
+  monotonicScheduler.schedule(() => {}, 5);
+  vi.useRealTimers();
+  expect(await turnsFor([5])).toEqual([[0]]);
+});
+
 test('long delays end together, no sooner than asked and a second later at most, and not at all once they are given up', () => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());

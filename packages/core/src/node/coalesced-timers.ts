@@ -1,25 +1,43 @@
-import { asyncScheduler, Subscription } from 'rxjs';
+import { Subscription, type Unsubscribable } from 'rxjs';
 
 /** Granularity in ms to which the end of a long delay is rounded up. */
 const GRANULARITY_MS = 1000;
 /** Max delay in ms of a platform timer. With a longer delay, the timer would fire immediately. */
 const MAX_TIMER_MS = 2 ** 31 - 1;
 
-/** Calls `run` once after `delay` ms, even if the delay exceeds the range of a platform timer. */
-export const platformTimer = (delay: number, run: () => void): Subscription =>
-  asyncScheduler.schedule(
-    function (remaining = 0) {
-      if (remaining > MAX_TIMER_MS) this.schedule(remaining - MAX_TIMER_MS, Math.min(remaining - MAX_TIMER_MS, MAX_TIMER_MS));
-      else run();
-    },
-    Math.min(delay, MAX_TIMER_MS),
-    delay,
-  );
+/**
+ * Calls `run` once after `delay` ms, even if the delay exceeds the range of a platform timer. Like RxJS, it uses `setInterval`, so a test
+ * that fakes only `setTimeout` does not stop a node's timers.
+ */
+export class PlatformTimer implements Unsubscribable {
+  #interval: ReturnType<typeof setInterval> | undefined;
+
+  constructor(
+    delay: number,
+    private readonly run: () => void,
+  ) {
+    this.#start(delay);
+  }
+
+  unsubscribe(): void {
+    if (this.#interval !== undefined) clearInterval(this.#interval);
+    this.#interval = undefined;
+  }
+
+  #start(remaining: number): void {
+    const fire = (): void => {
+      this.unsubscribe();
+      if (remaining > MAX_TIMER_MS) this.#start(remaining - MAX_TIMER_MS);
+      else this.run();
+    };
+    this.#interval = setInterval(fire, Math.min(remaining, MAX_TIMER_MS));
+  }
+}
 
 /** The callbacks that are due at the same time, and their shared timer. */
 interface TimerBucket {
   readonly runs: Set<() => void>;
-  readonly timer: Subscription;
+  readonly timer: PlatformTimer;
 }
 
 /** The shared timers, keyed by their wall-clock due time in ms. */
@@ -43,7 +61,7 @@ export const coalescedTimer = (delay: number, run: () => void): Subscription => 
 
 const begin = (at: number, delay: number): TimerBucket => {
   const runs = new Set<() => void>();
-  const timer = platformTimer(delay, () => {
+  const timer = new PlatformTimer(delay, () => {
     moments.delete(at);
     for (const run of runs) run();
   });
