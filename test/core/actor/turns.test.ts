@@ -118,6 +118,37 @@ describe('a turn', () => {
   });
 });
 
+describe('a slow handler', () => {
+  /** Runs a handler once per duration, each time after another actor has sent and persisted. Returns the log of the last turn. */
+  const lastTurnOf = (durations: readonly number[]): readonly string[] => {
+    const bench = new Bench();
+    const sender = bench.add('sender', (said, effects) => {
+      effects.send(bench.address('other', 'there'), say(said));
+      effects.persist(bytes(said));
+    });
+    const worker = bench.add('worker', (said) => {
+      bench.spent += Number(said);
+    });
+    bench.journal.mode = 'synchronous';
+    bench.start();
+    for (const ms of [...durations, 0]) {
+      bench.log.length = 0;
+      bench.tell(sender, 'x');
+      bench.tell(worker, String(ms));
+      bench.run();
+    }
+    return bench.log;
+  };
+
+  test.each([[[4, 4]], [[4, 0, 4]], [[4, 4, 0]]])('runs after the frames and the append of its turn, after runs of %j ms', (durations) => {
+    expect(lastTurnOf(durations)).toEqual(['sender < x', 'frame x', 'append sender:x', 'worker < 0']);
+  });
+
+  test.each([[[]], [[4]], [[4, 0, 0, 4]], [[4, 4, 4, 4, 0, 0]]])('is not predicted after runs of %j ms', (durations) => {
+    expect(lastTurnOf(durations)).toEqual(['sender < x', 'worker < 0', 'frame x', 'append sender:x']);
+  });
+});
+
 describe('the queue of a node', () => {
   test('is bounded: a delivery beyond the bound is refused', () => {
     const bench = new Bench();

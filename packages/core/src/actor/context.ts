@@ -24,7 +24,8 @@ const RECOVERED_GETTER: PropertyDescriptor = {
 
 const SHARED_INSTANCES = new WeakMap<SystemParts, Map<unknown, unknown>>();
 
-const sharedIn = <T>(parts: SystemParts, type: new () => T): T => {
+/** Returns the instance of a class that the actors of a system share; implements `ActorContext.shared`. */
+export const sharedIn = <T>(parts: SystemParts, type: new () => T): T => {
   const instances = SHARED_INSTANCES.get(parts) ?? new Map<unknown, unknown>();
   SHARED_INSTANCES.set(parts, instances);
   if (!instances.has(type)) instances.set(type, new type());

@@ -4,7 +4,7 @@ import type { Actor, Pulse, RecoveredRole, RoleGauges } from './actor.js';
 import { ActorRun } from './actor-run.js';
 import type { Address, AddressBook } from './address.js';
 import { piecesOf } from './chunks.js';
-import { contextOf, type RecoveredDataHolder } from './context.js';
+import { contextOf, type RecoveredDataHolder, sharedIn } from './context.js';
 import { DurabilityGate, type Journal, PendingWrites } from './durability-gate.js';
 import type { Effect, Notice } from './effect.js';
 import type { Envelope, Message } from './envelope.js';
@@ -12,6 +12,7 @@ import type { Logger } from './logger.js';
 import type { Meter } from './meter.js';
 import { NodeQueue } from './node-queue.js';
 import type { Random } from './random.js';
+import { SlowHandlers } from './slow-handlers.js';
 import { Timers } from './timers.js';
 import type { Tracer } from './tracer.js';
 import type { WorkerActors } from './worker-actors.js';
@@ -41,6 +42,8 @@ export interface SystemParts {
   readonly meterOf?: (group: string) => Meter;
   /** Called with the duration of each turn in ms. */
   readonly turned?: (ms: number) => void;
+  /** Called before a handler that will probably block the thread, so that an outbox or journal that defers its work can do it now. */
+  readonly beforeSlowHandler?: () => void;
   /** See `ActorContext.pulseOf`. */
   readonly pulseOf?: (node: string) => Pulse | undefined;
   /** See `ActorContext.watchNodes`. */
@@ -99,6 +102,7 @@ export class ActorSystem {
   readonly #callers = new Map<Address, (message: Message) => void>();
   readonly #queue = new NodeQueue();
   readonly #durabilityGate: DurabilityGate;
+  readonly #slowHandlers: SlowHandlers;
   readonly #deadLetters$ = new Subject<Envelope>();
   readonly #notices$ = new Subject<{ readonly from: Address; readonly notice: Notice }>();
   /** True if messages and records are traced. Checked for each of them. */
@@ -118,6 +122,7 @@ export class ActorSystem {
   ) {
     const { tracer } = parts;
     this.#tracing = tracer.messages;
+    this.#slowHandlers = sharedIn(parts, SlowHandlers);
     this.#durabilityGate = new DurabilityGate(
       parts.journal,
       parts.position,
@@ -257,38 +262,62 @@ export class ActorSystem {
   #wake(delay = 0): void {
     if (this.#awake || this.#state !== 'running') return;
     this.#awake = true;
-    this.parts.scheduler.schedule(() => {
-      try {
-        this.#turn();
-      } catch (error) {
-        this.#fail(error);
-      }
-    }, delay);
+    this.parts.scheduler.schedule(this.#runTurn, delay);
   }
 
+  readonly #runTurn = (): void => {
+    try {
+      this.#turn();
+    } catch (error) {
+      this.#fail(error);
+    }
+  };
+
+  /** Reads the clock once per message, which both limits the turn and times the handler. Actors never see these readings. */
   #turn(): void {
     // First send the messages whose records became durable since the last turn.
     this.#flushOutgoing();
     const { scheduler } = this.parts;
     const begun = scheduler.now();
+    const deadline = begun + MAX_TURN_MS;
+    let now = begun;
     let budget = MAX_MESSAGES_PER_TURN;
     this.#queue.follow(begun);
-    const mayGoOn = (): boolean => budget > 0 && scheduler.now() < begun + MAX_TURN_MS;
     do {
-      for (; mayGoOn(); budget--) {
+      for (; budget > 0 && now < deadline; budget--) {
         const envelope = this.#queue.shift();
         if (envelope === undefined) break;
+        if (this.#slowHandlers.isSlow(envelope.to, envelope.message.kind)) {
+          // Other nodes and the disk then work in parallel with the handler.
+          if (!this.#flush()) return;
+          this.parts.beforeSlowHandler?.();
+          now = scheduler.now();
+        }
+        const before = now;
         this.#handOver(envelope);
+        now = scheduler.now();
+        this.#slowHandlers.record(envelope, now - before);
       }
-      if (this.#state === 'halted') return;
-      this.#flushOutgoing();
       // The append may complete synchronously. This turn then also handles the messages that it releases.
-      this.#durabilityGate.flush();
-    } while (mayGoOn() && (this.#queue.length > 0 || this.#outgoing));
+      if (!this.#flush()) return;
+      now = scheduler.now();
+    } while (budget > 0 && now < deadline && (this.#queue.length > 0 || this.#outgoing));
     this.#awake = false;
-    this.#queue.measure(scheduler.now());
-    this.parts.turned?.(scheduler.now() - begun);
+    this.#queue.measure(now);
+    this.parts.turned?.(now - begun);
     if (this.#queue.length > 0 || this.#outgoing) this.#wake(1);
+  }
+
+  /** Sends the outgoing messages and appends the persisted records. Returns false if the node has halted, before or because of that. */
+  #flush(): boolean {
+    if (this.#isHalted) return false;
+    this.#flushOutgoing();
+    this.#durabilityGate.flush();
+    return !this.#isHalted;
+  }
+
+  get #isHalted(): boolean {
+    return this.#state === 'halted';
   }
 
   #handOver(envelope: Envelope): void {

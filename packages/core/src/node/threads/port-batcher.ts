@@ -51,18 +51,22 @@ export class PortBatcher<Message extends object> {
     if (this.#hasMore) this.#send();
   }
 
+  /** Posts the pending batch now, if a post is scheduled. */
+  flush(): void {
+    if (!this.#isDue) return;
+    this.#isDue = false;
+    this.#hasMore = false;
+    this.#isUnheard = this.isAnswered;
+    const [next, owned] = [this.#next, this.#owned];
+    this.#next = {};
+    this.#owned = [];
+    this.sealed(next, owned);
+    this.port.post(next, owned);
+  }
+
   #send(): void {
     if (this.#isDue || this.#isUnheard) return;
     this.#isDue = true;
-    this.scheduler.schedule(() => {
-      this.#isDue = false;
-      this.#hasMore = false;
-      this.#isUnheard = this.isAnswered;
-      const [next, owned] = [this.#next, this.#owned];
-      this.#next = {};
-      this.#owned = [];
-      this.sealed(next, owned);
-      this.port.post(next, owned);
-    }, this.delay);
+    this.scheduler.schedule(() => this.flush(), this.delay);
   }
 }

@@ -145,6 +145,7 @@ class WorkerRuntime {
       tracer,
       meterOf: (group: string) => this.#metricsBuffer.of(group),
       turned: (ms: number) => this.#turned(ms),
+      beforeSlowHandler: () => this.#portBatcher.flush(),
       pulseOf: (node: string) => this.#others.pulseOf(node),
       watchNodes: () => this.#others.watch(),
       lostAt: (node: string) => this.#others.lostAt(node),

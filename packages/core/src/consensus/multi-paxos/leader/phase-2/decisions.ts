@@ -1,3 +1,5 @@
+import type { Address } from '../../../../actor/address.js';
+import { SlowHandlers } from '../../../../actor/slow-handlers.js';
 import type { Entry } from '../../../../replication/log/entry.js';
 import { type ConsensusEvent, tracesEntries } from '../../../trace-events.js';
 import { NO_ANSWER } from '../../messages.js';
@@ -6,10 +8,13 @@ import type { Phase2, Phase2Context } from './phase-2.js';
 
 /**
  * Distributes decisions. This node's learner, and learners on nodes without an acceptor, get the entries immediately. Acceptors get only
- * the commit index: with the next Accept or heartbeat, or after a short delay if there is neither.
+ * the commit index: with the next Accept or heartbeat, or after a short delay if there is neither. If execution is slow, they get
+ * it immediately: otherwise they would execute the entries after this node has, while the next proposal waits for their votes.
  */
 export class Decisions {
-  readonly #hasLearner: boolean;
+  /** This node's learner, if it has one. */
+  readonly #learner: Address | undefined;
+  readonly #slowHandlers: SlowHandlers | undefined;
   /** The last commit index that a heartbeat carried. */
   #announced: number;
   #announcing = false;
@@ -19,7 +24,9 @@ export class Decisions {
     private readonly phase2: Phase2,
     private readonly backlog: Backlog,
   ) {
-    this.#hasLearner = leader.placement.learners.includes(leader.context.self.node);
+    const { context, placement } = leader;
+    this.#learner = placement.learners.includes(context.self.node) ? context.address('learner') : undefined;
+    this.#slowHandlers = context.shared?.(SlowHandlers);
     this.#announced = leader.first;
   }
 
@@ -30,10 +37,12 @@ export class Decisions {
   chosen(first: number, entries: readonly Entry[], answer = true): void {
     const { context, effects, placement, ballot } = this.leader;
     if (tracesEntries(context, first, entries)) effects.trace({ event: 'choose', ballot, first, entries } satisfies ConsensusEvent);
-    if (this.#hasLearner) effects.send(context.address('learner'), { kind: 'decided', first, entries, answer });
+    const learner = this.#learner;
+    if (learner !== undefined) effects.send(learner, { kind: 'decided', first, entries, answer });
     for (const node of placement.remoteLearners)
       if (node !== context.self.node) effects.send(context.address('learner', node), { kind: 'decided', first, entries, answer: false });
-    this.#announceLater();
+    if (learner !== undefined && this.#slowHandlers?.isSlow(learner, 'decided')) this.announce();
+    else this.#announceLater();
     this.backlog.resume();
   }
 
