@@ -9,6 +9,8 @@ import {
   WireError,
 } from './wire.js';
 
+const NO_BYTES = Buffer.alloc(0);
+
 /** A partially received frame. */
 interface PartialFrame {
   readonly bytes: Buffer;
@@ -23,7 +25,7 @@ export class FrameReader {
   /** Max frame size in bytes; undefined until the hello has been received. */
   #limit: number | undefined;
   /** Leftover bytes of an incomplete length prefix. */
-  #rest: Buffer = Buffer.alloc(0);
+  #rest: Buffer = NO_BYTES;
   /** The frame that the next bytes belong to. `#until` is the offset up to which they fill it. */
   #frame: PartialFrame | undefined;
   #until = 0;
@@ -87,7 +89,7 @@ export class FrameReader {
       yield bytes.subarray(at, at + length);
       at += length;
     }
-    this.#rest = bytes.subarray(at);
+    this.#rest = at === bytes.length ? NO_BYTES : bytes.subarray(at);
   }
 
   /** Copies bytes into a partial frame. Returns the offset in `from` of the first byte not consumed. */

@@ -7,6 +7,9 @@ export const FRAGMENT_BYTES = 256 * 1024;
 /** Max time in ms that small frames wait for a large one before overtaking it, so that a large value cannot delay a heartbeat. */
 const OVERTAKE_AFTER_MS = 20;
 
+/** Returns true if the frame is written as one buffer together with its length prefix. */
+export const isCopied = (frame: Frame): frame is Uint8Array => frame.length <= MAX_COPIED_FRAME_BYTES && frame instanceof Uint8Array;
+
 const piecesOf = (frame: Frame): readonly Uint8Array[] => (frame instanceof SegmentedFrame ? frame.pieces : [frame]);
 
 /** Queue of outgoing frames that do not fit in the socket's buffer yet. */
@@ -67,9 +70,7 @@ export class SendQueue {
 
   #whole(frame: Frame): readonly Uint8Array[] | Uint8Array {
     this.#bytes -= frame.length;
-    return frame.length <= MAX_COPIED_FRAME_BYTES && frame instanceof Uint8Array
-      ? prefixed(frame)
-      : [prefix(frame.length), ...piecesOf(frame)];
+    return isCopied(frame) ? prefixed(frame) : [prefix(frame.length), ...piecesOf(frame)];
   }
 
   #part(): readonly Uint8Array[] {

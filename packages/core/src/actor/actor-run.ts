@@ -1,10 +1,11 @@
-import { Subject, Subscription } from 'rxjs';
+import { Subscription } from 'rxjs';
 import { errorFrom } from '../errors.js';
 import type { Actor, ActorContext } from './actor.js';
 import { actorCompleted, actorFailed } from './actor-error.js';
 import { ActorScheduler, type NodeScheduler } from './actor-scheduler.js';
 import type { Address } from './address.js';
 import { current, runAs } from './current-actor.js';
+import { DirectSubject } from './direct-subject.js';
 import type { Effect } from './effect.js';
 import type { Envelope } from './envelope.js';
 import type { Logger } from './logger.js';
@@ -12,7 +13,7 @@ import type { Logger } from './logger.js';
 /** One subscription to an actor, with its mailbox and its scheduler. It lasts until it is stopped, or until the actor's stream ends. */
 export class ActorRun {
   readonly scheduler: ActorScheduler;
-  readonly #mailbox$ = new Subject<Envelope>();
+  readonly #mailbox$ = new DirectSubject<Envelope>();
   readonly #subscription = new Subscription();
 
   /** `onEnded` is called at most once, if the stream emits an error or completes before `stop`. The error names the actor. */

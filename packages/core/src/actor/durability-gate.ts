@@ -108,7 +108,8 @@ export class DurabilityGate {
 
   /** True if the backlog has reached a limit, because the disk is too slow or has stalled. */
   get isFull(): boolean {
-    const [next, now] = [this.#gathering, this.#inFlight];
+    const next = this.#gathering;
+    const now = this.#inFlight;
     return next.bytes + (now?.bytes ?? 0) >= MAX_PENDING_BYTES || next.sends.length + (now?.sends.length ?? 0) >= MAX_HELD_MESSAGES;
   }
 

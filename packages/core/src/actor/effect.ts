@@ -73,7 +73,7 @@ export class Effects<Out extends Message = Message> {
    * that. A large record may be given as chunks, which are not copied and must not be modified.
    */
   persist(record: BytesOrChunks, then?: Out): void {
-    if (record instanceof Uint8Array) this.emit({ effect: 'persist', record, ...(then && { then }) });
+    if (record instanceof Uint8Array) this.emit(then ? { effect: 'persist', record, then } : { effect: 'persist', record });
     else this.emit(withChunks({ effect: 'persist', ...(then && { then }) }, 'record', record));
   }
 

@@ -1,34 +1,40 @@
 import type { Envelope } from './envelope.js';
 
+/** Number of unused places that the array may keep. A short queue thus allocates nothing. */
+const MAX_SPARE_PLACES = 1024;
+
 /** FIFO queue of envelopes with amortized O(1) `shift`. The array is compacted once its front half is empty. */
 export class EnvelopeQueue {
   #envelopes: (Envelope | undefined)[] = [];
   #head = 0;
+  #tail = 0;
 
   get length(): number {
-    return this.#envelopes.length - this.#head;
+    return this.#tail - this.#head;
   }
 
   push(envelope: Envelope): void {
-    this.#envelopes.push(envelope);
+    this.#envelopes[this.#tail++] = envelope;
   }
 
   shift(): Envelope | undefined {
+    if (this.#head === this.#tail) return undefined;
     const envelope = this.#envelopes[this.#head];
-    if (envelope === undefined) return undefined;
     this.#envelopes[this.#head++] = undefined;
-    if (this.#head === this.#envelopes.length) {
-      this.#envelopes.length = 0;
+    const { length } = this;
+    if (length === 0) {
+      if (this.#envelopes.length > MAX_SPARE_PLACES) this.#envelopes = [];
+      this.#head = this.#tail = 0;
+    } else if (this.#head >= MAX_SPARE_PLACES && this.#head >= length) {
+      this.#envelopes = this.#envelopes.slice(this.#head, this.#tail);
       this.#head = 0;
-    } else if (this.#head >= 1024 && this.#head * 2 >= this.#envelopes.length) {
-      this.#envelopes = this.#envelopes.slice(this.#head);
-      this.#head = 0;
+      this.#tail = length;
     }
     return envelope;
   }
 
   clear(): void {
     this.#envelopes = [];
-    this.#head = 0;
+    this.#head = this.#tail = 0;
   }
 }

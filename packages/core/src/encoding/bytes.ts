@@ -74,19 +74,22 @@ export class ByteWriter {
 export const sizeOfAscii = (text: string): number => 1 + text.length;
 export const sizeOfBlob = (bytes: Uint8Array): number => 4 + bytes.length;
 
+/** Scratch space for decoding a float. Creating a `DataView` for each message costs more than decoding the message. */
+const float = new DataView(new ArrayBuffer(8));
+
+const int32At = (bytes: Uint8Array, at: number): number =>
+  (bytes[at]! << 24) | (bytes[at + 1]! << 16) | (bytes[at + 2]! << 8) | bytes[at + 3]!;
+
 /** Binary decoder for the output of `ByteWriter`. Throws `MalformedError` on invalid input. Blobs are returned as views, not copies. */
 export class ByteReader {
-  readonly #view: DataView;
   #at = 0;
 
   private readonly bytes: Uint8Array;
 
   constructor(bytes: Uint8Array) {
-    const { buffer, byteOffset, byteLength } = bytes;
-    this.#view = new DataView(buffer, byteOffset, byteLength);
     // Some transports and storages supply a Node `Buffer`. Convert it, or state machines would see a `Buffer` in their commands on only
     // some replicas.
-    this.bytes = bytes.constructor === Uint8Array ? bytes : new Uint8Array(buffer, byteOffset, byteLength);
+    this.bytes = bytes.constructor === Uint8Array ? bytes : new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   }
 
   get remaining(): number {
@@ -98,11 +101,14 @@ export class ByteReader {
   }
 
   u32(): number {
-    return this.#view.getUint32(this.#advance(4));
+    return int32At(this.bytes, this.#advance(4)) >>> 0;
   }
 
   f64(): number {
-    return this.#view.getFloat64(this.#advance(8));
+    const at = this.#advance(8);
+    float.setInt32(0, int32At(this.bytes, at));
+    float.setInt32(4, int32At(this.bytes, at + 4));
+    return float.getFloat64(0);
   }
 
   /** Reads an integer from 0 to 2^53 - 1, such as a slot, a round or a count. */

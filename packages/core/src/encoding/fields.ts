@@ -85,6 +85,8 @@ export const orNone = <T>(field: Field<T>): Field<T | undefined> => ({
   read: (reader) => (reader.u8() === 0 ? undefined : field.read(reader)),
 });
 
+type Values = Record<string, unknown>;
+
 type FieldsOf<T> = { readonly [Key in Exclude<keyof T, 'kind'>]-?: Field<T[Key]> };
 
 /**
@@ -92,19 +94,21 @@ type FieldsOf<T> = { readonly [Key in Exclude<keyof T, 'kind'>]-?: Field<T[Key]>
  * fills in.
  */
 export const structure = <T extends object>(fields: FieldsOf<T>, begun: () => object = () => ({})): Field<T> => {
-  const parts = Object.entries(fields) as [string, Field<unknown>][];
+  const names = Object.keys(fields);
+  const codecs = Object.values(fields) as Field<unknown>[];
+  // Index loops, because iterators allocate for each field until V8 has optimized the code.
   return {
     size(value) {
       let size = 0;
-      for (const [name, field] of parts) size += field.size((value as Record<string, unknown>)[name]);
+      for (let i = 0; i < names.length; i++) size += codecs[i]!.size((value as Values)[names[i]!]);
       return size;
     },
     write(value, writer) {
-      for (const [name, field] of parts) field.write((value as Record<string, unknown>)[name], writer);
+      for (let i = 0; i < names.length; i++) codecs[i]!.write((value as Values)[names[i]!], writer);
     },
     read(reader) {
-      const value = begun() as Record<string, unknown>;
-      for (const [name, field] of parts) value[name] = field.read(reader);
+      const value = begun() as Values;
+      for (let i = 0; i < names.length; i++) value[names[i]!] = codecs[i]!.read(reader);
       return value as T;
     },
   };
@@ -128,21 +132,30 @@ export const withLater = <M extends Message, Later extends object>(
   codec: MessageCodec<M>,
   fields: FieldsOf<Later>,
 ): MessageCodec<M & Partial<Later>> => {
-  const parts = Object.entries(fields).map(([name, field]): [string, Field<unknown>] => [name, orNone(field as Field<unknown>)]);
-  const written = (message: object): readonly (readonly [Field<unknown>, unknown])[] => {
-    const values = parts.map(([name, field]) => [field, (message as Record<string, unknown>)[name]] as const);
-    return values.slice(0, 1 + values.findLastIndex(([, value]) => value !== undefined));
+  const names = Object.keys(fields);
+  const codecs = (Object.values(fields) as Field<unknown>[]).map(orNone);
+  /** Returns the number of trailing fields to write. */
+  const countIn = (message: Values): number => {
+    let count = names.length;
+    while (count > 0 && message[names[count - 1]!] === undefined) count--;
+    return count;
   };
   return {
-    size: (message) => written(message).reduce((size, [field, value]) => size + field.size(value), codec.size(message)),
+    size(message) {
+      const values = message as Values;
+      let size = codec.size(message);
+      for (let i = 0, count = countIn(values); i < count; i++) size += codecs[i]!.size(values[names[i]!]);
+      return size;
+    },
     write(message, writer) {
+      const values = message as Values;
       codec.write(message, writer);
-      for (const [field, value] of written(message)) field.write(value, writer);
+      for (let i = 0, count = countIn(values); i < count; i++) codecs[i]!.write(values[names[i]!], writer);
     },
     read(reader) {
-      const message = codec.read(reader);
-      const later = parts.map(([name, field]) => [name, reader.remaining > 0 ? field.read(reader) : undefined]);
-      return Object.assign(message, Object.fromEntries(later) as Partial<Later>);
+      const message = codec.read(reader) as M & Partial<Later>;
+      for (let i = 0; i < names.length; i++) (message as Values)[names[i]!] = reader.remaining > 0 ? codecs[i]!.read(reader) : undefined;
+      return message;
     },
   };
 };

@@ -1,5 +1,6 @@
-import { type SchedulerLike, Subject } from 'rxjs';
+import type { SchedulerLike, Subject } from 'rxjs';
 import type { Address, AddressBook } from '../actor/address.js';
+import { DirectSubject } from '../actor/direct-subject.js';
 import type { Message } from '../actor/envelope.js';
 import type { Meter } from '../actor/meter.js';
 import type { ActorSystem } from '../actor/system.js';
@@ -130,7 +131,7 @@ export class Clients {
     const to = this.addresses.of(self, group.name, entry);
     const onClients = protocol.roles.some(({ name, onClients }) => name === entry && onClients);
     const instead = [...topology.playing(entry), ...(onClients ? ['a node outside the topology'] : [])].join(', ');
-    const replies$ = new Subject<Message>();
+    const replies$ = new DirectSubject<Message>();
     this.#replies.set(from, replies$);
     return protocol.client({
       replies$,

@@ -1,11 +1,12 @@
 import { type Observable, Subject } from 'rxjs';
+import { DirectSubject } from '../actor/direct-subject.js';
 import type { Logger } from '../actor/logger.js';
 import { Tally } from './tally.js';
 import type { TransportStatus } from './transport.js';
 
 /** For transports: provides the `inbound$` and `status$` streams, and a `Tally` that counts dropped frames. */
 export class Outlets {
-  readonly #inbound = new Subject<Uint8Array>();
+  readonly #inbound = new DirectSubject<Uint8Array>();
   readonly #status = new Subject<TransportStatus>();
   readonly inbound$: Observable<Uint8Array> = this.#inbound.asObservable();
   readonly status$: Observable<TransportStatus> = this.#status.asObservable();

@@ -1,5 +1,5 @@
 import { errorFrom, StoppedError, SynodError } from '@synod/core';
-import { BehaviorSubject, filter, type Observable, take } from 'rxjs';
+import { defer, type Observable, of, Subject, take } from 'rxjs';
 import { storageFailed } from './errors.js';
 import { type Steps, start } from './sequence.js';
 
@@ -10,7 +10,9 @@ import { type Steps, start } from './sequence.js';
 export class Lifecycle {
   #failure: Error | undefined;
   #closing = false;
-  readonly #running$ = new BehaviorSubject(0);
+  #running = 0;
+  /** Emits whenever the last running operation ends. */
+  readonly #idle$ = new Subject<void>();
 
   /** `label` names the directory in messages. */
   constructor(readonly label: string) {}
@@ -45,11 +47,11 @@ export class Lifecycle {
 
   /** Registers an operation that must finish before the storage closes. */
   begin(): void {
-    this.#running$.next(this.#running$.value + 1);
+    this.#running++;
   }
 
   end(): void {
-    this.#running$.next(this.#running$.value - 1);
+    if (--this.#running === 0 && this.#idle$.observed) this.#idle$.next();
   }
 
   /**
@@ -73,9 +75,6 @@ export class Lifecycle {
 
   /** Emits once, when no operation is running. */
   get idle$(): Observable<unknown> {
-    return this.#running$.pipe(
-      filter((running) => running === 0),
-      take(1),
-    );
+    return defer(() => (this.#running === 0 ? of(undefined) : this.#idle$.pipe(take(1))));
   }
 }

@@ -9,6 +9,8 @@ type FrameParts = readonly { readonly envelope: Envelope }[];
 /** Collects a turn's outgoing messages and passes them to the transport, as one frame per peer. */
 export class FrameOutbox implements Outbox {
   readonly #peers = new Map<string, Envelope[]>();
+  /** The peer whose frames are being sent. It is a field so that a flush creates no closures. */
+  #to = '';
 
   /**
    * `dropped` is called with the messages of a frame that the transport rejected. `tooLarge` is called with a message that exceeds the max
@@ -29,18 +31,23 @@ export class FrameOutbox implements Outbox {
   }
 
   flush(): void {
-    const { maxFrameBytes } = this.transport.capabilities;
-    for (const [node, envelopes] of this.#peers) {
-      const send = (frame: Uint8Array, frameParts: FrameParts): void => {
-        const taken = node === EVERY_NODE ? this.transport.broadcast?.(frame) : this.transport.send(node, frame);
-        if (!taken) this.dropped(frameParts);
-      };
-      const sendPieces = (pieces: readonly Uint8Array[], frameParts: FrameParts): void => {
-        if (!this.transport.sendPieces?.(node, pieces)) this.dropped(frameParts);
-      };
-      const takesPieces = node !== EVERY_NODE && this.transport.sendPieces !== undefined;
-      this.codec.encode(node, envelopes, maxFrameBytes, send, this.tooLarge, takesPieces ? sendPieces : undefined);
-    }
+    this.#peers.forEach(this.#flushPeer);
     this.#peers.clear();
   }
+
+  readonly #flushPeer = (envelopes: readonly Envelope[], node: string): void => {
+    this.#to = node;
+    const { maxFrameBytes } = this.transport.capabilities;
+    const takesPieces = node !== EVERY_NODE && this.transport.sendPieces !== undefined;
+    this.codec.encode(node, envelopes, maxFrameBytes, this.#send, this.tooLarge, takesPieces ? this.#sendPieces : undefined);
+  };
+
+  readonly #send = (frame: Uint8Array, frameParts: FrameParts): void => {
+    const taken = this.#to === EVERY_NODE ? this.transport.broadcast?.(frame) : this.transport.send(this.#to, frame);
+    if (!taken) this.dropped(frameParts);
+  };
+
+  readonly #sendPieces = (pieces: readonly Uint8Array[], frameParts: FrameParts): void => {
+    if (!this.transport.sendPieces?.(this.#to, pieces)) this.dropped(frameParts);
+  };
 }

@@ -13,8 +13,11 @@ const MAX_FOREIGN_DEPTH = 10_000;
  * Deep-copies data so that it contains no views and shares nothing with the state. Only endlessly nested data is refused. Class instances
  * are kept unchanged, for a codec to encode, unless `instances` is `'copy'`. `entries()` becomes a `Map`.
  */
-export const detach = (root: unknown, instances: 'keep' | 'copy' = 'keep'): unknown => {
-  if (!isObject(root)) return root;
+export const detach = (root: unknown, instances: 'keep' | 'copy' = 'keep'): unknown =>
+  isObject(root) ? detachObject(root, instances) : root;
+
+/** A separate function, so that a primitive result allocates no closure context. */
+const detachObject = (root: object, instances: 'keep' | 'copy'): unknown => {
   const copies = new Map<object, object>();
   const unfilled: (readonly [copy: object, contents: Contents, foreignDepth: number])[] = [];
   let foreignDepth = 0;
