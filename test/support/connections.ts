@@ -68,16 +68,19 @@ export const testConnections = ({ started, probe, helloOfB }: Wire): void => {
     await dropped(a, 'b', 'not connected');
   });
 
-  test('of what is sent in one turn the queue takes so many frames, and all of them arrive', async () => {
+  test('a burst fills the socket and then the queue, and all accepted frames arrive', async () => {
     const peers = await freePeers();
     const a = await started('a', { listen: peers.a, peers, queueFrames: 100 });
     const b = await started('b', { listen: peers.b, peers });
     await connected(a, 'b');
-    // Far more than the socket is offered at once, and nothing afterwards.
-    const frames = Array.from({ length: 101 }, (_, i) => Buffer.alloc(10_000, i));
-    expect(frames.map((frame) => a.transport.send('b', frame))).toEqual([...Array.from({ length: 100 }, () => true), false]);
-    const arrived = await firstValueFrom(b.frames$.pipe(take(100), toArray()));
-    expect(Buffer.concat(arrived).equals(Buffer.concat(frames.slice(0, 100)))).toBe(true);
+    const accepted: Buffer[] = [];
+    for (let frame = Buffer.alloc(10_000); a.transport.send('b', frame); frame = Buffer.alloc(10_000, accepted.length))
+      accepted.push(frame);
+    expect(accepted.length).toBeGreaterThan(100);
+    // Far below `queueBytes`, so the number of frames was the limit.
+    expect(accepted.length).toBeLessThan(5_000);
+    const arrived = await firstValueFrom(b.frames$.pipe(take(accepted.length), toArray()));
+    expect(Buffer.concat(arrived).equals(Buffer.concat(accepted))).toBe(true);
   });
 
   test('a node that takes nothing holds a bounded queue, is given up, and holds up no other', async () => {

@@ -2,7 +2,7 @@ import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import type { ConnectionDiagnosis } from '@synod/core/text';
 import { FrameReader } from './frame-reader.js';
-import { SendQueue } from './send-queue.js';
+import { isCopied, SendQueue } from './send-queue.js';
 import { checkName, checkSender } from './tls.js';
 import type { TcpTransportContext } from './transport-context.js';
 import { checkRefusal, type Frame, HEARTBEAT_MARKER, type Hello, prefix, prefixed, readHello, WireError, writeRefusal } from './wire.js';
@@ -27,7 +27,6 @@ export interface ConnectionEvents {
 export class Connection {
   readonly #reader = new FrameReader();
   readonly #queue = new SendQueue();
-  #flushing = false;
   #node: string | undefined;
   /** Heartbeat intervals since the last input. Only input from the hello onwards counts. */
   #silence = 0;
@@ -56,7 +55,10 @@ export class Connection {
     else sayHello();
   }
 
-  /** Queues a frame. Returns false if it was dropped. */
+  /**
+   * Writes a frame, or queues it while the socket is full. Returns false if it was dropped. The write is not deferred, because the caller
+   * may block the event loop next, for example to execute commands.
+   */
   send(frame: Frame): boolean {
     const { limits, tally } = this.tcpTransportContext.parts;
     const waiting = this.#queue.bytes + this.socket.writableLength + frame.length;
@@ -64,10 +66,11 @@ export class Connection {
       tally.dropped(this.#node ?? this.name, 'queue full');
       return false;
     }
-    this.#queue.push(frame);
-    if (!this.#flushing) {
-      this.#flushing = true;
-      queueMicrotask(() => this.#flush());
+    const hasRoom = !this.socket.destroyed && this.socket.writableLength < SOCKET_HIGH_WATER_BYTES;
+    if (hasRoom && this.#queue.length === 0 && isCopied(frame)) this.socket.write(prefixed(frame));
+    else {
+      this.#queue.push(frame);
+      this.#flush();
     }
     return true;
   }
@@ -109,9 +112,8 @@ export class Connection {
     await gone;
   }
 
-  /** Writes the frames queued during one turn together. Frames that do not fit in the socket's buffer wait until it drains. */
+  /** Writes the queued frames together. Frames that do not fit in the socket's buffer wait until it drains. */
   #flush(): void {
-    this.#flushing = false;
     // Queued frames are counted as dropped when the socket closes.
     if (this.socket.destroyed) return;
     this.socket.cork();

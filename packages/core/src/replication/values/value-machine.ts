@@ -85,15 +85,21 @@ export const valueMachine = <State, Command, Result, Query, Answer>(
   let hasPromised = false;
   /** The `undo` that was requested for the next command. */
   let nextUndo: { isNeeded: boolean } | undefined;
+  let latestAt: At;
+  /** Applies the latest command. It is created once, because a closure for each command is a measurable cost. */
+  const applyLatest = (state: State): Result => {
+    const command = latest as Command;
+    const result = apply(state, command, latestAt);
+    if (!held.hasChanged) returned.check(state, command, result);
+    return result;
+  };
   const execute = (command: Command, at: At): Result => {
+    latest = command;
+    latestAt = at;
     const requested = nextUndo;
     nextUndo = undefined;
     try {
-      return held.change((state) => {
-        const result = apply(state, command, at);
-        if (!held.hasChanged) returned.check(state, command, result);
-        return result;
-      });
+      return held.change(applyLatest);
     } catch (error) {
       if (!wasRolledBack(error)) throw error;
       if (requested !== undefined) requested.isNeeded = false;
@@ -131,7 +137,6 @@ export const valueMachine = <State, Command, Result, Query, Answer>(
   };
   const machine: StateMachine<Command, Result, Query, Answer> & { takeWriteDigest(): number } = {
     apply(command, at) {
-      latest = command;
       const result = execute(command, at);
       if (result instanceof Promise) {
         // An unhandled rejection would terminate the process on every replica.

@@ -156,7 +156,7 @@ export class ValueState<State> implements ManagedState<State> {
     if (this.#isPristine && this.#isFormatless) this.#warnIfInitialIsAmbiguous(AMBIGUOUS_INITIAL);
     this.#isPristine = false;
     if (!(state instanceof TrackedValue)) return command(state.value);
-    const run = this.#isEntries ? (root: unknown) => command(this.#exposed(root)) : (command as (root: unknown) => Result);
+    const run = this.#isEntries ? this.#onExposed(command) : (command as (root: unknown) => Result);
     if (state.isInSlot) return state.run(run) as Result;
     state.begin();
     try {
@@ -169,6 +169,11 @@ export class ValueState<State> implements ManagedState<State> {
       ROLLED_BACK.set(error, true);
       throw error;
     }
+  }
+
+  /** A separate method, so that `change` allocates no closure context for other values. */
+  #onExposed<Result>(command: (state: State) => Result): (root: unknown) => Result {
+    return (root) => command(this.#exposed(root));
   }
 
   ask<Answer>(query: (state: State) => Answer, name: () => string): Answer {
