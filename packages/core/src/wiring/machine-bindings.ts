@@ -2,6 +2,7 @@ import type { ContainerModuleLoadOptions, Newable, ResolutionContext, ServiceIde
 import { ConfigurationError } from '../errors.js';
 import { wrapMachine, wrapOnDisk } from '../replication/capabilities.js';
 import { deferredMachine } from '../replication/deferred-machine.js';
+import { SharedMachine } from '../replication/partitions/shared-machine.js';
 import type { StateMachine } from '../replication/state-machine.js';
 import { linkWrapper } from '../replication/values/wrapped-values.js';
 import { unwrapManagedState, type Version, VersionedMachine } from '../replication/versions.js';
@@ -16,9 +17,21 @@ import { GROUP_NAME, LOGGER, STATE_MACHINE, STATE_MACHINES, STORAGE, type StateM
 export interface MachineDefinition extends Pick<Version, 'version' | 'waits' | 'isNew'> {
   /** The argument of `stateMachine`; absent for `state`. */
   readonly source?: MachineSource;
-  /** Returns a function that creates a machine, with the state of `before` if given. `instance` creates an empty one from `source`. */
-  factory(warn: (message: string) => void, instance: () => StateMachine): Version['create'];
+  /** A warning about the definition, to log when the replica is created. */
+  readonly remark?: string;
+  /**
+   * Returns a function that creates a machine, with the state of `before` if given. `instance` creates an empty one from `source`, or from
+   * the source of one partition of a shared log.
+   */
+  factory(warn: (message: string) => void, instance: (ofPartition?: MachineSource) => StateMachine): Version['create'];
 }
+
+/** Returns the error for a state machine that cannot be one of several partitions in a log. */
+export const unshareableError = (reason: string): ConfigurationError =>
+  new ConfigurationError(
+    'BAD_STATE_MACHINE',
+    `partitioned(…): the state machine ${reason}, so its partitions cannot share a log; omit "logs" to give each partition its own`,
+  );
 
 /** All versions of a state machine, oldest first. */
 export type MachineChain = readonly [MachineDefinition, ...MachineDefinition[]];
@@ -79,21 +92,27 @@ const ownerOf = (context: ResolutionContext, chain: MachineChain): MachineOwner 
 
 const build = (chain: MachineChain, { warn }: MachineOwner, instances: MachineInstances): StateMachine => {
   const versions = chain.map(({ source, factory, ...rest }): Version => {
-    const instance = (version?: number) => (): StateMachine => {
-      const before = instances.directories;
-      const machine = instances.create(source as MachineSource, version);
-      if (chain.length > 1 && machine.onDisk !== undefined && instances.directories === before)
-        throw new ConfigurationError(
-          'BAD_STATE_MACHINE',
-          'a state machine with onDisk and versions needs several instances, and they would open the same files. Take the location from the factory: stateMachine(({ directory }) => new MyMachine(directory))',
-        );
-      return machine;
-    };
+    const instance =
+      (version?: number) =>
+      (ofPartition?: MachineSource): StateMachine => {
+        const before = instances.directories;
+        const machine = instances.create(ofPartition ?? (source as MachineSource), version, ofPartition && 'a partition');
+        if (ofPartition !== undefined && instances.directories > before) throw unshareableError('uses a directory');
+        if (ofPartition !== undefined) return machine;
+        if (chain.length > 1 && machine.onDisk !== undefined && instances.directories === before)
+          throw new ConfigurationError(
+            'BAD_STATE_MACHINE',
+            'a state machine with onDisk and versions needs several instances, and they would open the same files. Take the location from the factory: stateMachine(({ directory }) => new MyMachine(directory))',
+          );
+        return machine;
+      };
     return {
       ...rest,
       create: factory(warn, instance()),
       open: factory(warn, instance(rest.version)),
-      release: (machine) => instances.release(machine),
+      release: (machine) => {
+        for (const each of machine instanceof SharedMachine ? machine.machines : [machine]) instances.release(each);
+      },
       remove: () => instances.remove(rest.version),
     };
   }) as [Version, ...Version[]];

@@ -42,8 +42,8 @@ export class MachineInstances {
    * Creates an instance. With a `version`, it gets that version's persistent directory if the storage provides one. Otherwise it gets a
    * temporary directory.
    */
-  create(source: MachineSource, version?: number): StateMachine {
-    const { stateDirectory, purpose, replica } = this.use;
+  create(source: MachineSource, version?: number, purpose = this.use.purpose): StateMachine {
+    const { stateDirectory, replica } = this.use;
     const isPersistent = stateDirectory !== undefined && version !== undefined;
     let path: string | undefined;
     let isCreated = false;

@@ -78,6 +78,9 @@ export const STATE_MACHINE = token<StateMachine>('state-machine');
 /** Token for a class passed to `stateMachine`: the directory of the instance that is being created (`MachinePlace.directory`). */
 export const STATE_DIRECTORY = token<string>('state-directory');
 
+/** Token for a class passed to `stateMachine` in `partitioned`: the partition of the instance that is being created, counted from 0. */
+export const PARTITION = token<number>('partition');
+
 /** A factory for independent state machine instances, which share no state. */
 export interface StateMachines {
   create(): StateMachine;

@@ -8,7 +8,7 @@ export interface SlotTransaction {
   rollback(): void;
 }
 
-/** The state of a machine created by `state` or `replicated`. */
+/** The state of a machine created by `state` or `replicated`, as a replica controls it. */
 export interface ManagedState<State> {
   /** The state, for reading only. It may be a copy. */
   readonly value: State;
@@ -43,14 +43,6 @@ export interface ManagedState<State> {
    * transaction.
    */
   beginSlot(): SlotTransaction | undefined;
-  /** Runs a command. */
-  change<Result>(command: (state: State) => Result): Result;
-  /** Runs a read, which leaves the state unchanged. `name` identifies the read in the report if it tries to write. */
-  ask<Answer>(query: (state: State) => Answer, name: () => string): Answer;
-  /** True if any command is known to have written to the state. */
-  readonly hasChanged: boolean;
-  pieces(): Iterable<Uint8Array>;
-  restoring(): Restoring;
   /** Returns a deep copy of the state. */
   copy(): State;
   /**
@@ -61,11 +53,23 @@ export interface ManagedState<State> {
   takeWriteDigest(): number;
 }
 
+/** A managed state as its own machine uses it. */
+export interface SingleValue<State> extends ManagedState<State> {
+  /** Runs a command. */
+  change<Result>(command: (state: State) => Result): Result;
+  /** Runs a read, which leaves the state unchanged. `name` identifies the read in the report if it tries to write. */
+  ask<Answer>(query: (state: State) => Answer, name: () => string): Answer;
+  /** True if any command is known to have written to the state. */
+  readonly hasChanged: boolean;
+  pieces(): Iterable<Uint8Array>;
+  restoring(): Restoring;
+}
+
 /** Warns the operator, once for each kind of message. */
 export type WarnOnce = (kind: string, message: string) => void;
 
 /** A state that only the user's `stateCodec` understands. Its writes cannot be tracked, so it is rolled back like any custom state machine. */
-export class CustomCodecState<State> implements ManagedState<State> {
+export class CustomCodecState<State> implements SingleValue<State> {
   readonly legacy = undefined;
   readonly isTracked = false;
   readonly hasChanged = false;

@@ -1,0 +1,106 @@
+import { MalformedError } from '../../encoding/bytes.js';
+import { batchOf, type Codec } from '../codec.js';
+
+/** A command or query in a log that several partitions share. */
+export interface PartitionCall<Call = unknown> {
+  readonly partition: number;
+  readonly call: Call;
+}
+
+/*
+ * This format is persisted in logs on disk. A call or a batch is encoded by the state machine's own codec, followed by a trailer: the
+ * partition of each call (u16), and then the number of calls (u32), all little-endian.
+ */
+const PARTITION_BYTES = 2;
+const COUNT_BYTES = 4;
+const SINGLE_TRAILER_BYTES = PARTITION_BYTES + COUNT_BYTES;
+
+/** V8 keeps typed arrays up to this size on its heap, where a copy is much cheaper than a view. */
+const MAX_ON_HEAP_BYTES = 64;
+
+const u16 = (bytes: Uint8Array, at: number): number => (bytes[at] as number) | ((bytes[at + 1] as number) << 8);
+
+/** Copies `payload` into a buffer that has a trailer for `count` calls. The caller fills in the partitions. */
+const withTrailer = (payload: Uint8Array, count: number): Uint8Array => {
+  const end = payload.length + count * PARTITION_BYTES;
+  const bytes = new Uint8Array(end + COUNT_BYTES);
+  copy(payload, bytes, payload.length);
+  for (let i = 0; i < COUNT_BYTES; i++) bytes[end + i] = count >>> (8 * i);
+  return bytes;
+};
+
+const copy = (source: Uint8Array, target: Uint8Array, length: number): void => {
+  if (length > MAX_ON_HEAP_BYTES) target.set(source.subarray(0, length));
+  else for (let i = 0; i < length; i++) target[i] = source[i] as number;
+};
+
+const writePartition = (bytes: Uint8Array, at: number, partition: number): void => {
+  bytes[at] = partition;
+  bytes[at + 1] = partition >>> 8;
+};
+
+/** Returns the offset of the trailer, or a negative number if the bytes have none, as is the case for internal queries. */
+const findTrailer = (bytes: Uint8Array): number => {
+  const end = bytes.length - COUNT_BYTES;
+  return end < 0 ? end : end - (u16(bytes, end) + u16(bytes, end + 2) * 0x1_0000) * PARTITION_BYTES;
+};
+
+/** Returns the offset of the trailer. Throws `MalformedError`. */
+const trailerOffset = (bytes: Uint8Array): number => {
+  const offset = findTrailer(bytes);
+  if (offset < 0) throw new MalformedError('a call to a shared log does not name its partition');
+  return offset;
+};
+
+const payloadOf = (bytes: Uint8Array): Uint8Array => {
+  const length = trailerOffset(bytes);
+  if (length > MAX_ON_HEAP_BYTES) return bytes.subarray(0, length);
+  const payload = new Uint8Array(length);
+  copy(bytes, payload, length);
+  return payload;
+};
+
+const partitionOf = (single: Uint8Array): number => u16(single, single.length - SINGLE_TRAILER_BYTES);
+
+const encodeSingle = (payload: Uint8Array, partition: number): Uint8Array => {
+  const bytes = withTrailer(payload, 1);
+  writePartition(bytes, payload.length, partition);
+  return bytes;
+};
+
+/** Extends a command or query codec with the partition of each call. */
+export const partitionCodec = (inner: Codec<unknown>): Codec<PartitionCall> => {
+  const innerBatch = batchOf(inner);
+  const { olderLogs } = inner;
+  const encode: Codec<PartitionCall>['encode'] = ({ partition, call }, most) => encodeSingle(inner.encode(call, most), partition);
+  const join = (encoded: readonly Uint8Array[]): Uint8Array => {
+    const payload = innerBatch.join(encoded.map(payloadOf));
+    const bytes = withTrailer(payload, encoded.length);
+    for (let i = 0; i < encoded.length; i++)
+      writePartition(bytes, payload.length + i * PARTITION_BYTES, partitionOf(encoded[i] as Uint8Array));
+    return bytes;
+  };
+  return {
+    encode,
+    decode: (bytes) => ({ call: inner.decode(payloadOf(bytes)), partition: partitionOf(bytes) }),
+    ...(inner.describe && { describe: ({ partition, call }) => `partition ${partition}: ${inner.describe?.(call)}` }),
+    batch: {
+      join,
+      encodeAll: (calls) => join(calls.map((call) => encode(call))),
+      decodeAll(bytes) {
+        const offset = trailerOffset(bytes);
+        const calls = innerBatch.decodeAll(bytes.subarray(0, offset));
+        if (offset + calls.length * PARTITION_BYTES + COUNT_BYTES !== bytes.length)
+          throw new MalformedError('a batch of a shared log does not name one partition for each call');
+        return calls.map((call, i) => ({ partition: u16(bytes, offset + i * PARTITION_BYTES), call }));
+      },
+    },
+    ...(olderLogs && {
+      olderLogs: {
+        codec: partitionCodec(olderLogs.codec) as Codec<unknown>,
+        cannotHold: (bytes) => findTrailer(bytes) >= 0 && olderLogs.cannotHold(payloadOf(bytes)),
+        downgrade: (bytes) => encodeSingle(olderLogs.downgrade(payloadOf(bytes)), partitionOf(bytes)),
+      },
+    }),
+  };
+};

@@ -1,0 +1,165 @@
+import { MalformedError } from '../../encoding/bytes.js';
+import type { Codec } from '../codec.js';
+import type { At, Restoring, StateMachine, StateMachineCodecs } from '../state-machine.js';
+import { plainData } from '../values/plain-data.js';
+import { managedStateOf, setManagedState } from '../values/value-machine.js';
+import { valueSnapshot } from '../values/wrapped-values.js';
+import { type PartitionCall, partitionCodec } from './codecs.js';
+import { combinedDigest, SharedValues } from './shared-values.js';
+
+/** Each snapshot chunk starts with the index of its machine, as a little-endian u16. This format is persisted. */
+const INDEX_BYTES = 2;
+
+/**
+ * The state machine of a log that several partitions share. Each partition has its own machine, to which its calls are dispatched.
+ * Partition `p` belongs to log `p % logs`, where its machine has the index `floor(p / logs)`.
+ */
+export class SharedMachine implements StateMachine<PartitionCall, unknown, PartitionCall> {
+  readonly codecs: Partial<StateMachineCodecs<PartitionCall, unknown, PartitionCall>>;
+  readonly resultsAreOwn: boolean;
+  readonly engine?: string;
+  readonly digest?: () => string;
+  readonly takeWriteDigest?: () => number;
+  readonly deadline?: () => number | undefined;
+  /** Defined if all partitions are replicated values. */
+  readonly #values: SharedValues | undefined;
+  /** The indexes of the machines that may have changed since the last write digest, and a flag for each machine that is among them. */
+  readonly #touched: number[] = [];
+  readonly #isTouched: boolean[];
+
+  constructor(
+    readonly machines: readonly StateMachine[],
+    log: number,
+    private readonly logs: number,
+  ) {
+    const { codecs, engine } = machines[0] as StateMachine;
+    const extended = (kind: 'command' | 'query'): Codec<PartitionCall> => partitionCodec(codecs?.[kind] ?? plainData(kind));
+    this.codecs = { ...codecs, command: extended('command'), query: extended('query') };
+    this.resultsAreOwn = machines.every(({ resultsAreOwn }) => resultsAreOwn === true);
+    this.#isTouched = machines.map(() => false);
+    if (engine !== undefined) this.engine = engine;
+    if (machines.every(({ digest }) => digest !== undefined)) this.digest = () => combinedDigest(machines, (each) => each.digest?.()) ?? '';
+    if (machines.some(({ takeWriteDigest }) => takeWriteDigest !== undefined)) this.takeWriteDigest = () => this.#takeWriteDigest();
+    if (machines.some(({ deadline }) => deadline !== undefined)) this.deadline = () => this.#earliestDeadline();
+    const states = machines.flatMap((machine) => managedStateOf(machine) ?? []);
+    this.#values =
+      states.length === machines.length
+        ? new SharedValues(
+            states,
+            (index) => log + index * logs,
+            () => this.#takeWriteDigest(),
+          )
+        : undefined;
+    if (this.#values !== undefined) setManagedState(this, this.#values);
+    this.#touchAll();
+  }
+
+  apply({ partition, call }: PartitionCall, at: At): unknown {
+    return this.#touch(Math.floor(partition / this.logs)).apply(call, at);
+  }
+
+  query({ partition, call }: PartitionCall): unknown {
+    return this.#machineOf(partition).query(call);
+  }
+
+  validate({ partition, call }: PartitionCall): void {
+    this.#machineOf(partition).validate?.(call);
+  }
+
+  removes({ partition, call }: PartitionCall): boolean {
+    return this.#machineOf(partition).removes?.(call) ?? false;
+  }
+
+  advance(time: number): void {
+    for (const [index, machine] of this.machines.entries())
+      if ((machine.deadline?.() ?? Number.POSITIVE_INFINITY) <= time) this.#touch(index).advance?.(time);
+  }
+
+  onClusterRestore(): void {
+    for (const machine of this.machines) machine.onClusterRestore?.();
+  }
+
+  snapshot(): Iterable<Uint8Array> {
+    const chunks = indexedChunks(this.machines.map((machine) => machine.snapshot()));
+    return this.#values === undefined ? chunks : valueSnapshot(chunks);
+  }
+
+  restore(chunks: Iterable<Uint8Array>): void {
+    const restoring = this.restoring();
+    for (const chunk of chunks) restoring.add(chunk);
+    restoring.finish();
+  }
+
+  restoring(): Restoring {
+    const restorings = this.machines.map((machine) => machine.restoring?.() ?? buffered(machine));
+    return {
+      add: (chunk) => {
+        const restoring = chunk.length < INDEX_BYTES ? undefined : restorings[(chunk[0] as number) | ((chunk[1] as number) << 8)];
+        if (restoring === undefined) throw new MalformedError('a snapshot chunk belongs to no partition of this log');
+        restoring.add(chunk.subarray(INDEX_BYTES));
+      },
+      finish: () => {
+        this.#touchAll();
+        for (const restoring of restorings) restoring.finish();
+      },
+    };
+  }
+
+  #machineOf(partition: number): StateMachine {
+    return this.machines[Math.floor(partition / this.logs)] as StateMachine;
+  }
+
+  /** Returns the machine at `index`, which the caller is about to modify. */
+  #touch(index: number): StateMachine {
+    if (this.#isTouched[index] === false) {
+      this.#isTouched[index] = true;
+      this.#touched.push(index);
+    }
+    this.#values?.enlist(index);
+    return this.machines[index] as StateMachine;
+  }
+
+  #touchAll(): void {
+    for (const index of this.machines.keys()) this.#touch(index);
+  }
+
+  /** A machine without writes adds nothing, so the result does not depend on which machines a replica has restored or rolled back. */
+  #takeWriteDigest(): number {
+    let digest = 0;
+    for (let index = this.#touched.pop(); index !== undefined; index = this.#touched.pop()) {
+      this.#isTouched[index] = false;
+      digest = (digest + Math.imul((this.machines[index] as StateMachine).takeWriteDigest?.() ?? 0, 2 * index + 1)) | 0;
+    }
+    return digest >>> 0;
+  }
+
+  #earliestDeadline(): number | undefined {
+    let earliest: number | undefined;
+    for (const machine of this.machines) {
+      const deadline = machine.deadline?.();
+      if (deadline !== undefined && (earliest === undefined || deadline < earliest)) earliest = deadline;
+    }
+    return earliest;
+  }
+}
+
+function* indexedChunks(snapshots: readonly Iterable<Uint8Array>[]): Generator<Uint8Array> {
+  let index = 0;
+  try {
+    for (; index < snapshots.length; index++)
+      for (const chunk of snapshots[index] as Iterable<Uint8Array>) {
+        const indexed = new Uint8Array(INDEX_BYTES + chunk.length);
+        indexed.set([index & 0xff, index >>> 8]);
+        indexed.set(chunk, INDEX_BYTES);
+        yield indexed;
+      }
+  } finally {
+    // If the reader stopped early, release the snapshots that it has not reached.
+    for (const snapshot of snapshots.slice(index + 1)) snapshot[Symbol.iterator]().return?.();
+  }
+}
+
+const buffered = (machine: StateMachine): Restoring => {
+  const chunks: Uint8Array[] = [];
+  return { add: (chunk) => void chunks.push(chunk), finish: () => machine.restore(chunks) };
+};
