@@ -46,7 +46,7 @@ export const varintSize = (value: number): number => {
 /** Returns the number of bytes that `ByteWriter.text` writes for a string. */
 export const textSize = (text: string): number => varintSize(text.length) + text.length;
 
-/** Decodes the output of `ByteWriter`, and throws on malformed input. Returned values share no memory with the buffer. */
+/** Decodes the output of `ByteWriter`, and throws on malformed input. Returned strings share no memory with the buffer. */
 export class ByteReader {
   #at = 0;
   readonly #bytes: Buffer;
@@ -84,6 +84,15 @@ export class ByteReader {
     const start = this.#at;
     this.#at += length;
     return this.#bytes.toString('latin1', start, this.#at);
+  }
+
+  /** Returns a view of the next string if it has at least `minBytes`. Otherwise reads nothing. */
+  largeText(minBytes: number): Buffer | undefined {
+    const before = this.#at;
+    const length = this.count();
+    const start = this.#at;
+    this.#at = length < minBytes ? before : start + length;
+    return length < minBytes ? undefined : this.#bytes.subarray(start, this.#at);
   }
 
   end(): void {

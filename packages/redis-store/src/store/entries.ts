@@ -1,6 +1,6 @@
 import type { Collection } from './collections/collection.js';
 import { DeadlineHeap } from './deadline-heap.js';
-import type { Entry } from './entry.js';
+import { type Entry, holdsPlainString, UndecodedEntry } from './entry.js';
 import type { PackedText } from './record-block.js';
 import { StringArena } from './string-arena.js';
 import { type Page, Trie } from './trie.js';
@@ -86,8 +86,9 @@ export class Entries {
   /** Inserts or replaces an entry. Returns the previous entry of its key. */
   set(entry: Entry): Entry | undefined {
     const packed = this.#stringArena.take(entry.key, entry.hash);
-    if (this.#stringArena.add(entry)) return packed ?? this.#deleteOther(entry.key, entry.hash);
-    const other = new TrieEntry(entry);
+    const isUndecoded = entry instanceof UndecodedEntry;
+    if (!isUndecoded && this.#stringArena.add(entry)) return packed ?? this.#deleteOther(entry.key, entry.hash);
+    const other = isUndecoded ? entry : new TrieEntry(entry);
     const previous = this.#others.set(other);
     this.#count(other, 1);
     if (previous !== undefined) this.#count(previous, -1);
@@ -129,7 +130,7 @@ export class Entries {
   }
 
   #count(other: TrieEntry, sign: 1 | -1): void {
-    if (typeof other.value !== 'string') this.#collections += sign;
+    if (!holdsPlainString(other)) this.#collections += sign;
     if (other.deadline === undefined) return;
     if (sign > 0) this.#deadlineHeap.add(other);
     else this.#deadlineHeap.remove(other);

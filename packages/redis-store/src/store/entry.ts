@@ -12,6 +12,40 @@ export interface Entry extends Item {
   readonly deadline: number | undefined;
 }
 
+/**
+ * The entry of a large string that has only been written so far, and is still in the bytes of its command. V8 maps new pages for every
+ * large string, which costs more than the rest of a write, and most replicas never read the value.
+ */
+export class UndecodedEntry implements Entry {
+  readonly deadline = undefined;
+  place = -1;
+  #value: Buffer | string;
+
+  constructor(
+    readonly key: string,
+    readonly hash: number,
+    bytes: Buffer,
+    readonly a: number,
+    readonly b: number,
+  ) {
+    this.#value = bytes;
+  }
+
+  /** Decodes the value on first use, and releases the bytes. */
+  get value(): string {
+    if (typeof this.#value !== 'string') this.#value = this.#value.toString('latin1');
+    return this.#value;
+  }
+
+  /** The value in its current form. */
+  get stored(): Buffer | string {
+    return this.#value;
+  }
+}
+
+/** Returns true if the entry holds a plain string, without decoding it. */
+export const holdsPlainString = (entry: Entry): boolean => entry instanceof UndecodedEntry || typeof entry.value === 'string';
+
 export interface StringEntry extends Entry {
   /** A plain or paged string. For both, `slice()` returns the whole string. */
   readonly value: string | PagedString;

@@ -1,6 +1,6 @@
 import type { Collection, CollectionClass } from './collections/collection.js';
 import { Entries, type FrozenEntries } from './entries.js';
-import { type Entry, type StringEntry, WrongType } from './entry.js';
+import { type Entry, holdsPlainString, type StringEntry, UndecodedEntry, WrongType } from './entry.js';
 import { avalanche, Fingerprint } from './fingerprint.js';
 import type { KeyspaceStats } from './keyspace-stats.js';
 import { MAX_EXPIRED_KEYS_PER_ADVANCE, MAX_PAGE_BYTES } from './limits.js';
@@ -12,7 +12,7 @@ import { type VersionGenerator, Watches } from './watches.js';
 import { chargeBytes, chargeReads } from './work.js';
 
 /** True if the entry holds a stream. Blocked group consumers must be woken when a stream is removed. */
-const isStream = ({ value }: Pick<Entry, 'value'>): boolean => typeof value !== 'string' && value.staysEmpty;
+const isStream = (entry: Entry): boolean => !holdsPlainString(entry) && (entry.value as Collection).staysEmpty;
 
 /** Reads charged for every page, because even the shortest page reads a whole bucket of the index. */
 const BUCKET_ENTRIES = 512;
@@ -106,6 +106,14 @@ export class Keyspace {
     const hash = this.#locate(key);
     const { a, b } = this.#feed(value);
     this.#put(key, hash, value, a, b, at);
+  }
+
+  /** Like `set`, for a large string without a deadline. The entry keeps `bytes`, which must never change. */
+  setBytes(key: string, bytes: Buffer): void {
+    const hash = this.#locate(key);
+    chargeBytes(bytes.length);
+    const { a, b } = this.#fingerprint.feedBytes(bytes, 0, bytes.length);
+    this.#replace(new UndecodedEntry(key, hash, bytes, a, b));
   }
 
   /** Replaces the value and keeps the deadline. */
@@ -296,7 +304,7 @@ export class Keyspace {
   #replace(entry: Entry): void {
     const previous = this.#entries.set(entry);
     if (this.watches.size > 0) this.watches.changed(entry.key, true);
-    if (typeof entry.value === 'string' ? previous !== undefined && isStream(previous) : !this.#isQuiet) this.changed(entry.key);
+    if (holdsPlainString(entry) ? previous !== undefined && isStream(previous) : !this.#isQuiet) this.changed(entry.key);
     this.#undo?.push(() => (previous === undefined ? this.delete(entry.key) : this.#replace(previous)));
     this.#count(entry, 1);
     if (previous !== undefined) this.#count(previous, -1);

@@ -3,6 +3,7 @@ import { type ByteReader, ByteWriter, concatWithCount, decodeAll, readList, text
 import { acceptsArgumentCount, type StoreCommand } from './command.js';
 import { COMMAND_OF_OP } from './commands.js';
 import { type Format, formatOf, NEW_FORMAT, OLD_FORMAT, oldOp } from './format.js';
+import { LargeSet, MIN_LARGE_VALUE_BYTES } from './large-set.js';
 import { DATABASE_COUNT } from './limits.js';
 
 /** One command with its arguments. */
@@ -137,9 +138,13 @@ const readCall = (reader: ByteReader, op: number, format: Format): Call => {
   if (command === undefined) throw new Error(`unknown command number ${op}`);
   const database = format === NEW_FORMAT ? reader.u8() : 0;
   if (database >= DATABASE_COUNT) throw new Error(`database ${database}, where there are ${DATABASE_COUNT}`);
-  const args = readList(reader, readText);
+  const args = new Array<string>(reader.count());
+  const isPlainSet = args.length === 2 && command.name === 'SET';
+  for (let i = 0; i < args.length; i++) {
+    const value = isPlainSet && i === 1 ? reader.largeText(MIN_LARGE_VALUE_BYTES) : undefined;
+    if (value !== undefined) return new LargeSet(command, database, args[0]!, value);
+    args[i] = reader.text();
+  }
   if (!acceptsArgumentCount(command, args.length)) throw new Error(`${command.name} with ${args.length} arguments`);
   return { command, args, database };
 };
-
-const readText = (reader: ByteReader): string => reader.text();

@@ -1,6 +1,7 @@
 import { perform } from './command.js';
 import { needsNewFormat, returnsValues } from './commands.js';
 import type { Databases } from './databases.js';
+import { LargeSet } from './large-set.js';
 import { MAX_REPLY_BYTES, MAX_TRANSACTION_STEPS, SHORT_SCRIPT_STEPS } from './limits.js';
 import { OverdueKeyError } from './overdue.js';
 import { Failure, REPLY_TOO_LARGE, type Reply, replyWeight, ScriptLimitFailure } from './reply.js';
@@ -102,7 +103,8 @@ const runCalls = (calls: readonly Call[], databases: Databases, undo?: () => voi
   return replies;
 };
 
-const execute = ({ command, args, database = 0 }: Call, databases: Databases): Reply => {
+const execute = (call: Call, databases: Databases): Reply => {
+  const { command, args, database = 0 } = call instanceof LargeSet ? call.undecoded() : call;
   takeChargedSteps();
   const reply = withRules(command.rules, () => perform(command, args, databases.at(database), databases));
   if (command.rules === 2) databases.commandSteps += chargedSteps();

@@ -2,6 +2,7 @@ import { type ChunkDecoder, ChunkReader, ChunkWriter } from './chunks.js';
 import { collectionReader, typeTagOf, writeCollection } from './collections/codecs.js';
 import { Databases } from './databases.js';
 import type { FrozenEntries } from './entries.js';
+import { UndecodedEntry } from './entry.js';
 import type { Keyspace } from './keyspace.js';
 import type { Announcement } from './subscribers.js';
 
@@ -74,12 +75,14 @@ function* pieces(
       if (writer.hasFull) yield* writer.takeFull();
     }
     for (const entry of entries.others) {
-      const { key, value, deadline } = entry;
+      const { key, deadline } = entry;
+      const value = entry instanceof UndecodedEntry ? entry.stored : entry.value;
       writer.u32(key.length);
-      writer.u32(typeof value === 'string' ? value.length : typeTagOf(value));
+      writer.u32(typeof value === 'string' || Buffer.isBuffer(value) ? value.length : typeTagOf(value));
       writer.f64(deadline ?? -1);
       writer.text(key);
       if (typeof value === 'string') writer.text(value);
+      else if (Buffer.isBuffer(value)) writer.copy(value, 0, value.length);
       else yield* writeCollection(writer, value);
       if (writer.hasFull) yield* writer.takeFull();
     }

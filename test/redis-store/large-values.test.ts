@@ -1,0 +1,48 @@
+import { describe, expect, test } from 'vitest';
+import { STORE_COMMANDS } from '../../packages/redis-store/src/store/commands.js';
+import { LargeSet, MIN_LARGE_VALUE_BYTES } from '../../packages/redis-store/src/store/large-set.js';
+import { MAX_VALUE_BYTES } from '../../packages/redis-store/src/store/limits.js';
+import { KeyValueMachine } from '../../packages/redis-store/src/store/machine.js';
+import { type Call, type Request, requestsCodec } from '../../packages/redis-store/src/store/request.js';
+
+const call = (name: string, ...args: string[]): Call => ({ command: STORE_COMMANDS.get(name)!, args });
+const text = (length: number, seed = 0): string => Buffer.alloc(length, Buffer.of(seed, 255, 7, 128, 0)).toString('latin1');
+const LARGE = text(MIN_LARGE_VALUE_BYTES);
+const SET = call('SET', 'k', LARGE);
+
+const decoded = (request: Request): Request => requestsCodec.decode(requestsCodec.encode([request]))[0]!;
+const snapshotOf = (machine: KeyValueMachine): string => Buffer.concat([...machine.snapshot()]).toString('latin1');
+
+describe('a large value that a replica keeps as bytes', () => {
+  test('comes from a plain SET, which can be encoded again', () => {
+    expect([SET, { ...SET, database: 3 }].map((each) => decoded(each) instanceof LargeSet)).toEqual([true, true]);
+    expect([call('SET', 'k', LARGE.slice(1)), call('SET', 'k', LARGE, 'NX')].map((each) => decoded(each) instanceof LargeSet)).toEqual([
+      false,
+      false,
+    ]);
+    expect(Buffer.compare(requestsCodec.encode([decoded(SET)]), requestsCodec.encode([SET]))).toBe(0);
+  });
+
+  test.each<[string, Request[]]>([
+    ['is overwritten, read and deleted', [SET, call('SET', 'k', text(LARGE.length + 1, 1)), call('GET', 'k'), SET, call('DEL', 'k')]],
+    [
+      'replaces other values',
+      [call('SET', 'k', 'small', 'PX', '9000'), SET, call('PTTL', 'k'), call('DEL', 'k'), call('HSET', 'k', 'f', 'v'), SET],
+    ],
+    ['is replaced by other values', [SET, call('SET', 'k', 'small'), SET, call('HSET', 'k', 'f', 'v'), call('DBSIZE')]],
+    [
+      'is modified',
+      [SET, call('APPEND', 'k', 'tail'), SET, call('PEXPIRE', 'k', '9000'), SET, call('RENAME', 'k', 'other'), call('STRLEN', 'other')],
+    ],
+    ['shares a transaction', [{ transaction: [SET, call('SET', 'other', LARGE), call('TYPE', 'k')] }, { ...SET, database: 3 }]],
+    ['is too large', [call('SET', 'k', text(MAX_VALUE_BYTES + 1)), call('EXISTS', 'k')]],
+  ])('gives the replies, digests and snapshots of a string when it %s', (_, requests) => {
+    const [withStrings, withBytes] = [new KeyValueMachine(), new KeyValueMachine()];
+    for (const [index, request] of requests.entries()) {
+      const at = { index, time: 1000 + index };
+      expect(withBytes.apply([decoded(request)], at)).toEqual(withStrings.apply([request], at));
+      expect(withBytes.digest()).toBe(withStrings.digest());
+      expect(snapshotOf(withBytes) === snapshotOf(withStrings)).toBe(true);
+    }
+  });
+});
