@@ -59,8 +59,11 @@ const PROGRAMS: Readonly<Record<Rival, string>> = { etcd: 'etcd', jetstream: 'na
 test('npm run bench -- --connections measures what clients see of the store, and of what else is on this machine', async () => {
   const bench = workshop.program('bench/main.js', '--connections', '1,4', '--seconds', '0.2', '--warmup', '0', '--json');
   expect(await bench.code, bench.output).toBe(0);
-  const rows = bench.rows.filter(({ leftOut }) => leftOut === undefined);
+  const rows = bench.rows.filter(({ leftOut, cold }) => leftOut === undefined && cold === undefined);
   const names = ['synod', ...RIVALS.filter((rival) => findProgram(PROGRAMS[rival]) !== undefined)];
+  expect(bench.rows.filter(({ cold }) => cold).map(({ clients, reads, name }) => [clients, reads, name])).toEqual(
+    names.map((name) => [1, 0, name]),
+  );
   expect(rows.map(({ clients, reads, name }) => [clients, reads, name])).toEqual(
     [1, 4].flatMap((clients) => [0, 1].flatMap((reads) => names.map((name) => [clients, reads, name]))),
   );
@@ -77,7 +80,15 @@ test('it names what is not on this machine, and how to get it', async () => {
     ['etcd', 'there is no etcd on this machine: apt-get install etcd-server'],
     ['synod', undefined],
     ['synod', undefined],
+    ['synod', undefined],
   ]);
+});
+
+test('npm run bench -- --counts prints each count with its budget, and its exit code follows from them', async () => {
+  const bench = workshop.program('bench/main.js', '--counts', '--only', 'import', '--json');
+  const code = await bench.code;
+  expect(bench.rows).toEqual([{ check: 'import', count: expect.any(String), value: expect.any(Number), budget: 550, ok: true }]);
+  expect(code).toBe(0);
 });
 
 test('options for connections that make no sense are refused', async () => {

@@ -10,6 +10,8 @@ export interface Load {
   readonly reads: number;
   /** What all commands are of; a thousand keys in turn unless given. */
   readonly key?: string;
+  /** The number of keys that are used in turn, if `key` is not given. */
+  readonly keys?: number;
 }
 
 export interface Measured {
@@ -40,7 +42,7 @@ export const closedLoop = async (load: Load, targets: readonly Target[]): Promis
   const client = async (target: Target): Promise<void> => {
     for (let now = performance.now(); now < end && sent < commands; ) {
       const n = sent++;
-      const key = load.key ?? `k${n % KEYS}`;
+      const key = load.key ?? `k${n % (load.keys ?? KEYS)}`;
       await (reading(n) ? target.get(key) : target.put(key));
       const done = performance.now();
       times.push(done - now);

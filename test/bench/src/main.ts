@@ -7,6 +7,7 @@ import type { Load } from './closed-loop.js';
 import { ServedContender } from './connections/contender.js';
 import { NotInstalledError } from './connections/server-process.js';
 import { Contender, type Parts, type StoreParts, yardstickOf } from './contender.js';
+import { checkCounts } from './counts/measure.js';
 import { measureDistance } from './distance/measure.js';
 import { measureIdleGroups } from './idle-groups.js';
 import { type BenchOptions, HELP, OPTIONS, parseBenchOptions } from './options.js';
@@ -31,6 +32,9 @@ interface Measurable {
 type Start = (add: (contender: Measurable) => void, directory: (name: string) => string) => Promise<Compare>;
 
 type Compare = (rounds: readonly Round[]) => readonly Comparison[];
+
+/** Max number of writes in a cold measurement. It ends earlier after `--seconds`. */
+const COLD_COMMANDS = 1_500;
 
 const textOf = ({ transport, storage }: Parts): string => `${transport}-${storage}`;
 
@@ -77,6 +81,10 @@ const loadsOf = ({ clients, connections, seconds, bytes, reads }: BenchOptions):
 const run = async (options: BenchOptions): Promise<void> => {
   const { warmup, pairs, json, groups, replace, catchUp, keys, distance, scale, recorder } = options;
   if (options.overview) return measureOverview(options, console.log);
+  if (options.counts !== undefined) {
+    if (!(await checkCounts(options.counts, options, console.log))) process.exitCode = 1;
+    return;
+  }
   if (groups !== undefined) return console.log(await measureIdleGroups(groups, options.seconds));
   if (replace !== undefined) return console.log(await measureReplacing(replace, options));
   if (catchUp !== undefined) return console.log(await measureCatchingUp(catchUp, options));
@@ -107,19 +115,23 @@ const run = async (options: BenchOptions): Promise<void> => {
       (name) => join(directory, name),
     );
     const loads = loadsOf(options);
-    if (!json) console.log(`warming up ${contenders.length} contenders for ${warmup} s each`);
-    const widest = loads.reduce((most, load) => (load.clients > most.clients ? load : most));
-    for (const contender of contenders) await contender.run({ ...widest, seconds: warmup });
+    const round = async (load: Load): Promise<Round> => {
+      const rows: Row[] = [];
+      for (const contender of contenders) rows.push(await contender.run(load));
+      return rows;
+    };
+    const print = (rows: readonly Comparison[]): void => console.log((json ? jsonRows : tableRows)(rows));
+    if (!json) console.log(`warming up ${contenders.length} contenders for ${warmup} s with each load`);
     if (!json) console.log(tableHead(options.connections === undefined ? 'callers' : 'connections'));
+    if (options.connections?.[0] === 1) {
+      const cold = await round({ ...(loads[0] as Load), commands: COLD_COMMANDS });
+      print(compared([cold]).map((row) => ({ ...row, cold: true })));
+    }
     for (const load of loads) {
-      for (const contender of contenders) await contender.run({ ...load, seconds: Math.min(1, load.seconds) });
+      await round({ ...load, seconds: warmup });
       const rounds: Round[] = [];
-      while (rounds.length < pairs) {
-        const rows = [];
-        for (const contender of contenders) rows.push(await contender.run(load));
-        rounds.push(rows);
-      }
-      console.log((json ? jsonRows : tableRows)(compared(rounds)));
+      while (rounds.length < pairs) rounds.push(await round(load));
+      print(compared(rounds));
     }
   } finally {
     await stop();
@@ -131,7 +143,7 @@ try {
   const given = onlyOptions(OPTIONS);
   if (given.help) console.log(HELP);
   else await run(parseBenchOptions(given));
-  process.exit(0);
+  process.exit();
 } catch (error) {
   exitWithError(error);
 }

@@ -4,6 +4,7 @@ import { choiceFrom, numberFrom, UsageError, wholeNumberFrom } from '../../../pa
 import { DEFAULT_TRANSPORT } from '../../../packages/redis-store/dist/usual-transport.js';
 import { BENCH_PROTOCOLS, type BenchProtocol } from './agreements.js';
 import { RIVALS, type Rival } from './connections/rivals.js';
+import { CHECK_NAMES, type CheckName } from './counts/budgets.js';
 
 export const HELP = `Measures the store against the bare loop: the least program in Node that sends a batch to two others over
 ZeroMQ's sockets, syncs on all three, and answers. Three node processes and a client process each, on this machine. With
@@ -15,8 +16,11 @@ NATS server.
   --clients 1,16,64,256,1024  how many commands are under way at a time
   --overview                  instead of --clients: what stands out, a line each. One client after a start, and beside the bare loop; values
                               of 1 MB; 100 groups beside 10
+  --counts                    instead of --clients: checks that count work, and so also hold on a busy Linux machine. Each has a budget,
+                              and the exit code is 1 if one is exceeded
+  --only large,shared-logs    with --counts: the checks to run, of executions, groups, large, lone, import, shared-logs; all unless given
   --connections 1,50,500      instead of --clients: so many connections to the node that leads, first SET alone, then GET alone; CPU is
-                              that of the servers
+                              that of the servers. If the first number is 1, its first writes after the start are reported too, as "cold"
   --against etcd,jetstream,redis
                               what is measured beside that: three members of etcd, three servers of NATS with JetStream, one real Redis;
                               each syncs every write, but for servers of NATS that cannot ("unsynced"); what is not on this machine is
@@ -45,8 +49,8 @@ NATS server.
   --threads 2                 instead of --clients: what a node with 64 groups does in so many threads, beside itself without
   --recorder                  instead of --clients: what part of the processor time of three nodes, in one process, their recorders take
   --seconds 4                 of each measurement
-  --warmup 5                  seconds that each runs before anything counts, until V8 has compiled what is hot; with --scale 20, since
-                              many processes share this machine
+  --warmup 5                  seconds for which each load runs before it is measured, so that V8 has optimized it; with --scale 20,
+                              since many processes share this machine. With --queue, 2,500 jobs for each second, however long they take
   --pairs 1                   measurements of both in turn; the median is told (figures to quote: 5)
   --bytes 64                  of a value
   --reads 0                   the part of commands that read, 0 to 1 (the bare loop only writes)
@@ -63,6 +67,8 @@ NATS server.
 
 export const OPTIONS = {
   overview: { type: 'boolean', default: false },
+  counts: { type: 'boolean', default: false },
+  only: { type: 'string' },
   clients: { type: 'string', default: '1,16,64,256,1024' },
   connections: { type: 'string' },
   against: { type: 'string' },
@@ -97,6 +103,8 @@ export type BenchTransport = (typeof BENCH_TRANSPORTS)[number];
 export interface BenchOptions {
   /** What stands out is measured, and nothing else. */
   readonly overview: boolean;
+  /** Defined if these count-based checks run, and nothing else. */
+  readonly counts: readonly CheckName[] | undefined;
   readonly clients: readonly number[];
   /** Undefined if callers in a process are measured, and no connections. */
   readonly connections: readonly number[] | undefined;
@@ -144,6 +152,8 @@ type Texts = Readonly<
     Exclude<
       keyof typeof OPTIONS,
       | 'overview'
+      | 'counts'
+      | 'only'
       | 'connections'
       | 'against'
       | 'groups'
@@ -167,6 +177,7 @@ type Texts = Readonly<
 > & {
   readonly connections?: string;
   readonly against?: string;
+  readonly only?: string;
   readonly groups?: string;
   readonly replace?: string;
   readonly 'catch-up'?: string;
@@ -184,10 +195,10 @@ const MOST = { clients: 65_536, connections: 10_000, keys: 100_000_000, scale: 2
 
 /** Throws `UsageError`. */
 export const parseBenchOptions = (
-  given: Texts & Readonly<Record<'overview' | 'json' | 'recorder' | 'queue' | 'sqlite', boolean>>,
+  given: Texts & Readonly<Record<'overview' | 'counts' | 'json' | 'recorder' | 'queue' | 'sqlite', boolean>>,
 ): BenchOptions => {
   const choices = <T extends string>(
-    name: 'against' | 'protocol' | 'transport' | 'storage',
+    name: 'against' | 'only' | 'protocol' | 'transport' | 'storage',
     text: string,
     allowed: readonly T[],
   ): readonly T[] => text.split(',').map((each) => choiceFrom(name, each, allowed));
@@ -207,8 +218,11 @@ export const parseBenchOptions = (
     throw new UsageError('--scale: found with --protocol epaxos, whose nodes all play every role');
   if (given.against !== undefined && given.connections === undefined)
     throw new UsageError('--against: found without --connections; allowed is with it');
+  if (given.only !== undefined && !given.counts) throw new UsageError('--only requires --counts');
+  const checks = given.only === undefined ? CHECK_NAMES : choices('only', given.only, CHECK_NAMES);
   return {
     overview: given.overview,
+    counts: given.counts ? checks : undefined,
     clients: counts('clients', given.clients),
     connections: given.connections === undefined ? undefined : counts('connections', given.connections),
     against: given.against === undefined ? RIVALS : choices('against', given.against, RIVALS),

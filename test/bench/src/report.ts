@@ -31,6 +31,8 @@ export type Round = readonly Row[];
 /** The median of a contender's measurements, and how it compares. */
 export interface Comparison extends Row {
   readonly rounds: number;
+  /** Set if the measurement began right after the start, without a warm-up. */
+  readonly cold?: true;
   /** To what it is measured by; none for that itself. */
   readonly throughputRatio?: number;
   readonly p50Ratio?: number;
@@ -40,7 +42,7 @@ export interface Comparison extends Row {
   readonly storeRatio?: number;
 }
 
-const median = (values: readonly number[]): number => {
+export const median = (values: readonly number[]): number => {
   const sorted = values.toSorted((a, b) => a - b);
   const middle = sorted.length >> 1;
   return sorted.length % 2 === 1 ? sorted[middle]! : (sorted[middle - 1]! + sorted[middle]!) / 2;
@@ -100,7 +102,7 @@ const times = (ratio: number | undefined): string => (ratio === undefined ? '' :
 const cells = (row: Comparison): string[] => [
   String(row.clients),
   String(row.reads),
-  row.name,
+  row.cold ? `${row.name}, cold` : row.name,
   row.protocol ?? '',
   `${row.transport} ${row.storage}`,
   row.opsPerSecond.toFixed(0),
@@ -114,7 +116,7 @@ const cells = (row: Comparison): string[] => [
 
 const line = (columns: readonly string[]): string =>
   columns
-    .map((cell, i) => (LEFT.includes(i) ? cell.padEnd(12) : cell.padStart(10)))
+    .map((cell, i) => (LEFT.includes(i) ? cell.padEnd(15) : cell.padStart(10)))
     .join(' ')
     .trimEnd();
 

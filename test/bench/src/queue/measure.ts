@@ -13,6 +13,7 @@ const WORKER = fileURLToPath(new URL('job-worker.js', import.meta.url));
 const CONCURRENCY = 50;
 /** More than anybody does in that time. */
 const JOBS_PER_SECOND = 2_500;
+const MAX_WARMUP_SECONDS = 600;
 
 /** One run of a worker process. */
 export interface Jobs {
@@ -51,7 +52,9 @@ export const measureQueue = async (options: StoreOptions & Pick<BenchOptions, 's
     const { port } = store.doors.get(await store.leader())!;
     const run = (at: number, length: number): Promise<number> =>
       work({ port: at, jobs: Math.ceil(JOBS_PER_SECOND * length), seconds: length, concurrency: CONCURRENCY });
-    if (warmup > 0) for (const at of [port, redis.port]) await run(at, warmup);
+    // V8 needs about 10,000 jobs to optimize the scripts, so the warm-up is a number of jobs, not a duration.
+    const warmupJobs = { jobs: Math.ceil(JOBS_PER_SECOND * warmup), seconds: MAX_WARMUP_SECONDS, concurrency: CONCURRENCY };
+    if (warmup > 0) for (const at of [port, redis.port]) await work({ port: at, ...warmupJobs });
     const [ours, theirs]: [number[], number[]] = [[], []];
     for (let pair = 0; pair < pairs; pair++) {
       ours.push(await run(port, seconds));
