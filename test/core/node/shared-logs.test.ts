@@ -73,9 +73,10 @@ decorate(inject(PARTITION), Counter, 0);
 
 /** Three nodes in virtual time. */
 class Nodes {
-  readonly cluster = new Cluster();
   readonly #nodes = new Map<string, Node>();
   #starts = 0;
+
+  constructor(readonly cluster = new Cluster()) {}
 
   static with(part: Part): Nodes {
     const nodes = new Nodes();
@@ -93,7 +94,7 @@ class Nodes {
     if (!cluster.storages.has(self)) cluster.storages.set(self, new MemoryStorage());
     const storage = memoryStorage(cluster.storages.get(self));
     const node = createNode(
-      { self, cluster: cluster.topology },
+      { self, name: cluster.name, cluster: cluster.topology },
       cluster.time(++this.#starts),
       memoryTransport(cluster.network),
       storage,
@@ -258,10 +259,10 @@ describe('partitions that share logs', () => {
       for await (const chunk of old.at('a').backup()) backup.push(chunk);
     };
     await old.until(read());
-    const nodes = new Nodes();
+    const nodes = new Nodes(new Cluster(undefined, undefined, 'restored'));
     const storage = new MemoryStorage();
     await restoreNode(
-      { self: 'a', cluster: nodes.cluster.topology },
+      { self: 'a', name: nodes.cluster.name, cluster: nodes.cluster.topology },
       [backupCopy('the backup', () => backup)],
       memoryStorage(storage),
       whole,
@@ -314,7 +315,8 @@ describe('the layout of partitions', () => {
 
   const singleton = new Counter(0);
   const onDisk = { checkpoint: () => [], saved() {}, bytes: () => 0, close() {} };
-  const sharing = (machine: StateMachinePart<number, number, 'total', number>) => () => partitioned('p', LAYOUT, multiPaxos(), machine);
+  const sharing = (machine: StateMachinePart<number, number, 'total' | 'partition', number>) => () =>
+    partitioned('p', LAYOUT, multiPaxos(), machine);
   const secondVersion = stateMachine(Counter, { version: 2, before: stateMachine(Counter), migrate() {} });
 
   test.each([
