@@ -58,6 +58,8 @@ export class SharedValues implements ManagedState<ByPartition> {
   }
 
   follow(format: number): void {
+    // The replica calls this for every slot. A restored value needs no call, because it adopts its format on first use.
+    if (format === this.format) return;
     for (const state of this.states) state.follow(format);
     this.#isTracked = undefined;
   }
