@@ -48,6 +48,7 @@ export {
   type Metrics,
   NODE_IDENTITY,
   type NodeIdentity,
+  PARTITION,
   RANDOM,
   SCHEDULER,
   STATE_DIRECTORY,
@@ -97,7 +98,7 @@ export {
   state,
   stateMachine,
 } from './wiring/group.js';
-export { Partitioned, type PartitionedClient, partitioned } from './wiring/partitioned.js';
+export { Partitioned, type PartitionedClient, type PartitionLayout, partitioned } from './wiring/partitioned.js';
 export type { NextReadableValue, ReadableValue } from './wiring/readable-value.js';
 
 // ── Add your own actors.

@@ -80,7 +80,14 @@ export class Clients {
 
   #partitioned(whole: Partitioned<unknown>): PartitionedClient {
     let client = this.#whole.get(whole);
-    if (client === undefined) this.#whole.set(whole, (client = partitionedClient(whole.groups.map((each) => this.of(each)))));
+    if (client === undefined)
+      this.#whole.set(
+        whole,
+        (client = partitionedClient(
+          whole.groups.map((each) => this.of(each)),
+          whole.partitions,
+        )),
+      );
     return client;
   }
 

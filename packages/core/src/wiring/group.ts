@@ -42,6 +42,8 @@ type LogWarning = (message: string) => void;
 /** The version chain of each part created by `state` or `stateMachine`. */
 const VERSIONS = sharedByCopies<MachineChain>('machine-chains');
 
+export const chainOf = (part: object): MachineChain | undefined => VERSIONS.get(part);
+
 /** Options that define a new version of a state machine on top of an earlier one. (`docs/upgrade-your-application.md`) */
 export interface NextVersion<Before, Command> {
   /** An integer greater than the previous version's number, which defaults to 1. */
@@ -211,7 +213,7 @@ const partOf = (
   remark = '',
   source?: MachineSource,
 ): StatePart<unknown, unknown, unknown, unknown, unknown> => {
-  if (next === undefined) return partWith([{ version: 1, factory, ...(source && { source }) }], remark);
+  if (next === undefined) return partWith([{ version: 1, factory, remark, ...(source && { source }) }], remark);
   const { before, isNew, inForce } = next;
   const earlier = VERSIONS.get(before);
   if (earlier === undefined)

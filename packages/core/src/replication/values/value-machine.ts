@@ -5,7 +5,7 @@ import type { Codec } from '../codec.js';
 import { describeValue } from '../divergence/first-difference.js';
 import type { At, Restoring, StateMachine, StateMachineCodecs } from '../state-machine.js';
 import { Entries } from './entries.js';
-import { CustomCodecState, type ManagedState, type WarnOnce } from './managed-state.js';
+import { CustomCodecState, type ManagedState, type SingleValue, type WarnOnce } from './managed-state.js';
 import { ReducerWarning } from './reducer-warning.js';
 import { type StateOrigin, ValueState, wasRolledBack } from './value-state.js';
 import { valueSnapshot } from './wrapped-values.js';
@@ -38,6 +38,8 @@ const MANAGED_STATES = sharedByCopies<ManagedState<unknown>>('held');
 
 /** Returns the state of a value-based machine, or undefined for any other machine. */
 export const managedStateOf = (machine: object): ManagedState<unknown> | undefined => MANAGED_STATES.get(machine);
+
+export const setManagedState = (machine: object, state: ManagedState<unknown>): void => void MANAGED_STATES.set(machine, state);
 
 /**
  * The warning for an async `apply`. It is not an error, because an async `apply` that awaits nothing works if its callers ignore the
@@ -74,7 +76,7 @@ export const valueMachine = <State, Command, Result, Query, Answer>(
         : `${message}. The last command was ${describeValue(latest, MAX_DESCRIPTION_CHARACTERS)}`,
     );
   };
-  const held: ManagedState<State> =
+  const held: SingleValue<State> =
     stateCodec === undefined ? new ValueState(initial, stateOrigin, warnOnce) : new CustomCodecState(initial, stateCodec);
   // A state without a format belongs to a dry run or a copy, which need no warning.
   if (held.migrationLoss !== undefined && held.format !== undefined)
