@@ -16,6 +16,8 @@ const complete = (): Required<StateMachine> => ({
   removes: () => true,
   engine: 'engine 1',
   digest: () => 'digest',
+  repair: { damage: () => undefined, setAside: () => {}, scan: () => undefined },
+  writeTurn: () => undefined,
   takeWriteDigest: () => 42,
   deadline: () => 5,
   advance: () => {},

@@ -14,6 +14,8 @@ const KINDS = {
   onClusterRestore: 'state',
   undo: 'state',
   digest: 'state',
+  repair: 'state',
+  writeTurn: 'state',
   takeWriteDigest: 'state',
   deadline: 'state',
   advance: 'state',

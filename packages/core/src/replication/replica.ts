@@ -9,6 +9,7 @@ import { describeValue } from './divergence/first-difference.js';
 import { RecentQueries } from './divergence/recent-queries.js';
 import { ResultDigestLog, type ResultDigests } from './divergence/result-digests.js';
 import { compareStates, type StateComparison } from './divergence/state-comparison.js';
+import type { StateRepair } from './divergence/state-repair.js';
 import type { Outcome } from './log/batch.js';
 import { ChangeLog } from './log/change-log.js';
 import { type Entry, EntryType, EXACT_FORMAT, isSuperseded, TRACKED_FORMAT, versionOf } from './log/entry.js';
@@ -17,7 +18,7 @@ import type { Membership } from './log/membership.js';
 import { DEFAULT_SESSION_LIMITS, type SessionLimits, type SessionSummary, SessionTable } from './log/sessions.js';
 import { decodeSnapshotHeader, encodeSnapshotHeader } from './log/snapshot-header.js';
 import { MAX_EAGER_COPY_BYTES } from './rollback-log.js';
-import type { Restoring, StateMachine, StateMachineCodecs } from './state-machine.js';
+import type { Restoring, StateMachine, StateMachineCodecs, WriteTurnStatus } from './state-machine.js';
 import { UNDECODABLE_QUERY } from './undecodable.js';
 import { exactOutcome, isPreservedByCodec } from './values/lossless-results.js';
 import { answerVersionQuery, checkKnown, digestOf } from './versions.js';
@@ -76,6 +77,7 @@ export class Replica extends LogState {
    * not exposed.
    */
   isInDoubt = false;
+  #timesSetAside = 0;
 
   constructor(
     private readonly machine: StateMachine,
@@ -186,6 +188,26 @@ export class Replica extends LogState {
 
   get engine(): string | undefined {
     return this.machine.engine;
+  }
+
+  get writeTurn(): WriteTurnStatus | undefined {
+    return this.machine.writeTurn?.();
+  }
+
+  /** Present if the state machine has opted into automatic repair. */
+  get repair(): Omit<StateRepair, 'setAside'> | undefined {
+    return this.machine.repair;
+  }
+
+  /** Declares the state wrong, until a snapshot replaces it. */
+  setAside(): void {
+    this.#timesSetAside++;
+    this.machine.repair?.setAside();
+  }
+
+  /** Number of calls of `setAside`. A snapshot that was taken before the last one must not be served. */
+  get timesSetAside(): number {
+    return this.#timesSetAside;
   }
 
   get waitsForOperator(): boolean {

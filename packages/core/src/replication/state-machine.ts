@@ -1,5 +1,6 @@
 import type { ObservableInput } from 'rxjs';
 import type { Codec } from './codec.js';
+import type { StateRepair } from './divergence/state-repair.js';
 
 /** The position of a command in the log. */
 export interface At {
@@ -58,6 +59,15 @@ export interface StateOnDisk {
    * but nothing else.
    */
   close(): void;
+}
+
+/** The node that holds the exclusive right to write, in a state machine whose writers take turns. */
+export interface WriteTurnStatus {
+  readonly holder: string;
+  /** Time in ms for which the holder has had the turn since its last write. */
+  readonly heldMs: number;
+  /** The nodes that wait for the turn, in order. */
+  readonly waiting: readonly string[];
 }
 
 /** The versions of a state machine that performs its own migrations between them. */
@@ -133,6 +143,10 @@ export interface StateMachine<Command = unknown, Result = unknown, Query = unkno
    * the same version. Return an empty string while it is unknown, such as when an on-disk state is ahead of the commands being replayed.
    */
   digest?(): string;
+  /** Present if a replica that differs from the majority should replace its state, instead of stopping its node. */
+  readonly repair?: StateRepair | undefined;
+  /** Returns the current holder of the write turn, if any, for the node's status. May be called after the node has stopped. */
+  writeTurn?(): WriteTurnStatus | undefined;
   /** Returns a 32-bit digest of the state changes since the previous call, and resets it. */
   takeWriteDigest?(): number;
   /** Returns the log time at which the machine next needs `advance`, if any. Must be cheap, because it is called after every slot. */

@@ -124,6 +124,7 @@ export const multiPaxosPhrases: Phrasebook = {
     passOver: 'say in the log what has no effect in slot {slot}',
     askStance: 'what have you done about slot {slot}?',
     stanceIs: 'slot {slot}: {stance}',
+    contentDigest: 'my contents below slot {at} have digest {digest}',
     cancelBatch: 'record that slot {slot} has no effect',
     extendLog: 'extend the log to slot {slot}',
     slower: 'no more than {bytes} bytes a second, while another learner gets my state',

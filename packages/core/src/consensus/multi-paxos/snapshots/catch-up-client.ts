@@ -7,7 +7,7 @@ import type { Roster } from '../members/roster.js';
 import type { FragmentKept, MultiPaxosMessage, SnapshotFragment, SnapshotSize } from '../messages.js';
 import { EtaEstimator } from './eta-estimator.js';
 import { LagDetector } from './lag-detector.js';
-import { SnapshotFetcher } from './snapshot-fetcher.js';
+import { type FetchedState, SnapshotFetcher } from './snapshot-fetcher.js';
 
 /**
  * Catch-up for a lagging learner. Requests the missing entries from the other learners and then the acceptors, one at a time. A learner
@@ -166,12 +166,26 @@ export class CatchUpClient {
     if (next <= this.replica.next || this.#snapshotFetcher.isUnderWay) return;
     if (this.#source !== undefined && this.#source.node !== node) return;
     if (this.#source === undefined && this.replica.next > this.#before) return this.askSoon();
+    this.fetchFrom(node, next);
+  }
+
+  /** Starts to fetch a snapshot from `node`, which has executed all slots below `next`. */
+  fetchFrom(node: string, next: number): void {
     this.effects.notify({ event: 'snapshot transfer', from: node, next });
     this.#snapshotFetcher.begin(node);
   }
 
+  get isFetching(): boolean {
+    return this.#snapshotFetcher.isUnderWay;
+  }
+
+  /** Ends the current snapshot transfer, if any, and releases its fragments. */
+  abandon(): void {
+    this.#snapshotFetcher.drop();
+  }
+
   /** Resumes the snapshot transfer that an earlier incarnation started. Returns the state if all its fragments are already on disk. */
-  resume(): { readonly state: Restoring; readonly donor: string } | undefined {
+  resume(): FetchedState | undefined {
     return this.#snapshotFetcher.resume();
   }
 

@@ -23,6 +23,13 @@ const DONOR_TIMEOUT = { retries: 10, part: 1 / 2, most: 20_000 };
 /** Max interval between unanswered requests, as a multiple of `retry`. Without this backoff, a slow donor would send everything twice. */
 const MAX_RETRY_BACKOFF_FACTOR = 4;
 
+/** A complete snapshot of all slots below `next`, which is not installed yet. */
+export interface FetchedState {
+  readonly state: Restoring;
+  readonly donor: string;
+  readonly next: number;
+}
+
 /** An incoming snapshot transfer. */
 interface Transfer {
   readonly receiver: SnapshotReceiver;
@@ -91,14 +98,14 @@ export class SnapshotFetcher {
   }
 
   /** Resumes the transfer that an earlier incarnation started. Returns the state if all its fragments are already on disk. */
-  resume(): { readonly state: Restoring; readonly donor: string } | undefined {
+  resume(): FetchedState | undefined {
     const found = this.#recovered();
     if (found === undefined || found.next <= this.replica.next) {
       this.#kept.clear();
       return undefined;
     }
     const { receiver, last } = found;
-    if (last) return { state: receiver.into, donor: receiver.donor };
+    if (last) return { state: receiver.into, donor: receiver.donor, next: found.next };
     this.#kept.goOn();
     // Allow the max timeout, since the connection to the donor may not be established yet.
     this.#start(receiver, DONOR_TIMEOUT.most);

@@ -101,6 +101,11 @@ export class SnapshotWriter {
     return this.#bytesWritten;
   }
 
+  /** True if the last installed state, or a later one, is in a durable snapshot. Valid only immediately after `written`. */
+  get hasSavedInstalled(): boolean {
+    return this.#bytes < Number.POSITIVE_INFINITY;
+  }
+
   get isRoomShort(): boolean {
     return this.#room.isShort;
   }

@@ -15,11 +15,12 @@ const SNAPSHOT_IDLE_TIMEOUT_MS = 60_000;
 export class StateStreamServer implements Role<StateRequest | LetGoTimer> {
   readonly #sender: SnapshotSender;
   #watching = false;
+  #timesSetAside = 0;
 
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly replica: Pick<Replica, 'next' | 'snapshot' | 'isInDoubt'>,
+    private readonly replica: Pick<Replica, 'next' | 'snapshot' | 'isInDoubt' | 'timesSetAside'>,
   ) {
     this.#sender = new SnapshotSender(context.random, SNAPSHOT_IDLE_TIMEOUT_MS);
   }
@@ -27,6 +28,8 @@ export class StateStreamServer implements Role<StateRequest | LetGoTimer> {
   stateRequest({ transfer, fragment, atLeast }: StateRequest, asker: Address): void {
     const reader = `${asker.node} ${transfer}`;
     if (fragment === undefined) return this.#sender.end(reader);
+    if (this.#timesSetAside !== this.replica.timesSetAside) this.#sender.endAll();
+    this.#timesSetAside = this.replica.timesSetAside;
     // Ignore the request for now. The reader retries.
     if (this.replica.isInDoubt || (fragment === 0 && this.replica.next < atLeast)) return;
     const cut = () => ({ next: this.replica.next, pieces: this.replica.snapshot() });

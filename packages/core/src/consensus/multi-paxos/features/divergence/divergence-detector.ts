@@ -53,6 +53,12 @@ export class DivergenceDetector {
     this.#letGo([node]);
   }
 
+  /** Notes that this node's learner has a new state, whose answers must be compared from now on. */
+  repaired(): void {
+    this.#quietUntil = Number.NEGATIVE_INFINITY;
+    this.#reported.forget(this.#own);
+  }
+
   /** Handles differing states. Returns false if the majority's state is not known yet. */
   #statesDiffer(from: number, to: number, at: number): boolean {
     const groups = this.#reported.byState(at);

@@ -7,6 +7,7 @@ import type { Replica } from '../../../../replication/replica.js';
 import type { Roster } from '../../members/roster.js';
 import type { Contradicted, MultiPaxosMessage, SnapshotFragment } from '../../messages.js';
 import type { RecentLog } from '../../parts.js';
+import type { Repair } from '../../snapshots/repair.js';
 import { PeerStateFetcher } from './peer-state-fetcher.js';
 import { type MajorityVerdict, StateComparator } from './state-comparator.js';
 
@@ -30,7 +31,7 @@ interface Investigation extends Contradicted {
 /**
  * Divergence handler of a learner. The majority's state decides which replica is correct, not its answers: an answer may contain a clock
  * reading although the state is right. If a majority agrees against this node, it stays silent until the verdict. It then continues, or
- * stops and reports where its state differs and the cause.
+ * stops and reports where its state differs and the cause. If the state machine has `repair`, it starts a repair instead of stopping.
  */
 export class DivergenceHandler {
   #investigation: Investigation | undefined;
@@ -45,7 +46,13 @@ export class DivergenceHandler {
     private readonly roster: Pick<Roster, 'learners' | 'mayLead'>,
     private readonly replica: Replica,
     private readonly log: RecentLog,
+    private readonly repair: Pick<Repair, 'diverged'>,
   ) {}
+
+  /** Ends the investigation, because the state is being replaced. */
+  cancel(): void {
+    this.#investigation = undefined;
+  }
 
   contradicted(message: Contradicted): void {
     if (message.most === 'hold the same') return this.#tell('answers', resultsDivergedMessage(this.#who(message), this.#where(message)));
@@ -102,6 +109,10 @@ export class DivergenceHandler {
       return this.#lookSoon();
     }
     if (!this.#isWrong(found, holding)) return this.#goOn(found, holding);
+    if (this.replica.repair !== undefined) {
+      const majority = compared?.majority ?? found.others;
+      return this.repair.diverged(`this node executed ${this.#where(found)} differently from ${majority.join(' and ')}`, majority);
+    }
     this.replica.isInDoubt = true;
     const state = found.repeat && found.copy();
     this.#stops = { repetition: found.repeat && state && new DeterminismCheck(state, found.repeat) };

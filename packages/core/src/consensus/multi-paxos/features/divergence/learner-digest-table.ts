@@ -42,7 +42,9 @@ export class LearnerDigestTable {
     const all = goesOn ? before.digests : [];
     all.push(...digests);
     if (all.length >= 2 * MIN_RETAINED_SLOTS) all.splice(0, all.length - MIN_RETAINED_SLOTS);
-    const states = [...(before?.states ?? []).slice(1 - MAX_STATE_DIGESTS), ...(state === '' ? [] : [{ at, digest: state }])];
+    // A repaired learner reports another state for the same slot.
+    const earlier = (before?.states ?? []).filter((known) => known.at !== at || known.digest === state || state === '');
+    const states = [...earlier.slice(1 - MAX_STATE_DIGESTS), ...(state === '' ? [] : [{ at, digest: state }])];
     this.#told.set(node, { first: at - all.length, digests: all, states });
     const others = [...this.#told].filter(([other]) => other !== node);
     return others.map(([, known]) => {
@@ -50,6 +52,10 @@ export class LearnerDigestTable {
       const isKnown = there !== undefined && state !== '';
       return { slot: differingSlot({ first, digests }, known), states: isKnown ? (there === state ? 'same' : 'other') : undefined };
     });
+  }
+
+  forget(node: string): void {
+    this.#told.delete(node);
   }
 
   byAnswer(slot: number): DigestGroups {

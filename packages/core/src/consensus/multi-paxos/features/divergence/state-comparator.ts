@@ -31,6 +31,7 @@ export class StateComparator {
   /** The fetched states that have not failed to decode. */
   #readable: readonly PeerStateFetcher[];
   #stateDifference: StateDifference | undefined;
+  #majority: readonly string[] | undefined;
   #last: { readonly slot: number; readonly states: number; readonly holding: MajorityVerdict | undefined } | undefined;
 
   /**
@@ -49,6 +50,11 @@ export class StateComparator {
   /** The first known difference from the most common other state. */
   get found(): StateDifference | undefined {
     return this.#stateDifference;
+  }
+
+  /** The other learners that share one state, if they are a majority. */
+  get majority(): readonly string[] | undefined {
+    return this.#majority;
   }
 
   /** Requests the missing fragments. */
@@ -79,7 +85,8 @@ export class StateComparator {
     this.#stateDifference = parties.find(({ found }) => found !== undefined)?.found;
     const isMost = ({ nodes }: SameStateGroup): boolean => nodes.length > this.learners / 2;
     if (isMost(own)) return 'the same';
-    if (parties.some(isMost)) return 'another state';
+    this.#majority = parties.find(isMost)?.nodes;
+    if (this.#majority !== undefined) return 'another state';
     if (there.length < this.#readable.length) return undefined;
     const compared = parties.reduce((sum, { nodes }) => sum + nodes.length, own.nodes.length - 1);
     return compared === this.others.length ? 'no state in common' : 'cannot be told';
