@@ -1,5 +1,6 @@
 import type { Database } from './database.js';
 import type { SqlEnvironment } from './deterministic-functions.js';
+import type { Connection } from './driver.js';
 
 /**
  * Arguments for opening a database: the SQL that creates the tables of a new one, and the source of time and randomness for its SQL
@@ -27,6 +28,8 @@ export interface DatabaseStore {
     sync(): Promise<void>;
     /** Called when the last checkpoint record is itself durable. */
     saved(db: Database): void;
+    /** Keeps the current file for inspection when another one replaces it. */
+    keepWhenReplaced(): void;
     /** Ends all page streams that are still open. */
     close(): void;
   };
@@ -34,5 +37,7 @@ export interface DatabaseStore {
   begin(...how: OpenArguments): Database;
   /** Returns a snapshot of the whole database, in the form that `take` accepts. */
   pagesOf(db: Database): Iterable<Uint8Array>;
+  /** Commits, and opens a second connection to the database's contents. The caller closes it. */
+  readerOf(db: Database): Connection;
   take(): SnapshotReceiver;
 }

@@ -1,18 +1,18 @@
-import { close, existsSync, mkdirSync, mkdtempSync, openSync, readdirSync, renameSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { ConfigurationError, StorageError } from '@synod/core';
 import { Database } from './database.js';
 import { DatabaseFileHandles } from './database-file-handles.js';
+import { isCorruption } from './database-repair.js';
 import { CHECKPOINT_PREFIX, type DatabaseStore, type OpenArguments, type SnapshotReceiver } from './database-store.js';
-import { connect } from './driver.js';
+import { type Connection, connect } from './driver.js';
 import { IncomingFile, PARTIAL_FILE_SUFFIX } from './incoming-file.js';
 import { PageStream } from './page-stream.js';
+import { ReplacedFiles, removeFile } from './replaced-files.js';
 import { isOlderThanWal, WalBase } from './wal-base.js';
 import { WalCheckpointer } from './wal-checkpointer.js';
 
 const DATABASE_FILE_NAME = /^(\d+)\.sqlite/;
-/** SQLite error codes that indicate a corrupt file. Other errors, such as a full disk, are no reason to abandon the file. */
-const CORRUPTION_CODES = /^SQLITE_(CORRUPT|NOTADB)/;
 
 /**
  * Manages the numbered database files in one directory, of which one is in use. A snapshot from another node goes into a new file. The old
@@ -33,12 +33,15 @@ export class DirectoryStore implements DatabaseStore {
   #synced = Promise.resolve();
   /** The page streams that are currently being read. */
   readonly #pages = new Set<PageStream>();
+  readonly #replaced: ReplacedFiles;
 
   /** `tell` logs a warning for the operator. */
   constructor(
     private readonly path: string,
     private readonly tell: (message: string) => void = () => {},
-  ) {}
+  ) {
+    this.#replaced = new ReplacedFiles(path);
+  }
 
   readonly onDisk = {
     checkpoint: (db: Database): Uint8Array => {
@@ -60,6 +63,7 @@ export class DirectoryStore implements DatabaseStore {
         // On Windows, a thread may not have closed the file yet. It is then deleted after a later checkpoint.
       }
     },
+    keepWhenReplaced: (): void => this.#replaced.mark(this.#number),
     close: (): void => {
       for (const pages of this.#pages) pages.return();
     },
@@ -91,6 +95,11 @@ export class DirectoryStore implements DatabaseStore {
     const pages: PageStream = new PageStream(this.#files.get(db) as DatabaseFileHandles, () => this.#pages.delete(pages));
     this.#pages.add(pages);
     return pages;
+  }
+
+  readerOf(db: Database): Connection {
+    db.commit();
+    return connect(db.path as string, { readonly: true });
   }
 
   take(): SnapshotReceiver {
@@ -128,15 +137,19 @@ export class DirectoryStore implements DatabaseStore {
     // WAL to it.
     this.#number = number;
     const path = this.#nameOf(number);
-    if (!existsSync(path)) throw lost(path, 'is missing');
-    if (isOlderThanWal(path)) throw lost(path, 'is an older copy than its WAL');
+    const lost = (what: string, cause?: unknown): StorageError => {
+      this.#replaced.mark(number);
+      return new StorageError('STATE_LOST', `the database ${path} ${what}, while the log of this node is there`, { cause });
+    };
+    if (!existsSync(path)) throw lost('is missing');
+    if (isOlderThanWal(path)) throw lost('is an older copy than its WAL');
     let db: Database;
     try {
       db = this.#open(number, how);
     } catch (cause) {
       if (cause instanceof ConfigurationError) throw cause;
-      const { code, message } = cause as Error & { readonly code?: unknown };
-      if (CORRUPTION_CODES.test(String(code))) throw lost(path, `is damaged (${message})`, cause);
+      const { message } = cause as Error;
+      if (isCorruption(cause)) throw lost(`is damaged (${message})`, cause);
       throw new StorageError(
         'STATE_NOT_KEPT',
         `this node cannot open ${path}: ${message}. Mend that, and start it again: nothing is lost. If the file is moved aside, the node fetches the database from another one`,
@@ -146,14 +159,14 @@ export class DirectoryStore implements DatabaseStore {
     const { next, knows } = db.progress;
     db.progress.come = least;
     if (next >= least && knows <= least && db.version >= version) {
+      this.#replaced.unmark(number);
       // Delete newer files, which come from a transfer that was interrupted when this node stopped.
       this.#remove((other) => other > number);
       return db;
     }
     db.close();
-    if (db.version < version) throw lost(path, `is an older copy than the log: it has version ${db.version}, and the log ${version}`);
+    if (db.version < version) throw lost(`is an older copy than the log: it has version ${db.version}, and the log ${version}`);
     throw lost(
-      path,
       `is an ${next < least ? 'older' : 'later'} copy than the log: it has everything up to slot ${next}, and the log begins at ${least}`,
     );
   }
@@ -187,13 +200,16 @@ export class DirectoryStore implements DatabaseStore {
 
   #nextNumber(): number {
     const numbers = readdirSync(this.path).flatMap((name) => DATABASE_FILE_NAME.exec(name)?.[1] ?? []);
-    return Math.max(this.#number, ...numbers.map(Number)) + 1;
+    return Math.max(this.#number, ...numbers.map(Number), ...this.#replaced.numbers) + 1;
   }
 
   #remove(which: (number: number, name: string) => boolean): void {
     for (const name of readdirSync(this.path)) {
       const number = DATABASE_FILE_NAME.exec(name)?.[1];
-      if (number !== undefined && which(Number(number), name)) removeFile(join(this.path, name));
+      if (number === undefined || !which(Number(number), name)) continue;
+      const kept = this.#replaced.moveIfMarked(Number(number));
+      if (kept !== undefined) this.tell(`the replaced database file is kept in ${kept}. Delete that directory when you no longer need it`);
+      removeFile(join(this.path, name));
     }
   }
 }
@@ -209,24 +225,3 @@ const isUnused = (path: string): boolean => {
     db.close();
   }
 };
-
-/**
- * Deletes a file without blocking. Freeing a large file's space is slow and happens when its last descriptor is closed, so that descriptor
- * is closed on another thread.
- */
-const removeFile = (path: string): void => {
-  let file: number | undefined;
-  try {
-    file = openSync(path, 'r');
-  } catch {
-    // SQLite may just have removed the file.
-  }
-  try {
-    rmSync(path, { force: true });
-  } finally {
-    if (file !== undefined) close(file, () => {});
-  }
-};
-
-const lost = (path: string, what: string, cause?: unknown): StorageError =>
-  new StorageError('STATE_LOST', `the database ${path} ${what}, while the log of this node is there`, { cause });

@@ -1,11 +1,13 @@
 import {
   type At,
   type MachineVersions,
+  RefusedError,
   type Restoring,
   type StateMachine,
   type StateOnDisk,
   StoppedError,
   StorageError,
+  type WriteTurnStatus,
 } from '@synod/core';
 import { checkKnown, contextOf } from '@synod/core/consensus';
 import { asyncScheduler, type Subscription } from 'rxjs';
@@ -22,6 +24,7 @@ import {
 import { type ChangedWriteDetector, changedWriteError } from './changed-write-detector.js';
 import { commandCodec, provesFormat8 } from './command-codec.js';
 import type { Database } from './database.js';
+import { DatabaseRepair } from './database-repair.js';
 import type { DatabaseStore } from './database-store.js';
 import { INITIAL_SCHEMA_ENVIRONMENT, localEnvironment, type SqlEnvironment } from './deterministic-functions.js';
 import { sqliteVersion } from './driver.js';
@@ -32,6 +35,7 @@ import { SlowCallMonitor } from './slow-call-monitor.js';
 import { applyEntry } from './statements/apply-entry.js';
 import { BARRIER, type Entry } from './statements/entry.js';
 import { LocalReplica, type NodeServices } from './statements/local-replica.js';
+import { TurnMonitor } from './turn-monitor.js';
 
 /** Built-in error types, whose messages differ between Node versions. */
 const BUILT_IN_ERROR_TYPES = [TypeError, RangeError, ReferenceError, SyntaxError, URIError, EvalError];
@@ -67,6 +71,7 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
   readonly versions = this;
   readonly onDisk: StateOnDisk | undefined;
   readonly waits = false;
+  readonly repair: DatabaseRepair;
   /** The database, opened lazily. A node that only submits calls never opens one. */
   #db: Database | undefined;
   /** True once closed. The machine must not reopen, because a new database would replace the one on disk. */
@@ -78,6 +83,7 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
   /** The database on which the trial migration to the newest version succeeded. */
   #triedOn: Database | undefined;
   readonly #local: LocalReplica | undefined;
+  readonly #turnMonitor: TurnMonitor | undefined;
   /** The slot of the last command. */
   #slot = -1;
 
@@ -89,7 +95,14 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
     services?: NodeServices,
     private readonly changed?: ChangedWriteDetector,
   ) {
-    this.#local = services && new LocalReplica(services, () => this.#open);
+    this.#local = services && new LocalReplica(services, () => this.#trusted);
+    this.#turnMonitor = services && new TurnMonitor(() => services.scheduler.now());
+    this.repair = new DatabaseRepair(
+      databaseStore,
+      () => this.#db,
+      () => this.#open,
+      () => this.#local?.onChange(),
+    );
     this.#long = new SlowCallMonitor(tell);
     const { onDisk } = databaseStore;
     if (onDisk === undefined) return;
@@ -114,6 +127,12 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
     if (this.#isClosed) throw new StoppedError('STOPPED', 'the node has ended, and its database is closed');
     this.#db ??= this.databaseStore.begin(this.rules[0].migrate, () => this.#sqlEnvironment);
     return this.#db;
+  }
+
+  /** The database for this node's transactions, which must not compute their writes from wrong rows. */
+  get #trusted(): Database {
+    if (!this.repair.isSetAside) return this.#open;
+    throw new RefusedError('UNAVAILABLE', 'this node is replacing its database with a copy from another node. Nothing was written; retry');
   }
 
   get #inForce(): DatabaseDefinition {
@@ -224,11 +243,21 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
     if (db.hasKeysOff && at.index !== this.#slot) this.#commitNow();
     this.#slot = at.index;
     if (provesFormat8(command) || !isNamed(command)) db.useFormat8();
-    const result = isNamed(command) ? this.#applyCall(db, command, at) : applyEntry(db, command, at);
+    const result = isNamed(command) ? this.#applyCall(db, command, at) : this.#applyEntry(db, command, at);
+    this.#turnMonitor?.applied(db.turn, at.time);
     this.#commit ??= (this.#local?.services.scheduler ?? asyncScheduler).schedule(this.#commitLater, COMMIT_INTERVAL_MS);
     if (this.#local !== undefined) this.#local.time = at.time;
     this.#local?.onChange();
     return new EncodedReply(result);
+  }
+
+  #applyEntry(db: Database, entry: Entry, at: At): Uint8Array {
+    try {
+      return applyEntry(db, entry, at);
+    } catch (error) {
+      this.repair.replayFailed(error);
+      throw error;
+    }
   }
 
   #applyCall(db: Database, call: NamedCall, at: At): Uint8Array {
@@ -290,7 +319,11 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
   }
 
   digest(): string {
-    return this.#db?.digest ?? '';
+    return this.repair.isSetAside ? '' : (this.#db?.digest ?? '');
+  }
+
+  writeTurn(): WriteTurnStatus | undefined {
+    return this.#turnMonitor?.status;
   }
 
   #commitNow(): void {
@@ -335,7 +368,9 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
     return {
       add: (piece) => taken.add(piece),
       finish: () => {
-        this.#commitNow();
+        // A database that was set aside may be too damaged to commit.
+        if (this.repair.isSetAside) this.#commitLater();
+        else this.#commitNow();
         const before = this.#db;
         const db = taken.open(this.rules[0].migrate, () => this.#sqlEnvironment);
         try {
@@ -345,6 +380,7 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
           throw error;
         }
         if (db.isOfAnotherSchema && this.rules !== NO_FUNCTIONS) this.tell(SCHEMA_MISMATCH_WARNING);
+        this.repair.reset();
         this.#db = db;
         before?.close();
         this.#local?.onChange();
@@ -356,6 +392,7 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
     if (this.#isClosed) return;
     this.#commitLater();
     this.#isClosed = true;
+    this.repair.reset();
     this.#db?.close();
     if (this.#db?.trouble === undefined) this.changed?.closed();
   }

@@ -7,7 +7,7 @@ import { SqliteMachine } from '../../../packages/sqlite/dist/machine.js';
 import { MemoryDatabaseStore } from '../../../packages/sqlite/dist/memory-store.js';
 import { packTransactions } from '../../../packages/sqlite/dist/statements/entry.js';
 import { encodeArguments } from '../../../packages/sqlite/dist/statements/values.js';
-import { nodesWith } from './cluster.js';
+import { nodesWith, PATIENT } from './cluster.js';
 import { buildDriver } from './driver.js';
 
 beforeAll(buildDriver, 600_000);
@@ -22,18 +22,22 @@ const items = (nameOf: (name: string) => string, schema = 'CREATE TABLE items (i
 
 const same = items((name) => name);
 
-test('a node that writes other rows than most stops, though its answers are the same', async () => {
-  const { nodes } = await nodesWith(
+test('a node that keeps writing other rows than most is repaired twice and then stops, though its answers are the same', async () => {
+  const { nodes, said } = await nodesWith(
     same,
     same,
     items((name) => name.toUpperCase()),
   );
   const failure = firstValueFrom((nodes[2] as RunningNode).failure$);
   const [a] = nodes as [RunningNode];
-  expect(await a.of(same).add('pen')).toBe(1);
+  for (const repairs of [1, 2]) {
+    expect(await a.of(same).add('pen', PATIENT)).toBe(1);
+    await expect.poll(() => said.filter((line) => line.includes('serves again'))).toHaveLength(repairs);
+  }
+  expect(await a.of(same).add('pen', PATIENT)).toBe(1);
   await expect(failure).resolves.toMatchObject({ code: 'ANSWERED_ALONE' });
   expect(await a.of(same).add('ink')).toBe(1);
-  expect(await a.of(same).count()).toBe(2);
+  expect(await a.of(same).count()).toBe(4);
   expect(a.status().groups.sqlite?.engine).toMatch(/^SQLite 3\.\d+\.\d+$/);
 });
 
@@ -45,14 +49,14 @@ test('an operator is told of rows that come from a clock or chance', async () =>
   expect(nodes.map((node) => node.status().state)).toEqual(['running', 'running', 'running']);
 });
 
-test('a node whose schema differs stops, and one that only wrote it otherwise does not', async () => {
+test('a node whose schema differs is repaired, and one that only wrote it otherwise is not', async () => {
   const written = items((name) => name, 'create table if not exists items (\n  id integer primary key, -- counted\n  name text\n)');
   const larger = items((name) => name, 'CREATE TABLE items (id INTEGER PRIMARY KEY, name TEXT, price INTEGER)');
-  const { nodes } = await nodesWith(same, written, larger);
-  const failure = firstValueFrom((nodes[2] as RunningNode).failure$);
+  const { nodes, said } = await nodesWith(same, written, larger);
   await (nodes[0] as RunningNode).of(same).add('pen');
-  await expect(failure).resolves.toMatchObject({ code: 'ANSWERED_ALONE' });
-  expect(nodes.map((node) => node.status().state)).toEqual(['running', 'running', 'failed']);
+  await expect.poll(() => said.join()).toContain('serves again');
+  expect(said.filter((line) => line.includes('sets its state aside'))).toEqual([expect.stringContaining('differently from a and b')]);
+  expect(nodes.map((node) => node.status().state)).toEqual(['running', 'running', 'running']);
 });
 
 test('replicas compare the stored values, and not the text of statements', () => {

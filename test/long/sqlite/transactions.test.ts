@@ -4,7 +4,6 @@ import { type SqlClient, sqlite, sqliteDatabase } from '@synod/sqlite';
 import { fileStorage } from '@synod/storage-file';
 import { firstValueFrom } from 'rxjs';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
-import { connect } from '../../../packages/sqlite/dist/driver.js';
 import { directory } from '../../support/machine.js';
 import { clientsOf, nodesWith, PATIENT } from './cluster.js';
 import { buildDriver } from './driver.js';
@@ -77,25 +76,6 @@ test('when the holder stops, its transaction fails and the others proceed', asyn
   await expect(c.execute('DELETE FROM accounts')).rejects.toMatchObject({ code: 'STOPPED' });
   await a.execute('UPDATE accounts SET balance = balance + 5', [], PATIENT);
   expect(await balances(a)).toEqual([5, 5, 5]);
-});
-
-test('a replica that stores other values than the majority stops', async () => {
-  const place = await directory();
-  const network = new MemoryNetwork();
-  const ids = ['a', 'b', 'c'];
-  const start = (self: string) =>
-    startNode({ self, cluster: colocated(ids) }, memoryTransport(network), fileStorage({ directory: join(place, self) }), bank);
-  const nodes = await Promise.all(ids.map(start));
-  onTestFinished(async () => void (await Promise.all(nodes.map((node) => node.stop()))));
-  const [a, , c] = nodes as [RunningNode, RunningNode, RunningNode];
-  await a.of(bank).batch(ACCOUNTS, PATIENT);
-  await c.of(bank).transaction(() => {}, { ...PATIENT, readOnly: true });
-  const file = connect(join(place, 'c/state/sqlite/1.sqlite'));
-  file.exec('UPDATE accounts SET balance = 7');
-  file.close();
-  const failure = firstValueFrom(c.failure$);
-  await a.of(bank).execute('UPDATE accounts SET balance = balance + 1', [], PATIENT);
-  expect(await failure).toMatchObject({ code: 'ANSWERED_ALONE' });
 });
 
 const first = sqlite({

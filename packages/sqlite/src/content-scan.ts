@@ -1,0 +1,98 @@
+import type { ContentScan } from '@synod/core';
+import { digestText, extendDigest } from '@synod/core/consensus';
+import { digestOf } from './digest.js';
+import type { Connection } from './driver.js';
+import { schemaDigest } from './schema-digest.js';
+import { quoteIdentifier, stripComments } from './sql-text.js';
+
+/** Work per step, in bytes of values. It takes a few ms. */
+const STEP_BYTES = 256 * 1024;
+/** The cost of reading one value, in bytes, in addition to its length. */
+const VALUE_COST_BYTES = 64;
+
+const TABLES_SQL = `
+  SELECT t.name, t.type, t.wr, s.sql FROM pragma_table_list t JOIN sqlite_schema s ON s.name = t.name AND s.type = 'table'
+  WHERE t.schema = 'main'`;
+const MODULE = /\busing\s+["'`[]?(\w+)/i;
+
+/** False for this package's bookkeeping, which is local, and for statistics, which depend on the driver. */
+const isCompared = (name: string): boolean => !/^(_synod|sqlite_stat)/.test(name);
+
+/** Text is read as hex, because drivers decode NUL characters and invalid UTF-8 differently. */
+const valueSql = (column: string): string => `iif(typeof(${column}) = 'text', hex(${column}), ${column})`;
+
+/**
+ * Computes a digest of a database's schema and rows in small steps. It covers logical contents only, because pages, row order and the
+ * segments of a full-text index differ between correct replicas.
+ */
+export class DatabaseScan implements ContentScan {
+  readonly #steps = this.#run();
+  /** Sum of the row digests, which makes the digest independent of row order. */
+  #sum = 0;
+  #isClosed = false;
+
+  /** Takes ownership of `db`, and pins its current contents with a read transaction. */
+  constructor(private readonly db: Connection) {
+    try {
+      db.exec('BEGIN; SELECT next FROM _synod');
+    } catch (error) {
+      db.close();
+      throw error;
+    }
+  }
+
+  step(): string | undefined {
+    if (this.#isClosed) throw new Error('the database was closed during the scan');
+    return this.#steps.next().done === true ? this.#sum.toString(16) : undefined;
+  }
+
+  close(): void {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    this.#steps.return();
+    this.db.close();
+  }
+
+  *#run(): Generator<void, void> {
+    const { db } = this;
+    this.#sum = extendDigest(schemaDigest(db, isCompared), db.pragma('user_version', { simple: true }) as number);
+    for (const [name, type, isWithoutRowid, sql] of db.prepare(TABLES_SQL).raw().all() as [string, string, number, string][]) {
+      if (!isCompared(name)) continue;
+      const module = type === 'virtual' ? MODULE.exec(stripComments(sql))?.[1]?.toLowerCase() : undefined;
+      // Of the shadow tables, only the one with a full-text table's documents has a defined layout.
+      if (type === 'table' || (type === 'shadow' && name.endsWith('_content')) || module?.startsWith('rtree') === true)
+        yield* this.#addTable(name, isWithoutRowid === 0);
+      else if (module === 'fts5') yield* this.#addFullTextIndex(name);
+      yield;
+    }
+  }
+
+  #addTable(table: string, hasRowid: boolean): Generator<void, void> {
+    const columns = this.db.prepare('SELECT name FROM pragma_table_info(?)').pluck().all(table) as string[];
+    const values = [...(hasRowid ? ['_rowid_'] : []), ...columns.map(quoteIdentifier)].map(valueSql);
+    return this.#addRows(table, `SELECT ${values.join()} FROM main.${quoteIdentifier(table)} NOT INDEXED`);
+  }
+
+  *#addFullTextIndex(table: string): Generator<void, void> {
+    const terms = `temp.${quoteIdentifier(`_synod_terms_${table}`)}`;
+    this.db.exec(`CREATE VIRTUAL TABLE ${terms} USING fts5vocab(main, ${quoteIdentifier(table)}, instance)`);
+    yield* this.#addRows(table, `SELECT hex(term), doc, col, "offset" FROM ${terms}`);
+  }
+
+  *#addRows(table: string, sql: string): Generator<void, void> {
+    const seed = digestText(table);
+    let bytes = 0;
+    for (const row of this.db.prepare(sql).raw().safeIntegers().iterate() as Iterable<unknown[]>) {
+      let digest = seed;
+      for (const value of row) {
+        // An integer must not have the digest of a text with the same digits.
+        digest = extendDigest(digest, typeof value === 'bigint' ? ~digestOf(value) : digestOf(value));
+        bytes += VALUE_COST_BYTES + (typeof value === 'string' || value instanceof Uint8Array ? value.length : 0);
+      }
+      this.#sum = (this.#sum + extendDigest(digest, row.length)) >>> 0;
+      if (bytes < STEP_BYTES) continue;
+      bytes = 0;
+      yield;
+    }
+  }
+}

@@ -1,0 +1,165 @@
+import { closeSync, openSync, readdirSync, writeSync } from 'node:fs';
+import { join } from 'node:path';
+import { colocated, logger, MemoryNetwork, memoryTransport, type RunningNode, silentLogger, startNode } from '@synod/core';
+import { encrypted } from '@synod/encryption';
+import { sqliteDatabase } from '@synod/sqlite';
+import { fileStorage } from '@synod/storage-file';
+import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import { DatabaseScan } from '../../../packages/sqlite/dist/content-scan.js';
+import { connect } from '../../../packages/sqlite/dist/driver.js';
+import { BARRIER } from '../../../packages/sqlite/dist/statements/entry.js';
+import { LocalReplica } from '../../../packages/sqlite/dist/statements/local-replica.js';
+import { directory } from '../../support/machine.js';
+import { PATIENT } from './cluster.js';
+import { buildDriver } from './driver.js';
+
+beforeAll(buildDriver, 600_000);
+
+const IDS = ['a', 'b', 'c'];
+const SCHEMA = [
+  'CREATE TABLE items (id INTEGER PRIMARY KEY, name TEXT UNIQUE)',
+  'CREATE VIRTUAL TABLE notes USING fts5(body)',
+  "INSERT INTO items VALUES (1, 'pen')",
+  "INSERT INTO notes VALUES ('blue pen')",
+];
+
+const start = async ({ compareInterval = 3_600_000, isEncrypted = false } = {}) => {
+  const [place, network] = [await directory(), new MemoryNetwork()];
+  const database = sqliteDatabase({ settings: { compareInterval } });
+  const nodes = new Map<string, RunningNode>();
+  const logged: string[] = [];
+  const run = async (self: string): Promise<void> => {
+    const files = fileStorage({ directory: join(place, self) });
+    const storage = isEncrypted ? encrypted(files, { current: 'k', keys: { k: Buffer.alloc(32, 7) } }) : files;
+    const log = (message: string): void => void logged.push(`${self}: ${message}`);
+    const logs = logger({ ...silentLogger, warn: log, error: log });
+    nodes.set(self, await startNode({ self, cluster: colocated(IDS) }, memoryTransport(network), storage, database, logs));
+  };
+  await Promise.all(IDS.map(run));
+  onTestFinished(async () => void (await Promise.all([...nodes.values()].map((node) => node.stop()))));
+  const nodeOf = (id: string): RunningNode => nodes.get(id) as RunningNode;
+  const at = (id: string) => nodeOf(id).of(database);
+  const values = async (id: string, sql: string) => (await at(id).execute(sql, [], PATIENT)).rows.flatMap((row) => Object.values(row));
+  await at('a').batch(SCHEMA, PATIENT);
+  const folder = join(place, 'c/state/sqlite');
+  return {
+    at,
+    nodeOf,
+    run,
+    values,
+    folder,
+    /** Changes the database of `c` without the log. */
+    edit: async (sql: string): Promise<void> => {
+      const db = LocalReplica.find(await nodeOf('c').of(database.group).query(BARRIER, PATIENT))?.database();
+      db?.commit();
+      if (isEncrypted) return void db?.runner.connection.prepare(sql).run();
+      const outside = connect(db?.path as string);
+      outside.exec(sql);
+      outside.close();
+    },
+    repaired: async (): Promise<void> => {
+      await expect.poll(() => logged.join('\n')).toMatch(isEncrypted ? /c: .*serves again/ : /c: .*is kept in/);
+      expect(logged.filter((line) => line.includes('sets its state aside'))).toEqual([expect.stringMatching(/^c: /)]);
+    },
+  };
+};
+
+test('a replica whose writes differ keeps its file, fetches the database and serves again', async () => {
+  const { at, edit, repaired, values, folder, nodeOf, run } = await start();
+  await edit("UPDATE items SET name = 'ink'");
+  await at('a').execute("UPDATE items SET name = name || 's'", [], PATIENT);
+  await repaired();
+  await at('c').execute("INSERT INTO items SELECT 2, name || '!' FROM items", [], PATIENT);
+  await nodeOf('c').stop();
+  expect(readdirSync(folder).filter((name) => !/-(wal|shm|base)$/.test(name))).toEqual(['2.sqlite', 'replaced-1']);
+  const kept = connect(join(folder, 'replaced-1/1.sqlite'));
+  expect(kept.prepare('SELECT name FROM items').pluck().all()).toEqual(['inks']);
+  kept.close();
+  await run('c');
+  for (const id of IDS) expect(await values(id, 'SELECT name FROM items ORDER BY id')).toEqual(['pens', 'pens!']);
+});
+
+test.each([
+  ['on disk', false],
+  ['in memory', true],
+])('the periodic comparison repairs a full-text table %s', async (_, isEncrypted) => {
+  const { edit, repaired, values } = await start({ compareInterval: 200, isEncrypted });
+  await edit("UPDATE notes SET body = 'red ink'");
+  await repaired();
+  expect(await values('c', "SELECT body FROM notes('pen')")).toEqual(['blue pen']);
+});
+
+test('a replica on which a logged statement fails is repaired', async () => {
+  const { at, edit, repaired, values } = await start();
+  await edit("INSERT INTO items VALUES (5, 'ink')");
+  await at('a').execute("INSERT INTO items VALUES (2, 'ink')", [], PATIENT);
+  await repaired();
+  expect(await values('c', 'SELECT id FROM items ORDER BY id')).toEqual([1, 2]);
+});
+
+test.each(['a write', 'a read', 'the periodic comparison'])('a corrupt page is repaired when %s finds it', async (finder) => {
+  const { at, nodeOf, run, repaired, values, folder } = await start(finder.includes('periodic') ? { compareInterval: 200 } : {});
+  const [page] = (await values('c', "SELECT rootpage FROM sqlite_schema WHERE name = 'items'")) as [number];
+  await nodeOf('c').stop();
+  const file = openSync(join(folder, '1.sqlite'), 'r+');
+  writeSync(file, Buffer.alloc(4096, 0xaa), 0, 4096, (page - 1) * 4096);
+  closeSync(file);
+  await run('c');
+  if (finder === 'a write') await at('a').execute('UPDATE items SET name = lower(name)', [], PATIENT);
+  if (finder === 'a read') {
+    await expect(values('c', 'SELECT * FROM items NOT INDEXED')).rejects.toThrow(/malformed/);
+    expect(await values('c', 'SELECT * FROM items NOT INDEXED')).toEqual([1, 'pen']);
+  }
+  await repaired();
+  expect(await values('c', 'SELECT * FROM items NOT INDEXED')).toEqual([1, 'pen']);
+});
+
+test('every node shows the holder of the write turn', async () => {
+  const { at, nodeOf } = await start();
+  const turn = () => nodeOf('a').status().groups.sqlite?.writeTurn;
+  const tx = await at('b').begin(PATIENT);
+  await expect.poll(turn).toMatchObject({ holder: 'b', heldMs: expect.toSatisfy((ms: number) => ms > 300) });
+  await tx.rollback();
+  await expect.poll(turn).toBeUndefined();
+});
+
+const scanOf = (sql: string): { readonly digest: string; readonly steps: number } => {
+  const db = connect(':memory:');
+  db.exec(`CREATE TABLE _synod (next); CREATE TABLE t (a, b); ${sql}`);
+  const scan = new DatabaseScan(db);
+  for (let steps = 1; ; steps++) {
+    const digest = scan.step();
+    if (digest === undefined) continue;
+    scan.close();
+    return { digest, steps };
+  }
+};
+
+test('different contents have different digests', () => {
+  const rows = ['1, 2', '2, 1', "'1', 2", "x'31', 2", '1.0, 2', 'NULL, 2', "'a' || char(0) || 'b', 2", "'a' || char(0) || 'c', 2"];
+  const variants = [
+    ...[...rows, '1, 2), (3, 4', '1, 4), (3, 2', '9007199254740992, 0', '9007199254740993, 0'].map(
+      (row) => `INSERT INTO t VALUES (${row})`,
+    ),
+    ...['1', '2'].flatMap((value) => [
+      `CREATE TABLE u AS SELECT ${value} AS a`,
+      `CREATE TABLE u (a PRIMARY KEY) WITHOUT ROWID; INSERT INTO u VALUES (${value})`,
+      `CREATE VIRTUAL TABLE u USING fts5(a, content = ''); INSERT INTO u (rowid, a) VALUES (1, 'word${value}')`,
+      `CREATE VIRTUAL TABLE u USING fts4(a); INSERT INTO u VALUES ('word${value}')`,
+      `CREATE VIRTUAL TABLE u USING rtree(id, x0, x1); INSERT INTO u VALUES (1, 0, ${value})`,
+      `CREATE INDEX i${value} ON t (a)`,
+      `PRAGMA user_version = ${value}`,
+    ]),
+  ];
+  expect(new Set(variants.map((sql) => scanOf(sql).digest)).size).toBe(variants.length);
+});
+
+test('the digest ignores index segments, statistics and bookkeeping', () => {
+  const sql = "CREATE VIRTUAL TABLE u USING fts5(a); INSERT INTO u VALUES ('one'); INSERT INTO u VALUES ('two');";
+  expect(scanOf(`${sql} INSERT INTO u (u) VALUES ('optimize'); ANALYZE; INSERT INTO _synod VALUES (1)`).digest).toBe(scanOf(sql).digest);
+});
+
+test('a large table is scanned in many steps', () => {
+  const sql = 'WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 5000) INSERT INTO t SELECT i, zeroblob(1000) FROM n';
+  expect(scanOf(sql).steps).toBeGreaterThan(15);
+});
