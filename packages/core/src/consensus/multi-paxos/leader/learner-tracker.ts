@@ -119,6 +119,8 @@ export class LearnerTracker {
 
   /** All slots below this one are executed by the local learner or, if there is none, by all learners. */
   get executed(): number {
+    // The entries that only a learner under repair has executed must be proposed again, or no other learner could become its donor.
+    if (this.#own.isRepairing) return Math.min(this.#own.next, Math.max(0, ...this.#sources.map((node) => this.executedBy(node))));
     return this.#hasOwn ? this.#own.next : Math.min(...this.roster.learners.map((node) => this.executedBy(node)));
   }
 
@@ -141,8 +143,8 @@ export class LearnerTracker {
    * new phase 1 resolves this.
    */
   trouble({ first, since, commit }: { readonly first: number; readonly since: number; readonly commit: number }): string | undefined {
-    // A local learner has all entries.
-    if (this.#hasOwn) return undefined;
+    // A local learner has all entries, unless it is under repair.
+    if (this.#hasOwn && !this.#own.isRepairing) return undefined;
     const now = this.context.now();
     // Every running learner has restarted since. A new phase 1 finds the missing entries in the votes, and proposes them again.
     if (this.#isLost(first, since + PROGRESS_REPORT_INTERVAL_MS, now)) return 'no learner has what was chosen before this ballot';
@@ -174,6 +176,12 @@ export class LearnerTracker {
 
   /** Returns the reports of the learners that have reported recently. */
   #lately(now: number): readonly LastReport[] {
-    return this.roster.learners.flatMap((node) => this.reportOf(node) ?? []).filter(({ at }) => now - at < LEARNER_SILENCE_TIMEOUT_MS);
+    return this.#sources.flatMap((node) => this.reportOf(node) ?? []).filter(({ at }) => now - at < LEARNER_SILENCE_TIMEOUT_MS);
+  }
+
+  /** The learners from which others can catch up. */
+  get #sources(): readonly string[] {
+    const { learners } = this.roster;
+    return this.#own.isRepairing ? learners.filter((node) => node !== this.context.self.node) : learners;
   }
 }

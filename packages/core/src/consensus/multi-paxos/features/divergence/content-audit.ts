@@ -22,7 +22,7 @@ const MAX_DIGESTS_PER_LEARNER = 8;
 export class ContentAudit {
   /** The recent digests of each learner, by the first slot that they do not cover. */
   readonly #digests = new Map<string, Map<number, string>>();
-  #running: { readonly scan: ContentScan; readonly at: number } | undefined;
+  #running: { readonly scan: ContentScan; readonly at: number; readonly isIdle: boolean } | undefined;
   /** The number of the interval that log time is in. */
   #period: number;
   /** The replica's next slot at the last idle check. */
@@ -49,12 +49,12 @@ export class ContentAudit {
   executed(): void {
     const before = this.#period;
     this.#period = this.#currentPeriod;
-    if (this.#period !== before && before > 0) this.#scan();
+    if (this.#period !== before && before > 0) this.#scan(false);
   }
 
   /** Scans if no slot was executed for a whole interval. Called by a timer. */
   checkIdle(): void {
-    if (this.replica.next === this.#idleAt && this.#idleAt > 0) this.#scan();
+    if (this.replica.next === this.#idleAt && this.#idleAt > 0) this.#scan(true);
     this.#idleAt = this.replica.next;
     this.start();
   }
@@ -70,7 +70,7 @@ export class ContentAudit {
   step(): void {
     if (this.#running === undefined) return;
     if (this.replica.isInDoubt) return this.#endScan();
-    const { scan, at } = this.#running;
+    const { scan, at, isIdle } = this.#running;
     let digest: string | undefined;
     try {
       digest = scan.step();
@@ -80,6 +80,8 @@ export class ContentAudit {
     if (digest === undefined) return this.effects.startTimer('scan', STEP_PAUSE_MS, { kind: 'scanTimer' });
     this.#endScan();
     const own = this.context.self.node;
+    // Idle learners scan at different times. If this digest is new, wait for their next scans: a donor may have been damaged meanwhile too.
+    if (isIdle && this.#digests.get(own)?.get(at) !== digest) for (const digests of this.#digests.values()) digests.delete(at);
     const message = { kind: 'contentDigest', at, digest } as const;
     for (const node of this.roster.learners) if (node !== own) this.effects.send(this.context.address('learner', node), message);
     this.received(message, own);
@@ -117,11 +119,11 @@ export class ContentAudit {
     this.context.logger.error(reason);
   }
 
-  #scan(): void {
+  #scan(isIdle: boolean): void {
     if (this.#running !== undefined || this.replica.isInDoubt || this.roster.learners.length < 2) return;
     try {
       const scan = this.replica.repair?.scan();
-      this.#running = scan && { scan, at: this.replica.next };
+      this.#running = scan && { scan, at: this.replica.next, isIdle };
     } catch (error) {
       return this.#failed(error);
     }
