@@ -80,7 +80,16 @@ export {
 export { logOf, type ReplicatedLog, type ValueClient, type ValueLog } from './node/replicated-log.js';
 export { type Codec, msgpack } from './replication/codec.js';
 export type { CommandContext } from './replication/command-context.js';
-export type { At, MachineVersions, Restoring, StateMachine, StateMachineCodecs, StateOnDisk } from './replication/state-machine.js';
+export type { ContentScan, StateRepair } from './replication/divergence/state-repair.js';
+export type {
+  At,
+  MachineVersions,
+  Restoring,
+  StateMachine,
+  StateMachineCodecs,
+  StateOnDisk,
+  WriteTurnStatus,
+} from './replication/state-machine.js';
 export { Entries, entries } from './replication/values/entries.js';
 export type { DeepReadonly, OwnCopy, ReadonlyEntries } from './replication/values/read-only.js';
 export type { ValueMachine } from './replication/values/value-machine.js';

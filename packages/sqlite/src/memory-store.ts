@@ -1,6 +1,7 @@
 import { StorageError } from '@synod/core';
 import { Database } from './database.js';
 import { CHECKPOINT_PREFIX, type DatabaseStore, type OpenArguments, type SnapshotReceiver } from './database-store.js';
+import { type Connection, connect } from './driver.js';
 
 const CHUNK_BYTES = 64 * 1024;
 /**
@@ -20,6 +21,11 @@ export class MemoryDatabaseStore implements DatabaseStore {
     return (function* () {
       for (let at = 0; at < all.length; at += CHUNK_BYTES) yield all.subarray(at, at + CHUNK_BYTES);
     })();
+  }
+
+  /** An in-memory database has no WAL that could pin a snapshot, so the reader gets a copy. */
+  readerOf(db: Database): Connection {
+    return connect(db.serialized());
   }
 
   take(): SnapshotReceiver {

@@ -1,6 +1,7 @@
 import { type ClusterView, type GroupView, isBlocked, isUp, type NodeView, unqueriedNodes } from './cluster/cluster-view.js';
 import { unresponsiveText } from './cluster/unresponsive-text.js';
 import type { Finding } from './diagnosis/finding.js';
+import { writeTurnOf } from './diagnosis/write-turns.js';
 import { bytesText, countText, formatList, groupsText, msText, table } from './format.js';
 
 /** Max number of groups that are listed one per line. More are summarized. */
@@ -16,12 +17,18 @@ export const statusText = (clusterView: ClusterView, findings: readonly Finding[
     ...(clusterView.groups.length <= MAX_LISTED_GROUPS
       ? table([GROUP_HEADERS, ...clusterView.groups.map(groupCells)])
       : manyGroups(clusterView.groups)),
+    ...clusterView.groups.flatMap(writeTurnLines),
     ...(clusterView.silent.length > 0 ? ['', ...unresponsiveText(clusterView.silent)] : []),
     ...(others.length > 0
       ? ['', `Only ${formatList(asked)} responded. For the full status of ${formatList(others)}, pass all ports: --at HOST:PORT,HOST:PORT`]
       : []),
     ...(findings.length > 0 ? ['', 'Run "synod why" for causes and remedies'] : []),
   ];
+};
+
+const writeTurnLines = (group: GroupView): readonly string[] => {
+  const turn = writeTurnOf(group);
+  return turn === undefined ? [] : [`${group.name}: ${turn.holder} has held the write turn for ${msText(turn.heldMs)}`];
 };
 
 const NODE_HEADERS = ['NODE', 'STATE', 'READY', 'LEADS', 'BEHIND', 'SYNC', 'SLOWEST', 'FREE', 'VERSION', 'PROBLEMS'];

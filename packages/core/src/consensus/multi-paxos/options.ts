@@ -71,7 +71,14 @@ export interface MultiPaxosOptions {
    * `REPLAY_DIFFERS`. `accept`: it logs a warning and keeps the new outcome. (`docs/upgrade-your-application.md`)
    */
   readonly changedReplay?: 'refuse' | 'accept';
+  /**
+   * Interval in ms at which replicas compare their whole contents, if the state machine has `repair`, as SQLite does. Set the same value on
+   * every node.
+   */
+  readonly compareInterval?: number;
 }
+
+export const DEFAULT_COMPARE_INTERVAL_MS = 3_600_000;
 
 /** The default Multi-Paxos options. */
 export const DEFAULTS: MultiPaxosOptions = {
@@ -93,6 +100,7 @@ export const DEFAULTS: MultiPaxosOptions = {
   reads: 'index',
   clockDrift: 0.05,
   changedReplay: 'refuse',
+  compareInterval: DEFAULT_COMPARE_INTERVAL_MS,
 };
 
 /** A deep partial of the options. Omitted options keep their defaults. */

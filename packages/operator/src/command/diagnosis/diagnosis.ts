@@ -11,6 +11,7 @@ import { laggingNodes, notRunning, partitions, unreachableMembers, unresponsiveA
 import { transportMismatches } from './transports.js';
 import { versionSkew } from './versions.js';
 import { expiredCertificates, expiringCertificates, longLogs, pendingMemberChanges, refusals, warnings } from './warnings.js';
+import { longWriteTurns } from './write-turns.js';
 
 /** All checks of `synod why`. Findings of equal severity are reported in this order. */
 const CHECKS: readonly Check[] = [
@@ -31,6 +32,7 @@ const CHECKS: readonly Check[] = [
   slowDisks,
   overloadedNodes,
   laggingNodes,
+  longWriteTurns,
   frequentElections,
   refusals,
   longLogs,
