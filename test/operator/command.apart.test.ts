@@ -43,7 +43,7 @@ test('whoever calls it wrongly, or where nobody answers, is told what to do in a
   );
   expect(wrong.map(({ exit }) => exit)).toEqual([2, 2, 2, 2, 2, 2]);
   expect(wrong.map(({ errors }) => errors.trim())).toEqual([
-    'synod: there is no command "stats"; there are status, why, transfer, members, clocks, skip, backup, restore, recover, record, log. Did you mean "synod status"? "synod help" tells of all',
+    'synod: there is no command "stats"; there are status, why, transfer, members, clocks, skip, backup, restore, recover, record, log, sqlite. Did you mean "synod status"? "synod help" tells of all',
     'synod: there is no option --wach; did you mean --watch? "synod --help" tells which there are',
     'synod: "now" is one word too many; it is called as synod status [--watch]',
     'synod: "synod why" has no option --watch; it has --at, --json, --help',

@@ -2,3 +2,4 @@ export { decryptedCopy, encrypted } from './encrypted.js';
 export { EncryptedStorage } from './encrypted-storage.js';
 export { decryptedStream, encryptedStream } from './encrypted-stream.js';
 export type { KeySource, Keys } from './keys.js';
+export { streamKeyName } from './stream-key-name.js';

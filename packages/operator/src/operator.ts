@@ -1,7 +1,9 @@
-import { ConfigurationError, service } from '@synod/core';
+import { ConfigurationError, LOGGER, type Logger, type Node, SERVICE, type Service } from '@synod/core';
+import { ContainerModule } from 'inversify';
 import { AdminServer } from './http/admin-server.js';
 import { MetricsHistory } from './http/metrics-history.js';
 import { RecentEvents } from './http/recent-events.js';
+import { DATABASE_ADMIN, type DatabaseAdminFactory, SqliteRoutes } from './http/sqlite.js';
 import { StatsWindow } from './http/stats-window.js';
 import { type OperatorStatus, statusOf } from './http/status.js';
 import { Warnings } from './http/warnings.js';
@@ -14,7 +16,7 @@ export interface OperatorOptions {
   readonly listen?: string;
   /**
    * The token that a client must present to change members, transfer leadership or read the data. Without one, only programs on the same
-   * machine may do so.
+   * machine may do so, and the port runs no SQL.
    */
   readonly token?: string;
   /** Called with the URL, such as `http://127.0.0.1:7300`, once the port is listening. */
@@ -35,22 +37,16 @@ export interface OperatorOptions {
  * A node part that serves an admin HTTP port: health checks, metrics, status, events and operator actions. Throws `ConfigurationError`
  * (`BAD_OPTION`).
  */
-export const operator = ({
-  listen = '127.0.0.1:7300',
-  token,
-  listening,
-  notReady,
-  nodes = {},
-}: OperatorOptions = {}): ReturnType<typeof service> => {
+export const operator = ({ listen = '127.0.0.1:7300', token, listening, notReady, nodes = {} }: OperatorOptions = {}): ContainerModule => {
   const at = { ...placeOf('listen', listen), token: checked(token), notReady };
   const places = Object.entries(nodes).map(([name, place]) => ({ name, text: place, ...placeOf(`nodes.${name}`, place) }));
-  return service((node, logger) => {
+  const serviceOf = (node: Node, logger: Logger, databases: readonly DatabaseAdminFactory[]): Service => {
     const registry = prometheus(() => ({ status: node.status(), measures: node.measures() }));
     const memory = { recent: new StatsWindow(node), warnings: new Warnings(), newest: new RecentEvents() };
     const status = (): OperatorStatus => statusOf(node, memory, notReady?.());
     const hour = new MetricsHistory(node);
     const feed = new Feed({ self: node.id, status, hour: () => hour.all, others: places.filter(({ name }) => name !== node.id) });
-    const door = new AdminServer(node, status, hour, registry, feed, at);
+    const door = new AdminServer(node, status, hour, registry, feed, new SqliteRoutes(node, databases), at);
     return {
       start: async () => {
         memory.recent.start();
@@ -68,6 +64,12 @@ export const operator = ({
         return door.close();
       },
     };
+  };
+  return new ContainerModule(({ bind }) => {
+    bind(SERVICE).toResolvedValue(
+      (logger: Logger, databases: DatabaseAdminFactory[]) => (node: Node) => serviceOf(node, logger, databases),
+      [LOGGER, { serviceIdentifier: DATABASE_ADMIN, isMultiple: true }],
+    );
   });
 };
 

@@ -1,6 +1,8 @@
 /** `@synod/sqlite`: SQLite, replicated inside your own processes. */
 export { drizzleClient } from './adapters/drizzle.js';
 export { type KyselyModule, kyselyDialect } from './adapters/kysely.js';
+export { type AdminResult, type DatabaseAdmin, importRemotely, type JsonSqlValue } from './admin/database-admin.js';
+export { type Exported, type ExportOptions, exportFile } from './admin/export-file.js';
 export { type Db, type Read, TransactionError, type Write } from './calls.js';
 export type { Statement } from './driver.js';
 export { type NextSqliteOptions, Sqlite, type SqliteCalls, type SqliteOptions, sqlite } from './sqlite.js';

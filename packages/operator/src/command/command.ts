@@ -6,6 +6,11 @@ import type { OptionName, ParsedArgs } from './options.js';
 export interface Invocation extends ParsedArgs {
   readonly places: readonly AdminAddress[];
   readonly token: string | undefined;
+  readonly env: NodeJS.ProcessEnv;
+  /** Standard input. */
+  readonly input: () => NodeJS.ReadableStream & { readonly isTTY?: boolean };
+  /** Prints a line to standard error. */
+  complain(line: string): void;
   /** Prints a line of output. */
   say(line: string): void;
   /** Prompts the user at the terminal. Throws `CliError` unless the answer is yes. */
@@ -25,5 +30,7 @@ export interface Command {
   readonly allows?: readonly OptionName[];
   /** Max number of positional arguments. */
   readonly words: number;
+  /** Commands that are named by the next word, such as `import` in `synod sqlite import`. */
+  readonly subcommands?: Readonly<Record<string, Command>>;
   run(call: Invocation): Promise<Exit>;
 }

@@ -8,7 +8,7 @@ export const OPTIONS = {
   token: {
     type: 'string',
     value: 'TOKEN',
-    help: 'the token of the nodes, which changes and backups need; otherwise SYNOD_TOKEN, or the file that SYNOD_TOKEN_FILE names',
+    help: 'the token of the nodes, which changes, backups and SQL need; otherwise SYNOD_TOKEN, or the file that SYNOD_TOKEN_FILE names',
   },
   json: { type: 'boolean', help: 'the answer as JSON, for programs' },
   watch: { type: 'boolean', help: 'look again each second, until Ctrl-C' },
@@ -22,6 +22,8 @@ export const OPTIONS = {
   },
   keep: { type: 'string', value: 'N', help: 'so many backups stay in the folder, the newest' },
   last: { type: 'string', value: 'N', help: 'so many records, the newest; 20 unless said' },
+  database: { type: 'string', value: 'NAME', help: 'the SQLite database, if there are several' },
+  from: { type: 'string', value: 'BACKUP', help: 'read this backup file instead of a running cluster' },
   yes: { type: 'boolean', help: 'do not ask' },
   help: { type: 'boolean', short: 'h', help: 'this text' },
   version: { type: 'boolean', help: 'the version of this command' },

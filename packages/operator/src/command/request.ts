@@ -13,6 +13,7 @@ const CONNECT_OPTIONS = { autoSelectFamily: true, autoSelectFamilyAttemptTimeout
 /** Options of an HTTP request to a node. */
 export interface AdminRequestOptions {
   readonly method?: 'GET' | 'POST';
+  /** Bytes are sent as they are, and any other value as JSON. */
   readonly body?: unknown;
   readonly token?: string | undefined;
   /** Max time in ms to wait for the response to start. Default: 3,000. */
@@ -57,7 +58,7 @@ export const sendRequest = (
       clearTimeout(late);
       reject(new CliError(EXIT.nobodyAnswers, `nobody answers at ${adminAddress.text}: ${wordingOf(error)}`, 'NOBODY_ANSWERS'));
     });
-    asked.end(body === undefined ? undefined : JSON.stringify(body));
+    asked.end(body === undefined || body instanceof Uint8Array ? body : JSON.stringify(body));
   });
 
 const wordingOf = ({ code, message }: NodeJS.ErrnoException): string =>

@@ -13,12 +13,26 @@ import { allowOnly, type ParsedArgs, parseCommandLine } from './options.js';
 import { record } from './record.js';
 import { recover, restore } from './restore.js';
 import { skip } from './skip.js';
+import { sqlite } from './sqlite/sqlite.js';
 import { status } from './status.js';
 import { tokenFrom } from './token.js';
 import { transfer } from './transfer.js';
 import { why } from './why.js';
 
-const COMMANDS: Readonly<Record<string, Command>> = { status, why, transfer, members, clocks, skip, backup, restore, recover, record, log };
+const COMMANDS: Readonly<Record<string, Command>> = {
+  status,
+  why,
+  transfer,
+  members,
+  clocks,
+  skip,
+  backup,
+  restore,
+  recover,
+  record,
+  log,
+  sqlite,
+};
 
 /** The CLI's output streams and confirmation prompt. */
 export interface Streams {
@@ -27,32 +41,34 @@ export interface Streams {
   complain(line: string): void;
   /** Asks the user for confirmation. Default: a prompt at the terminal. */
   readonly confirm?: Invocation['confirm'];
+  /** Default: the standard input of the process. */
+  readonly input?: Invocation['input'];
 }
 
 /** Runs the `synod` CLI with the given arguments, and resolves with the exit code. */
 export const run = async (
   args: readonly string[],
   env: NodeJS.ProcessEnv,
-  { say, complain, confirm: agree = confirm }: Streams,
+  { say, complain, confirm: agree = confirm, input = () => process.stdin }: Streams,
 ): Promise<Exit> => {
   try {
     const given = parseCommandLine(args);
     const { values } = given;
-    const [name, ...words] = given.words;
+    const [first, ...rest] = given.words;
     // Only `--version` needs the core library. It is imported lazily because loading it takes longer than most commands do.
     if (values.version) return tell(say, (await import('@synod/core')).VERSION);
-    if (name === undefined) {
+    if (first === undefined) {
       if (values.help) return tell(say, generalHelp(Object.values(COMMANDS)));
       complain(generalHelp(Object.values(COMMANDS)));
       return EXIT.calledWrongly;
     }
-    if (name === 'help') return tell(say, words[0] === undefined ? generalHelp(Object.values(COMMANDS)) : helpOf(commandOf(words[0])));
-    const command = commandOf(name);
+    if (first === 'help') return tell(say, rest.length === 0 ? generalHelp(Object.values(COMMANDS)) : helpOf(resolve(rest).command));
+    const { name, command, words } = resolve(given.words);
     if (values.help) return tell(say, helpOf(command));
     check(name, command, { ...given, words });
     const places = parseAddresses(values.at, env, values.json);
     const token = command.options.includes('token') ? tokenFrom(values.token, env) : undefined;
-    return await command.run({ values, words, places, token, say, confirm: agree });
+    return await command.run({ values, words, places, token, env, input, say, complain, confirm: agree });
   } catch (error) {
     if (!(error instanceof CliError)) throw error;
     if (args.includes('--json')) say(JSON.stringify({ error: { code: error.code, message: error.message } }));
@@ -64,6 +80,16 @@ export const run = async (
 const tell = (say: Streams['say'], text: string): Exit => {
   say(text);
   return EXIT.well;
+};
+
+/** Finds the command or subcommand that the first words name, and returns it with the remaining words. */
+const resolve = ([name = '', ...words]: readonly string[]): { name: string; command: Command; words: readonly string[] } => {
+  const command = commandOf(name);
+  const [next = '', ...rest] = words;
+  const { subcommands = {} } = command;
+  return Object.hasOwn(subcommands, next)
+    ? { name: `${name} ${next}`, command: subcommands[next] as Command, words: rest }
+    : { name, command, words };
 };
 
 const commandOf = (name: string): Command => {

@@ -6,13 +6,14 @@ import { whyNotReady } from '../health.js';
 import type { Feed } from '../live/feed.js';
 import { page } from '../live/page.js';
 import { changeMembers, resyncLogTime, transfer } from './actions.js';
-import { refusalOf } from './authorization.js';
+import { type Refusal, refusalOf } from './authorization.js';
 import { backup } from './backup.js';
 import { ConnectionLimiter } from './connection-limiter.js';
 import { events } from './events.js';
 import type { MetricsHistory } from './metrics-history.js';
 import { BadRequest, errorBodyOf, json, text } from './replies.js';
 import { skip } from './skip.js';
+import type { SqliteRoutes } from './sqlite.js';
 import type { OperatorStatus } from './status.js';
 import { traces } from './traces.js';
 
@@ -30,8 +31,15 @@ interface Route {
   readonly method: 'GET' | 'POST';
   /** True if the endpoint requires operator authorization. */
   readonly guarded?: boolean;
+  /** True if a node without a token refuses even the programs on its own machine. */
+  readonly needsToken?: boolean;
   readonly answer: RouteHandler;
 }
+
+const NO_TOKEN: Refusal = {
+  status: 403,
+  reason: 'this node has no token, so its port runs no SQL. Start it with operator({ token }), and set SYNOD_TOKEN to that token',
+};
 
 /** Grace period in ms for responses in flight when the node stops. */
 const SHUTDOWN_GRACE_MS = 200;
@@ -48,6 +56,7 @@ export class AdminServer {
     hour: MetricsHistory,
     metrics: Registry,
     live: Feed,
+    sqlite: SqliteRoutes,
     private readonly options: AdminServerOptions,
   ) {
     const readers = new Set<ServerResponse>();
@@ -75,6 +84,9 @@ export class AdminServer {
       '/clocks': { method: 'POST', guarded: true, answer: (request, response) => resyncLogTime(node, request, response) },
       '/skip': { method: 'POST', guarded: true, answer: (request, response) => skip(node, request, response) },
       '/members': { method: 'POST', guarded: true, answer: (request, response) => changeMembers(node, request, response) },
+      '/sqlite': { method: 'GET', guarded: true, needsToken: true, answer: (_, response) => sqlite.list(response) },
+      '/sqlite/execute': { method: 'POST', guarded: true, needsToken: true, answer: (...call) => sqlite.execute(...call) },
+      '/sqlite/import': { method: 'POST', guarded: true, needsToken: true, answer: (...call) => sqlite.import(...call) },
     };
   }
 
@@ -114,7 +126,8 @@ export class AdminServer {
         response.setHeader('allow', path.method);
         return text(response, 405, `${name} takes ${path.method}`);
       }
-      const refusal = path.guarded ? refusalOf(request, this.options.token) : undefined;
+      const { token } = this.options;
+      const refusal = path.needsToken && token === undefined ? NO_TOKEN : path.guarded ? refusalOf(request, token) : undefined;
       if (refusal !== undefined) return json(response, refusal.status, { error: { code: 'NOT_ALLOWED', message: refusal.reason } });
       if (path.guarded) this.#connectionLimiter.isHereFor(socket, 'action');
       await path.answer(request, response);

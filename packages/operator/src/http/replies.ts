@@ -42,12 +42,16 @@ export const errorBodyOf = (error: unknown): ErrorBody =>
     : { code: 'FAILED', message: error instanceof Error ? error.message : String(error) };
 
 /** Parses the request body as a JSON object. Rejects fields that are not in `known`, so that a misspelled one is not silently ignored. */
-export const fieldsOf = async (request: IncomingMessage, known: readonly string[]): Promise<Readonly<Record<string, unknown>>> => {
+export const fieldsOf = async (
+  request: IncomingMessage,
+  known: readonly string[],
+  maxChars = MAX_BODY_CHARS,
+): Promise<Readonly<Record<string, unknown>>> => {
   let body = '';
   request.setEncoding('utf8');
   for await (const chunk of request) {
     body += chunk;
-    if (body.length > MAX_BODY_CHARS) throw new BadRequest(413, `the body is longer than ${MAX_BODY_CHARS} characters`);
+    if (body.length > maxChars) throw new BadRequest(413, `the body is longer than ${maxChars} characters`);
   }
   let value: unknown;
   try {

@@ -21,6 +21,15 @@ const WORKER_SOURCE = `
     if (++steps > maxSteps) throw Object.assign(new Error(), tooManySteps);
     return 1;
   };
+  const upTo = (all, { maxBytes, valueBytes }) => {
+    const rows = [];
+    for (const row of all) {
+      rows.push(row);
+      for (const value of row) maxBytes -= valueBytes + (value?.length ?? 0);
+      if (maxBytes < 0) break;
+    }
+    return rows;
+  };
   const tasks = {
     open: (id, path) => {
       const db = loaded.DatabaseSync ? new loaded.DatabaseSync(path, { readOnly: true }) : new loaded(path, { readonly: true });
@@ -28,12 +37,12 @@ const WORKER_SOURCE = `
       db.function('_synod_step', step);
       db.exec('PRAGMA busy_timeout = 5000; BEGIN; SELECT next FROM _synod');
     },
-    read: (id, sql, values, bigints) => {
+    read: (id, sql, values, bigints, limit) => {
       steps = 0;
       const statement = connections.get(id).prepare(sql);
       if (loaded.DatabaseSync) statement.setReturnArrays(true), statement.setReadBigInts(true);
       else statement.raw().safeIntegers();
-      const rows = statement.all(...values);
+      const rows = limit ? upTo(statement.iterate(...values), limit) : statement.all(...values);
       if (!bigints) for (const row of rows) for (let i = 0; i < row.length; i++) if (typeof row[i] === 'bigint') row[i] = Number(row[i]);
       return { columns: statement.columns().map(({ name }) => name), rows };
     },
@@ -120,9 +129,10 @@ export class SnapshotReader {
     return reader;
   }
 
-  async read({ sql, values, bigints }: Request): Promise<RawResult> {
+  /** With a `limit`, stops after the first row that exceeds `maxBytes` in total. Each value counts as its length plus `valueBytes`. */
+  async read({ sql, values, bigints }: Request, limit?: { readonly maxBytes: number; readonly valueBytes: number }): Promise<RawResult> {
     const bound = new Placeholders(sql).fill(decodeArguments(values));
-    const answer = await this.#thread.ask('read', this.#id, withRecursionLimit(sql), bound, bigints);
+    const answer = await this.#thread.ask('read', this.#id, withRecursionLimit(sql), bound, bigints, limit);
     const { columns, rows } = answer as { readonly columns: string[]; readonly rows: unknown[][] };
     const asBuffer = (value: unknown): unknown =>
       value instanceof Uint8Array ? Buffer.from(value.buffer, value.byteOffset, value.length) : value;

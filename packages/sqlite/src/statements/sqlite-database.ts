@@ -9,6 +9,7 @@ import {
   type OffersClient,
 } from '@synod/core';
 import { ContainerModule } from 'inversify';
+import { DATABASE_ADMIN, DatabaseAdmin } from '../admin/database-admin.js';
 import { NO_FUNCTIONS } from '../calls.js';
 import { machinePart } from '../machine-part.js';
 import type { Sqlite } from '../sqlite.js';
@@ -37,7 +38,7 @@ export type SqliteDatabaseOptions =
 
 /** A replicated database that runs SQL statements. Add it to a node as a part, and pass it to `node.of` to get its client. */
 export class SqliteDatabase extends ContainerModule implements OffersClient<SqlClient> {
-  readonly #clients = new WeakMap<Node, SqlClient>();
+  readonly #clients = new WeakMap<Node, StatementClient>();
   readonly #options: WriterOptions;
 
   constructor(
@@ -46,11 +47,22 @@ export class SqliteDatabase extends ContainerModule implements OffersClient<SqlC
     { commandBytes = COMMAND_BYTES }: MultiPaxosSettings,
     hasNamedWrites: boolean,
   ) {
-    super((options) => group.load(options));
+    super((options) => {
+      options.bind(DATABASE_ADMIN).toConstantValue((node: Node) => this.#adminOn(node));
+      return group.load(options);
+    });
     this.#options = { maxBytes: commandBytes - ENTRY_OVERHEAD_BYTES, hasNamedWrites };
   }
 
   on(node: Node): SqlClient {
+    return this.#clientOn(node);
+  }
+
+  #adminOn(node: Node): DatabaseAdmin {
+    return new DatabaseAdmin(this.group.name, this.#options.maxBytes, node.id, this.#clientOn(node), node.of(this.group) as StatementLog);
+  }
+
+  #clientOn(node: Node): StatementClient {
     let client = this.#clients.get(node);
     if (client === undefined)
       this.#clients.set(node, (client = new StatementClient(node.id, node.of(this.group) as StatementLog, this.#options)));

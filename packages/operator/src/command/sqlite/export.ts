@@ -1,0 +1,113 @@
+import { createReadStream } from 'node:fs';
+import type { Readable } from 'node:stream';
+import { oneLine } from '@synod/core/text';
+import type { Exported } from '@synod/sqlite';
+import { secretIn } from '../../secrets.js';
+import type { AdminAddress } from '../admin-address.js';
+import { CliError, ConnectionLostError, EXIT, isTransient, usageError } from '../cli-error.js';
+import type { Command, Invocation } from '../command.js';
+import { bytesText } from '../format.js';
+import { interruptible } from '../interrupt.js';
+import { jsonFrom, sendRequest } from '../request.js';
+import { asCliError, interruptedError } from './file-errors.js';
+import { ProgressLine } from './progress.js';
+import { findReplicas } from './remote-database.js';
+
+/** Time in ms without a byte after which a node counts as gone. Before the first byte, it consults its peers for up to 10 s. */
+const IDLE_TIMEOUT_MS = 30_000;
+const KEY_VARIABLE = 'SYNOD_KEY';
+
+/** Writes the file from the bytes of a backup. */
+type Write = (bytes: AsyncIterable<Uint8Array>, label: string, database: string | undefined) => Promise<Exported>;
+
+/** The `synod sqlite export` command, which extracts a database from an online backup or from a backup file. */
+export const sqliteExport: Command = {
+  usage: 'sqlite export FILE [--from BACKUP]',
+  summary: 'writes a database to a new, ordinary SQLite file',
+  help: `The file holds one consistent state, with every transaction that was acknowledged before the export began. The nodes keep serving. The
+file gets its name only when it is complete and checked, and is never encrypted.
+
+  synod sqlite export shop.sqlite
+  synod sqlite export shop.sqlite --from shop.backup      needs no node
+
+For an encrypted backup, set ${KEY_VARIABLE} to its key in base64, or ${KEY_VARIABLE}_FILE to a file that holds that text.`,
+  options: ['at', 'token', 'database', 'from', 'json', 'help'],
+  words: 1,
+  run: async (call) => {
+    const { values, words } = call;
+    const [path] = words;
+    if (path === undefined) throw usageError('sqlite export: name the new file, such as "synod sqlite export shop.sqlite"');
+    if (values.from !== undefined && values.at !== undefined) throw usageError('sqlite export: pass either --from or --at');
+    // Import lazily, so that no other command loads SQLite.
+    const { exportFile } = await import('@synod/sqlite');
+    const progress = new ProgressLine(call.complain);
+    const write: Write = (bytes, label, database) =>
+      exportFile(bytes, path, { label, database, onProgress: (written) => progress.show(`${bytesText(written)} written`) });
+    try {
+      const { database, bytes } = await (values.from === undefined ? fromCluster(call, write) : fromFile(call, values.from, write)).finally(
+        () => progress.clear(),
+      );
+      call.say(
+        values.json ? JSON.stringify({ file: path, database, bytes }) : `exported ${oneLine(database)} to ${path}: ${bytesText(bytes)}`,
+      );
+      return EXIT.well;
+    } catch (error) {
+      throw asCliError(error, (reason) => `nothing was exported: ${reason}`);
+    }
+  },
+};
+
+/** Runs `read`, and closes the stream afterwards. Ctrl-C makes the stream fail, so that the partial file is deleted. */
+const consume = (stream: Readable, read: () => Promise<Exported>): Promise<Exported> =>
+  interruptible((interrupted) => {
+    // The reader receives every error, but may not have started when the stream fails.
+    stream.on('error', () => {});
+    interrupted.addEventListener('abort', () => stream.destroy(interruptedError()));
+    return read().finally(() => stream.destroy());
+  });
+
+/** Exports from the first replica, and starts over with the next one whenever a node goes away. */
+const fromCluster = async (call: Invocation, write: Write): Promise<Exported> => {
+  const { database, places } = await findReplicas(call);
+  const fromNode = async (place: AdminAddress): Promise<Exported> => {
+    const path = `/backup?${new URLSearchParams({ group: database })}`;
+    const answer = await sendRequest(place, path, { token: call.token, within: IDLE_TIMEOUT_MS });
+    if (answer.statusCode !== 200) await jsonFrom(place, answer);
+    const lost = new ConnectionLostError(EXIT.wrong, `the node at ${place.text} broke off the transfer; try again`, 'NOBODY_ANSWERS');
+    answer.setTimeout(IDLE_TIMEOUT_MS, () => answer.destroy(lost));
+    return consume(answer, () => write(answer, `the backup from ${place.text}`, database)).catch((error: NodeJS.ErrnoException) => {
+      throw error.code === 'ECONNRESET' || error.code === 'BACKUP_TRUNCATED' ? lost : error;
+    });
+  };
+  const [first, ...others] = places;
+  return others.reduce(
+    (attempt, place) =>
+      attempt.catch((error: unknown) => (error instanceof CliError && isTransient(error) ? fromNode(place) : Promise.reject(error))),
+    fromNode(first),
+  );
+};
+
+const fromFile = (call: Invocation, backup: string, write: Write): Promise<Exported> => {
+  const stream = createReadStream(backup);
+  return consume(stream, () => write(decrypted(stream, backup, call.env), backup, call.values.database));
+};
+
+/** Yields the bytes of a backup file, decrypted if necessary. It reads the file only once, so the file may be a pipe. */
+async function* decrypted(stream: AsyncIterable<Uint8Array>, label: string, env: NodeJS.ProcessEnv): AsyncGenerator<Uint8Array> {
+  const { decryptedStream, streamKeyName } = await import('@synod/encryption');
+  const chunks = stream[Symbol.asyncIterator]();
+  const first = await chunks.next();
+  if (first.done) return;
+  const bytes = (async function* () {
+    yield first.value;
+    yield* { [Symbol.asyncIterator]: () => chunks };
+  })();
+  const name = streamKeyName(first.value);
+  if (name === undefined) return yield* bytes;
+  const key = secretIn(env, KEY_VARIABLE, (message) => {
+    throw usageError(message);
+  });
+  if (key === undefined)
+    throw new CliError(EXIT.wrong, `${label} is encrypted with key ${name}; set ${KEY_VARIABLE} to that key, in base64`, 'UNKNOWN_KEY');
+  yield* decryptedStream(bytes, { current: name, keys: { [name]: Buffer.from(key, 'base64') } });
+}

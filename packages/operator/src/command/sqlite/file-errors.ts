@@ -1,0 +1,11 @@
+import { oneLine } from '@synod/core/text';
+import { CliError, EXIT } from '../cli-error.js';
+
+/** Converts an error with a code, from the library or from the system, into a `CliError`. Any other error is a bug, and stays as it is. */
+export const asCliError = (error: unknown, describe: (reason: string) => string): unknown => {
+  const { code, message } = error as { readonly code?: unknown; readonly message: string };
+  if (typeof code !== 'string') return error;
+  return new CliError(error instanceof CliError ? error.exit : EXIT.wrong, oneLine(describe(message)), code);
+};
+
+export const interruptedError = (): CliError => new CliError(EXIT.wrong, 'it was interrupted', 'INTERRUPTED');

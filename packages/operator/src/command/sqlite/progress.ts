@@ -1,0 +1,26 @@
+import type { Invocation } from '../command.js';
+
+/** Min intervals in ms between updates on a terminal, and between lines in a log. */
+const TERMINAL_INTERVAL_MS = 250;
+const LOG_INTERVAL_MS = 5000;
+
+/** Reports progress on standard error: in place on a terminal, and otherwise as a line every few seconds. */
+export class ProgressLine {
+  #shownAt = Date.now();
+  #isOnScreen = false;
+
+  constructor(private readonly complain: Invocation['complain']) {}
+
+  show(text: string): void {
+    const { isTTY, columns } = process.stderr;
+    if (Date.now() - this.#shownAt < (isTTY ? TERMINAL_INTERVAL_MS : LOG_INTERVAL_MS)) return;
+    this.#shownAt = Date.now();
+    this.#isOnScreen = isTTY;
+    if (isTTY) process.stderr.write(`\r${text.slice(0, (columns || 80) - 1)}\x1b[K`);
+    else this.complain(text);
+  }
+
+  clear(): void {
+    if (this.#isOnScreen) process.stderr.write('\r\x1b[K');
+  }
+}

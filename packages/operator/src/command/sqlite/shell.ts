@@ -1,0 +1,104 @@
+import { createInterface } from 'node:readline';
+import { StringDecoder } from 'node:string_decoder';
+import { oneLine } from '@synod/core/text';
+import { CliError, EXIT } from '../cli-error.js';
+import type { Command, Invocation } from '../command.js';
+import { RemoteDatabase } from './remote-database.js';
+import { DOT_COMMANDS_HELP, ShellSession } from './shell-session.js';
+
+/** The `synod sqlite shell` command, which runs SQL from its argument, a pipe or a terminal. */
+export const sqliteShell: Command = {
+  usage: 'sqlite shell [SQL]',
+  summary: 'runs SQL statements on a database',
+  help: `The nodes must be running with operator({ token }). Each statement is a transaction. Statements between BEGIN and COMMIT are queued, and
+run together at COMMIT, so an open shell blocks no writer. A script stops at its first error. --json prints one line for each statement.
+
+  synod sqlite shell
+  synod sqlite shell "SELECT count(*) FROM seats"
+  synod sqlite shell < repair.sql
+
+${DOT_COMMANDS_HELP}`,
+  options: ['at', 'token', 'database', 'json', 'help'],
+  words: 1,
+  run: async (call) => {
+    const [sql] = call.words;
+    const isInteractive = sql === undefined && call.input().isTTY === true;
+    const session = new ShellSession(await RemoteDatabase.connect(call), {
+      isJson: call.values.json === true,
+      say: call.say,
+      note: isInteractive ? call.complain : () => {},
+    });
+    if (isInteractive) await runTerminal(session, call);
+    else await runScript(session, linesOf(sql === undefined ? call.input() : [sql]));
+    return EXIT.well;
+  },
+};
+
+/** Splits at line feeds only, with backpressure. `readline` would also remove the carriage returns in string literals. */
+async function* linesOf(chunks: AsyncIterable<string | Buffer> | Iterable<string>): AsyncGenerator<string> {
+  const decoder = new StringDecoder();
+  let rest = '';
+  for await (const chunk of chunks) {
+    const lines = decoder.write(chunk).split('\n');
+    lines[0] = rest + lines[0];
+    rest = lines.pop() as string;
+    yield* lines;
+  }
+  rest += decoder.end();
+  if (rest !== '') yield rest;
+}
+
+const runScript = async (session: ShellSession, lines: AsyncIterable<string>): Promise<void> => {
+  let number = 0;
+  try {
+    for await (const line of lines) {
+      number++;
+      await session.addLine(line);
+      if (session.hasQuit) break;
+    }
+    await session.end();
+  } catch (error) {
+    throw error instanceof CliError ? new CliError(error.exit, `line ${number}: ${oneLine(error.message)}`, error.code) : error;
+  }
+};
+
+const runTerminal = async (session: ShellSession, { input, complain }: Invocation): Promise<void> => {
+  complain('End each statement with ";". Enter .help for more.');
+  const terminal = createInterface({ input: input(), output: process.stderr });
+  let [isClosed, isWaiting] = [false, false];
+  const prompt = (): void => {
+    terminal.setPrompt(session.prompt);
+    if (!isClosed) terminal.prompt();
+  };
+  terminal.once('close', () => (isClosed = true));
+  terminal.on('SIGINT', () => {
+    // A node cannot cancel a statement, so the only way to stop waiting is to end the process.
+    if (isWaiting) {
+      complain('\ninterrupted; the statement may still take effect');
+      terminal.close();
+      return void process.kill(process.pid, 'SIGINT');
+    }
+    session.discardStatement();
+    terminal.write(null, { ctrl: true, name: 'e' });
+    terminal.write(null, { ctrl: true, name: 'u' });
+    prompt();
+  });
+  try {
+    prompt();
+    for await (const line of terminal) {
+      isWaiting = true;
+      await session.addLine(line).catch((error: unknown) => {
+        if (!(error instanceof CliError)) throw error;
+        complain(`${error.code}: ${oneLine(error.message)}`);
+      });
+      isWaiting = false;
+      if (session.hasQuit) break;
+      prompt();
+    }
+  } finally {
+    terminal.close();
+  }
+  // An unfinished DELETE must not run because its author left.
+  session.discardStatement();
+  await session.end();
+};

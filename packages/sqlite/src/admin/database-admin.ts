@@ -1,0 +1,98 @@
+import { msgpack } from '@synod/core';
+import type { ImportProgress, SqlClient } from '../statements/api.js';
+import { awaitLocalReplica } from '../statements/barrier.js';
+import type { StatementLog } from '../statements/client.js';
+import { importFile } from '../statements/import-file.js';
+import { type ImportClient, type ImportRequest, importTargetOf } from '../statements/import-target.js';
+import { planOf } from '../statements/plan.js';
+import { SnapshotReader } from '../statements/snapshot-reader.js';
+import { asTransactionError, encodeArguments, type RawResult } from '../statements/values.js';
+
+/** Token of a `(node: Node) => DatabaseAdmin` for each database. The operator derives the same symbol, so it need not load this package. */
+export const DATABASE_ADMIN = Symbol.for('@synod/sqlite/database-admin');
+
+/** Approximate max size in bytes of the rows in one response. */
+const MAX_RESULT_BYTES = 16 * 1024 * 1024;
+const VALUE_OVERHEAD_BYTES = 16;
+
+/** An SQL value as JSON. An integer beyond 2^53 is in decimal, and a blob in hex. */
+export type JsonSqlValue = null | number | string | { readonly integer: string } | { readonly blob: string };
+
+/** The result of an operator's statement. */
+export interface AdminResult {
+  readonly columns: readonly string[];
+  readonly rows: readonly (readonly JsonSqlValue[])[];
+  readonly rowsAffected: number;
+  /** True if further rows were left out, because the response is limited to 16 MiB. */
+  readonly isTruncated: boolean;
+}
+
+const importCodec = msgpack<ImportRequest>();
+
+const asJson = (value: unknown): JsonSqlValue => {
+  if (value instanceof Uint8Array) return { blob: Buffer.from(value.buffer, value.byteOffset, value.length).toString('hex') };
+  if (typeof value === 'bigint') return Number.isSafeInteger(Number(value)) ? Number(value) : { integer: String(value) };
+  return value as JsonSqlValue;
+};
+
+const bytesOf = (row: readonly unknown[]): number =>
+  row.reduce((sum: number, value) => sum + VALUE_OVERHEAD_BYTES + ((value as { readonly length?: number } | null)?.length ?? 0), 0);
+
+const adminResults = (results: readonly RawResult[]): readonly AdminResult[] => {
+  let bytes = 0;
+  return results.map(({ columns, values, rowsAffected }) => {
+    const rows = values.filter((row) => (bytes += bytesOf(row)) <= MAX_RESULT_BYTES).map((row) => row.map(asJson));
+    return { columns, rows, rowsAffected, isTruncated: rows.length < values.length };
+  });
+};
+
+/** Serves the SQL requests of a node's operator port for one database. The port authenticates them. */
+export class DatabaseAdmin {
+  /** `maxBytes` is the max size of one transaction. */
+  constructor(
+    readonly name: string,
+    readonly maxBytes: number,
+    private readonly node: string,
+    private readonly client: SqlClient & ImportClient,
+    private readonly log: StatementLog,
+  ) {}
+
+  /** Runs the statements as one transaction. A single read runs in a reader thread, unless the database is in memory. */
+  async execute(statements: readonly string[], foreignKeys: boolean): Promise<readonly AdminResult[]> {
+    const [sql = ''] = statements;
+    const kind = statements.length === 1 ? planOf(sql).kind : undefined;
+    if (kind === 'read') return adminResults([await this.#read(sql)]);
+    if (kind === 'vacuum') return adminResults([await this.client.execute(sql)]);
+    const requests = statements.map((each) => ({ sql: each, bigints: true }));
+    return adminResults(await this.client.batch(requests, { foreignKeys }));
+  }
+
+  /** Runs one request of `importRemotely`. */
+  import(request: Uint8Array): Promise<void> {
+    return importTargetOf(this.client, this.maxBytes).send(importCodec.decode(request));
+  }
+
+  async #read(sql: string): Promise<RawResult> {
+    const db = (await awaitLocalReplica(this.log, this.node, { consistency: 'linearizable' }))?.database();
+    if (db?.path === undefined) return this.client.execute(sql, [], { bigints: true });
+    db.commit();
+    const reader = await SnapshotReader.open(db.path);
+    try {
+      return await reader.read(
+        { sql, values: encodeArguments(), bigints: true },
+        { maxBytes: MAX_RESULT_BYTES, valueBytes: VALUE_OVERHEAD_BYTES },
+      );
+    } catch (error) {
+      throw asTransactionError(error);
+    } finally {
+      await reader.close();
+    }
+  }
+}
+
+/** Imports a local file into a database of another process, as `synod sqlite import` does. `send` delivers to `DatabaseAdmin.import`. */
+export const importRemotely = (
+  path: string,
+  { maxBytes, send }: { readonly maxBytes: number; readonly send: (request: Uint8Array) => Promise<void> },
+  onProgress?: (progress: ImportProgress) => void,
+): Promise<void> => importFile(path, { maxBytes, send: (request) => send(importCodec.encode(request)) }, onProgress);

@@ -1,0 +1,145 @@
+import { isUtf8 } from 'node:buffer';
+import type { Connection } from '../driver.js';
+import { sqliteError } from '../result-codes.js';
+import { quoteIdentifier, stripComments, stripCommentsAndQuoted } from '../sql-text.js';
+import { IMPORT_MARKER_TABLE, type ImportStep } from './import-target.js';
+import { planOf } from './plan.js';
+import type { SqlValue } from './values.js';
+
+/** Limits of one transaction, which every node replays on its event loop. */
+const MAX_BATCH_BYTES = 512 * 1024;
+const MAX_BATCH_ROWS = 1000;
+/** Upper bounds in bytes of the overhead per transaction, per row and per value. */
+const BATCH_OVERHEAD_BYTES = 512;
+const ROW_OVERHEAD_BYTES = 24;
+const VALUE_OVERHEAD_BYTES = 9;
+
+/** An object of the schema. */
+export interface Definition {
+  readonly type: 'table' | 'virtual' | 'index' | 'view' | 'trigger';
+  readonly name: string;
+  readonly sql: string;
+}
+
+const DEFINITIONS = `
+  SELECT iif(sql LIKE 'CREATE VIRTUAL %', 'virtual', type) AS type, name, sql FROM sqlite_schema
+  WHERE sql IS NOT NULL AND name NOT GLOB 'sqlite_*' AND name NOT GLOB '_synod*' AND name NOT IN (SELECT name FROM pragma_table_list WHERE type = 'shadow')
+  ORDER BY rowid`;
+
+const valueBytes = (value: unknown): number =>
+  VALUE_OVERHEAD_BYTES + (typeof value === 'string' ? Buffer.byteLength(value) : value instanceof Uint8Array ? value.length : 0);
+
+const refuse = (reason: string): never => {
+  throw sqliteError('MISUSE', `the file cannot be imported: ${reason}`);
+};
+
+/** True for an FTS5 table whose text can be read back, so that its index can be built again. */
+const isReadableFts5 = (sql: string): boolean =>
+  /\busing\s+["'`[]?fts5\b/i.test(sql) && !/\bcontent\s*=\s*(''|""|(?=[,)]))/i.test(stripComments(sql));
+
+/** Reads the file of an import. The connection must be in a read transaction, so that all reads see one state. */
+export class ImportSource {
+  readonly #definitions: readonly Definition[];
+
+  /** `maxBytes` is the max size of a transaction in the target database. */
+  constructor(
+    private readonly file: Connection,
+    private readonly maxBytes: number,
+  ) {
+    this.#definitions = file.prepare(DEFINITIONS).all() as Definition[];
+  }
+
+  definitionsOf(...types: readonly Definition['type'][]): readonly Definition[] {
+    return this.#definitions.filter(({ type }) => types.includes(type));
+  }
+
+  /** Refuses a file whose import would fail partway through or change its data. Returns the number of rows. */
+  validate(): number {
+    for (const { type, name, sql } of this.#definitions) {
+      planOf(sql);
+      if (name === IMPORT_MARKER_TABLE) refuse('it is a copy of an unfinished import. Import the original file');
+      if (type === 'virtual' && !isReadableFts5(sql))
+        refuse(`${name} is a virtual table, and not FTS5 with content. Drop it in a copy of the file, and build it again afterwards`);
+    }
+    const violated = this.file.prepare('SELECT "table" FROM pragma_foreign_key_check').pluck().get();
+    if (violated !== undefined) refuse(`rows of ${violated} violate a foreign key. PRAGMA foreign_key_check lists them`);
+    this.file.function('_synod_is_utf8', {}, (bytes: Uint8Array) => Number(isUtf8(bytes)));
+    return this.definitionsOf('table', 'virtual').reduce((rows, table) => rows + this.#validateRows(table), 0);
+  }
+
+  /** Yields the rows of a table, one transaction's worth at a time. */
+  *batchesOf(table: string): Generator<Required<ImportStep>> {
+    const maxBytes = Math.min(MAX_BATCH_BYTES, this.maxBytes / 2);
+    const columns = this.#columnsOf(table);
+    const sql = `INSERT INTO ${quoteIdentifier(table)} (${columns.join()}) VALUES (${columns.map(() => '?').join()})`;
+    const select = this.file.prepare(`SELECT ${columns.join()} FROM ${quoteIdentifier(table)}`);
+    let [rows, bytes]: [SqlValue[][], number] = [[], 0];
+    for (const row of select.raw().safeIntegers().iterate() as Iterable<SqlValue[]>) {
+      const rowBytes = row.reduce((sum: number, value) => sum + valueBytes(value), ROW_OVERHEAD_BYTES);
+      if (rows.length === MAX_BATCH_ROWS || (rows.length > 0 && bytes + rowBytes > maxBytes)) {
+        yield { sql, rows };
+        [rows, bytes] = [[], 0];
+      }
+      rows.push(row);
+      bytes += rowBytes;
+    }
+    if (rows.length > 0) yield { sql, rows };
+  }
+
+  /** Returns the steps that copy what is stored outside the tables: counters, FTS5 options and the header's two numbers. */
+  settings(): readonly ImportStep[] {
+    const copy = (sql: string, select: string): ImportStep => ({
+      sql,
+      rows: this.file.prepare(select).raw().safeIntegers().all() as SqlValue[][],
+    });
+    const hasSequences = this.definitionsOf('table').some(({ sql }) => /\bautoincrement\b/i.test(stripCommentsAndQuoted(sql)));
+    return [
+      // Without its counter, AUTOINCREMENT would reuse the ids of deleted rows.
+      ...(hasSequences
+        ? [{ sql: 'DELETE FROM sqlite_sequence' }, copy('INSERT INTO sqlite_sequence VALUES (?, ?)', 'SELECT * FROM sqlite_sequence')]
+        : []),
+      ...this.definitionsOf('virtual').map(({ name }) =>
+        copy(
+          `INSERT INTO ${quoteIdentifier(name)} (${quoteIdentifier(name)}, rank) VALUES (?, ?)`,
+          `SELECT k, v FROM ${quoteIdentifier(`${name}_config`)} WHERE k <> 'version'`,
+        ),
+      ),
+      ...['user_version', 'application_id'].map((name) => ({ sql: `PRAGMA ${name} = ${this.file.pragma(name, { simple: true })}` })),
+    ];
+  }
+
+  /** Returns the number of rows of the table. */
+  #validateRows({ name, sql }: Definition): number {
+    const columns = this.#columnsOf(name);
+    const isUtf8File = this.file.pragma('encoding', { simple: true }) === 'UTF-8';
+    // Text of a UTF-16 file may take half as much again in UTF-8.
+    const sizes = columns.map((c) => `coalesce(octet_length(${c}), 0) * iif(typeof(${c}) = 'text', ${isUtf8File ? 1 : 1.5}, 1)`);
+    // Drivers replace invalid bytes silently. Only text that is not ASCII needs the call.
+    const invalid = columns.map(
+      (c) => `CASE WHEN typeof(${c}) = 'text' AND ${c} GLOB '*[^\x01-\x7f]*' THEN NOT _synod_is_utf8(CAST(${c} AS BLOB)) ELSE 0 END`,
+    );
+    const [count, largest, invalidValues] = this.file
+      .prepare(`SELECT count(*), max(${sumOf(sizes)}), total(${isUtf8File ? sumOf(invalid) : 0}) FROM ${quoteIdentifier(name)}`)
+      .raw()
+      .get() as [number, number | null, number];
+    const bytes = Math.ceil(largest ?? 0) + columns.length * VALUE_OVERHEAD_BYTES + 2 * Buffer.byteLength(sql) + BATCH_OVERHEAD_BYTES;
+    if (bytes > this.maxBytes)
+      refuse(`a row of ${name} has up to ${bytes} bytes, and a transaction may have ${this.maxBytes}. Raise settings.commandBytes`);
+    if (invalidValues > 0) refuse(`${name} has text that is not valid UTF-8. Convert it, or store it as a blob`);
+    return count;
+  }
+
+  /** Returns the stored columns of a table, preceded by the rowid if no column is an alias for it. */
+  #columnsOf(table: string): readonly string[] {
+    const { file } = this;
+    const columns = file.prepare('SELECT name FROM pragma_table_info(?)').pluck().all(table) as string[];
+    const isWithoutRowid = file.prepare('SELECT wr FROM pragma_table_list(?)').pluck().get(table) === 1;
+    const hasKey = file.prepare('SELECT 1 FROM pragma_table_info(?) WHERE pk').get(table) !== undefined;
+    const hasKeyIndex = file.prepare("SELECT 1 FROM pragma_index_list(?) WHERE origin = 'pk'").get(table) !== undefined;
+    return [...(isWithoutRowid || (hasKey && !hasKeyIndex) ? [] : ['_rowid_']), ...columns.map(quoteIdentifier)];
+  }
+}
+
+/** Returns the sum as a balanced expression, because a table may have more columns than an expression may have levels. */
+const sumOf = (terms: readonly string[]): string =>
+  terms.length === 1 ? `${terms[0]}` : `(${sumOf(terms.slice(0, terms.length >> 1))} + ${sumOf(terms.slice(terms.length >> 1))})`;

@@ -1,0 +1,114 @@
+import { TransactionError } from '../calls.js';
+import { sqliteError } from '../result-codes.js';
+import { quoteIdentifier } from '../sql-text.js';
+import type { SqlClient, SqlStatement, SqlTransaction } from './api.js';
+import type { SqlValue } from './values.js';
+
+/**
+ * Name of a table that exists only during an import. Its single row holds the id of the import and the names of its tables. Triggers refuse
+ * all other writes to those tables, so the next import can drop them without losing an acknowledged write.
+ */
+export const IMPORT_MARKER_TABLE = 'synod_import_in_progress';
+const GUARD_PREFIX = 'synod_import_guard_';
+const GUARD_MESSAGE = 'an import has not finished; wait for it, or run it again';
+const SCHEMA_TIMEOUT_MS = 60_000;
+
+/** A statement that runs once for each of `rows`, or once without arguments. */
+export interface ImportStep {
+  readonly sql: string;
+  readonly rows?: readonly (readonly SqlValue[])[];
+}
+
+/** A request of an import to its database. Each is one transaction. */
+export type ImportRequest =
+  | {
+      readonly kind: 'begin';
+      readonly id: string;
+      readonly tables: readonly { readonly name: string; readonly isVirtual: boolean }[];
+      readonly steps: readonly ImportStep[];
+    }
+  | { readonly kind: 'rows' | 'finish'; readonly id: string; readonly steps: readonly ImportStep[] };
+
+/** The database that an import writes to, in this process or behind an operator port. */
+export interface ImportTarget {
+  /** Max size in bytes of one transaction. */
+  readonly maxBytes: number;
+  send(request: ImportRequest): Promise<void>;
+}
+
+/** A client that can also skip the check of foreign keys, which an import has made for the whole file. */
+export interface ImportClient extends Pick<SqlClient, 'transaction' | 'execute'> {
+  batchUnchecked(statements: readonly SqlStatement[]): Promise<unknown>;
+}
+
+const statementsOf = (steps: readonly ImportStep[]): readonly SqlStatement[] =>
+  steps.flatMap(({ sql, rows = [[]] }) => rows.map((args) => ({ sql, args })));
+
+const guardsOf = (table: string, nth: number): readonly SqlStatement[] =>
+  ['INSERT', 'UPDATE', 'DELETE'].map((event) => ({
+    sql: `CREATE TRIGGER ${GUARD_PREFIX}${nth}_${event} BEFORE ${event} ON ${quoteIdentifier(table)} WHEN (SELECT is_locked FROM ${IMPORT_MARKER_TABLE}) BEGIN SELECT RAISE(ABORT, '${GUARD_MESSAGE}'); END`,
+  }));
+
+/** Drops the tables of an unfinished import. Throws unless the database is empty afterwards. */
+const makeEmpty = async (tx: SqlTransaction): Promise<void> => {
+  const { rows: markers } = await tx.execute<{ name: string }>(`PRAGMA table_info(${IMPORT_MARKER_TABLE})`);
+  // The marker of earlier releases names no tables.
+  if (markers.some(({ name }) => name === 'tables')) {
+    const { values } = await tx.execute(`SELECT value FROM ${IMPORT_MARKER_TABLE}, json_each(tables)`);
+    for (const table of [...values.flat(), IMPORT_MARKER_TABLE]) await tx.execute(`DROP TABLE IF EXISTS ${quoteIdentifier(String(table))}`);
+  }
+  const { rows } = await tx.execute<{ name: string }>('SELECT name FROM sqlite_schema');
+  const used = rows.find(({ name }) => !/^(_synod|sqlite_)/.test(name));
+  if (used !== undefined)
+    throw sqliteError(
+      'MISUSE',
+      `only an empty database can import a file, and this one has ${used.name}. Import before the application runs its migrations`,
+    );
+};
+
+const begin = (db: ImportClient, { id, tables, steps }: Extract<ImportRequest, { kind: 'begin' }>): Promise<void> =>
+  db.transaction(
+    async (tx) => {
+      await makeEmpty(tx);
+      for (const { sql, args } of [
+        { sql: `CREATE TABLE ${IMPORT_MARKER_TABLE} (id NOT NULL, is_locked, tables)` },
+        { sql: `INSERT INTO ${IMPORT_MARKER_TABLE} VALUES (?, 1, ?)`, args: [id, JSON.stringify(tables.map(({ name }) => name))] },
+        ...statementsOf(steps),
+        // SQLite allows no triggers on virtual tables.
+        ...tables.flatMap(({ name, isVirtual }, nth) => (isVirtual ? [] : guardsOf(name, nth))),
+      ])
+        await tx.execute(sql, args);
+    },
+    { foreignKeys: false, timeout: SCHEMA_TIMEOUT_MS, deadline: SCHEMA_TIMEOUT_MS },
+  );
+
+const dropGuards = async (db: ImportClient): Promise<readonly SqlStatement[]> => {
+  const { values } = await db.execute("SELECT name FROM sqlite_schema WHERE type = 'trigger' AND name GLOB ?", [`${GUARD_PREFIX}*`]);
+  return [...values.map(([name]) => ({ sql: `DROP TRIGGER ${name}` })), { sql: `DROP TABLE ${IMPORT_MARKER_TABLE}` }];
+};
+
+const isCurrent = (db: ImportClient, id: string): Promise<boolean> =>
+  db.execute(`SELECT 1 FROM ${IMPORT_MARKER_TABLE} WHERE id = ?`, [id]).then(
+    ({ rows }) => rows.length > 0,
+    // SQLITE_ERROR means that the table is gone. Any other error leaves the question open.
+    (error: unknown) => !(error instanceof TransactionError && error.code === 'SQLITE_ERROR'),
+  );
+
+const write = async (db: ImportClient, { kind, id, steps }: ImportRequest): Promise<void> => {
+  // This fails once a later import has replaced the id, or has finished.
+  const unlock = { sql: `UPDATE ${IMPORT_MARKER_TABLE} SET is_locked = 0, id = CASE id WHEN ? THEN id END`, args: [id] };
+  const end = kind === 'finish' ? await dropGuards(db) : [{ sql: `UPDATE ${IMPORT_MARKER_TABLE} SET is_locked = 1` }];
+  try {
+    await db.batchUnchecked([unlock, ...statementsOf(steps), ...end]);
+  } catch (error) {
+    if (error instanceof TransactionError && !(await isCurrent(db, id)))
+      throw sqliteError('ABORT', 'another import has replaced this one; run only one at a time');
+    throw error;
+  }
+};
+
+/** Returns the import target that writes through a node's own client. */
+export const importTargetOf = (db: ImportClient, maxBytes: number): ImportTarget => ({
+  maxBytes,
+  send: (request) => (request.kind === 'begin' ? begin(db, request) : write(db, request)),
+});
