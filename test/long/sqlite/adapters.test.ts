@@ -36,6 +36,16 @@ const MIGRATIONS = [
   ],
 ];
 
+/** Drizzle cannot pass options, and the default deadlines are too short for a machine that stalls. */
+const patient = (db: SqlClient): SqlClient => ({
+  execute: (text, args) => db.execute(text, args, PATIENT),
+  batch: (statements) => db.batch(statements, PATIENT),
+  begin: () => db.begin(PATIENT),
+  transaction: db.transaction.bind(db),
+  importFile: db.importFile.bind(db),
+  status: db.status.bind(db),
+});
+
 test('Drizzle migrates once from three nodes, and runs queries, batches and nested transactions', async () => {
   const migrationsFolder = await directory();
   mkdirSync(join(migrationsFolder, 'meta'));
@@ -46,7 +56,7 @@ test('Drizzle migrates once from three nodes, and runs queries, batches and nest
   writeFileSync(join(migrationsFolder, 'meta/_journal.json'), JSON.stringify({ entries }));
   const { clients } = await clientsOf(shop);
   await clients[0].execute('SELECT 1', [], PATIENT);
-  const ormOf = (db: SqlClient) => drizzle(drizzleClient(db), { schema: { users } });
+  const ormOf = (db: SqlClient) => drizzle(drizzleClient(patient(db), PATIENT), { schema: { users } });
   await Promise.all(clients.map((db) => migrate(ormOf(db), { migrationsFolder })));
   const [a, b] = [ormOf(clients[0]), ormOf(clients[1])];
   expect(await b.all(sql`SELECT name FROM users JOIN posts ON id = user`)).toEqual([{ name: 'ada' }]);
@@ -69,6 +79,12 @@ test('Drizzle migrates once from three nodes, and runs queries, batches and nest
     b.select({ one: users.name, two: other.name }).from(users).innerJoin(other, sql`${other.id} > ${users.id}`),
   ]);
   expect([updated.rowsAffected, pairs]).toEqual([2, [{ one: 'ada', two: 'ben' }]]);
+
+  const names = clients[2].transaction((tx) => drizzle(drizzleClient(tx)).select({ name: users.name }).from(users), {
+    ...PATIENT,
+    readOnly: true,
+  });
+  expect(await names).toEqual([{ name: 'ada' }, { name: 'ben' }]);
 });
 
 interface Tables {

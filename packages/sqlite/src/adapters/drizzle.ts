@@ -1,3 +1,4 @@
+import { sqliteError } from '../result-codes.js';
 import type { SqlClient, SqlStatement, SqlTransaction } from '../statements/api.js';
 import type { SqlResult } from '../statements/values.js';
 
@@ -39,21 +40,30 @@ const migrateOnce = async (tx: SqlTransaction, statements: readonly SqlStatement
   return results;
 };
 
+const clientOf = (target: SqlClient | SqlTransaction): SqlClient => {
+  if ('begin' in target) return target;
+  throw sqliteError(
+    'MISUSE',
+    'this Drizzle client is already in a transaction; pass the database for batches, transactions and migrations',
+  );
+};
+
 /**
  * Adapts the database to the client interface that `drizzle-orm/libsql` takes: `drizzle(drizzleClient(node.of(shop)))`. It has only the
- * methods that Drizzle calls. `timeout` is the max total time in ms for all pending migrations, 60,000 by default.
+ * methods that Drizzle calls. `timeout` is the max total time in ms for all pending migrations, 60,000 by default. Given a transaction,
+ * such as a read-only one, it runs single queries in that transaction.
  */
-export const drizzleClient = <Client = never>(db: SqlClient, migrations: { readonly timeout?: number } = {}): Client =>
+export const drizzleClient = <Client = never>(db: SqlClient | SqlTransaction, migrations: { readonly timeout?: number } = {}): Client =>
   ({
     execute: executeOn(db),
-    batch: async (statements: readonly SqlStatement[]) => (await db.batch(statements)).map(resultSet),
+    batch: async (statements: readonly SqlStatement[]) => (await clientOf(db).batch(statements)).map(resultSet),
     migrate: async (statements: readonly SqlStatement[]) => {
       if (statements.length === 0) return [];
       const { timeout = 60_000 } = migrations;
-      return db.transaction((tx) => migrateOnce(tx, statements), { foreignKeys: false, timeout, deadline: timeout });
+      return clientOf(db).transaction((tx) => migrateOnce(tx, statements), { foreignKeys: false, timeout, deadline: timeout });
     },
     transaction: async () => {
-      const tx = await db.begin();
+      const tx = await clientOf(db).begin();
       return { execute: executeOn(tx), commit: tx.commit, rollback: tx.rollback };
     },
   }) as Client;
