@@ -146,6 +146,7 @@ test('the shell runs scripts, queues transactions, and stops at the first error'
     },
   );
   expect(await codeOf(['shell', 'BEGIN; DELETE FROM t'])).toBe('SQLITE_MISUSE');
+  expect(await codeOf(['shell', 'SAVEPOINT a; DELETE FROM t; ROLLBACK TO a'])).toBe('SQLITE_MISUSE');
   expect(await codeOf(['shell', 'INSERT INTO t (id) VALUES (1)'])).toBe('SQLITE_CONSTRAINT_PRIMARYKEY');
 
   const typed = await synod(['shell'], { input: 'SELEC 1;\nSELECT 2 AS\ntwo;\nDELETE FROM t\n', isTTY: true });

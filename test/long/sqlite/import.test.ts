@@ -102,11 +102,11 @@ test('an unfinished import refuses other writes, and a later import replaces it'
   };
   await expect(importFile(await tableOf('t', 1500), { ...target, send })).rejects.toMatchObject({ code: 'SQLITE_ABORT' });
 
-  // A table of the application is not dropped, and neither is anything else while it exists.
-  await b.execute('CREATE TABLE mine (id)');
-  await expect(b.importFile(await tableOf('u', 2))).rejects.toThrow('this one has mine');
-  expect((await b.execute('SELECT count(*) FROM t')).values).toEqual([[1]]);
-  await b.execute('DROP TABLE mine');
+  // A table of the application is not dropped, even under the name of an imported one, and neither is anything else while it exists.
+  await b.batch(['ALTER TABLE t RENAME TO imported', 'CREATE TABLE t (mine)']);
+  await expect(b.importFile(await tableOf('u', 2))).rejects.toThrow('this one has t.');
+  expect((await b.execute('SELECT count(*) FROM imported')).values).toEqual([[1]]);
+  await b.execute('DROP TABLE t');
   await b.importFile(await tableOf('u', 2));
   expect((await a.execute("SELECT name FROM sqlite_schema WHERE name NOT GLOB '[_]*'")).values).toEqual([['u']]);
   expect((await a.execute('DELETE FROM u')).rowsAffected).toBe(2);

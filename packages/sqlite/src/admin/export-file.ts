@@ -52,10 +52,12 @@ export const exportFile = (backup: AsyncIterable<Uint8Array>, path: string, opti
     }
   });
 
+const fileError = (name: 'CANTOPEN' | 'CORRUPT', message: string): Error => new TransactionError(`SQLITE_${name}`, message);
+
 /** An existing file may be in use, and SQLite would apply the journal or WAL of an earlier file to the new one. */
 const refuseExisting = (path: string): void => {
   const found = ['', '-wal', '-journal'].map((suffix) => path + suffix).find(existsSync);
-  if (found !== undefined) throw new TransactionError('SQLITE_CANTOPEN', `${found} exists already; delete it, or choose another name`);
+  if (found !== undefined) throw fileError('CANTOPEN', `${found} exists already; delete it, or choose another name`);
 };
 
 const writePages = async (backup: AsyncIterable<Uint8Array>, file: number, options: ExportOptions): Promise<Exported> => {
@@ -88,8 +90,7 @@ const makeOrdinary = (path: string): void => {
     // The file is deleted after a failure, so it needs no journal on disk.
     db.pragma('journal_mode = MEMORY');
     const verdict = db.pragma('quick_check(1)', { simple: true });
-    if (verdict !== 'ok')
-      throw new TransactionError('SQLITE_CORRUPT', `the database is damaged: ${verdict}. Export from another node or backup`);
+    if (verdict !== 'ok') throw fileError('CORRUPT', `the database is damaged: ${verdict}. Export from another node or backup`);
     const tables = db.prepare("SELECT name FROM sqlite_schema WHERE type = 'table'").pluck().all() as string[];
     if (tables.includes(IMPORT_MARKER_TABLE))
       throw sqliteError('MISUSE', `the database has the table ${IMPORT_MARKER_TABLE}, so its import has not finished; complete that first`);

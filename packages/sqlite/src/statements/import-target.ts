@@ -5,11 +5,12 @@ import type { SqlClient, SqlStatement, SqlTransaction } from './api.js';
 import type { SqlValue } from './values.js';
 
 /**
- * Name of a table that exists only during an import. Its single row holds the id of the import and the names of its tables. Triggers refuse
- * all other writes to those tables, so the next import can drop them without losing an acknowledged write.
+ * Name of a table that exists only during an import. Its single row holds the id of the import and the names of its virtual tables. Guard
+ * triggers refuse all other writes to the ordinary tables, so the next import can drop them without losing an acknowledged write.
  */
 export const IMPORT_MARKER_TABLE = 'synod_import_in_progress';
 const GUARD_PREFIX = 'synod_import_guard_';
+const GUARDS = `sqlite_schema WHERE type = 'trigger' AND name GLOB '${GUARD_PREFIX}*'`;
 const GUARD_MESSAGE = 'an import has not finished; wait for it, or run it again';
 const SCHEMA_TIMEOUT_MS = 60_000;
 
@@ -49,12 +50,17 @@ const guardsOf = (table: string, nth: number): readonly SqlStatement[] =>
     sql: `CREATE TRIGGER ${GUARD_PREFIX}${nth}_${event} BEFORE ${event} ON ${quoteIdentifier(table)} WHEN (SELECT is_locked FROM ${IMPORT_MARKER_TABLE}) BEGIN SELECT RAISE(ABORT, '${GUARD_MESSAGE}'); END`,
   }));
 
-/** Drops the tables of an unfinished import. Throws unless the database is empty afterwards. */
+/**
+ * Drops the tables of an unfinished import. Throws unless the database is empty afterwards. A table without guards is kept, because the
+ * application may have replaced the imported one and written to it.
+ */
 const makeEmpty = async (tx: SqlTransaction): Promise<void> => {
-  const { rows: markers } = await tx.execute<{ name: string }>(`PRAGMA table_info(${IMPORT_MARKER_TABLE})`);
-  // The marker of earlier releases names no tables.
-  if (markers.some(({ name }) => name === 'tables')) {
-    const { values } = await tx.execute(`SELECT value FROM ${IMPORT_MARKER_TABLE}, json_each(tables)`);
+  const { rows: marker } = await tx.execute<{ name: string }>(`PRAGMA table_info(${IMPORT_MARKER_TABLE})`);
+  // Imports of earlier releases had neither this column nor guards.
+  if (marker.some(({ name }) => name === 'virtual_tables')) {
+    const { values } = await tx.execute(
+      `SELECT tbl_name FROM ${GUARDS} UNION SELECT value FROM ${IMPORT_MARKER_TABLE}, json_each(virtual_tables)`,
+    );
     for (const table of [...values.flat(), IMPORT_MARKER_TABLE]) await tx.execute(`DROP TABLE IF EXISTS ${quoteIdentifier(String(table))}`);
   }
   const { rows } = await tx.execute<{ name: string }>('SELECT name FROM sqlite_schema');
@@ -70,9 +76,10 @@ const begin = (db: ImportClient, { id, tables, steps }: Extract<ImportRequest, {
   db.transaction(
     async (tx) => {
       await makeEmpty(tx);
+      const virtualTables = tables.filter(({ isVirtual }) => isVirtual).map(({ name }) => name);
       for (const { sql, args } of [
-        { sql: `CREATE TABLE ${IMPORT_MARKER_TABLE} (id NOT NULL, is_locked, tables)` },
-        { sql: `INSERT INTO ${IMPORT_MARKER_TABLE} VALUES (?, 1, ?)`, args: [id, JSON.stringify(tables.map(({ name }) => name))] },
+        { sql: `CREATE TABLE ${IMPORT_MARKER_TABLE} (id NOT NULL, is_locked, virtual_tables)` },
+        { sql: `INSERT INTO ${IMPORT_MARKER_TABLE} VALUES (?, 1, ?)`, args: [id, JSON.stringify(virtualTables)] },
         ...statementsOf(steps),
         // SQLite allows no triggers on virtual tables.
         ...tables.flatMap(({ name, isVirtual }, nth) => (isVirtual ? [] : guardsOf(name, nth))),
@@ -83,7 +90,7 @@ const begin = (db: ImportClient, { id, tables, steps }: Extract<ImportRequest, {
   );
 
 const dropGuards = async (db: ImportClient): Promise<readonly SqlStatement[]> => {
-  const { values } = await db.execute("SELECT name FROM sqlite_schema WHERE type = 'trigger' AND name GLOB ?", [`${GUARD_PREFIX}*`]);
+  const { values } = await db.execute(`SELECT name FROM ${GUARDS}`);
   return [...values.map(([name]) => ({ sql: `DROP TRIGGER ${name}` })), { sql: `DROP TABLE ${IMPORT_MARKER_TABLE}` }];
 };
 

@@ -80,6 +80,8 @@ export class ShellSession {
       return COMMIT.test(start) ? this.#execute(transaction.statements) : undefined;
     }
     if (transaction === undefined) {
+      // In SQLite this would open a transaction, so the caller expects that the next statements can be rolled back.
+      if (start.startsWith('savepoint ')) throw misuse('a savepoint needs a transaction; start one with BEGIN');
       const setting = FOREIGN_KEYS.exec(start);
       if (setting === null) return this.#execute([sql]);
       this.#foreignKeys = setting[1] !== undefined;
