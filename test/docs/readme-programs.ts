@@ -118,6 +118,24 @@ export const told = removed[0];`,
     ORM_PROGRAM,
     {
       before: [
+        "import { buildDriver } from '../../long/sqlite/driver.js';",
+        TEST_PLACES.replace('peers =', 'endpoints ='),
+        ADDRESSES,
+        'buildDriver();',
+      ].join('\n'),
+      replace: {
+        "{ a: '127.0.0.1:7111', b: '127.0.0.1:7112', c: '127.0.0.1:7113' }": '{ a: addresses.a }',
+        '127.0.0.1:7300': '127.0.0.1:0',
+        'process.env.NODE_ID': "'a'",
+        "process.env.SYNOD_TOKEN ?? ''": "'token-of-the-test'",
+        "colocated(['a', 'b', 'c'])": "colocated(['a'])",
+        'directory: `./data/': 'directory: place.directory + `/',
+      },
+      after: "export const told = (await client.execute('SELECT 7')).values.flat();\nawait node.stop();\nawait place.remove();",
+      tells: [7],
+    },
+    {
+      before: [
         "import { writeFileSync } from 'node:fs';",
         "import { colocated, MemoryNetwork, memoryStorage, memoryTransport, startNode } from '@synod/core';",
         "import { sqliteDatabase } from '@synod/sqlite';",

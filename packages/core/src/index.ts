@@ -15,6 +15,7 @@ export type { BelieveClocksOptions } from './node/admin/resync-log-time.js';
 export type { SkipOptions } from './node/admin/skip.js';
 export type { HandOverOptions } from './node/admin/transfer-leadership.js';
 export { backupCopy } from './node/backup/backup-copy.js';
+export { type BackupPiece, backupPieces } from './node/backup/backup-pieces.js';
 export { type QueryOf, type ReadData, readData } from './node/backup/read-data.js';
 export { type Restored, type RestoreOptions, restoreNode } from './node/backup/restore-node.js';
 export { createNode, type JoinOptions, type NodeOptions } from './node/create-node.js';
@@ -23,7 +24,7 @@ export { DURATION_BOUNDS, type Durations } from './node/monitoring/durations.js'
 export type { Count, Measure, Measures, NodeDurations } from './node/monitoring/metrics-registry.js';
 export { schedulerOn } from './node/monotonic-scheduler.js';
 export type { NamedGroups, Node, NodeEvent, NodeStatus, OffersClient, RunningNode } from './node/node.js';
-export { type Service, service } from './node/service.js';
+export { SERVICE, type Service, service } from './node/service.js';
 export { startNode } from './node/start-node.js';
 export { THREADS, type ThreadPort, type Threads } from './node/threads/port.js';
 export { groupsAmong, runGroups } from './node/threads/run-groups.js';

@@ -11,11 +11,12 @@ import type {
   SqlTransaction,
   SqlTransactionOptions,
 } from './api.js';
-import { BARRIER, type Entry } from './entry.js';
+import { awaitLocalReplica } from './barrier.js';
+import type { BARRIER, Entry } from './entry.js';
 import { Executor, type Request } from './executor.js';
-import { type ImportTarget, importFile } from './import-file.js';
+import { importFile } from './import-file.js';
+import { importTargetOf } from './import-target.js';
 import { endedError, type Job, timeoutError } from './job.js';
-import { LocalReplica } from './local-replica.js';
 import { planOf } from './plan.js';
 import { SnapshotReader } from './snapshot-reader.js';
 import { asTransactionError, emptyResult, encodeArguments, type RawResult, type SqlArguments, type SqlResult, withRows } from './values.js';
@@ -125,28 +126,17 @@ export class StatementClient implements SqlClient {
     };
   }
 
-  async importFile(path: string, { onProgress }: Parameters<SqlClient['importFile']>[1] = {}): Promise<void> {
+  importFile(path: string, { onProgress }: Parameters<SqlClient['importFile']>[1] = {}): Promise<void> {
+    return importFile(path, importTargetOf(this, this.options.maxBytes), onProgress);
+  }
+
+  /** Runs the statements as one transaction in which foreign keys are neither enforced nor checked. Only for imports. */
+  batchUnchecked(statements: readonly SqlStatement[]): Promise<unknown> {
     const limits = { ...limitsOf({ foreignKeys: false, timeout: DEFAULT_TIMEOUT_MS, deadline: LONG_TIMEOUT_MS }), skipsKeyCheck: true };
-    const write: ImportTarget['write'] = (statements) =>
-      this.#write(
-        statements.map(({ sql, args }) => requestOf(sql, args)),
-        limits,
-      );
-    const writeIfEmpty: ImportTarget['write'] = (statements) =>
-      this.transaction(
-        async (tx) => {
-          const names = (await tx.execute<{ name: string }>('SELECT name FROM sqlite_schema')).rows.map(({ name }) => name);
-          const used = names.find((name) => !/^(_synod|sqlite_)/.test(name));
-          if (used !== undefined) throw sqliteError('MISUSE', `only an empty database can import a file, and this one has ${used}`);
-          for (const { sql } of statements) await tx.execute(sql);
-        },
-        { timeout: LONG_TIMEOUT_MS, deadline: LONG_TIMEOUT_MS },
-      );
-    try {
-      await importFile(path, { write, writeIfEmpty, maxBytes: this.options.maxBytes }, onProgress);
-    } catch (error) {
-      throw /^SQLITE_/.test(String((error as { readonly code?: unknown }).code)) ? asTransactionError(error) : error;
-    }
+    return this.#write(
+      statements.map(({ sql, args }) => requestOf(sql, args)),
+      limits,
+    );
   }
 
   async status(): Promise<SqlStatus> {
@@ -157,8 +147,8 @@ export class StatementClient implements SqlClient {
 
   /** Resolves once the local replica is as up to date as `consistency` requires. */
   async #barrier({ consistency = 'linearizable', deadline = DEFAULT_DEADLINE_MS }: QueryOptions): Promise<Writer> {
-    const replica = LocalReplica.find(await this.log.query(BARRIER, { consistency, deadline }));
-    if (replica?.services.node !== this.node)
+    const replica = await awaitLocalReplica(this.log, this.node, { consistency, deadline });
+    if (replica === undefined)
       throw new ConfigurationError(
         'BAD_OPTION',
         `statements run on the replica of their caller, and node ${this.node} has none in this thread. Call a node that is a learner, and do not export the database from the module of threads(…)`,

@@ -59,6 +59,11 @@ export class BackupReader {
     return this;
   }
 
+  /** Removes and returns the chunks that were parsed so far, for a caller that cannot hold the whole backup. */
+  takePieces(): Backup['states'] {
+    return this.#states.map((state) => ({ ...state, pieces: state.pieces.splice(0) }));
+  }
+
   /** Returns the parsed backup. Call this after all bytes were added. */
   finish(): Backup {
     if (!this.#hasBegun) {
