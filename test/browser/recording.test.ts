@@ -128,7 +128,7 @@ test('what real nodes recorded shows who led, and when nobody did', async () => 
   const { page, problems } = await open();
   await drop(page, 'now.trace.gz', readFileSync(join(to, 'now.trace.gz')));
   await page.getByText('No rule is broken, as far as these nodes have recorded it.').waitFor();
-  await page.getByText(/nobody led for .* has served nobody for 3 s: no node leads/).waitFor();
+  await page.getByText(/nobody led for .* has been unavailable for 3 s: no node leads/).waitFor();
   expect(await page.locator('.node').count()).toBe(3);
   await page
     .getByRole('button', { name: /leader leads with/ })

@@ -56,7 +56,7 @@ const running = (cwd: string, program: string, self: string): void => {
   const ended = run.catch(({ signal, stderr }: { signal: unknown; stderr: string }) => ({ signal, stderr }));
   onTestFinished(async () => {
     run.child.kill('SIGKILL');
-    expect(await ended).toEqual({ signal: 'SIGKILL', stderr: expect.stringMatching(/^(.* has served nobody for .*\n)*$/) });
+    expect(await ended).toEqual({ signal: 'SIGKILL', stderr: expect.stringMatching(/^(.* has been unavailable for .*\n)*$/) });
   });
 };
 

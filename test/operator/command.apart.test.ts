@@ -19,7 +19,7 @@ test('one address is enough to see all members, and it says how to see more', as
   const { at, leader } = await threeNodes();
   const { out } = await synod(['status', '--at', at('a')]);
   expect(out).toMatch(/^b +not asked/m);
-  expect(out).toContain('Only a answered here. For all of b and c name their ports, too');
+  expect(out).toContain('Only a responded. For the full status of b and c, pass all ports');
   const whole = JSON.parse((await called('--json', 'status', '--at', at('a'))).out);
   expect(whole).toMatchObject({ well: true, nodes: [{ name: 'a' }, { name: 'b' }, { name: 'c' }], groups: [{ leader: leader() }] });
 });
@@ -35,7 +35,7 @@ test('it looks again each second until it is interrupted, and then ends well', a
 test('whoever calls it wrongly, or where nobody answers, is told what to do in a sentence', async () => {
   const nobody = await synod(['why', '--at', '127.0.0.1:1']);
   expect([nobody.exit, nobody.out]).toEqual([3, '']);
-  expect(nobody.errors).toMatch(/^synod: nobody answers at 127\.0\.0\.1:1: nothing listens there\. Start the nodes/);
+  expect(nobody.errors).toMatch(/^synod: no response from 127\.0\.0\.1:1: nothing listens there\. Start the nodes/);
   const wrong = await Promise.all(
     [['stats'], ['status', '--wach'], ['status', 'now'], ['why', '--watch'], ['status', '--at', '7300'], ['status', '--at']].map((args) =>
       synod(args),
@@ -43,12 +43,12 @@ test('whoever calls it wrongly, or where nobody answers, is told what to do in a
   );
   expect(wrong.map(({ exit }) => exit)).toEqual([2, 2, 2, 2, 2, 2]);
   expect(wrong.map(({ errors }) => errors.trim())).toEqual([
-    'synod: there is no command "stats"; there are status, why, transfer, members, clocks, skip, backup, restore, recover, record, log, sqlite. Did you mean "synod status"? "synod help" tells of all',
-    'synod: there is no option --wach; did you mean --watch? "synod --help" tells which there are',
-    'synod: "now" is one word too many; it is called as synod status [--watch]',
+    'synod: there is no command "stats"; the commands are status, why, transfer, members, clocks, skip, backup, restore, recover, record, log, sqlite. Did you mean "synod status"? "synod help" describes them',
+    'synod: there is no option --wach; did you mean --watch? "synod --help" lists the options',
+    'synod: unexpected argument "now"; usage: synod status [--watch]',
     'synod: "synod why" has no option --watch; it has --at, --json, --help',
-    'synod: --at: "7300" is no address; give HOST:PORT, such as 127.0.0.1:7300, several with commas between them',
-    'synod: --at needs a value behind it',
+    'synod: --at: "7300" is not an address; expected HOST:PORT, such as 127.0.0.1:7300, or several separated by commas',
+    'synod: --at needs a value',
   ]);
 });
 
@@ -82,13 +82,13 @@ test('it finds the node that leads, and has another lead', async () => {
   const { at, leader } = await threeNodes({ token: 'the-right-one' });
   const to = ['a', 'b', 'c'].find((id) => id !== leader()) as string;
   const call = (...more: string[]) => called('transfer', '--at', at(), '--to', to, ...more);
-  expect(await call()).toMatchObject({ exit: 1, errors: expect.stringMatching(/wants its token: give that by --token/) });
+  expect(await call()).toMatchObject({ exit: 1, errors: expect.stringMatching(/requires a token: pass its token with --token/) });
   expect(await call('--token', 'the-right-one')).toEqual({ exit: 0, out: `${to} leads group counters now\n`, errors: '' });
   expect(await call('--token', 'the-right-one')).toEqual({ exit: 0, out: `${to} leads group counters already\n`, errors: '' });
   const other = ['a', 'b', 'c'].find((id) => id !== to) as string;
   const elsewhere = await called('transfer', '--at', at(other), '--token', 'the-right-one');
-  expect([elsewhere.exit, elsewhere.out]).toEqual([0, `${other} leads nothing, and may be stopped; ${to} has the lead\n`]);
-  expect((await call('--group', 'orders')).errors).toContain('there is no group "orders"; there are counters');
+  expect([elsewhere.exit, elsewhere.out]).toEqual([0, `${other} leads no group, and can be stopped; ${to} is the leader\n`]);
+  expect((await call('--group', 'orders')).errors).toContain('there is no group "orders"; the groups are counters');
 });
 
 test('members are listed, and let go once somebody says yes', async () => {
@@ -98,7 +98,7 @@ test('members are listed, and let go once somebody says yes', async () => {
   expect([asked.exit, asked.errors]).toEqual([
     2,
     expect.stringMatching(
-      /^synod: c will have no vote any more.* Then a and b vote, and both are needed: while one of them is down nothing is decided\. With --yes/,
+      /^synod: c will no longer vote.* Then a and b vote, and both are needed: while either is down the cluster is unavailable\. Pass --yes/,
     ),
   ]);
   const changed = await called('members', 'change', 'c', '--roles', 'acceptor,learner,proposer', '--at', at());
@@ -106,14 +106,17 @@ test('members are listed, and let go once somebody says yes', async () => {
   const unknown = await called('members', 'change', 'c', '--roles', 'king', '--yes', '--at', at());
   expect([unknown.exit, unknown.errors]).toEqual([1, expect.stringContaining('king')]);
   const removed = await called('members', 'remove', 'c', '--yes', '--at', at());
-  expect([removed.exit, removed.out.split('\n').at(-2)]).toEqual([0, 'done: c may be turned off, and its data deleted']);
+  expect([removed.exit, removed.out.split('\n').at(-2)]).toEqual([0, 'done: c can be shut down, and its data deleted']);
   expect(removed.out).toMatch(/^Then a and b vote, and both are needed/);
   const silenced = await called('members', 'change', 'b', '--roles', 'learner,proposer', '--at', at('a'));
-  expect([silenced.exit, silenced.errors]).toEqual([2, expect.stringContaining('Then a alone votes: while it is down nobody is served')]);
+  expect([silenced.exit, silenced.errors]).toEqual([
+    2,
+    expect.stringContaining('Then a is the only voter: while it is down the cluster is unavailable'),
+  ]);
   const stranger = await called('members', 'replace', 'x', '--yes', '--at', at('a'));
   expect([stranger.exit, stranger.errors]).toEqual([
     1,
-    'synod: x is no member now; the members are a, b. Nothing was changed; "synod members add" takes in new nodes\n',
+    'synod: x is not a member; the members are a, b. Nothing was changed; "synod members add" adds new nodes\n',
   ]);
   expect(await called('members', 'remove', 'a', 'b', '--yes', '--at', at('a'))).toMatchObject({ exit: 1, out: '' });
 });
@@ -123,6 +126,6 @@ test('who interrupts a change that waits is told that it goes on', async () => {
   const args = ['members', 'add', 'd', '--at', at()];
   const { exit, out, errors } = await synod(args, (_, interrupt) => interrupt());
   expect([exit, out]).toEqual([1, expect.stringMatching(/^group counters: /)]);
-  expect(errors).toMatch(/^synod: interrupted, and the change goes on without this command/);
+  expect(errors).toMatch(/^synod: interrupted\. The change continues/);
   expect(Object.values(['a', 'b', 'c'].map((id) => node(id).status().groups.counters?.change)).join()).toContain('d');
 });

@@ -47,7 +47,7 @@ test('a node that joins agrees by the protocol of the store, and talks over its 
   expect((await joiningConfig({ ...joining, transport: undefined })).transport).toBe('zmq');
   await expect(joiningConfig({ ...joining, transport: 'nats' })).rejects.toThrow('--transport: found "nats"; expected one of zmq, tcp');
   await expect(joiningConfig({ ...joining, protocol: 'epaxos' })).rejects.toThrow('whose members are fixed');
-  await expect(joiningConfig({ ...joining, protocol: 'raft' })).rejects.toThrow('allowed is "multi-paxos", "fast-paxos" or "epaxos"');
+  await expect(joiningConfig({ ...joining, protocol: 'raft' })).rejects.toThrow('expected "multi-paxos", "fast-paxos" or "epaxos"');
 });
 
 describe('a configuration', () => {
@@ -82,10 +82,10 @@ describe('a configuration', () => {
       nodes: [{ address: 'tcp://127.0.0.1:1' }, { address: 'tcp://127.0.0.1:2' }],
     });
     expect(problemsOf(file({ transport: 'tcp', nodes: [node('a', 1, { client: 'tcp://127.0.0.1:9' })] }))).toEqual([
-      'kv.json: nodes[0].client: found, but there is no such key; allowed is a node: id, address, and over TCP optionally listen, redis, announce, operator, roles',
+      'kv.json: nodes[0].client: unknown key; expected a node: id, address, and over TCP optionally listen, redis, announce, operator, roles',
     ]);
     expect(problemsOf(file({ transport: 'tcp', nodes: [node('a', 1, { address: 'ipc:///tmp/a' })] }))).toEqual([
-      'kv.json: nodes[0].address: found "ipc:///tmp/a"; allowed is an endpoint, "tcp://HOST:PORT"',
+      'kv.json: nodes[0].address: found "ipc:///tmp/a"; expected an endpoint, "tcp://HOST:PORT"',
     ]);
   });
 
@@ -169,102 +169,102 @@ describe('a configuration', () => {
     [
       'no object',
       [],
-      'kv.json: the file: found []; allowed is an object with cluster, data, nodes, and optionally transport, tls, protocol, reads, storage, redis',
+      'kv.json: the file: found []; expected an object with cluster, data, nodes, and optionally transport, tls, protocol, reads, storage, redis',
     ],
     [
       'an unknown protocol',
       file({ protocol: 'raft' }),
-      'kv.json: protocol: found "raft"; allowed is "multi-paxos", "fast-paxos" or "epaxos"',
+      'kv.json: protocol: found "raft"; expected "multi-paxos", "fast-paxos" or "epaxos"',
     ],
-    ['an unknown way to read', file({ reads: 'quickly' }), 'kv.json: reads: found "quickly"; allowed is "index", "lease" or "quorum"'],
+    ['an unknown way to read', file({ reads: 'quickly' }), 'kv.json: reads: found "quickly"; expected "index", "lease" or "quorum"'],
     [
       'reads by quorum where others than the leader decide',
       file({ protocol: 'fast-paxos', reads: 'quorum' }),
-      'kv.json: reads: found "quorum" with the protocol "fast-paxos"; allowed is "index", since others than the leader decide there',
+      'kv.json: reads: found "quorum" with the protocol "fast-paxos"; expected "index", because in that protocol other nodes decide without the leader',
     ],
     [
       'leases where others than the leader decide',
       file({ protocol: 'fast-paxos', reads: 'lease' }),
-      'kv.json: reads: found "lease" with the protocol "fast-paxos"; allowed is "index", since others than the leader decide there',
+      'kv.json: reads: found "lease" with the protocol "fast-paxos"; expected "index", because in that protocol other nodes decide without the leader',
     ],
     [
       'reads of a leader where there is none',
       file({ protocol: 'epaxos', reads: 'index' }),
-      'kv.json: reads: found with the protocol "epaxos", which has no leader to read from; allowed is no "reads"',
+      'kv.json: reads: found with the protocol "epaxos", which has no leader to read from; remove "reads"',
     ],
     [
       'roles where all are equal',
       file({ protocol: 'epaxos', nodes: [node('a', 1), node('b', 2, { roles: ['proposer', 'learner'] })] }),
-      'kv.json: nodes[1].roles: found with the protocol "epaxos", whose nodes all play every role; allowed are none',
+      'kv.json: nodes[1].roles: found with the protocol "epaxos", whose nodes all play every role; remove "roles"',
     ],
-    ['an unknown transport', file({ transport: 'udp' }), 'kv.json: transport: found "udp"; allowed is "zmq", "tcp" or "nats"'],
-    ['NATS without servers', nats({ servers: undefined }), 'kv.json: servers: found nothing; allowed is a list of NATS servers'],
+    ['an unknown transport', file({ transport: 'udp' }), 'kv.json: transport: found "udp"; expected "zmq", "tcp" or "nats"'],
+    ['NATS without servers', nats({ servers: undefined }), 'kv.json: servers: found nothing; expected a list of NATS servers'],
     [
       'a server that is none',
       nats({ servers: ['http://localhost'] }),
-      'kv.json: servers[0]: found "http://localhost"; allowed is a NATS server, "nats://HOST:PORT", "tls://HOST:PORT" or "HOST:PORT"',
+      'kv.json: servers[0]: found "http://localhost"; expected a NATS server, "nats://HOST:PORT", "tls://HOST:PORT" or "HOST:PORT"',
     ],
     [
       'an address where NATS knows the way',
       nats({ nodes: [node('a', 1)] }),
-      'kv.json: nodes[0].address: found, but there is no such key; allowed is a node: id, and over NATS optionally redis, announce, operator, roles',
+      'kv.json: nodes[0].address: unknown key; expected a node: id, and over NATS optionally redis, announce, operator, roles',
     ],
-    ['an unknown storage', file({ storage: 'tape' }), 'kv.json: storage: found "tape"; allowed is "file", "level" or "memory"'],
+    ['an unknown storage', file({ storage: 'tape' }), 'kv.json: storage: found "tape"; expected "file", "level" or "memory"'],
     [
       'no cluster',
       file({ cluster: undefined }),
-      'kv.json: cluster: found nothing; allowed is a name of 1 to 64 letters, digits, "-" and "_"',
+      'kv.json: cluster: found nothing; expected a name of 1 to 64 letters, digits, "-" and "_"',
     ],
-    ['no node', file({ nodes: [] }), 'kv.json: nodes: found []; allowed is at least one node'],
+    ['no node', file({ nodes: [] }), 'kv.json: nodes: found []; expected at least one node'],
     [
       'an address without a protocol',
       file({ nodes: [node('a', 1), node('b', 2, { address: '127.0.0.1:7101' })] }),
-      'kv.json: nodes[1].address: found "127.0.0.1:7101"; allowed is an endpoint, "tcp://HOST:PORT" or "ipc://PATH"',
+      'kv.json: nodes[1].address: found "127.0.0.1:7101"; expected an endpoint, "tcp://HOST:PORT" or "ipc://PATH"',
     ],
     [
       'a port that there is not',
       file({ nodes: [node('a', 1, { address: 'tcp://127.0.0.1:70000' })] }),
-      'kv.json: nodes[0].address: found "tcp://127.0.0.1:70000"; allowed is an endpoint, "tcp://HOST:PORT" or "ipc://PATH", with a port of at most 65535',
+      'kv.json: nodes[0].address: found "tcp://127.0.0.1:70000"; expected an endpoint, "tcp://HOST:PORT" or "ipc://PATH", with a port of at most 65535',
     ],
     [
       'an address where the others cannot find the node',
       file({ nodes: [node('a', 1), node('b', 2, { address: 'tcp://0.0.0.0:7102' })] }),
-      'kv.json: nodes[1].address: found "tcp://0.0.0.0:7102", which the other nodes cannot connect to; allowed is an address and a port that they can',
+      'kv.json: nodes[1].address: found "tcp://0.0.0.0:7102", which the other nodes cannot connect to; expected a reachable address and port',
     ],
     [
       'nobody who votes or learns',
       file({ nodes: [node('a', 1, { roles: ['leader', 'proposer'] })] }),
-      'kv.json: nodes: found none with the role acceptor, none with learner; allowed is one at least for each of leader, acceptor, learner',
+      'kv.json: nodes: found none with the role acceptor, none with learner; expected at least one for each of leader, acceptor, learner',
     ],
     [
       'a number for a place',
       file({ nodes: [node('a', 1, { redis: 7001 })] }),
-      'kv.json: nodes[0].redis: found 7001; allowed is "HOST:PORT", such as "127.0.0.1:7001"',
+      'kv.json: nodes[0].redis: found 7001; expected "HOST:PORT", such as "127.0.0.1:7001"',
     ],
     [
       'an unknown role',
       file({ nodes: [node('a', 1, { roles: ['boss'] })] }),
-      'kv.json: nodes[0].roles[0]: found "boss"; allowed is one of "proposer", "leader", "acceptor", "learner"',
+      'kv.json: nodes[0].roles[0]: found "boss"; expected one of "proposer", "leader", "acceptor", "learner"',
     ],
     [
       'an unknown key',
       file({ nodes: [node('a', 1, { adress: 'x' })] }),
-      'kv.json: nodes[0].adress: found, but there is no such key; allowed is a node: id, address, and optionally listen, redis, announce, client, operator, roles',
+      'kv.json: nodes[0].adress: unknown key; expected a node: id, address, and optionally listen, redis, announce, client, operator, roles',
     ],
     [
       'one id twice',
       file({ nodes: [node('a', 1), node('a', 2)] }),
-      'kv.json: nodes[1].id: found "a", which stands at nodes[0].id too; allowed is one that nobody else has',
+      'kv.json: nodes[1].id: found "a", which nodes[0].id also has; expected a unique value',
     ],
     [
       'one port twice',
       file({ nodes: [node('a', 1), node('b', 2, { client: 'tcp://127.0.0.1:101' })] }),
-      'kv.json: nodes[1].client: found "127.0.0.1:101", which stands at nodes[0].redis too; allowed is one that nobody else has',
+      'kv.json: nodes[1].client: found "127.0.0.1:101", which nodes[0].redis also has; expected a unique value',
     ],
     [
       'Redis clients where nobody proposes for them',
       file({ nodes: [node('a', 1), node('b', 2, { roles: ['acceptor'] })] }),
-      'kv.json: nodes[1].redis: found, but roles has no "proposer"; allowed is "redis" at nodes that propose',
+      'kv.json: nodes[1].redis: found, but roles has no "proposer"; only a proposer can have "redis"',
     ],
   ])('with %s is refused, naming the key, what was found and what is allowed', (_, input, problem) => {
     expect(problemsOf(input)).toEqual([problem]);
@@ -275,17 +275,13 @@ describe('a configuration', () => {
   });
 
   test.each<[string, object, string]>([
-    [
-      'another case',
-      { Cluster: 'x' },
-      'kv.json: Cluster: found, but there is no such key; cluster is meant? allowed is an object with cluster',
-    ],
+    ['another case', { Cluster: 'x' }, 'kv.json: Cluster: unknown key; did you mean cluster? expected an object with cluster'],
     [
       'a password that is not within "redis"',
       { requirepass: 'secret' },
-      'kv.json: requirepass: found, but there is no such key; "redis": { "requirepass": … } beside "nodes" is meant? allowed is an object',
+      'kv.json: requirepass: unknown key; did you mean "redis": { "requirepass": … } beside "nodes"? expected an object',
     ],
-    ['lines in a key', { 'a\nnode b leads': 1 }, 'kv.json: a\\nnode b leads: found, but there is no such key; allowed is an object'],
+    ['lines in a key', { 'a\nnode b leads': 1 }, 'kv.json: a\\nnode b leads: unknown key; expected an object'],
   ])('with %s is told in one line which key it is', (_, changes, problem) => {
     expect(problemsOf(file(changes))).toEqual([expect.stringMatching(`^${problem.replaceAll('\\', '\\\\').replace('?', '\\?')}`)]);
   });

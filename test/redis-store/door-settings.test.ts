@@ -50,19 +50,16 @@ test('a certificate may be saved by any editor, and the key itself in place of i
   expect(settingsFrom({ tls }, { 'cert.pem': `\ufeff${certificate}`, 'key.pem': `\ufeff${key}` }).tls?.cert).toEqual(
     Buffer.from(certificate),
   );
-  expect(() => settingsFrom({ tls: { ...tls, key } })).toThrow(/key: found the text of a PEM file; allowed is the path of a PEM file$/);
+  expect(() => settingsFrom({ tls: { ...tls, key } })).toThrow(/key: found the text of a PEM file; expected the path of a PEM file$/);
 });
 
 test.each([
-  [{ requirepass: 7 }, 'redis.requirepass: found something else (number); allowed is a password of at least one character'],
-  [{ users: { a: ['secret'] } }, 'redis.users.a: found something else (object); allowed is a password of at least one character'],
+  [{ requirepass: 7 }, 'redis.requirepass: found something else (number); expected a password of at least one character'],
+  [{ users: { a: ['secret'] } }, 'redis.users.a: found something else (object); expected a password of at least one character'],
   [{ requirepass: 'x', users: { default: 'y' } }, 'redis.requirepass: found with redis.users.default, which is the same user'],
-  [{ timeout: -1 }, 'redis.timeout: found -1; allowed is a whole number of seconds'],
-  [
-    { password: 'x' },
-    'redis.password: found, but there is no such key; "redis": { "requirepass": … } beside "nodes" is meant? allowed is an object',
-  ],
-  [{ tls: { cert: 'cert.pem' } }, 'redis.tls.key: found nothing; allowed is the path of a PEM file'],
+  [{ timeout: -1 }, 'redis.timeout: found -1; expected a whole number of seconds'],
+  [{ password: 'x' }, 'redis.password: unknown key; did you mean "redis": { "requirepass": … } beside "nodes"? expected an object'],
+  [{ tls: { cert: 'cert.pem' } }, 'redis.tls.key: found nothing; expected the path of a PEM file'],
   [{ tls: { cert: 'none.pem', key: 'none.pem' } }, 'none.pem", which cannot be read: ENOENT'],
   [{ tls: { cert: 'cert.pem', key: 'cert.pem' } }, 'redis.tls: found files that are not a certificate and its key'],
 ])('what cannot be is refused by its key, without a word of a password: %j', (redis, problem) => {

@@ -85,12 +85,12 @@ test('a node that SYNOD_PEERS does not list joins those that it lists', () => {
 });
 
 test.each<[variables: Record<string, string>, problem: string]>([
-  [{}, 'SYNOD_ADDRESS: found nothing, and SYNOD_PEERS does not list node d; allowed is where others find it'],
-  [{ SYNOD_PEERS: 'a:7101' }, 'SYNOD_PEERS: found "a:7101"; allowed is ID=HOST:PORT for each node, with commas between'],
-  [{ SYNOD_PEERS: 'd=x:7101,a=x' }, 'SYNOD_PEERS: found "tcp://x"; allowed is an endpoint, "tcp://HOST:PORT"'],
-  [{ SYNOD_PEERS: 'd=x:1,a=x:1' }, 'SYNOD_PEERS: found "x:1", which stands at SYNOD_PEERS too; allowed is one that nobody else has'],
-  [{ SYNOD_ADDRESS: 'kv-d' }, 'SYNOD_ADDRESS: found "tcp://kv-d"; allowed is an endpoint, "tcp://HOST:PORT"'],
-  [{ SYNOD_ADDRESS: 'd:1', SYNOD_REDIS: '7001' }, 'SYNOD_REDIS: found "7001"; allowed is "HOST:PORT", such as "127.0.0.1:7001"'],
+  [{}, 'SYNOD_ADDRESS: not set, and SYNOD_PEERS does not list node d; to join these nodes, set it'],
+  [{ SYNOD_PEERS: 'a:7101' }, 'SYNOD_PEERS: found "a:7101"; expected ID=HOST:PORT for each node, separated by commas'],
+  [{ SYNOD_PEERS: 'd=x:7101,a=x' }, 'SYNOD_PEERS: found "tcp://x"; expected an endpoint, "tcp://HOST:PORT"'],
+  [{ SYNOD_PEERS: 'd=x:1,a=x:1' }, 'SYNOD_PEERS: found "x:1", which SYNOD_PEERS also has; expected a unique value'],
+  [{ SYNOD_ADDRESS: 'kv-d' }, 'SYNOD_ADDRESS: found "tcp://kv-d"; expected an endpoint, "tcp://HOST:PORT"'],
+  [{ SYNOD_ADDRESS: 'd:1', SYNOD_REDIS: '7001' }, 'SYNOD_REDIS: found "7001"; expected "HOST:PORT", such as "127.0.0.1:7001"'],
   [{ SYNOD_ADDRESS: 'd:1', SYNOD_TLS_KEY: 'k', SYNOD_TLS_CA: 'c' }, 'SYNOD_TLS_CERT: found nothing; expected the path of a PEM file'],
   [{ SYNOD_ADDRESS: 'd:1', SYNOD_REDIS_PASSWORD_FILE: '/nowhere' }, 'SYNOD_REDIS_PASSWORD_FILE: found "/nowhere", which cannot be read'],
 ])('what cannot be used is told by the name of its variable: %j', (variables, problem) => {

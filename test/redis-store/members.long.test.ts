@@ -28,22 +28,22 @@ test('a node that lost its disk is taken in again by one command, and another le
   const again = start('b');
   await again.prints('may not vote');
   const [code, told] = await members('replace', 'b');
-  expect([code, told]).toEqual([0, expect.stringContaining('done: b takes part with the data that it has now')]);
+  expect([code, told]).toEqual([0, expect.stringContaining('done: b is a member with its current data')]);
 
   // The other two were a majority without b. Now b and a are, without c.
-  expect(await members('remove', 'c')).toEqual([0, expect.stringContaining('done: c may be turned off')]);
+  expect(await members('remove', 'c')).toEqual([0, expect.stringContaining('done: c can be shut down')]);
   nodes.get('c')?.child.kill('SIGKILL');
   expect(await workshop.cli(b, 'GET', 'kept')).toBe('yes');
   expect(await workshop.cli(b, 'INCR', 'count')).toBe('(integer) 1');
-  expect(await members('remove', 'c')).toEqual([0, expect.stringMatching(/^c is no member now; the members are a, b\ndone: c /)]);
+  expect(await members('remove', 'c')).toEqual([0, expect.stringMatching(/^c is not a member; the members are a, b\ndone: c /)]);
   expect(await members('remove', 'bb')).toEqual([1, 'ERR no node bb is known; the members are a, b\n']);
   expect(await members()).toEqual([0, expect.stringMatching(/^a at [\d.:]+\nb at [\d.:]+\n$/)]);
   expect(await members('change', 'b', '--roles', 'acceptor,learner')).toEqual([0, expect.stringContaining('done: b has these roles')]);
   expect(await members()).toEqual([0, expect.stringMatching(/\nb at [\d.:]+ as acceptor, learner\n$/)]);
   expect(await members('change', 'b', '--roles=voter')).toEqual([1, expect.stringContaining('there are proposer, leader')]);
   expect(await members('remove', 'a', 'b')).toEqual([1, expect.stringContaining('no node would be left')]);
-  expect(await members('remove', 'b')).toEqual([0, expect.stringContaining('done: b may be turned off')]);
-  expect(await members('add', 'b')).toEqual([0, expect.stringContaining('done: b takes part')]);
+  expect(await members('remove', 'b')).toEqual([0, expect.stringContaining('done: b can be shut down')]);
+  expect(await members('add', 'b')).toEqual([0, expect.stringContaining('done: b is a member')]);
   expect(await members('dismiss', 'a')).toEqual([2, expect.stringContaining('Use add, replace, remove')]);
 });
 
@@ -84,14 +84,14 @@ test.each([
     const d = joins(first);
     await d.prints('Redis on');
     const members = (...words: string[]) => workshop.program('members.js', '-p', String(redis), ...words).ending();
-    expect(await members('add', 'd')).toEqual([0, expect.stringContaining('done: d takes part')]);
+    expect(await members('add', 'd')).toEqual([0, expect.stringContaining('done: d is a member')]);
 
     d.child.kill('SIGTERM');
     await d.code;
     const moved = joins(second);
     await moved.prints('Redis on');
     for (const id of ['a', 'b', 'c']) {
-      expect(await members('remove', id)).toEqual([0, expect.stringContaining(`done: ${id} may be turned off`)]);
+      expect(await members('remove', id)).toEqual([0, expect.stringContaining(`done: ${id} can be shut down`)]);
       nodes.get(id)?.child.kill('SIGKILL');
     }
     expect(await workshop.cli(redis, 'GET', 'kept')).toBe('yes');

@@ -62,7 +62,7 @@ test('nodes and clients with the certificates of the file agree, and go on with 
   onTestFinished(() => again.node.stop());
   expect(await again.client.submit([call('INCR', 'count')], { deadline: 60_000 })).toEqual([2]);
   expect(told.filter((reason) => reason.includes('certificate'))).toEqual([
-    expect.stringMatching(/^goes on with the certificates that it has: tls\.cert: found ".*a\.pem", a certificate for CN=b/),
+    expect.stringMatching(/^keeps using its current certificates: tls\.cert: found ".*a\.pem", a certificate for CN=b/),
   ]);
 });
 
@@ -77,7 +77,7 @@ test.each<[what: string, spoil: (place: string) => unknown, told: RegExp]>([
     async (place) => writeFileSync(join(place, 'a.key'), (await ours.issue('a', 'both')).key),
     /^kv\.json: tls\.key and tls\.cert/,
   ],
-  ['an authority that is none', (place) => writeFileSync(join(place, 'ca.pem'), 'none'), /^kv\.json: tls\.ca is no certificate in PEM/],
+  ['an authority that is none', (place) => writeFileSync(join(place, 'ca.pem'), 'none'), /^kv\.json: tls\.ca is not a PEM certificate/],
   [
     'the certificate of another node',
     (place) => certify(place, 'a', 'b'),
@@ -95,9 +95,9 @@ test.each<[what: string, spoil: (place: string) => unknown, told: RegExp]>([
 });
 
 test.each<[object, string]>([
-  [{ tls: { cert: 'a.pem', ca: 'ca.pem' } }, 'kv.json: tls.key: found nothing; allowed is the path of a PEM file'],
-  [{ tls: true }, 'kv.json: tls: found true; allowed is an object with key, cert and ca'],
-  [{ transport: 'zmq' }, 'kv.json: tls: found, but there is no such key; allowed is an object with .*, and over TCP tls'],
+  [{ tls: { cert: 'a.pem', ca: 'ca.pem' } }, 'kv.json: tls.key: found nothing; expected the path of a PEM file'],
+  [{ tls: true }, 'kv.json: tls: found true; expected an object with key, cert and ca'],
+  [{ transport: 'zmq' }, 'kv.json: tls: unknown key; expected an object with .*, and over TCP tls'],
 ])('half a setting, or one for another transport, is refused: %j', async (changes, told) => {
   await expect(deployment(changes)).rejects.toThrow(new RegExp(told));
 });

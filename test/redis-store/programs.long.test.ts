@@ -49,7 +49,7 @@ describe('npm start', () => {
     process.kill(Number(pid), 'SIGKILL');
     await start.prints(/node [abc] leads now\n/);
     expect(start.output).not.toContain(`node ${leader} leads now`);
-    await start.prints(`node ${leader} ended (SIGKILL)\n  of the 3 that vote 2 run here, and 2 are needed: the store goes on\n`);
+    await start.prints(`node ${leader} ended (SIGKILL)\n  2 of 3 voting nodes run here, and 2 are needed: the store is still available\n`);
   });
 
   test('counts nodes that were started again by the command that it told', async () => {
@@ -61,7 +61,7 @@ describe('npm start', () => {
     await start.prints(/to start it again: {2}node \S+main\.js --node a --config /);
     await workshop.program('main.js', '--node', 'a', '--config', workshop.configFile).prints('node a serves');
     kill('b');
-    await start.prints('node b ended (SIGKILL)\n  of the 3 that vote 2 run here, and 2 are needed: the store goes on\n');
+    await start.prints('node b ended (SIGKILL)\n  2 of 3 voting nodes run here, and 2 are needed: the store is still available\n');
   });
 
   test('says which nodes it leaves running since another program started them, and the next start says who has the store', async () => {
@@ -78,10 +78,13 @@ describe('npm start', () => {
     start.child.kill('SIGINT');
     expect(await start.code).toBe(0);
     const left = `node a (PID ${again[0]}), node b (PID ${again[1]})`;
-    expect(start.output).toContain(`stopped, but for ${left}: started again by another program, and still running.`);
-    expect(start.output).toMatch(new RegExp(`To stop what is left: kill ${again.join(' ')}\n$`));
+    expect(start.output).toContain(`stopped, except for ${left}: restarted by another program, and still running.`);
+    expect(start.output).toMatch(new RegExp(`To stop the rest: kill ${again.join(' ')}\n$`));
     const [code, output] = await workshop.program('start.js', '--config', workshop.configFile).ending();
-    expect([code, output]).toEqual([1, expect.stringContaining(`It runs already: ${left}. Use it, or stop it: kill ${again.join(' ')}`)]);
+    expect([code, output]).toEqual([
+      1,
+      expect.stringContaining(`It is already running: ${left}. Use it, or stop it: kill ${again.join(' ')}`),
+    ]);
   });
 
   test('says that a node whose data is lost may not vote, and so does INFO there', async () => {
@@ -94,7 +97,7 @@ describe('npm start', () => {
     const second = workshop.program('start.js', '--config', workshop.configFile);
     await second.prints(/node b may not vote: the data of node b was lost or replaced.*members\.js replace b"/);
     expect(await workshop.cli(workshop.ports[1]!, 'INFO', 'synod')).toMatch(
-      /synod_may_vote:no\r?\nsynod_may_not_vote_because:the others know it by other data/,
+      /synod_may_vote:no\r?\nsynod_may_not_vote_because:the cluster has other data on record for it/,
     );
     expect(await workshop.cli(workshop.ports[1]!, 'SET', 'k', 'v')).toBe('OK');
   });
@@ -115,7 +118,7 @@ describe('npm start', () => {
     renameSync(`${data}.copy`, data);
     const store = workshop.program('start.js', '--config', workshop.configFile);
     await store.prints(
-      /OLD_DATA: the data of node b is an old copy.*; bring back its newest data.*which ends the cluster that the others may still serve.* --node b --config .*kv\.json --restore .*copies\/a .*copies\/b /,
+      /OLD_DATA: the data of node b is an old copy.* Restore its newest data.*Restoring ends the cluster, which the other nodes may still be serving.* --node b --config .*kv\.json --restore .*copies\/a .*copies\/b /,
     );
     await store.prints('leads');
     expect(await workshop.cli(workshop.ports[0]!, 'GET', 'life')).toBe('lost');

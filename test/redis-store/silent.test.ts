@@ -44,5 +44,7 @@ test('a change of members ends when the node that was asked falls silent', async
     }),
   );
   const redis = await connectToStore(at, {});
-  expect(await failureOf(changeMembers(redis, 'remove', ['b']))).toContain('a change that has begun goes on: ask another node');
+  expect(await failureOf(changeMembers(redis, 'remove', ['b']))).toContain(
+    'A change that has started continues: send the same command to another node',
+  );
 });

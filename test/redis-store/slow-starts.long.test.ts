@@ -31,7 +31,7 @@ test.concurrent('npm start says of a slow node that it still recovers if it has 
   mkdirSync(data, { recursive: true });
   writeFileSync(join(data, 'IDENTITY'), '');
   const again = workshop.programWith(environment, 'start.js', '--config', workshop.configFile);
-  await again.prints(/node a: still recovering what is on the disk \(\d+ s\)\n/);
+  await again.prints(/node a: still recovering its data \(\d+ s\)\n/);
   again.child.kill('SIGINT');
   expect(await again.code).toBe(0);
 });
@@ -40,9 +40,9 @@ test.concurrent('npm start says of a store without a leader that none leads yet'
   const taken = createServer().listen(workshop.ports[5], '127.0.0.1');
   try {
     const start = workshop.program('start.js', '--config', workshop.configFile);
-    await start.prints(/Node c did not start; the others do\. node c cannot listen at tcp:.*: the address is in use/);
+    await start.prints(/Node c did not start; the other nodes continue\. node c cannot listen at tcp:.*: the address is in use/);
     await start.prints(
-      /no node leads yet \(\d+ s\): waiting for c, which has never been here with this group: the first start needs every voting node once/,
+      /no node leads yet \(\d+ s\): waiting for c, which has never run this group: the first start needs every voting node once/,
     );
     start.child.kill('SIGINT');
     expect(await start.code).toBe(0);

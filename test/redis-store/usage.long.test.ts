@@ -144,17 +144,17 @@ describe('a configuration that cannot be used is refused with its file, the key,
     [
       'an address of another machine',
       { address: 'tcp://192.0.2.1:7101' },
-      'nodes[0].address: found "tcp://192.0.2.1:7101", where node a cannot listen (EADDRNOTAVAIL); allowed is an address of this machine',
+      'nodes[0].address: found "tcp://192.0.2.1:7101", where node a cannot listen (EADDRNOTAVAIL); expected an address of this machine',
     ],
     [
       'a Redis address of another machine',
       { redis: '192.0.2.1:7001' },
-      'nodes[0].redis: found "192.0.2.1:7001", where node a cannot listen (EADDRNOTAVAIL); allowed is an address of this machine',
+      'nodes[0].redis: found "192.0.2.1:7001", where node a cannot listen (EADDRNOTAVAIL); expected an address of this machine',
     ],
     [
       'a socket where there is no directory',
       { client: 'ipc:///nowhere/at/all' },
-      'nodes[0].client: found "ipc:///nowhere/at/all", where node a cannot listen (ENOENT); allowed is a path in a directory that exists',
+      'nodes[0].client: found "ipc:///nowhere/at/all", where node a cannot listen (ENOENT); expected a path in a directory that exists',
       { transport: 'zmq' },
     ],
     [
@@ -166,7 +166,7 @@ describe('a configuration that cannot be used is refused with its file, the key,
     [
       'no node that learns',
       { roles: ['proposer', 'leader', 'acceptor'] },
-      'nodes: found none with the role learner; allowed is one at least for each of leader, acceptor, learner',
+      'nodes: found none with the role learner; expected at least one for each of leader, acceptor, learner',
     ],
   ])('%s', async (_, changes, told, more) => {
     const file = alone(changes, more);
@@ -211,7 +211,7 @@ describe('a configuration that cannot be used is refused with its file, the key,
       2,
       expect.stringContaining(`${other}: protocol: CHANGED_ACCEPTORS: node a has voted in group kv under`),
     ]);
-    expect(output).toContain('give back the protocol');
+    expect(output).toContain('Restore the previous protocol');
     const again = workshop.program('main.js', '--config', file, '--node', 'a');
     await again.prints('node a leads');
     expect(await workshop.cli(workshop.ports[0]!, 'GET', 'k')).toBe('v');

@@ -11,7 +11,7 @@ describe('QuorumValid', () => {
     }
     const halves = (nodes: ReadonlySet<string>): boolean => nodes.size >= 2;
     const { violations } = watching(quorumValid({ ...majority(['a', 'b', 'c', 'd']), isPhase1: halves, isPhase2: halves }));
-    expect(violations).toEqual(['the phase-1 quorum a, b does not meet the phase-2 quorum c, d']);
+    expect(violations).toEqual(['the phase-1 quorum a, b does not intersect the phase-2 quorum c, d']);
   });
 
   test('allows fewer acceptors in one phase for more in the other', () => {

@@ -153,7 +153,7 @@ test('a log of the old format that ends below what a checkpoint covers is refuse
   spoil(after, 1, frameAt(after, 1, 1).offset + 60);
   const error = failure(storageOn(after).storage.open(IDENTITY));
   expect(error).toMatchObject({ code: 'DAMAGED_LOG' });
-  expect(error.message).toContain('the log ends at position 2, and the checkpoint of counters/acceptor covers all below 3');
+  expect(error.message).toContain('the log ends at position 2, but the checkpoint of counters/acceptor covers everything below 3');
 });
 
 test('once a torn batch was cut off, no part of it is found after shorter ones were written in its place', () => {

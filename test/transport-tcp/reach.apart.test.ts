@@ -98,14 +98,12 @@ test('who asks where nobody answers is told why', async () => {
   await Promise.all([stranger, silent, frozen].map((server) => once(server, 'listening')));
   const at = (server: typeof stranger) => `127.0.0.1:${(server.address() as { port: number }).port}`;
   const foreign = await alone('a', {}, 'another');
-  expect(await why(free)).toBe(`NOBODY_ANSWERS: cannot find out who is at ${free}: nobody answers at ${free}`);
+  expect(await why(free)).toBe(`NOBODY_ANSWERS: cannot identify the node at ${free}: nobody answers at ${free}`);
   expect(await why('kv..b:7101')).toMatch(/^NOBODY_ANSWERS: .*the host name "kv\.\.b" of kv\.\.b:7101 is unknown/);
   expect(await why(at(stranger))).toMatch(/unexpected peer: it does not speak synod-tcp/);
-  expect(await why(at(silent))).toMatch(/takes connections at .*, and ends them without a word/);
-  expect(await why(at(frozen))).toMatch(
-    /takes connections at .*, and says nothing; if it is a node, its process is suspended, or has too much to do$/,
-  );
-  expect(await why(placeOf(foreign))).toMatch(/unexpected peer: it is of another cluster/);
+  expect(await why(at(silent))).toMatch(/accepts connections, but closes them before the handshake/);
+  expect(await why(at(frozen))).toMatch(/accepts connections, but sends nothing; if it is a node, its process is suspended or overloaded$/);
+  expect(await why(placeOf(foreign))).toMatch(/unexpected peer: it is a member of another cluster/);
 });
 
 test('a question leaves no trace at the node that is asked, and a node can ask itself', async () => {

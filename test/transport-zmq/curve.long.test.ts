@@ -122,10 +122,8 @@ test('a client that is refused hears so, tries again, and comes in once its key 
   const at = await endpoints();
   const first = await started('a', ofA(at, { clients: [] }));
   const shop = await started('shop', ofClient({ ...at, door: at.door.replace('127.0.0.1', 'localhost') }));
-  await refusals(shop, /^by a: tcp:.* does not let in the key of this node/, 2);
-  expect(shop.log).toEqual([
-    { message: expect.stringContaining('does not let in the key of this node'), details: { key: keys.shop.publicKey } },
-  ]);
+  await refusals(shop, /^by a: tcp:.* rejects the key of this node/, 2);
+  expect(shop.log).toEqual([{ message: expect.stringContaining('rejects the key of this node'), details: { key: keys.shop.publicKey } }]);
   await first.transport.stop();
   await talks(shop, await started('a', ofA(at)), 'at last');
 });
@@ -162,7 +160,7 @@ test('a node that kept its old key is heard no more by those that list the new o
   const a = await started('a', ofA(at, { nodes: { ...nodes, b: newCurveKeys().publicKey } }));
   const b = await started('b', ofB(at));
   b.transport.send('a', bytes('let me in'));
-  await refusals(b, /does not let in the key of this node/, 1);
+  await refusals(b, /rejects the key of this node/, 1);
   await refusals(a, /at bind: a key that is not in curve.nodes/, 1);
   await talks(await started('shop', ofClient(at)), a, 'hello');
   expect(await texts(a)).toEqual(['hello']);
@@ -178,11 +176,11 @@ test('a new node comes in once its key is among those of the nodes, which may be
   const d = await started('d', ofD, ['d']);
   await expect(d.transport.whoIs(at.peers.a)).rejects.toMatchObject({
     code: 'NOBODY_ANSWERS',
-    message: expect.stringContaining('does not let in the key of this node'),
+    message: expect.stringContaining('rejects the key of this node'),
   });
   closed.transport.reach('d', d.transport.reachedAt as string);
   expect(await told(closed, 'disconnected', ({ node }) => node === 'd')).toMatchObject({
-    reason: 'curve.nodes has no key of d; add it, and start this node again',
+    reason: 'curve.nodes has no key of d; add it and restart this node',
   });
   await closed.transport.stop();
   const a = await started('a', ofA(at, { nodes: ofD.curve.nodes }));

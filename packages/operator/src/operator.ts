@@ -85,6 +85,6 @@ const placeOf = (option: string, text: string): { readonly host: string; readonl
 
 const checked = (token: string | undefined): string | undefined => {
   if (token !== undefined && !/^[\x21-\x7e]{8,}$/.test(token))
-    throw new ConfigurationError('BAD_OPTION', 'operator: token must have at least 8 characters, visible ones of ASCII');
+    throw new ConfigurationError('BAD_OPTION', 'operator: token must have at least 8 characters, all visible ASCII');
   return token;
 };

@@ -5,8 +5,7 @@ import {
   MAX_HELLO_BYTES,
   MAX_WIRE_FRAME_BYTES,
   PREFIX_BYTES,
-  UNKNOWN_PROTOCOL_REASON,
-  WireError,
+  unknownProtocol,
 } from './wire.js';
 
 const NO_BYTES = Buffer.alloc(0);
@@ -74,7 +73,7 @@ export class FrameReader {
       at += PREFIX_BYTES;
       if (length === HEARTBEAT_MARKER) continue;
       if (length > (this.#limit ?? MAX_HELLO_BYTES)) {
-        if (this.#limit === undefined || length > MAX_WIRE_FRAME_BYTES) throw new WireError(UNKNOWN_PROTOCOL_REASON);
+        if (this.#limit === undefined || length > MAX_WIRE_FRAME_BYTES) throw unknownProtocol();
         this.#tooLong();
         this.#ignored = length;
         at += this.#ignore(bytes.length - at);
@@ -117,14 +116,14 @@ export class FrameReader {
   }
 
   #beginPart(length: number, start: number, bytes: number): void {
-    if (length > MAX_WIRE_FRAME_BYTES || bytes === 0 || start + bytes > length) throw new WireError(UNKNOWN_PROTOCOL_REASON);
+    if (length > MAX_WIRE_FRAME_BYTES || bytes === 0 || start + bytes > length) throw unknownProtocol();
     if (length > (this.#limit as number)) {
       if (start === 0) this.#tooLong();
       this.#ignored = bytes;
       return;
     }
     if (start === 0) this.#large = { bytes: Buffer.allocUnsafe(length), filled: 0 };
-    if (this.#large?.filled !== start || this.#large.bytes.length !== length) throw new WireError(UNKNOWN_PROTOCOL_REASON);
+    if (this.#large?.filled !== start || this.#large.bytes.length !== length) throw unknownProtocol();
     this.#frame = this.#large;
     this.#until = start + bytes;
   }

@@ -79,7 +79,7 @@ describe('a change of quorums', () => {
     const t = led('ABC', 'D');
     expect(change(t, { quorums: weighted({ weights: { A: 2, B: 1, C: 2 } }) })).toBe('done');
     expect(change(t, { add: ['D'] })).toMatch(/weights.D is undefined.* Give quorums for the new voting nodes in the same change/);
-    expect(change(t, { remove: ['B'] })).toContain('names "B", which is no acceptor');
+    expect(change(t, { remove: ['B'] })).toContain('names "B", which is not an acceptor');
     expect(change(t, { add: ['D'], roles: { D: ['learner'] } })).toBe('done');
     expect(change(t, { roles: { D: ['*'] }, remove: ['B'], quorums: weighted({ weights: { A: 2, C: 2, D: 1 } }) })).toBe('done');
     t.crash('D');
@@ -89,7 +89,7 @@ describe('a change of quorums', () => {
 
   test('is refused where two quorums would not meet, and where other nodes might not have the rule', () => {
     const t = led('ABCD', '');
-    expect(change(t, { quorums: counts({ phase1: 2, phase2: 2 }) })).toContain('A, B does not meet the phase-2 quorum C, D');
+    expect(change(t, { quorums: counts({ phase1: 2, phase2: 2 }) })).toContain('A, B does not intersect the phase-2 quorum C, D');
     const own: Quorums = (members) => majority(members);
     expect(change(t, { quorums: own })).toContain('"quorums" is a custom function, which other nodes might not have');
     expect(eras(t, 'A', 'lead')).toEqual([0]);

@@ -51,7 +51,7 @@ test('a group is added while nodes are replaced one by one: each is ready, and t
     expect(cluster.node(node).status().groups.jobs).toMatchObject({ isNew: true, lackedBy: expect.arrayContaining(['c']) });
     expect(cluster.add1(cluster.node(node), jobs)).toMatchObject({
       code: 'UNAVAILABLE',
-      message: expect.stringMatching(/this group is not in the program of (b, )?c/),
+      message: expect.stringMatching(/this group is missing from the program of (b, )?c/),
     });
   }
   cluster.replace('c', jobs, keys);
@@ -90,7 +90,7 @@ test('a group that serves nobody though all have it makes its nodes unready, and
   const first = new Rollout();
   for (const node of ['a', 'b']) first.add(node, jobs);
   first.run(6000);
-  expect(whyNotReady(first.node('a').status())).toMatch(/^group jobs: waiting for c, which has never been here/m);
+  expect(whyNotReady(first.node('a').status())).toMatch(/^group jobs: waiting for c, which has never run this group/m);
 });
 
 test('a node that lost its data and hears nobody does not take its groups for new ones', () => {

@@ -169,12 +169,12 @@ describe('a deployment is refused', () => {
     const misspelt = topology({ a: ['proposer', 'leader', 'learner'], b: ['accepter'] });
     expect(compose(misspelt)).toEqual({
       code: 'UNKNOWN_ROLE',
-      message: 'the topology gives node b the role "accepter", which no group has; there are proposer, leader, acceptor, learner',
+      message: 'the topology gives node b the role "accepter", which no group has; the roles are proposer, leader, acceptor, learner',
     });
     const same: ActorDecorator = (actor) => actor;
     expect(compose(options.cluster, decorate('learnr', same))).toEqual({
       code: 'UNKNOWN_ROLE',
-      message: 'decorate("learnr", …) names a role that no group has; the roles there are proposer, leader, acceptor, learner',
+      message: 'decorate("learnr", …) names a role that no group has; the available roles are proposer, leader, acceptor, learner',
     });
     expect(compose(options.cluster, group('g', multiPaxos(), counterAt('a'), decorate('learnr', same) as never))).toMatchObject({
       code: 'UNKNOWN_ROLE',

@@ -267,7 +267,7 @@ describe('a node that joins', () => {
     const cluster = new Growing();
     const joining = follow(cluster.begin('d', { join: ['a', 'b'] }).start$());
     cluster.run(5000);
-    expect(cluster.log).toEqual([expect.stringContaining('cannot find out who is at a'), expect.stringContaining('who is at b')]);
+    expect(cluster.log).toEqual([expect.stringContaining('cannot identify the node at a'), expect.stringContaining('the node at b')]);
     expect(cluster.node('d').status()).toMatchObject({ state: 'starting', groups: {} });
     expect(() => cluster.client('d')).toThrow(/does not know its cluster yet/);
     for (const self of ['a', 'b', 'c']) follow(cluster.begin(self, {}).start$());
@@ -292,7 +292,7 @@ describe('a node that joins', () => {
     expect(joining.error).toMatchObject({
       code: 'CANNOT_JOIN',
       message: expect.stringMatching(
-        /within 30 s: give "join" the address .* What was tried: cannot find out who is at a: .*; at d is this node itself$/,
+        /within 30 s: set "join" to the address .* Attempts: cannot identify the node at a: .*; d is this node's own address$/,
       ),
     });
     expect(cluster.node('d').status().state).toBe('failed');
@@ -304,7 +304,7 @@ describe('a node that joins', () => {
     cluster.run(40_000);
     expect(joining.error).toMatchObject({
       code: 'CANNOT_JOIN',
-      message: expect.stringContaining('either that cluster has another name than "shop", which this node was given'),
+      message: expect.stringContaining('Check that the cluster is named "shop"'),
     });
   });
 
@@ -319,11 +319,11 @@ describe('a node that joins', () => {
     expect(cluster.log).toHaveLength(length);
   });
 
-  test('is refused with what is no address, and with "cluster" besides', () => {
+  test('is refused with what is not a node address, and with "cluster" besides', () => {
     const cluster = new Growing();
     const bad = follow(cluster.begin('d', { join: ['tcp://10.0.0.1:7101'] }).start$());
     cluster.run(10);
-    expect(bad.error).toMatchObject({ code: 'BAD_ADDRESS', message: expect.stringMatching(/^join: "tcp:.* is no address/) });
+    expect(bad.error).toMatchObject({ code: 'BAD_ADDRESS', message: expect.stringMatching(/^join: "tcp:.* is not a node address/) });
     const both = { self: 'd', join: ['a'], cluster: colocated(['a']) };
     expect(() => createNode(both, counters('d'))).toThrow(/both "cluster" and "join" are given/);
     expect(() => createNode({ self: 'd', join: [] }, counters('d'))).toThrow(
@@ -336,9 +336,7 @@ describe('a node that joins', () => {
     const fixed = part(({ bind }) => {
       bind(TRANSPORT).toConstantValue({ inbound$, status$, capabilities, ...rest } as never);
     });
-    expect(() => createNode({ self: 'd', join: ['a'] }, fixed, memoryStorage(), counters('d'))).toThrow(
-      /reaches only the nodes that it is given when it is made/,
-    );
+    expect(() => createNode({ self: 'd', join: ['a'] }, fixed, memoryStorage(), counters('d'))).toThrow(/has a fixed set of peers/);
   });
 });
 
@@ -397,7 +395,7 @@ describe('a client that joins', () => {
     cluster.stop('c');
     const namesake = follow(client(cluster, 'c').start$());
     cluster.run(40_000);
-    expect(lost.error).toMatchObject({ code: 'CANNOT_JOIN', message: expect.stringContaining('cannot find out who is at x') });
+    expect(lost.error).toMatchObject({ code: 'CANNOT_JOIN', message: expect.stringContaining('cannot identify the node at x') });
     expect(namesake.error).toMatchObject({ code: 'CANNOT_JOIN', message: expect.stringContaining('has a node of that name') });
   });
 
@@ -421,5 +419,5 @@ test('a node that gets no answer where it asks to join says soon that it waits',
   scheduler.maxFrames = 10_000;
   scheduler.flush();
   asking.unsubscribe();
-  expect(told).toEqual(['2000 ms: node d asks at 10.0.0.1:7101 where it may join, and has no answer yet']);
+  expect(told).toEqual(['2000 ms: node d is trying to join through 10.0.0.1:7101, and has no response yet']);
 });

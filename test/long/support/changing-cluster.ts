@@ -126,7 +126,7 @@ export class ChangingCluster {
       const { port } = this.#doors[asked % this.#doors.length]!;
       const [code, output] = await this.workshop.program('members.js', '-p', String(port), ...words).ending();
       if (code === 0) return output;
-      if (!/cannot connect to|answers no longer|does not answer/.test(output))
+      if (!/cannot connect to|no response from|answers no longer|stopped responding|does not answer/.test(output))
         throw new Error(`members.js ${words.join(' ')} ended with ${code}:\n${output}`);
     }
   }

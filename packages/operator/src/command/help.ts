@@ -1,7 +1,7 @@
 import type { Command } from './command.js';
 import { optionLines } from './options.js';
 
-const EXIT_CODES_HELP = `It ends with 0 if all is well or done, 1 if something is wrong or refused, 2 if it was called wrongly, and 3 if nobody answers.`;
+const EXIT_CODES_HELP = `Exit codes: 0 healthy or done, 1 a problem or a refusal, 2 a usage error, 3 no node responds.`;
 
 export const helpOf = ({ usage, summary, help, options }: Command): string =>
   `synod ${usage}: ${summary}\n\n${help}\n\n${optionLines(options)}\n\n${EXIT_CODES_HELP}`;
@@ -9,15 +9,15 @@ export const helpOf = ({ usage, summary, help, options }: Command): string =>
 export const generalHelp = (commands: readonly Command[]): string => {
   const width = Math.max(...commands.map(({ usage }) => usage.length));
   const lines = commands.map(({ usage, summary }) => `  synod ${usage.padEnd(width)}  ${summary}`);
-  return `For operators of Synod: asks nodes at the ports of their part operator().
+  return `Administers a Synod cluster through the ports of the nodes' operator() part.
 
 ${lines.join('\n')}
 
-All that ask nodes take these:
+Options of all commands that query nodes:
 
 ${optionLines(['at', 'token', 'json'])}
 
-And "synod" alone takes --version.
+"synod --version" prints the version.
 
-"synod help COMMAND" tells more of one. ${EXIT_CODES_HELP}`;
+"synod help COMMAND" describes a command. ${EXIT_CODES_HELP}`;
 };

@@ -4,27 +4,27 @@ import { nearest } from './nearest.js';
 
 /** The options of all commands. Each command lists the ones that it accepts. */
 export const OPTIONS = {
-  at: { type: 'string', value: 'HOST:PORT[,…]', help: 'where nodes answer operators; otherwise SYNOD_AT, or 127.0.0.1:7300' },
+  at: { type: 'string', value: 'HOST:PORT[,…]', help: 'the admin addresses of the nodes; default: SYNOD_AT, or 127.0.0.1:7300' },
   token: {
     type: 'string',
     value: 'TOKEN',
-    help: 'the token of the nodes, which changes, backups and SQL need; otherwise SYNOD_TOKEN, or the file that SYNOD_TOKEN_FILE names',
+    help: 'the admin token, needed for changes, backups and SQL need; default: SYNOD_TOKEN, or the file that SYNOD_TOKEN_FILE names',
   },
-  json: { type: 'boolean', help: 'the answer as JSON, for programs' },
-  watch: { type: 'boolean', help: 'look again each second, until Ctrl-C' },
-  to: { type: 'string', value: 'NODE', help: 'the node that is to lead' },
-  group: { type: 'string', multiple: true, value: 'NAME', help: 'only this group; may be given again' },
+  json: { type: 'boolean', help: 'print the result as JSON' },
+  watch: { type: 'boolean', help: 'refresh every second, until Ctrl-C' },
+  to: { type: 'string', value: 'NODE', help: 'the new leader' },
+  group: { type: 'string', multiple: true, value: 'NAME', help: 'only this group; repeatable' },
   roles: { type: 'string', value: 'ROLE,…', help: 'proposer, leader, acceptor and learner in any combination, or * for all' },
-  command: { type: 'string', multiple: true, value: 'N', help: 'only this command of the slot, counted from 0; may be given again' },
+  command: { type: 'string', multiple: true, value: 'N', help: 'only this command of the slot, counted from 0; repeatable' },
   force: {
     type: 'boolean',
-    help: 'members: even if too few stay to decide alone among the new ones; skip: even if a node does not answer',
+    help: 'members: even if the nodes that stay are not a quorum of the new members; skip: even if a node does not answer',
   },
-  keep: { type: 'string', value: 'N', help: 'so many backups stay in the folder, the newest' },
-  last: { type: 'string', value: 'N', help: 'so many records, the newest; 20 unless said' },
+  keep: { type: 'string', value: 'N', help: 'keep only the newest N backups in the folder' },
+  last: { type: 'string', value: 'N', help: 'show the newest N records; default: 20' },
   database: { type: 'string', value: 'NAME', help: 'the SQLite database, if there are several' },
   from: { type: 'string', value: 'BACKUP', help: 'read this backup file instead of a running cluster' },
-  yes: { type: 'boolean', help: 'do not ask' },
+  yes: { type: 'boolean', help: 'do not ask for confirmation' },
   help: { type: 'boolean', short: 'h', help: 'this text' },
   version: { type: 'boolean', help: 'the version of this command' },
 } as const satisfies Record<string, NonNullable<ParseArgsConfig['options']>[string] & { readonly help: string; readonly value?: string }>;
@@ -54,16 +54,16 @@ export const parseCommandLine = (args: readonly string[]): ParsedArgs => {
     const { name, rawName, value, inlineValue } = token;
     if (!Object.hasOwn(OPTIONS, name)) throw usageError(noOption(name, rawName));
     const takesValue = OPTIONS[name as OptionName].type === 'string';
-    if (!takesValue && value !== undefined) throw usageError(`${rawName} takes no value, and was given ${JSON.stringify(value)}`);
+    if (!takesValue && value !== undefined) throw usageError(`${rawName} takes no value, but was given ${JSON.stringify(value)}`);
     if (takesValue && (value === undefined || value === '' || (!inlineValue && value.startsWith('-'))))
-      throw usageError(`${rawName} needs a value behind it`);
+      throw usageError(`${rawName} needs a value`);
   }
   return { values: values as ParsedArgs['values'], words: positionals };
 };
 
 const noOption = (name: string, rawName: string): string => {
   const meant = nearest(name, Object.keys(OPTIONS));
-  return `there is no option ${rawName}; ${meant === undefined ? '' : `did you mean --${meant}? `}"synod --help" tells which there are`;
+  return `there is no option ${rawName}; ${meant === undefined ? '' : `did you mean --${meant}? `}"synod --help" lists the options`;
 };
 
 /**

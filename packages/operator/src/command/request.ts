@@ -40,40 +40,40 @@ export const sendRequest = (
       isThere = !socket.connecting;
       socket.once('connect', () => (isThere = true));
     });
-    const late = setTimeout(() => asked.destroy(new Error(isThere ? HANGS : `no answer came within ${within / 1000} s`)), within);
+    const late = setTimeout(() => asked.destroy(new Error(isThere ? HANGS : `timed out after ${within / 1000} s`)), within);
     asked.once('response', (answer) => {
       clearTimeout(late);
       if (answer.statusCode !== 401) return resolve(answer);
       answer.destroy();
-      const what = token === undefined ? 'wants its token' : 'has another token';
+      const what = token === undefined ? 'requires a token' : 'rejected the token';
       reject(
         new CliError(
           EXIT.wrong,
-          `the node at ${adminAddress.text} ${what}: give that by --token TOKEN, SYNOD_TOKEN or SYNOD_TOKEN_FILE`,
+          `the node at ${adminAddress.text} ${what}: pass its token with --token TOKEN, SYNOD_TOKEN or SYNOD_TOKEN_FILE`,
           'NOT_ALLOWED',
         ),
       );
     });
     asked.once('error', (error: NodeJS.ErrnoException) => {
       clearTimeout(late);
-      reject(new CliError(EXIT.nobodyAnswers, `nobody answers at ${adminAddress.text}: ${wordingOf(error)}`, 'NOBODY_ANSWERS'));
+      reject(new CliError(EXIT.nobodyAnswers, `no response from ${adminAddress.text}: ${wordingOf(error)}`, 'NOBODY_ANSWERS'));
     });
     asked.end(body === undefined || body instanceof Uint8Array ? body : JSON.stringify(body));
   });
 
 const wordingOf = ({ code, message }: NodeJS.ErrnoException): string =>
-  (code?.startsWith('HPE_') && NO_HTTP) || (code !== undefined && REASONS_BY_CODE[code]) || message || code || 'for no known reason';
+  (code?.startsWith('HPE_') && NO_HTTP) || (code !== undefined && REASONS_BY_CODE[code]) || message || code || 'unknown cause';
 
-const NO_HTTP = 'what listens there speaks no HTTP, as ports for nodes and for Redis clients do; give the port of operator()';
+const NO_HTTP = 'the port does not speak HTTP, so it may be a peer or Redis port; use the port of operator()';
 
 const REASONS_BY_CODE: Readonly<Record<string, string>> = {
   ECONNREFUSED: NOTHING_LISTENS,
-  ECONNRESET: 'the connection was ended',
-  EHOSTUNREACH: 'there is no way to that host',
-  ENETUNREACH: 'there is no way to that network',
-  ENOTFOUND: 'no host has that name',
-  EAI_AGAIN: 'the name of the host cannot be looked up now',
-  ETIMEDOUT: 'no answer came',
+  ECONNRESET: 'the connection was reset',
+  EHOSTUNREACH: 'the host is unreachable',
+  ENETUNREACH: 'the network is unreachable',
+  ENOTFOUND: 'unknown host name',
+  EAI_AGAIN: 'the host name lookup failed temporarily',
+  ETIMEDOUT: 'the connection timed out',
 };
 
 /** Reads a response body as a string. Rejects if it is longer than `most` characters. */
@@ -111,7 +111,7 @@ export const jsonFrom = async <Answer>(
   const text = await textOf(answer).catch((error: NodeJS.ErrnoException) => {
     throw new ConnectionLostError(
       EXIT.wrong,
-      `the node at ${adminAddress.text} broke off its answer: ${wordingOf(error)}`,
+      `the node at ${adminAddress.text} closed the connection during its response: ${wordingOf(error)}`,
       'NOBODY_ANSWERS',
     );
   });
@@ -121,7 +121,7 @@ export const jsonFrom = async <Answer>(
   } catch {
     throw new CliError(
       EXIT.wrong,
-      `what answers at ${adminAddress.text} is no node of Synod, or an older one; give the port of its part operator()`,
+      `the server at ${adminAddress.text} is not a Synod node, or runs an older version; use the port of the node's operator() part`,
       'NOT_A_NODE',
     );
   }

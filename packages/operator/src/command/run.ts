@@ -98,11 +98,11 @@ const commandOf = (name: string): Command => {
   const names = Object.keys(COMMANDS);
   const meant = nearest(name, names);
   const hint = meant === undefined ? '' : ` Did you mean "synod ${meant}"?`;
-  throw usageError(`there is no command ${JSON.stringify(name)}; there are ${names.join(', ')}.${hint} "synod help" tells of all`);
+  throw usageError(`there is no command ${JSON.stringify(name)}; the commands are ${names.join(', ')}.${hint} "synod help" describes them`);
 };
 
 const check = (name: string, { options, allows = [], words: most, usage }: Command, given: ParsedArgs): void => {
   allowOnly(name, given, options, allows);
   const surplus = given.words[most];
-  if (surplus !== undefined) throw usageError(`${JSON.stringify(surplus)} is one word too many; it is called as synod ${usage}`);
+  if (surplus !== undefined) throw usageError(`unexpected argument ${JSON.stringify(surplus)}; usage: synod ${usage}`);
 };

@@ -148,7 +148,7 @@ const cannotListen = (host: string, port: number, error: NodeJS.ErrnoException):
   new ConfigurationError(
     'CANNOT_LISTEN',
     error.code === 'EADDRINUSE'
-      ? `operator: port ${port} of ${host} is taken; give "listen" another port, or 0 for any that is free`
+      ? `operator: port ${port} of ${host} is in use; set "listen" to another port, or to 0 for any free port`
       : `operator: cannot listen at ${host}:${port}: ${error.message}`,
     { cause: error },
   );

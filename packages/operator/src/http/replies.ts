@@ -69,7 +69,7 @@ export const fieldsOf = async (
 export const stringField = (fields: Readonly<Record<string, unknown>>, name: string): string | undefined => {
   const value = fields[name];
   if (value === undefined || typeof value === 'string') return value;
-  throw new BadRequest(400, `${name} must be a text`);
+  throw new BadRequest(400, `${name} must be a string`);
 };
 
 /** Returns an optional string array field. Throws `BadRequest` if it has another type. */
@@ -77,7 +77,7 @@ export const stringArrayField = (fields: Readonly<Record<string, unknown>>, name
   const value = fields[name];
   if (value === undefined || (Array.isArray(value) && value.every((each) => typeof each === 'string')))
     return value as string[] | undefined;
-  throw new BadRequest(400, `${name} must be a list of texts`);
+  throw new BadRequest(400, `${name} must be a list of strings`);
 };
 
 /** Returns an optional field that maps names to string arrays. Throws `BadRequest` if it has another type. */
