@@ -16,11 +16,15 @@ const INTERNAL_TABLES_SQL = `
   CREATE TABLE _synod_results (first INTEGER PRIMARY KEY, results BLOB NOT NULL);
   INSERT INTO _synod VALUES (0, 0, 1, 0, 0, 0, 0);`;
 
+/** Max number of times in a row that a periodic commit waits for a draft. */
+const MAX_POSTPONED_COMMITS = 10;
+
 const ownStatements = (db: Connection) => {
   const own = (sql: string): Statement => db.prepare(sql);
   return {
     begin: own('BEGIN IMMEDIATE'),
     commit: own('COMMIT'),
+    rollback: own('ROLLBACK'),
     mark: own('SAVEPOINT call'),
     undo: own('ROLLBACK TO call'),
     release: own('RELEASE call'),
@@ -28,7 +32,7 @@ const ownStatements = (db: Connection) => {
   };
 };
 
-/** The SQLite database that executes the calls of the log. Many calls share one transaction, each with its own savepoint. */
+/** The SQLite database that executes the calls of the log. Many calls share one transaction. */
 export class Database {
   readonly #db: Connection;
   readonly #own: ReturnType<typeof ownStatements>;
@@ -38,6 +42,8 @@ export class Database {
   #hasBegun = false;
   #storedTurn: TurnState;
   #hasKeysOff = false;
+  #postponedCommits = 0;
+  #bytes: number | undefined;
   readonly #metadata: Metadata;
 
   /** `schema` is the SQL that creates the tables of a new database. Rethrows SQLite's errors. */
@@ -125,15 +131,25 @@ export class Database {
     return this.#hasKeysOff;
   }
 
+  /** The size of the database. It is measured at most once per commit, because the learner asks several times per slot. */
   get bytes(): number {
-    return (this.#own.pages.get() as number) * this.#pageBytes;
+    this.#bytes ??= (this.#own.pages.get() as number) * this.#pageBytes;
+    return this.#bytes;
   }
 
   openDraft(owner: object, areKeysOff: boolean): void {
     this.#check();
-    if (areKeysOff || this.#hasKeysOff) this.commit();
+    if (areKeysOff || this.#hasKeysOff || this.#postponedCommits > 0) this.commit();
     this.#takeBack();
     this.runner.drafts.open(owner, areKeysOff);
+  }
+
+  /**
+   * Returns true if a periodic commit should wait, because it would roll back a draft whose entry is about to arrive. The next draft then
+   * commits first.
+   */
+  postponeCommit(): boolean {
+    return this.runner.drafts.isSealed && ++this.#postponedCommits <= MAX_POSTPONED_COMMITS;
   }
 
   /**
@@ -151,6 +167,7 @@ export class Database {
     this.commit();
     this.#takeBack();
     this.#db.exec('VACUUM');
+    this.#bytes = undefined;
   }
 
   /** Applies the rules of log format 8 from the next call on. */
@@ -214,7 +231,29 @@ export class Database {
     }
   }
 
+  /**
+   * Executes one entry of statements. `draft` is the id of an accepted entry: if this node's draft still has its changes, they are kept,
+   * and `run` receives true. If `run` throws, the database stops.
+   */
+  callEntry(slot: number, draft: string | undefined, run: (isApplied: boolean) => Uint8Array): Uint8Array {
+    try {
+      const isApplied = draft !== undefined && this.trouble === undefined && this.runner.adoptDraft(draft);
+      this.#hasBegun ||= isApplied;
+      this.#check();
+      this.#begin();
+      const result = run(isApplied);
+      this.#check();
+      this.progress.tell(slot, result);
+      return result;
+    } catch (error) {
+      this.#giveUp(error);
+      throw this.trouble;
+    }
+  }
+
+  /** Prepares for a write that is not a named call. */
   #begin(): void {
+    this.runner.redo.invalidate();
     if (this.#hasBegun) return;
     this.#takeBack();
     this.#own.begin.run();
@@ -222,28 +261,44 @@ export class Database {
   }
 
   #execute(slot: number, run: (db: Db) => Uint8Array, thrown: (error: unknown) => Uint8Array): Uint8Array {
-    this.#begin();
-    const [digest, schemaEpoch] = [this.runner.digest, this.runner.schemaEpoch];
+    const { runner } = this;
+    if (!this.#hasBegun) {
+      this.#begin();
+      if (runner.isSchemaStateless) runner.redo.startTransaction();
+    }
+    const { digest, schemaEpoch } = runner;
+    const hasSavepoint = !runner.redo.isComplete;
     let result: Uint8Array;
-    this.#own.mark.run();
-    this.runner.resetLastInsert();
+    if (hasSavepoint) this.#own.mark.run();
+    runner.redo.startCall();
+    runner.resetLastInsert();
     try {
-      result = withAccess(this.runner.toWrite, run);
+      result = withAccess(runner.toWrite, run);
     } catch (error) {
       this.#check();
       result = thrown(error);
-      this.#own.undo.run();
-      this.runner.digest = digest;
-      if (this.runner.schemaEpoch > schemaEpoch) this.runner.schemaRolledBack();
+      if (!runner.redo.isCallEmpty) this.#undoCall(hasSavepoint, runner.schemaEpoch > schemaEpoch);
+      runner.digest = digest;
     }
     this.#check();
-    this.#own.release.run();
+    if (hasSavepoint) this.#own.release.run();
     this.progress.tell(slot, result);
     return result;
   }
 
+  #undoCall(hasSavepoint: boolean, hasChangedSchema: boolean): void {
+    if (hasSavepoint) this.#own.undo.run();
+    else {
+      this.#own.rollback.run();
+      this.#own.begin.run();
+    }
+    if (hasChangedSchema) this.runner.schemaRolledBack();
+    if (!hasSavepoint) this.runner.redoEarlierCalls();
+  }
+
   commit(): void {
     this.#check();
+    this.#postponedCommits = 0;
     if (!this.#hasBegun) return;
     try {
       this.progress.write(this.progress.next, this.runner.digest);
@@ -251,6 +306,8 @@ export class Database {
       this.#storedTurn = this.turn;
       this.#own.commit.run();
       this.#hasBegun = false;
+      this.#bytes = undefined;
+      this.runner.redo.endTransaction();
       if (this.#hasKeysOff) this.#db.pragma('foreign_keys = ON');
       this.#hasKeysOff = false;
       this.committed();
@@ -298,6 +355,7 @@ export class Database {
   #changeTables(sql: readonly string[], end: () => 'COMMIT' | 'ROLLBACK'): void {
     this.commit();
     this.#takeBack();
+    this.#bytes = undefined;
     this.runner.resetLastInsert();
     this.runner.changingTables(sql.join(), () => runMigration(this.#db, sql, 'migrate', end));
   }

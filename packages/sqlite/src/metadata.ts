@@ -1,10 +1,11 @@
-import type { Connection } from './driver.js';
+import type { Connection, Statement } from './driver.js';
 
 type Key = 'format' | 'failedVersion' | 'turn';
 
 /** Replicated key-value metadata of this package, which files from earlier releases lack. The first `set` creates the table. */
 export class Metadata {
   #exists: boolean;
+  #replace: Statement | undefined;
 
   constructor(private readonly db: Connection) {
     this.#exists = db.prepare("SELECT 1 FROM sqlite_schema WHERE name = '_synod_metadata'").get() !== undefined;
@@ -20,6 +21,7 @@ export class Metadata {
   set(key: Key, value: unknown): void {
     if (!this.#exists) this.db.exec('CREATE TABLE _synod_metadata (key TEXT PRIMARY KEY, value TEXT NOT NULL) WITHOUT ROWID');
     this.#exists = true;
-    this.db.prepare('REPLACE INTO _synod_metadata VALUES (?, ?)').run(key, JSON.stringify(value));
+    this.#replace ??= this.db.prepare('REPLACE INTO _synod_metadata VALUES (?, ?)');
+    this.#replace.run(key, JSON.stringify(value));
   }
 }

@@ -1,10 +1,12 @@
 import { extendDigest } from '@synod/core/consensus';
+import { isSchemaStateless } from './connection-state.js';
 import { makeFunctionsDeterministic, type SqlEnvironment } from './deterministic-functions.js';
 import { digestOf, statementDigest } from './digest.js';
 import { DraftSavepoints } from './draft-savepoints.js';
 import type { Connection, Statement } from './driver.js';
 import { changeSchemaInCall, reloadSchema } from './migration.js';
 import { MAX_RECURSION_STEPS, RecursionLimit } from './recursion-limit.js';
+import { RedoLog } from './redo-log.js';
 import { isLocalFailure } from './result-codes.js';
 import { RowChecksum } from './row-checksum.js';
 import { schemaDigest } from './schema-digest.js';
@@ -33,6 +35,7 @@ export class StatementRunner {
   digest = 0;
   /** Savepoints for tentative changes. Any other use of the connection rolls the changes back first. */
   readonly drafts: DraftSavepoints;
+  readonly redo: RedoLog;
   /**
    * Prepared-statement cache. Cleared on schema changes, because a node that starts later could not prepare a statement for a dropped
    * table.
@@ -44,6 +47,7 @@ export class StatementRunner {
   readonly #flush: readonly Statement[];
   #isFormat8 = false;
   #schemaEpoch = 0;
+  #isStateless: boolean | undefined;
   #defersKeys = false;
   /** Time and randomness of the statement that `run` is executing. */
   #sqlEnvironment: SqlEnvironment | undefined;
@@ -55,7 +59,8 @@ export class StatementRunner {
   ) {
     this.#recursion = new RecursionLimit(db);
     this.#rows = new RowChecksum(db);
-    makeFunctionsDeterministic(db, () => this.#sqlEnvironment ?? moment());
+    this.redo = new RedoLog(moment);
+    makeFunctionsDeterministic(db, () => this.#sqlEnvironment ?? this.redo.environment);
     db.exec('CREATE TEMP TABLE _synod_zero (id INTEGER PRIMARY KEY)');
     this.#zero = db.prepare('REPLACE INTO temp._synod_zero VALUES (0)');
     this.#flush = [db.prepare('SAVEPOINT flush'), db.prepare('RELEASE flush')];
@@ -65,6 +70,12 @@ export class StatementRunner {
   /** A counter that increases whenever the schema may have changed. */
   get schemaEpoch(): number {
     return this.#schemaEpoch;
+  }
+
+  /** True if no part of the schema depends on the state that earlier transactions left in the connection. */
+  get isSchemaStateless(): boolean {
+    this.#isStateless ??= isSchemaStateless(this.db);
+    return this.#isStateless;
   }
 
   get connection(): Pick<Connection, 'prepare'> {
@@ -87,6 +98,7 @@ export class StatementRunner {
     if (this.host.trouble() !== undefined) throw this.host.trouble();
     this.#recursion.remaining = MAX_RECURSION_STEPS;
     this.#rows.take();
+    this.redo.startStatement();
     let prepared = this.#statements.get(sql);
     if (prepared === undefined) {
       prepared = new CachedStatement(prepareForCall(this.db, sql, this.#isFormat8), sql);
@@ -100,12 +112,16 @@ export class StatementRunner {
   readonly toRead: DatabaseAccess = { prepared: this.#prepared, taken: (sql) => this.#statements.delete(sql) };
   readonly toWrite: DatabaseAccess = {
     prepared: this.#prepared,
-    wrote: ({ digest: text }, values, how, result) => {
-      if (!this.#isFormat8) this.digest = extendDigest(this.digest, statementDigest(text, values, how, result));
-      else this.#checksumWrite(values, how === 'run' && (result as ReturnType<Statement['run']>).changes > 0);
+    wrote: (prepared, values, how, result) => {
+      const changes = how === 'run' ? (result as ReturnType<Statement['run']>).changes : 0;
+      if (!this.#isFormat8) this.digest = extendDigest(this.digest, statementDigest(prepared.digest, values, how, result));
+      else this.#checksumWrite(values, changes > 0);
+      this.redo.add(prepared, values, Array.isArray(result) ? result.length : changes);
     },
     changing: (sql, run) => this.#changeSchema(sql, run),
     threw: (error) => {
+      // With `OR FAIL`, the statement has left some of its rows.
+      this.redo.invalidate();
       if (!this.db.inTransaction || isLocalFailure(error)) this.host.giveUp(error);
     },
   };
@@ -113,7 +129,29 @@ export class StatementRunner {
   #checksumWrite(values: readonly unknown[], hasChanges: boolean): void {
     // Virtual tables have no checksum triggers, so fall back to a digest of the bound values.
     const digest = this.#rows.take() || (hasChanges ? digestOf(values) : 0);
-    if (digest !== 0) this.digest = extendDigest(this.digest, digest);
+    if (digest === 0) return;
+    if (this.drafts.isOpen) this.drafts.checksums.push(digest);
+    else this.digest = extendDigest(this.digest, digest);
+  }
+
+  /** Turns the open draft into applied writes if it consists of exactly this entry, and returns true if so. */
+  adoptDraft(entry: string): boolean {
+    const checksums = this.drafts.adopt(entry);
+    if (checksums !== undefined) this.digest = checksums.reduce(extendDigest, this.digest);
+    return checksums !== undefined;
+  }
+
+  /** After a rollback of the whole transaction, repeats the writes of the named calls before the current one. */
+  redoEarlierCalls(): void {
+    try {
+      this.redo.redoEarlierCalls((statement, values, environment) => {
+        this.#recursion.remaining = Number.POSITIVE_INFINITY;
+        this.#sqlEnvironment = environment;
+        statement.as('raw', false)[statement.reader ? 'all' : 'run'](...values);
+      });
+    } finally {
+      this.#sqlEnvironment = undefined;
+    }
   }
 
   #changeSchema<T>(sql: string, run: () => T): T {
@@ -140,6 +178,7 @@ export class StatementRunner {
 
   #schemaChanged(): void {
     this.#schemaEpoch++;
+    this.#isStateless = undefined;
     this.#statements.clear();
   }
 
@@ -155,7 +194,7 @@ export class StatementRunner {
     this.#rows.take();
     try {
       const result = statement.isSchemaChange ? this.#changeSchema(statement.sql, run) : run();
-      if (!this.drafts.isOpen) this.#checksumWrite(statement.values, result.rowsAffected > 0);
+      this.#checksumWrite(statement.values, result.rowsAffected > 0);
       return result;
     } catch (error) {
       if (isLocalFailure(error)) this.host.giveUp(error);

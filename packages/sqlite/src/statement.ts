@@ -1,5 +1,6 @@
 import { digestText } from '@synod/core/consensus';
 import type { Db } from './calls.js';
+import { usesCounters } from './connection-state.js';
 import type { Statement } from './driver.js';
 import { isSchemaChange, Placeholders } from './sql-text.js';
 
@@ -12,6 +13,7 @@ export class CachedStatement {
   readonly readonly: boolean;
   readonly reader: boolean;
   readonly changesSchema: boolean;
+  readonly usesCounters: boolean;
   #rows: Rows = 'objects';
   #hasBigInts = false;
 
@@ -23,6 +25,7 @@ export class CachedStatement {
     this.digest = digestText(sql);
     this.reader = statement.reader;
     this.changesSchema = isSchemaChange(sql);
+    this.usesCounters = usesCounters(sql);
     // A schema change that is currently a no-op because of IF EXISTS may write later.
     this.readonly = statement.readonly && !this.changesSchema;
   }

@@ -3,10 +3,20 @@ import { encodeReply } from '../calls.js';
 import type { Database } from '../database.js';
 import { type Entry, type EntryResult, unpackTransactions } from './entry.js';
 import { Executor } from './executor.js';
-import { advanceTurn } from './write-turn.js';
+import { advanceTurn, entryId } from './write-turn.js';
+
+const replay = (db: Database, entry: Entry): void => {
+  const executor = Executor.of(db);
+  try {
+    for (const transaction of unpackTransactions(entry)) executor.replay(transaction);
+  } catch (cause) {
+    const advice = 'If the SQLite of this node is older than that of the others, update it';
+    throw new Error(`a logged statement failed on this replica: ${(cause as Error).message}. ${advice}`, { cause });
+  }
+};
 
 /**
- * Applies a log entry and returns its encoded result. Every replica replays the statements, including the replica that first ran them. If a
+ * Applies a log entry and returns its encoded result. Every replica replays the statements, unless it still has them as its draft. If a
  * statement fails, this throws and the node stops, because the transaction may already have been acknowledged.
  */
 export const applyEntry = (db: Database, entry: Entry, { index, time }: At): Uint8Array => {
@@ -17,16 +27,9 @@ export const applyEntry = (db: Database, entry: Entry, { index, time }: At): Uin
   const { state, isAccepted } = advanceTurn(db.turn, entry, { base: isBlocked ? undefined : db.base, time, hasWrites });
   if (isAccepted && isolation === 'vacuum') db.vacuum();
   if (isAccepted && isolation === 'foreign keys off') db.turnKeysOff();
-  return db.call(
-    index,
-    () => {
-      if (isAccepted) for (const transaction of unpackTransactions(entry)) Executor.of(db).replay(transaction);
-      db.turn = state;
-      return encodeReply({ value: { isAccepted, entries: state.entries, digest: db.runner.digest } satisfies EntryResult });
-    },
-    (cause) => {
-      const advice = 'If the SQLite of this node is older than that of the others, update it';
-      throw new Error(`a logged statement failed on this replica: ${(cause as Error).message}. ${advice}`, { cause });
-    },
-  );
+  return db.callEntry(index, isAccepted ? entryId(entry) : undefined, (isApplied) => {
+    if (isAccepted && !isApplied) replay(db, entry);
+    db.turn = state;
+    return encodeReply({ value: { isAccepted, entries: state.entries, digest: db.runner.digest } satisfies EntryResult });
+  });
 };

@@ -45,7 +45,9 @@ const checkedMs = (name: string, value: number): number => {
   throw sqliteError('MISUSE', `${name} is ${String(value)}; pass a positive number of ms, up to ${MAX_DELAY_MS}`);
 };
 
-const limitsOf = (options: SqlTransactionOptions): Pick<Job, 'isolation' | 'skipsKeyCheck' | 'deadlineMs' | 'timeoutMs' | 'leaseMs'> => {
+type Limits = Pick<Job, 'isolation' | 'skipsKeyCheck' | 'deadlineMs' | 'timeoutMs' | 'leaseMs'>;
+
+const limitsOf = (options: SqlTransactionOptions): Limits => {
   const {
     deadline = DEFAULT_DEADLINE_MS,
     foreignKeys = true,
@@ -170,11 +172,10 @@ export class StatementClient implements SqlClient {
     }
   }
 
-  async #write(requests: readonly Request[], limits: ReturnType<typeof limitsOf>): Promise<RawResult[]> {
-    const writer = this.#writer ?? (await this.#attach(limits.deadlineMs));
-    return new Promise((resolve, reject) =>
-      writer.enqueue({ ...limits, ...repeatable(requests), resolve: resolve as Job['resolve'], reject }),
-    );
+  #write(requests: readonly Request[], limits: Limits): Promise<RawResult[]> {
+    const writer = this.#writer;
+    if (writer === undefined) return this.#attach(limits.deadlineMs).then(() => this.#write(requests, limits));
+    return new Promise((resolve, reject) => writer.enqueue(jobOf(limits, true, runAll(requests), resolve as Job['resolve'], reject)));
   }
 
   async #begin(options: SqlTransactionOptions): Promise<TransactionHandle> {
@@ -198,24 +199,29 @@ export class StatementClient implements SqlClient {
           };
           begun({ execute, commit: session.commit, rollback: session.rollback, outcome });
         };
-        writer.enqueue({ ...limits, isRepeatable: false, start, resolve, reject });
+        writer.enqueue(jobOf(limits, false, start, resolve, reject));
       });
       outcome.catch(failed);
     });
   }
 }
 
-/** Returns the fields of a repeatable job that runs these statements and resolves with their results. */
-const repeatable = (requests: readonly Request[]): Pick<Job, 'isRepeatable' | 'start'> => ({
-  isRepeatable: true,
-  start: (session) => {
+/** Lists the fields, because spreading objects costs as much as a small statement. */
+const jobOf = (limits: Limits, isRepeatable: boolean, start: Job['start'], resolve: Job['resolve'], reject: Job['reject']): Job => {
+  const { isolation, skipsKeyCheck = false, deadlineMs, timeoutMs, leaseMs } = limits;
+  return { isolation, skipsKeyCheck, deadlineMs, timeoutMs, leaseMs, isRepeatable, start, resolve, reject };
+};
+
+/** Returns the body of a repeatable job that runs these statements and resolves with their results. */
+const runAll =
+  (requests: readonly Request[]): Job['start'] =>
+  (session) => {
     try {
       session.commit(requests.map(session.execute));
     } catch (error) {
       session.rollback(error);
     }
-  },
-});
+  };
 
 const snapshotTransaction = (reader: SnapshotReader, timeoutMs: number): TransactionHandle => {
   let closedBy: (() => unknown) | undefined;

@@ -29,8 +29,10 @@ interface OpenTransaction {
   readonly seed: Uint8Array;
   readonly statements: LoggedStatement<string>[];
   readonly savepoints: { readonly name: string; readonly statements: number }[];
-  readonly texts: Set<string>;
+  texts: Set<string> | undefined;
   bytes: number;
+  /** True if the transaction starts at a savepoint. Otherwise, undoing it rolls the whole draft back. */
+  hasSavepoint: boolean;
   /** `defersAll` is true while `PRAGMA defer_foreign_keys` is on, and `hasDeferredAll` if it was ever on in this transaction. */
   defersAll: boolean;
   hasDeferredAll: boolean;
@@ -48,8 +50,9 @@ export interface DraftOptions {
 }
 
 /**
- * Speculative transactions that ran on the local replica but are not in the log yet. Their changes are never committed. The replica rolls
- * them back whenever it needs its connection, and the draft replays them before its next statement.
+ * Speculative transactions that ran on the local replica but are not in the log yet. The replica rolls their changes
+ * back whenever it needs its connection, and the draft replays them before its next statement. They are committed only if they are still
+ * in place when the log accepts their entry.
  */
 export class Draft {
   #base: number;
@@ -58,6 +61,8 @@ export class Draft {
   /** The entry in flight, and how many of the finished transactions it contains. */
   #sent: { readonly id: string; readonly count: number } | undefined;
   #isLost = false;
+  /** True once a transaction was undone. Later ones then get savepoints, so that further failures repeat no work. */
+  #usesSavepoints = false;
 
   constructor(
     private readonly database: () => Database,
@@ -89,9 +94,21 @@ export class Draft {
 
   begin(time: number, seed: Uint8Array): void {
     const { db } = this.#resume();
-    const flags = { defersAll: false, hasDeferredAll: false, sawDeferredKey: false };
-    this.#open = { time, seed, statements: [], savepoints: [], texts: new Set(), bytes: TRANSACTION_OVERHEAD_BYTES, ...flags };
-    db.runner.drafts.mark();
+    // The savepoint also flushes virtual tables.
+    const hasSavepoint = this.#usesSavepoints || !db.runner.isSchemaStateless;
+    this.#open = {
+      time,
+      seed,
+      statements: [],
+      savepoints: [],
+      texts: undefined,
+      bytes: TRANSACTION_OVERHEAD_BYTES,
+      hasSavepoint,
+      defersAll: false,
+      hasDeferredAll: false,
+      sawDeferredKey: false,
+    };
+    if (hasSavepoint) db.runner.drafts.mark();
     db.runner.resetLastInsert();
   }
 
@@ -113,7 +130,7 @@ export class Draft {
       const { statements, bytes } = open;
       if (statements.length > 0 && !this.options.skipsKeyCheck) this.#checkKeys(executor, open);
       executor.db.runner.deferKeys(false);
-      executor.db.runner.drafts.release();
+      if (open.hasSavepoint) executor.db.runner.drafts.release();
       this.#open = undefined;
       if (statements.length === 0) return undefined;
       const finished = { logged: loggedOf(open), bytes };
@@ -126,10 +143,18 @@ export class Draft {
   }
 
   rollback(): void {
-    if (this.#open === undefined) return;
+    const open = this.#open;
+    if (open === undefined) return;
     this.#open = undefined;
-    const db = this.database();
-    if (db.runner.drafts.undo(this)) db.runner.drafts.release();
+    if (this.#undo(open)) this.database().runner.drafts.release();
+  }
+
+  /** Ends the draft, whose transactions are all in the entry `id`. Its changes stay in place if that can save the replica a replay. */
+  seal(id: string): void {
+    const finished = this.#finishedTransaction;
+    // Only a replay clears SQLite's count of deferred violations, which could fail the shared commit.
+    const canStay = finished.length > 0 && finished.every(({ logged: [, , defersKeys] }) => !defersKeys);
+    if (!canStay || !this.database().runner.drafts.seal(this, id)) this.suspend();
   }
 
   /** Rolls back the draft's changes to free the connection. */
@@ -145,7 +170,9 @@ export class Draft {
   #write(executor: Executor, open: OpenTransaction, request: Request): RawResult {
     const { sql, values } = request;
     const { maxBytes, hasNamedWrites } = this.options;
-    const bytes = open.bytes + values.length + STATEMENT_OVERHEAD_BYTES + (open.texts.has(sql) ? 0 : Buffer.byteLength(sql) + 8);
+    // Most transactions have one statement, and need no set.
+    if (open.statements[0] !== undefined) open.texts ??= new Set([open.statements[0][0]]);
+    const bytes = open.bytes + values.length + STATEMENT_OVERHEAD_BYTES + (open.texts?.has(sql) ? 0 : Buffer.byteLength(sql) + 8);
     if (bytes > maxBytes)
       throw sqliteError(
         'TOOBIG',
@@ -157,7 +184,7 @@ export class Draft {
       open.sawDeferredKey ||= executor.deferredTables.length > 0;
       const result = executor.run(request, 'write', statementEnvironment(open.time, open.seed, open.statements.length));
       open.statements.push([sql, values]);
-      open.texts.add(sql);
+      open.texts?.add(sql);
       open.bytes = bytes;
       return result;
     } catch (error) {
@@ -189,12 +216,23 @@ export class Draft {
     this.#restart(executor, open);
   }
 
-  /** Rolls the open transaction back, and replays its statements. */
+  /** Undoes the open transaction. Returns true if the draft is still in place, and false if `#resume` must replay it. */
+  #undo(open: OpenTransaction): boolean {
+    const { drafts } = this.database().runner;
+    this.#usesSavepoints = true;
+    if (open.hasSavepoint) return drafts.undo(this);
+    if (drafts.isOpenFor(this)) drafts.close();
+    return false;
+  }
+
+  /** Rolls the open transaction back, and replays its statements now or before the next one. */
   #restart(executor: Executor, open: OpenTransaction): void {
-    if (executor.db.runner.drafts.undo(this)) this.#orLose(() => this.#replayOpen(executor, open));
+    if (this.#undo(open)) this.#orLose(() => this.#replayOpen(executor, open));
   }
 
   #replayOpen(executor: Executor, open: OpenTransaction): void {
+    // A replay may skip this reset, but the next statement of the transaction may read the counters.
+    executor.db.runner.resetLastInsert();
     executor.replay(loggedOf(open));
     executor.db.runner.deferKeys(open.defersAll);
   }
@@ -210,6 +248,7 @@ export class Draft {
       for (const { logged } of this.#finishedTransaction) executor.replay(logged);
       if (this.#open === undefined) return;
       db.runner.drafts.mark();
+      this.#open.hasSavepoint = true;
       this.#replayOpen(executor, this.#open);
     });
     return executor;

@@ -1,3 +1,4 @@
+import { mayExposeCounters } from '../connection-state.js';
 import type { Database } from '../database.js';
 import type { SqlEnvironment } from '../deterministic-functions.js';
 import type { DriverStatement } from '../driver.js';
@@ -16,6 +17,7 @@ interface CompiledStatement {
   readonly placeholders: Placeholders;
   readonly columns: readonly string[];
   readonly isSchemaChange: boolean;
+  hasBigInts: boolean;
 }
 
 /** A statement with its encoded arguments. */
@@ -44,9 +46,10 @@ export class Executor {
   }
 
   run({ sql, values, bigints }: Request, kind: 'read' | 'write', moment: SqlEnvironment, maxSteps = MAX_RECURSION_STEPS): RawResult {
-    const { statement, placeholders, columns, isSchemaChange } = this.#compile(sql);
+    const compiled = this.#compile(sql);
+    const { statement, placeholders, columns, isSchemaChange } = compiled;
     const bound = placeholders.fill(decodeArguments(values));
-    statement.safeIntegers(bigints);
+    if (bigints !== compiled.hasBigInts) statement.safeIntegers((compiled.hasBigInts = bigints));
     return this.db.runner.run({ sql, isSchemaChange, values: bound, moment, maxSteps }, (): RawResult => {
       if (statement.reader) {
         const rows = statement.all(...bound) as unknown[][];
@@ -59,15 +62,18 @@ export class Executor {
 
   /** Re-executes a transaction that has already succeeded on this state. */
   replay([time, seed, defersKeys, statements]: LoggedTransaction): void {
+    const { runner } = this.db;
+    const { isSchemaStateless } = runner;
     // Flush to match the first execution, which also started with a savepoint.
-    this.db.runner.flushVirtualTables();
-    this.db.runner.resetLastInsert();
+    if (!isSchemaStateless) runner.flushVirtualTables();
+    if (!isSchemaStateless || statements.some(([sql]) => mayExposeCounters(sql))) runner.resetLastInsert();
     // The transaction's foreign keys were already checked. Turning the pragma off afterwards clears SQLite's violation count, which could
     // otherwise fail the shared commit.
-    if (defersKeys) this.db.runner.deferKeys(true);
-    for (const [nth, [sql, values]] of statements.entries())
-      this.run({ sql, values, bigints: false }, 'write', statementEnvironment(time, seed, nth), Number.POSITIVE_INFINITY);
-    if (defersKeys) this.db.runner.deferKeys(false);
+    if (defersKeys) runner.deferKeys(true);
+    let nth = 0;
+    for (const [sql, values] of statements)
+      this.run({ sql, values, bigints: false }, 'write', statementEnvironment(time, seed, nth++), Number.POSITIVE_INFINITY);
+    if (defersKeys) runner.deferKeys(false);
   }
 
   /** The tables that have a foreign key which is `INITIALLY DEFERRED`. */
@@ -104,7 +110,7 @@ export class Executor {
     const statement = this.db.runner.connection.prepare(changesSchema ? sql : withRecursionLimit(sql));
     if (statement.reader) statement.raw();
     const columns = Object.freeze(statement.reader ? statement.columns().map(({ name }) => name) : []);
-    compiled = { statement, placeholders: new Placeholders(sql), columns, isSchemaChange: changesSchema };
+    compiled = { statement, placeholders: new Placeholders(sql), columns, isSchemaChange: changesSchema, hasBigInts: false };
     if (this.#compiled.size >= MAX_CACHED_STATEMENTS) this.#compiled.clear();
     this.#compiled.set(sql, compiled);
     return compiled;

@@ -11,7 +11,7 @@ const ZEROS = new Uint8Array(64 * NUMBER_BYTES);
  * guessable and prone to collisions.
  */
 export const generateSeed = (random: Random): Uint8Array => {
-  const seed = Buffer.alloc(SEED_BYTES);
+  const seed = Buffer.allocUnsafe(SEED_BYTES);
   for (let at = 0; at < SEED_BYTES; at += 4) seed.writeUInt32BE(random.uint32(), at);
   return seed;
 };

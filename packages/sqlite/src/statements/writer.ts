@@ -79,16 +79,17 @@ export class Writer {
 
   enqueue(job: Job): void {
     if (this.#waiting.length >= MAX_WAITING_TRANSACTIONS) return job.reject(new OverloadedError('too many transactions wait on this node'));
-    this.#waiting.push({ job, expiresAt: this.#now + job.deadlineMs, leaseMs: job.leaseMs });
-    this.#wake(NEXT_ROUND_MS);
+    const now = this.#now;
+    this.#waiting.push({ job, expiresAt: now + job.deadlineMs, leaseMs: job.leaseMs });
+    this.#wake(NEXT_ROUND_MS, now);
   }
 
   get #now(): number {
     return this.replica.services.scheduler.now();
   }
 
-  #wake(delayMs: number): void {
-    const at = this.#now + delayMs;
+  #wake(delayMs: number, now = this.#now): void {
+    const at = now + delayMs;
     if (this.#timer !== undefined && this.#timer.at <= at) return;
     this.#timer?.subscription.unsubscribe();
     const subscription = this.replica.services.scheduler.schedule(() => {
@@ -185,7 +186,8 @@ export class Writer {
     const end = (given: EndedJob['outcome']): void => {
       if (closedBy !== undefined) return;
       closedBy = endedError;
-      let [outcome, finished]: [EndedJob['outcome'], FinishedTransaction | undefined] = [given, undefined];
+      let outcome = given;
+      let finished: FinishedTransaction | undefined;
       try {
         if ('value' in given) finished = draft.commit();
         else draft.rollback();
@@ -193,7 +195,14 @@ export class Writer {
         outcome = { error: asTransactionError(error) };
       }
       this.#runningJob = undefined;
-      this.#ended.push({ ...waiting, outcome, finished, durationMs: this.#now - startedAt });
+      this.#ended.push({
+        job,
+        expiresAt: waiting.expiresAt,
+        leaseMs: waiting.leaseMs,
+        outcome,
+        finished,
+        durationMs: this.#now - startedAt,
+      });
       this.#batch.bytes += finished?.bytes ?? 0;
       this.#step(false);
     };
@@ -238,7 +247,7 @@ export class Writer {
     // Callers tend to submit again right away, and an interactive transaction would need an extra round trip to get the turn.
     const expectsMore =
       this.#waiting.length > 0 || this.replica.database().turn.queue.length > 0 || batch.some(({ job }) => !job.isRepeatable);
-    if (!continues) draft.suspend();
+    if (!continues) draft.seal(entryId({ writer: this.replica.id, seq: this.#seq + 1 }));
     this.#send(batch, base, continues ? 'keep' : expectsMore ? 'requeue' : 'release', this.#runningJob?.waiting.leaseMs ?? LEASE_MS);
   }
 
