@@ -287,6 +287,7 @@ export class Database {
   }
 
   #undoCall(hasSavepoint: boolean, hasChangedSchema: boolean): void {
+    if (hasSavepoint && hasChangedSchema) this.runner.prepareSchemaRollback();
     if (hasSavepoint) this.#own.undo.run();
     else {
       this.#own.rollback.run();

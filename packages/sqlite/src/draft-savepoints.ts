@@ -5,6 +5,7 @@ interface Host {
   readonly schemaEpoch: number;
   readonly isSchemaStateless: boolean;
   deferKeys(isOn: boolean): void;
+  prepareSchemaRollback(): void;
   /** Called after schema changes were rolled back. */
   schemaRolledBack(): void;
 }
@@ -94,6 +95,7 @@ export class DraftSavepoints {
   /** Rolls back to the savepoint set by `mark`. Returns false if the draft of `owner` is not open. */
   undo(owner: object): boolean {
     if (!this.isOpenFor(owner)) return false;
+    if (this.host.schemaEpoch !== this.#markedEpoch) this.host.prepareSchemaRollback();
     this.#statements.undo.run();
     this.checksums.length = this.#markedChecksums;
     this.host.deferKeys(false);
@@ -108,6 +110,7 @@ export class DraftSavepoints {
     if (open === undefined) return;
     this.#entry = undefined;
     if (this.db.inTransaction && open.isNested) {
+      if (this.host.schemaEpoch !== open.schemaEpoch) this.host.prepareSchemaRollback();
       this.#statements.undoAll.run();
       this.#statements.releaseAll.run();
     } else if (this.db.inTransaction) this.#statements.rollback.run();

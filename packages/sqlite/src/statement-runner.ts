@@ -182,6 +182,18 @@ export class StatementRunner {
     this.#statements.clear();
   }
 
+  /**
+   * Call it before schema changes are rolled back to a savepoint. An FTS5 table that was created after the savepoint would keep its buffer,
+   * and later flush it into tables that no longer exist.
+   */
+  prepareSchemaRollback(): void {
+    try {
+      this.flushVirtualTables();
+    } catch {
+      // The rollback discards whatever the flush would have written.
+    }
+  }
+
   schemaRolledBack(): void {
     this.#schemaChanged();
     reloadSchema(this.db);
