@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 import { digestText } from '@synod/core/consensus';
+import { CallSamples } from './call-samples.js';
 import type { DatabaseDefinition } from './calls.js';
 
 /** Max log time in ms by which another node may have been ahead of this one at a crash. */
@@ -23,6 +24,7 @@ const readDigests = (path: string): Digests | undefined => {
  * therefore keeps digests of the functions while a process runs, and the next process stops instead of refusing such a call.
  */
 export class ChangedWriteDetector {
+  readonly samples: CallSamples;
   readonly #own: Digests;
   readonly #startedAt = Date.now();
   #previous: Digests | undefined;
@@ -39,6 +41,7 @@ export class ChangedWriteDetector {
     const entries = rules.flatMap(({ version, write }) =>
       Object.entries(write).map(([name, run]) => [`${version} ${name}`, digestText(String(run))]),
     );
+    this.samples = new CallSamples(join(dirname(path), 'samples.msgpack'), acceptsChanges ? [] : rules);
     this.#own = Object.fromEntries(entries) as Digests;
   }
 
