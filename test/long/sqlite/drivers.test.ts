@@ -1,12 +1,9 @@
 import { execFile } from 'node:child_process';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { beforeAll, expect, test } from 'vitest';
 import { connect } from '../../../packages/sqlite/dist/driver.js';
 import { nodeSqlite } from '../../../packages/sqlite/dist/node-sqlite.js';
-import { buildDriver } from './driver.js';
+import { buildDriver, nodeWithSqlite } from './driver.js';
 import { databaseSuites } from './suites.js';
 import { transcript } from './transcript.js';
 
@@ -18,12 +15,8 @@ let node = process.execPath;
 
 beforeAll(buildDriver, 600_000);
 
-beforeAll(async () => {
-  if (hasAll) return;
-  const place = await mkdtemp(join(tmpdir(), 'synod-node-'));
-  await run('npm', ['install', '--prefix', place, '--no-audit', '--no-fund', 'node@24'], { cwd: place });
-  node = join(place, 'node_modules/node/bin/node');
-  return () => rm(place, { recursive: true });
+beforeAll(() => {
+  node = nodeWithSqlite();
 }, 600_000);
 
 /** Runs this as if `better-sqlite3` were not installed, and returns what it prints. */

@@ -1,7 +1,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { cachedDirectory } from '../../support/cache.js';
+import { cachedDirectory } from '../../bench/src/cache.js';
 
 const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
 

@@ -1,5 +1,6 @@
 import type { Measured } from '../closed-loop.js';
 import type { BenchOptions } from '../options.js';
+import { buildDriver } from './build-driver.js';
 import { NODES, type NodeName, SqliteNodes } from './nodes.js';
 
 const CALLERS = 64;
@@ -13,7 +14,8 @@ const rateOf = (...measured: readonly Measured[]): string => {
 
 /** What a database of so many MB costs its nodes: a start, memory, pauses, and the transfer to a node that has lost its disk. */
 export const measureSqliteData = async (megabytes: number, { seconds, warmup, bytes, directory }: Options): Promise<string> => {
-  const nodes = await SqliteNodes.start(directory, bytes);
+  buildDriver();
+  const nodes = await SqliteNodes.start(directory, bytes, 'named');
   const leader = await nodes.leader();
   const [follower, lost] = NODES.filter((node) => node !== leader) as [NodeName, NodeName];
   const write = (seconds: number): Promise<Measured> => nodes.of(leader).run({ clients: CALLERS, seconds, bytes, reads: 0 });

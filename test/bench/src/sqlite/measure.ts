@@ -1,52 +1,113 @@
-import type { Measured } from '../closed-loop.js';
+import type { Load, Measured } from '../closed-loop.js';
 import { NotInstalledError } from '../connections/server-process.js';
 import type { BenchOptions } from '../options.js';
 import { WorkerProcess } from '../worker-process.js';
+import { buildDriver } from './build-driver.js';
 import { dqliteRate } from './dqlite.js';
 import { SqliteNodes } from './nodes.js';
+import { countStatements, STATEMENT_BUDGET } from './statement-count.js';
 
 type Options = Pick<BenchOptions, 'clients' | 'seconds' | 'warmup' | 'pairs' | 'bytes' | 'reads' | 'directory'>;
+
+interface Slice extends Measured {
+  /** CPU time in µs per call, in all three nodes. */
+  readonly cpu: number;
+}
+
+const COLUMNS = [
+  'callers',
+  'writes/s',
+  'p50 ms',
+  'p99 ms',
+  'CPU µs',
+  'named/s',
+  'CPU µs',
+  'times',
+  'alone/s',
+  'times',
+  'dqlite/s',
+  'times',
+];
 
 const median = (values: readonly number[]): number => values.toSorted((one, other) => one - other)[values.length >> 1]!;
 
 const rateOf = ({ operations, seconds }: Measured): number => operations / seconds;
 
-/** Writes a second by so many callers in the process of the node that leads two others, by a database alone that syncs each, and by dqlite, in turn. */
+const rowOf = (cells: readonly string[]): string => cells.map((cell) => cell.padStart(8)).join(' ');
+
+const runOn = async (nodes: SqliteNodes, load: Load): Promise<Slice> => {
+  const leader = nodes.of(await nodes.leader());
+  const before = await nodes.cpuMicroseconds();
+  const measured = await leader.run(load);
+  return { ...measured, cpu: ((await nodes.cpuMicroseconds()) - before) / measured.operations };
+};
+
+/** Reports the statements per call of both APIs, and sets the exit code if one exceeds the budget. */
+const checkStatementBudget = async (): Promise<readonly string[]> => {
+  const lines: string[] = [];
+  for (const api of ['statements', 'named'] as const) {
+    const { own, shared } = await countStatements(api);
+    const verdict = own <= STATEMENT_BUDGET ? 'within' : 'OVER';
+    if (own > STATEMENT_BUDGET) process.exitCode = 1;
+    lines.push(
+      `${api}: ${own.toFixed(2)} SQLite statements per call, ${verdict} the budget of ${STATEMENT_BUDGET}, and ${shared.toFixed(2)} for shared commits`,
+    );
+  }
+  return lines;
+};
+
+/**
+ * Measures inserts by callers in the leader's process, in alternating slices: `sqliteDatabase()`, named writes, one unreplicated database
+ * that syncs each write, and dqlite. Each `times` column divides the rate of `sqliteDatabase()` by the rate to its left.
+ */
 export const measureSqlite = async ({ clients, seconds, warmup, pairs, bytes, reads, directory }: Options): Promise<string> => {
-  const nodes = await SqliteNodes.start(directory, bytes);
-  const alone = await WorkerProcess.start({ role: 'sqlite alone', directory: nodes.directory, bytes });
+  buildDriver();
+  const counts = await checkStatementBudget();
+  const statements = await SqliteNodes.start(directory, bytes, 'statements');
+  const named = await SqliteNodes.start(directory, bytes, 'named');
+  const alone = await WorkerProcess.start({ role: 'sqlite alone', directory: named.directory, bytes });
   try {
-    const rows = ['callers  writes/s   p50 ms   p99 ms    alone    times   dqlite    times'];
+    const rows = [rowOf(COLUMNS)];
     const notes = new Set<string>();
     const leftOut = (error: unknown): number => {
       if (!(error instanceof NotInstalledError)) throw error;
       notes.add(`dqlite is left out: ${error.message}`);
       return Number.NaN;
     };
-    const load = { bytes, reads, seconds };
-    const leader = nodes.of(await nodes.leader());
-    await leader.run({ ...load, clients: Math.max(...clients), seconds: warmup });
     for (const callers of clients) {
-      const [ours, theirs]: [Measured[], Measured[]] = [[], []];
-      const dqlite: number[] = [];
+      const load = { bytes, reads, seconds, clients: callers };
+      for (const nodes of [statements, named]) await runOn(nodes, { ...load, seconds: warmup });
+      await alone.run({ ...load, clients: 1, seconds: Math.min(warmup, 1) });
+      const [ours, byName]: [Slice[], Slice[]] = [[], []];
+      const [single, dqlite]: [number[], number[]] = [[], []];
       for (let pair = 0; pair < pairs; pair++) {
-        ours.push(await leader.run({ ...load, clients: callers }));
-        theirs.push(await alone.run({ ...load, clients: 1 }));
-        dqlite.push(await dqliteRate(nodes.directory, { ...load, clients: callers }).catch(leftOut));
+        ours.push(await runOn(statements, load));
+        byName.push(await runOn(named, load));
+        single.push(rateOf(await alone.run({ ...load, clients: 1 })));
+        if (notes.size === 0) dqlite.push(await dqliteRate(named.directory, load).catch(leftOut));
       }
-      const cells = [
-        median(ours.map(rateOf)).toFixed(0),
-        median(ours.map(({ p50ms }) => p50ms)).toFixed(2),
-        median(ours.map(({ p99ms }) => p99ms)).toFixed(2),
-        median(theirs.map(rateOf)).toFixed(0),
-        `×${median(ours.map((each, i) => rateOf(each) / rateOf(theirs[i]!))).toFixed(2)}`,
-        ...(notes.size > 0 ? [] : [median(dqlite).toFixed(0), `×${median(ours.map((each, i) => rateOf(each) / dqlite[i]!)).toFixed(2)}`]),
-      ];
-      rows.push([String(callers).padStart(7), ...cells.map((cell) => cell.padStart(8))].join(' '));
+      const ratioTo = (rates: readonly number[]): string => `×${median(ours.map((each, i) => rateOf(each) / rates[i]!)).toFixed(2)}`;
+      const medianOf = (slices: readonly Slice[], of: (slice: Slice) => number, digits = 0): string =>
+        median(slices.map(of)).toFixed(digits);
+      rows.push(
+        rowOf([
+          String(callers),
+          medianOf(ours, rateOf),
+          medianOf(ours, ({ p50ms }) => p50ms, 2),
+          medianOf(ours, ({ p99ms }) => p99ms, 2),
+          medianOf(ours, ({ cpu }) => cpu),
+          medianOf(byName, rateOf),
+          medianOf(byName, ({ cpu }) => cpu),
+          ratioTo(byName.map(rateOf)),
+          median(single).toFixed(0),
+          ratioTo(single),
+          ...(notes.size > 0 ? [] : [median(dqlite).toFixed(0), ratioTo(dqlite)]),
+        ]),
+      );
     }
-    return [...rows, ...notes].join('\n');
+    return [...rows, ...notes, ...counts].join('\n');
   } finally {
     await alone.stop();
-    await nodes.destroy();
+    await Promise.all([statements.destroy(), named.destroy()]);
   }
 };

@@ -1,11 +1,15 @@
-import { colocated, startNode } from '@synod/core';
+import { colocated, type Node, startNode } from '@synod/core';
 import { tcpTransport } from '@synod/transport-tcp';
-import { sqlite } from '../../../../packages/sqlite/dist/index.js';
+import { sqlite, sqliteDatabase } from '../../../../packages/sqlite/dist/index.js';
 import { fileStorage } from '../../../../packages/storage-file/dist/index.js';
 import type { Target } from '../closed-loop.js';
 import { Pauses } from './pauses.js';
 
+/** `statements` is `sqliteDatabase()`, and `named` is `sqlite({ write, read })`. */
+export type Api = 'statements' | 'named';
+
 export interface SqliteNodeOptions {
+  readonly api: Api;
   readonly self: string;
   /** Where each node listens, by its name. */
   readonly peers: Readonly<Record<string, string>>;
@@ -16,7 +20,7 @@ export interface SqliteNodeOptions {
 
 /** What a node is asked besides loads. Each answers with a number. */
 export type SqliteTask =
-  /** Answers the rows that there are then. */
+  /** Returns the row count afterwards. Requires the `named` API. */
   | { readonly task: 'fill'; readonly megabytes: number }
   /** Answers once the node that lost its disk has everything again. */
   | { readonly task: 'replace'; readonly node: string }
@@ -30,9 +34,10 @@ export interface SqliteNode {
   do(task: SqliteTask): Promise<number>;
 }
 
-export const SCHEMA = 'CREATE TABLE items (id INTEGER PRIMARY KEY, what TEXT NOT NULL)';
+export const SCHEMA = 'CREATE TABLE IF NOT EXISTS items (id INTEGER PRIMARY KEY, what TEXT NOT NULL)';
 export const INSERT = 'INSERT INTO items (what) VALUES (?)';
 
+const LAST = 'SELECT * FROM items ORDER BY id DESC LIMIT 1';
 const FILLED = { rows: 32, bytes: 8_000, calls: 16 };
 
 const items = sqlite({
@@ -46,24 +51,47 @@ const items = sqlite({
   },
   read: {
     count: (db) => db.prepare<[], number>('SELECT max(id) FROM items').pluck().get() as number,
-    last: (db) => db.prepare('SELECT * FROM items ORDER BY id DESC LIMIT 1').get(),
+    last: (db) => db.prepare(LAST).get(),
   },
 });
 
-export const startSqliteNode = async ({ self, peers, directory, bytes }: SqliteNodeOptions): Promise<SqliteNode> => {
+const statements = sqliteDatabase();
+
+export const databaseOf = (api: Api) => (api === 'named' ? items : statements);
+
+/** Returns the calls that insert a row of so many bytes, and that read the last row. */
+export const targetOf = (node: Node, api: Api, bytes: number): Target => {
+  const value = 'x'.repeat(bytes);
+  if (api === 'named') {
+    const { add, last } = node.of(items);
+    return { put: () => add(value), get: () => last() };
+  }
+  const db = node.of(statements);
+  let hasTable = false;
+  let creating: Promise<void> | undefined;
+  const execute = (sql: string, args: readonly string[]): Promise<unknown> => {
+    if (hasTable) return db.execute(sql, args);
+    creating ??= db.execute(SCHEMA).then(() => {
+      hasTable = true;
+    });
+    return creating.then(() => db.execute(sql, args));
+  };
+  return { put: () => execute(INSERT, [value]), get: () => execute(LAST, []) };
+};
+
+export const startSqliteNode = async ({ api, self, peers, directory, bytes }: SqliteNodeOptions): Promise<SqliteNode> => {
   const node = await startNode(
     { self, cluster: colocated(Object.keys(peers)) },
     tcpTransport({ listen: peers[self]!, peers }),
     fileStorage({ directory }),
-    items,
+    databaseOf(api),
   );
   node.failure$.subscribe((error) => {
     throw error;
   });
-  const database = node.of(items);
-  const value = 'x'.repeat(bytes);
   const pauses = new Pauses();
   const fill = async (megabytes: number): Promise<number> => {
+    const database = node.of(items);
     const what = 'x'.repeat(FILLED.bytes);
     let left = Math.ceil((megabytes * 1e6) / FILLED.rows / FILLED.bytes);
     const caller = async (): Promise<void> => {
@@ -73,7 +101,7 @@ export const startSqliteNode = async ({ self, peers, directory, bytes }: SqliteN
     return database.count();
   };
   return {
-    target: { put: () => database.add(value), get: () => database.last() },
+    target: targetOf(node, api, bytes),
     do: async (task) => {
       switch (task.task) {
         case 'fill':

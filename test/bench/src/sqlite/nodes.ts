@@ -3,6 +3,7 @@ import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { freePorts } from '../../../../packages/redis-store/dist/cluster/free-ports.js';
 import { WorkerProcess } from '../worker-process.js';
+import type { Api } from './node.js';
 
 export const NODES = ['a', 'b', 'c'] as const;
 export type NodeName = (typeof NODES)[number];
@@ -15,13 +16,14 @@ export class SqliteNodes {
     readonly directory: string,
     private readonly peers: Readonly<Record<string, string>>,
     private readonly bytes: number,
+    private readonly api: Api,
   ) {}
 
-  static async start(place: string, bytes: number): Promise<SqliteNodes> {
+  static async start(place: string, bytes: number, api: Api): Promise<SqliteNodes> {
     mkdirSync(resolve(place), { recursive: true });
     const ports = await freePorts(NODES.length);
     const peers = Object.fromEntries(NODES.map((node, i) => [node, `127.0.0.1:${ports[i]}`]));
-    const nodes = new SqliteNodes(mkdtempSync(join(resolve(place), 'bench-')), peers, bytes);
+    const nodes = new SqliteNodes(mkdtempSync(join(resolve(place), 'bench-')), peers, bytes, api);
     await Promise.all(NODES.map((node) => nodes.begin(node)));
     return nodes;
   }
@@ -34,13 +36,19 @@ export class SqliteNodes {
     }
   }
 
+  /** Returns the CPU time that all nodes have used. */
+  async cpuMicroseconds(): Promise<number> {
+    const usages = await Promise.all([...this.#running.values()].map((process) => process.usage()));
+    return usages.reduce((sum, { cpuMicroseconds }) => sum + cpuMicroseconds, 0);
+  }
+
   of(node: NodeName): WorkerProcess {
     return this.#running.get(node)!;
   }
 
   /** Resolves once it runs. */
   async begin(self: NodeName): Promise<WorkerProcess> {
-    const options = { self, peers: this.peers, directory: join(this.directory, self), bytes: this.bytes };
+    const options = { self, peers: this.peers, directory: join(this.directory, self), bytes: this.bytes, api: this.api };
     const process = await WorkerProcess.start({ role: 'sqlite node', options });
     this.#running.set(self, process);
     return process;

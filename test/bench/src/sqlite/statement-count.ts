@@ -1,0 +1,56 @@
+import { colocated, MemoryNetwork, memoryStorage, memoryTransport, startNode } from '@synod/core';
+import { connect } from '../../../../packages/sqlite/dist/driver.js';
+import { type Api, databaseOf, targetOf } from './node.js';
+
+/** Max SQLite statements that a node runs for each call of one statement. */
+export const STATEMENT_BUDGET = 2;
+
+const CALLERS = 256;
+const ROUNDS = 4;
+
+export interface StatementCount {
+  /** Executions per call of the statements that run for at least every second call. */
+  readonly own: number;
+  /** Executions per call of all other statements, such as `COMMIT`. The number depends on timing. */
+  readonly shared: number;
+}
+
+type Method = (this: object, ...values: unknown[]) => unknown;
+
+/** Counts the executions of each prepared statement in this process while `run` runs. */
+const executionsDuring = async (run: () => Promise<void>): Promise<readonly number[]> => {
+  const db = connect(':memory:');
+  const prototype = Object.getPrototypeOf(db.prepare('SELECT 1')) as Record<'run' | 'get' | 'all', Method>;
+  db.close();
+  const originals = { run: prototype.run, get: prototype.get, all: prototype.all };
+  const counts = new Map<object, number>();
+  for (const name of ['run', 'get', 'all'] as const)
+    prototype[name] = function (...values) {
+      counts.set(this, (counts.get(this) ?? 0) + 1);
+      return originals[name].apply(this, values);
+    };
+  try {
+    await run();
+  } finally {
+    Object.assign(prototype, originals);
+  }
+  return [...counts.values()];
+};
+
+/** Counts the SQLite statements per insert at the caller's node, which runs at least as many as any other replica. */
+export const countStatements = async (api: Api): Promise<StatementCount> => {
+  const parts = [memoryTransport(new MemoryNetwork()), memoryStorage(), databaseOf(api)] as const;
+  const node = await startNode({ self: 'a', cluster: colocated(['a']) }, ...parts);
+  try {
+    const target = targetOf(node, api, 1);
+    await target.put('');
+    const counts = await executionsDuring(async () => {
+      for (let round = 0; round < ROUNDS; round++) await Promise.all(Array.from({ length: CALLERS }, () => target.put('')));
+    });
+    const calls = ROUNDS * CALLERS;
+    const perCall = (some: readonly number[]): number => some.reduce((sum, count) => sum + count, 0) / calls;
+    return { own: perCall(counts.filter((count) => count >= calls / 2)), shared: perCall(counts.filter((count) => count < calls / 2)) };
+  } finally {
+    await node.stop();
+  }
+};
