@@ -245,7 +245,7 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
     if (provesFormat8(command) || !isNamed(command)) db.useFormat8();
     const result = isNamed(command) ? this.#applyCall(db, command, at) : this.#applyEntry(db, command, at);
     this.#turnMonitor?.applied(db.turn, at.time);
-    this.#commit ??= (this.#local?.services.scheduler ?? asyncScheduler).schedule(this.#commitLater, COMMIT_INTERVAL_MS);
+    this.#commit ??= this.#scheduleCommit();
     if (this.#local !== undefined) this.#local.time = at.time;
     this.#local?.onChange();
     return new EncodedReply(result);
@@ -280,7 +280,8 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
       at.index,
       (tables) => {
         if (db.hasKeysOff) throw sqliteError('BUSY', 'a migration was being applied; call again');
-        return encodeReply({ value: this.#run(tables, call, context) });
+        const run = (): Uint8Array => encodeReply({ value: this.#run(tables, call, context) });
+        return this.changed?.samples.record(db.version, call, run) ?? run();
       },
       (error) => {
         if (isInDoubt) throw changedWriteError(call[0], error);
@@ -333,6 +334,13 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
     this.#db?.commit();
   }
 
+  #scheduleCommit(): Subscription {
+    return (this.#local?.services.scheduler ?? asyncScheduler).schedule(() => {
+      if (!this.#isClosed && this.#db?.postponeCommit() === true) this.#commit = this.#scheduleCommit();
+      else this.#commitLater();
+    }, COMMIT_INTERVAL_MS);
+  }
+
   readonly #commitLater = (): void => {
     if (this.#isClosed) return;
     try {
@@ -375,6 +383,8 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
         const db = taken.open(this.rules[0].migrate, () => this.#sqlEnvironment);
         try {
           if (this.rules !== NO_FUNCTIONS) checkKnown(this, 'the database', db.version);
+          this.#sqlEnvironment = localEnvironment();
+          if (before === undefined) this.changed?.samples.check(db);
         } catch (error) {
           db.close();
           throw error;
