@@ -218,7 +218,7 @@ describe('supervision', () => {
   });
 
   test('the back-off doubles up to max, and resets after a stable run', () => {
-    const list = listActor({ supervision: 'restart', backOff: { min: 100, max: 400 } });
+    const list = listActor({ supervision: 'restart', backoff: { min: 100, max: 400 } });
     const cluster = new Cluster(() => [list]);
     const delays: number[] = [];
     cluster.node().events$.subscribe(({ event, delay }) => event === 'actor failed' && delays.push(delay as number));

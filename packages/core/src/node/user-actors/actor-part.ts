@@ -25,6 +25,8 @@ export interface ActorOptions<In extends Message, Out extends Message> {
    */
   readonly supervision?: 'fail' | 'restart';
   /** The delay before a restart, in ms. It doubles from `min` (default 100) to `max` (default 10,000), with jitter. */
+  readonly backoff?: { readonly min?: number; readonly max?: number };
+  /** @deprecated Use `backoff`. */
   readonly backOff?: { readonly min?: number; readonly max?: number };
 }
 
@@ -83,15 +85,15 @@ const badOption = (problem: string): ConfigurationError => new ConfigurationErro
  * `docs/write-an-actor.md`. Throws `ConfigurationError` (`BAD_OPTION`).
  */
 export function actor<In extends Message, Out extends Message = never>(options: ActorOptions<In, Out>): ActorPart<In, Out> {
-  const { name, behavior, supervision = 'fail', backOff = {} }: Partial<ActorOptions<In, Out>> = options ?? {};
+  const { name, behavior, supervision = 'fail', backOff = {}, backoff = backOff }: Partial<ActorOptions<In, Out>> = options ?? {};
   if (typeof name !== 'string' || !isPlainName(name)) throw badOption(`name is ${JSON.stringify(name)}; use ${PLAIN_NAME}`);
   if (typeof behavior !== 'function') throw badOption('behavior is not a function; pass (mailbox$, context) => effects$');
   if (supervision !== 'fail' && supervision !== 'restart')
     throw badOption(`supervision is ${JSON.stringify(supervision)}; use "fail" or "restart"`);
-  if (typeof backOff !== 'object' || backOff === null) throw badOption(`backOff is ${String(backOff)}; pass { min, max } in ms`);
-  const { min = Math.min(DEFAULT_MIN_BACK_OFF_MS, backOff.max ?? DEFAULT_MIN_BACK_OFF_MS), max = Math.max(DEFAULT_MAX_BACK_OFF_MS, min) } =
-    backOff;
+  if (typeof backoff !== 'object' || backoff === null) throw badOption(`backoff is ${String(backoff)}; pass { min, max } in ms`);
+  const { min = Math.min(DEFAULT_MIN_BACK_OFF_MS, backoff.max ?? DEFAULT_MIN_BACK_OFF_MS), max = Math.max(DEFAULT_MAX_BACK_OFF_MS, min) } =
+    backoff;
   if (!(Number.isFinite(min) && Number.isFinite(max) && min > 0 && min <= max))
-    throw badOption(`backOff has min ${String(min)} and max ${String(max)}; use numbers of ms with 0 < min <= max`);
+    throw badOption(`backoff has min ${String(min)} and max ${String(max)}; use numbers of ms with 0 < min <= max`);
   return new ActorPart({ name, behavior: behavior as Actor, supervision, backOff: { min, max } });
 }
