@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { STORE_COMMANDS } from '../../packages/redis-store/src/store/commands.js';
 import { oldOp } from '../../packages/redis-store/src/store/format.js';
-import type { Call, Requests } from '../../packages/redis-store/src/store/request.js';
+import type { Call, Requests } from '../../packages/redis-store/src/store/request-types.js';
 import { call, plain, Replica } from './support/store.js';
 
 const on = (database: number, name: string, ...args: readonly (string | number)[]): Call => ({ ...call(name, ...args), database });

@@ -3,7 +3,8 @@ import { STORE_COMMANDS } from '../../packages/redis-store/src/store/commands.js
 import { LargeSet, MIN_LARGE_VALUE_BYTES } from '../../packages/redis-store/src/store/large-set.js';
 import { MAX_VALUE_BYTES } from '../../packages/redis-store/src/store/limits.js';
 import { KeyValueMachine } from '../../packages/redis-store/src/store/machine.js';
-import { type Call, type Request, requestsCodec } from '../../packages/redis-store/src/store/request.js';
+import { requestsCodec } from '../../packages/redis-store/src/store/request.js';
+import type { Call, Request } from '../../packages/redis-store/src/store/request-types.js';
 
 const call = (name: string, ...args: string[]): Call => ({ command: STORE_COMMANDS.get(name)!, args });
 const text = (length: number, seed = 0): string => Buffer.alloc(length, Buffer.of(seed, 255, 7, 128, 0)).toString('latin1');

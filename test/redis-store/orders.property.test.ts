@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { keysTouched } from '../../packages/redis-store/src/store/keys-touched.js';
 import { WATCH_TTL_MS } from '../../packages/redis-store/src/store/limits.js';
-import type { Call, Requests } from '../../packages/redis-store/src/store/request.js';
+import type { Call, Requests } from '../../packages/redis-store/src/store/request-types.js';
 import { TimestampedMachine } from '../../packages/redis-store/src/store/timestamped-machine.js';
 import { CHECK_KEYS, WATCH_KEYS } from '../../packages/redis-store/src/store/watch-commands.js';
 import { histories } from '../support/histories.js';

@@ -1,13 +1,13 @@
 import type { NodeStatus } from '@synod/core';
 import { expect, test } from 'vitest';
-import type { ProtocolName } from '../../packages/redis-store/src/config.js';
+import type { ProtocolName } from '../../packages/redis-store/src/protocol-name.js';
 import { ServerState } from '../../packages/redis-store/src/server/server-state.js';
 import { DEFAULT_SETTINGS } from '../../packages/redis-store/src/server/settings.js';
 import { FIRST_SCRIPTS, SECOND_SCRIPTS, STORE_COMMANDS } from '../../packages/redis-store/src/store/commands.js';
 import { FIRST_EDITION } from '../../packages/redis-store/src/store/lua/editions.js';
 import { Interpreter } from '../../packages/redis-store/src/store/lua/interpreter.js';
 import { PRELUDE } from '../../packages/redis-store/src/store/lua/prelude.js';
-import type { Call } from '../../packages/redis-store/src/store/request.js';
+import type { Call } from '../../packages/redis-store/src/store/request-types.js';
 import { backendOf, LocalClient } from './support/local-client.js';
 import { call, plain, Replica } from './support/store.js';
 

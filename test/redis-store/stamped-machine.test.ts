@@ -3,7 +3,7 @@ import { EMPTY } from 'rxjs';
 import { describe, expect, test } from 'vitest';
 import { keysTouched } from '../../packages/redis-store/src/store/keys-touched.js';
 import type { Reply } from '../../packages/redis-store/src/store/reply.js';
-import type { Request, Requests } from '../../packages/redis-store/src/store/request.js';
+import type { Request, Requests } from '../../packages/redis-store/src/store/request-types.js';
 import { TimestampedMachine } from '../../packages/redis-store/src/store/timestamped-machine.js';
 import { CHECK_KEYS, WATCH_KEYS } from '../../packages/redis-store/src/store/watch-commands.js';
 import { UnorderedClient } from '../../packages/redis-store/src/unordered/client.js';

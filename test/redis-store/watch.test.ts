@@ -1,7 +1,7 @@
 import { RefusedError } from '@synod/core';
 import { Redis } from 'ioredis';
 import { expect, onTestFinished, test } from 'vitest';
-import type { Call } from '../../packages/redis-store/src/store/request.js';
+import type { Call } from '../../packages/redis-store/src/store/request-types.js';
 import { CHECK_KEYS, WATCH_KEYS } from '../../packages/redis-store/src/store/watch-commands.js';
 import { openDoor } from './support/door.js';
 import { LocalClient } from './support/local-client.js';

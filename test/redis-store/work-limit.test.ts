@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { commandForFormat } from '../../packages/redis-store/src/store/commands.js';
 import { TYPES_FORMAT } from '../../packages/redis-store/src/store/format.js';
-import type { Call } from '../../packages/redis-store/src/store/request.js';
+import type { Call } from '../../packages/redis-store/src/store/request-types.js';
 import { call, plain, Replica } from './support/store.js';
 
 const REFUSAL = /would visit more than .* nothing happened/;

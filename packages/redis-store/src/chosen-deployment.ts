@@ -4,9 +4,10 @@ import { isDeepStrictEqual } from 'node:util';
 import { findPorts } from './cluster/find-ports.js';
 import { NatsServer } from './cluster/nats-server.js';
 import { DEFAULT_FIRST_PORT, portsFrom } from './cluster/port-range.js';
-import { PROTOCOLS, STORAGES, TRANSPORTS } from './config.js';
+import { STORAGES, TRANSPORTS } from './config.js';
 import { LOCAL_NODES, localDeployment } from './default-config.js';
 import { choiceFrom, UsageError } from './program.js';
+import { PROTOCOLS } from './protocol-name.js';
 import { DEFAULT_TRANSPORT, transportOfData } from './usual-transport.js';
 
 /** The command-line options of `npm start`. */

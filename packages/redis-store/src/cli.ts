@@ -2,7 +2,7 @@ import { oneLine } from '@synod/core/text';
 import type { ClientAccess } from './cluster/node-info.js';
 import { ACCESS_HELP, ACCESS_OPTIONS, accessFrom, addressFrom, connectToStore } from './operator/connect.js';
 import { exitOnBrokenPipe, exitWithError, readOptions, UsageError, wholeNumberFrom } from './program.js';
-import type { ListenAddress } from './server/redis-server.js';
+import type { ListenAddress } from './server/listen-address.js';
 
 const HELP = `Sends one command to the store and prints the reply: a small redis-cli, for machines without one.
 

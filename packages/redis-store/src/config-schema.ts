@@ -3,7 +3,7 @@ import type { NodeConfig } from './config.js';
 import { describeSensitiveValue, describeValue } from './found.js';
 import { peerTls } from './peer-tls.js';
 import { redisSettings } from './redis-schema.js';
-import type { ListenAddress } from './server/redis-server.js';
+import type { ListenAddress } from './server/listen-address.js';
 import type { AnnouncedAddress } from './server/settings.js';
 
 const ROLES = ['proposer', 'leader', 'acceptor', 'learner'] as const;

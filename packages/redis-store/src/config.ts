@@ -5,8 +5,9 @@ import { ConfigError } from './config-error.js';
 import { configProblems, schemaFor } from './config-schema.js';
 import { parseLenientJson } from './json.js';
 import { type PeerTls, resolvePeerTlsPaths } from './peer-tls.js';
+import type { ProtocolName } from './protocol-name.js';
 import type { RedisSettings } from './redis-schema.js';
-import type { ListenAddress } from './server/redis-server.js';
+import type { ListenAddress } from './server/listen-address.js';
 import type { AnnouncedAddress } from './server/settings.js';
 
 export { ConfigError };
@@ -29,8 +30,6 @@ export interface NodeConfig {
   readonly roles?: readonly string[] | undefined;
 }
 
-export const PROTOCOLS = ['multi-paxos', 'fast-paxos', 'epaxos'] as const;
-export type ProtocolName = (typeof PROTOCOLS)[number];
 /** The protocols that keep a log and elect a leader. */
 export type LogProtocolName = Exclude<ProtocolName, 'epaxos'>;
 /** True if the protocol has a single leader. Otherwise each node leads its own callers' commands. */

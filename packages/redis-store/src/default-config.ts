@@ -1,7 +1,8 @@
 import { join } from 'node:path';
 import { DEFAULT_FIRST_PORT, type PortRange, portsFrom } from './cluster/port-range.js';
 import { threeNodes } from './cluster/three-nodes.js';
-import { type KvConfig, type ProtocolName, parseConfig, type StorageName, type TransportName } from './config.js';
+import { type KvConfig, parseConfig, type StorageName, type TransportName } from './config.js';
+import type { ProtocolName } from './protocol-name.js';
 import { transportOfData } from './usual-transport.js';
 
 /** The nodes that `npm start` starts. */

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { TrialStore, type TrialStoreOptions } from './cluster/trial-store.js';
-import { hasLeader, PROTOCOLS, STORAGES, type StorageName, TRANSPORTS, type TransportName } from './config.js';
+import { hasLeader, STORAGES, type StorageName, TRANSPORTS, type TransportName } from './config.js';
 import { type CheckResult, checkConvergence, checkNoDuplicateWrites, checkNoLostWrites } from './demo/checks.js';
 import { Journal } from './demo/journal.js';
 import { DemoWriter } from './demo/writer.js';
@@ -14,6 +14,7 @@ import {
   UsageError,
   wholeNumberFrom,
 } from './program.js';
+import { PROTOCOLS } from './protocol-name.js';
 
 const HELP = `Shows that the store loses nothing: writes through a real Redis client while the leader is killed, a disk is lost, and every node killed.
 With epaxos, which has no leader, one node is killed, another cut off, a disk lost, and every node killed.

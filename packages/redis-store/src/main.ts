@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Logger, type NodeEvent, StorageError } from '@synod/core';
 import type { NodeMessage } from './cluster/node-process.js';
-import { ConfigError, dataLocationText, type KvConfig, type NodeConfig, PROTOCOLS } from './config.js';
+import { ConfigError, dataLocationText, type KvConfig, type NodeConfig } from './config.js';
 import { startStoreNode } from './deployment.js';
 import { addressesOf, serverSettingsOf } from './door-settings.js';
 import { ENVIRONMENT_HELP } from './environment-config.js';
@@ -27,6 +27,7 @@ import {
   rejectPositionals,
   UsageError,
 } from './program.js';
+import { PROTOCOLS } from './protocol-name.js';
 import { read } from './recovery/read.js';
 import { restore } from './recovery/restore.js';
 import { effectiveMaxClients } from './server/descriptors.js';

@@ -23,7 +23,7 @@ import { LIMITS } from './server/limits.js';
 import { keysTouched } from './store/keys-touched.js';
 import { MAX_REPLY_BYTES, MAX_VALUE_BYTES } from './store/limits.js';
 import type { Reply } from './store/reply.js';
-import type { Requests } from './store/request.js';
+import type { Requests } from './store/request-types.js';
 import type { TimestampedMachine } from './store/timestamped-machine.js';
 
 /**

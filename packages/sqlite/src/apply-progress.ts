@@ -1,5 +1,5 @@
 import { msgpack } from '@synod/core';
-import type { Connection, Statement } from './driver.js';
+import type { Connection, Statement } from './driver-types.js';
 
 /**
  * Max result rows that a commit deletes, while it adds one. Deleting old rows may need disk reads, so deleting all at once would stall the

@@ -1,5 +1,5 @@
 import { type Codec, type CommandContext, msgpack, SynodError } from '@synod/core';
-import type { Statement } from './driver.js';
+import type { Statement } from './driver-types.js';
 
 /** The database handle that `write` and `read` functions receive. Prepared statements are cached, so prepare them where they are used. */
 export interface Db {

@@ -1,4 +1,4 @@
-import type { Connection } from './driver.js';
+import type { Connection } from './driver-types.js';
 
 /*
  * Besides the rows, a connection has two kinds of state that one transaction could pass to the next: the counters `last_insert_rowid()`

@@ -1,7 +1,7 @@
 import type { ContentScan } from '@synod/core';
 import { digestText, extendDigest } from '@synod/core/consensus';
 import { digestOf } from './digest.js';
-import type { Connection } from './driver.js';
+import type { Connection } from './driver-types.js';
 import { schemaDigest } from './schema-digest.js';
 import { quoteIdentifier, stripComments } from './sql-text.js';
 

@@ -1,6 +1,6 @@
 import type { Database } from './database.js';
 import type { SqlEnvironment } from './deterministic-functions.js';
-import type { Connection } from './driver.js';
+import type { Connection } from './driver-types.js';
 
 /**
  * Arguments for opening a database: the SQL that creates the tables of a new one, and the source of time and randomness for its SQL

@@ -1,4 +1,5 @@
-import { type Connection, connect, type Statement } from './driver.js';
+import { connect } from './driver.js';
+import type { Connection, Statement } from './driver-types.js';
 import { blankCommentsAndQuoted } from './sql-text.js';
 
 /** The time and randomness available to SQL while a call runs. */

@@ -1,4 +1,4 @@
-import type { Connection, Statement } from './driver.js';
+import type { Connection, Statement } from './driver-types.js';
 
 /** The part of the database's interface that `DraftSavepoints` needs. */
 interface Host {

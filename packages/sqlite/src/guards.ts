@@ -1,5 +1,5 @@
 import { currentTimeReadCount, forbidCurrentTime } from './deterministic-functions.js';
-import type { Connection } from './driver.js';
+import type { Connection } from './driver-types.js';
 import { guardRowids, rowidLimitCheck } from './rowids.js';
 import { blankCommentsAndQuoted, quoteIdentifier, stripComments } from './sql-text.js';
 

@@ -1,7 +1,8 @@
 import { StorageError } from '@synod/core';
 import { Database } from './database.js';
 import { CHECKPOINT_PREFIX, type DatabaseStore, type OpenArguments, type SnapshotReceiver } from './database-store.js';
-import { type Connection, connect } from './driver.js';
+import { connect } from './driver.js';
+import type { Connection } from './driver-types.js';
 
 const CHUNK_BYTES = 64 * 1024;
 /**

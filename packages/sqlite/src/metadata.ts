@@ -1,4 +1,4 @@
-import type { Connection, Statement } from './driver.js';
+import type { Connection, Statement } from './driver-types.js';
 
 type Key = 'format' | 'failedVersion' | 'turn';
 

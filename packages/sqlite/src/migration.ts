@@ -1,4 +1,4 @@
-import type { Connection } from './driver.js';
+import type { Connection } from './driver-types.js';
 import { withGuardTriggers } from './guards.js';
 import { quoteIdentifier, stripCommentsAndQuoted } from './sql-text.js';
 

@@ -1,5 +1,5 @@
 import { createRequire } from 'node:module';
-import type { Connection, Driver, DriverStatement, Statement } from './driver.js';
+import type { Connection, Driver, DriverStatement, Statement } from './driver-types.js';
 import { codeOf } from './result-codes.js';
 import { isEmpty } from './sql-text.js';
 

@@ -1,6 +1,7 @@
 import { readSync } from 'node:fs';
 import type { DatabaseFileHandles } from './database-file-handles.js';
-import { type Connection, connect } from './driver.js';
+import { connect } from './driver.js';
+import type { Connection } from './driver-types.js';
 import { ReadAhead } from './read-ahead.js';
 
 const CHUNK_BYTES = 64 * 1024;

@@ -1,5 +1,5 @@
 import type { TransactionError } from './calls.js';
-import type { Connection } from './driver.js';
+import type { Connection } from './driver-types.js';
 import { sqliteError } from './result-codes.js';
 import { blankCommentsAndQuoted } from './sql-text.js';
 

@@ -1,6 +1,6 @@
 import { digestText, extendDigest } from '@synod/core/consensus';
 import { digestOf } from './digest.js';
-import type { Connection } from './driver.js';
+import type { Connection } from './driver-types.js';
 import { quoteIdentifier } from './sql-text.js';
 
 /** Every supported SQLite accepts a function call with this many arguments. */

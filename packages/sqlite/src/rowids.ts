@@ -1,4 +1,4 @@
-import type { Connection } from './driver.js';
+import type { Connection } from './driver-types.js';
 import { quoteIdentifier } from './sql-text.js';
 
 /** Exclusive upper bound for rowids. It is far below the maximum, because `AUTOINCREMENT` also counts ignored rows. */

@@ -1,5 +1,5 @@
 import { digestText, extendDigest } from '@synod/core/consensus';
-import type { Connection } from './driver.js';
+import type { Connection } from './driver-types.js';
 import { stripCommentsAndQuoted } from './sql-text.js';
 
 /** Returns a digest of SQL text, ignoring comments, whitespace and semicolons. */

@@ -1,4 +1,4 @@
-import type { Connection, Statement } from './driver.js';
+import type { Connection, Statement } from './driver-types.js';
 import { withRecursionLimit } from './recursion-limit.js';
 import { isSchemaChange, stripComments, stripCommentsAndQuoted } from './sql-text.js';
 

@@ -3,7 +3,7 @@ import { isSchemaStateless } from './connection-state.js';
 import { makeFunctionsDeterministic, type SqlEnvironment } from './deterministic-functions.js';
 import { digestOf, statementDigest } from './digest.js';
 import { DraftSavepoints } from './draft-savepoints.js';
-import type { Connection, Statement } from './driver.js';
+import type { Connection, Statement } from './driver-types.js';
 import { changeSchemaInCall, reloadSchema } from './migration.js';
 import { MAX_RECURSION_STEPS, RecursionLimit } from './recursion-limit.js';
 import { RedoLog } from './redo-log.js';

@@ -1,7 +1,7 @@
 import { digestText } from '@synod/core/consensus';
 import type { Db } from './calls.js';
 import { usesCounters } from './connection-state.js';
-import type { Statement } from './driver.js';
+import type { Statement } from './driver-types.js';
 import { isSchemaChange, Placeholders } from './sql-text.js';
 
 type Rows = 'objects' | 'raw' | 'pluck';

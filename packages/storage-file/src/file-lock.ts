@@ -1,15 +1,9 @@
 import { access, chmod, constants, open, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { StorageError } from '@synod/core';
+import type { FileLock } from './held-lock.js';
 import { lockByKeeper } from './lock-keeper.js';
 import { PRIVATE_FILE_MODE } from './node-file.js';
-
-/** An exclusive file lock. The kernel releases it when its holder dies, but keeps it while the holder is suspended. */
-export interface FileLock {
-  /** Locks an additional file for as long as `fd` is open. Returns false if that file is already locked. */
-  add(fd: number): boolean;
-  release(): Promise<void>;
-}
 
 type NativeLocks = typeof import('fs-native-extensions').default;
 

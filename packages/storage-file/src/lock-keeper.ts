@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { basename } from 'node:path';
 import { StorageError } from '@synod/core';
-import type { FileLock } from './file-lock.js';
+import type { FileLock } from './held-lock.js';
 
 /**
  * Returns the source of the helper process that holds a file lock with SQLite. The helper exits when its standard input closes, which

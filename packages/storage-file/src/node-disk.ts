@@ -6,7 +6,8 @@ import { ConfigurationError, StorageError } from '@synod/core';
 import type { Disk } from '@synod/core/storage';
 import { defer, lastValueFrom, type Observable } from 'rxjs';
 import { blockBytes } from './block-bytes.js';
-import { type FileLock, lockFile } from './file-lock.js';
+import { lockFile } from './file-lock.js';
+import type { FileLock } from './held-lock.js';
 import { InodeGuard } from './inode-guard.js';
 import { NodeFile, PRIVATE_DIRECTORY_MODE, withPathInError } from './node-file.js';
 

@@ -1,4 +1,5 @@
-import { type ConsensusSettings, PROTOCOLS } from '../../../packages/redis-store/dist/config.js';
+import type { ConsensusSettings } from '../../../packages/redis-store/dist/config.js';
+import { PROTOCOLS } from '../../../packages/redis-store/dist/protocol-name.js';
 
 /** By what the nodes of a bench agree: a protocol, or one whose leaders have leases. */
 export const BENCH_PROTOCOLS = [...PROTOCOLS, 'multi-paxos-leases'] as const;

@@ -9,7 +9,8 @@ import { entriesToRepropose, type Phase1Result, Scout } from '../../../packages/
 import type { Backlog } from '../../../packages/core/src/consensus/multi-paxos/leader/phase-2/backlog.js';
 import { Barrier } from '../../../packages/core/src/consensus/multi-paxos/leader/phase-2/barrier.js';
 import { Commander } from '../../../packages/core/src/consensus/multi-paxos/leader/phase-2/commander.js';
-import type { Phase2, Phase2Context } from '../../../packages/core/src/consensus/multi-paxos/leader/phase-2/phase-2.js';
+import type { Phase2 } from '../../../packages/core/src/consensus/multi-paxos/leader/phase-2/phase-2.js';
+import type { Phase2Context } from '../../../packages/core/src/consensus/multi-paxos/leader/phase-2/phase-2-context.js';
 import type { LearnerState, Promise1b } from '../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { DEFAULTS, withDefaults } from '../../../packages/core/src/consensus/multi-paxos/options.js';
 import { placementOf } from '../../../packages/core/src/consensus/multi-paxos/placement.js';

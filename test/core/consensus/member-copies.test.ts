@@ -2,7 +2,7 @@ import { colocated, msgpack, type StateMachine } from '@synod/core';
 import type { Purpose } from '@synod/core/consensus';
 import { describe, expect, test } from 'vitest';
 import { HighestVotes } from '../../../packages/core/src/consensus/multi-paxos/leader/phase-1/pick.js';
-import type { LogProtocol } from '../../../packages/core/src/consensus/multi-paxos/log-protocol.js';
+import type { LogProtocol } from '../../../packages/core/src/consensus/multi-paxos/log-roles.js';
 import { Roster } from '../../../packages/core/src/consensus/multi-paxos/members/roster.js';
 import { placed } from '../../../packages/core/src/consensus/multi-paxos/placement.js';
 import { multiPaxosLog } from '../../../packages/core/src/consensus/multi-paxos/protocol.js';

@@ -1,7 +1,7 @@
 import { colocated, grid, topology } from '@synod/core';
 import { describe, expect, test } from 'vitest';
 import { type Ballot, formatBallot } from '../../../packages/core/src/consensus/ballot.js';
-import type { LogProtocol } from '../../../packages/core/src/consensus/multi-paxos/log-protocol.js';
+import type { LogProtocol } from '../../../packages/core/src/consensus/multi-paxos/log-roles.js';
 import { EntryType } from '../../../packages/core/src/replication/log/entry.js';
 import { fastPaxosLog } from '../../../packages/fast-paxos/src/log/protocol.js';
 import { lastEra } from './changing.js';

@@ -1,12 +1,11 @@
 import type { Message } from '@synod/core/consensus';
 import { SeededRandom } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
-import { ChangeFeedCursor } from '../../../packages/core/src/consensus/multi-paxos/features/change-feed/change-feed-client.js';
 import { LONG_POLL_TIMEOUT_MS } from '../../../packages/core/src/consensus/multi-paxos/features/change-feed/change-feed-server.js';
 import { ChangePageFetcher } from '../../../packages/core/src/consensus/multi-paxos/features/change-feed/change-page-fetcher.js';
-import { StateCursor } from '../../../packages/core/src/consensus/multi-paxos/features/change-feed/state-stream-client.js';
+import { ChangeFeedCursor, StateCursor } from '../../../packages/core/src/consensus/multi-paxos/features/change-feed/cursors.js';
 import { StateStreamFetcher } from '../../../packages/core/src/consensus/multi-paxos/features/change-feed/state-stream-fetcher.js';
-import type { Phase2Context } from '../../../packages/core/src/consensus/multi-paxos/leader/phase-2/phase-2.js';
+import type { Phase2Context } from '../../../packages/core/src/consensus/multi-paxos/leader/phase-2/phase-2-context.js';
 import type {
   Executed,
   ExecutedRequest,

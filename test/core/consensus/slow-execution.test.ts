@@ -4,7 +4,8 @@ import { expect, test } from 'vitest';
 import { SlowHandlers } from '../../../packages/core/src/actor/slow-handlers.js';
 import type { Backlog } from '../../../packages/core/src/consensus/multi-paxos/leader/phase-2/backlog.js';
 import { Decisions } from '../../../packages/core/src/consensus/multi-paxos/leader/phase-2/decisions.js';
-import type { Phase2, Phase2Context } from '../../../packages/core/src/consensus/multi-paxos/leader/phase-2/phase-2.js';
+import type { Phase2 } from '../../../packages/core/src/consensus/multi-paxos/leader/phase-2/phase-2.js';
+import type { Phase2Context } from '../../../packages/core/src/consensus/multi-paxos/leader/phase-2/phase-2-context.js';
 import { placementOf } from '../../../packages/core/src/consensus/multi-paxos/placement.js';
 
 /** Returns the effects of leader A when a slot is chosen, after its learner twice took `ms` for a message of this kind. */

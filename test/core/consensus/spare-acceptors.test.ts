@@ -1,6 +1,6 @@
 import { colocated } from '@synod/core';
 import { describe, expect, test } from 'vitest';
-import type { Phase2Context } from '../../../packages/core/src/consensus/multi-paxos/leader/phase-2/phase-2.js';
+import type { Phase2Context } from '../../../packages/core/src/consensus/multi-paxos/leader/phase-2/phase-2-context.js';
 import { SpareAcceptors } from '../../../packages/core/src/consensus/multi-paxos/leader/phase-2/spare-acceptors.js';
 import { placementOf } from '../../../packages/core/src/consensus/multi-paxos/placement.js';
 import { MESSAGE_CHUNK_BYTES } from '../../../packages/core/src/consensus/multi-paxos/sizes.js';

@@ -2,7 +2,7 @@ import { colocated, type NodeEvent, RefusedError, type Topology, UnknownOutcomeE
 import { type Address, AddressBook, type Envelope, type Message, type TraceEvent } from '@synod/core/consensus';
 import { type Invariant, multiPaxosInvariants, SeededRandom, VirtualScheduler } from '@synod/core/simulation';
 import type { Observable } from 'rxjs';
-import type { LogProtocol } from '../../../packages/core/src/consensus/multi-paxos/log-protocol.js';
+import type { LogProtocol } from '../../../packages/core/src/consensus/multi-paxos/log-roles.js';
 import { type MultiPaxosOptions, withDefaults } from '../../../packages/core/src/consensus/multi-paxos/options.js';
 import type { MemberChanges } from '../../../packages/core/src/replication/client.js';
 import type { Observers } from '../../../packages/core/src/simulation/observers.js';

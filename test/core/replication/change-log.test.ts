@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { ChangeLog, type ExecutedBatch } from '../../../packages/core/src/replication/log/change-log.js';
-import { decodeBatches, encodeBatches } from '../../../packages/core/src/replication/log/executed-batches.js';
+import { ChangeLog } from '../../../packages/core/src/replication/log/change-log.js';
+import { decodeBatches, type ExecutedBatch, encodeBatches } from '../../../packages/core/src/replication/log/executed-batches.js';
 
 const batch = (slot: number, size = 10): ExecutedBatch => ({
   slot,

@@ -1,7 +1,7 @@
 import { beforeAll, expect, test } from 'vitest';
 import type { Db, NamedCall, Reply } from '../../../packages/sqlite/dist/calls.js';
 import { replyCodec } from '../../../packages/sqlite/dist/calls.js';
-import type { Statement } from '../../../packages/sqlite/dist/driver.js';
+import type { Statement } from '../../../packages/sqlite/dist/driver-types.js';
 import { SqliteMachine } from '../../../packages/sqlite/dist/machine.js';
 import { MemoryDatabaseStore } from '../../../packages/sqlite/dist/memory-store.js';
 import { sqlite } from '../../../packages/sqlite/dist/sqlite.js';

@@ -11,7 +11,7 @@ import {
 } from '../../../packages/redis-store/src/demo/checks.js';
 import { Journal } from '../../../packages/redis-store/src/demo/journal.js';
 import { DemoWriter } from '../../../packages/redis-store/src/demo/writer.js';
-import type { ListenAddress } from '../../../packages/redis-store/src/server/redis-server.js';
+import type { ListenAddress } from '../../../packages/redis-store/src/server/listen-address.js';
 import { type Program, Workshop } from '../../redis-store/support/program.js';
 
 const FIRST = ['a', 'b', 'c'];

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fetchInfo } from '../../../packages/redis-store/src/cluster/node-info.js';
-import type { ProtocolName, StorageName } from '../../../packages/redis-store/src/config.js';
+import type { StorageName } from '../../../packages/redis-store/src/config.js';
 import {
   type CheckResult,
   checkConvergence,
@@ -9,7 +9,8 @@ import {
 } from '../../../packages/redis-store/src/demo/checks.js';
 import { Journal } from '../../../packages/redis-store/src/demo/journal.js';
 import { DemoWriter } from '../../../packages/redis-store/src/demo/writer.js';
-import type { ListenAddress } from '../../../packages/redis-store/src/server/redis-server.js';
+import type { ProtocolName } from '../../../packages/redis-store/src/protocol-name.js';
+import type { ListenAddress } from '../../../packages/redis-store/src/server/listen-address.js';
 import { built, type Program, Workshop } from '../../redis-store/support/program.js';
 
 export const IDS = ['a', 'b', 'c'] as const;

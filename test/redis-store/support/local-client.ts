@@ -2,7 +2,7 @@ import type { Members, NodeStatus, QueryOptions } from '@synod/core';
 import { EMPTY, from, type Observable } from 'rxjs';
 import type { Backend, StoreClient } from '../../../packages/redis-store/src/server/backend.js';
 import type { Reply } from '../../../packages/redis-store/src/store/reply.js';
-import type { Requests } from '../../../packages/redis-store/src/store/request.js';
+import type { Requests } from '../../../packages/redis-store/src/store/request-types.js';
 import { Replica } from './store.js';
 
 /** What went to the store, as names: `write SET SET`, `read GET`. */

@@ -2,7 +2,7 @@ import { STORE_COMMANDS } from '../../../packages/redis-store/src/store/commands
 import { LocalListeners } from '../../../packages/redis-store/src/store/local-listeners.js';
 import { KeyValueMachine } from '../../../packages/redis-store/src/store/machine.js';
 import { Failure, type Reply, Status } from '../../../packages/redis-store/src/store/reply.js';
-import type { Call, Request } from '../../../packages/redis-store/src/store/request.js';
+import type { Call, Request } from '../../../packages/redis-store/src/store/request-types.js';
 
 export const call = (name: string, ...args: readonly (string | number)[]): Call => {
   const command = STORE_COMMANDS.get(name.toUpperCase());

@@ -2,7 +2,7 @@ import type { SchedulerLike } from 'rxjs';
 import { ConfigurationError } from '../errors.js';
 import type { ActorContext, RecoveredRole } from './actor.js';
 import { type Address, EVERY_NODE } from './address.js';
-import type { SystemParts } from './system.js';
+import type { SystemParts } from './system-parts.js';
 
 /** Holds an actor's persisted data until it is released. */
 export interface RecoveredDataHolder {

@@ -1,62 +1,17 @@
-import { type Observable, type SchedulerLike, Subject } from 'rxjs';
+import { type Observable, Subject } from 'rxjs';
 import { errorFrom } from '../errors.js';
-import type { Actor, Pulse, RecoveredRole, RoleGauges } from './actor.js';
+import type { Actor, RecoveredRole, RoleGauges } from './actor.js';
 import { ActorRun } from './actor-run.js';
-import type { Address, AddressBook } from './address.js';
+import type { Address } from './address.js';
 import { piecesOf } from './chunks.js';
 import { contextOf, type RecoveredDataHolder, sharedIn } from './context.js';
-import { DurabilityGate, type Journal, PendingWrites } from './durability-gate.js';
+import { DurabilityGate, PendingWrites } from './durability-gate.js';
 import type { Effect, Notice } from './effect.js';
 import type { Envelope, Message } from './envelope.js';
-import type { Logger } from './logger.js';
-import type { Meter } from './meter.js';
 import { NodeQueue } from './node-queue.js';
-import type { Random } from './random.js';
 import { SlowHandlers } from './slow-handlers.js';
+import type { SystemParts } from './system-parts.js';
 import { Timers } from './timers.js';
-import type { Tracer } from './tracer.js';
-import type { WorkerActors } from './worker-actors.js';
-
-/** Buffers the messages for other nodes. */
-export interface Outbox {
-  push(envelope: Envelope): void;
-  /** Sends the buffered messages at the end of a turn, as one frame per peer. */
-  flush(): void;
-}
-
-/** The dependencies of an `ActorSystem`. */
-export interface SystemParts {
-  readonly node: string;
-  readonly generation: string;
-  readonly addresses: AddressBook;
-  readonly scheduler: SchedulerLike;
-  readonly journal: Journal;
-  /** The position of the next record in the journal. */
-  readonly position: number;
-  readonly outbox: Outbox;
-  readonly random: Random;
-  readonly logger: Logger;
-  readonly wallClock: () => number;
-  readonly tracer: Tracer;
-  /** Returns the meter for the actors of a group. */
-  readonly meterOf?: (group: string) => Meter;
-  /** Called with the duration of each turn in ms. */
-  readonly turned?: (ms: number) => void;
-  /** Called before a handler that will probably block the thread, so that an outbox or journal that defers its work can do it now. */
-  readonly beforeSlowHandler?: () => void;
-  /** See `ActorContext.pulseOf`. */
-  readonly pulseOf?: (node: string) => Pulse | undefined;
-  /** See `ActorContext.watchNodes`. */
-  readonly watchNodes?: () => void;
-  /** See `ActorContext.lostAt`. */
-  readonly lostAt?: (node: string) => number | undefined;
-  /** See `ActorContext.lag`. */
-  readonly lag?: () => number;
-  /** True if the outbox accepts messages for `EVERY_NODE`. */
-  readonly broadcasts?: boolean;
-  /** The node's actors in worker threads. Absent if all of its actors are in this system. */
-  readonly elsewhere?: WorkerActors | undefined;
-}
 
 /**
  * Max length of a turn, in messages and in ms. The turn then yields to the event loop, so that a flood of messages does not starve sockets

@@ -7,11 +7,10 @@ import type { Group } from '../wiring/group.js';
 import type { Partitioned } from '../wiring/partitioned.js';
 import type { GroupStatus } from '../wiring/protocol.js';
 import type { Members } from './admin/members.js';
-import type { BelieveClocksOptions } from './admin/resync-log-time.js';
-import type { SkipOptions } from './admin/skip.js';
-import type { HandOverOptions } from './admin/transfer-leadership.js';
+import type { BelieveClocksOptions, HandOverOptions, SkipOptions } from './admin/options.js';
 import type { KnownCertificate } from './monitoring/certificate-monitor.js';
 import type { Measures, NodeDurations } from './monitoring/metrics-registry.js';
+import type { NodeEvent } from './node-event.js';
 
 /** The status of a node and its groups. */
 export interface NodeStatus {
@@ -53,13 +52,6 @@ export interface NodeStatus {
   readonly counters: Readonly<Record<string, number>>;
   /** The node's latency histograms. Always set by a real node; optional so that tests can build a partial status. */
   readonly durations?: NodeDurations;
-}
-
-/** An event for operators, such as a leader change, a catch-up, a drop, or a refusal with its reason. */
-export interface NodeEvent {
-  readonly event: string;
-  readonly group?: string;
-  readonly [detail: string]: unknown;
 }
 
 /** Groups of a node, parts that contain groups, such as `replicated({ … })`, or names of groups. */

@@ -2,7 +2,8 @@ import type { ContainerModule } from 'inversify';
 import { concat, defer, lastValueFrom, timer } from 'rxjs';
 import { runEagerly } from '../wiring/steps.js';
 import { compose, type JoinOptions, type NodeOptions } from './create-node.js';
-import type { NodeEvent, RunningNode } from './node.js';
+import type { RunningNode } from './node.js';
+import type { NodeEvent } from './node-event.js';
 import { unclaimReplicas } from './startup/final-groups.js';
 import { nodeScopeOf } from './startup/parts.js';
 

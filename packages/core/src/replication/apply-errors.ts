@@ -2,7 +2,7 @@ import type { ActorContext } from '../actor/actor.js';
 import type { Effects } from '../actor/effect.js';
 import { SynodError } from '../errors.js';
 import { oneLine } from '../text/one-line.js';
-import type { CommandFailure } from './batch-executor.js';
+
 import type { SkippedCommands } from './log/skipped-commands.js';
 import type { RollbackLog } from './rollback-log.js';
 
@@ -143,3 +143,12 @@ const textOf = (thrown: unknown): string => {
     return 'something that has no text';
   }
 };
+
+/** A command for which the state machine threw. */
+export interface CommandFailure {
+  /** Zero-based index of the command in its batch. */
+  readonly command: number;
+  readonly cause: unknown;
+  /** Human-readable description of the command. */
+  readonly what?: string | undefined;
+}

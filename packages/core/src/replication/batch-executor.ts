@@ -1,8 +1,9 @@
 import { oneLine } from '../text/one-line.js';
-import { describeCommandPosition, noEffectMessage, rollBackAfterThrow, stateNotKeptError } from './apply-errors.js';
+import { type CommandFailure, describeCommandPosition, noEffectMessage, rollBackAfterThrow, stateNotKeptError } from './apply-errors.js';
 import { CapturedResults } from './captured-results.js';
 import type { BatchCodec, Codec } from './codec.js';
 import { describeValue, shortened } from './divergence/first-difference.js';
+import type { ExecutionRules } from './execution-rules.js';
 import { indexesThatFit } from './indexes-that-fit.js';
 import { encodeCombinedResults, encodeSeparateResults, type Outcome } from './log/batch.js';
 import { TRACKED_FORMAT } from './log/entry.js';
@@ -20,15 +21,6 @@ export interface CommandBatches {
   readonly results: BatchCodec<unknown>;
 }
 
-/** A command for which the state machine threw. */
-export interface CommandFailure {
-  /** Zero-based index of the command in its batch. */
-  readonly command: number;
-  readonly cause: unknown;
-  /** Human-readable description of the command. */
-  readonly what?: string | undefined;
-}
-
 /** The outcome of executing a batch. */
 export interface BatchOutcome {
   /** The encoded results. */
@@ -36,13 +28,6 @@ export interface BatchOutcome {
   /** The form of the results that replicas compare to detect divergence. */
   readonly compared: Uint8Array;
 }
-
-/**
- * The execution semantics of a batch. `as released` is the behaviour of versions before log format 7: the state is not normalized after
- * commands; replicas compare results as they are at the end of the batch, when later commands may have mutated them; and if the results do
- * not fit together, the last ones are withheld.
- */
-export type ExecutionRules = 'exact' | 'as released';
 
 /** Max length in characters of a command's description in messages. */
 const MAX_DESCRIPTION_CHARACTERS = 300;

@@ -1,8 +1,8 @@
 import type { ObservableInput } from 'rxjs';
 import { MalformedError } from '../encoding/bytes.js';
 import { StorageError } from '../errors.js';
-import { ApplyError, formatThrown } from './apply-errors.js';
-import { BatchExecutor, type CommandBatches, type CommandFailure } from './batch-executor.js';
+import { ApplyError, type CommandFailure, formatThrown } from './apply-errors.js';
+import { BatchExecutor, type CommandBatches } from './batch-executor.js';
 import { lengthPrefixed } from './codec.js';
 import { type Digest, Digests } from './divergence/digests.js';
 import { describeValue } from './divergence/first-difference.js';

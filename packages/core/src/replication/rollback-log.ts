@@ -1,4 +1,4 @@
-import type { ExecutionRules } from './batch-executor.js';
+import type { ExecutionRules } from './execution-rules.js';
 import { decodeCalls, encodeCalls } from './legacy/call-encoding.js';
 import { TRACKED_FORMAT } from './log/entry.js';
 import type { At, Restoring, StateMachine } from './state-machine.js';

@@ -1,6 +1,6 @@
 import { wrapOnDisk } from './capabilities.js';
 import type { StateMachine, StateOnDisk } from './state-machine.js';
-import type { Version } from './versions.js';
+import type { Version } from './version.js';
 
 /**
  * Manages the open machines of a versioned on-disk state. Each version has its own directory, so a migration never changes the files that

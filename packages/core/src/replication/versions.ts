@@ -6,24 +6,8 @@ import type { MachineVersions, Restoring, StateMachine, StateOnDisk } from './st
 import type { ManagedState } from './values/managed-state.js';
 import { managedStateOf } from './values/value-machine.js';
 import { isValueSnapshot, valueSnapshot, wrappedBy } from './values/wrapped-values.js';
+import type { Version } from './version.js';
 import { VersionDirectories } from './version-directories.js';
-
-/** One version of a state machine: its rules, and its migration from the previous version's state. */
-export interface Version {
-  readonly version: number;
-  /** Creates a fresh machine, or one with the state migrated from `before`, the previous version's machine. Does not modify `before`. */
-  create(before?: StateMachine): StateMachine;
-  /** Like `create`, but an on-disk machine gets this version's persistent directory instead of a temporary one. */
-  open?(before?: StateMachine): StateMachine;
-  /** Deletes this version's persistent directory. */
-  remove?(): void;
-  /** Closes a machine of any version that is no longer used. */
-  release?(machine: StateMachine): void;
-  /** True if the log switches to this version only at an operator's request (`upgrade`). */
-  readonly waits?: boolean;
-  /** Returns true if the previous version does not support the command. */
-  isNew?(command: unknown): boolean;
-}
 
 /** Validates a version number. Throws `ConfigurationError` (`BAD_VERSION`) unless it is a 32-bit integer above `before`. */
 export const checkVersion = (version: number, before = 1): number => {

@@ -61,6 +61,7 @@ export {
   slowDisks,
   wipedDisks,
 } from './faults/index.js';
+export type { HeldFrame } from './held-frame.js';
 export { Host, type NodeFactory, type NodeParts, type ReplicaState } from './host.js';
 export type {
   AcceptorEvidence,
@@ -136,7 +137,6 @@ export {
   type Beyond,
   calm,
   type Direction,
-  type HeldFrame,
   type NetworkConditions,
   type NetworkCounts,
   rough,

@@ -5,6 +5,7 @@ import { digestBytes } from '../encoding/digest.js';
 import { between, type Delay, mostly } from './delay.js';
 import { FrameArchive } from './frame-archive.js';
 import { FrameInFlight } from './frame-in-flight.js';
+import type { HeldFrame } from './held-frame.js';
 import { Layers } from './layers.js';
 import type { SeededRandom } from './seeded-random.js';
 import { SimulatedTransport } from './simulated-transport.js';
@@ -85,9 +86,6 @@ interface FrameLimit extends Which {
   passes: number;
   readonly beyond: Beyond;
 }
-
-/** A frame that was sent, and is being held back. */
-export type HeldFrame = Pick<FrameInFlight, 'from' | 'to' | 'messages'>;
 
 const MAX_QUEUED_FRAMES = 4096;
 

@@ -1,7 +1,7 @@
 import type { TracedEvent } from '../actor/tracer.js';
 import { digestText } from '../encoding/digest.js';
 import { FrameContents } from './frame-contents.js';
-import type { HeldFrame } from './network.js';
+import type { HeldFrame } from './held-frame.js';
 import type { VirtualScheduler } from './virtual-scheduler.js';
 
 /** A frame in flight, with the `send` events of its messages. */

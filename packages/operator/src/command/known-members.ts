@@ -2,7 +2,7 @@ import type { Member } from '@synod/core';
 import type { OperatorStatus } from '../http/status.js';
 import type { AdminAddress } from './admin-address.js';
 import { CliError, EXIT } from './cli-error.js';
-import type { StatusResult } from './cluster/fetch-statuses.js';
+import type { StatusResult } from './cluster/status-result.js';
 
 /** One node's view of the membership. */
 export interface MembershipView {

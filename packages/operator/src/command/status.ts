@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CliError, EXIT, type Exit } from './cli-error.js';
 import { type ClusterView, viewOf } from './cluster/cluster-view.js';
-import { fetchStatuses, type StatusResult } from './cluster/fetch-statuses.js';
+import { fetchStatuses } from './cluster/fetch-statuses.js';
+import type { StatusResult } from './cluster/status-result.js';
 import type { Command, Invocation } from './command.js';
 import { findingsOf, hasProblems } from './diagnosis/diagnosis.js';
 import { interruptible } from './interrupt.js';

@@ -1,4 +1,4 @@
-import type { CellView } from './picture.js';
+import type { CellView } from './cell-view.js';
 
 /** Max number of cells retained per node. Only the newest are kept, since a log has thousands. */
 const MOST = 200;

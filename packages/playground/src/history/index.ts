@@ -1,6 +1,7 @@
+export type { CellView } from './cell-view.js';
 export { clusterOf } from './cluster.js';
 export { inCircle } from './in-circle.js';
-export type { CellView, NodeView, Standing } from './picture.js';
+export type { NodeView, Standing } from './picture.js';
 export { Play, type Update } from './play.js';
 export { type QuorumRule, quorumKindsOf, quorumsOf, tellQuorums, tellRefusal } from './quorums.js';
 export { type Moment, type Recorded, Recording } from './recording.js';

@@ -1,4 +1,5 @@
-import type { CellView, NodeView } from '../history/picture.js';
+import type { CellView } from '../history/cell-view.js';
+import type { NodeView } from '../history/picture.js';
 import type { Recording } from '../history/recording.js';
 import type { Scene } from '../history/scene.js';
 

@@ -1,6 +1,6 @@
 import { CliError, EXIT } from '../../../operator/src/command/cli-error.js';
 import { type ClusterView, viewOf } from '../../../operator/src/command/cluster/cluster-view.js';
-import type { StatusResult } from '../../../operator/src/command/cluster/fetch-statuses.js';
+import type { StatusResult } from '../../../operator/src/command/cluster/status-result.js';
 import { findingsOf } from '../../../operator/src/command/diagnosis/diagnosis.js';
 import type { Finding } from '../../../operator/src/command/diagnosis/finding.js';
 import type { PastEvent } from '../../../operator/src/http/recent-events.js';

@@ -1,10 +1,7 @@
 import { useState } from 'preact/hooks';
 import type { NodeView } from '../history/picture.js';
-import type { Act } from '../history/scene.js';
+import type { Deed } from './action.js';
 import { MemberActions } from './member-actions.js';
-
-/** A user action (`Act`) without its time. */
-export type Deed = Act extends infer Each ? (Each extends Act ? Omit<Each, 'at'> : never) : never;
 
 interface Props {
   readonly view: NodeView;

@@ -1,4 +1,4 @@
-import type { CellView, Vote } from '../history/picture.js';
+import type { CellView, Vote } from '../history/cell-view.js';
 import { CARD } from './places.js';
 import { short } from './short.js';
 import { painted } from './values.js';

@@ -1,4 +1,4 @@
-import type { Deed } from './actions.js';
+import type { Deed } from './action.js';
 import { type LinkState, way } from './links.js';
 
 interface Props {

@@ -1,4 +1,4 @@
-import type { Deed } from './actions.js';
+import type { Deed } from './action.js';
 
 interface Props {
   readonly node: string;

@@ -1,6 +1,6 @@
 import type { Moment } from '../history/recording.js';
 import { MOST } from '../history/scene.js';
-import type { Deed } from './actions.js';
+import type { Deed } from './action.js';
 
 interface Props {
   readonly moment: Moment;

@@ -1,5 +1,6 @@
+import type { CellView } from '../history/cell-view.js';
 import { withCells } from '../history/cells.js';
-import type { CellView, NodeView } from '../history/picture.js';
+import type { NodeView } from '../history/picture.js';
 import { UNSEEN } from '../history/unseen.js';
 import type { ViewChange } from './format.js';
 

@@ -1,4 +1,5 @@
-import type { CellView, NodeView } from '../history/picture.js';
+import type { CellView } from '../history/cell-view.js';
+import type { NodeView } from '../history/picture.js';
 import type { FlightView, News } from '../history/trace-reader.js';
 
 /** The marker that identifies a recording file, in its `kind` field. */

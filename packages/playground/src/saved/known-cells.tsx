@@ -1,4 +1,5 @@
-import type { CellView, NodeView } from '../history/picture.js';
+import type { CellView } from '../history/cell-view.js';
+import type { NodeView } from '../history/picture.js';
 
 /** Max number of cells listed, counted from the newest. */
 const MOST = 8;

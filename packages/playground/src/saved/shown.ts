@@ -1,4 +1,5 @@
-import type { CellView, NodeView, Vote } from '../history/picture.js';
+import type { CellView, Vote } from '../history/cell-view.js';
+import type { NodeView } from '../history/picture.js';
 import type { LinkState } from '../page/links.js';
 import type { ViewChange } from './format.js';
 import type { Named } from './named.js';

@@ -2,7 +2,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { linkToLaboratory } from '../broken/laboratory.js';
 import { MISSING_RULES } from '../broken/rules.js';
 import { LESSONS } from '../lessons/index.js';
-import type { Deed } from '../page/actions.js';
+import type { Deed } from '../page/action.js';
 import { way } from '../page/links.js';
 import { sharedBy } from '../page/majorities.js';
 import { MajorityWords } from '../page/majority-shapes.js';

@@ -1,6 +1,6 @@
 import { setDefaultAutoSelectFamilyAttemptTimeout } from 'node:net';
 import { Redis } from 'ioredis';
-import type { ListenAddress } from '../server/redis-server.js';
+import type { ListenAddress } from '../server/listen-address.js';
 
 /** The fields of a node's INFO reply. */
 export interface NodeInfo {

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { ConsensusSettings, StorageName, TransportName } from '../config.js';
 import { NO_SECURITY_ENV } from '../environment-guards.js';
 import { changeMembers } from '../operator/change-members.js';
-import type { ListenAddress } from '../server/redis-server.js';
+import type { ListenAddress } from '../server/listen-address.js';
 import { freePorts } from './free-ports.js';
 import { NatsServer } from './nats-server.js';
 import { fetchInfo, oneShotClient } from './node-info.js';

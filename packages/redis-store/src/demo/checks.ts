@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { oneShotClient, parseInfo } from '../cluster/node-info.js';
-import type { ListenAddress } from '../server/redis-server.js';
+import type { ListenAddress } from '../server/listen-address.js';
 import type { Journal } from './journal.js';
 
 /** The result of checking one property of the store. */

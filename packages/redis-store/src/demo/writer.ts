@@ -1,6 +1,6 @@
 import type { Redis } from 'ioredis';
 import { oneShotClient } from '../cluster/node-info.js';
-import type { ListenAddress } from '../server/redis-server.js';
+import type { ListenAddress } from '../server/listen-address.js';
 import type { Journal } from './journal.js';
 
 /** Reply timeout in ms, after which a writer abandons a node. The node itself replies -TIMEOUT after 5 s. */

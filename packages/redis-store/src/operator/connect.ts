@@ -2,7 +2,7 @@ import type { Redis } from 'ioredis';
 import { type ClientAccess, oneShotClient } from '../cluster/node-info.js';
 import { readPem } from '../pem-file.js';
 import { UsageError, wholeNumberFrom } from '../program.js';
-import type { ListenAddress } from '../server/redis-server.js';
+import type { ListenAddress } from '../server/listen-address.js';
 import { askPassword } from './ask-password.js';
 
 /** The command-line options for the store's address and credentials. */

@@ -1,5 +1,5 @@
 import { acceptorsOf, type KvConfig, majorityOf, type NodeConfig } from '../config.js';
-import type { ListenAddress } from '../server/redis-server.js';
+import type { ListenAddress } from '../server/listen-address.js';
 import { commandText, synodText } from './command-text.js';
 import { formatHostPort } from './operator-addresses.js';
 

@@ -1,6 +1,6 @@
 import type { KvConfig, NodeConfig } from '../config.js';
 import { ENVIRONMENT } from '../environment-config.js';
-import type { ListenAddress } from '../server/redis-server.js';
+import type { ListenAddress } from '../server/listen-address.js';
 
 /** Wildcard hosts, which can be listened on but not connected to. */
 const WILDCARD_HOSTS: readonly string[] = ['0.0.0.0', '::', '*'];

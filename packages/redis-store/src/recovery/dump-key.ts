@@ -1,9 +1,6 @@
-import type { Reply } from '../index.js';
 import type { CollectionType } from '../store/collections/collection.js';
+import type { DatabaseQuery } from './database-query.js';
 import { dumpStream } from './dump-stream.js';
-
-/** Executes a read-only command in one database, and returns its reply. */
-export type DatabaseQuery = (name: string, ...args: readonly string[]) => Reply;
 
 type Words = readonly string[];
 

@@ -1,5 +1,5 @@
 import type { Reply } from '../index.js';
-import type { DatabaseQuery } from './dump-key.js';
+import type { DatabaseQuery } from './database-query.js';
 
 type Words = readonly string[];
 

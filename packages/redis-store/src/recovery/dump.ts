@@ -1,6 +1,7 @@
 import { type Reply, type Request, type Requests, STORE_COMMANDS, type Status } from '../index.js';
 import { DATABASE_COUNT } from '../store/limits.js';
-import { type DatabaseQuery, DUMPERS_BY_TYPE, pages } from './dump-key.js';
+import type { DatabaseQuery } from './database-query.js';
+import { DUMPERS_BY_TYPE, pages } from './dump-key.js';
 
 /** Executes read-only commands against a state. */
 export type QueryRunner = (requests: Requests) => readonly Reply[];

@@ -1,7 +1,8 @@
 import { once } from 'node:events';
 import { readData, StorageError } from '@synod/core';
-import { hasLeader, type ProtocolName } from '../config.js';
+import { hasLeader } from '../config.js';
 import { storeGroup, unorderedGroup } from '../deployment.js';
+import type { ProtocolName } from '../protocol-name.js';
 import { TimestampedMachine } from '../store/timestamped-machine.js';
 import { completenessText, isBackup, openDataCopy } from './copies.js';
 import { dump } from './dump.js';

@@ -1,8 +1,8 @@
 import type { LogClient, Members, NodeStatus } from '@synod/core';
-import type { ProtocolName } from '../config.js';
+import type { ProtocolName } from '../protocol-name.js';
 import type { LocalListeners } from '../store/local-listeners.js';
 import type { Reply } from '../store/reply.js';
-import type { Requests } from '../store/request.js';
+import type { Requests } from '../store/request-types.js';
 import type { PeerChannel } from './peers/peer-channel.js';
 
 export type StoreClient = Pick<LogClient<Requests, readonly Reply[], Requests, readonly Reply[]>, 'submit' | 'query' | 'upgrade'>;

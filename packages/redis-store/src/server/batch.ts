@@ -1,5 +1,5 @@
 import { LIMITS } from './limits.js';
-import type { StoreTask } from './tasks.js';
+import type { StoreTask } from './store-task.js';
 
 /** Max number of reads before the first write of a batch. More reads are cheaper as a separate query. */
 const MAX_READS_BEFORE_WRITE = 50;

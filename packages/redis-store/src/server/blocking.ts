@@ -2,7 +2,7 @@ import { type BlockedClients, groupShare } from '../store/blocked-clients.js';
 import { keysAt } from '../store/command.js';
 import { STORE_COMMANDS } from '../store/commands.js';
 import { Failure, type Reply, WRONG_TYPE } from '../store/reply.js';
-import type { Call } from '../store/request.js';
+import type { Call } from '../store/request-types.js';
 import { parseReadOptions } from '../store/streams/reading.js';
 import { parseTimeout } from '../store/timeouts.js';
 import { shapeReply } from './reply-shape.js';

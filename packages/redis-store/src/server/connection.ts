@@ -10,7 +10,8 @@ import { ProtocolError, RequestReader } from './request-reader.js';
 import { NO_REPLY, type ServerReply, toResp } from './resp.js';
 import type { ServerState } from './server-state.js';
 import type { Session } from './session.js';
-import { FollowUp, replyTask, type StoreTask, TaskQueue } from './tasks.js';
+import type { StoreTask } from './store-task.js';
+import { FollowUp, replyTask, TaskQueue } from './tasks.js';
 
 /** Grace period in ms for a client to read its last replies and close its end of the connection. */
 const CLOSE_GRACE_MS = 1_000;

@@ -1,7 +1,7 @@
 import type { GroupStatus, NodeDurations, NodeStatus } from '@synod/core';
 import { oneLine } from '@synod/core/text';
-import type { ProtocolName } from '../config.js';
 import { withCliCommands } from '../operator/with-cli-commands.js';
+import type { ProtocolName } from '../protocol-name.js';
 import type { BlockedClients } from '../store/blocked-clients.js';
 import { NEW_FORMAT } from '../store/format.js';
 import type { Reply } from '../store/reply.js';

@@ -1,6 +1,6 @@
 import { STORE_COMMANDS } from '../store/commands.js';
 import type { Reply } from '../store/reply.js';
-import type { Call } from '../store/request.js';
+import type { Call } from '../store/request-types.js';
 import type { Backend } from './backend.js';
 
 /**

@@ -1,6 +1,6 @@
 import type { BlockedClients } from '../store/blocked-clients.js';
 import { keysAt } from '../store/command.js';
-import type { Call, Requests } from '../store/request.js';
+import type { Call, Requests } from '../store/request-types.js';
 import { callsIn } from '../store/run-requests.js';
 
 /** Notifies this node's blocked clients of in-flight writes to their keys, which may supply data as soon as they are executed. */

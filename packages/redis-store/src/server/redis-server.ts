@@ -3,6 +3,7 @@ import { createServer as createTlsServer } from 'node:tls';
 import { CHECK_INTERVAL_MS } from './availability.js';
 import type { Backend } from './backend.js';
 import { Connection } from './connection.js';
+import type { ListenAddress } from './listen-address.js';
 import { ServerState } from './server-state.js';
 import { DEFAULT_SETTINGS, KEEP_ALIVE_SECONDS, type ServerSettings } from './settings.js';
 
@@ -10,12 +11,6 @@ import { DEFAULT_SETTINGS, KEEP_ALIVE_SECONDS, type ServerSettings } from './set
 const SHUTDOWN_GRACE_MS = 2_500;
 /** TLS handshake timeout in ms. */
 const TLS_HANDSHAKE_TIMEOUT_MS = 10_000;
-
-export interface ListenAddress {
-  readonly host: string;
-  /** The TCP port; 0 picks any free port. */
-  readonly port: number;
-}
 
 /** The TCP or TLS server that accepts Redis clients and speaks RESP in front of the replicated store. */
 export class RedisServer {

@@ -1,6 +1,6 @@
 import { MAX_REPLY_BYTES } from '../store/limits.js';
 import { Failure, REPLY_TOO_LARGE, type Reply } from '../store/reply.js';
-import type { Call } from '../store/request.js';
+import type { Call } from '../store/request-types.js';
 import { DoubleReply, MapReply, NULL_ARRAY, PairsReply, type ServerReply, SetReply } from './resp.js';
 
 type Words = readonly string[];

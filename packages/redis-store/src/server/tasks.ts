@@ -1,21 +1,10 @@
 import type { Reply } from '../store/reply.js';
-import type { Request } from '../store/request.js';
 import { Batch } from './batch.js';
 import type { ServerReply } from './resp.js';
+import type { StoreTask } from './store-task.js';
 
 /** An interpreted command, ready to run in the store or in the server. */
 export type Task = StoreTask | LocalTask;
-
-/** A task that is sent to the store, batched with adjacent tasks if possible. */
-export interface StoreTask {
-  readonly access: 'write' | 'read' | 'local';
-  readonly request: Request;
-  readonly bytes: number;
-  /** True if no later task may join this task's batch. */
-  readonly alone?: boolean;
-  /** Converts the store's reply into the reply for the client. */
-  readonly finish?: (reply: Reply) => ServerReply | Promise<ServerReply>;
-}
 
 /** A task that the server runs locally. */
 export interface LocalTask {

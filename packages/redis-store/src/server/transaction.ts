@@ -1,5 +1,6 @@
 import { Failure, OK, type Reply, Status } from '../store/reply.js';
-import { type Call, requestSize, type Transaction } from '../store/request.js';
+import { requestSize } from '../store/request.js';
+import type { Call, Transaction } from '../store/request-types.js';
 import { CHECK_KEYS, WATCH_KEYS } from '../store/watch-commands.js';
 import { LIMITS } from './limits.js';
 import { shapeReply } from './reply-shape.js';

@@ -1,5 +1,5 @@
 import type { StoreCommand } from './command.js';
-import type { Call, Request, Requests } from './request.js';
+import type { Call, Request, Requests } from './request-types.js';
 
 /**
  * The original encoding of commands, in the log and on the wire. A replica that cannot decode a command would diverge. So everything that

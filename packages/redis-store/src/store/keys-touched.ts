@@ -1,5 +1,5 @@
 import { keysAt, NO_KEYS } from './command.js';
-import type { Call, Requests } from './request.js';
+import type { Call, Requests } from './request-types.js';
 import { callsIn } from './run-requests.js';
 import { WATCH_KEYS } from './watch-commands.js';
 

@@ -2,7 +2,7 @@ import type { StoreCommand } from './command.js';
 import type { Keyspace } from './keyspace.js';
 import { MAX_VALUE_BYTES } from './limits.js';
 import { OK, type Reply, VALUE_TOO_LARGE } from './reply.js';
-import type { Call } from './request.js';
+import type { Call } from './request-types.js';
 
 /** Size from which V8 gives a string pages of its own. It affects only speed: replies, digests and snapshots are the same on both sides. */
 export const MIN_LARGE_VALUE_BYTES = 128 << 10;

@@ -1,29 +1,11 @@
 import type { Codec } from '@synod/core';
 import { type ByteReader, ByteWriter, concatWithCount, decodeAll, readList, textSize, varintSize } from './bytes.js';
-import { acceptsArgumentCount, type StoreCommand } from './command.js';
+import { acceptsArgumentCount } from './command.js';
 import { COMMAND_OF_OP } from './commands.js';
 import { type Format, formatOf, NEW_FORMAT, OLD_FORMAT, oldOp } from './format.js';
 import { LargeSet, MIN_LARGE_VALUE_BYTES } from './large-set.js';
 import { DATABASE_COUNT } from './limits.js';
-
-/** One command with its arguments. */
-export interface Call {
-  readonly command: StoreCommand;
-  readonly args: readonly string[];
-  /** The number of the target database. Default: 0. */
-  readonly database?: number;
-}
-
-/** A MULTI … EXEC transaction. Its calls run atomically, and its reply is one array. */
-export interface Transaction {
-  readonly transaction: readonly Call[];
-}
-
-/** One request from a client to the store: a command or a transaction. */
-export type Request = Call | Transaction;
-
-/** The pipelined requests of one connection, in order. They form one log command or one query. */
-export type Requests = readonly Request[];
+import type { Call, Request, Requests } from './request-types.js';
 
 const EXEC = 0;
 

@@ -5,7 +5,7 @@ import { LargeSet } from './large-set.js';
 import { MAX_REPLY_BYTES, MAX_TRANSACTION_STEPS, SHORT_SCRIPT_STEPS } from './limits.js';
 import { OverdueKeyError } from './overdue.js';
 import { Failure, REPLY_TOO_LARGE, type Reply, replyWeight, ScriptLimitFailure } from './reply.js';
-import type { Call, Request, Requests } from './request.js';
+import type { Call, Request, Requests } from './request-types.js';
 import { withRules } from './rules.js';
 import { CHECK_KEYS } from './watch-commands.js';
 import { chargedSteps, takeChargedSteps } from './work.js';

@@ -3,7 +3,8 @@ import { Databases } from './databases.js';
 import { LocalListeners } from './local-listeners.js';
 import { repliesCodec } from './replies-codec.js';
 import type { Reply } from './reply.js';
-import { type Requests, requestsCodec } from './request.js';
+import { requestsCodec } from './request.js';
+import type { Requests } from './request-types.js';
 import { onlyRemove } from './run-requests.js';
 import { readSnapshot, SnapshotReader, writeSnapshot } from './snapshot.js';
 

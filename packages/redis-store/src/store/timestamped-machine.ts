@@ -1,6 +1,6 @@
 import type { At } from '@synod/core';
 import type { Reply } from './reply.js';
-import type { Requests } from './request.js';
+import type { Requests } from './request-types.js';
 import { checkQuery, runRequests } from './run-requests.js';
 import { StoreMachine } from './store-machine.js';
 

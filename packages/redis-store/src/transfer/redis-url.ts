@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 import { type ClientAccess, oneShotClient } from '../cluster/node-info.js';
 import { UsageError } from '../program.js';
-import type { ListenAddress } from '../server/redis-server.js';
+import type { ListenAddress } from '../server/listen-address.js';
 import { CLIENT_OPTIONS, Endpoint } from './endpoint.js';
 
 export interface RedisUrl extends ListenAddress, Pick<ClientAccess, 'username' | 'password'> {

@@ -2,7 +2,7 @@ import { type QueryOptions, RefusedError, type ReplicatedClient, type SubmitOpti
 import type { StoreClient } from '../server/backend.js';
 import { NEW_FORMAT } from '../store/format.js';
 import type { Reply } from '../store/reply.js';
-import type { Requests } from '../store/request.js';
+import type { Requests } from '../store/request-types.js';
 
 /** The client of a store without a log, whose machine is a `TimestampedMachine`. */
 export class UnorderedClient implements StoreClient {

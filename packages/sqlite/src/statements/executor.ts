@@ -1,7 +1,7 @@
 import { mayExposeCounters } from '../connection-state.js';
 import type { Database } from '../database.js';
 import type { SqlEnvironment } from '../deterministic-functions.js';
-import type { DriverStatement } from '../driver.js';
+import type { DriverStatement } from '../driver-types.js';
 import { MAX_RECURSION_STEPS, withRecursionLimit } from '../recursion-limit.js';
 import { sqliteError } from '../result-codes.js';
 import { hasDeferredKey } from '../shared-transaction.js';

@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import type { Connection } from '../driver.js';
+import type { Connection } from '../driver-types.js';
 import { sqliteError } from '../result-codes.js';
 import { quoteIdentifier, stripComments, stripCommentsAndQuoted } from '../sql-text.js';
 import { IMPORT_MARKER_TABLE, type ImportStep } from './import-target.js';

@@ -3,7 +3,6 @@ import type { Actor, ActorContext } from '../../actor/actor.js';
 import type { Effects } from '../../actor/effect.js';
 import type { Message } from '../../actor/envelope.js';
 import { extended, type Role, react } from '../../actor/react.js';
-import type { MessageCodec } from '../../encoding/message-codec.js';
 import { ConfigurationError } from '../../errors.js';
 import { batchOf } from '../../replication/codec.js';
 import { ChangeLog } from '../../replication/log/change-log.js';
@@ -22,10 +21,8 @@ import {
   type StateMachines,
 } from '../../wiring/tokens.js';
 import { checkOf, codecsOf } from '../machine-calls.js';
-import type { Electorate } from '../membership/electorate.js';
 import { needRoles } from '../protocol-part.js';
-import type { QuorumSystem, Quorums } from '../quorum.js';
-import { groupQuorums, type Rules } from '../quorums/named.js';
+import { groupQuorums } from '../quorums/named.js';
 import { QUORUMS } from '../quorums/part.js';
 import { MultiPaxosClient, type ProposerResponse } from './client.js';
 import { ChangeFeedServer } from './features/change-feed/change-feed-server.js';
@@ -33,8 +30,9 @@ import { ChangePageFetcher } from './features/change-feed/change-page-fetcher.js
 import { StateStreamFetcher } from './features/change-feed/state-stream-fetcher.js';
 import { StateStreamServer } from './features/change-feed/state-stream-server.js';
 import { NodeInfoResponder } from './leader/node-info-poller.js';
-import { HighestVotes, type Picks } from './leader/phase-1/pick.js';
+import { HighestVotes } from './leader/phase-1/pick.js';
 import { type LeaderWays, strategiesOf } from './leader/strategies.js';
+import type { LogProtocol } from './log-roles.js';
 import { briefLogStatus, leaderlessReason, logStatus } from './log-status.js';
 import { initialMembershipOf } from './members/initial-membership.js';
 import { Roster } from './members/roster.js';
@@ -43,50 +41,6 @@ import { fitToFrameSize, type MultiPaxosOptions, type MultiPaxosSettings, withDe
 import type { Placement } from './placement.js';
 import { LogSalvage } from './salvage.js';
 import { completeVariant, type LogVariant } from './variant.js';
-
-/** Creates a role. Its `Effects` may send any message of the protocol. */
-export type RoleOf<Given extends readonly unknown[] = []> = (
-  context: ActorContext,
-  effects: Effects,
-  placement: Placement,
-  options: MultiPaxosOptions,
-  ...given: Given
-) => Role<never>;
-
-/** A log replication protocol: its four roles and the messages that each accepts from other nodes. */
-export interface LogProtocol {
-  /** The protocol's name and version. */
-  readonly name: string;
-  readonly proposer: RoleOf<[join: (commands: readonly Uint8Array[]) => Uint8Array]>;
-  readonly leader: RoleOf<[ways?: LeaderWays]>;
-  readonly acceptor: RoleOf<[ways?: LeaderWays]>;
-  readonly learner: RoleOf<[replica: Replica]>;
-  readonly wire: Readonly<Record<'proposer' | 'leader' | 'acceptor' | 'learner', Readonly<Record<string, MessageCodec>>>>;
-  /**
-   * Returns the quorum system for these acceptors, using `rule` if the group has one. Acceptors store its fingerprint with their votes and
-   * refuse to start with a different one. The fingerprint must name the protocol, unless Multi-Paxos can continue from its votes. Throws
-   * `ConfigurationError` (`BAD_QUORUMS`).
-   */
-  quorumsOf(acceptors: readonly string[], rule?: Quorums): QuorumSystem;
-  /** The quorum rules that a reconfiguration may name; none by default. Their quorum systems are also built by `quorumsOf`. */
-  readonly rules?: Rules;
-  /**
-   * Returns the strategy that picks the values to propose after phase 1; `HighestVotes` by default. It receives the votes of the
-   * `electorate`, whose acceptors are identified by `voterKey`. `quorum` is the newest quorum system.
-   */
-  picksOf?(quorum: QuorumSystem, electorate: Electorate): Picks;
-  /**
-   * Names of the strategies (`way`) that a group may override; none by default. The overrides are passed to the protocol's leaders and
-   * acceptors.
-   */
-  readonly takes?: readonly string[];
-  /** True if the protocol supports reconfiguration (membership changes). */
-  readonly changesMembers?: boolean;
-  /** True if the protocol supports leader leases, which requires that learners learn only through the leader. */
-  readonly leases?: boolean;
-  /** Any protocol settings, other than the log options, that must be identical on all nodes. */
-  readonly fingerprint?: string;
-}
 
 const token = <T>(name: string): ServiceIdentifier<T> => Symbol.for(`@synod/core/log/${name}`) as ServiceIdentifier<T>;
 

@@ -1,5 +1,6 @@
 import type { ProtocolPart, ReplicatesStateMachine } from '../../wiring/group.js';
-import { type LogProtocol, replicatedLog } from './log-protocol.js';
+import { replicatedLog } from './log-protocol.js';
+import type { LogProtocol } from './log-roles.js';
 import type { MultiPaxosSettings } from './options.js';
 import { completeVariant } from './variant.js';
 

@@ -5,14 +5,7 @@ import { RefusedError } from '../../errors.js';
 import type { LogTimeResynced, ResyncLogTime } from '../../wiring/protocol.js';
 import type { ResolvedGroup } from '../startup/parts.js';
 import { type AdminContext, checkOptions, formatGroupNames, groupsNamed, matchingRoles } from './admin-context.js';
-
-/** Options of `node.believeClocks`. */
-export interface BelieveClocksOptions {
-  /** Names of the groups, all of which this node must lead. Defaults to all groups that it leads. */
-  readonly groups?: readonly string[];
-  /** Max time in ms to wait for a majority to answer. Defaults to 5,000. */
-  readonly deadline?: number;
-}
+import type { BelieveClocksOptions } from './options.js';
 
 const OPTION_NAMES: readonly string[] = ['groups', 'deadline'] satisfies readonly (keyof BelieveClocksOptions)[];
 

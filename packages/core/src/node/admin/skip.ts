@@ -7,22 +7,7 @@ import type { SkipBatch, SkipOutcome } from '../../wiring/skip.js';
 import { askEverywhere$ } from '../threads/ask-everywhere.js';
 import type { GroupThreads } from '../threads/group-threads.js';
 import { type AdminContext, checkOptions, groupsNamed, matchingRoles } from './admin-context.js';
-
-/** Options of `node.skip`. */
-export interface SkipOptions {
-  readonly group: string;
-  /** The slot of the batch, as shown in `quarantined` in the group's status. */
-  readonly slot: number;
-  /**
-   * Zero-based positions in the batch of the commands to cancel; the others take effect. The node first tries the remaining commands on a
-   * copy of the state, and hangs again if one of them is at fault. By default it cancels the commands that throw, or else the whole batch.
-   */
-  readonly commands?: readonly number[];
-  /** True to skip the batch even if an unreachable replica may have executed it. */
-  readonly force?: boolean;
-  /** Max time in ms for the log to record the skip. Defaults to 10,000. */
-  readonly deadline?: number;
-}
+import type { SkipOptions } from './options.js';
 
 /** `SkipOptions` in the form that is sent to worker threads. */
 interface SkipRequest extends Omit<SkipOptions, 'group'> {

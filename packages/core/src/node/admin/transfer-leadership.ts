@@ -21,16 +21,7 @@ import { oneLine } from '../../text/one-line.js';
 import type { SaveState, TransferBlockedReason, TransferLeadership } from '../../wiring/protocol.js';
 import type { ResolvedGroup } from '../startup/parts.js';
 import { type AdminContext, checkOptions, formatGroupNames, groupsNamed, matchingRoles } from './admin-context.js';
-
-/** Options of `node.transferLeadership`. */
-export interface HandOverOptions {
-  /** The node that should become leader. By default, each group picks a node that has executed as much of the log as any other. */
-  readonly to?: string;
-  /** Names of the groups to transfer. Defaults to all groups that this node leads. */
-  readonly groups?: readonly string[];
-  /** Max time in ms until the new leaders must have taken over. Defaults to 5,000. */
-  readonly deadline?: number;
-}
+import type { HandOverOptions } from './options.js';
 
 const OPTION_NAMES: readonly string[] = ['to', 'groups', 'deadline'] satisfies readonly (keyof HandOverOptions)[];
 

@@ -1,5 +1,5 @@
 import type { Envelope } from '../../actor/envelope.js';
-import type { Outbox } from '../../actor/system.js';
+import type { Outbox } from '../../actor/system-parts.js';
 import type { ClusterIdentity } from './cluster-identity.js';
 
 /**

@@ -1,6 +1,6 @@
 import { type Observable, Subject } from 'rxjs';
 import type { Logger } from '../../actor/logger.js';
-import type { NodeEvent } from '../node.js';
+import type { NodeEvent } from '../node-event.js';
 
 /** Max number of distinct reasons that are reported. The counters still include all occurrences. */
 const MAX_REPORTED_REASONS = 100;

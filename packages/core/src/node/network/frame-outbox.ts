@@ -1,6 +1,6 @@
 import { EVERY_NODE } from '../../actor/address.js';
 import type { Envelope } from '../../actor/envelope.js';
-import type { Outbox } from '../../actor/system.js';
+import type { Outbox } from '../../actor/system-parts.js';
 import type { FrameCodec } from '../../transport/frame.js';
 import type { Transport } from '../../transport/transport.js';
 

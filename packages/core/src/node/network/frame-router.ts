@@ -1,7 +1,8 @@
 import type { SchedulerLike, Subscription } from 'rxjs';
 import type { AddressBook } from '../../actor/address.js';
 import type { Envelope } from '../../actor/envelope.js';
-import type { ActorSystem, Outbox } from '../../actor/system.js';
+import type { ActorSystem } from '../../actor/system.js';
+import type { Outbox } from '../../actor/system-parts.js';
 import type { Tracer } from '../../actor/tracer.js';
 import type { ConnectionDiagnosis } from '../../text/diagnosis.js';
 import type { ClusterIdHandshake } from '../../transport/cluster-id-handshake.js';

@@ -16,7 +16,7 @@ import {
 import type { RecoveredRole, RoleGauges } from '../../actor/actor.js';
 import type { Address, AddressBook } from '../../actor/address.js';
 import type { Envelope } from '../../actor/envelope.js';
-import type { Outbox } from '../../actor/system.js';
+import type { Outbox } from '../../actor/system-parts.js';
 import type { WorkerActors } from '../../actor/worker-actors.js';
 import type { Recovered } from '../../storage/storage.js';
 import type { ForwardToThread } from '../../transport/frame.js';

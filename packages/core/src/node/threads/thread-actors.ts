@@ -1,7 +1,8 @@
 import type { Actor } from '../../actor/actor.js';
 import { type Address, AddressBook, EVERY_NODE } from '../../actor/address.js';
 import type { Envelope } from '../../actor/envelope.js';
-import { ActorSystem, recoveredOf, type SystemParts } from '../../actor/system.js';
+import { ActorSystem, recoveredOf } from '../../actor/system.js';
+import type { SystemParts } from '../../actor/system-parts.js';
 import type { WorkerActors } from '../../actor/worker-actors.js';
 import { NO_HANDSHAKE } from '../../transport/cluster-id-handshake.js';
 import type { FrameCodec } from '../../transport/frame.js';

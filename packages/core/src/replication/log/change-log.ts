@@ -1,17 +1,6 @@
 import { ByteReader, ByteWriter } from '../../encoding/bytes.js';
 import { concatBytes } from '../../encoding/concat-bytes.js';
-import { decodeBatches, encodeBatches } from './executed-batches.js';
-
-/** A batch of commands that was executed. */
-export interface ExecutedBatch {
-  readonly slot: number;
-  /** Log time, in ms since the Unix epoch. */
-  readonly time: number;
-  /** The commands, encoded as in the log. */
-  readonly commands: Uint8Array;
-  /** The results, encoded as they are sent to the callers. */
-  readonly results: Uint8Array;
-}
+import { decodeBatches, type ExecutedBatch, encodeBatches } from './executed-batches.js';
 
 /** Limits on how much a `ChangeLog` retains. */
 export interface ChangeLimits {

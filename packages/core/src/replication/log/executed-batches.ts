@@ -1,6 +1,5 @@
 import { ByteReader, ByteWriter } from '../../encoding/bytes.js';
 import { blob, type Field, index, list, structure } from '../../encoding/fields.js';
-import type { ExecutedBatch } from './change-log.js';
 
 /** Log time may be fractional, so it is stored as a float. */
 const time: Field<number> = { size: () => 8, write: (value, writer) => writer.f64(value), read: (reader) => reader.f64() };
@@ -20,3 +19,14 @@ export const decodeBatches = (bytes: Uint8Array): readonly ExecutedBatch[] => {
   reader.end();
   return executed;
 };
+
+/** A batch of commands that was executed. */
+export interface ExecutedBatch {
+  readonly slot: number;
+  /** Log time, in ms since the Unix epoch. */
+  readonly time: number;
+  /** The commands, encoded as in the log. */
+  readonly commands: Uint8Array;
+  /** The results, encoded as they are sent to the callers. */
+  readonly results: Uint8Array;
+}

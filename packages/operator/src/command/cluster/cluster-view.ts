@@ -5,7 +5,7 @@ import type { Warning } from '../../http/warnings.js';
 import type { AdminAddress } from '../admin-address.js';
 import type { CliError } from '../cli-error.js';
 import { HANGS } from '../format.js';
-import type { StatusResult } from './fetch-statuses.js';
+import type { StatusResult } from './status-result.js';
 
 /** The state of one node, as inferred from the status responses. */
 export interface NodeView {

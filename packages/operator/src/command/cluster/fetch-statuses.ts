@@ -4,17 +4,8 @@ import { CliError, EXIT } from '../cli-error.js';
 import { HANGS, HUNG_PROCESS_ADVICE } from '../format.js';
 import { jsonFrom, sendRequest } from '../request.js';
 import { assertSingleCluster } from './single-cluster.js';
+import type { StatusResult } from './status-result.js';
 import { unresponsiveText } from './unresponsive-text.js';
-
-/** The result of a status request to one address. */
-export type StatusResult =
-  | {
-      readonly place: AdminAddress;
-      readonly status: OperatorStatus;
-      /** Lower and upper bound in ms on how far the node's clock is ahead of the local clock. The range is due to request latency. */
-      readonly clock: { readonly least: number; readonly most: number };
-    }
-  | { readonly place: AdminAddress; readonly problem: CliError };
 
 /** Requests the status from every address. Throws `CliError` if none responds, or if nodes of different clusters do. */
 export const fetchStatuses = async (places: readonly AdminAddress[], signal?: AbortSignal): Promise<readonly StatusResult[]> => {

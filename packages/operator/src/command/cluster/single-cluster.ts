@@ -1,5 +1,5 @@
 import { CliError, EXIT } from '../cli-error.js';
-import type { StatusResult } from './fetch-statuses.js';
+import type { StatusResult } from './status-result.js';
 
 type StatusSuccess = Extract<StatusResult, { readonly status: unknown }>;
 

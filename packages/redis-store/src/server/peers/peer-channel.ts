@@ -6,7 +6,7 @@ import { RULES_2_FORMAT } from '../../store/format.js';
 import type { LocalListeners } from '../../store/local-listeners.js';
 import { KeyValueMachine } from '../../store/machine.js';
 import type { Reply } from '../../store/reply.js';
-import type { Requests } from '../../store/request.js';
+import type { Requests } from '../../store/request-types.js';
 import { type Origin, PEER_MESSAGE } from '../../store/subscribers.js';
 
 const header = z.discriminatedUnion('type', [

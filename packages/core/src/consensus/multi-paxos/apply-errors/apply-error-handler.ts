@@ -1,6 +1,7 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
 import { ByteReader } from '../../../encoding/bytes.js';
+import type { CommandFailure } from '../../../replication/apply-errors.js';
 import {
   describeCommandPosition,
   executedAloneError,
@@ -8,7 +9,6 @@ import {
   reportCommandFailures,
   threwAloneError,
 } from '../../../replication/apply-errors.js';
-import type { CommandFailure } from '../../../replication/batch-executor.js';
 import type { Entry } from '../../../replication/log/entry.js';
 import { type LookAhead, type SkippedCommands, skippedCommandsField } from '../../../replication/log/skipped-commands.js';
 import type { Replica } from '../../../replication/replica.js';

@@ -23,7 +23,8 @@ import { entriesToRepropose, type Phase1Result } from './phase-1/phase-1.js';
 import { Backlog } from './phase-2/backlog.js';
 import { Barrier } from './phase-2/barrier.js';
 import { Decisions } from './phase-2/decisions.js';
-import type { Phase2, Phase2Context } from './phase-2/phase-2.js';
+import type { Phase2 } from './phase-2/phase-2.js';
+import type { Phase2Context } from './phase-2/phase-2-context.js';
 import { ReconfigurationReporter } from './status.js';
 import type { LeaderWays } from './strategies.js';
 

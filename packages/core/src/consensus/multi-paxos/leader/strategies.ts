@@ -7,7 +7,8 @@ import type { Roster } from '../members/roster.js';
 import type { Request } from '../messages.js';
 import type { MultiPaxosOptions } from '../options.js';
 import { HighestVotes, type Picks } from './phase-1/pick.js';
-import { type Phase2, type Phase2Context, Proposals } from './phase-2/phase-2.js';
+import { type Phase2, Proposals } from './phase-2/phase-2.js';
+import type { Phase2Context } from './phase-2/phase-2-context.js';
 
 /** The input of an `Election`: a potential leader's view of the group's nodes. */
 export interface Candidates {

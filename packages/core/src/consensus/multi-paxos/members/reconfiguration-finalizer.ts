@@ -1,5 +1,5 @@
 import type { Membership } from '../../../replication/log/membership.js';
-import type { Phase2Context } from '../leader/phase-2/phase-2.js';
+import type { Phase2Context } from '../leader/phase-2/phase-2-context.js';
 
 /** Interval in ms between requests that a learner take a snapshot. */
 const SNAPSHOT_REQUEST_INTERVAL_MS = 1000;

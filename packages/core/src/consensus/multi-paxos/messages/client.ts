@@ -1,7 +1,6 @@
 import type { Outcome } from '../../../replication/log/batch.js';
 import type { CommandCall, QueryCall } from '../client/calls.js';
-import type { ChangeFeedCursor } from '../features/change-feed/change-feed-client.js';
-import type { StateCursor } from '../features/change-feed/state-stream-client.js';
+import type { ChangeFeedCursor, StateCursor } from '../features/change-feed/cursors.js';
 import type { SnapshotFragment } from './any-role.js';
 import type { ChangePage, FormatIs, MembersAre, StateRefused } from './proposer.js';
 

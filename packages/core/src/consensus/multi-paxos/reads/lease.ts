@@ -1,4 +1,4 @@
-import type { Phase2Context } from '../leader/phase-2/phase-2.js';
+import type { Phase2Context } from '../leader/phase-2/phase-2-context.js';
 import { leaseTime } from '../options.js';
 
 /**

@@ -1,6 +1,7 @@
 import type { ConsensusEvent } from '../../trace-events.js';
 import type { Decisions } from '../leader/phase-2/decisions.js';
-import type { Phase2, Phase2Context } from '../leader/phase-2/phase-2.js';
+import type { Phase2 } from '../leader/phase-2/phase-2.js';
+import type { Phase2Context } from '../leader/phase-2/phase-2-context.js';
 import type { Confirmation } from '../leader/strategies.js';
 import type { Read } from '../messages.js';
 import { Lease } from './lease.js';

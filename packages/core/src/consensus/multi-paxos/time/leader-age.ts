@@ -1,6 +1,6 @@
 import { ballotName } from '../../ballot.js';
 import type { Barrier } from '../leader/phase-2/barrier.js';
-import type { Phase2Context } from '../leader/phase-2/phase-2.js';
+import type { Phase2Context } from '../leader/phase-2/phase-2-context.js';
 import type { ReignIs, Request } from '../messages.js';
 
 /** Interval in ms after which a proposer that sends a request is sent the leader's time in office again. */

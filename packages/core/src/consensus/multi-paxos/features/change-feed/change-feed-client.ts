@@ -14,7 +14,7 @@ import {
 } from '../../../../replication/changes.js';
 import { QueryError } from '../../../../replication/client.js';
 import { type Outcome, readResults } from '../../../../replication/log/batch.js';
-import type { ExecutedBatch } from '../../../../replication/log/change-log.js';
+import type { ExecutedBatch } from '../../../../replication/log/executed-batches.js';
 import { decodeBatches } from '../../../../replication/log/executed-batches.js';
 import type { Replica } from '../../../../replication/replica.js';
 import type { StateMachineCodecs } from '../../../../replication/state-machine.js';
@@ -23,7 +23,8 @@ import type { GivesState } from '../../../../wiring/gives-state.js';
 import type { ClientPort } from '../../../../wiring/protocol.js';
 import { ChunkAssembler } from '../../../state-transfer/fragments.js';
 import type { ChangePage, ChangesRead, ReadChanges } from '../../messages.js';
-import { ReadCursor, type ReadCursorPort, ReadCursors } from './read-cursors.js';
+import { ChangeFeedCursor } from './cursors.js';
+import { type ReadCursorPort, ReadCursors } from './read-cursors.js';
 
 /** The node interface that `ChangeFeedClient` needs. */
 type ChangeFeedPort = ReadCursorPort<ReadChanges> & Pick<ClientPort, 'logs'>;
@@ -51,9 +52,6 @@ type ChangeFeedItem = Change | ChangedState;
 
 /** A slot that no log reaches. A request for it returns an empty page after a delay. */
 const UNREACHABLE_SLOT = Number.MAX_SAFE_INTEGER;
-
-/** One reader of the group's change feed. */
-export class ChangeFeedCursor extends ReadCursor<ChangesRead['found']> {}
 
 /**
  * Client side of the change feed, which streams the commands that a group executes. Each reader fetches a page only after consuming the

@@ -5,8 +5,8 @@ import type { Role } from '../../../../actor/react.js';
 import { concatBytes } from '../../../../encoding/concat-bytes.js';
 import type { ChangesRead, Executed, FollowTimer, MultiPaxosMessage, ReadChanges } from '../../messages.js';
 import type { Placement } from '../../placement.js';
-import type { ChangeFeedCursor } from './change-feed-client.js';
 import { LONG_POLL_TIMEOUT_MS } from './change-feed-server.js';
+import type { ChangeFeedCursor } from './cursors.js';
 
 /** Time in ms without a reply from any learner after which a read fails. */
 const READ_TIMEOUT_MS = 30_000;

@@ -3,7 +3,8 @@ import { snapshotPositionOf } from '../../../../replication/log/snapshot-header.
 import type { StateFragment } from '../../../../wiring/gives-state.js';
 import type { Settle } from '../../../calls/settle.js';
 import type { ReadOn, ReadSoFar, SnapshotFragment } from '../../messages.js';
-import { ReadCursor, type ReadCursorPort, ReadCursors } from './read-cursors.js';
+import { StateCursor } from './cursors.js';
+import { type ReadCursorPort, ReadCursors } from './read-cursors.js';
 
 /** Max number of fragments read per event-loop iteration. */
 const MAX_FRAGMENTS_PER_ITERATION = 4;
@@ -17,14 +18,6 @@ export const awaitReadBarrier = (ask: (settle: Settle) => void): Promise<void> =
     const failed = (error: Error): void => (error instanceof RefusedError || error instanceof StoppedError ? reject(error) : resolve());
     ask({ resolve: () => resolve(), reject: failed });
   });
-
-/** One reader of the whole state. */
-export class StateCursor extends ReadCursor<ReadSoFar['found']> {
-  /** The state must include all slots below `atLeast`. */
-  constructor(readonly atLeast: number) {
-    super();
-  }
-}
 
 /** Client side of reading a group's whole state. Each reader pulls one fragment at a time. */
 export class StateStreamClient {

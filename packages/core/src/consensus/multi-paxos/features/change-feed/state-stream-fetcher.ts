@@ -4,7 +4,7 @@ import type { Effects } from '../../../../actor/effect.js';
 import type { Role } from '../../../../actor/react.js';
 import type { MultiPaxosMessage, ReadOn, ReadSoFar, ReadTimer, SnapshotFragment, StateRefused } from '../../messages.js';
 import type { Placement } from '../../placement.js';
-import type { StateCursor } from './state-stream-client.js';
+import type { StateCursor } from './cursors.js';
 
 /** Max time in ms to wait for a fragment. */
 const FRAGMENT_TIMEOUT_MS = 10_000;

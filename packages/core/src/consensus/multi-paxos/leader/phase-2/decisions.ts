@@ -4,7 +4,8 @@ import type { Entry } from '../../../../replication/log/entry.js';
 import { type ConsensusEvent, tracesEntries } from '../../../trace-events.js';
 import { NO_ANSWER } from '../../messages.js';
 import type { Backlog } from './backlog.js';
-import type { Phase2, Phase2Context } from './phase-2.js';
+import type { Phase2 } from './phase-2.js';
+import type { Phase2Context } from './phase-2-context.js';
 
 /**
  * Distributes decisions. This node's learner, and learners on nodes without an acceptor, get the entries immediately. Acceptors get only

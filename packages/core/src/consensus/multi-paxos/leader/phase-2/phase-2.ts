@@ -1,14 +1,9 @@
-import type { ActorContext } from '../../../../actor/actor.js';
-import type { Effects } from '../../../../actor/effect.js';
 import { type Entry, sizeOfEntry } from '../../../../replication/log/entry.js';
-import type { Ballot } from '../../../ballot.js';
 import { type ConsensusEvent, tracesEntries } from '../../../trace-events.js';
-import type { Accept, MultiPaxosMessage, Request } from '../../messages.js';
-import type { MultiPaxosOptions } from '../../options.js';
-import type { Placement } from '../../placement.js';
+import type { Accept, Request } from '../../messages.js';
 import { BURST_BYTES, MESSAGE_CHUNK_BYTES } from '../../sizes.js';
-import type { Truncation } from '../../snapshots/truncation.js';
 import { Commander, type Range } from './commander.js';
+import type { Phase2Context } from './phase-2-context.js';
 import { SpareAcceptors } from './spare-acceptors.js';
 
 /** Phase 2 of one ballot: how an active leader gets its entries chosen. Multi-Paxos uses only Accepts. */
@@ -49,29 +44,6 @@ export interface Phase2 {
   spareTimer?(): void;
   /** Called when the leader steps down. */
   end(): void;
-}
-
-/** The active leader's interface that phase 2 needs. */
-export interface Phase2Context {
-  readonly context: ActorContext;
-  readonly effects: Effects<MultiPaxosMessage>;
-  readonly placement: Placement;
-  readonly options: MultiPaxosOptions;
-  readonly truncation: Truncation;
-  readonly ballot: Ballot;
-  /** All slots below this one are chosen. */
-  readonly first: number;
-  /**
-   * Reports that `entries`, from slot `first` on, and all lower slots are chosen. If `answer` is true, the default, this node's learner
-   * must reply to the proposers.
-   */
-  chosen(first: number, entries: readonly Entry[], answer?: boolean): void;
-  /** Handles a request as if it had just arrived. */
-  request(request: Request): void;
-  /** Returns the current log time. */
-  stamp(): number;
-  /** Creates a tick entry of this leader. Always provided by a real leader; optional so that tests can build a partial context. */
-  tick?(time: number): Entry;
 }
 
 /** The standard phase 2: sends Accepts in slot order, pipelined. (Paxos Made Simple §3) */

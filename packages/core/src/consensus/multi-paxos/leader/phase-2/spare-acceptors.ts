@@ -1,6 +1,6 @@
 import { type Entry, sizeOfEntry } from '../../../../replication/log/entry.js';
 import { MESSAGE_CHUNK_BYTES } from '../../sizes.js';
-import type { Phase2Context } from './phase-2.js';
+import type { Phase2Context } from './phase-2-context.js';
 
 /** Linger time in ms for which proposals are batched for the spare acceptors. */
 const SPARE_LINGER_MS = 5;

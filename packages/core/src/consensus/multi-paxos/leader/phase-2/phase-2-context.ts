@@ -1,0 +1,31 @@
+import type { ActorContext } from '../../../../actor/actor.js';
+import type { Effects } from '../../../../actor/effect.js';
+import type { Entry } from '../../../../replication/log/entry.js';
+import type { Ballot } from '../../../ballot.js';
+import type { MultiPaxosMessage, Request } from '../../messages.js';
+import type { MultiPaxosOptions } from '../../options.js';
+import type { Placement } from '../../placement.js';
+import type { Truncation } from '../../snapshots/truncation.js';
+
+/** The active leader's interface that phase 2 needs. */
+export interface Phase2Context {
+  readonly context: ActorContext;
+  readonly effects: Effects<MultiPaxosMessage>;
+  readonly placement: Placement;
+  readonly options: MultiPaxosOptions;
+  readonly truncation: Truncation;
+  readonly ballot: Ballot;
+  /** All slots below this one are chosen. */
+  readonly first: number;
+  /**
+   * Reports that `entries`, from slot `first` on, and all lower slots are chosen. If `answer` is true, the default, this node's learner
+   * must reply to the proposers.
+   */
+  chosen(first: number, entries: readonly Entry[], answer?: boolean): void;
+  /** Handles a request as if it had just arrived. */
+  request(request: Request): void;
+  /** Returns the current log time. */
+  stamp(): number;
+  /** Creates a tick entry of this leader. Always provided by a real leader; optional so that tests can build a partial context. */
+  tick?(time: number): Entry;
+}

@@ -1,0 +1,56 @@
+import type { ActorContext } from '../../actor/actor.js';
+import type { Effects } from '../../actor/effect.js';
+import type { Role } from '../../actor/react.js';
+import type { MessageCodec } from '../../encoding/message-codec.js';
+import type { Replica } from '../../replication/replica.js';
+import type { Electorate } from '../membership/electorate.js';
+import type { QuorumSystem, Quorums } from '../quorum.js';
+import type { Rules } from '../quorums/named.js';
+import type { Picks } from './leader/phase-1/pick.js';
+import type { LeaderWays } from './leader/strategies.js';
+import type { MultiPaxosOptions } from './options.js';
+import type { Placement } from './placement.js';
+
+/** Creates a role. Its `Effects` may send any message of the protocol. */
+export type RoleOf<Given extends readonly unknown[] = []> = (
+  context: ActorContext,
+  effects: Effects,
+  placement: Placement,
+  options: MultiPaxosOptions,
+  ...given: Given
+) => Role<never>;
+
+/** A log replication protocol: its four roles and the messages that each accepts from other nodes. */
+export interface LogProtocol {
+  /** The protocol's name and version. */
+  readonly name: string;
+  readonly proposer: RoleOf<[join: (commands: readonly Uint8Array[]) => Uint8Array]>;
+  readonly leader: RoleOf<[ways?: LeaderWays]>;
+  readonly acceptor: RoleOf<[ways?: LeaderWays]>;
+  readonly learner: RoleOf<[replica: Replica]>;
+  readonly wire: Readonly<Record<'proposer' | 'leader' | 'acceptor' | 'learner', Readonly<Record<string, MessageCodec>>>>;
+  /**
+   * Returns the quorum system for these acceptors, using `rule` if the group has one. Acceptors store its fingerprint with their votes and
+   * refuse to start with a different one. The fingerprint must name the protocol, unless Multi-Paxos can continue from its votes. Throws
+   * `ConfigurationError` (`BAD_QUORUMS`).
+   */
+  quorumsOf(acceptors: readonly string[], rule?: Quorums): QuorumSystem;
+  /** The quorum rules that a reconfiguration may name; none by default. Their quorum systems are also built by `quorumsOf`. */
+  readonly rules?: Rules;
+  /**
+   * Returns the strategy that picks the values to propose after phase 1; `HighestVotes` by default. It receives the votes of the
+   * `electorate`, whose acceptors are identified by `voterKey`. `quorum` is the newest quorum system.
+   */
+  picksOf?(quorum: QuorumSystem, electorate: Electorate): Picks;
+  /**
+   * Names of the strategies (`way`) that a group may override; none by default. The overrides are passed to the protocol's leaders and
+   * acceptors.
+   */
+  readonly takes?: readonly string[];
+  /** True if the protocol supports reconfiguration (membership changes). */
+  readonly changesMembers?: boolean;
+  /** True if the protocol supports leader leases, which requires that learners learn only through the leader. */
+  readonly leases?: boolean;
+  /** Any protocol settings, other than the log options, that must be identical on all nodes. */
+  readonly fingerprint?: string;
+}

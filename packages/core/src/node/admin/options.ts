@@ -1,0 +1,33 @@
+/** Options of `node.believeClocks`. */
+export interface BelieveClocksOptions {
+  /** Names of the groups, all of which this node must lead. Defaults to all groups that it leads. */
+  readonly groups?: readonly string[];
+  /** Max time in ms to wait for a majority to answer. Defaults to 5,000. */
+  readonly deadline?: number;
+}
+
+/** Options of `node.skip`. */
+export interface SkipOptions {
+  readonly group: string;
+  /** The slot of the batch, as shown in `quarantined` in the group's status. */
+  readonly slot: number;
+  /**
+   * Zero-based positions in the batch of the commands to cancel; the others take effect. The node first tries the remaining commands on a
+   * copy of the state, and hangs again if one of them is at fault. By default it cancels the commands that throw, or else the whole batch.
+   */
+  readonly commands?: readonly number[];
+  /** True to skip the batch even if an unreachable replica may have executed it. */
+  readonly force?: boolean;
+  /** Max time in ms for the log to record the skip. Defaults to 10,000. */
+  readonly deadline?: number;
+}
+
+/** Options of `node.transferLeadership`. */
+export interface HandOverOptions {
+  /** The node that should become leader. By default, each group picks a node that has executed as much of the log as any other. */
+  readonly to?: string;
+  /** Names of the groups to transfer. Defaults to all groups that this node leads. */
+  readonly groups?: readonly string[];
+  /** Max time in ms until the new leaders must have taken over. Defaults to 5,000. */
+  readonly deadline?: number;
+}

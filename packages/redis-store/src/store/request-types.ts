@@ -1,0 +1,20 @@
+import type { StoreCommand } from './command.js';
+
+/** One command with its arguments. */
+export interface Call {
+  readonly command: StoreCommand;
+  readonly args: readonly string[];
+  /** The number of the target database. Default: 0. */
+  readonly database?: number;
+}
+
+/** A MULTI … EXEC transaction. Its calls run atomically, and its reply is one array. */
+export interface Transaction {
+  readonly transaction: readonly Call[];
+}
+
+/** One request from a client to the store: a command or a transaction. */
+export type Request = Call | Transaction;
+
+/** The pipelined requests of one connection, in order. They form one log command or one query. */
+export type Requests = readonly Request[];
