@@ -1,5 +1,5 @@
 /**
- * Finds the protocols that the playground can show: every package that exports a `Stage` from its `./simulation` has one. Writes a module that
+ * Finds the protocols that the playground can show: every package that exports a `ProtocolAdapter` from its `./simulation` has one. Writes a module that
  * names them all, so that the page is made of these alone.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-import type { Stage } from '@synod/core/simulation';
+import type { ProtocolAdapter } from '@synod/core/simulation';
 
 /** Those of all packages, from simple to difficult: `npm run build` finds them. */
-export declare const STAGES: readonly Stage[];
+export declare const STAGES: readonly ProtocolAdapter[];

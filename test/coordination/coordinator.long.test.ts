@@ -5,8 +5,8 @@ import {
   LeaseLostError,
   LockClient,
   type LockCommand,
+  type LockContext,
   LockTable,
-  type Turn,
 } from '@synod/coordination';
 import { silentLogger } from '@synod/core';
 import { describe, expect, test, vi } from 'vitest';
@@ -15,10 +15,10 @@ import { type Instance, instances, knowLines } from './instances.js';
 
 /** Work of one instance that waits to be told how to end. */
 const waiting = () => {
-  const turns: (Turn & { readonly by: string; end(): void })[] = [];
+  const turns: (LockContext & { readonly by: string; end(): void })[] = [];
   return {
     turns,
-    by: (by: string) => (turn: Turn) =>
+    by: (by: string) => (turn: LockContext) =>
       new Promise<string>((resolve) => {
         turns.push({ token: turn.token, signal: turn.signal, by, end: () => resolve(by) });
         turn.signal.addEventListener('abort', () => resolve(by), { once: true });

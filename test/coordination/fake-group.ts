@@ -1,10 +1,10 @@
-import type { Held, LineCommand, LineResult } from '@synod/coordination';
+import type { Held, QueueCommand, QueueResult } from '@synod/coordination';
 import type { LogClient, StateMachine } from '@synod/core';
 import { onTestFinished, vi } from 'vitest';
 
-type Table = StateMachine<LineCommand, LineResult, string, Held | null>;
-type Changes = ReturnType<LogClient<LineCommand, LineResult, string, Held | null>['changes']>;
-type Change = { readonly command: LineCommand; readonly result: LineResult; readonly time: number };
+type Table = StateMachine<QueueCommand, QueueResult, string, Held | null>;
+type Changes = ReturnType<LogClient<QueueCommand, QueueResult, string, Held | null>['changes']>;
+type Change = { readonly command: QueueCommand; readonly result: QueueResult; readonly time: number };
 
 /** ms that messages take. */
 export interface Ways {
@@ -24,13 +24,13 @@ export const fakeClocks = (): void => {
 
 /** A group that keeps locks, as its clients see it, on fake clocks. */
 export class FakeGroup {
-  readonly submitted: LineCommand[] = [];
+  readonly submitted: QueueCommand[] = [];
   readonly #followers = new Set<(change: Change) => void>();
 
   constructor(public table: Table) {}
 
-  client({ there = 1, back = 1, changes = 1 }: Ways = {}): LogClient<LineCommand, LineResult, string, Held | null> {
-    const client: Partial<LogClient<LineCommand, LineResult, string, Held | null>> = {
+  client({ there = 1, back = 1, changes = 1 }: Ways = {}): LogClient<QueueCommand, QueueResult, string, Held | null> {
+    const client: Partial<LogClient<QueueCommand, QueueResult, string, Held | null>> = {
       submit: async (command) => {
         await after(there);
         const result = this.#execute(command);
@@ -43,7 +43,7 @@ export class FakeGroup {
       },
       changes: () => this.#changes(changes),
     };
-    return client as LogClient<LineCommand, LineResult, string, Held | null>;
+    return client as LogClient<QueueCommand, QueueResult, string, Held | null>;
   }
 
   /** Who has the lock now. */
@@ -52,7 +52,7 @@ export class FakeGroup {
     return this.table.query(lock)?.holder;
   }
 
-  #execute(command: LineCommand): LineResult {
+  #execute(command: QueueCommand): QueueResult {
     this.#tick();
     this.submitted.push(command);
     const result = this.table.apply(command, { index: this.submitted.length, time: Date.now() });

@@ -1,4 +1,4 @@
-import { type LineResult, type LockCommand, LockTable } from '@synod/coordination';
+import { type LockCommand, LockTable, type QueueResult } from '@synod/coordination';
 import { allFaults, processFaults, rough, simulate } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
 import { LockTableV2 } from '../../packages/coordination/src/lock-table-v2.js';
@@ -28,7 +28,7 @@ describe('locks with lines', () => {
       network: rough,
     });
     expect(run.verdict).toEqual({ verdict: 'passed' });
-    const results = run.operations.map(({ result }) => result as LineResult | undefined);
+    const results = run.operations.map(({ result }) => result as QueueResult | undefined);
     expect(results.filter((result) => result?.is === 'waiting').length).toBeGreaterThan(5);
   });
 });

@@ -1,4 +1,4 @@
-import { LockTable as FirstLockTable, type LineCommand, lockTable } from '@synod/coordination';
+import { LockTable as FirstLockTable, lockTable, type QueueCommand } from '@synod/coordination';
 import {
   colocated,
   createNode,
@@ -161,7 +161,7 @@ describe('the table', () => {
     fc.record({ do: fc.constant('renew'), lock, token: number, lease: ms }),
     fc.record({ do: fc.constant('leave'), lock, place: number }),
     fc.record({ do: fc.constant('stay'), places: fc.array(fc.tuple(lock, fc.array(number)), { maxLength: 2 }) }),
-  ) as fc.Arbitrary<LineCommand>;
+  ) as fc.Arbitrary<QueueCommand>;
   const expiry = fc.record({ do: fc.constant('expire' as const), elapsed: fc.array(fc.tuple(ms, number), { maxLength: 2 }) });
 
   test('answers as version 2 does while no lease ends', () => {

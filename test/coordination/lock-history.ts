@@ -1,4 +1,4 @@
-import { type Held, type LineResult, type LockCommand, type LockResult, LockTable } from '@synod/coordination';
+import { type Held, type LockCommand, type LockResult, LockTable, type QueueResult } from '@synod/coordination';
 import { type At, colocated, group, multiPaxos, type ReplicatedClient, type StateMachine, stateMachine } from '@synod/core';
 import { type Invariant, multiPaxosInvariants, type Operation, type Report, type Subject, type Workload } from '@synod/core/simulation';
 import { logStorage } from '@synod/storage-file/log';
@@ -121,7 +121,7 @@ const workload = (inLine: boolean): Workload<Locks> => {
     },
     ask: (client, { op, arg }, deadline) =>
       client.submit$({ do: op, ...(arg as object) } as LockCommand, { deadline }).pipe(
-        tap((result: LineResult) => {
+        tap((result: QueueResult) => {
           const { lock, run } = arg as { lock: string; run?: number };
           if (result.is === 'waiting') places.push({ lock, place: result.place });
           if (result.is !== 'granted') return;

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { type Held, type LineCommand, type LineResult, type LockCommand, type LockResult, LockTable } from '@synod/coordination';
+import { type Held, type LockCommand, type LockResult, LockTable, type QueueCommand, type QueueResult } from '@synod/coordination';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { LockTableV2 } from '../../packages/coordination/src/lock-table-v2.js';
@@ -10,7 +10,7 @@ const DAY = 86_400_000;
 /** A table whose log has a tick wherever it asks for one, as that of a group. */
 const started = (table = new LockTableV2()) => ({
   table,
-  do: (time: number, command: LineCommand): LineResult => {
+  do: (time: number, command: QueueCommand): QueueResult => {
     advance(table, time);
     return table.apply(command, at(time));
   },
@@ -132,7 +132,7 @@ describe('a line', () => {
 });
 
 /** What somebody may ask of the table; numbers below 60 are those of places and grants that there may be. */
-const anyCommand: fc.Arbitrary<LineCommand> = (() => {
+const anyCommand: fc.Arbitrary<QueueCommand> = (() => {
   const lock = fc.constantFrom('x', 'y', 'job');
   const ms = fc.integer({ min: 1, max: 80 });
   const number = fc.integer({ min: 1, max: 60 });
@@ -144,7 +144,7 @@ const anyCommand: fc.Arbitrary<LineCommand> = (() => {
     fc.record({ do: fc.constant('renew' as const), lock, token: number, lease: ms }),
     fc.record({ do: fc.constant('leave' as const), lock, place: number }),
     fc.record({ do: fc.constant('stay' as const), places: fc.array(fc.tuple(lock, fc.array(number)), { maxLength: 3 }) }),
-  ) as fc.Arbitrary<LineCommand>;
+  ) as fc.Arbitrary<QueueCommand>;
 })();
 
 test('replicas with lines answer the same, whether they come from a snapshot or not, and however many ticks their logs had', () => {

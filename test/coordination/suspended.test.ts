@@ -1,4 +1,4 @@
-import { Coordinator, LeaseLostError, LockClient, type Turn } from '@synod/coordination';
+import { Coordinator, LeaseLostError, LockClient, type LockContext } from '@synod/coordination';
 import { silentLogger, UnknownOutcomeError } from '@synod/core';
 import { throwError } from 'rxjs';
 import { beforeEach, expect, test, vi } from 'vitest';
@@ -21,7 +21,7 @@ test('whoever worked through a suspension is told that others may have had the l
   const group = new FakeGroup(new LockTableV2());
   let end = (): void => {};
   let signal: AbortSignal | undefined;
-  const work = (turn: Turn) => {
+  const work = (turn: LockContext) => {
     signal = turn.signal;
     return new Promise<string>((resolve) => (end = () => resolve('done')));
   };

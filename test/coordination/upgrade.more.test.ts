@@ -1,18 +1,18 @@
-import { type LineCommand, LockTable, lockTable } from '@synod/coordination';
+import { LockTable, lockTable, type QueueCommand } from '@synod/coordination';
 import { stateMachine } from '@synod/core';
-import { type Rehearsal, rehearse } from '@synod/core/simulation';
+import { simulateUpgrade, type UpgradeSimulationOptions } from '@synod/core/simulation';
 import { logStorage } from '@synod/storage-file/log';
 import { expect, test } from 'vitest';
 import { histories } from '../support/histories.js';
 import { A_DAY_BEFORE } from './lock-history.js';
 
 /** Numbers are guessed: most are those of some place or grant, as long as there were few. */
-const command: Rehearsal['command'] = (random): LineCommand => {
+const command: UpgradeSimulationOptions['command'] = (random): QueueCommand => {
   const lock = random.pick(['x', 'y', 'job']);
   const number = random.between(1, 60);
   const [lease, place] = [random.between(50, 800), random.between(50, 800)];
   const acquire = { do: 'acquire', lock, holder: random.pick(['a', 'b', 'c']), lease } as const;
-  return random.pick<LineCommand>([
+  return random.pick<QueueCommand>([
     acquire,
     { ...acquire, place },
     { ...acquire, place },
@@ -29,7 +29,7 @@ test('replicas with the released table and with lines work side by side, and nev
   const released = stateMachine(() => new LockTable());
   const runs = histories(2, 20);
   expect(
-    await rehearse(released, lockTable(), {
+    await simulateUpgrade(released, lockTable(), {
       command,
       runs,
       duration: 4_000,

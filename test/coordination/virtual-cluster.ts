@@ -1,4 +1,4 @@
-import { type Held, type LineCommand, type LineResult, lockTable } from '@synod/coordination';
+import { type Held, lockTable, type QueueCommand, type QueueResult } from '@synod/coordination';
 import {
   colocated,
   createNode,
@@ -20,7 +20,7 @@ import {
 import { SeededRandom, VirtualScheduler } from '@synod/core/simulation';
 import { follow, part } from '../core/node/cluster.js';
 
-export type LockPart = StateMachinePart<LineCommand, LineResult, string, Held | null>;
+export type LockPart = StateMachinePart<QueueCommand, QueueResult, string, Held | null>;
 
 const NAMES = ['a', 'b', 'c'];
 const EPOCH = Date.parse('2026-01-01');
@@ -93,7 +93,7 @@ export class VirtualCluster {
   }
 
   /** Takes 50 ms. */
-  submit(self: string, command: LineCommand): LineResult | undefined {
+  submit(self: string, command: QueueCommand): QueueResult | undefined {
     const result = follow(this.#running.get(self)!.client().submit$(command));
     this.run(50);
     return result.value;

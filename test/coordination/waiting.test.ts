@@ -1,4 +1,4 @@
-import { Coordinator, type Grant, type Held, type LineCommand, type LineResult, LockClient, LockTable } from '@synod/coordination';
+import { Coordinator, type Grant, type Held, LockClient, LockTable, type QueueCommand, type QueueResult } from '@synod/coordination';
 import { type StateMachine, silentLogger, UnknownOutcomeError } from '@synod/core';
 import { defer } from 'rxjs';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
@@ -214,11 +214,11 @@ describe('whoever waits for a lock', () => {
     const { group, a, first } = await held();
     const client = group.client();
     let losses = 1;
-    const submit = async (command: LineCommand): Promise<LineResult> => {
+    const submit = async (command: QueueCommand): Promise<QueueResult> => {
       const result = client.submit(command);
       if (losses-- <= 0) return result;
       await result;
-      throw new UnknownOutcomeError<LineResult>('no answer', () => defer(() => result));
+      throw new UnknownOutcomeError<QueueResult>('no answer', () => defer(() => result));
     };
     const b = new LockClient({ ...client, submit }, 'b');
     const grant = b.acquire('x', { lease: LEASE });
@@ -233,7 +233,7 @@ describe('whoever waits for a lock', () => {
 
 test('whoever waited since before all nodes knew lines stands in one as soon as they do', async () => {
   const old = new LockTable();
-  const group = new FakeGroup(old as unknown as StateMachine<LineCommand, LineResult, string, Held | null>);
+  const group = new FakeGroup(old as unknown as StateMachine<QueueCommand, QueueResult, string, Held | null>);
   const [a, b, c] = ['a', 'b', 'c'].map((holder) => instance(group, holder)) as [
     ReturnType<typeof instance>,
     ReturnType<typeof instance>,

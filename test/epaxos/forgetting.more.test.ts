@@ -1,5 +1,5 @@
 import { SeededRandom } from '@synod/core/simulation';
-import { explore, rulesOf, wander, without } from '@synod/core/specification';
+import { explore, randomWalk, rulesOf, without } from '@synod/core/specification';
 import { forgettingSpecification, forgettingWorld } from '@synod/epaxos/specification';
 import { expect, test } from 'vitest';
 import { histories, isLong } from '../support/histories.js';
@@ -17,7 +17,7 @@ test.each([
 ])('of %i members, any majority can catch up, in histories of %i commands', (members, commands) => {
   const random = new SeededRandom(1);
   const world = forgettingWorld(members, commands);
-  const { violation } = wander(forgettingSpecification(members), world, (bound) => random.below(bound), {
+  const { violation } = randomWalk(forgettingSpecification(members), world, (bound) => random.below(bound), {
     states: histories(2000, 25_000, 100_000),
   });
   expect(violation).toBeUndefined();

@@ -1,4 +1,4 @@
-import { CalledMachine, codecsOf } from '@synod/core/consensus';
+import { CommandExecutor, codecsOf } from '@synod/core/consensus';
 import { expect, test } from 'vitest';
 import type { Prefixes } from '../../packages/epaxos/src/instances.js';
 import { CommandGraph } from '../../packages/epaxos/src/learner/command-graph.js';
@@ -12,7 +12,7 @@ const machine = { apply: () => {}, query: () => {}, restore: () => {}, snapshot:
 const take = (s: Schedule, executed: Prefixes = [0, 0, 0], beyond: readonly number[] = []): void => {
   const graph = new CommandGraph(3);
   graph.restore(executed, beyond);
-  const pieces = [...snapshotOf(graph, new CalledMachine(machine, codecsOf(machine)))];
+  const pieces = [...snapshotOf(graph, new CommandExecutor(machine, codecsOf(machine)))];
   for (const [part, bytes] of pieces.entries()) s.say('A', 'learner', { kind: 'part', snapshot: 1, part, bytes, ends: 'piece' });
   s.say('A', 'learner', { kind: 'part', snapshot: 1, part: pieces.length, bytes: new Uint8Array(0), ends: 'snapshot' });
 };

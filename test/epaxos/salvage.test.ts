@@ -1,5 +1,5 @@
 import { ConfigurationError } from '@synod/core';
-import type { Remains } from '@synod/core/consensus';
+import type { RecoveredGroupData } from '@synod/core/consensus';
 import { expect, test } from 'vitest';
 import { StateSalvage } from '../../packages/epaxos/src/salvage.js';
 import { utf8 } from '../core/synod/scripted-roles.js';
@@ -19,7 +19,7 @@ const machine = () => {
   };
 };
 
-const read = (remains: Remains) => {
+const read = (remains: RecoveredGroupData) => {
   const salvage = new StateSalvage(machine());
   salvage.add(remains);
   return salvage.finish();

@@ -1,5 +1,5 @@
 import { SeededRandom } from '@synod/core/simulation';
-import { explore, rulesOf, wander, without } from '@synod/core/specification';
+import { explore, randomWalk, rulesOf, without } from '@synod/core/specification';
 import { type EgalitarianPaxosWorld, egalitarianPaxosSpecification, egalitarianPaxosWorld } from '@synod/epaxos/specification';
 import { describe, expect, test } from 'vitest';
 import { histories, isLong, part } from '../support/histories.js';
@@ -9,7 +9,7 @@ const through = (world: EgalitarianPaxosWorld, states: number, left?: readonly [
   const whole = egalitarianPaxosSpecification(world.members);
   const random = new SeededRandom(1);
   const specification = left === undefined ? whole : without(whole, left[0] as 'accept', left[1]);
-  return wander(specification, egalitarianPaxosWorld(world), (bound) => random.below(bound), { states });
+  return randomWalk(specification, egalitarianPaxosWorld(world), (bound) => random.below(bound), { states });
 };
 
 describe('by the rules of Egalitarian Paxos, nothing goes wrong', () => {

@@ -1,6 +1,6 @@
 import type { GroupStatus } from '@synod/core';
 import { type ConnectionDiagnosis, legacyText } from '@synod/core/text';
-import { runsAlready } from '@synod/core/transport';
+import { alreadyRunningError } from '@synod/core/transport';
 import type { OperatorStatus } from '@synod/operator';
 import { describe, expect, test } from 'vitest';
 import { noVoteReason } from '../../packages/core/src/consensus/membership/no-vote.js';
@@ -118,7 +118,7 @@ describe('messages have a code, and keep the phrases that a released synod why m
   });
 
   test('the refusal of a duplicate node, which is sent to the peer', () => {
-    expect(legacyText.warning(runsAlready('b', 'b:7101').message)).toEqual({ code: 'DUPLICATE_NODE', node: 'b', at: 'b:7101' });
+    expect(legacyText.warning(alreadyRunningError('b', 'b:7101').message)).toEqual({ code: 'DUPLICATE_NODE', node: 'b', at: 'b:7101' });
   });
 });
 

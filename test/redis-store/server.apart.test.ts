@@ -2,7 +2,7 @@ import { OverloadedError, RefusedError, StoppedError, UnknownOutcomeError } from
 import { Redis } from 'ioredis';
 import { EMPTY } from 'rxjs';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { withObstacle } from '../../packages/core/src/consensus/stop-errors.js';
+import { withUnavailableReason } from '../../packages/core/src/consensus/stop-errors.js';
 import { RedisServer } from '../../packages/redis-store/src/server/redis-server.js';
 import { backendOf, LocalClient } from './support/local-client.js';
 import { bulk, RawClient } from './support/raw-client.js';
@@ -192,7 +192,7 @@ describe('what the group could not do', () => {
     await expect(redis.set('a', '1')).rejects.toThrow(/^MISCONF the disks of a, b are nearly full$/);
     expect(await redis.get('a')).toBeNull();
     store.before = () => {
-      throw new RefusedError('UNAVAILABLE', `${withObstacle('no leader', { obstacle: () => 'c is away' })}; nothing happened`);
+      throw new RefusedError('UNAVAILABLE', `${withUnavailableReason('no leader', { obstacle: () => 'c is away' })}; nothing happened`);
     };
     // Without the advice to give a longer deadline, which a Redis client has not.
     await expect(redis.set('a', '1')).rejects.toThrow(/^UNAVAILABLE no leader \(c is away\); nothing happened$/);

@@ -26,14 +26,14 @@ import {
   multiPaxosInvariants,
   type NetworkConditions,
   type NodeParts,
-  overhear,
+  observeMessages,
   prefixExec,
   RecordingMachine,
   type ReplicaRecorder,
   simulated,
   slotAgreement,
   World,
-  watched,
+  withStateChecker,
 } from '@synod/core/simulation';
 import { logStorage } from '@synod/storage-file/log';
 
@@ -99,9 +99,9 @@ export const cluster = (setting: ClusterSetting) => {
       recorder = undefined;
       return made;
     };
-    const list = watched(parts, group('list', multiPaxos(settings), stateMachine(machine)));
+    const list = withStateChecker(parts, group('list', multiPaxos(settings), stateMachine(machine)));
     const storage = logStorage({ disk: parts.disk, segmentBytes: 16_384 });
-    const heard = overhear(parts, checked);
+    const heard = observeMessages(parts, checked);
     const own = [simulated(parts), storage, ...more(parts), ...heard, interruptible(parts)];
     const node = createNode({ self: parts.id, cluster: topology, joins: newcomers.includes(parts.id) }, ...own, list);
     groups.set(node, list);

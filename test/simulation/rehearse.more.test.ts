@@ -1,16 +1,16 @@
 import { replicated, state, stateMachine } from '@synod/core';
-import { type Rehearsal, rehearse } from '@synod/core/simulation';
+import { simulateUpgrade, type UpgradeSimulationOptions } from '@synod/core/simulation';
 import { logStorage } from '@synod/storage-file/log';
 import { describe, expect, test } from 'vitest';
 import { histories } from '../support/histories.js';
 
-const storage: Rehearsal['storage'] = ({ disk }) => logStorage({ disk, segmentBytes: 65_536 });
+const storage: UpgradeSimulationOptions['storage'] = ({ disk }) => logStorage({ disk, segmentBytes: 65_536 });
 
 const add = (value: { total: number }, by: number): number => (value.total += by);
 const old = replicated({ initial: { total: 0 }, commands: { add } });
 const twice = (value: { total: number }, by: number): number => add(value, 2 * by);
 
-const SETTING: Rehearsal = { storage, command: (random) => ['add', random.between(1, 9)], runs: 3, duration: 3000 };
+const SETTING: UpgradeSimulationOptions = { storage, command: (random) => ['add', random.between(1, 9)], runs: 3, duration: 3000 };
 
 describe('a rehearsal', () => {
   test('passes a new rule and a new command that have a version', async () => {
@@ -20,8 +20,8 @@ describe('a rehearsal', () => {
       migrate: (value) => value,
       commands: { add: twice, take: (value, by: number) => add(value, -by) },
     });
-    const command: Rehearsal['command'] = (random) => [random.pick(['add', 'take']), random.between(1, 9)];
-    expect(await rehearse(old, now, { ...SETTING, command, runs: histories(1, 5, 20) })).toEqual({
+    const command: UpgradeSimulationOptions['command'] = (random) => [random.pick(['add', 'take']), random.between(1, 9)];
+    expect(await simulateUpgrade(old, now, { ...SETTING, command, runs: histories(1, 5, 20) })).toEqual({
       verdict: 'passed',
       seed: histories(1, 5, 20),
     });
@@ -29,7 +29,7 @@ describe('a rehearsal', () => {
 
   test('finds a definition that forgot its version, and names the command and both answers', async () => {
     const now = replicated({ initial: { total: 0 }, commands: { add: twice } });
-    expect(await rehearse(old, now, SETTING)).toMatchObject({
+    expect(await simulateUpgrade(old, now, SETTING)).toMatchObject({
       verdict: 'violated',
       invariant: 'SameAnswers',
       what: expect.stringMatching(
@@ -55,9 +55,9 @@ describe('a rehearsal', () => {
         },
       };
     });
-    const command: Rehearsal['command'] = (random) => random.between(1, 9);
+    const command: UpgradeSimulationOptions['command'] = (random) => random.between(1, 9);
     // Too short for a node to start again by chance.
-    expect(await rehearse(forgetful, forgetful, { ...SETTING, command, duration: 200, runs: 1 })).toMatchObject({
+    expect(await simulateUpgrade(forgetful, forgetful, { ...SETTING, command, duration: 200, runs: 1 })).toMatchObject({
       invariant: 'SameAnswers',
     });
   });
@@ -68,7 +68,7 @@ describe('a rehearsal', () => {
       return value;
     };
     const now = replicated({ version: 2, before: old, migrate, commands: { add } });
-    expect(await rehearse(old, now, SETTING)).toMatchObject({
+    expect(await simulateUpgrade(old, now, SETTING)).toMatchObject({
       // Found by trying it before the switch, or at the switch.
       what: expect.stringMatching(/"migrate" thr(ows|ew) at .*: Error: too much/),
       seed: 1,
@@ -79,7 +79,7 @@ describe('a rehearsal', () => {
     const first = state({ initial: { total: 0 }, apply: add, query: ({ total }, _: 'total') => total });
     const changed = state({ initial: { total: 0 }, apply: twice, query: ({ total }, _: 'total') => total });
     const now = state({ version: 2, before: changed, migrate: (value) => value, apply: twice, query: ({ total }, _: 'total') => total });
-    const command: Rehearsal['command'] = (random) => random.between(1, 9);
-    expect(await rehearse(first, now, { ...SETTING, command })).toMatchObject({ invariant: 'SameAnswers' });
+    const command: UpgradeSimulationOptions['command'] = (random) => random.between(1, 9);
+    expect(await simulateUpgrade(first, now, { ...SETTING, command })).toMatchObject({ invariant: 'SameAnswers' });
   });
 });

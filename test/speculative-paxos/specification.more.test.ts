@@ -1,5 +1,5 @@
 import { SeededRandom } from '@synod/core/simulation';
-import { explore, rulesOf, wander, without } from '@synod/core/specification';
+import { explore, randomWalk, rulesOf, without } from '@synod/core/specification';
 import {
   type SpeculativePaxosWorld,
   type State,
@@ -17,7 +17,7 @@ const through = (world: SpeculativePaxosWorld, states: number, left?: readonly [
   const whole = speculativePaxosSpecification(world.members);
   const random = new SeededRandom(1);
   const specification = left === undefined ? whole : without(whole, left[0] as 'enter', left[1]);
-  return wander(specification, speculativePaxosWorld(world), (bound) => random.below(bound), { states });
+  return randomWalk(specification, speculativePaxosWorld(world), (bound) => random.below(bound), { states });
 };
 
 describe('by the rules of Speculative Paxos, one log is chosen and kept', () => {

@@ -1,4 +1,4 @@
-import type { Specification, World } from '@synod/core/specification';
+import type { BoundedModel, Specification } from '@synod/core/specification';
 
 /*
  * The turn and the base rule of `sqliteDatabase`. The log is one sequence, and entries may reach it late, in any order, or never. The turn is
@@ -64,7 +64,7 @@ export const turnSpecification: Specification<State, Steps> = {
 
 const unlogged = ({ proposals }: State) => proposals.filter(({ isLogged }) => !isLogged).map(({ id }) => ({ id }));
 
-export const turnWorld = (ids: readonly string[]): World<State, Steps> => ({
+export const turnWorld = (ids: readonly string[]): BoundedModel<State, Steps> => ({
   tries: {
     run: ({ history }) => ids.flatMap((id) => Array.from({ length: history.length + 1 }, (_, base) => ({ id, base }))),
     accept: unlogged,

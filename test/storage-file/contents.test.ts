@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { allocateOrFail } from '../../packages/storage-file/src/log/disk-space-budget.js';
-import { Contents } from '../../packages/storage-file/src/log/manifest.js';
+import { Manifest } from '../../packages/storage-file/src/log/manifest.js';
 import { sequence } from '../../packages/storage-file/src/log/sequence.js';
 import { MemoryDisk } from './memory-disk.js';
 import { follow, now } from './support.js';
@@ -8,7 +8,7 @@ import { follow, now } from './support.js';
 const written = () => {
   const disk = new MemoryDisk();
   const facts = { about: 'a' };
-  const contents = now(sequence(() => Contents.create({ disk, generation: 'first', take: allocateOrFail }, facts)));
+  const contents = now(sequence(() => Manifest.create({ disk, generation: 'first', take: allocateOrFail }, facts)));
   const times = (operation: string): number => disk.history.filter((one) => one === operation).length;
   return { disk, contents, times, save: () => follow(sequence(() => contents.save())) };
 };

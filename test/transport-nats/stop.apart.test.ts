@@ -1,6 +1,6 @@
 import { createServer } from 'node:net';
 import { colocated, silentLogger } from '@synod/core';
-import { Tally } from '@synod/core/transport';
+import { DropCounter } from '@synod/core/transport';
 import { expect, onTestFinished, test } from 'vitest';
 import { ManagedUplink } from '../../packages/transport-nats/src/managed-uplink.js';
 import { checkOptions } from '../../packages/transport-nats/src/options.js';
@@ -14,7 +14,7 @@ test('a stop that comes when a lost connection has just been replaced closes the
   const context = {
     ...{ self: 'a', life: 'one', limits, logger: silentLogger, signal: stopping.signal },
     subjects: new Subjects({ self: 'a', cluster: 'test', topology: colocated(['a']) }),
-    tally: new Tally(() => {}),
+    tally: new DropCounter(() => {}),
     deliver: () => {},
     tell: () => {},
   };

@@ -1,5 +1,5 @@
 import { connect as connectSecurely, TLSSocket } from 'node:tls';
-import { Signals } from '@synod/core/transport';
+import { ControlFrames } from '@synod/core/transport';
 import type { TcpTls } from '@synod/transport-tcp';
 import { filter, firstValueFrom, lastValueFrom, toArray } from 'rxjs';
 import { beforeAll, expect, test } from 'vitest';
@@ -98,7 +98,7 @@ test('a frame in the name of another node ends the connection of who sends it, a
   const shop = await started('shop', { peers: { a: placeOf(a) }, tls: await signed(ours, 'shop') }, ['a']);
   await connected(shop, 'a');
   // A signal is a frame like those that nodes send each other.
-  const frameFrom = (node: string): Uint8Array => new Signals(node, 'test').write('', 'a');
+  const frameFrom = (node: string): Uint8Array => new ControlFrames(node, 'test').write('', 'a');
   shop.transport.send('a', frameFrom('shop'));
   expect(await texts(a)).toEqual([textOf(frameFrom('shop'))]);
   shop.transport.send('a', frameFrom('b'));

@@ -1,4 +1,4 @@
-import { Signals } from '@synod/core/transport';
+import { ControlFrames } from '@synod/core/transport';
 import { expect, test } from 'vitest';
 import { Push } from 'zeromq';
 import { bytes, connected, freePeers, heard, insist, started, told } from './support.js';
@@ -21,7 +21,7 @@ test('a node that may open no more sockets goes on with those that it has, and o
   expect(await told(a, 'disconnected', ({ node }) => node === 'd')).toMatchObject({ reason: expect.stringMatching(/^no socket is left/) });
   await expect(a.transport.whoIs(at)).rejects.toMatchObject({ code: 'NOBODY_ANSWERS' });
   // Somebody new asks who this is, and would have to be answered.
-  b.transport.send('a', new Signals('e', 'test').write('*', '', `1 ${endpoint}`));
+  b.transport.send('a', new ControlFrames('e', 'test').write('*', '', `1 ${endpoint}`));
   await insist(() => b.transport.send('a', bytes('still there')), heard(a, 'still there'));
   expect(a.transport.send('e', bytes('hello'))).toBe(false);
 

@@ -1,5 +1,5 @@
 import { type Logger, silentLogger } from '@synod/core';
-import { Tally } from '@synod/core/transport';
+import { DropCounter } from '@synod/core/transport';
 import { expect, test } from 'vitest';
 import { Refusals } from '../../packages/transport-zmq/src/refusals.js';
 
@@ -7,7 +7,7 @@ const made = () => {
   const reported: unknown[] = [];
   const lines: string[] = [];
   const warn: Logger['warn'] = (message) => lines.push(message);
-  const tally = new Tally((status) => reported.push(status));
+  const tally = new DropCounter((status) => reported.push(status));
   return { refusals: new Refusals(tally, { ...silentLogger, warn }), tally, reported, lines };
 };
 

@@ -5,9 +5,9 @@ import {
   type AdmittedAmong,
   type Admitting,
   compareBallots,
+  EagerCheckpointer,
   type Effects,
   formatBallot,
-  SmallState,
 } from '@synod/core/consensus';
 import { checkpointOf, type Memory, recovered, storedRecord } from './acceptor-log.js';
 import type { AcceptorMessage, Query, RegisterMessage, Store } from './messages.js';
@@ -16,7 +16,7 @@ import type { AtomicRegisterOptions } from './options.js';
 /** Holds the newest value that it was given. What it answers is durable: the gate sees to it. */
 export class Acceptor implements Admitting<AcceptorMessage> {
   readonly #memory: Memory;
-  readonly #kept: SmallState;
+  readonly #kept: EagerCheckpointer;
   readonly admission: Admission;
 
   constructor(
@@ -26,7 +26,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     { retry }: Pick<AtomicRegisterOptions, 'retry'>,
   ) {
     this.#memory = recovered(context.recovered);
-    this.#kept = new SmallState(effects, () => checkpointOf(this.#memory));
+    this.#kept = new EagerCheckpointer(effects, () => checkpointOf(this.#memory));
     this.admission = new Admission(context, effects, among, retry, this.#memory.admission, this.#kept);
   }
 

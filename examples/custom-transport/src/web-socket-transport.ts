@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { ConfigurationError, LOGGER, type Logger, NODE_IDENTITY, type NodeIdentity, SynodError } from '@synod/core';
-import { Lifetime, Outlets, onNetwork, TRANSPORT, type Transport } from '@synod/core/transport';
+import { Lifecycle, onNetwork, TRANSPORT, type Transport, TransportStreams } from '@synod/core/transport';
 import { ContainerModule } from 'inversify';
 import { WebSocket, WebSocketServer } from 'ws';
 
@@ -25,8 +25,8 @@ export class WebSocketTransport implements Transport {
   readonly kind = 'WebSocket';
   readonly capabilities = { maxFrameBytes: MOST.frame, clients: true, tellsPeers: true };
   readonly self: string;
-  readonly #outlets: Outlets;
-  readonly #lifetime = new Lifetime(
+  readonly #outlets: TransportStreams;
+  readonly #lifetime = new Lifecycle(
     () => this.#open(),
     () => this.#close(),
   );
@@ -43,7 +43,7 @@ export class WebSocketTransport implements Transport {
     logger: Logger,
   ) {
     this.self = identity.self;
-    this.#outlets = new Outlets('webSocketTransport', logger);
+    this.#outlets = new TransportStreams('webSocketTransport', logger);
     const { nodes } = identity.topology;
     const wrong = nodes.find((node) => node !== this.self && !/^wss?:\/\/./.test(options.peers[node] ?? ''));
     if (wrong !== undefined)

@@ -1,7 +1,7 @@
 import { RefusedError, UnknownOutcomeError } from '@synod/core';
 import { pause } from './abort-signals.js';
 import { DualClockTimestamp } from './dual-clock-timestamp.js';
-import type { LineCommand, LineResult } from './lock-commands.js';
+import type { QueueCommand, QueueResult } from './lock-commands.js';
 import type { LockGroupClient } from './ticket-manager.js';
 
 /** Delay in ms between two attempts while the cluster is unavailable. */
@@ -17,7 +17,7 @@ export interface RetryLimit {
 
 /** The result of a command, with the time of its submission. */
 export interface SubmitResult {
-  readonly result: LineResult;
+  readonly result: QueueResult;
   /** When the successful command was first submitted. It was not executed before this moment. */
   readonly since: DualClockTimestamp;
 }
@@ -36,7 +36,7 @@ export class CommandSubmitter {
    * sequence number: a new submission could execute twice, and the second grant would wait for the first. A refused command never took
    * effect, so it is submitted again. So is a command whose outcome can no longer be determined, once any grant from it has expired.
    */
-  async submit(command: LineCommand, retryLimit: RetryLimit): Promise<SubmitResult> {
+  async submit(command: QueueCommand, retryLimit: RetryLimit): Promise<SubmitResult> {
     const options = { deadline: this.deadline };
     const submit = () => this.client.submit(command, options);
     let attempt = submit;
@@ -55,7 +55,7 @@ export class CommandSubmitter {
         const isRefused = error instanceof RefusedError;
         if (error === doubt || now >= retryLimit.end || (isRefused && retryLimit.isGivenUp)) throw isRefused ? (doubt ?? error) : error;
         if (error instanceof UnknownOutcomeError) {
-          attempt = () => (error as UnknownOutcomeError<LineResult>).retry(options);
+          attempt = () => (error as UnknownOutcomeError<QueueResult>).retry(options);
           // An attempt that really waited for a reply uses the whole deadline. Compare with half of it, because timers may fire early.
           if (now - asked >= this.deadline / 2) continue;
           const mayLast = command.do === 'acquire' && since.ago < command.lease;

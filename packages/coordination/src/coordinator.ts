@@ -1,16 +1,16 @@
 import { ConfigurationError, errorFrom, type Logger, StoppedError, SynodError } from '@synod/core';
-import { knowCopies } from '@synod/core/consensus';
+import { brandClass } from '@synod/core/consensus';
 import { oneLine } from '@synod/core/text';
 import { anySignal, pause, whenAborted } from './abort-signals.js';
 import { checkArguments, checkSignal } from './check-arguments.js';
 import { JobTimer } from './job-timer.js';
-import { type JobTurn, LeaseKeeper, LeaseLostError, type Turn } from './lease-keeper.js';
+import { type JobContext, LeaseKeeper, LeaseLostError, type LockContext } from './lease-keeper.js';
 import type { Grant, LockClient } from './lock-client.js';
 import { nodeOf } from './lock-commands.js';
 import { Schedule } from './schedule.js';
 
 /** Options shared by locks, singletons and scheduled jobs. */
-export interface TurnOptions {
+export interface LeaseOptions {
   /**
    * Lease duration in ms: if this process dies or stalls, others can acquire the lock after this time. While the work runs, the lease is
    * renewed three times per duration. Default: 10,000.
@@ -19,7 +19,7 @@ export interface TurnOptions {
 }
 
 /** Options of `Coordinator.lock`. */
-export interface LockOptions extends TurnOptions {
+export interface LockOptions extends LeaseOptions {
   /** Max time in ms to wait for the lock. Default: unlimited. */
   readonly timeout?: number;
   /** @deprecated Use `timeout`. */
@@ -29,7 +29,7 @@ export interface LockOptions extends TurnOptions {
 }
 
 /** Options of `Coordinator.every`. */
-export interface ScheduleOptions extends TurnOptions {
+export interface ScheduleOptions extends LeaseOptions {
   /** The time zone of the schedule, such as `Europe/Berlin`. Default: UTC, which is the same on all instances. */
   readonly timezone?: string;
 }
@@ -37,7 +37,7 @@ export interface ScheduleOptions extends TurnOptions {
 /** The lock did not become free within the caller's `timeout`. The work was not started. */
 export class LockTakenError extends SynodError {
   static {
-    knowCopies(LockTakenError, 'LockTakenError');
+    brandClass(LockTakenError, 'LockTakenError');
   }
 
   override readonly name = 'LockTakenError';
@@ -65,7 +65,7 @@ export interface Standby {
   stop(): Promise<void>;
 }
 
-type Work<Result> = (turn: Turn) => Result | Promise<Result>;
+type Work<Result> = (turn: LockContext) => Result | Promise<Result>;
 
 /** Prefix of the lock names used by each method. */
 const LOCK_PREFIXES = { lock: 'lock', singleton: 'singleton', every: 'job' } as const;
@@ -117,7 +117,7 @@ export class Coordinator {
    * Runs `work` on one instance, and fails over to another when that instance stops, dies or fails. `work` may keep running, or start
    * something and return: either way it keeps its turn until `signal` aborts. Throws `ConfigurationError` (`BAD_OPTION`, `SAME_NAME`).
    */
-  singleton(name: string, work: Work<unknown>, { lease = DEFAULT_LEASE_MS }: TurnOptions = {}): Standby {
+  singleton(name: string, work: Work<unknown>, { lease = DEFAULT_LEASE_MS }: LeaseOptions = {}): Standby {
     checkArguments('singleton', name, work, lease);
     return this.#standby('singleton', name, async (signal) => {
       for (let rest = RESTART_BACKOFF_MS.least; ; rest = Math.min(rest * 2, RESTART_BACKOFF_MS.most)) {
@@ -149,7 +149,7 @@ export class Coordinator {
   every(
     schedule: string,
     name: string,
-    work: (turn: JobTurn) => unknown,
+    work: (turn: JobContext) => unknown,
     { lease = DEFAULT_LEASE_MS, timezone = 'UTC' }: ScheduleOptions = {},
   ): Standby {
     const times = new Schedule(schedule, timezone);

@@ -1,11 +1,11 @@
 import { SynodError } from '@synod/core';
-import { knowCopies } from '@synod/core/consensus';
+import { brandClass } from '@synod/core/consensus';
 import { type Grant, type LockClient, SAFE_LEASE_FRACTION } from './lock-client.js';
 
 /** The lease expired before the work ended, so others may have held the lock in the meantime. */
 export class LeaseLostError extends SynodError {
   static {
-    knowCopies(LeaseLostError, 'LeaseLostError');
+    brandClass(LeaseLostError, 'LeaseLostError');
   }
 
   override readonly name = 'LeaseLostError';
@@ -19,7 +19,7 @@ export class LeaseLostError extends SynodError {
 }
 
 /** The context passed to work that holds a lock. */
-export interface Turn {
+export interface LockContext {
   /**
    * The fencing token, which increases with every grant of any lock. A resource that the work writes to must reject a token below the
    * highest that it has seen.
@@ -30,7 +30,7 @@ export interface Turn {
 }
 
 /** The context passed to a run of a scheduled job. */
-export interface JobTurn extends Turn {
+export interface JobContext extends LockContext {
   /** When the run was due. A run that is restarted after a failure gets the same value. */
   readonly due: Date;
 }
@@ -39,7 +39,7 @@ export interface JobTurn extends Turn {
 const RENEWALS_PER_LEASE = 3;
 
 /** Lease keep-alive: renews a lock's lease while its work runs, and aborts the work's signal if the lease is lost. */
-export class LeaseKeeper implements Turn {
+export class LeaseKeeper implements LockContext {
   readonly token: number;
   readonly #end = new AbortController();
   #grant: Grant;

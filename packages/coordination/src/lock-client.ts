@@ -2,7 +2,7 @@ import { RefusedError, type ReplicatedClient, UnknownOutcomeError } from '@synod
 import { pause, unlessAborted } from './abort-signals.js';
 import { CommandSubmitter, type RetryLimit, type SubmitResult } from './command-submitter.js';
 import type { DualClockTimestamp } from './dual-clock-timestamp.js';
-import type { Acquire, Held, LineCommand, LineResult, LockCommand, LockResult } from './lock-commands.js';
+import type { Acquire, Held, LockCommand, LockResult, QueueCommand, QueueResult } from './lock-commands.js';
 import { type LockGroupClient, nextPollDelayMs, type Ticket, TicketManager, type TicketOutcome } from './ticket-manager.js';
 
 /** A granted lock. Every operation done under the lock should carry its fencing token. */
@@ -73,7 +73,9 @@ export class LockClient {
   readonly #returned = new Set<Promise<void>>();
 
   constructor(
-    client: ReplicatedClient<LockCommand, LockResult, string, Held | null> | ReplicatedClient<LineCommand, LineResult, string, Held | null>,
+    client:
+      | ReplicatedClient<LockCommand, LockResult, string, Held | null>
+      | ReplicatedClient<QueueCommand, QueueResult, string, Held | null>,
     readonly holder: string,
     { deadline = 1000, answerWithin = 5000, waiting = () => {} }: LockClientOptions = {},
   ) {
@@ -130,7 +132,7 @@ export class LockClient {
     const { lock, run } = command;
     const end = performance.now() + timeout;
     const lasts = Math.min(Math.max(lease, TICKET_TTL_MS.least), TICKET_TTL_MS.most);
-    const asked: LineCommand = timeout > 0 ? { ...command, place: lasts } : command;
+    const asked: QueueCommand = timeout > 0 ? { ...command, place: lasts } : command;
     for (let looks = 0; ; ) {
       signal?.throwIfAborted();
       const { result, since } = await this.#unlessAborted(asked, end, signal);
@@ -157,7 +159,7 @@ export class LockClient {
   }
 
   /** Submits an `acquire` command and resolves with the reply. If the caller aborts, the resulting grant or ticket is released later. */
-  async #unlessAborted(command: LineCommand & Acquire, end: number, signal: AbortSignal | undefined): Promise<SubmitResult> {
+  async #unlessAborted(command: QueueCommand & Acquire, end: number, signal: AbortSignal | undefined): Promise<SubmitResult> {
     const patience: RetryLimit = { end: Math.max(end, performance.now() + this.#answerWithin) };
     const answer = this.#commandSubmitter.submit(command, patience);
     try {
@@ -245,7 +247,7 @@ export class LockClient {
   }
 
   /** Builds the error for a lock that was granted but whose renewal was refused. The lock stays taken until the lease expires. */
-  #notRenewed({ lock, token }: Grant, lease: number, cause: RefusedError): UnknownOutcomeError<LineResult> {
+  #notRenewed({ lock, token }: Grant, lease: number, cause: RefusedError): UnknownOutcomeError<QueueResult> {
     const reason = `${JSON.stringify(lock)} was granted, but could not be renewed. It is released when its lease expires`;
     return new UnknownOutcomeError(reason, (options) => this.#client.submit$({ do: 'renew', lock, token, lease }, options), { cause });
   }

@@ -57,7 +57,7 @@ export const checkLease = (lease: number, what = 'the lease'): void => {
 export type Acquire = Extract<LockCommand, { do: 'acquire' }>;
 
 /** A command on a lock with a wait queue. Times are in ms. */
-export type LineCommand =
+export type QueueCommand =
   | LockCommand
   /**
    * If the lock is taken, joins its wait queue with a ticket that lasts `place` ms unless `stay` renews it. `LockTable` issues no tickets.
@@ -75,8 +75,8 @@ export interface Next {
   readonly token: number;
 }
 
-/** The result of a `LineCommand`. */
-export type LineResult =
+/** The result of a `QueueCommand`. */
+export type QueueResult =
   | LockResult
   | { readonly is: 'released'; readonly next?: Next }
   /** The caller is queued with the ticket `place`; `by` holds the lock. */
@@ -90,7 +90,7 @@ export type LineResult =
   | { readonly is: 'holding'; readonly token: number };
 
 /** Throws `RangeError` if a lock name or duration in the command is invalid. */
-export const checkCommand = (command: LineCommand): void => {
+export const checkCommand = (command: QueueCommand): void => {
   if (command.do === 'stay') {
     for (const [lock] of command.places) checkLock(lock);
     return;

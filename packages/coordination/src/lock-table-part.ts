@@ -2,7 +2,7 @@ import { NODE_IDENTITY, SCHEDULER, StateMachinePart, stateMachine } from '@synod
 import { type ClientPort, PROTOCOL } from '@synod/core/consensus';
 import { FirstLockTable } from './first-lock-table.js';
 import { LeaseMonitor, type MonitorClient } from './lease-monitor.js';
-import type { Held, LineCommand, LineResult } from './lock-commands.js';
+import type { Held, QueueCommand, QueueResult } from './lock-commands.js';
 import { LockTable } from './lock-table.js';
 import { LockTableV2 } from './lock-table-v2.js';
 
@@ -11,7 +11,7 @@ import { LockTableV2 } from './lock-table-v2.js';
  * support it, so this part can replace `stateMachine(() => new LockTable())` in a rolling upgrade. Each member that can submit commands
  * also runs a `LeaseMonitor`.
  */
-export const lockTable = (): StateMachinePart<LineCommand, LineResult, string, Held | null> => {
+export const lockTable = (): StateMachinePart<QueueCommand, QueueResult, string, Held | null> => {
   const second = stateMachine(() => new LockTableV2(), {
     version: 2,
     before: stateMachine(() => new FirstLockTable()),

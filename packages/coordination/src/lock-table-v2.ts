@@ -2,7 +2,7 @@ import { type At, msgpack, type StateMachine } from '@synod/core';
 import { ExpiryQueue } from './expiry-queue.js';
 import { tokenFloorAfterRestore } from './fencing-tokens.js';
 import { type FirstLockTable, snapshotCodecV1 as firstContents } from './first-lock-table.js';
-import { type Acquire, checkCommand, type Held, type LineCommand, type LineResult, type Next } from './lock-commands.js';
+import { type Acquire, checkCommand, type Held, type Next, type QueueCommand, type QueueResult } from './lock-commands.js';
 
 /** A waiter's ticket in the queue of a lock. */
 interface TicketV2 {
@@ -32,7 +32,7 @@ const MAX_CHUNK_ENTRIES = 500;
  *
  * A free lock has no queue. One counter numbers both grants and tickets.
  */
-export class LockTableV2 implements StateMachine<LineCommand, LineResult, string, Held | null> {
+export class LockTableV2 implements StateMachine<QueueCommand, QueueResult, string, Held | null> {
   #held = new Map<string, HeldLock>();
   /** The wait queue of each lock: its tickets by number, in order. */
   #lines = new Map<string, Map<number, TicketV2>>();
@@ -41,7 +41,7 @@ export class LockTableV2 implements StateMachine<LineCommand, LineResult, string
   #count = 0;
   readonly #expiryQueue = new ExpiryQueue();
 
-  apply(command: LineCommand, { time }: At): LineResult {
+  apply(command: QueueCommand, { time }: At): QueueResult {
     this.#forgetRuns(time);
     if (command.do === 'acquire') return this.#acquire(command, time);
     if (command.do === 'stay') return this.#stay(command.places, time);
@@ -80,12 +80,12 @@ export class LockTableV2 implements StateMachine<LineCommand, LineResult, string
     }
   }
 
-  validate(command: LineCommand): void {
+  validate(command: QueueCommand): void {
     checkCommand(command);
   }
 
   /** Lets holders renew and release their locks while memory is low, as in version 1. */
-  removes(command: LineCommand): boolean {
+  removes(command: QueueCommand): boolean {
     return command.do !== 'acquire';
   }
 
@@ -133,7 +133,7 @@ export class LockTableV2 implements StateMachine<LineCommand, LineResult, string
     }
   }
 
-  #acquire(command: Acquire & { readonly place?: number }, time: number): LineResult {
+  #acquire(command: Acquire & { readonly place?: number }, time: number): QueueResult {
     const { lock, holder, lease, run, place: lasts } = command;
     if (run !== undefined && this.#isDone(lock, run, time)) return { is: 'done' };
     // Otherwise a clock that is a year ahead would suppress the job for a year.
@@ -150,7 +150,7 @@ export class LockTableV2 implements StateMachine<LineCommand, LineResult, string
     return { is: 'waiting', place: number, by: held.holder };
   }
 
-  #stay(places: Extract<LineCommand, { do: 'stay' }>['places'], time: number): LineResult {
+  #stay(places: Extract<QueueCommand, { do: 'stay' }>['places'], time: number): QueueResult {
     const granted: [number, number][] = [];
     const gone: number[] = [];
     for (const [lock, numbers] of places) {
@@ -165,7 +165,7 @@ export class LockTableV2 implements StateMachine<LineCommand, LineResult, string
     return { is: 'staying', granted, gone };
   }
 
-  #leave({ lock, place }: Extract<LineCommand, { do: 'leave' }>, held: HeldLock | undefined): LineResult {
+  #leave({ lock, place }: Extract<QueueCommand, { do: 'leave' }>, held: HeldLock | undefined): QueueResult {
     if (held?.place === place) return { is: 'holding', token: held.token };
     this.#removePlace(lock, place);
     return { is: 'left' };

@@ -9,7 +9,7 @@ import {
   LeaseQueue,
   type LeaseSummary,
 } from './lease-queue.js';
-import { type Acquire, checkCommand, type Held, type LineCommand, type LineResult, type Next } from './lock-commands.js';
+import { type Acquire, checkCommand, type Held, type Next, type QueueCommand, type QueueResult } from './lock-commands.js';
 import { type LockTableV2, snapshotCodecV2 as secondContents } from './lock-table-v2.js';
 
 /** A grant, or a waiter's ticket. */
@@ -48,7 +48,7 @@ const contents =
  */
 export class LockTable
   implements
-    StateMachine<LineCommand | ExpireCommand, LineResult | ExpireResult, string | typeof LEASE_SUMMARY_QUERY, Held | null | LeaseSummary>
+    StateMachine<QueueCommand | ExpireCommand, QueueResult | ExpireResult, string | typeof LEASE_SUMMARY_QUERY, Held | null | LeaseSummary>
 {
   #held = new Map<string, LockGrant>();
   /** The wait queue of each lock: its tickets by number, in order. */
@@ -60,7 +60,7 @@ export class LockTable
   /** True while grants migrated from version 2 lack a lease length, which is derived from the log time of the next slot. */
   #isMigrating = false;
 
-  apply(command: LineCommand | ExpireCommand, { time }: At): LineResult | ExpireResult {
+  apply(command: QueueCommand | ExpireCommand, { time }: At): QueueResult | ExpireResult {
     this.#runs.prune(time);
     if (command.do === 'acquire') return this.#acquire(command, time);
     if (command.do === 'stay') return this.#stay(command.places, time);
@@ -97,12 +97,12 @@ export class LockTable
     for (const held of [...this.#held.values()]) this.#renew(held, Math.max(1, held.until - time), time);
   }
 
-  validate(command: LineCommand | ExpireCommand): void {
+  validate(command: QueueCommand | ExpireCommand): void {
     if (command.do !== 'expire') checkCommand(command);
   }
 
   /** Lets holders renew and release, and leases expire, while memory is low. */
-  removes(command: LineCommand | ExpireCommand): boolean {
+  removes(command: QueueCommand | ExpireCommand): boolean {
     return command.do !== 'acquire';
   }
 
@@ -144,7 +144,7 @@ export class LockTable
     this.#isMigrating = this.#held.size > 0;
   }
 
-  #acquire(command: Acquire & { readonly place?: number }, time: number): LineResult {
+  #acquire(command: Acquire & { readonly place?: number }, time: number): QueueResult {
     const { lock, holder, lease, run, place: lasts } = command;
     const held = this.#held.get(lock);
     if (run !== undefined) {
@@ -164,7 +164,7 @@ export class LockTable
     return { is: 'waiting', place, by: held.holder };
   }
 
-  #stay(places: Extract<LineCommand, { do: 'stay' }>['places'], time: number): LineResult {
+  #stay(places: Extract<QueueCommand, { do: 'stay' }>['places'], time: number): QueueResult {
     const granted: [number, number][] = [];
     const gone: number[] = [];
     for (const [lock, numbers] of places) {
@@ -179,7 +179,7 @@ export class LockTable
     return { is: 'staying', granted, gone };
   }
 
-  #leave({ lock, place: number }: Extract<LineCommand, { do: 'leave' }>, held: LockGrant | undefined): LineResult {
+  #leave({ lock, place: number }: Extract<QueueCommand, { do: 'leave' }>, held: LockGrant | undefined): QueueResult {
     if (held?.place === number) return { is: 'holding', token: held.token };
     const place = this.#lines.get(lock)?.get(number);
     if (place !== undefined) this.#dropPlace(place);

@@ -2,10 +2,10 @@ import { type Change, type ChangedState, type LogClient, RefusedError, type Repl
 import { pause } from './abort-signals.js';
 import { DualClockTimestamp } from './dual-clock-timestamp.js';
 import type { ExpireCommand, ExpireResult } from './lease-queue.js';
-import type { Held, LineCommand, LineResult, Next } from './lock-commands.js';
+import type { Held, Next, QueueCommand, QueueResult } from './lock-commands.js';
 
 /** The client of a lock group. `changes` is optional, because protocols without a log have no change feed. */
-export type LockGroupClient = ReplicatedClient<LineCommand, LineResult, string, Held | null> & Partial<Pick<LogClient, 'changes'>>;
+export type LockGroupClient = ReplicatedClient<QueueCommand, QueueResult, string, Held | null> & Partial<Pick<LogClient, 'changes'>>;
 
 /** A waiter's ticket in the queue of a lock. */
 export interface Ticket {
@@ -24,7 +24,7 @@ export interface Ticket {
  */
 export type TicketOutcome = { readonly is: 'granted'; readonly token: number } | { readonly is: 'done' | 'gone' };
 
-type TableChange = Change<LineCommand | ExpireCommand, LineResult | ExpireResult> | ChangedState;
+type TableChange = Change<QueueCommand | ExpireCommand, QueueResult | ExpireResult> | ChangedState;
 
 interface PendingTicket extends Ticket {
   resolve(ticketOutcome: TicketOutcome): void;

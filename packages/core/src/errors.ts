@@ -1,10 +1,10 @@
-import { knowCopies } from './package-copies.js';
+import { brandClass } from './package-copies.js';
 import type { ErrorDiagnosis } from './text/diagnosis.js';
 
 /** Base class of every error that Synod throws deliberately. `code` is stable across versions; the message is human-readable. */
 export class SynodError extends Error {
   static {
-    knowCopies(SynodError, 'SynodError');
+    brandClass(SynodError, 'SynodError');
   }
 
   override readonly name: string = 'SynodError';
@@ -24,7 +24,7 @@ export class SynodError extends Error {
 /** The deployment is invalid: a part is missing, two parts conflict, or an option is out of range. Nothing was started. */
 export class ConfigurationError extends SynodError {
   static {
-    knowCopies(ConfigurationError, 'ConfigurationError');
+    brandClass(ConfigurationError, 'ConfigurationError');
   }
 
   override readonly name = 'ConfigurationError';
@@ -33,7 +33,7 @@ export class ConfigurationError extends SynodError {
 /** The call had no effect and never will: the command was not passed to any node that could still execute it. */
 export class RefusedError extends SynodError {
   static {
-    knowCopies(RefusedError, 'RefusedError');
+    brandClass(RefusedError, 'RefusedError');
   }
 
   override readonly name = 'RefusedError';
@@ -42,7 +42,7 @@ export class RefusedError extends SynodError {
 /** Backpressure: a bounded queue is full, so the call had no effect. Try again later. The code is `OVERLOADED`. */
 export class OverloadedError extends RefusedError {
   static {
-    knowCopies(OverloadedError, 'OverloadedError');
+    brandClass(OverloadedError, 'OverloadedError');
   }
 
   constructor(what: string) {
@@ -53,7 +53,7 @@ export class OverloadedError extends RefusedError {
 /** The node is stopping or has failed, and accepts no further calls. */
 export class StoppedError extends SynodError {
   static {
-    knowCopies(StoppedError, 'StoppedError');
+    brandClass(StoppedError, 'StoppedError');
   }
 
   override readonly name = 'StoppedError';
@@ -62,7 +62,7 @@ export class StoppedError extends SynodError {
 /** The storage contains data that this node must not use, or failed to make a write durable. The node does not run. */
 export class StorageError extends SynodError {
   static {
-    knowCopies(StorageError, 'StorageError');
+    brandClass(StorageError, 'StorageError');
   }
 
   override readonly name = 'StorageError';

@@ -11,7 +11,15 @@ export type { Meter } from './actor/meter.js';
 export { type Random, randomBelow, randomHex, systemRandom } from './actor/random.js';
 export type { Tracing } from './actor/tracer.js';
 export { type ChangeProgress, GroupRefusedError, type Member, type Members } from './node/admin/members.js';
-export type { BelieveClocksOptions, HandOverOptions, SkipOptions } from './node/admin/options.js';
+export type {
+  ResyncLogTimeOptions,
+  /** @deprecated Use `ResyncLogTimeOptions`. */
+  ResyncLogTimeOptions as BelieveClocksOptions,
+  SkipOptions,
+  TransferLeadershipOptions,
+  /** @deprecated Use `TransferLeadershipOptions`. */
+  TransferLeadershipOptions as HandOverOptions,
+} from './node/admin/options.js';
 export { backupCopy } from './node/backup/backup-copy.js';
 export { type BackupPiece, backupPieces } from './node/backup/backup-pieces.js';
 export { type QueryOf, type ReadData, readData } from './node/backup/read-data.js';
@@ -30,10 +38,18 @@ export { groupsAmong, runGroups } from './node/threads/run-groups.js';
 export { MemoryStorage } from './storage/memory-storage.js';
 export { MemoryNetwork } from './transport/memory-transport.js';
 export { VERSION } from './version.js';
-export { beginsWith } from './wiring/begins-with.js';
 export { decorate } from './wiring/decorate.js';
 export type { GroupLike } from './wiring/group-like.js';
-export type { MachinePlace } from './wiring/machine-source.js';
+export {
+  initialMembers,
+  /** @deprecated Use `initialMembers`. */
+  initialMembers as beginsWith,
+} from './wiring/initial-members.js';
+export type {
+  MachineContext,
+  /** @deprecated Use `MachineContext`. */
+  MachineContext as MachinePlace,
+} from './wiring/machine-source.js';
 export { parentContainer } from './wiring/parent-container.js';
 export type { Part } from './wiring/part.js';
 export { clock, logger, meter, random, tracing } from './wiring/platform-parts.js';

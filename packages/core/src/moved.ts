@@ -6,8 +6,8 @@
 export type {
   /** @deprecated Import it from `@synod/core/consensus` instead. */
   ActorDecorator,
-  /** @deprecated Import it from `@synod/core/consensus` instead. */
-  Pulse,
+  /** @deprecated Import `NodeHeartbeat` from `@synod/core/consensus` instead. */
+  NodeHeartbeat as Pulse,
   /** @deprecated Import it from `@synod/core/storage` instead. */
   RecoveredRole,
 } from './actor/actor.js';
@@ -78,8 +78,8 @@ export type {
 export type {
   /** @deprecated Import it from `@synod/core/storage` instead. */
   DataCopy,
-  /** @deprecated Import it from `@synod/core/storage` instead. */
-  LeftData,
+  /** @deprecated Import `PersistedData` from `@synod/core/storage` instead. */
+  PersistedData as LeftData,
 } from './storage/data-copy.js';
 export type {
   /** @deprecated Import it from `@synod/core/storage` instead. */
@@ -132,31 +132,41 @@ export {
   transcriptOf,
 } from './tracing/transcript.js';
 export {
+  /** @deprecated Import `alreadyRunningError` from `@synod/core/transport` instead. */
+  alreadyRunningError as runsAlready,
   /** @deprecated Import it from `@synod/core/transport` instead. */
   badAddress,
-  /** @deprecated Import it from `@synod/core/transport` instead. */
-  nobodyAnswers,
-  /** @deprecated Import it from `@synod/core/transport` instead. */
-  runsAlready,
+  /** @deprecated Import `noResponseError` from `@synod/core/transport` instead. */
+  noResponseError as nobodyAnswers,
 } from './transport/address-errors.js';
 export {
   /** @deprecated Import it from `@synod/core/transport` instead. */
   certificatesOf,
 } from './transport/certificates.js';
 export {
+  /** @deprecated Import `ControlFrames` from `@synod/core/transport` instead. */
+  ControlFrames as Signals,
+  /** @deprecated Import it from `@synod/core/transport` instead. */
+  type Signal,
+} from './transport/control-frames.js';
+export {
+  /** @deprecated Import `DropCounter` from `@synod/core/transport` instead. */
+  DropCounter as Tally,
+} from './transport/drop-counter.js';
+export {
   /** @deprecated Import it from `@synod/core/transport` instead. */
   senderOf,
 } from './transport/frame.js';
 export {
+  /** @deprecated Import `describeDnsError` from `@synod/core/transport` instead. */
+  describeDnsError as whyNoAddress,
   /** @deprecated Import it from `@synod/core/transport` instead. */
   HostNames,
-  /** @deprecated Import it from `@synod/core/transport` instead. */
-  whyNoAddress,
 } from './transport/host-names.js';
 export {
-  /** @deprecated Import it from `@synod/core/transport` instead. */
-  Lifetime,
-} from './transport/lifetime.js';
+  /** @deprecated Import `Lifecycle` from `@synod/core/transport` instead. */
+  Lifecycle as Lifetime,
+} from './transport/lifecycle.js';
 export {
   /** @deprecated Import it from `@synod/core/transport` instead. */
   checkLimits,
@@ -164,23 +174,9 @@ export {
   type LimitBounds,
 } from './transport/limits.js';
 export {
-  /** @deprecated Import it from `@synod/core/transport` instead. */
-  underOwnName,
+  /** @deprecated Import `resolveOptionAlias` from `@synod/core/transport` instead. */
+  resolveOptionAlias as underOwnName,
 } from './transport/option-names.js';
-export {
-  /** @deprecated Import it from `@synod/core/transport` instead. */
-  Outlets,
-} from './transport/outlets.js';
-export {
-  /** @deprecated Import it from `@synod/core/transport` instead. */
-  type Signal,
-  /** @deprecated Import it from `@synod/core/transport` instead. */
-  Signals,
-} from './transport/signals.js';
-export {
-  /** @deprecated Import it from `@synod/core/transport` instead. */
-  Tally,
-} from './transport/tally.js';
 export type {
   /** @deprecated Import it from `@synod/core/transport` instead. */
   Certificate,
@@ -193,6 +189,10 @@ export type {
   /** @deprecated Import it from `@synod/core/transport` instead. */
   TransportStatus,
 } from './transport/transport.js';
+export {
+  /** @deprecated Import `TransportStreams` from `@synod/core/transport` instead. */
+  TransportStreams as Outlets,
+} from './transport/transport-streams.js';
 export type {
   /** @deprecated Import it from `@synod/core/consensus` instead. */
   GivesState,
@@ -217,15 +217,15 @@ export {
 } from './wiring/protocol.js';
 export type {
   /** @deprecated Import it from `@synod/core/consensus` instead. */
-  Extract,
-  /** @deprecated Import it from `@synod/core/consensus` instead. */
   Purpose,
-  /** @deprecated Import it from `@synod/core/consensus` instead. */
-  Remains,
+  /** @deprecated Import `RecoveredGroupData` from `@synod/core/consensus` instead. */
+  RecoveredGroupData as Remains,
   /** @deprecated Import it from `@synod/core/consensus` instead. */
   Salvage,
   /** @deprecated Import it from `@synod/core/consensus` instead. */
   Salvaged,
+  /** @deprecated Import `SalvageReport` from `@synod/core/consensus` instead. */
+  SalvageReport as Extract,
 } from './wiring/salvage.js';
 export {
   /** @deprecated Import it from `@synod/core/transport` instead. */

@@ -17,7 +17,7 @@ const isMadeBy = (kind: unknown, value: unknown): boolean => {
  * Brands a class so that `instanceof` also recognizes instances from another copy of this package. A program may load two copies: its own,
  * and a library's. Call this inside the class. `kind` is a name that survives minification.
  */
-export const knowCopies = (made: Class, kind: string): void => {
+export const brandClass = (made: Class, kind: string): void => {
   Object.defineProperty(made, BRAND, { value: kind });
   if (Object.hasOwn(made, Symbol.hasInstance)) return;
   Object.defineProperty(made, Symbol.hasInstance, {

@@ -7,7 +7,7 @@ import type {
   CallTooLate,
   DigestMessage,
   FlushCalls,
-  Look as LookCall,
+  LocalRead as LookCall,
   NextStatePart,
   StatePart,
   SubmitCall,

@@ -1,5 +1,5 @@
 import { ConfigurationError, type StateMachine } from '@synod/core';
-import { CalledMachine, codecsOf, type Remains, type Salvage, type Salvaged } from '@synod/core/consensus';
+import { CommandExecutor, codecsOf, type RecoveredGroupData, type Salvage, type Salvaged } from '@synod/core/consensus';
 import { inferGroupSize, recoverState } from './acceptor/acceptor-log.js';
 import { CommandGraph, type Execute } from './learner/command-graph.js';
 import { headOf, restore } from './learner/snapshot.js';
@@ -13,7 +13,7 @@ export class StateSalvage implements Salvage {
 
   constructor(private readonly machine: StateMachine) {}
 
-  add({ node, roles }: Remains): void {
+  add({ node, roles }: RecoveredGroupData): void {
     if (this.#salvaged !== undefined)
       throw new ConfigurationError('NO_SALVAGE', `the data of node ${node} cannot be merged with other copies. Read one copy at a time`);
     const acceptor = roles.get('acceptor') ?? { records: [] };
@@ -22,7 +22,7 @@ export class StateSalvage implements Salvage {
     const members = head === undefined ? inferGroupSize(acceptor) : headOf(head).executed.length;
     const graph = new CommandGraph(members);
     const { table } = recoverState(acceptor, members);
-    const called = new CalledMachine(this.machine, codecsOf(this.machine), 'instance');
+    const called = new CommandExecutor(this.machine, codecsOf(this.machine), 'instance');
     if (head !== undefined) restore(graph, called, snapshot);
     const execute: Execute = (index, { type, payloads, time }) => {
       if (type === 'upgrade') called.upgrade();

@@ -10,7 +10,9 @@ export {
   type CoordinatorContext,
   coordinator,
   type FastMode,
-  type FastWays,
+  type FastStrategies,
+  /** @deprecated Use `FastStrategies`. */
+  type FastStrategies as FastWays,
   fastMode,
   mostVotes,
   type RecoveryRule,

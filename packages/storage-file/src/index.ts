@@ -3,14 +3,20 @@ export { fileCopy } from './file-copy.js';
 export {
   type Attempt,
   adviceOn,
-  Contents,
   copyOn,
+  DiskSpaceBudget,
+  /** @deprecated Use `DiskSpaceBudget`. */
+  DiskSpaceBudget as Room,
   FileStorage,
   type FileStorageOptions,
   hasTooManyFiles,
   logStorage,
-  type Place,
-  Room,
+  Manifest,
+  /** @deprecated Use `Manifest`. */
+  Manifest as Contents,
+  type ManifestLocation,
+  /** @deprecated Use `ManifestLocation`. */
+  type ManifestLocation as Place,
   SMALL,
   STAYS_OUT,
   type Steps,

@@ -1,4 +1,4 @@
-import { Contents, type Place, type Steps, sequence } from '@synod/storage-file/log';
+import { Manifest, type ManifestLocation, type Steps, sequence } from '@synod/storage-file/log';
 import { lastValueFrom } from 'rxjs';
 
 /** Delay in ms from an append until its acknowledgement is recorded in the manifest. */
@@ -21,21 +21,21 @@ export class AckWatermark {
 
   /** `run` runs work that must finish before the storage closes. */
   private constructor(
-    private readonly contents: Contents<AckManifestData>,
+    private readonly contents: Manifest<AckManifestData>,
     private readonly run: (work: () => Promise<void>) => Promise<void>,
   ) {
     this.#saved = contents.facts.position;
   }
 
   /** Opens the existing file. Returns undefined if it is missing or corrupt. */
-  static async found(place: Place, run: AckWatermark['run']): Promise<AckWatermark | undefined> {
-    const names = await lastValueFrom(place.disk.list() as ReturnType<typeof sequence<readonly string[]>>);
-    const contents = await done(() => Contents.open<AckManifestData>(place, names));
+  static async found(manifestLocation: ManifestLocation, run: AckWatermark['run']): Promise<AckWatermark | undefined> {
+    const names = await lastValueFrom(manifestLocation.disk.list() as ReturnType<typeof sequence<readonly string[]>>);
+    const contents = await done(() => Manifest.open<AckManifestData>(manifestLocation, names));
     return contents && new AckWatermark(contents, run);
   }
 
-  static async create(place: Place, position: number, run: AckWatermark['run']): Promise<AckWatermark> {
-    return new AckWatermark(await done(() => Contents.create(place, { position })), run);
+  static async create(manifestLocation: ManifestLocation, position: number, run: AckWatermark['run']): Promise<AckWatermark> {
+    return new AckWatermark(await done(() => Manifest.create(manifestLocation, { position })), run);
   }
 
   get position(): number {

@@ -2,7 +2,7 @@ import { copyFile, mkdtemp, readdir, rm, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { errorFrom, StorageError } from '@synod/core';
-import type { DataCopy, LeftData } from '@synod/core/storage';
+import type { DataCopy, PersistedData } from '@synod/core/storage';
 import { databaseIn } from './database.js';
 import { corruptIdentityError } from './errors.js';
 import type { IdentityRecord } from './identity.js';
@@ -21,7 +21,7 @@ export const levelCopy = ({ directory }: { readonly directory: string }): DataCo
   return { label, read: () => readCopy(label) };
 };
 
-const readCopy = async (directory: string): Promise<LeftData> => {
+const readCopy = async (directory: string): Promise<PersistedData> => {
   const names = await readdir(directory).catch((): string[] => []);
   if (!names.includes('CURRENT'))
     throw new StorageError('NO_DATA', `${directory} holds no node data: there is no LevelDB file CURRENT in it`);

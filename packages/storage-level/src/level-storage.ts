@@ -1,6 +1,6 @@
 import { StoppedError, StorageError } from '@synod/core';
 import type { LogRecord, Recovered, Storage, StorageCapabilities, StorageIdentity } from '@synod/core/storage';
-import { type Attempt, Room, SMALL, sequence, wait } from '@synod/storage-file/log';
+import { type Attempt, DiskSpaceBudget, SMALL, sequence, wait } from '@synod/storage-file/log';
 import { asyncScheduler, firstValueFrom, from, lastValueFrom, throwError, timeout } from 'rxjs';
 import { AckWatermark } from './ack-watermark.js';
 import { Compaction } from './compaction.js';
@@ -59,7 +59,7 @@ export class LevelStorage implements Storage {
   #ackWatermark: AckWatermark | undefined;
   /** Upgrades old-format data to the new format, once a rollback to a version that only reads the old format is ruled out. */
   #upgrade: (() => Promise<void>) | undefined;
-  #room: Room<{ check: () => void }> | undefined;
+  #diskSpaceBudget: DiskSpaceBudget<{ check: () => void }> | undefined;
   #found: Omit<RecoveredState, 'roles' | 'sizes'> = { position: 0, counts: new Map(), heads: new Map(), nextNumber: 0 };
   readonly #compaction = new Compaction(({ gte, lt }) => this.#run(() => this.#db.compactRange(gte, lt)));
   #failure: Error | undefined;
@@ -92,7 +92,7 @@ export class LevelStorage implements Storage {
         const key = recordKey(role, position++);
         return put(key, sealRecord(key, count, bytes));
       });
-      if (this.#room) await lastValueFrom(this.#room.until(length), { defaultValue: undefined });
+      if (this.#diskSpaceBudget) await lastValueFrom(this.#diskSpaceBudget.until(length), { defaultValue: undefined });
       await this.#inPlace(db.batch([...batch, put(POSITION, sealJson(POSITION, position))], DURABLE));
       // Update the counters only after the batch is durable.
       this.#found.position = position;
@@ -128,11 +128,11 @@ export class LevelStorage implements Storage {
   }
 
   freeBytes(): number {
-    return this.#room?.freeBytes() ?? Number.POSITIVE_INFINITY;
+    return this.#diskSpaceBudget?.freeBytes() ?? Number.POSITIVE_INFINITY;
   }
 
   stateBytes(): number {
-    return this.#room?.stateBytes ?? 0;
+    return this.#diskSpaceBudget?.stateBytes ?? 0;
   }
 
   close(): Promise<void> {
@@ -154,7 +154,7 @@ export class LevelStorage implements Storage {
         await held.keepManifest();
         const { generation, isOldFormat } = await identify(db, identity, directory);
         const segmentBytes = COMPACTION_HEADROOM_BYTES + 2 * writeBufferSize;
-        const room = new Room(
+        const room = new DiskSpaceBudget(
           held.disk,
           { check: () => this.#check() },
           { segmentBytes, scheduler: asyncScheduler, logger, label: held.disk.directory },
@@ -176,7 +176,7 @@ export class LevelStorage implements Storage {
             await upgrade(db, identity, generation);
           };
         await this.#upgrade?.();
-        [this.#database, this.#directory, this.#room] = [db, held, room];
+        [this.#database, this.#directory, this.#diskSpaceBudget] = [db, held, room];
         return { generation, position: found.position, roles };
       } catch (error) {
         await db.close();
@@ -221,7 +221,7 @@ export class LevelStorage implements Storage {
   /** Writes the chunks of `state`, and resolves to their count once all are durable. */
   async #writePieces(role: string, number: number, state: Iterable<Uint8Array>): Promise<number> {
     const db = this.#db;
-    const room = this.#room as Room<{ check: () => void }>;
+    const room = this.#diskSpaceBudget as DiskSpaceBudget<{ check: () => void }>;
     let pieces = 0;
     const write: Attempt['write'] = function* (this: LevelStorage, state, take) {
       pieces = 0;

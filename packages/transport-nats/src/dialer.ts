@@ -2,7 +2,7 @@ import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { randomBelow, SynodError, systemRandom } from '@synod/core';
-import { HostNames, whyNoAddress } from '@synod/core/transport';
+import { describeDnsError, HostNames } from '@synod/core/transport';
 import { connect } from 'nats';
 import { isTlsFailure, isUnauthorized, type NatsConnection } from './connection.js';
 import type { ServerAccess } from './options.js';
@@ -124,7 +124,7 @@ export class Dialer {
   async #addressOf(host: string, signal: AbortSignal): Promise<string> {
     const late = new AbortController();
     const addresses = await Promise.race([
-      hostNames.addresses(host).catch((error: unknown) => new Error(`its host name ${whyNoAddress(error)}`)),
+      hostNames.addresses(host).catch((error: unknown) => new Error(`its host name ${describeDnsError(error)}`)),
       delay(CONNECT_TIMEOUT_MS, new Error('its host name cannot be looked up now: the name server does not answer'), {
         signal: AbortSignal.any([signal, late.signal]),
       }),

@@ -1,5 +1,5 @@
 import { randomHex, SynodError, systemRandom } from '@synod/core';
-import { nobodyAnswers } from '@synod/core/transport';
+import { noResponseError } from '@synod/core/transport';
 import { isForbidden, isNoResponders, isUnanswered, type NatsConnection, type NatsMessage, type NatsSubscription } from './connection.js';
 import type { Subjects } from './subjects.js';
 
@@ -65,7 +65,7 @@ export class DuplicateNodeDetector {
       const options = { timeout: REPLY_TIMEOUT_MS, noMux: true, reply: `${here}.${question}` };
       await this.#connection.request(this.#subjects.hereOf(node), new TextEncoder().encode(question), options);
     } catch (error) {
-      throw nobodyAnswers(node, whyUnanswered(error as Error, node));
+      throw noResponseError(node, whyUnanswered(error as Error, node));
     }
   }
 

@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/core';
-import { nobodyAnswers, type Tally } from '@synod/core/transport';
+import { type DropCounter, noResponseError } from '@synod/core/transport';
 import { Backlog } from './backlog.js';
 import type { NatsConnection, NatsMessage, NatsSubscription } from './connection.js';
 import { DuplicateNodeDetector, permissionError } from './duplicate-node-detector.js';
@@ -15,7 +15,7 @@ export interface LinkContext {
   readonly limits: Required<NatsLimits>;
   /** Unique id of this incarnation of the node, among all that ever had the same node id. */
   readonly life: string;
-  readonly tally: Tally;
+  readonly tally: DropCounter;
   /** Aborted when the transport stops. */
   readonly signal: AbortSignal;
   deliver(frame: Uint8Array): void;
@@ -68,7 +68,7 @@ export class Link {
     try {
       await this.whileOpen(this.#duplicateNodeDetector.find(node));
     } catch (error) {
-      throw error instanceof SynodError ? error : nobodyAnswers(node, (error as Error).message);
+      throw error instanceof SynodError ? error : noResponseError(node, (error as Error).message);
     }
   }
 

@@ -1,12 +1,12 @@
 import { type Logger, type NodeIdentity, randomHex, StoppedError, silentLogger, systemRandom } from '@synod/core';
 import {
   type Certificates,
-  Lifetime,
-  nobodyAnswers,
-  Outlets,
+  Lifecycle,
+  noResponseError,
   type Transport,
   type TransportCapabilities,
   type TransportStatus,
+  TransportStreams,
 } from '@synod/core/transport';
 import type { Observable } from 'rxjs';
 import type { NatsConnection } from './connection.js';
@@ -29,13 +29,13 @@ export class NatsTransport implements Transport {
   readonly capabilities: TransportCapabilities;
   readonly certificates?: Certificates;
   readonly kind = 'NATS';
-  readonly #outlets: Outlets;
+  readonly #transportStreams: TransportStreams;
   readonly #stopping = new AbortController();
   readonly self: string;
   readonly #subjects: Subjects;
   readonly #maxFrameBytes: number;
   readonly #uplink: Uplink;
-  readonly #lifetime = new Lifetime(
+  readonly #lifecycle = new Lifecycle(
     () => this.#open(),
     () => this.#close(),
   );
@@ -46,28 +46,28 @@ export class NatsTransport implements Transport {
   constructor(identity: NodeIdentity, options: NatsOptions, logger: Logger = silentLogger) {
     const { limits, connection, access } = checkOptions(options);
     this.self = identity.self;
-    this.#outlets = new Outlets('transport-nats', logger);
+    this.#transportStreams = new TransportStreams('transport-nats', logger);
     this.#subjects = new Subjects(identity);
     this.#maxFrameBytes = limits.maxFrameBytes;
     this.capabilities = { maxFrameBytes: limits.maxFrameBytes, clients: true, tellsPeers: false };
     const { tls } = access ?? {};
     if (tls) this.certificates = () => certificatesIn(tls);
-    this.inbound$ = this.#outlets.inbound$;
-    this.status$ = this.#outlets.status$;
+    this.inbound$ = this.#transportStreams.inbound$;
+    this.status$ = this.#transportStreams.status$;
     const context: UplinkContext = {
       self: identity.self,
       subjects: this.#subjects,
       limits,
       life: randomHex(systemRandom(), 16),
-      tally: this.#outlets.tally,
+      tally: this.#transportStreams.tally,
       signal: this.#stopping.signal,
       logger,
       deliver: (frame) => {
-        if (this.#lifetime.stopped) return;
+        if (this.#lifecycle.stopped) return;
         this.#subjects.heard(frame);
-        this.#outlets.deliver(frame);
+        this.#transportStreams.deliver(frame);
       },
-      tell: (status) => this.#outlets.tell(status),
+      tell: (status) => this.#transportStreams.tell(status),
     };
     this.#uplink =
       connection !== undefined
@@ -80,11 +80,11 @@ export class NatsTransport implements Transport {
    * `TLS_FAILED`, `MAX_PAYLOAD`, `DUPLICATE_NODE` or, for a closed connection, `CONNECT_FAILED`. Nothing is left open after a rejection.
    */
   start(): Promise<void> {
-    return this.#lifetime.start();
+    return this.#lifecycle.start();
   }
 
   send(node: string, frame: Uint8Array): boolean {
-    if (!this.#lifetime.running) return false;
+    if (!this.#lifecycle.running) return false;
     const subject = this.#subjects.of(node);
     if (subject === undefined) return this.#drop(node, 'unknown node');
     if (frame.length > this.#maxFrameBytes) return this.#drop(node, 'frame too large');
@@ -96,7 +96,7 @@ export class NatsTransport implements Transport {
    * the same order.
    */
   broadcast(frame: Uint8Array): boolean {
-    if (!this.#lifetime.running) return false;
+    if (!this.#lifecycle.running) return false;
     if (frame.length > this.#maxFrameBytes) return this.#drop(BROADCAST_NODE, 'frame too large');
     return this.#uplink.link?.send(BROADCAST_NODE, this.#subjects.all, frame) ?? this.#drop(BROADCAST_NODE, 'not connected');
   }
@@ -117,23 +117,23 @@ export class NatsTransport implements Transport {
 
   forget(node: string): void {
     this.#subjects.forget(node);
-    this.#outlets.tally.forget(node);
+    this.#transportStreams.tally.forget(node);
   }
 
   /** Checks that a node named `at` is running, and resolves to that name. */
   async whoIs(at: string): Promise<string> {
     this.#subjects.hereOf(at);
-    if (!this.#lifetime.running)
+    if (!this.#lifecycle.running)
       throw new StoppedError('NOT_RUNNING', 'cannot send an identity probe: this transport is not started, or stopped');
     const { link } = this.#uplink;
-    if (link === undefined) throw nobodyAnswers(at, 'this node is not connected to a NATS server');
+    if (link === undefined) throw noResponseError(at, 'this node is not connected to a NATS server');
     if (at !== this.self) await link.find(at);
     return at;
   }
 
   stop(): Promise<void> {
     this.#stopping.abort();
-    return this.#lifetime.stop();
+    return this.#lifecycle.stop();
   }
 
   /**
@@ -142,13 +142,13 @@ export class NatsTransport implements Transport {
    */
   unwrap(): NatsConnection {
     const { link } = this.#uplink;
-    if (link === undefined || !this.#lifetime.running)
+    if (link === undefined || !this.#lifecycle.running)
       throw new StoppedError('NOT_RUNNING', 'this transport has no connection: it is not started, or stopped, or no server can be reached');
     return link.connection;
   }
 
   #drop(node: string, reason: string): false {
-    this.#outlets.tally.dropped(node, reason);
+    this.#transportStreams.tally.dropped(node, reason);
     return false;
   }
 
@@ -163,6 +163,6 @@ export class NatsTransport implements Transport {
     this.#stopping.abort();
     this.#isOpen = false;
     await this.#uplink.stop();
-    this.#outlets.close();
+    this.#transportStreams.close();
   }
 }

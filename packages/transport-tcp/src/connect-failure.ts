@@ -1,5 +1,5 @@
 import type { ConnectionDiagnosis } from '@synod/core/text';
-import { whyNoAddress } from '@synod/core/transport';
+import { describeDnsError } from '@synod/core/transport';
 import { type Endpoint, formatEndpoint } from './endpoint.js';
 import { describeTlsError, isPlaintextPeerError, TLS_MISMATCH_ADVICE } from './tls-errors.js';
 import { WireError } from './wire.js';
@@ -26,7 +26,7 @@ export const explainConnectFailure = (
   if (error instanceof WireError) return { reason: error.message, diagnosis: error.diagnosis, certain: true };
   if (error?.syscall === 'getaddrinfo')
     return {
-      reason: `the host name ${JSON.stringify(endpoint.host)} of ${at} ${whyNoAddress(error)}`,
+      reason: `the host name ${JSON.stringify(endpoint.host)} of ${at} ${describeDnsError(error)}`,
       diagnosis: { code: 'HOST_NOT_FOUND', at },
       certain: true,
     };

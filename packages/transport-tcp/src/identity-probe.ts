@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import { StoppedError, SynodError } from '@synod/core';
-import { nobodyAnswers } from '@synod/core/transport';
+import { noResponseError } from '@synod/core/transport';
 import { explainConnectFailure } from './connect-failure.js';
 import { dial } from './dial.js';
 import { type Endpoint, formatEndpoint } from './endpoint.js';
@@ -36,7 +36,7 @@ export class IdentityProbe {
     try {
       return await this.#nameFrom(socket, endpoint, shortly);
     } catch (error) {
-      throw error instanceof SynodError ? error : nobodyAnswers(formatEndpoint(endpoint), (error as Error).message);
+      throw error instanceof SynodError ? error : noResponseError(formatEndpoint(endpoint), (error as Error).message);
     } finally {
       this.#open.delete(socket);
       socket.destroy();

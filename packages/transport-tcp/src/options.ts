@@ -1,6 +1,6 @@
 import { isIPv6 } from 'node:net';
 import { ConfigurationError, type NodeIdentity } from '@synod/core';
-import { checkLimits, type LimitBounds, underOwnName } from '@synod/core/transport';
+import { checkLimits, type LimitBounds, resolveOptionAlias } from '@synod/core/transport';
 import { ENDPOINT_FORMATS, type Endpoint, formatEndpoint, isConnectable, isWildcard, parseEndpoint } from './endpoint.js';
 import type { TcpTls } from './tls.js';
 import { MAX_WIRE_FRAME_BYTES } from './wire.js';
@@ -142,7 +142,7 @@ const hereOf = ({ self }: NodeIdentity, { peers, host }: TcpOptions, listen: End
 
 /** Validates the options for this node. Throws `ConfigurationError`, naming the invalid option. */
 export const settingsOf = (given: TcpOptions, identity: NodeIdentity): Settings => {
-  const options = underOwnName(given, 'listen', 'bind', (message) => refuse('BAD_OPTION', message));
+  const options = resolveOptionAlias(given, 'listen', 'bind', (message) => refuse('BAD_OPTION', message));
   const unknown = Object.keys(options).find((key) => !KEYS.includes(key));
   if (unknown !== undefined) refuse('BAD_OPTION', `unknown option ${unknown}. The options are ${KEYS.join(', ')}`);
   checkPlace(identity, options);

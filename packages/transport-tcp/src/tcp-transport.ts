@@ -1,14 +1,14 @@
 import type { Server, Socket } from 'node:net';
 import { type Logger, type NodeIdentity, StoppedError, silentLogger } from '@synod/core';
 import {
+  alreadyRunningError,
   type Certificates as CertificatesInUse,
   certificatesOf,
-  Lifetime,
-  Outlets,
-  runsAlready,
+  Lifecycle,
   type Transport,
   type TransportCapabilities,
   type TransportStatus,
+  TransportStreams,
 } from '@synod/core/transport';
 import type { Observable } from 'rxjs';
 import { Connection, MAX_SILENT_HEARTBEATS } from './connection.js';
@@ -42,7 +42,7 @@ export class TcpTransport implements Transport {
   readonly kind: string;
   readonly self: string;
   readonly #settings: Settings;
-  readonly #outlets: Outlets;
+  readonly #transportStreams: TransportStreams;
   readonly #tcpTransportContext: TcpTransportContext;
   /** Outbound connections to the known nodes. */
   readonly #peers = new Map<string, Peer>();
@@ -62,7 +62,7 @@ export class TcpTransport implements Transport {
   /** The listening port number, known once the transport has started. */
   #number = 0;
   #heartbeat: ReturnType<typeof setInterval> | undefined;
-  readonly #lifetime = new Lifetime(
+  readonly #lifecycle = new Lifecycle(
     () => this.#open(),
     () => this.#close(),
   );
@@ -73,7 +73,7 @@ export class TcpTransport implements Transport {
     this.self = self;
     this.#settings = settingsOf(options, identity);
     const { limits, listen, peers } = this.#settings;
-    this.#outlets = new Outlets('transport-tcp', logger);
+    this.#transportStreams = new TransportStreams('transport-tcp', logger);
     const hello = writeHello({ node: self, kind: listen === undefined ? 'client' : 'node', takesParts: true }, cluster);
     // An empty `tls` option is an error, and must not fall back to plain text.
     const certificates =
@@ -89,13 +89,20 @@ export class TcpTransport implements Transport {
         // Attach the reload error to the first certificate only, so that it is reported once.
         return notReplaced === undefined ? current : current.map((each, i) => (i === 0 ? { ...each, notReplaced } : each));
       };
-    this.#tcpTransportContext = new TcpTransportContext({ cluster, hello, limits, certificates, tally: this.#outlets.tally, logger });
+    this.#tcpTransportContext = new TcpTransportContext({
+      cluster,
+      hello,
+      limits,
+      certificates,
+      tally: this.#transportStreams.tally,
+      logger,
+    });
     this.#identityProbe = new IdentityProbe(this.#tcpTransportContext);
     for (const [node, endpoint] of peers) this.#meet(node, endpoint);
     this.kind = certificates === undefined ? 'TCP' : 'TCP with TLS';
     this.capabilities = { maxFrameBytes: limits.maxFrameBytes, clients: true, tellsPeers: true };
-    this.inbound$ = this.#outlets.inbound$;
-    this.status$ = this.#outlets.status$;
+    this.inbound$ = this.#transportStreams.inbound$;
+    this.status$ = this.#transportStreams.status$;
   }
 
   /** This node's advertised address. Undefined on a client, and while the host or port is unknown: see the options `peers` and `host`. */
@@ -114,7 +121,7 @@ export class TcpTransport implements Transport {
    * is running at this node's current or previous address. Nothing is left open after a rejection.
    */
   start(): Promise<void> {
-    return this.#lifetime.start();
+    return this.#lifecycle.start();
   }
 
   send(node: string, frame: Uint8Array): boolean {
@@ -126,7 +133,7 @@ export class TcpTransport implements Transport {
   }
 
   answer(frame: Uint8Array): boolean {
-    return this.#lifetime.running && (this.#speaking?.send(frame) ?? false);
+    return this.#lifecycle.running && (this.#speaking?.send(frame) ?? false);
   }
 
   reach(node: string, at: string): void {
@@ -134,7 +141,7 @@ export class TcpTransport implements Transport {
     const known = this.#peers.get(node);
     if (node === this.self || (known !== undefined && formatEndpoint(known.endpoint) === formatEndpoint(endpoint))) return;
     const waiting = known?.close() ?? [];
-    if (known?.connected) this.#outlets.tell({ status: 'disconnected', node, reason: `it is at ${formatEndpoint(endpoint)} now` });
+    if (known?.connected) this.#transportStreams.tell({ status: 'disconnected', node, reason: `it is at ${formatEndpoint(endpoint)} now` });
     const peer = this.#meet(node, endpoint);
     for (const frame of waiting) peer.send(frame);
     if (this.#heartbeat !== undefined) peer.dial();
@@ -150,14 +157,14 @@ export class TcpTransport implements Transport {
 
   async whoIs(at: string): Promise<string> {
     const endpoint = parseAddress(at);
-    if (!this.#lifetime.running) throw new StoppedError('NOT_RUNNING', 'the transport is not running: it has not started, or has stopped');
+    if (!this.#lifecycle.running) throw new StoppedError('NOT_RUNNING', 'the transport is not running: it has not started, or has stopped');
     return this.#identityProbe.ask(endpoint);
   }
 
   stop(): Promise<void> {
     // Abort probes first, because `start` may still be waiting for an endpoint that accepts connections but never responds.
     this.#identityProbe.close();
-    return this.#lifetime.stop();
+    return this.#lifecycle.stop();
   }
 
   unwrap(): TcpSockets {
@@ -166,7 +173,7 @@ export class TcpTransport implements Transport {
   }
 
   #send(node: string, frame: Frame): boolean {
-    if (!this.#lifetime.running) return false;
+    if (!this.#lifecycle.running) return false;
     const peer = this.#peers.get(node);
     const to = peer?.connected ? peer : (this.#callers.get(node) ?? peer);
     const fits = frame.length <= this.capabilities.maxFrameBytes;
@@ -177,7 +184,7 @@ export class TcpTransport implements Transport {
 
   #meet(node: string, endpoint: Endpoint): Peer {
     const peer = new Peer(node, endpoint, this.#tcpTransportContext, {
-      status: (status) => this.#outlets.tell(status),
+      status: (status) => this.#transportStreams.tell(status),
       frame: this.#frame,
     });
     this.#peers.set(node, peer);
@@ -196,11 +203,11 @@ export class TcpTransport implements Transport {
         accept: (socket) => this.#accept(socket),
         refused: (reason, diagnosis) => this.#tcpTransportContext.refused(reason, diagnosis),
       });
-      if (twin !== undefined) throw runsAlready(this.self, formatEndpoint(twin));
+      if (twin !== undefined) throw alreadyRunningError(this.self, formatEndpoint(twin));
       this.#number = this.#listener.number;
-      this.#outlets.tell({ status: 'listening', at: formatEndpoint({ host: listen.host, port: this.#number }) });
+      this.#transportStreams.tell({ status: 'listening', at: formatEndpoint({ host: listen.host, port: this.#number }) });
     }
-    if (this.#lifetime.stopped) return;
+    if (this.#lifecycle.stopped) return;
     for (const peer of this.#peers.values()) peer.dial();
     this.#heartbeat = setInterval(() => {
       for (const connection of this.#tcpTransportContext.connections) connection.beat();
@@ -245,7 +252,7 @@ export class TcpTransport implements Transport {
     const { node = '' } = first;
     const peer = this.#peers.get(node);
     const at = peer?.connected ? formatEndpoint(peer.endpoint) : String(first.socket.remoteAddress);
-    connection.refuse(runsAlready(node, at).message, { code: 'DUPLICATE_NODE', node, at });
+    connection.refuse(alreadyRunningError(node, at).message, { code: 'DUPLICATE_NODE', node, at });
   }
 
   readonly #frame = (frame: Uint8Array, connection: Connection): void => {
@@ -253,9 +260,9 @@ export class TcpTransport implements Transport {
   };
 
   #deliver(frame: Uint8Array, connection: Connection): void {
-    if (this.#lifetime.stopped) return;
+    if (this.#lifecycle.stopped) return;
     this.#speaking = connection;
-    this.#outlets.deliver(frame);
+    this.#transportStreams.deliver(frame);
     this.#speaking = undefined;
   }
 
@@ -266,6 +273,6 @@ export class TcpTransport implements Transport {
     const closed = this.#listener?.close();
     await Promise.all([...this.#tcpTransportContext.connections].map((connection) => connection.close()));
     await closed;
-    this.#outlets.close();
+    this.#transportStreams.close();
   }
 }

@@ -1,6 +1,6 @@
 import type { Logger } from '@synod/core';
 import type { ConnectionDiagnosis } from '@synod/core/text';
-import type { Tally } from '@synod/core/transport';
+import type { DropCounter } from '@synod/core/transport';
 import type { Connection } from './connection.js';
 import type { TcpLimits } from './options.js';
 import type { Certificates } from './tls.js';
@@ -15,7 +15,7 @@ export interface TcpContextOptions {
   readonly limits: Required<TcpLimits>;
   /** The TLS certificates; undefined if TLS is off. */
   readonly certificates: Certificates | undefined;
-  readonly tally: Tally;
+  readonly tally: DropCounter;
   readonly logger: Logger;
 }
 

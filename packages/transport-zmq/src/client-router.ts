@@ -1,4 +1,4 @@
-import { isPlainName, type Tally } from '@synod/core/transport';
+import { type DropCounter, isPlainName } from '@synod/core/transport';
 import type { Router } from 'zeromq';
 
 /**
@@ -11,13 +11,13 @@ export class ClientRouter {
   readonly #maxClients: number;
   /** True for the name of a node. Nodes connect to `bind`, so a client that uses such a name is refused. */
   readonly #isNode: (name: string) => boolean;
-  readonly #tally: Tally;
+  readonly #dropCounter: DropCounter;
 
-  constructor(socket: Router, maxClients: number, isNode: (name: string) => boolean, tally: Tally) {
+  constructor(socket: Router, maxClients: number, isNode: (name: string) => boolean, dropCounter: DropCounter) {
     this.#socket = socket;
     this.#maxClients = maxClients;
     this.#isNode = isNode;
-    this.#tally = tally;
+    this.#dropCounter = dropCounter;
   }
 
   /**
@@ -26,8 +26,8 @@ export class ClientRouter {
    */
   admit([id, frame, ...more]: readonly Buffer[]): Uint8Array | undefined {
     const client = id!.toString('latin1');
-    if (frame === undefined || more.length > 0 || !isPlainName(client)) this.#tally.refused('at the door: not a client frame');
-    else if (this.#isNode(client)) this.#tally.refused(`at the door: a client under the name of the listed node ${client}`);
+    if (frame === undefined || more.length > 0 || !isPlainName(client)) this.#dropCounter.refused('at the door: not a client frame');
+    else if (this.#isNode(client)) this.#dropCounter.refused(`at the door: a client under the name of the listed node ${client}`);
     else {
       this.#clients.delete(client);
       this.#clients.set(client, id!);
@@ -45,7 +45,7 @@ export class ClientRouter {
   send(client: string, frame: Uint8Array): boolean {
     const id = this.#clients.get(client);
     if (id === undefined) {
-      this.#tally.dropped(client, 'unknown node');
+      this.#dropCounter.dropped(client, 'unknown node');
       return false;
     }
     try {
@@ -63,8 +63,8 @@ export class ClientRouter {
   }
 
   #failed(client: string, code: string | undefined): void {
-    if (code === 'EAGAIN') return this.#tally.dropped(client, 'queue full');
+    if (code === 'EAGAIN') return this.#dropCounter.dropped(client, 'queue full');
     this.#clients.delete(client);
-    this.#tally.dropped(client, code === 'EHOSTUNREACH' ? 'client gone' : `the socket failed: ${code}`);
+    this.#dropCounter.dropped(client, code === 'EHOSTUNREACH' ? 'client gone' : `the socket failed: ${code}`);
   }
 }

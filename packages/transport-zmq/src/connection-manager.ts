@@ -1,5 +1,5 @@
 import { type NodeIdentity, StoppedError } from '@synod/core';
-import { nobodyAnswers, type Signal, Signals, type Tally, type TransportStatus } from '@synod/core/transport';
+import { ControlFrames, type DropCounter, noResponseError, type Signal, type TransportStatus } from '@synod/core/transport';
 import { endpointIn } from './address.js';
 import type { ClientRouter } from './client-router.js';
 import type { Connection } from './connection.js';
@@ -28,17 +28,17 @@ export class ConnectionManager {
   readonly peers: Peers;
   readonly #self: string;
   readonly #caller: 'node' | 'client';
-  readonly #tally: Tally;
-  readonly #signals: Signals;
+  readonly #dropCounter: DropCounter;
+  readonly #controlFrames: ControlFrames;
   readonly #identityProbe = new IdentityProbe();
   #connectionServices: ConnectionServices | undefined;
 
-  constructor({ self, cluster }: NodeIdentity, options: ZmqOptions, tally: Tally, report: (status: TransportStatus) => void) {
+  constructor({ self, cluster }: NodeIdentity, options: ZmqOptions, dropCounter: DropCounter, report: (status: TransportStatus) => void) {
     const { [self]: _, ...others } = options.doors ?? options.peers ?? {};
     this.#self = self;
     this.#caller = options.bind === undefined ? 'client' : 'node';
-    this.#tally = tally;
-    this.#signals = new Signals(self, cluster);
+    this.#dropCounter = dropCounter;
+    this.#controlFrames = new ControlFrames(self, cluster);
     this.peers = new Peers(others, (node, reason) => report({ status: 'disconnected', node, reason }));
   }
 
@@ -57,7 +57,7 @@ export class ConnectionManager {
       const sent = callers?.send(node, frame) ?? door?.send(node, frame);
       if (sent !== undefined) return sent;
     }
-    this.#tally.dropped(node, 'unknown node');
+    this.#dropCounter.dropped(node, 'unknown node');
     return false;
   }
 
@@ -69,7 +69,7 @@ export class ConnectionManager {
   forget(node: string): void {
     this.peers.forget(node);
     this.#connectionServices?.callers.forget(node);
-    this.#tally.forget(node);
+    this.#dropCounter.forget(node);
   }
 
   async whoIs(at: string): Promise<string> {
@@ -78,14 +78,14 @@ export class ConnectionManager {
     if (ways === undefined) throw new StoppedError('NOT_RUNNING', 'the transport is not running: it has not started, or has stopped');
     const { here, dialer } = ways;
     if (this.#caller === 'node' && here === undefined)
-      throw nobodyAnswers(at, 'no reply can arrive, because this node does not know its own address; set the option host');
+      throw noResponseError(at, 'no reply can arrive, because this node does not know its own address; set the option host');
     const back = this.#caller === 'client' ? '' : `, and that it can reach this node at ${here}`;
     const silence = `the address accepts connections, but the handshake got no reply. Check that it is a node of this cluster and runs a recent version${back}`;
     return this.#identityProbe.ask(at, silence, dialer.waysTo(endpoint));
   }
 
   /** Handles a control frame. Returns false if the frame is an ordinary one, to be delivered to the node. */
-  hear(frame: Uint8Array, signals = this.#signals): boolean {
+  hear(frame: Uint8Array, signals = this.#controlFrames): boolean {
     const signal = signals.read(frame);
     if (signal === undefined) return false;
     const { sign, from, text } = signal;
@@ -115,7 +115,7 @@ export class ConnectionManager {
   }
 
   #answer(node: string): void {
-    const answer = this.#signals.write(PONG, node);
+    const answer = this.#controlFrames.write(PONG, node);
     const connection = this.#connectionTo(node);
     if (connection !== undefined) connection.signal(answer);
     else if (this.#connectionServices?.door?.knows(node)) this.#connectionServices.door.send(node, answer);
@@ -133,7 +133,7 @@ export class ConnectionManager {
     const [number = '', ...endpoint] = text.split(' ');
     const at = endpoint.join(' ');
     const { callers, door } = this.#connectionServices ?? {};
-    const answer = this.#signals.write(IDENTITY_RESPONSE, from, number);
+    const answer = this.#controlFrames.write(IDENTITY_RESPONSE, from, number);
     if (from === this.#self) this.#identityProbe.answered(number, from);
     else if (at === '') door?.send(from, answer);
     else if (this.peers.get(from)?.endpoint === at) this.peers.get(from)?.outbox.send(answer);

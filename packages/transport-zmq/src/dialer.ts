@@ -1,5 +1,5 @@
 import { type Logger, silentLogger } from '@synod/core';
-import { Signals, type Tally, type TransportStatus } from '@synod/core/transport';
+import { ControlFrames, type DropCounter, type TransportStatus } from '@synod/core/transport';
 import type { Dealer } from 'zeromq';
 import { Connection } from './connection.js';
 import { ConnectionMonitor } from './connection-monitor.js';
@@ -18,23 +18,23 @@ export interface DialerDependencies {
   readonly here: string | undefined;
   readonly isClient: boolean;
   readonly sockets: OpenSockets;
-  readonly tally: Tally;
+  readonly tally: DropCounter;
   readonly refusals: Refusals;
   readonly logger: Logger;
   readonly report: (status: TransportStatus) => void;
   /** Starts receiving on a client's connection, using `signals` to decode control frames. */
-  readonly read: (dealer: Dealer, signals: Signals) => void;
+  readonly read: (dealer: Dealer, signals: ControlFrames) => void;
 }
 
 /** Opens connections to other nodes, each with its own socket and queue. */
 export class Dialer {
   readonly #parts: DialerDependencies;
-  readonly #signals: Signals;
+  readonly #controlFrames: ControlFrames;
   #inquiries = 0;
 
   constructor(parts: DialerDependencies) {
     this.#parts = parts;
-    this.#signals = new Signals(parts.self, parts.cluster);
+    this.#controlFrames = new ControlFrames(parts.self, parts.cluster);
   }
 
   /** Connects to a known node, and reports its status changes. If there is no key for the node, reports that and returns undefined. */
@@ -55,7 +55,7 @@ export class Dialer {
     // A client probes under a unique name, because the server would treat a second connection with the same name as a replacement for the
     // first.
     const name = isClient ? `${self.slice(0, 40)}-asks-${process.pid}-${++this.#inquiries}` : self;
-    const signals = new Signals(name, cluster);
+    const signals = new ControlFrames(name, cluster);
     const question = signals.write(IDENTITY_REQUEST, '', isClient ? number : `${number} ${here}`);
     return this.#dial(endpoint, endpoint, { ...events, keys, signals, name, greetings: [question], logger: silentLogger });
   }
@@ -71,12 +71,12 @@ export class Dialer {
       return undefined;
     }
     const greetings = [
-      ...(here === undefined ? [] : [this.#signals.write(ANNOUNCE_ENDPOINT, node, here)]),
-      this.#signals.write(PING, node),
+      ...(here === undefined ? [] : [this.#controlFrames.write(ANNOUNCE_ENDPOINT, node, here)]),
+      this.#controlFrames.write(PING, node),
     ];
     const refused = (said: string | undefined, guess: string) =>
       refusals.tell(`by ${node}: ${said ?? guess}`, '', curve && { key: curve.publicKey });
-    return this.#dial(node, endpoint, { report, refused, keys, signals: this.#signals, name: self, greetings, logger });
+    return this.#dial(node, endpoint, { report, refused, keys, signals: this.#controlFrames, name: self, greetings, logger });
   }
 
   #dial(
@@ -84,7 +84,7 @@ export class Dialer {
     endpoint: string,
     line: ProbeEvents & {
       readonly keys: readonly string[];
-      readonly signals: Signals;
+      readonly signals: ControlFrames;
       readonly name: string;
       readonly greetings: readonly Uint8Array[];
       readonly logger: Logger;

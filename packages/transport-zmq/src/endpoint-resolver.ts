@@ -1,6 +1,6 @@
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
-import { HostNames, whyNoAddress } from '@synod/core/transport';
+import { describeDnsError, HostNames } from '@synod/core/transport';
 import { hostAndPort } from './endpoint.js';
 
 /**
@@ -65,7 +65,7 @@ export class EndpointResolver {
     if (this.#state !== 'looking') return;
     this.#state = 'known';
     if (found instanceof Error) {
-      this.#events.lost(`the host name ${JSON.stringify(host)} of ${this.#endpoint} ${whyNoAddress(found)}`);
+      this.#events.lost(`the host name ${JSON.stringify(host)} of ${this.#endpoint} ${describeDnsError(found)}`);
       return this.failed();
     }
     // If there are several addresses, try the one after the address that failed.

@@ -1,5 +1,5 @@
 import { StoppedError, SynodError } from '@synod/core';
-import { nobodyAnswers, type TransportStatus } from '@synod/core/transport';
+import { noResponseError, type TransportStatus } from '@synod/core/transport';
 import type { Connection } from './connection.js';
 
 /** Timeout in ms for an answer. */
@@ -34,24 +34,24 @@ export class IdentityProbe {
     try {
       return await new Promise<string>((answer, fail) => {
         this.#open.set(number, { answer, fail });
-        late = setTimeout(() => fail(nobodyAnswers(at, why)), PROBE_TIMEOUT_MS);
+        late = setTimeout(() => fail(noResponseError(at, why)), PROBE_TIMEOUT_MS);
         for (const ask of ways)
           connections.push(
             ask(number, {
               report: (status) => {
                 if (status.status === 'connected') why = silence;
-                else if (status.status === 'disconnected' && status.reason !== undefined) fail(nobodyAnswers(at, status.reason));
+                else if (status.status === 'disconnected' && status.reason !== undefined) fail(noResponseError(at, status.reason));
               },
               refused: (said, guess) => {
                 refused.add(ask);
                 heard ??= said;
-                if (refused.size === ways.length) fail(nobodyAnswers(at, heard ?? guess));
+                if (refused.size === ways.length) fail(noResponseError(at, heard ?? guess));
               },
             }),
           );
       });
     } catch (error) {
-      throw error instanceof SynodError ? error : nobodyAnswers(at, (error as Error).message);
+      throw error instanceof SynodError ? error : noResponseError(at, (error as Error).message);
     } finally {
       clearTimeout(late);
       for (const connection of connections) connection.close();

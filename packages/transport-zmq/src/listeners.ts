@@ -1,5 +1,5 @@
 import type { Logger } from '@synod/core';
-import type { Tally } from '@synod/core/transport';
+import type { DropCounter } from '@synod/core/transport';
 import type { Pull, Router } from 'zeromq';
 import type { BoundEndpoints } from './address.js';
 import { ClientRouter } from './client-router.js';
@@ -15,7 +15,7 @@ export interface ListenerDependencies {
   readonly options: ZmqServerOptions;
   readonly shared: SocketSettings;
   readonly sockets: OpenSockets;
-  readonly tally: Tally;
+  readonly tally: DropCounter;
   readonly refusals: Refusals;
   readonly logger: Logger;
   /** True if the name belongs to a node, which connects to `bind`. No client may use such a name. */

@@ -1,5 +1,5 @@
 import type { NodeIdentity } from '@synod/core';
-import { checkLimits, type LimitBounds, underOwnName } from '@synod/core/transport';
+import { checkLimits, type LimitBounds, resolveOptionAlias } from '@synod/core/transport';
 import type { ZmqCurve, ZmqServerCurve } from './curve.js';
 import { checkEndpoint, endpointAt, isConnectable, isWildcard } from './endpoint.js';
 import { quoted, refuse } from './refuse.js';
@@ -91,7 +91,7 @@ const eachWithProtocol = (endpoints: unknown): unknown =>
  */
 export const normalizeOptions = (given: ZmqOptions | ZmqListenOptions): ZmqOptions => {
   const options = Object.entries({ bind: 'listen', door: 'clientBind', doors: 'servers' }).reduce<object>(
-    (resolved, [name, alias]) => underOwnName(resolved, name, alias, (message) => refuse('BAD_OPTION', message)),
+    (resolved, [name, alias]) => resolveOptionAlias(resolved, name, alias, (message) => refuse('BAD_OPTION', message)),
     given,
   );
   const worded = Object.entries(options).map(([name, value]) => {

@@ -1,4 +1,4 @@
-import type { Tally } from '@synod/core/transport';
+import type { DropCounter } from '@synod/core/transport';
 import type { Dealer, Push } from 'zeromq';
 
 /** Max frames queued for a disconnected peer: enough to cover connection setup, and few enough not to go stale. */
@@ -23,7 +23,7 @@ export class Outbox {
   readonly #node: string;
   readonly #socket: Push | Dealer;
   readonly #bounds: OutboxBounds;
-  readonly #tally: Tally;
+  readonly #dropCounter: DropCounter;
   readonly #queue: Uint8Array[] = [];
   #queuedBytes = 0;
   /** The frame whose send is in flight. zeromq.js allows only one send at a time. */
@@ -35,11 +35,11 @@ export class Outbox {
   #closed = false;
   #bytesSent = 0;
 
-  constructor(node: string, socket: Push | Dealer, bounds: OutboxBounds, tally: Tally) {
+  constructor(node: string, socket: Push | Dealer, bounds: OutboxBounds, dropCounter: DropCounter) {
     this.#node = node;
     this.#socket = socket;
     this.#bounds = bounds;
-    this.#tally = tally;
+    this.#dropCounter = dropCounter;
   }
 
   /** Total bytes accepted for sending so far. */
@@ -56,7 +56,7 @@ export class Outbox {
       return true;
     }
     if (this.#connected && (this.#queue.length >= this.#bounds.queueFrames || this.#queuedBytes + frame.length > this.#bounds.queueBytes)) {
-      this.#tally.dropped(this.#node, 'queue full');
+      this.#dropCounter.dropped(this.#node, 'queue full');
       return false;
     }
     this.#bytesSent += frame.length;
@@ -94,7 +94,7 @@ export class Outbox {
       count++
     )
       this.#queuedBytes -= this.#queue.shift()!.length;
-    if (count > 0) this.#tally.dropped(this.#node, 'not connected', count);
+    if (count > 0) this.#dropCounter.dropped(this.#node, 'not connected', count);
   }
 
   /** Passes a frame to the socket. An idle socket accepts it immediately, and a full one once it has capacity. */
@@ -122,7 +122,7 @@ export class Outbox {
       if (this.#connected) this.#retry = setTimeout(this.#again, SEND_RETRY_DELAY_MS).unref();
       return;
     }
-    this.#tally.dropped(this.#node, `the socket failed: ${error.code}`);
+    this.#dropCounter.dropped(this.#node, `the socket failed: ${error.code}`);
     this.#sent();
   };
 

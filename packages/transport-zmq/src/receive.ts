@@ -1,13 +1,13 @@
 import type { Logger } from '@synod/core';
-import type { Tally } from '@synod/core/transport';
+import type { DropCounter } from '@synod/core/transport';
 import type { Dealer, Pull, Router } from 'zeromq';
 
 /** Returns a function that accepts a single-part ZeroMQ message as a frame, and refuses multipart messages. */
 export const frameOf =
-  (tally: Tally) =>
+  (dropCounter: DropCounter) =>
   (parts: readonly Buffer[]): Uint8Array | undefined => {
     if (parts.length === 1) return parts[0];
-    tally.refused('a multipart message');
+    dropCounter.refused('a multipart message');
     return undefined;
   };
 

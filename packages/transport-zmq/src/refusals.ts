@@ -1,5 +1,5 @@
 import type { Logger } from '@synod/core';
-import type { Tally } from '@synod/core/transport';
+import type { DropCounter } from '@synod/core/transport';
 
 /** Max number of distinct refusals to log, since an unknown client may keep connecting with new keys. */
 const MAX_LOGGED_REFUSALS = 1_000;
@@ -7,17 +7,17 @@ const MAX_LOGGED_REFUSALS = 1_000;
 /** Records refusals by and of this transport. Each is counted, but logged only once, because a refused peer retries forever. */
 export class Refusals {
   readonly #logged = new Set<string>();
-  readonly #tally: Tally;
+  readonly #dropCounter: DropCounter;
   readonly #logger: Logger;
 
-  constructor(tally: Tally, logger: Logger) {
-    this.#tally = tally;
+  constructor(dropCounter: DropCounter, logger: Logger) {
+    this.#dropCounter = dropCounter;
     this.#logger = logger;
   }
 
   /** Records a refusal. The log gets one line per combination of `reason` and `who`, with `details` identifying the peer. */
   tell(reason: string, who = '', details?: object): void {
-    this.#tally.refused(reason);
+    this.#dropCounter.refused(reason);
     const line = `${reason} ${who}`;
     if (this.#logged.has(line) || this.#logged.size >= MAX_LOGGED_REFUSALS) return;
     this.#logged.add(line);

@@ -1,12 +1,12 @@
 import { type Logger, type NodeIdentity, StoppedError, silentLogger } from '@synod/core';
 import {
-  Lifetime,
-  Outlets,
-  type Signals,
-  type Tally,
+  type ControlFrames,
+  type DropCounter,
+  Lifecycle,
   type Transport,
   type TransportCapabilities,
   type TransportStatus,
+  TransportStreams,
 } from '@synod/core/transport';
 import type { Observable } from 'rxjs';
 import type { Context, Dealer, Pull, Push, Router } from 'zeromq';
@@ -45,9 +45,9 @@ export class ZmqTransport implements Transport {
   readonly status$: Observable<TransportStatus>;
   readonly capabilities: TransportCapabilities;
   readonly kind: string;
-  readonly #outlets: Outlets;
-  readonly #report = (status: TransportStatus): void => this.#outlets.tell(status);
-  readonly #tally: Tally;
+  readonly #transportStreams: TransportStreams;
+  readonly #report = (status: TransportStatus): void => this.#transportStreams.tell(status);
+  readonly #dropCounter: DropCounter;
   readonly #identity: NodeIdentity;
   readonly #options: ZmqOptions;
   readonly #limits: Required<ZmqLimits>;
@@ -59,7 +59,7 @@ export class ZmqTransport implements Transport {
   #pulse: ReturnType<typeof setInterval> | undefined;
   #context: Context | undefined;
   #listeners: Listeners | undefined;
-  readonly #lifetime = new Lifetime(
+  readonly #lifecycle = new Lifecycle(
     () => this.#open(),
     () => this.#close(),
   );
@@ -74,15 +74,15 @@ export class ZmqTransport implements Transport {
     this.#curve = options.curve === undefined ? undefined : checkCurve(options.curve, identity, options);
     this.kind = this.#curve === undefined ? 'ZeroMQ' : 'ZeroMQ with CURVE';
     this.#logger = logger;
-    this.#outlets = new Outlets('transport-zmq', logger);
-    this.#tally = this.#outlets.tally;
-    this.#refusals = new Refusals(this.#tally, logger);
+    this.#transportStreams = new TransportStreams('transport-zmq', logger);
+    this.#dropCounter = this.#transportStreams.tally;
+    this.#refusals = new Refusals(this.#dropCounter, logger);
     this.#sockets = new OpenSockets(logger);
-    this.#others = new ConnectionManager(identity, options, this.#tally, this.#report);
+    this.#others = new ConnectionManager(identity, options, this.#dropCounter, this.#report);
     const clients = options.door !== undefined || options.bind === undefined;
     this.capabilities = { maxFrameBytes: this.#limits.maxFrameBytes, clients, tellsPeers: true };
-    this.inbound$ = this.#outlets.inbound$;
-    this.status$ = this.#outlets.status$;
+    this.inbound$ = this.#transportStreams.inbound$;
+    this.status$ = this.#transportStreams.status$;
   }
 
   get self(): string {
@@ -97,13 +97,13 @@ export class ZmqTransport implements Transport {
 
   /** Starts the transport. If an endpoint cannot be bound, rejects with `SynodError` `BIND_FAILED` and leaves nothing open. */
   start(): Promise<void> {
-    return this.#lifetime.start();
+    return this.#lifecycle.start();
   }
 
   send(node: string, frame: Uint8Array): boolean {
-    if (!this.#lifetime.running) return false;
+    if (!this.#lifecycle.running) return false;
     if (frame.length <= this.#limits.maxFrameBytes) return this.#others.send(node, frame);
-    this.#tally.dropped(node, 'frame too large');
+    this.#dropCounter.dropped(node, 'frame too large');
     return false;
   }
 
@@ -122,7 +122,7 @@ export class ZmqTransport implements Transport {
   }
 
   stop(): Promise<void> {
-    return this.#lifetime.stop();
+    return this.#lifecycle.stop();
   }
 
   /** Returns the underlying ZeroMQ sockets. Throws `StoppedError` before `start` and after `stop`. */
@@ -143,7 +143,7 @@ export class ZmqTransport implements Transport {
     const shared: SocketSettings = { context, limits: this.#limits, curve: this.#curve };
     const { self, cluster } = this.#identity;
     const options = this.#options;
-    const common = { shared, sockets: this.#sockets, tally: this.#tally, refusals: this.#refusals, logger: this.#logger };
+    const common = { shared, sockets: this.#sockets, tally: this.#dropCounter, refusals: this.#refusals, logger: this.#logger };
     if (options.bind !== undefined) {
       const isNode = (name: string): boolean => name === self || this.#others.peers.has(name);
       const listening = (at: string): void => this.#report({ status: 'listening', at });
@@ -158,17 +158,17 @@ export class ZmqTransport implements Transport {
       here,
       isClient: options.bind === undefined,
       report: this.#report,
-      read: (dealer, signals) => void receive(dealer, frameOf(this.#tally), (frame) => this.#hear(frame, signals), this.#logger),
+      read: (dealer, signals) => void receive(dealer, frameOf(this.#dropCounter), (frame) => this.#hear(frame, signals), this.#logger),
     });
     this.#others.open({ dialer, callers: new UnknownPeers(dialer.toCaller), door: this.#listeners?.door, here });
     this.#listeners?.read((frame) => this.#hear(frame));
     this.#pulse = setInterval(() => this.#others.beat(), this.#limits.heartbeat * PING_INTERVAL_HEARTBEATS);
   }
 
-  #hear(frame: Uint8Array, signals?: Signals): void {
+  #hear(frame: Uint8Array, signals?: ControlFrames): void {
     const { maxFrameBytes: most } = this.#limits;
-    if (frame.length > most) this.#tally.refused(`a frame of more than ${most} bytes; give all nodes the same maxFrameBytes`);
-    else if (!this.#lifetime.stopped && !this.#others.hear(frame, signals)) this.#outlets.deliver(frame);
+    if (frame.length > most) this.#dropCounter.refused(`a frame of more than ${most} bytes; give all nodes the same maxFrameBytes`);
+    else if (!this.#lifecycle.stopped && !this.#others.hear(frame, signals)) this.#transportStreams.deliver(frame);
   }
 
   async #close(): Promise<void> {
@@ -180,6 +180,6 @@ export class ZmqTransport implements Transport {
       else this.#logger.warn(`transport-zmq: sockets are still open ${CLOSE_TIMEOUT_MS} ms after stop`);
     }
     this.#context = undefined;
-    this.#outlets.close();
+    this.#transportStreams.close();
   }
 }

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { timeOffsetRecord } from '../../../packages/core/src/consensus/multi-paxos/acceptor/acceptor-log.js';
-import { readLeftLog } from '../../../packages/core/src/consensus/multi-paxos/acceptor/acceptor-log-dump.js';
+import { readAcceptorLog } from '../../../packages/core/src/consensus/multi-paxos/acceptor/acceptor-log-dump.js';
 import { VotedLog } from '../../../packages/core/src/consensus/multi-paxos/acceptor/voted-log.js';
 import { DEFAULTS } from '../../../packages/core/src/consensus/multi-paxos/options.js';
 import { skippedCommandsEntry } from '../../../packages/core/src/replication/log/skipped-commands.js';
@@ -200,14 +200,14 @@ test('what an acceptor has left on a disk is told in words', () => {
   const acceptor = new AcceptorBench('a1');
   for (const slot of [3, 5, 4]) acceptor.accept('1.A', slot, ['v']);
   acceptor.tell({ kind: 'enrol', generation: 'first', epochs: { first: 1, nonces: [0] } }, addressOf('a2', 'acceptor'));
-  const left = readLeftLog({ records: acceptor.records });
+  const left = readAcceptorLog({ records: acceptor.records });
   expect(left).toMatchObject({ promised: '1.A', votes: { count: 3, first: 3, end: 6 }, formed: true });
   expect([...left.events()].map(({ event }) => event)).toEqual(['epoch', 'formed', 'on record', 'vote', 'vote', 'vote', 'enrol']);
 });
 
 test('the records of an acceptor can be inspected after its clock was set', () => {
   const acceptor = new AcceptorBench('a1');
-  const events = [...readLeftLog({ records: [...acceptor.records, timeOffsetRecord(-3000)] }).events()];
+  const events = [...readAcceptorLog({ records: [...acceptor.records, timeOffsetRecord(-3000)] }).events()];
   expect(events.at(-1)).toEqual({ event: 'log time offset', ms: -3000 });
 });
 

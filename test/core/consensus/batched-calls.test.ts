@@ -2,13 +2,13 @@ import {
   type ActorContext,
   AddressBook,
   BatchedCalls,
-  because,
   type Call,
   type CallAnswer,
   type CallBatch,
   type CallSettled,
   type Effect,
   Effects,
+  failedOutcome,
   withinBytes,
 } from '@synod/core/consensus';
 import { describe, expect, test } from 'vitest';
@@ -146,6 +146,6 @@ test('a query is refused at its deadline, and its batch is awaited as long as so
 
 test('of outcomes that have no room together, the largest results are withheld, and none that was refused counts as a result', () => {
   const doneWith = (bytes: number) => ({ outcome: 'done', value: new Uint8Array(bytes) }) as const;
-  const told = withinBytes([doneWith(9), doneWith(3), because('refused', 'for a long reason'), doneWith(4)], 10);
+  const told = withinBytes([doneWith(9), doneWith(3), failedOutcome('refused', 'for a long reason'), doneWith(4)], 10);
   expect(told.map(({ outcome }) => outcome)).toEqual(['withheld', 'done', 'refused', 'done']);
 });

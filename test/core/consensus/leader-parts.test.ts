@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { compareBallots, NO_BALLOT, readBallot, sizeOfBallot, writeBallot } from '../../../packages/core/src/consensus/ballot.js';
-import { Contact } from '../../../packages/core/src/consensus/election/contact.js';
 import { ElectionTimeout } from '../../../packages/core/src/consensus/election/election-timeout.js';
+import { LastSeen } from '../../../packages/core/src/consensus/election/last-seen.js';
 import { LogClock } from '../../../packages/core/src/consensus/log-clock.js';
 import type { NodeInfoPoller } from '../../../packages/core/src/consensus/multi-paxos/leader/node-info-poller.js';
 import { entriesToRepropose, type Phase1Result, Scout } from '../../../packages/core/src/consensus/multi-paxos/leader/phase-1/phase-1.js';
@@ -264,7 +264,7 @@ describe('the patience of a candidate', () => {
   });
 
   test('knows who was heard of since when', () => {
-    const contact = new Contact(['a', 'b'], 100);
+    const contact = new LastSeen(['a', 'b'], 100);
     contact.heard('b', 200);
     contact.heard('stranger', 300);
     expect([...contact.since(150)]).toEqual(['b']);

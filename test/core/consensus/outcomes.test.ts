@@ -4,16 +4,16 @@ import {
   AddressBook,
   type AskAgain,
   BatchedCalls,
-  because,
   type CallBatch,
   CallClient,
   type CallSettled,
   type Effect,
   Effects,
+  failedOutcome,
   type SubmitCall,
 } from '@synod/core/consensus';
 import { SeededRandom } from '@synod/core/simulation';
-import { Follower, type OutcomeState, type OutcomeSteps, outcomeSpecification, type Told } from '@synod/core/specification';
+import { type OutcomeState, type OutcomeSteps, outcomeSpecification, type Told, TraceValidator } from '@synod/core/specification';
 import type { Observable } from 'rxjs';
 import { expect, test } from 'vitest';
 import { utf8 } from '../synod/scripted-roles.js';
@@ -34,7 +34,7 @@ interface Begun extends CallBatch {
 const wander = (seed: number): Readonly<Record<Told, number>> => {
   const random = new SeededRandom(seed);
   const counts: Record<Told, number> = { done: 0, never: 0, unknown: 0 };
-  const followers = new Map<string, Follower<OutcomeState, OutcomeSteps>>();
+  const followers = new Map<string, TraceValidator<OutcomeState, OutcomeSteps>>();
   const takes = <Kind extends keyof OutcomeSteps>(name: string, kind: Kind, step: OutcomeSteps[Kind]): void => {
     const wrong = followers.get(name)?.take(kind, step);
     if (wrong !== undefined) throw new Error(`seed ${seed}, ${name}: ${wrong}`);
@@ -110,7 +110,7 @@ const wander = (seed: number): Readonly<Record<Told, number>> => {
   const deadline = (): number => random.pick([1, 20, 200]);
   const submit = (): void => {
     const name = `c${followers.size}`;
-    followers.set(name, new Follower(outcomeSpecification));
+    followers.set(name, new TraceValidator(outcomeSpecification));
     listen(name, client.submit$(name, { deadline: deadline() }));
   };
   const askAgain = (): void => {
@@ -132,7 +132,7 @@ const wander = (seed: number): Readonly<Record<Told, number>> => {
       all('forget');
       if (random.below(2) === 0) calls.lost(batch);
       else {
-        const outcomes = names.map(() => because('lost', 'nobody knows'));
+        const outcomes = names.map(() => failedOutcome('lost', 'nobody knows'));
         calls.ended(first, outcomes);
       }
     } else if (batch.is === 'held') {
@@ -150,7 +150,7 @@ const wander = (seed: number): Readonly<Record<Told, number>> => {
     else
       calls.ended(
         first,
-        names.map(() => because('refused', 'it was too late')),
+        names.map(() => failedOutcome('refused', 'it was too late')),
       );
     begun.delete(batch);
   };

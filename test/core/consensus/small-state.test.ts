@@ -1,4 +1,4 @@
-import { type Effect, Effects, SmallState } from '@synod/core/consensus';
+import { EagerCheckpointer, type Effect, Effects } from '@synod/core/consensus';
 import { expect, test } from 'vitest';
 
 const bench = () => {
@@ -11,7 +11,7 @@ const bench = () => {
     expect(more).toEqual([]);
     checkpoints.push(bytes?.[0] as number);
   });
-  const kept = new SmallState(effects, () => Uint8Array.of(state));
+  const kept = new EagerCheckpointer(effects, () => Uint8Array.of(state));
   const change = (to: number): void => {
     state = to;
     kept.persisted();

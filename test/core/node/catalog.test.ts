@@ -1,10 +1,10 @@
 import {
-  beginsWith,
   type ChangeProgress,
   counts,
   createNode,
   type Group,
   group,
+  initialMembers,
   type MemberChanges,
   MemoryStorage,
   memoryStorage,
@@ -184,7 +184,7 @@ describe('a membership change through a client that has one of several groups', 
 
 describe('a group that runs on some nodes only', () => {
   const withLocal = (...hosts: string[]) => {
-    const local = logNamed('local', beginsWith(hosts));
+    const local = logNamed('local', initialMembers(hosts));
     const others = ['a', 'b', 'c'].filter((node) => !hosts.includes(node));
     return { local, cluster: new Deployment().deploy(others, orders).deploy(hosts, orders, local) };
   };
@@ -279,7 +279,7 @@ describe('a register', () => {
     expect(cluster.change('a', { add: ['d'] })).toBe('done');
     return cluster;
   };
-  const later = logNamed('later', beginsWith(['a', 'b', 'c', 'd']));
+  const later = logNamed('later', initialMembers(['a', 'b', 'c', 'd']));
 
   test('keeps following its log after a second log is deployed, also on a node that lost its disk', () => {
     const cluster = afterOneChange().deploy(['a', 'b', 'c', 'd'], later, orders, flags);

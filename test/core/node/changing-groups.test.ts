@@ -1,4 +1,14 @@
-import { beginsWith, createNode, group, MemoryStorage, memoryStorage, memoryTransport, multiPaxos, type Node, register } from '@synod/core';
+import {
+  createNode,
+  group,
+  initialMembers,
+  MemoryStorage,
+  memoryStorage,
+  memoryTransport,
+  multiPaxos,
+  type Node,
+  register,
+} from '@synod/core';
 import { whyNotReady } from '@synod/operator';
 import { expect, test } from 'vitest';
 import { Cluster, counterAt, follow } from './cluster.js';
@@ -131,7 +141,7 @@ test('a group that comes after members have changed begins with the nodes that i
     /group jobs is new on this node and has the initial members a, b, c, .*beginsWith\(\["a","b","d"\]\)/,
   );
 
-  const jobs = jobsOf(beginsWith(['a', 'b', 'd']));
+  const jobs = jobsOf(initialMembers(['a', 'b', 'd']));
   for (const node of ['a', 'b']) cluster.replace(node, jobs);
   cluster.stop('d');
   begin('d', jobs);

@@ -1,5 +1,5 @@
 import { SeededRandom } from '@synod/core/simulation';
-import { explore, Follower, rulesOf, type Specification, type World, wander, without } from '@synod/core/specification';
+import { type BoundedModel, explore, randomWalk, rulesOf, type Specification, TraceValidator, without } from '@synod/core/specification';
 import { expect, test } from 'vitest';
 
 interface Lock {
@@ -37,7 +37,7 @@ const lock: Specification<Lock, Steps> = {
 };
 
 const each = () => ['a', 'b'].map((at) => ({ at }));
-const world: World<Lock, Steps> = { tries: { take: each, release: each } };
+const world: BoundedModel<Lock, Steps> = { tries: { take: each, release: each } };
 
 test('an exploration reaches every state, and a shortest way to each danger', () => {
   expect(explore(lock, world)).toEqual({
@@ -65,7 +65,7 @@ test('without a rule that is needed, it finds a shortest way to what must not be
 });
 
 test('states that differ in names alone count once, and the steps that are told are still those of one history', () => {
-  const alike: World<Lock, Steps> = {
+  const alike: BoundedModel<Lock, Steps> = {
     ...world,
     representative: (state) => (state.holder === 'b' ? { holder: 'a', inside: { a: true, b: state.inside.a === true } } : state),
   };
@@ -80,14 +80,14 @@ test('an exploration ends at its bounds, and says that it is not exhaustive', ()
 test('histories at random find it too, and the same numbers make the same history', () => {
   const walk = () => {
     const random = new SeededRandom(1);
-    return wander(without(lock, 'take', 'nobody holds it'), world, (bound) => random.below(bound), { states: 1000 });
+    return randomWalk(without(lock, 'take', 'nobody holds it'), world, (bound) => random.below(bound), { states: 1000 });
   };
   expect(walk().violation?.what).toBe('one at a time');
   expect(walk()).toEqual(walk());
 });
 
 test('a follower tells the first step that is not allowed, with the rule that it breaks', () => {
-  const follower = new Follower(lock);
+  const follower = new TraceValidator(lock);
   expect(follower.take('take', { at: 'a' })).toBeUndefined();
   expect(follower.take('take', { at: 'b' })).toBe('the rule "nobody holds it" of lock is broken: take at=b');
 });

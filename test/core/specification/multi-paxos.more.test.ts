@@ -2,11 +2,11 @@ import {
   ballotsInTurn,
   type Electorate,
   explore,
-  Follower,
   type MultiPaxosWorld,
   multiPaxosSpecification,
   multiPaxosWorld,
   rulesOf,
+  TraceValidator,
   without,
 } from '@synod/core/specification';
 import { describe, expect, test } from 'vitest';
@@ -129,7 +129,7 @@ test('every rule is one of these, says what a step is, or is missed in larger wo
 
 test('the floor binds the leaders of the settled era who may have heard of it, and no late one of an era that is over', () => {
   const lead = (era: number, from: number, voter = 'b', round = 2) => {
-    const follower = new Follower(three);
+    const follower = new TraceValidator(three);
     const ballot = { round: beginOf(era) + round, node: 'a' };
     const settled = { id: 'settled', is: 'settled', first: { round: beginOf(1) + 1, node: 'c' }, floor: 5 } as const;
     follower.state.settled = { era: 1, floor: 5 };

@@ -1,5 +1,5 @@
 import { OverloadedError, RefusedError, StoppedError, UnknownOutcomeError } from '@synod/core';
-import { Follower, type OutcomeState, type OutcomeSteps, outcomeSpecification, type Told } from '@synod/core/specification';
+import { type OutcomeState, type OutcomeSteps, outcomeSpecification, type Told, TraceValidator } from '@synod/core/specification';
 import { expect, test } from 'vitest';
 import type { Settle } from '../../../packages/core/src/consensus/calls/settle.js';
 import { unknownOutcome } from '../../../packages/core/src/consensus/calls/unknown-outcome.js';
@@ -19,7 +19,7 @@ const MOST = 3;
 
 /** One command, whose caller was told that the outcome is unknown, and what came after that. */
 class History {
-  readonly #follower = new Follower<OutcomeState, OutcomeSteps>(outcomeSpecification);
+  readonly #follower = new TraceValidator<OutcomeState, OutcomeSteps>(outcomeSpecification);
   readonly #soon: (() => void)[] = [];
   readonly #door = { soon: (work: () => void) => void this.#soon.push(work), obstacle: () => undefined };
   #node: 'takes questions' | 'is full' | 'has stopped' = 'takes questions';

@@ -7,7 +7,7 @@ import {
   type Effect,
   Effects,
   type Message,
-  type Remains,
+  type RecoveredGroupData,
   type Role,
   type TraceEvent,
 } from '@synod/core/consensus';
@@ -169,7 +169,7 @@ export class ScriptedRoles {
   }
 
   /** The data of the node, by role. */
-  left(node: string): Remains {
+  left(node: string): RecoveredGroupData {
     const own = [...this.#played].filter(([address]) => address.node === node);
     return {
       node,

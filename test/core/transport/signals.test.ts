@@ -1,9 +1,9 @@
-import { Signals } from '@synod/core/transport';
+import { ControlFrames } from '@synod/core/transport';
 import { expect, test } from 'vitest';
 import { AddressBook } from '../../../packages/core/src/actor/address.js';
 import { FrameCodec } from '../../../packages/core/src/transport/frame.js';
 
-const signals = (self: string, cluster = 'c') => new Signals(self, cluster);
+const signals = (self: string, cluster = 'c') => new ControlFrames(self, cluster);
 
 test('a signal is read by the node that it is for, and by no other', () => {
   const frame = signals('a').write('?', 'b');

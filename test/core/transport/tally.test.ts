@@ -1,11 +1,11 @@
-import { Tally, type TransportStatus } from '@synod/core/transport';
+import { DropCounter, type TransportStatus } from '@synod/core/transport';
 import { VirtualTimeScheduler } from 'rxjs';
 import { expect, test } from 'vitest';
 
 const setup = () => {
   const scheduler = new VirtualTimeScheduler();
   const told: TransportStatus[] = [];
-  return { scheduler, told, tally: new Tally((status) => told.push(status), scheduler) };
+  return { scheduler, told, tally: new DropCounter((status) => told.push(status), scheduler) };
 };
 
 test('what is dropped within a second is told once for each node and reason, with its count', () => {

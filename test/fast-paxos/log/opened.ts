@@ -1,6 +1,6 @@
 import { colocated } from '@synod/core';
 import type { LogProtocol, MultiPaxosOptions } from '@synod/core/multi-paxos';
-import type { FastOptions, FastWays } from '@synod/fast-paxos';
+import type { FastOptions, FastStrategies } from '@synod/fast-paxos';
 import { fastPaxosLog } from '../../../packages/fast-paxos/src/log/protocol.js';
 import { Transcript } from '../../core/consensus/transcript.js';
 
@@ -12,7 +12,7 @@ export const opened = (
   fast: Partial<FastOptions> = {},
   nodes = FIVE,
   options: Partial<MultiPaxosOptions> = {},
-  ways?: FastWays,
+  ways?: FastStrategies,
 ): Transcript => {
   const log = fastPaxosLog(fast);
   const protocol: LogProtocol = {

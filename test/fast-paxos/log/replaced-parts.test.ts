@@ -1,7 +1,7 @@
 import { colocated, createNode, group, MemoryNetwork, memoryStorage, memoryTransport, multiPaxos } from '@synod/core';
 import { EntryType, emptyEntry } from '@synod/core/consensus';
 import { simulate } from '@synod/core/simulation';
-import { coordinator, type FastAccepted, FastPhase2, type FastWays, recovery } from '@synod/fast-paxos';
+import { coordinator, type FastAccepted, FastPhase2, type FastStrategies, recovery } from '@synod/fast-paxos';
 import { describe, expect, test } from 'vitest';
 import type { Transcript } from '../../core/consensus/transcript.js';
 import { counterAt } from '../../core/node/cluster.js';
@@ -9,7 +9,7 @@ import { fastListOn } from '../../simulator/src/subjects/fast-lists.js';
 import { CountsRivals, favouring, UntilTheFirst } from '../../simulator/src/subjects/replaced-fast-parts.js';
 import { collisions, everywhere, executed, happened, opened } from './opened.js';
 
-const replaced = (ways: FastWays, steps = 1): Transcript => opened(undefined, { steps }, undefined, {}, ways);
+const replaced = (ways: FastStrategies, steps = 1): Transcript => opened(undefined, { steps }, undefined, {}, ways);
 
 /** Three acceptors vote for x, the command of B, and two for y, that of C. */
 const collide = (t: Transcript): Transcript => {

@@ -5,9 +5,9 @@ import { colocated } from '@synod/core';
 import {
   type Cell,
   type HistoryResult,
+  type ProtocolAdapter,
   type Reading,
   registerStage,
-  type Stage,
   type Subject,
   slotsIn,
   synodStage,
@@ -23,7 +23,7 @@ import type { Saved } from './saved.js';
 export const RECORDING = 'playground.json.gz';
 
 /** How the playground reads what is traced. Violations tell of instances by their numbers, so these are what its cells are called here. */
-const readingOf = (protocol: string, { topology, phrasebook = {} }: Subject<unknown>): Reading & Partial<Pick<Stage, 'idle'>> => {
+const readingOf = (protocol: string, { topology, phrasebook = {} }: Subject<unknown>): Reading & Partial<Pick<ProtocolAdapter, 'idle'>> => {
   const own = [epaxosStage, speculativePaxosStage].find(({ name }) => protocol.startsWith(name));
   const reading = own?.among?.(topology.nodes);
   if (own !== undefined && reading !== undefined) {

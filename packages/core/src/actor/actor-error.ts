@@ -1,11 +1,11 @@
 import { errorFrom, SynodError } from '../errors.js';
-import { knowCopies } from '../package-copies.js';
+import { brandClass } from '../package-copies.js';
 import type { Address } from './address.js';
 
 /** The stream of an actor emitted an error (`ACTOR_FAILED`, with the error as `cause`) or completed (`ACTOR_COMPLETED`). */
 export class ActorError extends SynodError {
   static {
-    knowCopies(ActorError, 'ActorError');
+    brandClass(ActorError, 'ActorError');
   }
 
   override readonly name = 'ActorError';

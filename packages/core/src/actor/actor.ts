@@ -21,7 +21,7 @@ export interface RecoveredRole {
 }
 
 /** The last heartbeat of another node. It shows that the node is alive, regardless of the activity of its roles. */
-export interface Pulse {
+export interface NodeHeartbeat {
   /** The sender's incarnation: a random number drawn at each start of the node. */
   readonly life: number;
   /** Arrival time on the `now()` clock, or a later time if the sender announced a longer interval until its next heartbeat. */
@@ -84,7 +84,7 @@ export interface ActorContext {
    * Returns the last heartbeat from another node, or undefined if none has arrived yet or its version sends none. Nodes send heartbeats to
    * the peers that they query.
    */
-  pulseOf?(node: string): Pulse | undefined;
+  pulseOf?(node: string): NodeHeartbeat | undefined;
   /**
    * Requests fast failure detection for the next second, because there is work to do. While no node in the cluster requests it, heartbeats
    * are infrequent.

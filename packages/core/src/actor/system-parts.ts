@@ -1,5 +1,5 @@
 import type { SchedulerLike } from 'rxjs';
-import type { Pulse } from './actor.js';
+import type { NodeHeartbeat } from './actor.js';
 import type { AddressBook } from './address.js';
 import type { Journal } from './durability-gate.js';
 import type { Envelope } from './envelope.js';
@@ -37,7 +37,7 @@ export interface SystemParts {
   /** Called before a handler that will probably block the thread, so that an outbox or journal that defers its work can do it now. */
   readonly beforeSlowHandler?: () => void;
   /** See `ActorContext.pulseOf`. */
-  readonly pulseOf?: (node: string) => Pulse | undefined;
+  readonly pulseOf?: (node: string) => NodeHeartbeat | undefined;
   /** See `ActorContext.watchNodes`. */
   readonly watchNodes?: () => void;
   /** See `ActorContext.lostAt`. */

@@ -2,7 +2,7 @@ import type { ActorContext } from '../actor/actor.js';
 import type { Effects } from '../actor/effect.js';
 import { ByteReader } from '../encoding/bytes.js';
 import { index, list, structure, u32 } from '../encoding/fields.js';
-import { type BatchDigest, ExecutionError } from './machine-calls.js';
+import { type BatchDigest, ExecutionError } from './command-executor.js';
 import { recordOf } from './record.js';
 
 /** Messages from the role to itself: `digestTimer` goes to `ExecutionDigests.timer`, and `digestsSynced` needs no action. */
@@ -32,7 +32,7 @@ export interface DigestRules {
 }
 
 /**
- * Detects a restart that rewrites history, for a role that executes a `CalledMachine`. It persists a digest of each batch executed since the
+ * Detects a restart that rewrites history, for a role that executes a `CommandExecutor`. It persists a digest of each batch executed since the
  * last snapshot, and compares the replay with it. Digests join the node's next log write, so they cost an fsync only when the node is idle.
  */
 export class ExecutionDigests {

@@ -5,7 +5,16 @@
 
 // ── The elements of a protocol: roles, which are actors, and their messages.
 
-export type { Actor, ActorContext, ActorDecorator, Pulse, RecoveredRole, RoleGauges } from '../actor/actor.js';
+export type {
+  Actor,
+  ActorContext,
+  ActorDecorator,
+  NodeHeartbeat,
+  /** @deprecated Use `NodeHeartbeat`. */
+  NodeHeartbeat as Pulse,
+  RecoveredRole,
+  RoleGauges,
+} from '../actor/actor.js';
 export { type Address, AddressBook, formatAddress } from '../actor/address.js';
 export { type AgentOptions, agent } from '../actor/agent.js';
 export { type Effect, Effects, type Notice, type TraceEvent } from '../actor/effect.js';
@@ -16,10 +25,24 @@ export { ByteReader, ByteWriter, MalformedError } from '../encoding/bytes.js';
 /** Codecs for message fields. */
 export * as fields from '../encoding/fields.js';
 export type { MessageCodec, WireMessages } from '../encoding/message-codec.js';
-export { knowCopies } from '../package-copies.js';
+export {
+  brandClass,
+  /** @deprecated Use `brandClass`. */
+  brandClass as knowCopies,
+} from '../package-copies.js';
 export type { GivesState, StateFragment } from '../wiring/gives-state.js';
 export { type ClientPort, type Gauges, PROTOCOL, type Protocol, type RoleDefinition } from '../wiring/protocol.js';
-export type { Extract, Purpose, Remains, Salvage, Salvaged } from '../wiring/salvage.js';
+export type {
+  Purpose,
+  RecoveredGroupData,
+  /** @deprecated Use `RecoveredGroupData`. */
+  RecoveredGroupData as Remains,
+  Salvage,
+  Salvaged,
+  SalvageReport,
+  /** @deprecated Use `SalvageReport`. */
+  SalvageReport as Extract,
+} from '../wiring/salvage.js';
 export { ONE_OF_MANY, QUORUMS_AT_FIRST, STATE_MACHINE, STATE_MACHINES, type StateMachines } from '../wiring/tokens.js';
 
 // ── Components shared by protocols.
@@ -88,21 +111,65 @@ export {
 export { BatchedCalls, type CallBatch, type CallLimits, type CallTaker, type CallTooLate, type FlushCalls } from './calls/batched-calls.js';
 export {
   type AskAgain,
-  because,
   type Call,
   type CallAnswer,
   type CallOutcome,
   type CallSettled,
-  type Look,
+  failedOutcome,
+  /** @deprecated Use `failedOutcome`. */
+  failedOutcome as because,
+  type LocalRead,
+  /** @deprecated Use `LocalRead`. */
+  type LocalRead as Look,
   outcomesField,
   type SubmitCall,
   withinBytes,
 } from './calls/call.js';
-export { CallClient, type CallDoor, type CallRules } from './calls/call-client.js';
+export {
+  CallClient,
+  type CallRules,
+  type NodePort,
+  /** @deprecated Use `NodePort`. */
+  type NodePort as CallDoor,
+} from './calls/call-client.js';
 export { CallSessions, type LoggedCalls } from './calls/call-sessions.js';
-export { clockNow, isFresh, lastMoment, type ToldClock } from './calls/remote-deadline.js';
-export { Contact } from './election/contact.js';
-export { ElectionTimeout, type Patience } from './election/election-timeout.js';
+export {
+  clockNow,
+  isFresh,
+  type RemoteClock,
+  /** @deprecated Use `RemoteClock`. */
+  type RemoteClock as ToldClock,
+  remoteDeadline,
+  /** @deprecated Use `remoteDeadline`. */
+  remoteDeadline as lastMoment,
+} from './calls/remote-deadline.js';
+export {
+  type BatchDigest,
+  CommandExecutor,
+  /** @deprecated Use `CommandExecutor`. */
+  CommandExecutor as CalledMachine,
+  checkOf,
+  codecsOf,
+  ExecutionError,
+  isReplicatedValue,
+} from './command-executor.js';
+export {
+  type Checkpointed,
+  EagerCheckpointer,
+  /** @deprecated Use `EagerCheckpointer`. */
+  EagerCheckpointer as SmallState,
+} from './eager-checkpointer.js';
+export {
+  ElectionTimeout,
+  type TimeoutPolicy,
+  /** @deprecated Use `TimeoutPolicy`. */
+  type TimeoutPolicy as Patience,
+} from './election/election-timeout.js';
+export {
+  LastSeen,
+  /** @deprecated Use `LastSeen`. */
+  LastSeen as Contact,
+} from './election/last-seen.js';
 export {
   Admission,
   type AdmittedAmong,
@@ -136,7 +203,6 @@ export { type SupportedFormat, supportedFormatWire, type Upgrader, UpgradingAdmi
 export { type DigestMessage, type DigestRules, ExecutionDigests } from './execution-digests.js';
 export { LogClock, lowerMedian, SLOWEST } from './log-clock.js';
 export { type DigestListener, type FrozenLog, LogExecutor, type LoggedEntry, type LogPlace, placeOfLog } from './log-executor.js';
-export { type BatchDigest, CalledMachine, checkOf, codecsOf, ExecutionError, isReplicatedValue } from './machine-calls.js';
 export { PromiseSurvey } from './promise-survey.js';
 export { machineProtocolPart, needRoles, type ProtocolParts, protocolPart, refuseDeadlines } from './protocol-part.js';
 export { meetsEveryPhase1, type QuorumSystem, type Quorums } from './quorum.js';
@@ -146,14 +212,15 @@ export { describeGap, onlyMembers, refuse, wholeNumber } from './quorums/refuse.
 export { unknownRecord } from './record.js';
 export { RoundLog } from './round-log.js';
 export { SettingsCheck, shown } from './settings.js';
-export { type Checkpointed, SmallState } from './small-state.js';
 export { type NextStatePart, type StatePart, stateTransferWire } from './state-transfer/messages.js';
 export { StateReceiver, StateSender, StateTransfers } from './state-transfer/transfers.js';
 export {
   StopErrors,
   /** @deprecated Use `StopErrors`. */
   StopErrors as LastWords,
-  withObstacle,
+  withUnavailableReason,
+  /** @deprecated Use `withUnavailableReason`. */
+  withUnavailableReason as withObstacle,
 } from './stop-errors.js';
 export {
   type ApplyEvent,

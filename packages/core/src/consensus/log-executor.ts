@@ -2,7 +2,7 @@ import { ByteReader, ByteWriter } from '../encoding/bytes.js';
 import * as fields from '../encoding/fields.js';
 import type { StateMachine, StateMachineCodecs } from '../replication/state-machine.js';
 import { CallSessions, type LoggedCalls } from './calls/call-sessions.js';
-import { type BatchDigest, CalledMachine } from './machine-calls.js';
+import { type BatchDigest, CommandExecutor } from './command-executor.js';
 
 /** Identifies the log that a state corresponds to. `hash` is a number that the protocol stores with it, such as a hash of the log. */
 export interface LogPlace {
@@ -15,7 +15,7 @@ export interface FrozenLog extends LogPlace {
   readonly pieces: Iterable<Uint8Array>;
 }
 
-/** A batch of calls, or the entry that switches a replicated value to format 8 (`CalledMachine.upgrade`). */
+/** A batch of calls, or the entry that switches a replicated value to format 8 (`CommandExecutor.upgrade`). */
 export interface LoggedEntry extends Omit<LoggedCalls, 'type'> {
   readonly type: LoggedCalls['type'] | 'upgrade';
 }
@@ -41,7 +41,7 @@ export class LogExecutor {
   #length = 0;
   /** The highest timestamp of any command so far. */
   #time = 0;
-  readonly #called: CalledMachine;
+  readonly #called: CommandExecutor;
   /** The undo functions of the current batch's commands, if the batch may have to be rolled back. */
   #undos: (() => void)[] | undefined;
 
@@ -52,7 +52,7 @@ export class LogExecutor {
     private readonly resultBytes: number,
     private readonly onDigest?: DigestListener,
   ) {
-    this.#called = new CalledMachine(machine, codecs, 'slot', machine.undo && ((command) => this.#prepareUndo(machine, command)));
+    this.#called = new CommandExecutor(machine, codecs, 'slot', machine.undo && ((command) => this.#prepareUndo(machine, command)));
   }
 
   /** True if the machine is a replicated value in format 8. */

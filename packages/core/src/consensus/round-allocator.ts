@@ -1,10 +1,10 @@
 import type { ActorContext } from '../actor/actor.js';
 import type { Address } from '../actor/address.js';
 import type { Effects } from '../actor/effect.js';
+import type { Checkpointed } from './eager-checkpointer.js';
 import { Enrolment } from './enrolment/enrolment.js';
 import type { Enrol, Enrolled, EnrolTimer } from './enrolment/messages.js';
 import { RoundLog } from './round-log.js';
-import type { Checkpointed } from './small-state.js';
 
 /**
  * Allocates rounds for a node that owns ballots. The node may use rounds only once enough acceptors have recorded its generation, so that a

@@ -1,7 +1,7 @@
 import type { RecoveredRole } from '../actor/actor.js';
 import type { Effects } from '../actor/effect.js';
 import { ByteReader, ByteWriter } from '../encoding/bytes.js';
-import { type Checkpointed, SmallState } from './small-state.js';
+import { type Checkpointed, EagerCheckpointer } from './eager-checkpointer.js';
 
 /**
  * Durable record of the highest round that this node has used. Each round is persisted before use, so none is reused, however often the
@@ -14,14 +14,14 @@ import { type Checkpointed, SmallState } from './small-state.js';
 export class RoundLog {
   #used = 0;
   #begun = false;
-  readonly #kept: SmallState;
+  readonly #kept: EagerCheckpointer;
 
   /** Recovers from the actor's `context.recovered`. Throws `MalformedError` if that contains anything but round records. */
   constructor(
     private readonly effects: Effects<Checkpointed>,
     { checkpoint = [], records }: RecoveredRole,
   ) {
-    this.#kept = new SmallState(effects, () => roundRecord(this.#used));
+    this.#kept = new EagerCheckpointer(effects, () => roundRecord(this.#used));
     for (const record of [...checkpoint, ...records]) {
       this.#begun = true;
       this.#used = Math.max(this.#used, new ByteReader(record).index());

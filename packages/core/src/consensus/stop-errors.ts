@@ -38,7 +38,7 @@ export class StopErrors {
 }
 
 /** Extends the reason for a missed deadline with the reason why the group is unavailable, if the node knows one. */
-export const withObstacle = (reason: string, { obstacle }: Pick<ClientPort, 'obstacle'>): string => {
+export const withUnavailableReason = (reason: string, { obstacle }: Pick<ClientPort, 'obstacle'>): string => {
   const known = obstacle?.();
   return known === undefined ? reason : `${reason} (${known}${legacyText.DEADLINE_ADVICE})`;
 };

@@ -32,7 +32,7 @@ import type { Partitioned } from '../wiring/partitioned.js';
 import { MEMORY, type Memory, type NodeIdentity, RANDOM, WALL_CLOCK } from '../wiring/tokens.js';
 import type { AdminContext } from './admin/admin-context.js';
 import type { Members } from './admin/members.js';
-import type { BelieveClocksOptions, HandOverOptions, SkipOptions } from './admin/options.js';
+import type { ResyncLogTimeOptions, SkipOptions, TransferLeadershipOptions } from './admin/options.js';
 import { resyncLogTime$ } from './admin/resync-log-time.js';
 import { skip$ } from './admin/skip.js';
 import { prepareStop$, transferLeadership$ } from './admin/transfer-leadership.js';
@@ -224,17 +224,17 @@ export class ComposedNode implements Node {
     return this.#own.counters.measures;
   }
 
-  handOver(options?: HandOverOptions): Promise<ReadonlyMap<string, string>> {
+  handOver(options?: TransferLeadershipOptions): Promise<ReadonlyMap<string, string>> {
     return this.transferLeadership(options);
   }
 
-  transferLeadership(options: HandOverOptions = {}): Promise<ReadonlyMap<string, string>> {
+  transferLeadership(options: TransferLeadershipOptions = {}): Promise<ReadonlyMap<string, string>> {
     return firstValueFrom(
       defer(() => askEverywhere$(this.#leading(this.#running()), this.#threads, 'handOver', transferLeadership$, options)),
     );
   }
 
-  believeClocks(options: BelieveClocksOptions = {}): Promise<ReadonlyMap<string, number>> {
+  believeClocks(options: ResyncLogTimeOptions = {}): Promise<ReadonlyMap<string, number>> {
     return firstValueFrom(
       defer(() => askEverywhere$(this.#leading(this.#running()), this.#threads, 'believeClocks', resyncLogTime$, options)),
     );

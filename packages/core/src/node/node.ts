@@ -7,7 +7,7 @@ import type { Group } from '../wiring/group.js';
 import type { Partitioned } from '../wiring/partitioned.js';
 import type { GroupStatus } from '../wiring/protocol.js';
 import type { Members } from './admin/members.js';
-import type { BelieveClocksOptions, HandOverOptions, SkipOptions } from './admin/options.js';
+import type { ResyncLogTimeOptions, SkipOptions, TransferLeadershipOptions } from './admin/options.js';
 import type { KnownCertificate } from './monitoring/certificate-monitor.js';
 import type { Measures, NodeDurations } from './monitoring/metrics-registry.js';
 import type { NodeEvent } from './node-event.js';
@@ -122,9 +122,9 @@ export interface Node {
    * Rejects with `RefusedError`: `NO_SUCCESSOR` if this node remains the leader, `ANOTHER_LEADS` if the new leader is not the requested
    * node, or `UNAVAILABLE` if no other node takes over in time.
    */
-  transferLeadership(options?: HandOverOptions): Promise<ReadonlyMap<string, string>>;
+  transferLeadership(options?: TransferLeadershipOptions): Promise<ReadonlyMap<string, string>>;
   /** @deprecated Use `transferLeadership`. */
-  handOver(options?: HandOverOptions): Promise<ReadonlyMap<string, string>>;
+  handOver(options?: TransferLeadershipOptions): Promise<ReadonlyMap<string, string>>;
   /**
    * Declares the nodes' wall clocks correct, and steps log time forward to their median at once; normally, log time follows them only
    * slowly. Everything that was due in the skipped interval of log time, such as key expiry and deadlines, then takes effect. Call this on
@@ -135,7 +135,7 @@ export interface Node {
    *
    * Rejects with `RefusedError`: `NOT_LEADING`, with a message that names the leader, or `UNAVAILABLE` if no majority answers in time.
    */
-  believeClocks(options?: BelieveClocksOptions): Promise<ReadonlyMap<string, number>>;
+  believeClocks(options?: ResyncLogTimeOptions): Promise<ReadonlyMap<string, number>>;
   /**
    * Skips a batch that this node has quarantined, by recording in the log that its commands have no effect (`docs/operate.md`). Rejects
    * with `RefusedError` (`ALREADY_EXECUTED`, `NOT_QUARANTINED`, `REPLICAS_UNREACHABLE`), or with `SKIP_PENDING` if no majority records the

@@ -1,6 +1,6 @@
 import { firstValueFrom, type Observable } from 'rxjs';
 import { SynodError } from '../errors.js';
-import { knowCopies } from '../package-copies.js';
+import { brandClass } from '../package-copies.js';
 import type { Change, ChangedState, Changes, ChangesOptions } from './changes.js';
 
 /** Options of `submit` and of commands. */
@@ -120,7 +120,7 @@ export interface MemberChanges {
 /** No response arrived in time, so the command may have taken effect, may still take effect, or may never do so. */
 export class UnknownOutcomeError<Result = unknown> extends SynodError {
   static {
-    knowCopies(UnknownOutcomeError, 'UnknownOutcomeError');
+    brandClass(UnknownOutcomeError, 'UnknownOutcomeError');
   }
 
   override readonly name = 'UnknownOutcomeError';
@@ -155,7 +155,7 @@ export class UnknownOutcomeError<Result = unknown> extends SynodError {
 /** The state machine's `query` threw. The state is unchanged. */
 export class QueryError extends SynodError {
   static {
-    knowCopies(QueryError, 'QueryError');
+    brandClass(QueryError, 'QueryError');
   }
 
   override readonly name = 'QueryError';
@@ -171,7 +171,7 @@ export class QueryError extends SynodError {
  */
 export class ResultWithheldError extends SynodError {
   static {
-    knowCopies(ResultWithheldError, 'ResultWithheldError');
+    brandClass(ResultWithheldError, 'ResultWithheldError');
   }
 
   override readonly name = 'ResultWithheldError';

@@ -88,7 +88,12 @@ export { safeAt } from './invariants/ballots/safe-at.js';
 export { voteGuard } from './invariants/ballots/vote-guard.js';
 export { type Proposal, VoteHistory } from './invariants/ballots/vote-history.js';
 export { boundedQueues } from './invariants/bounded-queues.js';
-export { describeProgress, type Onlooked } from './invariants/eventual-progress.js';
+export {
+  describeProgress,
+  type ObservedHost,
+  /** @deprecated Use `ObservedHost`. */
+  type ObservedHost as Onlooked,
+} from './invariants/eventual-progress.js';
 export { exactlyOnce } from './invariants/exactly-once.js';
 export { linearizableList } from './invariants/linearizable-list.js';
 export { logTime } from './invariants/log-time.js';
@@ -134,26 +139,51 @@ export type { Blocked, LinearizabilityVerdict, Linearization } from './lineariza
 export { type ListClient, listWorkload } from './list-workload.js';
 export { Nemesis, type PlannedFault, type PlanOptions, planFaults } from './nemesis.js';
 export {
-  type Beyond,
   calm,
   type Direction,
+  type HoldPolicy,
+  /** @deprecated Use `HoldPolicy`. */
+  type HoldPolicy as Beyond,
+  type MessageFilter,
+  /** @deprecated Use `MessageFilter`. */
+  type MessageFilter as Which,
   type NetworkConditions,
   type NetworkCounts,
   rough,
   SimulatedNetwork,
-  type Which,
 } from './network.js';
 export { historyOf } from './operation-history.js';
-export { interruptible, overhear, simulated, watched } from './parts.js';
+export {
+  interruptible,
+  observeMessages,
+  /** @deprecated Use `observeMessages`. */
+  observeMessages as overhear,
+  simulated,
+  withStateChecker,
+  /** @deprecated Use `withStateChecker`. */
+  withStateChecker as watched,
+} from './parts.js';
 export { PlatformTimerError } from './platform-timers.js';
-export { slotsIn, tellCommand } from './playground-adapters/entries.js';
+export {
+  slotsIn,
+  summarizeCommand,
+  /** @deprecated Use `summarizeCommand`. */
+  summarizeCommand as tellCommand,
+} from './playground-adapters/entries.js';
 export { logStage, multiPaxosStage, stagedLog, textLog } from './playground-adapters/log.js';
+export type {
+  Cell,
+  FixedQuorums,
+  OwnStep,
+  ProtocolAdapter,
+  /** @deprecated Use `ProtocolAdapter`. */
+  ProtocolAdapter as Stage,
+  Reading,
+  Staged,
+} from './playground-adapters/protocol-adapter.js';
 export { registerStage } from './playground-adapters/register.js';
-export type { Cell, FixedQuorums, OwnStep, Reading, Stage, Staged } from './playground-adapters/stage.js';
 export { synodStage } from './playground-adapters/synod.js';
 export { type Append, RecordingMachine, type ReplicaRecorder } from './recording-machine.js';
-export { type Definition, type Rehearsal, type Rehearsed, rehearse } from './rehearse.js';
-export { Scene } from './scene.js';
 export { SeededRandom } from './seeded-random.js';
 export { type Shrunk, shrink } from './shrink.js';
 export {
@@ -166,6 +196,23 @@ export {
   simulate,
   type Verdict,
 } from './simulate.js';
+export {
+  type Definition,
+  simulateUpgrade,
+  /** @deprecated Use `simulateUpgrade`. */
+  simulateUpgrade as rehearse,
+  type UpgradeSimulationOptions,
+  /** @deprecated Use `UpgradeSimulationOptions`. */
+  type UpgradeSimulationOptions as Rehearsal,
+  type UpgradeSimulationResult,
+  /** @deprecated Use `UpgradeSimulationResult`. */
+  type UpgradeSimulationResult as Rehearsed,
+} from './simulate-upgrade.js';
+export {
+  SimulatedCluster,
+  /** @deprecated Use `SimulatedCluster`. */
+  SimulatedCluster as Scene,
+} from './simulated-cluster.js';
 export { simulatedThreads } from './threads.js';
 export { type Flight, Trace } from './trace.js';
 export { type ChildScheduler, VirtualScheduler } from './virtual-scheduler.js';

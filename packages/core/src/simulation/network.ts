@@ -72,19 +72,19 @@ export interface Link {
 }
 
 /** The policy for a link's frames once the allowed number has passed: they are lost or held. */
-export type Beyond = 'lost' | 'held';
+export type HoldPolicy = 'lost' | 'held';
 
 /** A message filter: matches messages of one kind, or messages that one role sends or receives. */
-export interface Which {
+export interface MessageFilter {
   readonly kind?: string | undefined;
   readonly role?: string | undefined;
 }
 
 /** Limits the frames that contain a matching message. With an empty filter, it applies to all frames. */
-interface FrameLimit extends Which {
+interface FrameLimit extends MessageFilter {
   /** The number of frames that may still pass. */
   passes: number;
-  readonly beyond: Beyond;
+  readonly beyond: HoldPolicy;
 }
 
 const MAX_QUEUED_FRAMES = 4096;
@@ -192,11 +192,11 @@ export class SimulatedNetwork {
 
   /**
    * Lets `frames` more frames pass on a link. Later frames are lost, or held until `release`. This replaces the earlier limits. With
-   * `which`, only frames with a matching message count, and limits with other filters stay in effect; this requires a listener on the
+   * `messageFilter`, only frames with a matching message count, and limits with other filters stay in effect; this requires a listener on the
    * `trace`.
    */
-  narrow([from, to]: Direction, frames: number, beyond: Beyond, which: Which = {}): void {
-    const { kind, role } = which;
+  narrow([from, to]: Direction, frames: number, beyond: HoldPolicy, messageFilter: MessageFilter = {}): void {
+    const { kind, role } = messageFilter;
     const link = this.#link(from, to);
     const isForAll = kind === undefined && role === undefined;
     const others = isForAll ? [] : link.gates.filter((gate) => gate.kind !== kind || gate.role !== role);

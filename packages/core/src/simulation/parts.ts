@@ -33,7 +33,7 @@ export const simulated = ({ id, scheduler, random, wallClock, transport, tracing
   });
 
 /** Wraps a group so that its state machine's state is compared with that of other replicas. */
-export const watched = <Client>(life: NodeParts, part: GroupLike<Client>): Group<Client> =>
+export const withStateChecker = <Client>(life: NodeParts, part: GroupLike<Client>): Group<Client> =>
   new Group(groupOf(part).name, [
     ...groupOf(part).parts,
     new ContainerModule(({ onActivation }) => onActivation(STATE_MACHINE, (_context, machine) => life.watch(machine))),
@@ -61,7 +61,7 @@ export const withSimulatedOverload = <Client>({ id, isFull }: NodeParts, { name,
  * Returns parts that report to interested observers the messages that this node's actors receive and the data that they recover. Other
  * parts that wrap an actor must come before these.
  */
-export const overhear = (
+export const observeMessages = (
   { observer }: NodeParts,
   observing: readonly Pick<Invariant, 'overhears' | 'recalls'>[],
 ): readonly ContainerModule[] => {

@@ -16,8 +16,8 @@ import type { CheckOptions } from './linearizability/check.js';
 import type { Model } from './linearizability/model.js';
 import { Nemesis, type PlannedFault, planFaults } from './nemesis.js';
 import type { NetworkConditions } from './network.js';
-import { Scene } from './scene.js';
 import { SeededRandom } from './seeded-random.js';
+import { SimulatedCluster } from './simulated-cluster.js';
 import type { Flight } from './trace.js';
 import type { Workload } from './workload.js';
 import type { World } from './world.js';
@@ -162,11 +162,11 @@ export const simulate = <Client>(
   follow?: (flight: Flight) => void,
 ): Run => {
   const { seed, duration, faults = [], plan = drawnPlan(seed, duration, faults) } = { ...HISTORY_DEFAULTS, ...options };
-  const scene = new Scene(options, listen, follow);
-  const { world, clients } = scene;
+  const simulatedCluster = new SimulatedCluster(options, listen, follow);
+  const { world, clients } = simulatedCluster;
   let nemesis: Nemesis | undefined;
-  const outcome = scene.play(() => {
-    const endOperation = options.operate?.(world, scene.of);
+  const outcome = simulatedCluster.play(() => {
+    const endOperation = options.operate?.(world, simulatedCluster.of);
     nemesis = new Nemesis(world, faults, plan);
     world.runFor(duration);
     nemesis.stop();

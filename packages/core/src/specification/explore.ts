@@ -2,7 +2,7 @@ import { copyOf, fingerprint } from './data.js';
 import { brokenRule, missing, type Specification, type StepOf } from './specification.js';
 
 /** A bounded model for a specification: the finite set of steps to try. */
-export interface World<State, Steps extends object> {
+export interface BoundedModel<State, Steps extends object> {
   /**
    * For each action, generates the steps worth trying in a state. The specification may forbid some of them. Steps not generated here never
    * occur.
@@ -61,12 +61,12 @@ const STATES_PER_CLOCK_CHECK = 1000;
  */
 export const explore = <State, Steps extends object>(
   specification: Specification<State, Steps>,
-  world: World<State, Steps>,
+  boundedModel: BoundedModel<State, Steps>,
   { states: most = 1_000_000, time = Number.POSITIVE_INFINITY, now = () => performance.now() }: Bounds = {},
 ): Explored<Steps> => {
   const { begin, invariants } = specification;
-  const { representative = (state: State) => state } = world;
-  const steps = stepsOf(specification, world);
+  const { representative = (state: State) => state } = boundedModel;
+  const steps = stepsOf(specification, boundedModel);
   const open = new Map(Object.entries(specification.dangers ?? {}));
   const dangers: Found<Steps>[] = [];
   const first = representative(begin());
@@ -108,13 +108,13 @@ export const explore = <State, Steps extends object>(
 const MAX_WALK_STEPS = 200;
 
 /** Explores a specification by random walks, for models too large for `explore`. `below(n)` draws an integer in [0, n). */
-export const wander = <State, Steps extends object>(
+export const randomWalk = <State, Steps extends object>(
   specification: Specification<State, Steps>,
-  world: World<State, Steps>,
+  boundedModel: BoundedModel<State, Steps>,
   below: (bound: number) => number,
   { states: most = 1_000_000, time = Number.POSITIVE_INFINITY, now = () => performance.now() }: Bounds = {},
 ): Explored<Steps> => {
-  const steps = stepsOf(specification, world);
+  const steps = stepsOf(specification, boundedModel);
   const until = now() + time;
   let states = 0;
   while (states < most && now() < until) {
@@ -144,7 +144,10 @@ interface Transition<State, Steps extends object> {
 }
 
 /** Returns a function that yields the successors of a state. If an `atOnce` step is enabled, it yields only the first such step. */
-const stepsOf = <State, Steps extends object>({ actions }: Specification<State, Steps>, { tries, atOnce = [] }: World<State, Steps>) => {
+const stepsOf = <State, Steps extends object>(
+  { actions }: Specification<State, Steps>,
+  { tries, atOnce = [] }: BoundedModel<State, Steps>,
+) => {
   const names = (Object.keys(actions) as (keyof Steps & string)[]).filter((name) => tries[name] !== undefined);
   const ordered = [...atOnce, ...names.filter((name) => !atOnce.includes(name))];
   return function* (state: State): Iterable<Transition<State, Steps>> {

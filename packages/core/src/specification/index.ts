@@ -19,8 +19,18 @@ export {
   type Steps as FormationSteps,
 } from './enrolment/specification.js';
 export { formationWorld } from './enrolment/world.js';
-export { type Bounds, type Explored, explore, type Found, type World, wander } from './explore.js';
-export { describeStep, Follower } from './follow.js';
+export {
+  type BoundedModel,
+  /** @deprecated Use `BoundedModel`. */
+  type BoundedModel as World,
+  type Bounds,
+  type Explored,
+  explore,
+  type Found,
+  randomWalk,
+  /** @deprecated Use `randomWalk`. */
+  randomWalk as wander,
+} from './explore.js';
 export { ballotsInTurn } from './multi-paxos/ballots-in-turn.js';
 export {
   lateCommandsSpecification,
@@ -66,3 +76,9 @@ export { subsetsOf } from './subsets.js';
 export { changingSynodSpecification } from './synod/changing-specification.js';
 export { type Majority, type State as SynodState, type Steps as SynodSteps, synodSpecification } from './synod/specification.js';
 export { changingSynodWorld, type SynodWorld, synodWorld } from './synod/worlds.js';
+export {
+  describeStep,
+  TraceValidator,
+  /** @deprecated Use `TraceValidator`. */
+  TraceValidator as Follower,
+} from './trace-validator.js';

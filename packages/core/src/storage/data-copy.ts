@@ -2,10 +2,10 @@ import type { ObservableInput } from 'rxjs';
 import type { Recovered } from './storage.js';
 
 /** All persisted data of one node, with that node's identity. */
-export interface LeftData extends Recovered {
+export interface PersistedData extends Recovered {
   readonly cluster: string;
   readonly node: string;
-  /** True if this is a backup of the cluster's group states instead of one node's data. See `Remains.isBackup`. */
+  /** True if this is a backup of the cluster's group states instead of one node's data. See `RecoveredGroupData.isBackup`. */
   readonly isBackup?: boolean;
 }
 
@@ -17,5 +17,5 @@ export interface DataCopy {
    * Reads all the data, and leaves nothing open. Fails with `StorageError`: `STORAGE_LOCKED` while a node runs on it, `NO_DATA` if it holds
    * no node's data, or the error of the storage's `open` if the data is corrupt.
    */
-  read(): ObservableInput<LeftData>;
+  read(): ObservableInput<PersistedData>;
 }

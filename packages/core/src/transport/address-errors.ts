@@ -13,14 +13,14 @@ export const badAddress = (found: unknown, expected: string): SynodError => {
 };
 
 /** For transports: creates the error that `whoIs` fails with when no node responds. `why` gives the diagnosis and what to check. */
-export const nobodyAnswers = (at: string, why: string): SynodError =>
+export const noResponseError = (at: string, why: string): SynodError =>
   new SynodError('NOBODY_ANSWERS', `cannot identify the node at ${at}: ${why}`);
 
 /**
  * For transports: creates the error that `start` fails with if a node of the same name is already running. The TCP transport sends this
  * message to the refused peer, so it must not change.
  */
-export const runsAlready = (node: string, at: string): SynodError =>
+export const alreadyRunningError = (node: string, at: string): SynodError =>
   new SynodError(
     'DUPLICATE_NODE',
     `node ${node} already runs at ${at}, and goes on; this one is refused. Either its machine or its disk was copied, or its volume is attached twice: two nodes of one name would undo each other's promises. To have one more node, start it under a name of its own, with an empty directory; to move this one, stop the other first`,

@@ -45,7 +45,7 @@ export class HostNames {
 }
 
 /** Explains a DNS error, as the rest of a sentence that starts with the host name. */
-export const whyNoAddress = (error: unknown): string => {
+export const describeDnsError = (error: unknown): string => {
   const { code } = error as { code?: string };
   switch (code) {
     case 'ENOTFOUND':

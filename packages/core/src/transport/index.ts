@@ -6,14 +6,48 @@
 export { onNetwork } from '../wiring/client-names.js';
 export { isPlainName } from '../wiring/names.js';
 export { LIMITS, TRANSPORT } from '../wiring/tokens.js';
-export { badAddress, nobodyAnswers, runsAlready } from './address-errors.js';
+export {
+  alreadyRunningError,
+  /** @deprecated Use `alreadyRunningError`. */
+  alreadyRunningError as runsAlready,
+  badAddress,
+  noResponseError,
+  /** @deprecated Use `noResponseError`. */
+  noResponseError as nobodyAnswers,
+} from './address-errors.js';
 export { certificatesOf } from './certificates.js';
+export {
+  ControlFrames,
+  /** @deprecated Use `ControlFrames`. */
+  ControlFrames as Signals,
+  type Signal,
+} from './control-frames.js';
+export {
+  DropCounter,
+  /** @deprecated Use `DropCounter`. */
+  DropCounter as Tally,
+} from './drop-counter.js';
 export { senderOf } from './frame.js';
-export { HostNames, whyNoAddress } from './host-names.js';
-export { Lifetime } from './lifetime.js';
+export {
+  describeDnsError,
+  /** @deprecated Use `describeDnsError`. */
+  describeDnsError as whyNoAddress,
+  HostNames,
+} from './host-names.js';
+export {
+  Lifecycle,
+  /** @deprecated Use `Lifecycle`. */
+  Lifecycle as Lifetime,
+} from './lifecycle.js';
 export { checkLimits, type LimitBounds } from './limits.js';
-export { underOwnName } from './option-names.js';
-export { Outlets } from './outlets.js';
-export { type Signal, Signals } from './signals.js';
-export { Tally } from './tally.js';
+export {
+  resolveOptionAlias,
+  /** @deprecated Use `resolveOptionAlias`. */
+  resolveOptionAlias as underOwnName,
+} from './option-names.js';
 export type { Certificate, Certificates, Transport, TransportCapabilities, TransportStatus } from './transport.js';
+export {
+  TransportStreams,
+  /** @deprecated Use `TransportStreams`. */
+  TransportStreams as Outlets,
+} from './transport-streams.js';

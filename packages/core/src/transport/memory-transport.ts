@@ -1,7 +1,7 @@
 import { asapScheduler, defer, EMPTY, type Observable, of, type SchedulerLike, Subject, throwError } from 'rxjs';
 import { EVERY_NODE } from '../actor/address.js';
 import { ConfigurationError, StoppedError } from '../errors.js';
-import { badAddress, nobodyAnswers } from './address-errors.js';
+import { badAddress, noResponseError } from './address-errors.js';
 import type { Transport, TransportCapabilities, TransportStatus } from './transport.js';
 
 /** Max size of a node's inbound queue, in frames and in bytes. Further frames are dropped. */
@@ -127,7 +127,9 @@ export class MemoryTransport implements Transport {
     return defer(() => {
       const found = this.network.find(checked(at));
       if (this.#state !== 'running') throw new StoppedError('NOT_RUNNING', 'this transport cannot look up an address: it is not running');
-      return found === undefined ? throwError(() => nobodyAnswers(at, 'no node of this process has that name; start it')) : of(found.self);
+      return found === undefined
+        ? throwError(() => noResponseError(at, 'no node of this process has that name; start it'))
+        : of(found.self);
     });
   }
 

@@ -2,7 +2,7 @@
  * Resolves an option alias: renames `other`, the name that other transports use, to this transport's `name`. `refuse` must throw the given
  * message.
  */
-export const underOwnName = <Options extends object>(
+export const resolveOptionAlias = <Options extends object>(
   options: Options,
   name: string,
   other: string,

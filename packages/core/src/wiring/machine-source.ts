@@ -5,7 +5,7 @@ import { type Cleanup, Scope } from './scope.js';
 import { STATE_DIRECTORY } from './tokens.js';
 
 /** The argument passed to a state machine factory. */
-export interface MachinePlace {
+export interface MachineContext {
   /**
    * An existing directory for this instance's exclusive use. For a node's replica it is inside the data directory, and stable across
    * restarts; for a copy it is temporary. Read it before the factory returns: a factory that does not is called again, without arguments.
@@ -14,7 +14,7 @@ export interface MachinePlace {
 }
 
 /** The argument of `stateMachine(…)`: a factory, or a class that the group's container instantiates. */
-export type MachineSource<Machine = object> = ((place: MachinePlace) => Machine) | Newable<Machine>;
+export type MachineSource<Machine = object> = ((place: MachineContext) => Machine) | Newable<Machine>;
 
 export interface Instance {
   readonly machine: StateMachine;
@@ -35,14 +35,14 @@ export const mayReuseInstance = (source: MachineSource): boolean => {
   return isClass(source) || !/\bnew\b/.test(code) || /\?|\|\||\bif\b/.test(code);
 };
 
-/** Factories that did not read `directory` when they were passed a `MachinePlace`. */
+/** Factories that did not read `directory` when they were passed a `MachineContext`. */
 const ignoresPlace = new WeakSet<object>();
 
 /**
  * Calls a state machine factory. Earlier releases called factories without arguments, so a parameter may be an optional one with another
  * meaning. A factory that does not read `directory` is therefore called again without arguments, and so are all later calls.
  */
-const callFactory = (factory: (place: MachinePlace) => object, directory: () => string): object => {
+const callFactory = (factory: (place: MachineContext) => object, directory: () => string): object => {
   if (factory.length > 0 && !ignoresPlace.has(factory)) {
     let isRead = false;
     const get = (): string => {
@@ -50,7 +50,7 @@ const callFactory = (factory: (place: MachinePlace) => object, directory: () => 
       return directory();
     };
     try {
-      const machine = factory(Object.defineProperty({}, 'directory', { get }) as MachinePlace);
+      const machine = factory(Object.defineProperty({}, 'directory', { get }) as MachineContext);
       if (isRead) return machine;
       (machine as Partial<StateMachine> | undefined)?.onDisk?.close();
     } catch (error) {

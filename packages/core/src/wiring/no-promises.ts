@@ -30,7 +30,7 @@ type IfNever<Returning, Then> = Returning extends () => never ? Then : unknown;
 export type NoPromise<Run, Why> = IfNever<SyncFunction<Run>, Why>;
 
 /**
- * Applies `NoPromise` to each of `Functions`. `Extract` leaves the keys unchanged, but keeps the compiler from inferring `Functions` from
+ * Applies `NoPromise` to each of `Functions`. `SalvageReport` leaves the keys unchanged, but keeps the compiler from inferring `Functions` from
  * this type.
  */
 export type NoPromises<Functions, Why> = {

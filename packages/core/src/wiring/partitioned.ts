@@ -2,7 +2,7 @@ import { ContainerModule, type ServiceIdentifier } from 'inversify';
 import { defer, type Observable } from 'rxjs';
 import { hash32 } from '../encoding/hash32.js';
 import { ConfigurationError, RefusedError } from '../errors.js';
-import { knowCopies } from '../package-copies.js';
+import { brandClass } from '../package-copies.js';
 import type { LogClient, QueryOptions, SubmitOptions } from '../replication/client.js';
 import { PartitionClient, type SharedLogClient } from '../replication/partitions/partition-client.js';
 import { GROUP, type Group, group, type ProtocolPart, type ReplicatesStateMachine, type StateMachinePart } from './group.js';
@@ -31,7 +31,7 @@ declare const CLIENT: unique symbol;
 /** A key space sharded across several groups. It is both a part of a deployment and the typed handle to its client. */
 export class Partitioned<Client> extends ContainerModule {
   static {
-    knowCopies(Partitioned, 'Partitioned');
+    brandClass(Partitioned, 'Partitioned');
   }
 
   declare readonly [CLIENT]: Client;

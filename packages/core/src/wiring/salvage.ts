@@ -1,7 +1,7 @@
 import type { RecoveredRole } from '../actor/actor.js';
 
 /** The recovered data of one group on one node: everything that it persisted, by role. */
-export interface Remains {
+export interface RecoveredGroupData {
   readonly node: string;
   /** The generation of the node's data directory, or undefined if unknown. */
   readonly generation?: string;
@@ -27,13 +27,13 @@ export interface Salvage {
    * Adds one node's data. Throws `ConfigurationError` if the data belongs to another group, and `MalformedError` or `StorageError` if it is
    * unreadable.
    */
-  add(remains: Remains): void;
+  add(recoveredGroupData: RecoveredGroupData): void;
   /** Returns the reconstructed group. Called once, after the last `add`. */
   finish(): Salvaged;
 }
 
 /** A salvage report: how much of a group's log was reconstructed, and what is known about the rest. */
-export interface Extract {
+export interface SalvageReport {
   /** The salvaged state is the state after slot `next - 1`. */
   readonly next: number;
   /** Log time of the last salvaged slot, in ms since 1970, or 0 if there is none. */
@@ -57,7 +57,7 @@ export interface Extract {
 }
 
 /** A group reconstructed by a salvage. */
-export interface Salvaged extends Extract {
+export interface Salvaged extends SalvageReport {
   /** Queries the state, as the client's `query` would. Rethrows errors of the state machine. */
   query(query: unknown): unknown;
   /** Returns the checkpoints, by role, with which the first node of a new cluster starts. The other nodes start empty. */

@@ -75,7 +75,7 @@ export const STORAGE = token<Storage>('storage');
 /** Token for a group's state machine. Bound by `state` and `stateMachine`. */
 export const STATE_MACHINE = token<StateMachine>('state-machine');
 
-/** Token for a class passed to `stateMachine`: the directory of the instance that is being created (`MachinePlace.directory`). */
+/** Token for a class passed to `stateMachine`: the directory of the instance that is being created (`MachineContext.directory`). */
 export const STATE_DIRECTORY = token<string>('state-directory');
 
 /** Token for a class passed to `stateMachine` in `partitioned`: the partition of the instance that is being created, counted from 0. */

@@ -1,6 +1,6 @@
 import type { Address, Envelope, RecoveredRole, TraceEvent } from '@synod/core/consensus';
 import type { Invariant, Observer, Report } from '@synod/core/simulation';
-import { Follower } from '@synod/core/specification';
+import { TraceValidator } from '@synod/core/specification';
 import { recoverState } from '../acceptor/acceptor-log.js';
 import { OWNERS_BALLOT } from '../ballots.js';
 import type { EPaxosEvent } from '../events.js';
@@ -30,7 +30,7 @@ class AsSpecified implements Observer {
   readonly traces = ['start', 'promise', 'vote', 'fast path', 'slow path', 'pick', 'commit'];
   readonly hears = ['learn'];
   #members: readonly string[] = [];
-  #follower = new Follower(egalitarianPaxosSpecification(0));
+  #traceValidator = new TraceValidator(egalitarianPaxosSpecification(0));
 
   constructor(private readonly report: Report) {}
 
@@ -42,7 +42,7 @@ class AsSpecified implements Observer {
     const at = this.#members.indexOf(node);
     if (at < 0) return;
     const { table } = recoverState(role, this.#members.length);
-    const { instances } = this.#follower.state;
+    const { instances } = this.#traceValidator.state;
     for (const [name, instance] of Object.entries(instances)) {
       if (isWithin(Number(name), table.forgotten)) continue;
       const { [at]: _, ...acceptors } = instance.acceptors;
@@ -63,7 +63,7 @@ class AsSpecified implements Observer {
       case 'start':
         if (at >= 0) return;
         this.#members = event.members;
-        this.#follower = new Follower(egalitarianPaxosSpecification(event.members.length));
+        this.#traceValidator = new TraceValidator(egalitarianPaxosSpecification(event.members.length));
         return;
       case 'promise':
         return this.#take(node, 'promise', { at, instance: event.instance, ballot: event.ballot });
@@ -95,7 +95,7 @@ class AsSpecified implements Observer {
   }
 
   get #state(): State {
-    return this.#follower.state;
+    return this.#traceValidator.state;
   }
 
   #decide(node: string, { instance, command, dependencies }: { readonly instance: number } & Proposal): void {
@@ -105,7 +105,7 @@ class AsSpecified implements Observer {
   }
 
   #take<Kind extends keyof Steps>(node: string, action: Kind, step: Steps[Kind]): void {
-    const wrong = this.#follower.take(action, step);
+    const wrong = this.#traceValidator.take(action, step);
     if (wrong !== undefined) this.report(`${node}: ${wrong}`);
   }
 }

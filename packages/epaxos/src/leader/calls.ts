@@ -1,4 +1,4 @@
-import { type ActorContext, BatchedCalls, because, type CallBatch, type CallOutcome, type Effects } from '@synod/core/consensus';
+import { type ActorContext, BatchedCalls, type CallBatch, type CallOutcome, type Effects, failedOutcome } from '@synod/core/consensus';
 import type { Command } from '../command.js';
 import { union, WILDCARD_CLASS } from '../keys.js';
 import type { EPaxosMessage, KeyedCall } from '../messages.js';
@@ -14,11 +14,11 @@ export interface CommandRoute {
   giveUp(call: number): boolean;
 }
 
-const REFUSED_AS_UNSEEN = because(
+const REFUSED_AS_UNSEEN = failedOutcome(
   'refused',
   'recovery replaced the command with a no-op, because none of the responding nodes had received it',
 );
-const REFUSED_AS_NOT_LED = because('refused', 'no answer in time, and the node chosen to lead the command did not start it');
+const REFUSED_AS_NOT_LED = failedOutcome('refused', 'no answer in time, and the node chosen to lead the command did not start it');
 
 /**
  * Batches and tracks this node's calls. The calls of one turn are led together, with commands, queries and reads in separate batches. A

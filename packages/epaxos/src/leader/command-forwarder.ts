@@ -1,4 +1,4 @@
-import { type ActorContext, type Address, type Effects, isFresh, lastMoment, type ToldClock } from '@synod/core/consensus';
+import { type ActorContext, type Address, type Effects, isFresh, type RemoteClock, remoteDeadline } from '@synod/core/consensus';
 import type { Command } from '../command.js';
 import type { ClockReading, EPaxosMessage, ForwardHelloReply, ForwardRefused, ForwardResult } from '../messages.js';
 import type { Calls } from './calls.js';
@@ -9,7 +9,7 @@ interface ForwardTarget {
   readonly life: number;
   readonly guest: number;
   /** The host's clock, or undefined if the host runs an older version that does not report it. */
-  clock: ToldClock | undefined;
+  clock: RemoteClock | undefined;
 }
 
 interface PendingForward {
@@ -38,7 +38,7 @@ export class CommandForwarder {
   readonly #members: readonly Address[];
   #forwardTarget: ForwardTarget | undefined;
   /** The most recent clock reading reported by any member. */
-  #clock: ToldClock | undefined;
+  #clock: RemoteClock | undefined;
   /** Number of retransmissions since the host's last reply. */
   #asked = 0;
   #turn: number;
@@ -145,7 +145,7 @@ export class CommandForwarder {
   #carry(call: number, { command, host }: PendingForward): void {
     const { address, life, guest, clock } = host;
     // Queries need no deadline, because they change nothing however late they run.
-    const until = clock && command.type === 'command' ? lastMoment(clock, this.calls.awaitedUntil(command)) : undefined;
+    const until = clock && command.type === 'command' ? remoteDeadline(clock, this.calls.awaitedUntil(command)) : undefined;
     this.effects.send(address, { kind: 'carry', life, guest, floor: this.#floorOf(host), command: { ...command, call }, until });
   }
 

@@ -2,7 +2,7 @@ import type { StateMachine, StateMachineCodecs } from '@synod/core';
 import {
   type ActorContext,
   type Address,
-  CalledMachine,
+  CommandExecutor,
   type Effects,
   ExecutionDigests,
   isReplicatedValue,
@@ -25,7 +25,7 @@ import { headOf, restore, snapshotOf } from './snapshot.js';
  */
 export class Learner implements Role<LearnerMessage> {
   readonly #graph: CommandGraph;
-  readonly #called: CalledMachine;
+  readonly #called: CommandExecutor;
   readonly #transfers: StateTransfers;
   readonly #digests: ExecutionDigests;
   readonly #isValue: boolean;
@@ -55,7 +55,7 @@ export class Learner implements Role<LearnerMessage> {
     this.#isValue = isReplicatedValue(machine);
     this.#digests = new ExecutionDigests(context, effects, { changedReplay: options.changedReplay, comparesWrites: !hasKeys });
     this.#graph = new CommandGraph(members.length);
-    this.#called = new CalledMachine(machine, codecs, 'instance');
+    this.#called = new CommandExecutor(machine, codecs, 'instance');
     this.#transfers = new StateTransfers(context, effects, options.retry);
     this.#self = members.indexOf(context.self.node);
     const { checkpoint } = context.recovered;

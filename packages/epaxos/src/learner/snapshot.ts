@@ -1,4 +1,4 @@
-import { ByteReader, ByteWriter, type CalledMachine, fields } from '@synod/core/consensus';
+import { ByteReader, ByteWriter, type CommandExecutor, fields } from '@synod/core/consensus';
 import type { Prefixes } from '../instances.js';
 import { prefixesField } from '../wire.js';
 import type { CommandGraph } from './command-graph.js';
@@ -10,7 +10,7 @@ const headField = fields.structure<{ readonly executed: Prefixes; readonly beyon
 });
 
 /** Returns a snapshot of the current state, as a view that later commands do not affect. */
-export const snapshotOf = (graph: CommandGraph, machine: Pick<CalledMachine, 'snapshot'>): Iterable<Uint8Array> => {
+export const snapshotOf = (graph: CommandGraph, machine: Pick<CommandExecutor, 'snapshot'>): Iterable<Uint8Array> => {
   const head = new ByteWriter(headField.size(graph));
   headField.write(graph, head);
   return machine.snapshot(() => head.bytes);
@@ -20,7 +20,7 @@ export const snapshotOf = (graph: CommandGraph, machine: Pick<CalledMachine, 'sn
 export const headOf = (piece: Uint8Array) => headField.read(new ByteReader(piece));
 
 /** Replaces the state with that of a snapshot. Throws `MalformedError`. */
-export const restore = (graph: CommandGraph, machine: CalledMachine, snapshot: Iterable<Uint8Array>): void => {
+export const restore = (graph: CommandGraph, machine: CommandExecutor, snapshot: Iterable<Uint8Array>): void => {
   machine.restore(snapshot, (reader) => {
     const { executed, beyond } = headField.read(reader);
     graph.restore(executed, beyond);

@@ -1,5 +1,5 @@
 import { group, msgpack, stateMachine } from '@synod/core';
-import { type Cell, type Reading, type Stage, stagedLog, tellCommand } from '@synod/core/simulation';
+import { type Cell, type ProtocolAdapter, type Reading, stagedLog, summarizeCommand } from '@synod/core/simulation';
 import type { TracedEvent } from '@synod/core/tracing';
 import { OWNERS_BALLOT } from '../ballots.js';
 import type { Command } from '../command.js';
@@ -47,7 +47,7 @@ const story = () =>
     };
   });
 
-const textOf = ({ type, payloads }: Command): string => (type === 'command' ? payloads.map(tellCommand).join(', ') : type);
+const textOf = ({ type, payloads }: Command): string => (type === 'command' ? payloads.map(summarizeCommand).join(', ') : type);
 
 /** Returns true for a pre-accept vote, which is cast before the command's dependencies are final. */
 const isFast = (status: Status): boolean => status === 'pre-accepted';
@@ -83,7 +83,7 @@ const among = (nodes: readonly string[]): Reading => {
 };
 
 /** The playground adapter for Egalitarian Paxos. */
-export const epaxosStage: Stage = {
+export const epaxosStage: ProtocolAdapter = {
   name: 'epaxos',
   title: 'Egalitarian Paxos',
   place: 5,

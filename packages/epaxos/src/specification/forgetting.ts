@@ -1,4 +1,4 @@
-import { type Specification, subsetsOf, type World } from '@synod/core/specification';
+import { type BoundedModel, type Specification, subsetsOf } from '@synod/core/specification';
 import { majorityOf } from '../placement.js';
 
 /** A set of commands, as a bit mask. */
@@ -154,7 +154,7 @@ export const forgettingSpecification = (members: number): Specification<Forgetti
 };
 
 /** A bounded model of the compaction specification, with the given numbers of members and commands. */
-export const forgettingWorld = (members: number, count: number): World<ForgettingState, ForgettingSteps> => {
+export const forgettingWorld = (members: number, count: number): BoundedModel<ForgettingState, ForgettingSteps> => {
   const places = Array.from({ length: members }, (_, place) => place);
   const commands = Array.from({ length: count }, (_, i) => 1 << i);
   const groups = subsetsOf(places);

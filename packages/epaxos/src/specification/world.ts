@@ -1,4 +1,4 @@
-import type { World } from '@synod/core/specification';
+import type { BoundedModel } from '@synod/core/specification';
 import type { InstanceState } from '../acceptor/instance-table.js';
 import { OWNERS_BALLOT } from '../ballots.js';
 import { type Command, NO_OP } from '../command.js';
@@ -19,7 +19,7 @@ const EVERYTHING: Pick<Command, 'type' | 'classes' | 'life' | 'time' | 'payloads
 };
 
 /** Creates a bounded model of Egalitarian Paxos with the given members and recoveries. */
-export const egalitarianPaxosWorld = ({ members, recoveries }: EgalitarianPaxosWorld): World<State, Steps> => {
+export const egalitarianPaxosWorld = ({ members, recoveries }: EgalitarianPaxosWorld): BoundedModel<State, Steps> => {
   const acceptors = Array.from({ length: members }, (_, place) => place);
   /** All majorities, and the sets that are one acceptor short of a majority. */
   const groups = subsetsOf(acceptors).filter(({ length }) => length >= majorityOf(members) - 1);

@@ -1,5 +1,5 @@
 import { compareSteps, type Entry, eraOf, type Step } from '@synod/core/consensus';
-import type { Electorate, Picks, Vote } from '@synod/core/multi-paxos';
+import type { JointQuorum, Picks, Vote } from '@synod/core/multi-paxos';
 import { type LastVote, pickAt, votesByValue } from '../pick.js';
 import type { FastQuorumSystem } from '../quorums.js';
 import { sameValue } from './value.js';
@@ -28,7 +28,7 @@ export class FastValuePicker implements Picks {
   constructor(private readonly askedIn: (era: number) => EraQuorums | undefined) {}
 
   /** Creates the picks for the phase 1 of a ballot that the acceptors in `electorate` promise. */
-  static after(electorate: Pick<Electorate, 'of'>): FastValuePicker {
+  static after(electorate: Pick<JointQuorum, 'of'>): FastValuePicker {
     // The cast is safe, because the protocol's `quorumsOf` created these quorum systems.
     return new FastValuePicker((era) => electorate.of(era) as EraQuorums | undefined);
   }

@@ -17,7 +17,7 @@ import { FastLeader } from './leader.js';
 import { FastLearner } from './learner.js';
 import { type FastSettings, withFastDefaults } from './options.js';
 import { FastProposer } from './proposer.js';
-import { type FastWays, mostVotes } from './strategies.js';
+import { type FastStrategies, mostVotes } from './strategies.js';
 import { wire } from './wire.js';
 
 /** The settings of a Multi-Paxos log, plus the Fast Paxos settings in `fast`. */
@@ -46,11 +46,11 @@ export const fastPaxosLog = (given: FastSettings = {}): LogProtocol => {
       const more = new FastProposer(context, effects, Roster.of(placement), options, join);
       return extended(more.proposer, more);
     },
-    leader: (context, effects, placement, options, ways?: FastWays) => {
+    leader: (context, effects, placement, options, ways?: FastStrategies) => {
       const more = new FastLeader(context, effects, Roster.of(placement), options, fast, ways);
       return extended(more.leader, more);
     },
-    acceptor: (context, effects, placement, options, { recovery = mostVotes }: FastWays = {}) => {
+    acceptor: (context, effects, placement, options, { recovery = mostVotes }: FastStrategies = {}) => {
       const roster = Roster.of(placement);
       const voting = new Voting(context, effects, roster, options);
       const acceptor = new Acceptor(context, effects, roster, voting);

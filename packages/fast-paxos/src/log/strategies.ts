@@ -1,5 +1,5 @@
 import type { ActorContext, Effects, Entry, Step } from '@synod/core/consensus';
-import { type LeaderWays, type Phase2, type Phase2Context, type Roster, way } from '@synod/core/multi-paxos';
+import { defineStrategy, type LeaderStrategies, type Phase2, type Phase2Context, type Roster } from '@synod/core/multi-paxos';
 import type { VotesFor } from '../pick.js';
 import type { FastAccepted, FastPaxosMessage } from './messages.js';
 import type { FastOptions } from './options.js';
@@ -64,7 +64,7 @@ export interface CoordinatorContext extends Phase2Context {
 }
 
 /** The Fast Paxos strategies that a group can replace, in addition to the election strategies. */
-export interface FastWays extends LeaderWays {
+export interface FastStrategies extends LeaderStrategies {
   /** Creates the coordinator of a ballot. Default: `FastPhase2`. */
   readonly coordinator?: (term: CoordinatorContext) => Coordinator;
   /** The rule that resolves collisions. Default: `mostVotes`. */
@@ -80,16 +80,16 @@ export interface FastWays extends LeaderWays {
  *   quorum may have chosen there, if any;
  * - report as chosen, in order, the entries for which a quorum has voted at one step.
  */
-export const coordinator = way<NonNullable<FastWays['coordinator']>>('coordinator');
+export const coordinator = defineStrategy<NonNullable<FastStrategies['coordinator']>>('coordinator');
 
 /**
  * A group part that replaces the rule for recovering from collisions. The option `fast.steps` sets how many steps acceptors have for
  * recovery.
  */
-export const recovery = way<RecoveryRule>('recovery');
+export const recovery = defineStrategy<RecoveryRule>('recovery');
 
 /** A group part that replaces the policy for when proposers may use the fast path. */
-export const fastMode = way<NonNullable<FastWays['fastMode']>>('fastMode');
+export const fastMode = defineStrategy<NonNullable<FastStrategies['fastMode']>>('fastMode');
 
 /** The default recovery rule, which picks the value with the most votes. */
 export const mostVotes: RecoveryRule = ({ votes: [most] }) => most;

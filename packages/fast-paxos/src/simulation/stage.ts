@@ -1,11 +1,11 @@
-import { logStage, type Stage } from '@synod/core/simulation';
+import { logStage, type ProtocolAdapter } from '@synod/core/simulation';
 import { fastPaxosInvariants } from '../log/invariants/index.js';
 import { fastPaxosPhrases } from '../log/phrases.js';
 import { fastPaxos } from '../log/protocol.js';
 import type { FastQuorums } from '../quorums.js';
 
 /** The playground adapter for Fast Paxos. */
-export const fastPaxosStage: Stage = logStage(
+export const fastPaxosStage: ProtocolAdapter = logStage(
   { name: 'fast-paxos', title: 'Fast Paxos', place: 3, phrasebook: fastPaxosPhrases, changesMembers: true },
   () => fastPaxos(),
   (topology, rule) => fastPaxosInvariants({ topology, changing: true, ...(rule && { quorums: rule as FastQuorums }) }),

@@ -1,5 +1,6 @@
 import { type Ballot, ballotName } from '@synod/core/consensus';
 import {
+  type BoundedModel,
   ballotsInTurn,
   leaderOf,
   type MultiPaxosState,
@@ -7,7 +8,6 @@ import {
   multiPaxosWorld,
   subsetsOf,
   type Value,
-  type World,
 } from '@synod/core/specification';
 import type { Steps } from './specification.js';
 
@@ -28,7 +28,7 @@ const SLOT = 0;
  * Creates a bounded single-decree model. At the current ballot, coordinators try to open the slot and to propose any value, and acceptors
  * try to vote for any value at any step.
  */
-export const fastDecreeWorld = ({ acceptors, ballots, values, steps = 1 }: FastDecreeWorld): World<MultiPaxosState, Steps> => {
+export const fastDecreeWorld = ({ acceptors, ballots, values, steps = 1 }: FastDecreeWorld): BoundedModel<MultiPaxosState, Steps> => {
   const { tries, ...classic } = ballotsInTurn(multiPaxosWorld({ acceptors, ballots, slots: 1, commands: [] }));
   const { promise, lead } = tries;
   const now = ({ promises }: MultiPaxosState): readonly Ballot[] => ballots.filter((ballot) => promises[ballotName(ballot)] !== undefined);
@@ -55,7 +55,7 @@ export const fastDecreeWorld = ({ acceptors, ballots, values, steps = 1 }: FastD
  * Creates a bounded model of a log. In addition to the Multi-Paxos actions, leaders open all slots from the next one on, and acceptors vote
  * for clients' commands in them.
  */
-export const fastLogWorld = ({ commands, ...world }: MultiPaxosWorld): World<MultiPaxosState, Steps> => {
+export const fastLogWorld = ({ commands, ...world }: MultiPaxosWorld): BoundedModel<MultiPaxosState, Steps> => {
   const { tries, ...classic } = multiPaxosWorld({ ...world, commands: [] });
   const leading = (state: MultiPaxosState): readonly Ballot[] => world.ballots.filter((ballot) => leaderOf(state, ballot) !== undefined);
   const next = ({ slots }: MultiPaxosState): number => Math.max(-1, ...Object.keys(slots).map(Number)) + 1;

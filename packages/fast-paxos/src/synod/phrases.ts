@@ -1,4 +1,4 @@
-import { tellValue } from '@synod/core/synod';
+import { describeTraceValue } from '@synod/core/synod';
 import { type Phrasebook, synodPhrases } from '@synod/core/tracing';
 
 /**
@@ -9,7 +9,7 @@ export const fastSynodPhrases: Phrasebook = {
   messages: {
     ...synodPhrases.messages,
     any: 'any value at {ballot}',
-    proposal: (fields) => `proposal: ${tellValue(fields.value)}`,
+    proposal: (fields) => `proposal: ${describeTraceValue(fields.value)}`,
   },
   events: { ...synodPhrases.events, open: 'opens {ballot} to whatever is proposed' },
   routine: { messages: ['ask', 'seek'], events: ['propose', 'record'] },

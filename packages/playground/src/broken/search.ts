@@ -1,6 +1,7 @@
 import { type Ballot, compareBallots } from '@synod/core/consensus';
 import {
   type Action,
+  type BoundedModel,
   explore,
   type Specification,
   type StepOf,
@@ -8,7 +9,6 @@ import {
   type SynodSteps,
   synodSpecification,
   synodWorld,
-  type World,
   without,
 } from '@synod/core/specification';
 import type { Act } from '../history/scene.js';
@@ -82,7 +82,7 @@ const ballotOf = (node: string): Ballot => ({ round: 1, node });
 const PROPOSALS = PROPOSERS.map(({ node, value }) => ({ ballot: ballotOf(node), value }));
 
 /** Returns the bounded model to explore. Each proposer is also an acceptor, and contacts only itself and `BETWEEN`. */
-const worldFor = (missing: string): World<SynodState, Steps> => {
+const worldFor = (missing: string): BoundedModel<SynodState, Steps> => {
   const atEach = <Said extends { readonly ballot: Ballot }>(said: Said) => [said.ballot.node, BETWEEN].map((at) => ({ ...said, at }));
   const quorumOf = ({ ballot: { node } }: { readonly ballot: Ballot }) => (missing === 'quorum' ? [node] : [node, BETWEEN]);
   return {

@@ -4,8 +4,8 @@ import {
   calm,
   type Invariant,
   InvariantViolation,
-  overhear,
-  type Stage,
+  observeMessages,
+  type ProtocolAdapter,
   type Staged,
   simulated,
   World,
@@ -62,7 +62,7 @@ export class Play {
 
   constructor(
     readonly scene: Scene,
-    private readonly stage: Stage,
+    private readonly stage: ProtocolAdapter,
   ) {
     const nodes = nodesOf(scene.nodes);
     const cluster = clusterOf(scene);
@@ -83,7 +83,9 @@ export class Play {
         const storage = logStorage({ disk: parts.disk, segmentBytes: SEGMENT });
         const missing = without === undefined ? [] : (WITHOUT[without]?.(parts, cluster.playing('acceptor')) ?? []);
         const identity = { self: parts.id, cluster, joins: this.#changing.joins(parts.id) };
-        return this.#watched(createNode(identity, simulated(parts), storage, ...missing, ...overhear(parts, invariants), staged.group));
+        return this.#watched(
+          createNode(identity, simulated(parts), storage, ...missing, ...observeMessages(parts, invariants), staged.group),
+        );
       },
     });
     this.#changing = new Changing(this.#world, this.#reader, nodes);

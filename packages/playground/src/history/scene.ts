@@ -1,4 +1,4 @@
-import type { Stage } from '@synod/core/simulation';
+import type { ProtocolAdapter } from '@synod/core/simulation';
 import { MISSING_RULES } from '../broken/rules.js';
 import { clusterOf, FEWEST_APART, nodesOf } from './cluster.js';
 import { type QuorumRule, quorumsOf } from './quorums.js';
@@ -28,7 +28,7 @@ export type LinkAct = { readonly from: string; readonly to: string } & (
 
 /** A scenario: all the inputs of a simulation. The same scene produces the same history on every machine. */
 export interface Scene {
-  /** The name of a `Stage`. */
+  /** The name of a `ProtocolAdapter`. */
   readonly protocol: string;
   /** The number of nodes. They are named a, b, c and so on. */
   readonly nodes: number;
@@ -94,7 +94,7 @@ const isAct = (act: unknown, nodes: readonly string[]): boolean => {
 const OF_MEMBERS: readonly Act['do'][] = ['add', 'remove', 'replace'];
 
 /** Validates an untrusted scene, such as one from a link. Throws a human-readable error if it is invalid. */
-export const sceneOf = (value: unknown, stages: readonly Pick<Stage, 'name' | 'changesMembers' | 'fixedQuorums'>[]): Scene => {
+export const sceneOf = (value: unknown, stages: readonly Pick<ProtocolAdapter, 'name' | 'changesMembers' | 'fixedQuorums'>[]): Scene => {
   const { protocol, nodes, seed, quorums, roles, without, byHand, acts = [] } = (value ?? {}) as Partial<Scene>;
   const stage = stages.find(({ name }) => name === protocol);
   if (stage === undefined)

@@ -1,11 +1,11 @@
-import type { FixedQuorums, Stage } from '@synod/core/simulation';
+import type { FixedQuorums, ProtocolAdapter } from '@synod/core/simulation';
 import { STAGES } from '#stages';
 import { MOST } from './scene.js';
 
 export { STAGES };
 
 /** Returns the playground adapter of the named protocol. Throws if there is none. */
-export const stageOf = (name: string): Stage => {
+export const stageOf = (name: string): ProtocolAdapter => {
   const found = STAGES.find((stage) => stage.name === name);
   if (found === undefined) throw new Error(`there is no protocol ${name}`);
   return found;
@@ -20,7 +20,7 @@ export interface Title {
   readonly fixedQuorums?: readonly FixedQuorums[];
 }
 
-export const titleOf = ({ name, title, changesMembers = false, fixedQuorums }: Stage): Title => ({
+export const titleOf = ({ name, title, changesMembers = false, fixedQuorums }: ProtocolAdapter): Title => ({
   ...{ name, title, changesMembers },
   ...(fixedQuorums && { fixedQuorums: Array.from({ length: MOST + 1 }, (_, nodes) => fixedQuorums(nodes)) }),
 });

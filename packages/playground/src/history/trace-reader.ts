@@ -1,5 +1,5 @@
 import { colocated } from '@synod/core';
-import type { Flight, Reading, Stage } from '@synod/core/simulation';
+import type { Flight, ProtocolAdapter, Reading } from '@synod/core/simulation';
 import { type Fields, type Phrasebook, phrase, type TracedEvent, Transcript } from '@synod/core/tracing';
 import { withEras } from './ballots.js';
 import { Batches } from './batches.js';
@@ -65,7 +65,7 @@ export class TraceReader {
 
   constructor(
     nodes: readonly string[],
-    private readonly stage: Reading & Partial<Pick<Stage, 'among' | 'idle' | 'leads'>>,
+    private readonly stage: Reading & Partial<Pick<ProtocolAdapter, 'among' | 'idle' | 'leads'>>,
   ) {
     const reading = stage.among?.(nodes) ?? stage;
     this.#reading = { ...reading, phrasebook: withContents(reading) };

@@ -1,4 +1,4 @@
-import type { Flight, Reading, Stage } from '@synod/core/simulation';
+import type { Flight, ProtocolAdapter, Reading } from '@synod/core/simulation';
 import type { TracedEvent } from '@synod/core/tracing';
 import type { NodeView, Standing } from '../history/picture.js';
 import { type News, TraceReader } from '../history/trace-reader.js';
@@ -35,7 +35,7 @@ export class Recorder {
     private readonly about: Pick<SavedRecording, 'protocol' | 'nodes' | 'roles' | 'seed'>,
     /** The membership state of the nodes that are not members, yet or ever. */
     standings: ReadonlyMap<string, Standing>,
-    reading: Reading & Partial<Pick<Stage, 'idle'>>,
+    reading: Reading & Partial<Pick<ProtocolAdapter, 'idle'>>,
     private readonly most = MOST,
   ) {
     const members = about.nodes.filter((node) => !standings.has(node));

@@ -1,7 +1,7 @@
 import { createReadStream, existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { backupCopy } from '@synod/core';
-import type { Extract } from '@synod/core/consensus';
+import type { SalvageReport } from '@synod/core/consensus';
 import type { DataCopy } from '@synod/core/storage';
 import { fileCopy } from '@synod/storage-file';
 import { levelCopy } from '@synod/storage-level';
@@ -16,7 +16,7 @@ export const openDataCopy = (place: string): DataCopy => {
 };
 
 /** Describes how complete a recovered state is, one fact per line. `of` names the source of the data. */
-export const completenessText = ({ next, time, unproven, missing, leftOut }: Extract, of: string): readonly string[] => [
+export const completenessText = ({ next, time, unproven, missing, leftOut }: SalvageReport, of: string): readonly string[] => [
   next === 0
     ? `nothing is in ${of}`
     : `the state after ${next} entries of the log; the last was written at ${new Date(time).toISOString()}, ${ageText(Date.now() - time)} ago`,

@@ -1,6 +1,6 @@
 import { createInterface } from 'node:readline/promises';
 import { ConfigurationError, type Restored, restoreNode, StorageError } from '@synod/core';
-import type { Extract } from '@synod/core/consensus';
+import type { SalvageReport } from '@synod/core/consensus';
 import { ConfigError, dataDirectoryOf, type KvConfig, type NodeConfig } from '../config.js';
 import { optionsOf, storeGroup } from '../deployment.js';
 import { startFailure, textOf } from '../operator/start-failure.js';
@@ -11,7 +11,7 @@ import { completenessText, isBackup, openDataCopy } from './copies.js';
  * Describes which acknowledged writes are certain to be in a state restored from the backups and directories in `from`, and which may be
  * missing.
  */
-const wholenessText = ({ isQuorum, onlyUntilBackup }: Extract, from: readonly string[]): readonly string[] => {
+const wholenessText = ({ isQuorum, onlyUntilBackup }: SalvageReport, from: readonly string[]): readonly string[] => {
   if (!isQuorum) return [PERHAPS_MISSING];
   if (!onlyUntilBackup) return ['Every write acknowledged before the first copy was made is restored; later writes may be missing.'];
   const before = 'Every write acknowledged before the backup started is restored.';

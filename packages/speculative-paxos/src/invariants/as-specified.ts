@@ -1,6 +1,6 @@
 import { type Address, placeOfLog, type RecoveredRole, type TraceEvent } from '@synod/core/consensus';
 import type { Invariant, Observer, Report } from '@synod/core/simulation';
-import { Follower } from '@synod/core/specification';
+import { TraceValidator } from '@synod/core/specification';
 import { recoverState } from '../acceptor/acceptor-log.js';
 import { EMPTY_LOG_HASH, type Hash, hashesFrom } from '../acceptor/history.js';
 import { type Command, nameOf } from '../command.js';
@@ -17,7 +17,7 @@ export const asSpecified: Invariant = { name: 'AsSpecified', recalls: ['acceptor
 class AsSpecified implements Observer {
   readonly traces = ['start', 'promise', 'begin', 'enter', 'execute', 'choose', 'count', 'told', 'install'];
   #members: readonly string[] = [];
-  #follower = new Follower(speculativePaxosSpecification([]));
+  #traceValidator = new TraceValidator(speculativePaxosSpecification([]));
   /** The specification's logs by hash, since trace events identify logs by their hashes. */
   readonly #logs = new Map<Hash, Log>();
   readonly #hashes = new Map<Log, Hash>();
@@ -26,7 +26,7 @@ class AsSpecified implements Observer {
 
   /** Resets an acceptor in the specification to its recovered state. Anything that it lost in a crash was never visible to others. */
   recovered({ node }: Address, role: RecoveredRole): void {
-    const { replicas, views } = this.#follower.state;
+    const { replicas, views } = this.#traceValidator.state;
     if (replicas[node] === undefined) return;
     const { place, history } = recoverState(role, { restore: ([head]) => placeOfLog(head as Uint8Array) });
     const known = this.#logOf(history.hashAt(history.first) as Hash);
@@ -77,14 +77,14 @@ class AsSpecified implements Observer {
 
   #start(members: readonly string[]): void {
     this.#members = members;
-    this.#follower = new Follower(speculativePaxosSpecification(members));
+    this.#traceValidator = new TraceValidator(speculativePaxosSpecification(members));
     this.#name(this.#replica(members[0] as string).log, EMPTY_LOG_HASH);
   }
 
   #execute(node: string, view: number, command: Command): void {
     const { log } = this.#replica(node);
     this.#longer(log, [command]);
-    const { order, ordered } = this.#follower.state.views[view] as View;
+    const { order, ordered } = this.#traceValidator.state.views[view] as View;
     if (order === 'leader' && this.#leads(node, view) && ordered === log) this.#take(node, 'order', { view, command: nameOf(command) });
     this.#take(node, 'execute', { at: node, command: nameOf(command) });
   }
@@ -96,11 +96,11 @@ class AsSpecified implements Observer {
   }
 
   #hasSaid(at: string, view: number, log: Log): boolean {
-    return this.#follower.state.answers[view]?.[at]?.some((said) => hasPrefix(said, log)) === true;
+    return this.#traceValidator.state.answers[view]?.[at]?.some((said) => hasPrefix(said, log)) === true;
   }
 
   #isChosen(log: Log): boolean {
-    return this.#follower.state.chosen.some((one) => hasPrefix(one, log));
+    return this.#traceValidator.state.chosen.some((one) => hasPrefix(one, log));
   }
 
   #leads(node: string, view: number): boolean {
@@ -108,7 +108,7 @@ class AsSpecified implements Observer {
   }
 
   #replica(node: string): Replica {
-    return this.#follower.state.replicas[node] as Replica;
+    return this.#traceValidator.state.replicas[node] as Replica;
   }
 
   #logOf(hash: Hash): Log {
@@ -131,7 +131,7 @@ class AsSpecified implements Observer {
   }
 
   #take<Kind extends keyof Steps>(node: string, action: Kind, step: Steps[Kind]): void {
-    const wrong = this.#follower.take(action, step);
+    const wrong = this.#traceValidator.take(action, step);
     if (wrong !== undefined) this.report(`${node}: ${wrong}`);
   }
 }

@@ -1,5 +1,5 @@
 import { group, msgpack, stateMachine } from '@synod/core';
-import { type Reading, type Stage, stagedLog, tellCommand } from '@synod/core/simulation';
+import { type ProtocolAdapter, type Reading, stagedLog, summarizeCommand } from '@synod/core/simulation';
 import type { TracedEvent } from '@synod/core/tracing';
 import type { Command } from '../command.js';
 import type { SpeculativeEvent } from '../events.js';
@@ -8,7 +8,7 @@ import { phrasesWith, speculativePaxosPhrases } from '../phrases.js';
 import { leaderOf, placementOf, quorumSizes } from '../placement.js';
 import { speculativePaxos } from '../protocol.js';
 
-const textOf = ({ type, payloads }: Command): string => (type === 'command' ? payloads.map(tellCommand).join(', ') : type);
+const textOf = ({ type, payloads }: Command): string => (type === 'command' ? payloads.map(summarizeCommand).join(', ') : type);
 
 /**
  * The playground's state machine: an ordered list of strings. It does not use `state`, whose upgrade would occupy the first slot of every
@@ -67,7 +67,7 @@ const among = (nodes: readonly string[]): Reading => {
 };
 
 /** The playground adapter for Speculative Paxos. */
-export const speculativePaxosStage: Stage = {
+export const speculativePaxosStage: ProtocolAdapter = {
   name: 'speculative-paxos',
   title: 'Speculative Paxos',
   place: 6,

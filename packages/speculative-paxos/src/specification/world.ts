@@ -1,4 +1,4 @@
-import { fingerprint, type World } from '@synod/core/specification';
+import { type BoundedModel, fingerprint } from '@synod/core/specification';
 import type { Order } from '../acceptor/pick.js';
 import { quorumSizes } from '../placement.js';
 import { append, commandsOf, hasPrefix, type Log, prefixOf } from './log.js';
@@ -26,7 +26,7 @@ export const speculativePaxosWorld = ({
   promising,
   restarts,
   ending,
-}: SpeculativePaxosWorld): World<State, Steps> => {
+}: SpeculativePaxosWorld): BoundedModel<State, Steps> => {
   const { majority } = quorumSizes(members.length);
   const groups = subsetsOf(members).filter(({ length }) => length >= majority - 1);
   const later = views.map((order, i) => ({ view: i + 1, order }));

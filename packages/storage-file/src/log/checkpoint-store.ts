@@ -1,11 +1,11 @@
 import type { Disk, DiskFile } from '@synod/core/storage';
 import { EMPTY } from 'rxjs';
 import { type CheckpointHeader, CheckpointReader, CheckpointWriter } from './checkpoint-file.js';
-import type { Room } from './disk-space-budget.js';
+import type { DiskSpaceBudget } from './disk-space-budget.js';
 import { corruptCheckpointError, missingFileError } from './errors.js';
 import { checkpointFiles, removeTemporaryFor, TEMPORARY_SUFFIX } from './files.js';
 import { saltOf } from './frame.js';
-import type { Contents, ManifestData } from './manifest.js';
+import type { Manifest, ManifestData } from './manifest.js';
 import { type CheckpointAllocator, isSingleUseIterable } from './pending-checkpoints.js';
 import { type Steps, wait } from './sequence.js';
 
@@ -30,7 +30,7 @@ export class CheckpointStore {
   #lastNumber = 0;
 
   constructor(
-    readonly room: Room,
+    readonly room: DiskSpaceBudget,
     readonly generation: string,
   ) {}
 
@@ -79,7 +79,7 @@ export class CheckpointStore {
   }
 
   /** Writes and activates a checkpoint, pulling `state` chunk by chunk. Throws as soon as the storage has failed or is closing. */
-  *write(header: CheckpointHeader, state: Iterable<Uint8Array>, contents: Contents<ManifestData>): Steps<void> {
+  *write(header: CheckpointHeader, state: Iterable<Uint8Array>, contents: Manifest<ManifestData>): Steps<void> {
     const { disk, room } = this;
     const number = ++this.#lastNumber;
     const name = checkpointFiles.name(number);

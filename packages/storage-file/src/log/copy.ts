@@ -1,5 +1,5 @@
 import { errorFrom, StorageError } from '@synod/core';
-import type { DataCopy, Disk, LeftData } from '@synod/core/storage';
+import type { DataCopy, Disk, PersistedData } from '@synod/core/storage';
 import { FileStorage } from './file-storage.js';
 import { IDENTITY_FILE, readWholeFile } from './files.js';
 import { type Steps, sequence, wait } from './sequence.js';
@@ -8,7 +8,7 @@ import { type Steps, sequence, wait } from './sequence.js';
 export const copyOn = (disk: Disk, label: string): DataCopy => ({
   label,
   read: () =>
-    sequence(function* (): Steps<LeftData> {
+    sequence(function* (): Steps<PersistedData> {
       const whose = yield* whoseData(disk, label);
       // Opening the storage validates the rest of the identity file, and all other files.
       const storage = new FileStorage(disk, { label });

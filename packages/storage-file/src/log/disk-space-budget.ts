@@ -43,7 +43,7 @@ interface DiskSpaceBudgetOptions {
  * as described at `PendingCheckpoints`. Once the last segment is full, appends wait as they would on a slow disk, so the node's acceptors do not
  * respond until there is space again. The other nodes keep serving if they form a majority.
  */
-export class Room<L extends Pick<Lifecycle, 'check'> = Lifecycle> {
+export class DiskSpaceBudget<L extends Pick<Lifecycle, 'check'> = Lifecycle> {
   readonly reserve: number;
   /** True while the log is waiting for disk space. */
   logWaits = false;
@@ -51,7 +51,7 @@ export class Room<L extends Pick<Lifecycle, 'check'> = Lifecycle> {
   owed = (): number => 0;
   /** Free bytes at the last check. */
   free = Number.POSITIVE_INFINITY;
-  readonly #pendingCheckpoints: PendingCheckpoints = new PendingCheckpoints(this as unknown as Room);
+  readonly #pendingCheckpoints: PendingCheckpoints = new PendingCheckpoints(this as unknown as DiskSpaceBudget);
   #short = false;
   #waiting = false;
   /** The time at which the last waiter retries. Other operations succeeding before then does not prove that space is available. */

@@ -11,13 +11,13 @@ import type {
 } from '@synod/core/storage';
 import { defer, type Observable, throwError, timeout } from 'rxjs';
 import { type Checkpoint, CheckpointStore } from './checkpoint-store.js';
-import { allocateOrFail, Room } from './disk-space-budget.js';
+import { allocateOrFail, DiskSpaceBudget } from './disk-space-budget.js';
 import { CLOSE_TIMEOUT_MS, closeTimeoutError, corruptLogError, missingFileError, otherStorageError } from './errors.js';
 import { checkpointFiles, IDENTITY_FILE, MANIFEST_FILE, readWholeFile, removeTemporary, segmentFiles } from './files.js';
 import { lockDirectory, missingIdentityError, readIdentity, writeIdentity } from './identity.js';
 import { Lifecycle } from './lifecycle.js';
 import { Log } from './log.js';
-import { Contents, type ManifestData, type Place } from './manifest.js';
+import { Manifest, type ManifestData, type ManifestLocation } from './manifest.js';
 import { type FileStorageOptions, withDefaults } from './options.js';
 import { type RecoveredLog, recoverLog } from './recovery.js';
 import { lastNonZero } from './scan.js';
@@ -37,13 +37,13 @@ export class FileStorage implements Storage {
   readonly #disk: Disk;
   readonly #options: Required<FileStorageOptions>;
   readonly #lifecycle: Lifecycle;
-  readonly #room: Room;
+  readonly #diskSpaceBudget: DiskSpaceBudget;
   #checkpoints: CheckpointStore | undefined;
   #log: Log | undefined;
   #locked = false;
   /** The identity file. It stays open as long as the storage does, because the disk locks open files against other processes. */
   #identity: DiskFile | undefined;
-  #contents: Contents<ManifestData> | undefined;
+  #manifest: Manifest<ManifestData> | undefined;
   /** Upgrades old-format data to the new format, once a rollback to a version that only reads the old format is ruled out. */
   #upgrade: (() => Steps<void>) | undefined;
   #closed: Observable<void> | undefined;
@@ -52,7 +52,7 @@ export class FileStorage implements Storage {
     this.#disk = disk;
     this.#options = withDefaults(options);
     this.#lifecycle = new Lifecycle(this.#options.label);
-    this.#room = new Room(disk, this.#lifecycle, this.#options);
+    this.#diskSpaceBudget = new DiskSpaceBudget(disk, this.#lifecycle, this.#options);
   }
 
   open(identity: StorageIdentity): Observable<Recovered> {
@@ -91,11 +91,11 @@ export class FileStorage implements Storage {
   }
 
   freeBytes(): number {
-    return this.#room.freeBytes();
+    return this.#diskSpaceBudget.freeBytes();
   }
 
   stateBytes(): number {
-    return this.#room.stateBytes;
+    return this.#diskSpaceBudget.stateBytes;
   }
 
   close(): Observable<void> {
@@ -123,7 +123,7 @@ export class FileStorage implements Storage {
     const { label, logger } = options;
     const left = yield* wait(disk.list());
     const isNew = !left.includes(IDENTITY_FILE);
-    const { take } = this.#room;
+    const { take } = this.#diskSpaceBudget;
     // The code below acts on directory entries that a crashed process may not have synced, so make them durable first.
     yield* (isNew ? allocateOrFail : take)(() => disk.syncDirectory());
     if (isNew) yield* this.#create(identity, left);
@@ -133,14 +133,14 @@ export class FileStorage implements Storage {
     yield* removeTemporary(disk, yield* wait(disk.list()), take);
     const names = yield* wait(disk.list());
     const place = { disk, generation, take };
-    this.#contents = isOldFormat ? undefined : yield* Contents.open<ManifestData>(place, names);
-    const held = this.#contents?.facts;
+    this.#manifest = isOldFormat ? undefined : yield* Manifest.open<ManifestData>(place, names);
+    const held = this.#manifest?.facts;
     if (!held && !isOldFormat)
       throw names.includes(MANIFEST_FILE)
         ? corruptLogError(label, MANIFEST_FILE, 0, 'neither of its two copies is intact')
         : missingFileError(label, MANIFEST_FILE, 'DAMAGED_LOG');
 
-    const checkpoints = new CheckpointStore(this.#room, generation);
+    const checkpoints = new CheckpointStore(this.#diskSpaceBudget, generation);
     const others: string[] = [];
     const recovered = yield* checkpoints.recover(names, held?.checkpoints, others);
     const covers = new Map(recovered.map((checkpoint) => [checkpoint.role, checkpoint.covers]));
@@ -148,7 +148,7 @@ export class FileStorage implements Storage {
     const log = yield* recoverLog({ disk, generation, covers, held, take, check, others, logger, label }, segmentFiles.numbers(names));
     const contents = yield* this.#settle(log, checkpoints, others, identity, place);
     this.#checkpoints = checkpoints;
-    this.#log = new Log(this.#room, contents, generation, options, log);
+    this.#log = new Log(this.#diskSpaceBudget, contents, generation, options, log);
     for (const { role, covers } of recovered) this.#log.release(role, covers);
     return { generation, position: log.end.position, roles: byRole(recovered, log.records) };
   }
@@ -159,8 +159,8 @@ export class FileStorage implements Storage {
     checkpoints: CheckpointStore,
     others: readonly string[],
     identity: StorageIdentity,
-    place: Place,
-  ): Steps<Contents<ManifestData>> {
+    place: ManifestLocation,
+  ): Steps<Manifest<ManifestData>> {
     try {
       const { number: from } = sealed[0] ?? active;
       const gaps = sealed.flatMap(({ gap, number, next }) => (gap ? [[number, next] as const] : []));
@@ -178,15 +178,15 @@ export class FileStorage implements Storage {
    * Saves the recovered state in the manifest. Old-format data has no manifest: it gets one, and is marked as the new format, once a
    * version rollback is ruled out.
    */
-  *#keep(facts: ManifestData, identity: StorageIdentity, place: Place): Steps<Contents<ManifestData>> {
-    if (this.#contents) {
-      Object.assign(this.#contents.facts, facts);
+  *#keep(facts: ManifestData, identity: StorageIdentity, place: ManifestLocation): Steps<Manifest<ManifestData>> {
+    if (this.#manifest) {
+      Object.assign(this.#manifest.facts, facts);
       // Save even if nothing changed, because the last write of a killed process may exist only in the page cache.
-      yield* this.#contents.settle();
-      return this.#contents;
+      yield* this.#manifest.settle();
+      return this.#manifest;
     }
-    const contents = Contents.unwritten(place, facts);
-    this.#contents = contents;
+    const contents = Manifest.unwritten(place, facts);
+    this.#manifest = contents;
     const { isPastReturn = () => true } = identity;
     const upgrade = function* (this: FileStorage): Steps<void> {
       if (!isPastReturn()) return;
@@ -230,7 +230,7 @@ export class FileStorage implements Storage {
     const { file } = yield* createSegment(disk, 1, this.#options.segmentBytes, identity.newGeneration, this.#lifecycle);
     yield* wait(file.close());
     const place = { disk, generation: identity.newGeneration, take: allocateOrFail };
-    const contents = yield* Contents.create<ManifestData>(place, { from: 1, gaps: [], checkpoints: [], frames: 0 });
+    const contents = yield* Manifest.create<ManifestData>(place, { from: 1, gaps: [], checkpoints: [], frames: 0 });
     yield* contents.close();
     yield* writeIdentity(disk, identity, identity.newGeneration);
   }
@@ -249,7 +249,7 @@ export class FileStorage implements Storage {
   *#release(): Steps<void> {
     try {
       if (this.#identity) yield* wait(this.#identity.close());
-      if (this.#contents) yield* this.#contents.close();
+      if (this.#manifest) yield* this.#manifest.close();
     } finally {
       yield* wait(this.#disk.unlock());
     }

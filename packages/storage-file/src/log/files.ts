@@ -1,5 +1,5 @@
 import type { Disk } from '@synod/core/storage';
-import { allocateOrFail, type Room, type SpaceAllocator } from './disk-space-budget.js';
+import { allocateOrFail, type DiskSpaceBudget, type SpaceAllocator } from './disk-space-budget.js';
 import { type Steps, wait } from './sequence.js';
 
 /** Name of the file that identifies the cluster and node that own the storage. */
@@ -56,7 +56,7 @@ export function* writeAtomically(disk: Disk, name: string, bytes: Uint8Array, ta
 }
 
 /** Removes the temporary file for `name`, if there is one, to free its space. */
-export function* removeTemporaryFor({ disk, take }: Pick<Room, 'disk' | 'take'>, name: string): Steps<void> {
+export function* removeTemporaryFor({ disk, take }: Pick<DiskSpaceBudget, 'disk' | 'take'>, name: string): Steps<void> {
   if ((yield* take(() => disk.list())).includes(name + TEMPORARY_SUFFIX)) yield* take(() => disk.remove(name + TEMPORARY_SUFFIX));
 }
 

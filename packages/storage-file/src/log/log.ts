@@ -1,10 +1,10 @@
 import { StoppedError, StorageError } from '@synod/core';
 import type { LogRecord } from '@synod/core/storage';
 import { from, Observable, type Subscriber, type Subscription } from 'rxjs';
-import type { Room } from './disk-space-budget.js';
+import type { DiskSpaceBudget } from './disk-space-budget.js';
 import { batchBytes, encodeFrame, type LogEnd, MAX_FRAME_BYTES } from './frame.js';
 import type { Lifecycle } from './lifecycle.js';
-import type { Contents, ManifestData } from './manifest.js';
+import type { Manifest, ManifestData } from './manifest.js';
 import type { FileStorageOptions } from './options.js';
 import type { RecoveredLog } from './recovery.js';
 import { isDiskFull } from './resource-errors.js';
@@ -45,8 +45,8 @@ export class Log {
   readonly #dropper: SegmentDropper;
 
   constructor(
-    readonly room: Room,
-    readonly contents: Contents<ManifestData>,
+    readonly room: DiskSpaceBudget,
+    readonly contents: Manifest<ManifestData>,
     readonly generation: string,
     readonly options: Pick<Required<FileStorageOptions>, 'segmentBytes' | 'markDelay' | 'scheduler'>,
     recovered: RecoveredLog,

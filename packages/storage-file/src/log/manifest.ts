@@ -22,7 +22,7 @@ export interface ManifestData {
 }
 
 /** The location of a manifest: its disk, the owning node's generation, and the policy for a full disk. */
-export interface Place {
+export interface ManifestLocation {
   readonly disk: Disk;
   /** The node's generation. It salts the checksum, so that another node's manifest is not accepted. */
   readonly generation: string;
@@ -42,7 +42,7 @@ const text = new TextDecoder();
  * The file holds two copies that are overwritten alternately, so one survives a torn or corrupt write. Each copy consists of two
  * human-readable lines, a checksum and JSON.
  */
-export class Contents<Facts extends object> {
+export class Manifest<Facts extends object> {
   /** Number of saves requested (`#asked`), and how many of them are durable (`#saved`). */
   #asked = 0;
   #saved = 0;
@@ -52,7 +52,7 @@ export class Contents<Facts extends object> {
   #failure: { readonly error: unknown } | undefined;
 
   private constructor(
-    private readonly place: Place,
+    private readonly place: ManifestLocation,
     /** The current manifest values. Call `save` or `settle` after changing them. */
     readonly facts: Facts,
     /** The open manifest file; undefined until it is first written. */
@@ -64,19 +64,19 @@ export class Contents<Facts extends object> {
    * Creates a manifest that writes nothing until `begin` is called. Until then the data may be reopened by an older version, which would
    * not keep this file up to date.
    */
-  static unwritten<Facts extends object>(place: Place, facts: Facts): Contents<Facts> {
-    const contents = new Contents(place, facts, undefined, 0);
+  static unwritten<Facts extends object>(place: ManifestLocation, facts: Facts): Manifest<Facts> {
+    const contents = new Manifest(place, facts, undefined, 0);
     contents.#isWritten = false;
     return contents;
   }
 
   /** Creates the manifest in a new file, replacing any existing one. */
-  static *create<Facts extends object>(place: Place, facts: Facts): Steps<Contents<Facts>> {
-    return new Contents(place, facts, yield* writeFile(place, encode(place, facts, 1)), 1);
+  static *create<Facts extends object>(place: ManifestLocation, facts: Facts): Steps<Manifest<Facts>> {
+    return new Manifest(place, facts, yield* writeFile(place, encode(place, facts, 1)), 1);
   }
 
   /** Opens the manifest. Returns undefined if the file is missing or neither copy is intact. */
-  static *open<Facts extends object>(place: Place, names: readonly string[]): Steps<Contents<Facts> | undefined> {
+  static *open<Facts extends object>(place: ManifestLocation, names: readonly string[]): Steps<Manifest<Facts> | undefined> {
     if (!names.includes(MANIFEST_FILE)) return undefined;
     const bytes = yield* readWholeFile(place.disk, MANIFEST_FILE);
     const half = bytes.length / 2;
@@ -85,7 +85,7 @@ export class Contents<Facts extends object> {
       .sort((a, b) => b.version - a.version);
     if (newest === undefined) return undefined;
     const { version, ...facts } = newest;
-    return new Contents(place, facts as unknown as Facts, yield* wait(place.disk.open(MANIFEST_FILE, 'existing')), version);
+    return new Manifest(place, facts as unknown as Facts, yield* wait(place.disk.open(MANIFEST_FILE, 'existing')), version);
   }
 
   /** Completes once the current values are durable. Calls made during a write share the next write. */
@@ -143,7 +143,7 @@ export class Contents<Facts extends object> {
   }
 }
 
-function* writeFile({ disk, take }: Place, bytes: Uint8Array): Steps<DiskFile> {
+function* writeFile({ disk, take }: ManifestLocation, bytes: Uint8Array): Steps<DiskFile> {
   // Leave space for the manifest to grow.
   const half = MIN_COPY_BYTES * Math.ceil((1.5 * bytes.length) / MIN_COPY_BYTES);
   const image = new Uint8Array(2 * half);
@@ -155,17 +155,17 @@ function* writeFile({ disk, take }: Place, bytes: Uint8Array): Steps<DiskFile> {
   return yield* take(() => disk.open(MANIFEST_FILE, 'existing'));
 }
 
-const checksum = ({ generation }: Place, json: string): string =>
+const checksum = ({ generation }: ManifestLocation, json: string): string =>
   crc32(utf8.encode(json), saltOf(`${generation}/contents`, 0))
     .toString(16)
     .padStart(8, '0');
 
-const encode = (place: Place, facts: object, version: number): Uint8Array => {
+const encode = (place: ManifestLocation, facts: object, version: number): Uint8Array => {
   const json = JSON.stringify({ version, ...facts });
   return utf8.encode(`crc32 ${checksum(place, json)}\n${json}\n`);
 };
 
-const decode = <T>(place: Place, copy: Uint8Array): T | undefined => {
+const decode = <T>(place: ManifestLocation, copy: Uint8Array): T | undefined => {
   const [, sum, json = ''] = LAYOUT.exec(text.decode(copy)) ?? [];
   return sum === checksum(place, json) ? (JSON.parse(json) as T) : undefined;
 };

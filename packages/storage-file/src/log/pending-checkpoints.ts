@@ -1,5 +1,5 @@
 import { merge, type ObservableInput, Subject, take, timer } from 'rxjs';
-import { DISK_FULL_RETRY_MS, type Room } from './disk-space-budget.js';
+import { DISK_FULL_RETRY_MS, type DiskSpaceBudget } from './disk-space-budget.js';
 import { isDiskFull } from './resource-errors.js';
 import { type Steps, wait } from './sequence.js';
 
@@ -37,7 +37,7 @@ interface PendingCheckpoint {
 export const isSingleUseIterable = (state: Iterable<Uint8Array>): boolean => 'next' in state;
 
 /**
- * Disk space accounting for pending checkpoints, used by `Room`. A checkpoint starts only if it leaves the reserve free. While the log is
+ * Disk space accounting for pending checkpoints, used by `DiskSpaceBudget`. A checkpoint starts only if it leaves the reserve free. While the log is
  * waiting for space, half the reserve is enough, because a checkpoint frees more than it uses. A checkpoint is abandoned when less than
  * half the reserve is left.
  */
@@ -49,7 +49,7 @@ export class PendingCheckpoints {
 
   constructor(
     private readonly room: Pick<
-      Room,
+      DiskSpaceBudget,
       'lifecycle' | 'options' | 'reserve' | 'logWaits' | 'free' | 'fits' | 'goesOn' | 'repeat' | 'pause' | 'rest'
     >,
   ) {}

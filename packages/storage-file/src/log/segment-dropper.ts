@@ -1,9 +1,9 @@
-import type { Room } from './disk-space-budget.js';
+import type { DiskSpaceBudget } from './disk-space-budget.js';
 import { segmentFiles, writeAtomically } from './files.js';
 import { saltOf } from './frame.js';
 import { encodeGap } from './gap.js';
 import type { Lifecycle } from './lifecycle.js';
-import type { Contents, ManifestData } from './manifest.js';
+import type { Manifest, ManifestData } from './manifest.js';
 import type { SealedSegment } from './segment.js';
 import type { Steps } from './sequence.js';
 
@@ -18,8 +18,8 @@ export class SegmentDropper {
   #dropping = false;
 
   constructor(
-    readonly room: Room,
-    readonly contents: Contents<ManifestData>,
+    readonly room: DiskSpaceBudget,
+    readonly contents: Manifest<ManifestData>,
     readonly generation: string,
     /** The sealed segments, oldest first. */
     readonly sealed: SealedSegment[],

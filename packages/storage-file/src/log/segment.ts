@@ -1,5 +1,5 @@
 import type { Disk, DiskFile } from '@synod/core/storage';
-import type { Room } from './disk-space-budget.js';
+import type { DiskSpaceBudget } from './disk-space-budget.js';
 import { removeTemporaryFor, segmentFiles, TEMPORARY_SUFFIX } from './files.js';
 import { type LogEnd, saltOf } from './frame.js';
 import type { Lifecycle } from './lifecycle.js';
@@ -77,15 +77,15 @@ export function* createSegment(
  * space and free more than they use.
  */
 export const createSegmentWhenSpaceFree = (
-  room: Room,
+  diskSpaceBudget: DiskSpaceBudget,
   number: number,
   bytes: number,
   generation: string,
   isHole: boolean,
 ): Steps<ActiveSegment> =>
-  room.segment(
-    () => sequence(() => createSegment(room.disk, number, bytes, generation, room.lifecycle, isHole)),
-    () => removeTemporaryFor(room, segmentFiles.name(number)),
+  diskSpaceBudget.segment(
+    () => sequence(() => createSegment(diskSpaceBudget.disk, number, bytes, generation, diskSpaceBudget.lifecycle, isHole)),
+    () => removeTemporaryFor(diskSpaceBudget, segmentFiles.name(number)),
   );
 
 export function* openSegment(

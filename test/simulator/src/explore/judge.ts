@@ -1,4 +1,4 @@
-import type { Invariant, Scene, Subject } from '@synod/core/simulation';
+import type { Invariant, SimulatedCluster, Subject } from '@synod/core/simulation';
 import type { TracedEvent } from '@synod/core/tracing';
 import { endsWithItsNode } from './ends-with-its-node.js';
 import { formatAsAsked } from './format-as-asked.js';
@@ -27,7 +27,7 @@ export class Judge {
   /** `scene`: there is one once events happen. */
   constructor(
     subject: Subject<unknown>,
-    private readonly scene: () => Scene<unknown>,
+    private readonly scene: () => SimulatedCluster<unknown>,
   ) {
     const now = (): number => scene().world.now();
     const isHeld = (node: string): boolean => scene().world.network.holding.some(([from]) => from === node);

@@ -1,5 +1,5 @@
 import type { LogClient } from '@synod/core';
-import type { Invocation, Scene, Subject, World } from '@synod/core/simulation';
+import type { Invocation, SimulatedCluster, Subject, World } from '@synod/core/simulation';
 import type { TracedEvent } from '@synod/core/tracing';
 import type { Chronicle } from './chronicle.js';
 import { CONDITIONS } from './conditions.js';
@@ -53,7 +53,7 @@ export class Player {
   /** Messages that follow from the last step may still go to and fro. */
   #isSettled = true;
   constructor(
-    private readonly scene: Scene<unknown>,
+    private readonly scene: SimulatedCluster<unknown>,
     private readonly subject: Subject<unknown>,
     private readonly moments: Moments,
     private readonly chronicle: Chronicle,

@@ -1,5 +1,5 @@
 import { ConfigurationError, MemoryStorage, memoryStorage, readData, restoreNode, StorageError } from '@synod/core';
-import type { Extract } from '@synod/core/consensus';
+import type { SalvageReport } from '@synod/core/consensus';
 import {
   type DiskCopy,
   multiPaxosEvidence,
@@ -101,7 +101,7 @@ const settledBelow = async (copies: readonly DataCopy[]): Promise<number> => {
   return Math.max(...(await Promise.all(floors)));
 };
 
-interface Made extends Pick<Extract, 'isQuorum' | 'next' | 'unproven'> {
+interface Made extends Pick<SalvageReport, 'isQuorum' | 'next' | 'unproven'> {
   readonly commands: readonly string[];
 }
 

@@ -1,4 +1,4 @@
-import type { Scene } from '@synod/core/simulation';
+import type { SimulatedCluster } from '@synod/core/simulation';
 import type { Hearing } from './hearing.js';
 import type { Operator } from './operator.js';
 import { ALL, type NarrowLink, type Step } from './step.js';
@@ -10,7 +10,7 @@ const PATIENCE = 5000;
 
 /** Serves: whoever hears a majority is served, whatever the others miss. False if these others are needed. */
 export const serves = (
-  { world, clients }: Scene<unknown>,
+  { world, clients }: SimulatedCluster<unknown>,
   hearing: Hearing,
   operator: Operator,
   { node, without, how }: Extract<Step, { do: 'serve' }>,

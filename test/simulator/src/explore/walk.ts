@@ -2,8 +2,8 @@ import {
   type Flight,
   type HistoryResult,
   type ListClient,
-  Scene,
   type SeededRandom,
+  SimulatedCluster,
   type Subject,
   type Workload,
 } from '@synod/core/simulation';
@@ -110,7 +110,7 @@ export const walk = (
     judge.heard(event);
     listen?.(event);
   };
-  const scene = new Scene({ ...subject, ...CONDITIONS, ...how, invariants }, heard, follow);
+  const scene = new SimulatedCluster({ ...subject, ...CONDITIONS, ...how, invariants }, heard, follow);
   const { world } = scene;
   if (seed % SEEDS_AHEAD === 0) for (const host of world.hosts.values()) host.clockOffset = AHEAD;
   const player = new Player(scene, { ...subject, workload }, moments, chronicle, judge);

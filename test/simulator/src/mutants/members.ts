@@ -17,7 +17,7 @@ const protocol = 'multi-paxos-members';
 /** Where two quorums that elect need not meet, and fewer choose than elect: by majorities these faults change nothing. */
 const flexible = 'multi-paxos-members-flexible';
 const roster = 'packages/core/src/consensus/multi-paxos/members/roster.ts';
-const electorate = 'packages/core/src/consensus/membership/electorate.ts';
+const electorate = 'packages/core/src/consensus/membership/joint-quorum.ts';
 const voting = 'packages/core/src/consensus/multi-paxos/acceptor/voting.ts';
 const standing = 'packages/core/src/consensus/membership/voting-eligibility.ts';
 const settling = 'packages/core/src/consensus/multi-paxos/members/reconfiguration-finalizer.ts';

@@ -1,4 +1,4 @@
-import { type LineCommand, type LineResult, lockTable } from '@synod/coordination';
+import { lockTable, type QueueCommand, type QueueResult } from '@synod/coordination';
 import { group, multiPaxos, type ReplicatedClient, type Topology } from '@synod/core';
 import { boundedQueues, multiPaxosInvariants, type Subject } from '@synod/core/simulation';
 import { multiPaxosPhrases } from '@synod/core/tracing';
@@ -16,7 +16,7 @@ const LOCKS = [
 const MAX_GUESSED_TOKEN = 8;
 
 /** Locks that callers acquire and renew, and never release. */
-export const locksOn = (placed: Topology): Subject<ReplicatedClient<LineCommand, LineResult>> => ({
+export const locksOn = (placed: Topology): Subject<ReplicatedClient<QueueCommand, QueueResult>> => ({
   topology: placed,
   group: () => group('locks', multiPaxos(small(placed)), lockTable()),
   storage: ({ disk }) => logStorage({ disk, ...SMALL_LOG }),
@@ -27,7 +27,7 @@ export const locksOn = (placed: Topology): Subject<ReplicatedClient<LineCommand,
         ? { op: 'acquire', key, arg: { holder, lease } }
         : { op: 'renew', key, arg: { token: random.between(1, MAX_GUESSED_TOKEN), lease } };
     },
-    ask: (client, { op, key, arg }, deadline) => client.submit$({ do: op, lock: key, ...(arg as object) } as LineCommand, { deadline }),
+    ask: (client, { op, key, arg }, deadline) => client.submit$({ do: op, lock: key, ...(arg as object) } as QueueCommand, { deadline }),
     probe: (holder) => ({ op: 'acquire', key: 'y', arg: { holder, lease: 10_000 } }),
   },
   phrasebook: multiPaxosPhrases,

@@ -1,5 +1,5 @@
 import { colocated, type Random, randomBelow } from '@synod/core';
-import type { Entry, Patience } from '@synod/core/consensus';
+import type { Entry, TimeoutPolicy } from '@synod/core/consensus';
 import {
   backOff,
   type Confirmation,
@@ -24,7 +24,7 @@ import { leasedListOn } from './leased-lists.js';
 export const furthestFirst: Election = ({ nodes, executed }) => [...nodes].sort((one, other) => executed(other) - executed(one));
 
 /** Waits twice as long after each duel, and as little as at first once something is chosen. */
-export class Doubling implements Patience {
+export class Doubling implements TimeoutPolicy {
   time: number;
   #least: number;
 

@@ -1,6 +1,6 @@
 import type { ActorContext } from '../../actor/actor.js';
 import type { Effects } from '../../actor/effect.js';
-import { type AskAgain, because, type Call, type CallAnswer, type CallOutcome, type CallSettled, type SubmitCall } from './call.js';
+import { type AskAgain, type Call, type CallAnswer, type CallOutcome, type CallSettled, failedOutcome, type SubmitCall } from './call.js';
 
 /** Message from the entry role to itself: all calls of this turn have arrived. */
 export interface FlushCalls {
@@ -235,4 +235,4 @@ export class BatchedCalls<Details = unknown, Type extends string = Call['type']>
   }
 }
 
-const TOO_LATE = because('refused', 'no answer in time');
+const TOO_LATE = failedOutcome('refused', 'no answer in time');

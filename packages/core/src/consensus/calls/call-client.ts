@@ -6,7 +6,7 @@ import type { ClientPort } from '../../wiring/protocol.js';
 import { withCallMetrics } from '../call-meter.js';
 import { callDeadline, consistencyOf, positionOf } from '../call-options.js';
 import { StopErrors } from '../stop-errors.js';
-import type { AskAgain, Call, CallAnswer, CallSettled, Look, SubmitCall } from './call.js';
+import type { AskAgain, Call, CallAnswer, CallSettled, LocalRead, SubmitCall } from './call.js';
 import { losslessResultOf } from './lossless-outcome.js';
 import { encodeWithinLimit, errorOf, outcome$, resolveAs, resolveWith, type Settle } from './settle.js';
 import { type InDoubtOperation, unknownOutcome } from './unknown-outcome.js';
@@ -17,8 +17,8 @@ const utf8 = new TextDecoder();
 const EVICTED_CALL_NUMBER = 0;
 
 /** The node interface that a `CallClient` needs. */
-export interface CallDoor<Details> extends Pick<ClientPort, 'now' | 'soon' | 'obstacle' | 'failure' | 'meter'> {
-  send(message: SubmitCall<Details> | AskAgain<Details> | Look<Details>): void;
+export interface NodePort<Details> extends Pick<ClientPort, 'now' | 'soon' | 'obstacle' | 'failure' | 'meter'> {
+  send(message: SubmitCall<Details> | AskAgain<Details> | LocalRead<Details>): void;
 }
 
 /** The protocol-specific settings of a `CallClient`. */
@@ -29,20 +29,20 @@ export interface CallRules<Details> {
   readonly commandBytes: number;
   /** Returns the protocol-specific metadata of a command or query. */
   details(type: Call['type'], value: unknown): Details;
-  /** True if this node's state contains only decided commands. Non-linearizable queries then read it directly, with a `Look` message. */
+  /** True if this node's state contains only decided commands. Non-linearizable queries then read it directly, with a `LocalRead` message. */
   readonly mayLook: boolean;
 }
 
 /** The content of a call, without the caller-specific fields. */
 type CallContent<Details> = Pick<Call<Details>, 'type' | 'details' | 'payload'>;
-type Message<Details> = SubmitCall<Details> | AskAgain<Details> | Look<Details>;
+type Message<Details> = SubmitCall<Details> | AskAgain<Details> | LocalRead<Details>;
 
 /** A client that passes each call individually to the entry role, and turns the answers into results and typed errors. */
 export class CallClient<Details = undefined> implements ReplicatedClient {
   readonly #waiting = new Set<Call<Details>>();
 
   constructor(
-    private readonly door: CallDoor<Details>,
+    private readonly door: NodePort<Details>,
     private readonly codecs: StateMachineCodecs,
     private readonly rules: CallRules<Details>,
   ) {}

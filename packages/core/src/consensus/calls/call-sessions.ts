@@ -1,6 +1,6 @@
 import { type ByteReader, ByteWriter } from '../../encoding/bytes.js';
 import * as fields from '../../encoding/fields.js';
-import { because, type CallOutcome, outcomesField } from './call.js';
+import { type CallOutcome, failedOutcome, outcomesField } from './call.js';
 
 /** A batch of calls as stored in a log. */
 export interface LoggedCalls {
@@ -36,7 +36,7 @@ interface Session {
 
 const NO_OUTCOMES: readonly CallOutcome[] = [];
 const LOST: readonly CallOutcome[] = [
-  because('lost', 'this node was out of contact for too long, and it is no longer known whether the command took effect'),
+  failedOutcome('lost', 'this node was out of contact for too long, and it is no longer known whether the command took effect'),
 ];
 
 /**

@@ -30,7 +30,7 @@ export const outcomesField = fields.list(fields.structure<CallOutcome>({ outcome
 const utf8 = new TextEncoder();
 
 /** Builds an unsuccessful outcome with its reason. */
-export const because = (outcome: Exclude<CallOutcome['outcome'], 'done' | 'exact'>, reason: string): CallOutcome => ({
+export const failedOutcome = (outcome: Exclude<CallOutcome['outcome'], 'done' | 'exact'>, reason: string): CallOutcome => ({
   outcome,
   value: utf8.encode(reason),
 });
@@ -48,7 +48,7 @@ export const withinBytes = (outcomes: readonly CallOutcome[], most: number): rea
   });
 };
 
-const WITHHELD = because('withheld', 'executed, but the result is too large to be told');
+const WITHHELD = failedOutcome('withheld', 'executed, but the result is too large to be told');
 
 /** The entry role's answer to a call. */
 export type CallAnswer =
@@ -85,7 +85,7 @@ export interface AskAgain<Details = unknown> {
 }
 
 /** Message to the entry role: a read of this node's local state. */
-export interface Look<Details = unknown> {
+export interface LocalRead<Details = unknown> {
   readonly kind: 'look';
   readonly call: Call<Details>;
 }

@@ -1,5 +1,5 @@
 /** A clock reading reported by another node. It is valid only for that node's incarnation `life`. */
-export interface ToldClock {
+export interface RemoteClock {
   readonly life: number;
   /** The reading in ms. */
   readonly clock: number;
@@ -22,9 +22,9 @@ export const clockNow = ({ now }: { now(): number }): number =>
  * Translates a caller's `deadline` into the latest time, on the remote node's clock, at which that node may start the work. The remote node
  * cannot know how long the request was in transit. (`../../specification/calls/late-work-specification.ts`)
  */
-export const lastMoment = ({ clock, at }: ToldClock, deadline: number): number =>
+export const remoteDeadline = ({ clock, at }: RemoteClock, deadline: number): number =>
   // send: for no longer than its caller waits
   whole(clock + (deadline - at) * (1 - 2 * MAX_CLOCK_DRIFT_RATIO));
 
 /** Returns true if the reading is recent enough that the drift margin costs little of the time until the deadline. */
-export const isFresh = ({ at }: ToldClock, deadline: number, now: number): boolean => now - at <= deadline - now;
+export const isFresh = ({ at }: RemoteClock, deadline: number, now: number): boolean => now - at <= deadline - now;

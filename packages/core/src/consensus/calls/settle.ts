@@ -3,7 +3,7 @@ import { errorFrom, OverloadedError, RefusedError } from '../../errors.js';
 import { QueryError, ResultWithheldError } from '../../replication/client.js';
 import type { Codec } from '../../replication/codec.js';
 import type { ClientPort } from '../../wiring/protocol.js';
-import { withObstacle } from '../stop-errors.js';
+import { withUnavailableReason } from '../stop-errors.js';
 
 // Helpers for starting and settling calls, shared by the clients of all protocols.
 
@@ -73,7 +73,7 @@ export const errorOf = (why: NoResult, reason: string, door: Pick<ClientPort, 'o
     case 'invalid':
       return new RefusedError('COMMAND_REFUSED', reason);
     case 'refused':
-      return new RefusedError('UNAVAILABLE', `${withObstacle(reason, door)}; nothing happened`);
+      return new RefusedError('UNAVAILABLE', `${withUnavailableReason(reason, door)}; nothing happened`);
     case 'overloaded':
       return new OverloadedError(reason);
   }

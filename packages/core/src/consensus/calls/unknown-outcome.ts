@@ -2,7 +2,7 @@ import type { Observable } from 'rxjs';
 import { errorFrom, RefusedError, StoppedError } from '../../errors.js';
 import { type SubmitOptions, UnknownOutcomeError } from '../../replication/client.js';
 import type { ClientPort } from '../../wiring/protocol.js';
-import { StopErrors, withObstacle } from '../stop-errors.js';
+import { StopErrors, withUnavailableReason } from '../stop-errors.js';
 import { outcome$, type Settle } from './settle.js';
 
 /** An in-doubt operation: one that may have taken effect. */
@@ -47,7 +47,7 @@ class OutcomeResolver<Result> {
 
   unknown(reason: string, cause?: Error): UnknownOutcomeError<Result> {
     const { mayBe, settledIn } = this.operation;
-    const error = this.#errorOf({ message: `${withObstacle(reason, this.resolverPort)}; ${mayBe}`, settledIn, cause });
+    const error = this.#errorOf({ message: `${withUnavailableReason(reason, this.resolverPort)}; ${mayBe}`, settledIn, cause });
     doubts.set(error, this.operation);
     return error;
   }

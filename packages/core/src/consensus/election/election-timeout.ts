@@ -1,7 +1,7 @@
 import { type Random, randomBelow } from '../../actor/random.js';
 
 /** Election timeout policy: how long a leader may be silent before another node campaigns, and how that time adapts. */
-export interface Patience {
+export interface TimeoutPolicy {
   /** The current timeout in ms. */
   readonly time: number;
   /** Returns `time` plus random jitter, so that two nodes rarely campaign at once. */
@@ -19,7 +19,7 @@ export interface Patience {
  * multiplied when a candidate is preempted (it was too short), and decreased slightly in each period in which something was chosen. (Paxos
  * Made Moderately Complex §3; `RULES.md` §4.4)
  */
-export class ElectionTimeout implements Patience {
+export class ElectionTimeout implements TimeoutPolicy {
   #time: number;
 
   /** `least` and `most` are the min and max timeout in ms. */

@@ -6,8 +6,8 @@ import { exposeGauges } from '../../actor/gauges.js';
 import { extended, type Role } from '../../actor/react.js';
 import { ConfigurationError } from '../../errors.js';
 import type { Diagnosed, NoVoteDiagnosis } from '../../text/diagnosis.js';
+import type { EagerCheckpointer } from '../eager-checkpointer.js';
 import type { QuorumSystem } from '../quorum.js';
-import type { SmallState } from '../small-state.js';
 import type { RecordEvent } from '../trace-events.js';
 import { type AdmissionState, enrolledRecord, epochRecord, formedRecord, trimEpochsRecord } from './admission-log.js';
 import { appendEpoch, includesEpoch, isFull, lastEpochOf, trimEpochs } from './data-epochs.js';
@@ -115,7 +115,7 @@ export class Admission implements Role<AdmissionMessage> {
     { acceptors, quorum: { fingerprint } }: AdmittedAmong,
     private readonly retry: number,
     private readonly state: AdmissionState,
-    private readonly kept?: SmallState,
+    private readonly kept?: EagerCheckpointer,
     private readonly log?: TruncatedLog,
     private readonly members: KnownMembers = STATIC_MEMBERS,
   ) {

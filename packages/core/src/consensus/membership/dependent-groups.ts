@@ -5,7 +5,7 @@ import type { Configuration, Member, Membership } from '../../replication/log/me
 import type { DependentGroup } from '../../wiring/dependent-group.js';
 import type { Quorums } from '../quorum.js';
 import { membersWithRole } from './configuration.js';
-import { voterKey } from './electorate.js';
+import { voterKey } from './joint-quorum.js';
 
 /**
  * Implements `AcceptorChangeCheck` for a group with the quorum rule `quorumsOf`: returns why it cannot move to these acceptors, or undefined if it can.

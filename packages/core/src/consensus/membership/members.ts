@@ -5,7 +5,7 @@ import type { QuorumSystem } from '../quorum.js';
 import type { GroupQuorums } from '../quorums/named.js';
 import { UnknownQuorums } from '../quorums/unknown.js';
 import { configurationOf, genesis, membersWithRole } from './configuration.js';
-import { Voters } from './electorate.js';
+import { Voters } from './joint-quorum.js';
 import type { KnownEras } from './voting-eligibility.js';
 
 /** One role's view of the membership. A log decides the membership, and messages distribute it to each role. */

@@ -4,7 +4,7 @@ import type { Ballot } from '../ballot.js';
 import type { QuorumSystem } from '../quorum.js';
 import { configPhaseOf, eraOfPhase, firstCountedPhase, isJointPhase, stablePhaseOf } from './config-phase.js';
 import { configurationOf, membersWithRole } from './configuration.js';
-import { Electorate, type Voters } from './electorate.js';
+import { JointQuorum, type Voters } from './joint-quorum.js';
 import { Members } from './members.js';
 
 /** The initial membership of a group that has no log of its own to decide it. */
@@ -23,7 +23,7 @@ export interface InitialMembers {
 export interface ConfigPhase {
   readonly number: number;
   /** The acceptors whose promises are needed, by `voterKey`. */
-  readonly electorate: Electorate;
+  readonly electorate: JointQuorum;
   /** The quorums for votes, by node name. Other nodes do not vote. */
   readonly quorum: QuorumSystem;
   /** The quorums for votes, by `voterKey`. */
@@ -102,7 +102,7 @@ export class PhaseMembers extends Members {
     const proposers = [configuration, ...(before === undefined ? [] : [before])].flatMap((each) => membersWithRole(each, 'proposer'));
     return {
       number,
-      electorate: new Electorate(votersBefore === undefined ? [voters] : [voters, votersBefore]),
+      electorate: new JointQuorum(votersBefore === undefined ? [voters] : [voters, votersBefore]),
       quorum: voters.quorum,
       voters,
       before: votersBefore,

@@ -1,6 +1,6 @@
 import type { ActorContext } from '../../actor/actor.js';
 import { baseRoundOfPhase } from './config-phase.js';
-import { voterKey } from './electorate.js';
+import { voterKey } from './joint-quorum.js';
 import type { ConfigPhase, PhaseMembers } from './phase-members.js';
 
 /** An acceptor's reply about the rounds that it has promised. */

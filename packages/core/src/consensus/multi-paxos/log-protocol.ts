@@ -20,7 +20,7 @@ import {
   STATE_MACHINES,
   type StateMachines,
 } from '../../wiring/tokens.js';
-import { checkOf, codecsOf } from '../machine-calls.js';
+import { checkOf, codecsOf } from '../command-executor.js';
 import { needRoles } from '../protocol-part.js';
 import { groupQuorums } from '../quorums/named.js';
 import { QUORUMS } from '../quorums/part.js';
@@ -31,7 +31,7 @@ import { StateStreamFetcher } from './features/change-feed/state-stream-fetcher.
 import { StateStreamServer } from './features/change-feed/state-stream-server.js';
 import { NodeInfoResponder } from './leader/node-info-poller.js';
 import { HighestVotes } from './leader/phase-1/pick.js';
-import { type LeaderWays, strategiesOf } from './leader/strategies.js';
+import { type LeaderStrategies, strategiesOf } from './leader/strategies.js';
 import type { LogProtocol } from './log-roles.js';
 import { briefLogStatus, leaderlessReason, logStatus } from './log-status.js';
 import { initialMembershipOf } from './members/initial-membership.js';
@@ -66,7 +66,7 @@ export const replicatedLog = (given: LogVariant, settings: MultiPaxosSettings = 
   // share the bound objects.
   const OPTIONS = Symbol('options') as ServiceIdentifier<MultiPaxosOptions>;
   const PLACEMENT = Symbol('placement') as ServiceIdentifier<Placement>;
-  const WAYS = Symbol('ways') as ServiceIdentifier<LeaderWays>;
+  const WAYS = Symbol('ways') as ServiceIdentifier<LeaderStrategies>;
   return new ProtocolPart(({ bind }) => {
     bind(PLACEMENT)
       .toDynamicValue((context) => {
@@ -126,8 +126,13 @@ export const replicatedLog = (given: LogVariant, settings: MultiPaxosSettings = 
     );
     bind(PROTOCOL)
       .toResolvedValue(
-        (options: MultiPaxosOptions, placement: Placement, ways: LeaderWays, machine: StateMachine, machines: StateMachines | undefined) =>
-          wired(protocol, options, placement, ways, machine, machines),
+        (
+          options: MultiPaxosOptions,
+          placement: Placement,
+          ways: LeaderStrategies,
+          machine: StateMachine,
+          machines: StateMachines | undefined,
+        ) => wired(protocol, options, placement, ways, machine, machines),
         [OPTIONS, PLACEMENT, WAYS, STATE_MACHINE, { serviceIdentifier: STATE_MACHINES, optional: true }],
       )
       .inSingletonScope();
@@ -171,7 +176,7 @@ const wired = (
   { name, wire, fingerprint = '', picksOf = () => new HighestVotes(), changesMembers }: LogProtocol,
   options: MultiPaxosOptions,
   placement: Placement,
-  { picks, election }: LeaderWays,
+  { picks, election }: LeaderStrategies,
   machine: StateMachine,
   machines?: StateMachines,
 ): Protocol => ({

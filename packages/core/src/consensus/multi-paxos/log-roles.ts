@@ -3,11 +3,11 @@ import type { Effects } from '../../actor/effect.js';
 import type { Role } from '../../actor/react.js';
 import type { MessageCodec } from '../../encoding/message-codec.js';
 import type { Replica } from '../../replication/replica.js';
-import type { Electorate } from '../membership/electorate.js';
+import type { JointQuorum } from '../membership/joint-quorum.js';
 import type { QuorumSystem, Quorums } from '../quorum.js';
 import type { Rules } from '../quorums/named.js';
 import type { Picks } from './leader/phase-1/pick.js';
-import type { LeaderWays } from './leader/strategies.js';
+import type { LeaderStrategies } from './leader/strategies.js';
 import type { MultiPaxosOptions } from './options.js';
 import type { Placement } from './placement.js';
 
@@ -25,8 +25,8 @@ export interface LogProtocol {
   /** The protocol's name and version. */
   readonly name: string;
   readonly proposer: RoleOf<[join: (commands: readonly Uint8Array[]) => Uint8Array]>;
-  readonly leader: RoleOf<[ways?: LeaderWays]>;
-  readonly acceptor: RoleOf<[ways?: LeaderWays]>;
+  readonly leader: RoleOf<[ways?: LeaderStrategies]>;
+  readonly acceptor: RoleOf<[ways?: LeaderStrategies]>;
   readonly learner: RoleOf<[replica: Replica]>;
   readonly wire: Readonly<Record<'proposer' | 'leader' | 'acceptor' | 'learner', Readonly<Record<string, MessageCodec>>>>;
   /**
@@ -39,9 +39,9 @@ export interface LogProtocol {
   readonly rules?: Rules;
   /**
    * Returns the strategy that picks the values to propose after phase 1; `HighestVotes` by default. It receives the votes of the
-   * `electorate`, whose acceptors are identified by `voterKey`. `quorum` is the newest quorum system.
+   * `jointQuorum`, whose acceptors are identified by `voterKey`. `quorum` is the newest quorum system.
    */
-  picksOf?(quorum: QuorumSystem, electorate: Electorate): Picks;
+  picksOf?(quorum: QuorumSystem, jointQuorum: JointQuorum): Picks;
   /**
    * Names of the strategies (`way`) that a group may override; none by default. The overrides are passed to the protocol's leaders and
    * acceptors.

@@ -1,6 +1,6 @@
 import type { ObstacleDiagnosis } from '../../text/diagnosis.js';
 import type { BriefStatus, Gauges } from '../../wiring/protocol.js';
-import type { LeaderWays } from './leader/strategies.js';
+import type { LeaderStrategies } from './leader/strategies.js';
 
 /**
  * Builds the full status of a log group from the gauges of its roles on this node. `leaderlessReason` is the message to report if there is no
@@ -59,7 +59,7 @@ export const briefLogStatus = ({ leader = {}, acceptor = {}, proposer = {} }: Ga
 const hearsLeaders = (leader: Readonly<Record<string, unknown>>): boolean => 'phase' in leader && leader.mayLead !== false;
 
 /** Returns the status message for a group without a leader. `election` is the group's custom election rule, which may name no live node. */
-export const leaderlessReason = (election: LeaderWays['election']): string =>
+export const leaderlessReason = (election: LeaderStrategies['election']): string =>
   `no node leads: a quorum of the voting nodes must be up and connected${election === undefined ? '' : ', and election(…) must name one that is up'}`;
 
 /**

@@ -7,11 +7,22 @@ export {
   recoverAcceptor,
   voteRecord,
 } from './acceptor/acceptor-log.js';
-export { AcceptorRules, type Licence, type Triple } from './acceptor/rules.js';
+export {
+  type AcceptorHooks,
+  /** @deprecated Use `AcceptorHooks`. */
+  type AcceptorHooks as Licence,
+  AcceptorRules,
+  type Triple,
+} from './acceptor/rules.js';
 export { Voter } from './acceptor/voter.js';
 export { type Agent, acceptor, decisions, learner, proposer, shownValue } from './agents.js';
 export { finishing, ProposerBelief } from './client/belief.js';
-export { Callers, type Recourse } from './client/callers.js';
+export {
+  Callers,
+  type DecisionSource,
+  /** @deprecated Use `DecisionSource`. */
+  type DecisionSource as Recourse,
+} from './client/callers.js';
 export { Call } from './client/calls.js';
 export { decreeClient } from './client/client.js';
 export { Inquiry } from './learner/inquiry.js';
@@ -38,7 +49,12 @@ export type {
   Watch,
 } from './messages.js';
 export { checkedCodec, fitted, TIMES, withDefaults } from './options.js';
-export { synodPhrasesWith, tellValue } from './phrases.js';
+export {
+  describeTraceValue,
+  /** @deprecated Use `describeTraceValue`. */
+  describeTraceValue as tellValue,
+  synodPhrasesWith,
+} from './phrases.js';
 export { FirstBallot } from './proposer/first-ballot.js';
 export { type BallotMessage, OwnBallots, type OwningBallots, owningBallots } from './proposer/own-ballots.js';
 export { Requests } from './proposer/requests.js';

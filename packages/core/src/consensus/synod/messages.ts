@@ -1,7 +1,7 @@
 import type { Ballot } from '../ballot.js';
+import type { Checkpointed } from '../eager-checkpointer.js';
 import type { AdmissionMessage, Enrolled, EnrolTimer } from '../enrolment/messages.js';
 import type { MembershipUpdate, MigrateStateRequest, MigrateStateResponse } from '../membership/dependent-groups.js';
-import type { Checkpointed } from '../small-state.js';
 import type { Call } from './client/calls.js';
 
 /**

@@ -5,24 +5,26 @@ import { type Ballot, NO_BALLOT, sameBallot } from '../ballot.js';
 import { type DataEpoch, type DataEpochs, lastEpochOf } from '../enrolment/data-epochs.js';
 
 /** Formats a value for transcripts. Values are opaque, so a digest identifies them. */
-export const tellValue = (value: unknown): string => `value #${(digestBytes(value as Uint8Array) >>> 0).toString(16)}`;
+export const describeTraceValue = (value: unknown): string => `value #${(digestBytes(value as Uint8Array) >>> 0).toString(16)}`;
 
-/** Builds a transcript phrasebook that describes the Synod in the terms of the papers. `tellValue` formats values; `⊥` means no ballot. */
-export const synodPhrasesWith = (tellValue: (value: unknown) => string): Phrasebook => {
-  const tellEntry = ({ entry, entries }: Fields): string => tellValue(((entry ?? (entries as readonly Entry[])[0]) as Entry).payload);
+/** Builds a transcript phrasebook that describes the Synod in the terms of the papers. `describeTraceValue` formats values; `⊥` means no ballot. */
+export const synodPhrasesWith = (describeTraceValue: (value: unknown) => string): Phrasebook => {
+  const tellEntry = ({ entry, entries }: Fields): string =>
+    describeTraceValue(((entry ?? (entries as readonly Entry[])[0]) as Entry).payload);
   return {
     messages: {
       prepare: 'prepare {ballot}',
       promise: ({ ballot, voted, value }) =>
-        `promise ${formatValue(ballot)}: ${sameBallot(voted as Ballot, NO_BALLOT) ? 'no vote' : `voted at ${formatValue(voted)} for ${tellValue(value)}`}`,
-      accept: ({ ballot, value }) => `accept ${formatValue(ballot)} ${tellValue(value)}`,
-      accepted: ({ ballot, value }) => `accepted ${formatValue(ballot)} ${tellValue(value)}`,
+        `promise ${formatValue(ballot)}: ${sameBallot(voted as Ballot, NO_BALLOT) ? 'no vote' : `voted at ${formatValue(voted)} for ${describeTraceValue(value)}`}`,
+      accept: ({ ballot, value }) => `accept ${formatValue(ballot)} ${describeTraceValue(value)}`,
+      accepted: ({ ballot, value }) => `accepted ${formatValue(ballot)} ${describeTraceValue(value)}`,
       nack: 'nack {ballot}: promised {promised}',
       ask: 'what did you vote for?',
       probe: 'what have you promised?',
       probed: 'promised {promised}',
-      request: ({ proposes, value }) => (proposes === true ? `request: propose ${tellValue(value)}` : 'request: finish what was voted for'),
-      chosen: ({ value }) => `${tellValue(value)} is chosen`,
+      request: ({ proposes, value }) =>
+        proposes === true ? `request: propose ${describeTraceValue(value)}` : 'request: finish what was voted for',
+      chosen: ({ value }) => `${describeTraceValue(value)} is chosen`,
       leaderIs: '{node} has a higher ballot',
       enrol: ({ epochs }) => {
         const { epoch } = lastEpochOf(epochs as DataEpochs);
@@ -34,7 +36,7 @@ export const synodPhrasesWith = (tellValue: (value: unknown) => string): Phraseb
       },
     },
     events: {
-      request: ({ payload }) => `wants ${tellValue(payload)}`,
+      request: ({ payload }) => `wants ${describeTraceValue(payload)}`,
       stand: 'begins ballot {ballot}',
       preempted: 'is preempted: {ballot} by {by}',
       lead: ({ ballot, adopted }) => `may propose at ${formatValue(ballot)}: ${adopted === 0 ? 'what it wants' : 'what was voted for'}`,
@@ -51,4 +53,4 @@ export const synodPhrasesWith = (tellValue: (value: unknown) => string): Phraseb
 };
 
 /** The phrasebook with which transcripts describe the messages of the single-decree Synod. */
-export const synodPhrases: Phrasebook = synodPhrasesWith(tellValue);
+export const synodPhrases: Phrasebook = synodPhrasesWith(describeTraceValue);

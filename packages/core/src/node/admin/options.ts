@@ -1,5 +1,5 @@
 /** Options of `node.believeClocks`. */
-export interface BelieveClocksOptions {
+export interface ResyncLogTimeOptions {
   /** Names of the groups, all of which this node must lead. Defaults to all groups that it leads. */
   readonly groups?: readonly string[];
   /** Max time in ms to wait for a majority to answer. Defaults to 5,000. */
@@ -23,7 +23,7 @@ export interface SkipOptions {
 }
 
 /** Options of `node.transferLeadership`. */
-export interface HandOverOptions {
+export interface TransferLeadershipOptions {
   /** The node that should become leader. By default, each group picks a node that has executed as much of the log as any other. */
   readonly to?: string;
   /** Names of the groups to transfer. Defaults to all groups that this node leads. */

@@ -5,12 +5,12 @@ import { RefusedError } from '../../errors.js';
 import type { LogTimeResynced, ResyncLogTime } from '../../wiring/protocol.js';
 import type { ResolvedGroup } from '../startup/parts.js';
 import { type AdminContext, checkOptions, formatGroupNames, groupsNamed, matchingRoles } from './admin-context.js';
-import type { BelieveClocksOptions } from './options.js';
+import type { ResyncLogTimeOptions } from './options.js';
 
-const OPTION_NAMES: readonly string[] = ['groups', 'deadline'] satisfies readonly (keyof BelieveClocksOptions)[];
+const OPTION_NAMES: readonly string[] = ['groups', 'deadline'] satisfies readonly (keyof ResyncLogTimeOptions)[];
 
 /** Resynchronizes log time by stepping it forward to the wall clocks. Emits a map from each group's name to its step in ms. */
-export const resyncLogTime$ = (node: AdminContext, options: BelieveClocksOptions): Observable<ReadonlyMap<string, number>> =>
+export const resyncLogTime$ = (node: AdminContext, options: ResyncLogTimeOptions): Observable<ReadonlyMap<string, number>> =>
   defer(() => {
     checkOptions(options, OPTION_NAMES);
     const deadline = callDeadline(0, options.deadline);

@@ -21,9 +21,9 @@ import { oneLine } from '../../text/one-line.js';
 import type { SaveState, TransferBlockedReason, TransferLeadership } from '../../wiring/protocol.js';
 import type { ResolvedGroup } from '../startup/parts.js';
 import { type AdminContext, checkOptions, formatGroupNames, groupsNamed, matchingRoles } from './admin-context.js';
-import type { HandOverOptions } from './options.js';
+import type { TransferLeadershipOptions } from './options.js';
 
-const OPTION_NAMES: readonly string[] = ['to', 'groups', 'deadline'] satisfies readonly (keyof HandOverOptions)[];
+const OPTION_NAMES: readonly string[] = ['to', 'groups', 'deadline'] satisfies readonly (keyof TransferLeadershipOptions)[];
 
 /** Interval in ms at which the groups' leaders are polled. */
 const LEADER_POLL_INTERVAL_MS = 5;
@@ -41,7 +41,7 @@ const SAVE_STALL_TIMEOUT_MS = 30_000;
 /**
  * Leadership transfer: hands the groups over to other nodes, and completes once these lead. Emits a map from each group to its new leader.
  */
-export const transferLeadership$ = (node: AdminContext, options: HandOverOptions): Observable<ReadonlyMap<string, string>> =>
+export const transferLeadership$ = (node: AdminContext, options: TransferLeadershipOptions): Observable<ReadonlyMap<string, string>> =>
   defer(() => {
     checkOptions(options, OPTION_NAMES);
     const { to, groups: names } = options;

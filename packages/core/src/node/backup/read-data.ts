@@ -1,10 +1,10 @@
 import { ConfigurationError } from '../../errors.js';
-import type { DataCopy, LeftData } from '../../storage/data-copy.js';
+import type { DataCopy, PersistedData } from '../../storage/data-copy.js';
 import type { Group } from '../../wiring/group.js';
 import { type GroupLike, groupOf } from '../../wiring/group-like.js';
 import { parentAmong } from '../../wiring/parent-container.js';
 import type { Part } from '../../wiring/part.js';
-import type { Extract } from '../../wiring/salvage.js';
+import type { SalvageReport } from '../../wiring/salvage.js';
 import { Scope } from '../../wiring/scope.js';
 import { colocated } from '../../wiring/topology.js';
 import type { CallsIn, FollowedValue, NamedQueryOf } from '../replicated-log.js';
@@ -19,7 +19,7 @@ export type QueryOf<Client> = Client extends { query(query: infer Asked, ...rest
 /** The state of groups as recovered from one node's data. */
 export interface ReadData extends SourceCluster {
   /** Returns a report of how far the group's state reaches, and which data is known to be missing. */
-  extractOf(group: GroupLike<unknown>): Extract;
+  extractOf(group: GroupLike<unknown>): SalvageReport;
   /** Returns a function that queries the group's state. That function rethrows the state machine's errors. */
   queryOf<Client>(group: Group<Client>): QueryOf<Client>;
   /** Returns a query function for a `replicated({ … })` value. It takes the name of a read and its argument. */
@@ -38,7 +38,7 @@ export interface ReadData extends SourceCluster {
  */
 export const readData = async (copy: DataCopy, ...parts: readonly Part[]): Promise<ReadData> => {
   // The original topology is irrelevant for reading a single node's votes.
-  const identityOf = ({ cluster, node }: LeftData) => ({ self: node, cluster, topology: colocated([node]) });
+  const identityOf = ({ cluster, node }: PersistedData) => ({ self: node, cluster, topology: colocated([node]) });
   const scope = new Scope(parentAmong(parts));
   const gathered = await recoverFromCopies(scope, [copy], identityOf, parts, 'read', () => {}).catch(async (error) => {
     await scope.abort();

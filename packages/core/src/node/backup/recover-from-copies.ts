@@ -2,7 +2,7 @@ import type { ContainerModule } from 'inversify';
 import { from, lastValueFrom } from 'rxjs';
 import type { RecoveredRole } from '../../actor/actor.js';
 import { ConfigurationError, StorageError } from '../../errors.js';
-import type { DataCopy, LeftData } from '../../storage/data-copy.js';
+import type { DataCopy, PersistedData } from '../../storage/data-copy.js';
 import { MemoryStorage } from '../../storage/memory-storage.js';
 import { claimMachine, unclaimMachine } from '../../wiring/exclusive-machines.js';
 import { loadParts } from '../../wiring/load-parts.js';
@@ -41,7 +41,7 @@ export interface RecoveredGroups extends SourceCluster {
 export const recoverFromCopies = async (
   scope: Scope,
   copies: readonly DataCopy[],
-  identityOf: (first: LeftData, label: string) => NodeIdentity,
+  identityOf: (first: PersistedData, label: string) => NodeIdentity,
   groups: readonly ContainerModule[],
   purpose: Purpose,
   reading: (label: string) => void,
@@ -92,7 +92,7 @@ const twoClusters = (cluster: string, one: string, another: string): StorageErro
 
 interface LabelledCopy {
   readonly label: string;
-  readonly data: LeftData;
+  readonly data: PersistedData;
 }
 
 const addTo = (salvages: ReadonlyMap<string, Salvage>, { label, data }: LabelledCopy): void => {
@@ -160,7 +160,7 @@ const refuseOwnFiles = (groups: readonly WiredGroup[]): void => {
  * Splits stored data by group, using the key format `group/role`. Data under other keys belongs to no group, and the old nodes' addresses
  * are of no use to new ones.
  */
-const byGroup = ({ roles }: LeftData): ReadonlyMap<string, ReadonlyMap<string, RecoveredRole>> => {
+const byGroup = ({ roles }: PersistedData): ReadonlyMap<string, ReadonlyMap<string, RecoveredRole>> => {
   const groups = new Map<string, Map<string, RecoveredRole>>();
   for (const [key, recovered] of roles) {
     const [group = '', role] = key.split('/');

@@ -2,12 +2,12 @@ import type { ContainerModule } from 'inversify';
 import { from, lastValueFrom, type ObservableInput } from 'rxjs';
 import { randomHex, systemRandom } from '../../actor/random.js';
 import { ConfigurationError, StorageError } from '../../errors.js';
-import type { DataCopy, LeftData } from '../../storage/data-copy.js';
+import type { DataCopy, PersistedData } from '../../storage/data-copy.js';
 import type { Recovered, Storage } from '../../storage/storage.js';
 import { loadParts } from '../../wiring/load-parts.js';
 import { parentAmong } from '../../wiring/parent-container.js';
 import type { Part } from '../../wiring/part.js';
-import type { Extract, Salvaged } from '../../wiring/salvage.js';
+import type { Salvaged, SalvageReport } from '../../wiring/salvage.js';
 import { Scope } from '../../wiring/scope.js';
 import { runAsync } from '../../wiring/steps.js';
 import { STORAGE } from '../../wiring/tokens.js';
@@ -33,7 +33,7 @@ export interface RestoreOptions extends NodeOptions {
 /** A summary of the restored data. */
 export interface Restored extends SourceCluster {
   /** The recovery report of each group, by name. */
-  readonly groups: ReadonlyMap<string, Extract>;
+  readonly groups: ReadonlyMap<string, SalvageReport>;
 }
 
 /**
@@ -71,7 +71,7 @@ const restore = async (
   groups: readonly Part[],
 ): Promise<Restored> => {
   const identity = { self, cluster: name, topology: cluster };
-  const identityFor = (first: LeftData, label: string) => {
+  const identityFor = (first: PersistedData, label: string) => {
     if (first.cluster === name) throw sameName(name, label);
     return withStoredTopology(identity, first);
   };
@@ -144,7 +144,7 @@ const sameName = (name: string, label: string): ConfigurationError =>
     `${label} holds data of cluster "${name}", which is also the name of the new cluster. To keep nodes with old data from connecting to it, give the new one another name`,
   );
 
-const extractOf = ({ next, time, unproven, missing, leftOut, isQuorum, onlyUntilBackup = false }: Extract): Extract => ({
+const extractOf = ({ next, time, unproven, missing, leftOut, isQuorum, onlyUntilBackup = false }: SalvageReport): SalvageReport => ({
   next,
   time,
   unproven,

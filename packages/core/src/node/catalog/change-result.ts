@@ -1,5 +1,5 @@
 import { RefusedError } from '../../errors.js';
-import { knowCopies } from '../../package-copies.js';
+import { brandClass } from '../../package-copies.js';
 
 /** Progress of a membership change in one group. */
 export interface ChangeProgress {
@@ -11,7 +11,7 @@ export interface ChangeProgress {
 /** One group refused a membership change. The groups already reported as done have applied it. */
 export class GroupRefusedError extends RefusedError {
   static {
-    knowCopies(GroupRefusedError, 'GroupRefusedError');
+    brandClass(GroupRefusedError, 'GroupRefusedError');
   }
 
   constructor(

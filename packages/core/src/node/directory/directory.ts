@@ -2,7 +2,7 @@ import type { ActorContext } from '../../actor/actor.js';
 import type { Address } from '../../actor/address.js';
 import type { Effects } from '../../actor/effect.js';
 import type { Role } from '../../actor/react.js';
-import { SmallState } from '../../consensus/small-state.js';
+import { EagerCheckpointer } from '../../consensus/eager-checkpointer.js';
 import type { Topology } from '../../wiring/topology.js';
 import { type DirectoryRecord, encodeDirectoryRecord } from './directory-record.js';
 import { advertisement, ForeignGroups } from './foreign-groups.js';
@@ -67,7 +67,7 @@ export class Directory implements Role<DirectoryMessage> {
   readonly #asked = new Map<string, PollState>();
   /** The time of each client's last request. */
   readonly #clients = new Map<string, number>();
-  readonly #state: SmallState;
+  readonly #state: EagerCheckpointer;
   readonly #self: string;
   readonly #isKept: boolean;
   #isListening = false;
@@ -94,7 +94,7 @@ export class Directory implements Role<DirectoryMessage> {
     this.#foreign = new ForeignGroups(before.advertised?.filter(({ node }) => this.#groups.has(node)));
     this.#peerAddresses = new PeerAddresses(context, effects, this.#groups, directoryContext.given, before.places);
     this.#seeds = new Seeds(context, effects, seeds);
-    this.#state = new SmallState(effects, () => encodeDirectoryRecord(this.#kept));
+    this.#state = new EagerCheckpointer(effects, () => encodeDirectoryRecord(this.#kept));
   }
 
   start(): void {

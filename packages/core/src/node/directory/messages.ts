@@ -1,4 +1,4 @@
-import type { Checkpointed } from '../../consensus/small-state.js';
+import type { Checkpointed } from '../../consensus/eager-checkpointer.js';
 import { ascii, index, list, message, oneOf, structure, text } from '../../encoding/fields.js';
 import { hash32 } from '../../encoding/hash32.js';
 import type { WireMessages } from '../../encoding/message-codec.js';

@@ -1,4 +1,4 @@
-import type { ActorContext, Pulse } from '../../actor/actor.js';
+import type { ActorContext, NodeHeartbeat } from '../../actor/actor.js';
 import type { Address } from '../../actor/address.js';
 import type { Effects } from '../../actor/effect.js';
 import type { Role } from '../../actor/react.js';
@@ -20,7 +20,7 @@ const EVICT_AFTER_MS = 600_000;
 
 interface PeerState {
   /** The last heartbeat received from the peer. */
-  pulse: Pulse | undefined;
+  pulse: NodeHeartbeat | undefined;
   /** Extra time (ms) for which the last heartbeat stays valid, because the peer announced a longer interval. */
   stands: number;
   busy: BusyState;
@@ -76,7 +76,7 @@ export class FailureDetector implements Role<HeartbeatMessage | HeartbeatTimer> 
   }
 
   /** Returns a peer's last sign of life; implements `ActorContext.pulseOf`. */
-  pulseOf(node: string): Pulse | undefined {
+  pulseOf(node: string): NodeHeartbeat | undefined {
     const other = this.#other(node);
     if (other?.pulse === undefined || other.stands === 0) return other?.pulse;
     return { life: other.pulse.life, at: this.#livedAt(other, other.pulse) };
@@ -168,7 +168,7 @@ export class FailureDetector implements Role<HeartbeatMessage | HeartbeatTimer> 
     this.#pause = pause;
   }
 
-  #livedAt({ stands }: PeerState, { at }: Pulse): number {
+  #livedAt({ stands }: PeerState, { at }: NodeHeartbeat): number {
     return aliveUntil(at, stands, this.busySince ?? this.context.now());
   }
 

@@ -1,4 +1,4 @@
-import type { Pulse } from '../../actor/actor.js';
+import type { NodeHeartbeat } from '../../actor/actor.js';
 import type { Address, AddressBook } from '../../actor/address.js';
 import { react } from '../../actor/react.js';
 import type { ActorSystem } from '../../actor/system.js';
@@ -62,7 +62,7 @@ export class NodeLiveness {
   }
 
   /** Returns a peer's last sign of life; implements `ActorContext.pulseOf`. */
-  of(node: string): Pulse | undefined {
+  of(node: string): NodeHeartbeat | undefined {
     return this.#failureDetector?.pulseOf(node);
   }
 

@@ -3,7 +3,7 @@ import type { Address } from '../../actor/address.js';
 import type { Effects } from '../../actor/effect.js';
 import { type Role, react } from '../../actor/react.js';
 import type { ActorSystem } from '../../actor/system.js';
-import { SmallState } from '../../consensus/small-state.js';
+import { EagerCheckpointer } from '../../consensus/eager-checkpointer.js';
 import { type BootstrapSet, bootstrapSetField, encodeField } from './bootstrap-set.js';
 import type { ClusterIdentity } from './cluster-identity.js';
 import { ANNOUNCER, type AnnouncerMessage } from './messages.js';
@@ -17,7 +17,7 @@ const MAX_REPLY_TIMEOUT_MS = 30_000;
  * cause a frame, and any other traffic serves as well.
  */
 export class ClusterIdAnnouncer implements Role<AnnouncerMessage> {
-  readonly #state: SmallState;
+  readonly #state: EagerCheckpointer;
   #kept: BootstrapSet | undefined;
   #pause = INITIAL_REPLY_TIMEOUT_MS;
 
@@ -27,7 +27,7 @@ export class ClusterIdAnnouncer implements Role<AnnouncerMessage> {
     private readonly identity: ClusterIdentity,
   ) {
     this.#kept = identity.known;
-    this.#state = new SmallState(effects, () => encodeField(bootstrapSetField, identity.known ?? new Map()));
+    this.#state = new EagerCheckpointer(effects, () => encodeField(bootstrapSetField, identity.known ?? new Map()));
   }
 
   start(): void {

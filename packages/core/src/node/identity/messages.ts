@@ -1,4 +1,4 @@
-import type { Checkpointed } from '../../consensus/small-state.js';
+import type { Checkpointed } from '../../consensus/eager-checkpointer.js';
 import { message } from '../../encoding/fields.js';
 import type { MessageCodec } from '../../encoding/message-codec.js';
 

@@ -1,16 +1,16 @@
 import type { SchedulerLike, Subscription } from 'rxjs';
 import type { Envelope } from '../../actor/envelope.js';
-import { because, type Call, type CallSettled, type Look } from '../../consensus/calls/call.js';
+import { type Call, type CallSettled, failedOutcome, type LocalRead } from '../../consensus/calls/call.js';
 
 /** A call without its callbacks, which cannot be cloned. */
 interface CallCopy extends Omit<Call, 'settle' | 'stopped'> {
   readonly localRead: number;
 }
 
-const TIMED_OUT = because('refused', 'no answer in time');
+const TIMED_OUT = failedOutcome('refused', 'no answer in time');
 
 /**
- * The local reads (`Look`) that an entry role has forwarded to a role in a worker. The call stays in this thread: the worker gets a copy, and the
+ * The local reads (`LocalRead`) that an entry role has forwarded to a role in a worker. The call stays in this thread: the worker gets a copy, and the
  * original replaces the copy in the answer. Deadlines are enforced here, so they hold even if the worker is blocked.
  */
 export class LocalReads {
@@ -25,7 +25,7 @@ export class LocalReads {
 
   /** Returns the envelope to post to the worker. */
   outbound(envelope: Envelope): Envelope {
-    const { kind, call } = envelope.message as Partial<Look>;
+    const { kind, call } = envelope.message as Partial<LocalRead>;
     if (kind !== 'look' || typeof call?.settle !== 'function') return envelope;
     const { type, payload, details, deadline } = call;
     const localRead = this.#nextId++;

@@ -1,4 +1,4 @@
-import type { Pulse } from '../../actor/actor.js';
+import type { NodeHeartbeat } from '../../actor/actor.js';
 import { aliveUntil } from '../failure-detector/failure-detector.js';
 import type { FromThread, LivenessView } from './messages.js';
 import type { PortBatcher } from './port-batcher.js';
@@ -30,7 +30,7 @@ export class WorkerLiveness {
   }
 
   /** Returns a peer's last sign of life, and subscribes to updates; implements `ActorContext.pulseOf`. */
-  pulseOf(node: string): Pulse | undefined {
+  pulseOf(node: string): NodeHeartbeat | undefined {
     if (!this.#watched.has(node)) {
       this.#watched.add(node);
       this.portBatcher.add('watched', node);

@@ -2,7 +2,7 @@ import { firstValueFrom, Observable, type SchedulerLike, type Subscriber } from 
 import type { Message } from '../../actor/envelope.js';
 import { callDeadline } from '../../consensus/call-options.js';
 import { ConfigurationError, OverloadedError, RefusedError, SynodError } from '../../errors.js';
-import { knowCopies } from '../../package-copies.js';
+import { brandClass } from '../../package-copies.js';
 import { isPlainName } from '../../wiring/names.js';
 import { contentOf, type Delivery, deliveryOf, REPLY_PREFIX, type Rejection, type RouterMessage } from './messages.js';
 
@@ -34,7 +34,7 @@ export interface ActorClient<In extends Message, Out extends Message> {
 /** An `ask` ended without a reply. The actor may have handled the message, or may still handle it. */
 export class AskError extends SynodError {
   static {
-    knowCopies(AskError, 'AskError');
+    brandClass(AskError, 'AskError');
   }
 
   override readonly name = 'AskError';

@@ -1,4 +1,4 @@
-import { knowCopies } from '../../package-copies.js';
+import { brandClass } from '../../package-copies.js';
 import type { NotPlainError } from './deep-copy.js';
 import { readPage, writePages } from './entry-pages.js';
 
@@ -8,7 +8,7 @@ import { readPage, writePages } from './entry-pages.js';
  */
 export class Entries<Value> {
   static {
-    knowCopies(Entries, 'Entries');
+    brandClass(Entries, 'Entries');
   }
 
   readonly #map: Map<string, Value>;

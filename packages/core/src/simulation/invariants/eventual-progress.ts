@@ -2,7 +2,7 @@ import type { NodeStatus } from '../../node/node.js';
 import type { GroupStatus } from '../../wiring/protocol.js';
 
 /** The subset of a host that is needed to diagnose a lack of progress. */
-export interface Onlooked {
+export interface ObservedHost {
   readonly id: string;
   readonly paused: boolean;
   readonly node: { status(): NodeStatus } | undefined;
@@ -12,7 +12,7 @@ export interface Onlooked {
  * Explains a violation of EventualProgress: which nodes lead or campaign, lag, or may not vote, and which work is queued where. Returns one
  * summary line, and one line per machine.
  */
-export const describeProgress = (machines: Iterable<Onlooked>): readonly string[] => {
+export const describeProgress = (machines: Iterable<ObservedHost>): readonly string[] => {
   const seen = [...machines].map((machine) => ({ ...shownBy(machine), id: machine.id, state: stateOf(machine) }));
   const chosen = Math.max(0, ...seen.map(({ group }) => group?.chosen ?? 0));
   const leaders = seen.filter(({ group }) => group?.phase === 'active');
@@ -29,12 +29,12 @@ export const describeProgress = (machines: Iterable<Onlooked>): readonly string[
   ];
 };
 
-const shownBy = ({ node }: Onlooked): { readonly status: NodeStatus | undefined; readonly group: GroupStatus | undefined } => {
+const shownBy = ({ node }: ObservedHost): { readonly status: NodeStatus | undefined; readonly group: GroupStatus | undefined } => {
   const status = node?.status();
   return { status, group: Object.values(status?.groups ?? {})[0] };
 };
 
-const stateOf = ({ node, paused }: Onlooked): string => (node === undefined ? 'down' : paused ? 'paused' : node.status().state);
+const stateOf = ({ node, paused }: ObservedHost): string => (node === undefined ? 'down' : paused ? 'paused' : node.status().state);
 
 const doings = ({ phase, leader, ballot, formed, admitted, noVote }: GroupStatus): readonly string[] => [
   ...(noVote !== undefined
@@ -59,7 +59,7 @@ const waits = ({ queue, unsynced }: NodeStatus, { open, waiting }: GroupStatus):
     .map(([what, count]) => `${count} ${what}`);
 
 /** A machine whose state can be compared. */
-export interface Comparable extends Pick<Onlooked, 'id'> {
+export interface Comparable extends Pick<ObservedHost, 'id'> {
   readonly running: boolean;
   readonly applied: number | undefined;
   stateDigest(): number;

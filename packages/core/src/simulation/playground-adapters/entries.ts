@@ -2,7 +2,7 @@ import type { TracedEvent } from '../../actor/tracer.js';
 import { msgpack } from '../../replication/codec.js';
 import { describeMembers } from '../../replication/log/describe-members.js';
 import { type Entry, EntryType } from '../../replication/log/entry.js';
-import type { Cell } from './stage.js';
+import type { Cell } from './protocol-adapter.js';
 
 const commands = msgpack<unknown>();
 
@@ -22,7 +22,7 @@ const told = (bytes: Uint8Array, read: () => readonly unknown[]): string => {
 };
 
 /** Summarizes an encoded command in a few words. */
-export const tellCommand = (payload: Uint8Array): string => told(payload, () => [commands.decode(payload)]);
+export const summarizeCommand = (payload: Uint8Array): string => told(payload, () => [commands.decode(payload)]);
 
 const textOf = (entry: Entry): string => {
   const { type, payload } = entry;

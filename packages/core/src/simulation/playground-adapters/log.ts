@@ -5,7 +5,7 @@ import { quorums } from '../../consensus/quorums/part.js';
 import { type Group, group, type ProtocolPart, type ReplicatesStateMachine, state } from '../../wiring/group.js';
 import { multiPaxosInvariants } from '../invariants/multi-paxos/index.js';
 import { slotsIn } from './entries.js';
-import type { Stage, Staged } from './stage.js';
+import type { ProtocolAdapter, Staged } from './protocol-adapter.js';
 
 /** The playground's state machine: a list of the proposed strings, in log order. */
 export const textLog = () =>
@@ -30,10 +30,10 @@ export const stagedLog = (
 
 /** Builds the playground adapter for a protocol that replicates a log. */
 export const logStage = (
-  about: Pick<Stage, 'name' | 'title' | 'place' | 'phrasebook' | 'changesMembers'>,
+  about: Pick<ProtocolAdapter, 'name' | 'title' | 'place' | 'phrasebook' | 'changesMembers'>,
   protocol: () => ProtocolPart<ReplicatesStateMachine>,
-  invariants: Stage['invariants'],
-): Stage => ({
+  invariants: ProtocolAdapter['invariants'],
+): ProtocolAdapter => ({
   ...about,
   cell: 'slot',
   cellsIn: slotsIn,
@@ -45,7 +45,7 @@ export const logStage = (
 });
 
 /** The playground adapter for Multi-Paxos. */
-export const multiPaxosStage: Stage = logStage(
+export const multiPaxosStage: ProtocolAdapter = logStage(
   { name: 'multi-paxos', title: 'Multi-Paxos', place: 2, phrasebook: multiPaxosPhrases, changesMembers: true },
   () => multiPaxos(),
   (topology, rule) => multiPaxosInvariants({ topology, changing: true, ...(rule && { quorums: rule }) }),

@@ -6,7 +6,7 @@ import { decodeState } from '../../consensus/register/state.js';
 import { msgpack } from '../../replication/codec.js';
 import { group } from '../../wiring/group.js';
 import { registerInvariants } from '../invariants/register/index.js';
-import type { Stage } from './stage.js';
+import type { ProtocolAdapter } from './protocol-adapter.js';
 
 const texts = msgpack<string>();
 /** The key to which playground users write. */
@@ -18,7 +18,7 @@ const textIn = (state: Uint8Array): string => {
 };
 
 /** The playground adapter for the register protocol: one mutable value. */
-export const registerStage: Stage = {
+export const registerStage: ProtocolAdapter = {
   name: 'register',
   title: 'A register',
   place: 4,

@@ -1,22 +1,22 @@
 import { map } from 'rxjs';
 import { quorums } from '../../consensus/quorums/part.js';
-import { synodPhrases, tellValue } from '../../consensus/synod/phrases.js';
+import { describeTraceValue, synodPhrases } from '../../consensus/synod/phrases.js';
 import { synod } from '../../consensus/synod/protocol.js';
 import { msgpack } from '../../replication/codec.js';
 import { group } from '../../wiring/group.js';
 import { synodInvariants } from '../invariants/synod/index.js';
 import { slotsIn } from './entries.js';
-import type { Stage } from './stage.js';
+import type { ProtocolAdapter } from './protocol-adapter.js';
 
 const texts = msgpack<string>();
 
 /** The playground adapter for single-decree Paxos: one value, decided once. */
-export const synodStage: Stage = {
+export const synodStage: ProtocolAdapter = {
   name: 'synod',
   title: 'The Synod: one decision',
   place: 1,
   phrasebook: synodPhrases,
-  called: (text) => tellValue(texts.encode(text)),
+  called: (text) => describeTraceValue(texts.encode(text)),
   cell: 'decision',
   // There is no leader to follow, and a proposer is done once the value is learned.
   idle: '',

@@ -1,8 +1,8 @@
-import type { World } from '../explore.js';
+import type { BoundedModel } from '../explore.js';
 import type { State, Steps } from './late-work-specification.js';
 
 /** Bounded model for checking `lateWorkSpecification`. `lives` is the max number of host incarnations. */
-export const lateWorkWorld = ({ deadline, lives }: { readonly deadline: number; readonly lives: number }): World<State, Steps> => ({
+export const lateWorkWorld = ({ deadline, lives }: { readonly deadline: number; readonly lives: number }): BoundedModel<State, Steps> => ({
   tries: {
     pass: ({ now }) => (now <= deadline ? [{}] : []),
     restart: ({ host }) => (host.life < lives ? [{}] : []),

@@ -1,4 +1,4 @@
-import type { World } from '../explore.js';
+import type { BoundedModel } from '../explore.js';
 import type { State, Steps, Told } from './outcome-specification.js';
 
 const REPORTED_OUTCOMES: readonly Told[] = ['done', 'never', 'unknown'];
@@ -6,7 +6,7 @@ const REPORTED_OUTCOMES: readonly Told[] = ['done', 'never', 'unknown'];
 const MAX_EXECUTIONS = 2;
 
 /** Bounded model for checking `outcomeSpecification`. */
-export const outcomeWorld: World<State, Steps> = {
+export const outcomeWorld: BoundedModel<State, Steps> = {
   tries: {
     send: () => [{}],
     execute: ({ happened }) => (happened < MAX_EXECUTIONS ? [{}] : []),

@@ -1,8 +1,8 @@
-import type { World } from '../explore.js';
+import type { BoundedModel } from '../explore.js';
 import type { State, Steps } from './specification.js';
 
 /** Bounded model for checking `formationSpecification`, in which each disk is lost at most `losses` times. */
-export const formationWorld = (names: readonly string[], losses: number): World<State, Steps> => {
+export const formationWorld = (names: readonly string[], losses: number): BoundedModel<State, Steps> => {
   const waits = ({ founders }: State, at: string): boolean => founders[at]?.isFormed === false;
   return {
     tries: {

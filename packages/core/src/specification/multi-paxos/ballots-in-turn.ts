@@ -1,5 +1,5 @@
 import { type Ballot, ballotName, compareBallots, higherBallot, NO_BALLOT, sameBallot } from '../../consensus/ballot.js';
-import type { World } from '../explore.js';
+import type { BoundedModel } from '../explore.js';
 import { leaderOf, type Proposal, type State, type Steps } from './specification.js';
 
 /**
@@ -8,13 +8,13 @@ import { leaderOf, type Proposal, type State, type Steps } from './specification
  * two ballots, which leaves far fewer states. Not valid for models in which information flows to lower ballots: leases, deposed leaders
  * that serve reads, and acceptors that truncate votes.
  */
-export const ballotsInTurn = (world: World<State, Steps>): World<State, Steps> => {
-  const { promise, lead, propose, vote, read } = world.tries;
+export const ballotsInTurn = (boundedModel: BoundedModel<State, Steps>): BoundedModel<State, Steps> => {
+  const { promise, lead, propose, vote, read } = boundedModel.tries;
   const all = <Step>(tries: ((state: State) => Iterable<Step>) | undefined, state: State): readonly Step[] => [...(tries?.(state) ?? [])];
   return {
-    ...world,
+    ...boundedModel,
     tries: {
-      ...world.tries,
+      ...boundedModel.tries,
       promise: (state) => {
         const newest = newestOf(state);
         const isLed = leaderOf(state, newest) !== undefined || newest === NO_BALLOT;
@@ -47,7 +47,7 @@ export const ballotsInTurn = (world: World<State, Steps>): World<State, Steps> =
         },
       }),
     },
-    representative: (state) => (world.representative ?? ((same) => same))(withoutPast(state)),
+    representative: (state) => (boundedModel.representative ?? ((same) => same))(withoutPast(state)),
   };
 };
 

@@ -1,4 +1,4 @@
-import type { World } from '../explore.js';
+import type { BoundedModel } from '../explore.js';
 import type { Entry, OpenSlot, State, Steps, Times } from './late-commands-specification.js';
 
 /** Parameters of the bounded model of late requests. */
@@ -12,7 +12,13 @@ export interface LateCommandsWorld extends Times {
 }
 
 /** Builds a bounded model in which commands arrive after their deadlines. */
-export const lateCommandsWorld = ({ deadline, election, ballots, slots: most, with: also }: LateCommandsWorld): World<State, Steps> => {
+export const lateCommandsWorld = ({
+  deadline,
+  election,
+  ballots,
+  slots: most,
+  with: also,
+}: LateCommandsWorld): BoundedModel<State, Steps> => {
   const end = deadline + 1 + (also.includes('failures') ? 2 * election : 0);
   /** True if the command has taken effect, so there is nothing left to explore. */
   const isOver = ({ happened }: State): boolean => happened !== undefined;

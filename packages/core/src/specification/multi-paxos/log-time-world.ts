@@ -1,4 +1,4 @@
-import type { World } from '../explore.js';
+import type { BoundedModel } from '../explore.js';
 import { subsetsOf } from '../subsets.js';
 import {
   type Acceptor,
@@ -32,7 +32,7 @@ export const logTimeWorld = ({
   late = false,
   crashing,
   unchosen = false,
-}: LogTimeWorld): World<State, Steps> => {
+}: LogTimeWorld): BoundedModel<State, Steps> => {
   const acceptors = Object.keys(clocks);
   const up = (state: State): readonly string[] => acceptors.filter((at) => acceptorOf(state, at).isUp);
   const off = Math.max(tick, ...Object.values(clocks).map(Math.abs), Math.abs(fault?.by ?? 0));

@@ -1,4 +1,4 @@
-import type { World } from '../explore.js';
+import type { BoundedModel } from '../explore.js';
 import type { Specification } from '../specification.js';
 import { subsetsOf } from '../subsets.js';
 
@@ -105,7 +105,7 @@ export const skipSpecification = (replicas: readonly string[]): Specification<St
 };
 
 /** Builds a bounded model that tries every step of every replica, and every set of responders. */
-export const skipWorld = (replicas: readonly string[]): World<State, Steps> => {
+export const skipWorld = (replicas: readonly string[]): BoundedModel<State, Steps> => {
   const each = () => replicas.map((at) => ({ at }));
   const skip = () => [...subsetsOf(replicas)].flatMap((answered) => [false, true].map((force) => ({ answered, force })));
   return { tries: { finish: each, quarantine: each, retry: each, pledge: each, skip } };

@@ -1,5 +1,5 @@
 import { fingerprint } from '../data.js';
-import type { World } from '../explore.js';
+import type { BoundedModel } from '../explore.js';
 import type { Replica, State, Steps } from './snapshot-specification.js';
 import type { Value } from './specification.js';
 
@@ -11,7 +11,7 @@ export interface SnapshotWorld {
 }
 
 /** Builds a bounded model in which replicas take and transfer snapshots. */
-export const snapshotWorld = ({ replicas, log }: SnapshotWorld): World<State, Steps> => {
+export const snapshotWorld = ({ replicas, log }: SnapshotWorld): BoundedModel<State, Steps> => {
   const each = () => replicas.map((at) => ({ at }));
   const positions = Array.from({ length: log.length + 1 }, (_, next) => next);
   return {

@@ -1,6 +1,6 @@
 import { type Ballot, ballotName, eraOf, higherBallot, NO_BALLOT, sameBallot } from '../../consensus/ballot.js';
 import { fingerprint } from '../data.js';
-import type { World } from '../explore.js';
+import type { BoundedModel } from '../explore.js';
 import { subsetsOf } from '../subsets.js';
 import {
   type Acceptor,
@@ -27,7 +27,7 @@ export interface MultiPaxosWorld {
 }
 
 /** Builds a bounded model of Multi-Paxos with the given acceptors, ballots and slots. */
-export const multiPaxosWorld = ({ acceptors, ballots, slots, commands, with: also = [] }: MultiPaxosWorld): World<State, Steps> => {
+export const multiPaxosWorld = ({ acceptors, ballots, slots, commands, with: also = [] }: MultiPaxosWorld): BoundedModel<State, Steps> => {
   const now = ({ era }: State): readonly Ballot[] => ballots.filter((ballot) => eraOf(ballot) <= era);
   const leading = (state: State): readonly Leader[] => now(state).flatMap((ballot) => leaderOf(state, ballot) ?? []);
   const lastEra = Math.max(...ballots.map(eraOf));

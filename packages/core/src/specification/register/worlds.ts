@@ -1,7 +1,7 @@
 import { type Ballot, ballotName, compareBallots } from '../../consensus/ballot.js';
 import { configPhaseOf } from '../../consensus/membership/config-phase.js';
 import { fingerprint } from '../data.js';
-import type { World } from '../explore.js';
+import type { BoundedModel } from '../explore.js';
 import { acceptorOf, EMPTY_VALUE, phase1Value, type Round, roundOf, type State, type Steps, type Value } from './specification.js';
 
 /** Bounds of a finite model of one register, for model checking. */
@@ -14,7 +14,7 @@ export interface RegisterWorld {
 }
 
 /** Builds a bounded model of a register with the given acceptors and ballots, for model checking. */
-export const registerWorld = ({ acceptors, ballots, with: also = [] }: RegisterWorld): World<State, Steps> => {
+export const registerWorld = ({ acceptors, ballots, with: also = [] }: RegisterWorld): BoundedModel<State, Steps> => {
   const proposers = [...new Set(ballots.map(({ node }) => node))];
   const last = Math.max(...ballots.map(({ round }) => configPhaseOf(round)));
   const atEach = <Step>(steps: readonly Step[]) => acceptors.flatMap((at) => steps.map((step) => ({ ...step, at })));

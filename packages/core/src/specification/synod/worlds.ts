@@ -1,7 +1,7 @@
 import type { Ballot } from '../../consensus/ballot.js';
 import { configPhaseOf } from '../../consensus/membership/config-phase.js';
 import { fingerprint } from '../data.js';
-import type { World } from '../explore.js';
+import type { BoundedModel } from '../explore.js';
 import { subsetsOf } from '../subsets.js';
 import type { State as ChangingState, Steps as ChangingSteps } from './changing-specification.js';
 import { acceptorOf, type Proposal, type State, type Steps } from './specification.js';
@@ -14,7 +14,7 @@ export interface SynodWorld {
 }
 
 /** Builds a bounded model of the Synod in which every participant may attempt every possible step. */
-export const synodWorld = ({ acceptors, ballots, values }: SynodWorld): World<State, Steps> => {
+export const synodWorld = ({ acceptors, ballots, values }: SynodWorld): BoundedModel<State, Steps> => {
   const proposals: readonly Proposal[] = ballots.flatMap((ballot) => values.map((value) => ({ ballot, value })));
   const atEach = <Said extends object>(all: readonly Said[]) => acceptors.flatMap((at) => all.map((said) => ({ ...said, at })));
   const promise = atEach(ballots.map((ballot) => ({ ballot })));
@@ -34,7 +34,7 @@ export const synodWorld = ({ acceptors, ballots, values }: SynodWorld): World<St
  * Builds a bounded model of the Synod with reconfiguration, in which terms start up to the highest term of the ballots. Acceptors are not
  * interchangeable here, so there is no symmetry reduction.
  */
-export const changingSynodWorld = (world: SynodWorld): World<ChangingState, ChangingSteps> => {
+export const changingSynodWorld = (world: SynodWorld): BoundedModel<ChangingState, ChangingSteps> => {
   const last = Math.max(...world.ballots.map(({ round }) => configPhaseOf(round)));
   return { tries: { ...synodWorld(world).tries, begin: ({ term }) => (term < last ? [{ term: term + 1 }] : []) } };
 };

@@ -1,7 +1,7 @@
 import { readdir } from 'node:fs/promises';
 import { StorageError } from '@synod/core';
 import { MalformedError } from '@synod/core/consensus';
-import { type LeftLog, readLeftLog } from '@synod/core/multi-paxos';
+import { type AcceptorLogDump, readAcceptorLog } from '@synod/core/multi-paxos';
 import type { RecoveredRole } from '@synod/core/storage';
 import type { TracedEvent } from '@synod/core/tracing';
 import { fileCopy } from '@synod/storage-file';
@@ -18,7 +18,7 @@ export interface RoleDataSummary {
   readonly records: number;
   readonly recordBytes: number;
   /** A summary of the acceptor's log. Undefined unless the role is the acceptor of a log. */
-  readonly log?: Omit<LeftLog, 'events'>;
+  readonly log?: Omit<AcceptorLogDump, 'events'>;
 }
 
 /** A summary of a stopped node's data directory. */
@@ -79,16 +79,16 @@ const roleOf = (
       ...(checkpoint && { checkpointBytes: sizeOf(checkpoint) }),
       records: records.length,
       recordBytes: sizeOf(records),
-      ...('promised' in log && { log: log as Omit<LeftLog, 'events'> }),
+      ...('promised' in log && { log: log as Omit<AcceptorLogDump, 'events'> }),
     },
     events: events === undefined ? [] : Array.from(events(), (event) => ({ ...event, at: 0, node, group, role })),
   };
 };
 
 /** Decodes an acceptor's log. Returns undefined if another protocol wrote the data. */
-const logOf = (recovered: RecoveredRole): LeftLog | undefined => {
+const logOf = (recovered: RecoveredRole): AcceptorLogDump | undefined => {
   try {
-    return readLeftLog(recovered);
+    return readAcceptorLog(recovered);
   } catch (error) {
     if (error instanceof MalformedError || error instanceof StorageError) return undefined;
     throw error;

@@ -10,7 +10,7 @@ import { lastEpochOf } from '../../enrolment/data-epochs.js';
 import { head, Kind, recoverAcceptor, TIME_OFFSET_BIAS_MS } from './acceptor-log.js';
 
 /** Human-readable summary of the data that a log's acceptor has persisted. */
-export interface LeftLog {
+export interface AcceptorLogDump {
   readonly promised: string;
   /** The commit index: all slots below it are chosen. */
   readonly chosen: number;
@@ -32,7 +32,7 @@ export interface LeftLog {
  * Decodes, for inspection, the data persisted by an acceptor of Multi-Paxos or of another log built with `replicatedLog`. Does not need the
  * state machine. Throws `MalformedError` or `StorageError` (`UNKNOWN_FORMAT`) if something else wrote the data.
  */
-export const readLeftLog = (recovered: RecoveredRole): LeftLog => {
+export const readAcceptorLog = (recovered: RecoveredRole): AcceptorLogDump => {
   const records = [...recovered.records];
   const { promised, log, admission, membership } = recoverAcceptor({ ...recovered, records });
   // Decode each record to its end: other protocols' records start with the same bytes, but rarely have the same length.

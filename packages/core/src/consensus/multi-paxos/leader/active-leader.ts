@@ -26,7 +26,7 @@ import { Decisions } from './phase-2/decisions.js';
 import type { Phase2 } from './phase-2/phase-2.js';
 import type { Phase2Context } from './phase-2/phase-2-context.js';
 import { ReconfigurationReporter } from './status.js';
-import type { LeaderWays } from './strategies.js';
+import type { LeaderStrategies } from './strategies.js';
 
 const EMPTY_BYTES = new Uint8Array(0);
 
@@ -77,7 +77,7 @@ export class ActiveLeader implements LeaderContext {
     private readonly known: PeerTracker,
     { ballot, placement, version }: ElectionResult,
     phase1: Phase1Result,
-    { phase2, confirmation, guard }: Pick<Required<LeaderWays>, 'phase2' | 'confirmation' | 'guard'>,
+    { phase2, confirmation, guard }: Pick<Required<LeaderStrategies>, 'phase2' | 'confirmation' | 'guard'>,
     parts: readonly LeaderPartClass[] = [],
   ) {
     const { truncation, facts, clocks } = known;

@@ -2,7 +2,7 @@ import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import { NEWEST_FORMAT } from '../../../replication/log/entry.js';
-import type { AskNode, MultiPaxosMessage, TellNode } from '../messages.js';
+import type { AskNode, MultiPaxosMessage, NodeInfoResponse } from '../messages.js';
 import type { Placement } from '../placement.js';
 import { SKEW_WARNING_MS } from '../time/cluster-clock.js';
 import { type Peer, Peers } from './peers.js';
@@ -35,7 +35,7 @@ export class NodeInfoPoller {
     return [...new Set([...acceptors, ...learners, ...leaders, ...proposers])];
   }
 
-  told(node: string, { format, clock }: Pick<TellNode, 'format' | 'clock'>): void {
+  told(node: string, { format, clock }: Pick<NodeInfoResponse, 'format' | 'clock'>): void {
     const at = this.context.now();
     const peer = this.peers.of(node);
     // A reply that was long in transit, for example from a busy node, carries a stale clock reading.

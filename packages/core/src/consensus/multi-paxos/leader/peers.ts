@@ -1,4 +1,4 @@
-import type { CanExecute, Newcomer, Progress, TellNode } from '../messages.js';
+import type { CanExecute, Newcomer, NodeInfoResponse, Progress } from '../messages.js';
 
 /** A received report, with its arrival time in ms. */
 type TimestampedReport<Message, More = unknown> = Omit<Message, 'kind'> & { readonly at: number } & More;
@@ -27,7 +27,7 @@ export interface Peer {
    * The formats that the node supports, and its clock's offset from this node's. `isPrompt` is true if the reply was fast enough to assess
    * that clock.
    */
-  facts?: TimestampedReport<TellNode, FromIncarnation & { readonly isPrompt: boolean }>;
+  facts?: TimestampedReport<NodeInfoResponse, FromIncarnation & { readonly isPrompt: boolean }>;
   /** When the node was last polled for `facts` (`askedAt`), and when the oldest unanswered poll was sent (`openSince`). */
   askedAt?: number;
   openSince?: number | undefined;

@@ -2,7 +2,7 @@ import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
 import { randomBelow } from '../../../actor/random.js';
 import type { Roster } from '../members/roster.js';
-import type { ChangeMembers, MultiPaxosMessage, Read, ReignIs, Request, SwitchFormat } from '../messages.js';
+import type { ChangeMembers, LeaderClock, MultiPaxosMessage, Read, Request, SwitchFormat } from '../messages.js';
 import { ReadQueue, RequestQueue } from './phase-2/backlog.js';
 
 /** Max number of times that a message is forwarded, so that two nodes which each consider the other the leader cannot bounce it forever. */
@@ -28,7 +28,7 @@ export class RequestForwarder implements RequestHandler {
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
     /** Provides the leader's node, if it has made contact recently. */
-    private readonly state: { readonly freshLeader: string | undefined; readonly reign: Omit<ReignIs, 'kind'> | undefined },
+    private readonly state: { readonly freshLeader: string | undefined; readonly reign: Omit<LeaderClock, 'kind'> | undefined },
     private readonly roster: Roster,
   ) {}
 

@@ -1,8 +1,8 @@
 import { ContainerModule, type ServiceIdentifier } from 'inversify';
 import type { Random } from '../../../actor/random.js';
 import { ConfigurationError } from '../../../errors.js';
-import { ElectionTimeout, type Patience } from '../../election/election-timeout.js';
-import type { Electorate } from '../../membership/electorate.js';
+import { ElectionTimeout, type TimeoutPolicy } from '../../election/election-timeout.js';
+import type { JointQuorum } from '../../membership/joint-quorum.js';
 import type { Roster } from '../members/roster.js';
 import type { Request } from '../messages.js';
 import type { MultiPaxosOptions } from '../options.js';
@@ -31,7 +31,7 @@ export interface Candidates {
 export type Election = (candidates: Candidates) => readonly string[];
 
 /** Creates a node's election timeout policy, within the given bounds in ms. */
-export type BackOffRule = (bounds: MultiPaxosOptions['election'], random: Random) => Patience;
+export type BackOffRule = (bounds: MultiPaxosOptions['election'], random: Random) => TimeoutPolicy;
 
 /**
  * Selects how the leader confirms its leadership for the reads of a turn: by its `lease` if it holds one, or by `index`, asking a quorum.
@@ -48,13 +48,13 @@ export interface Guard {
 }
 
 /** The leader's strategies, which another protocol or a group can replace. */
-export interface LeaderWays {
+export interface LeaderStrategies {
   /** Selects the preferred leaders. By default the choice is random, or leaders are spread over the nodes if there are many groups. */
   readonly election?: Election;
   /** Sets the election timeout, and the backoff of competing candidates. Default: `ElectionTimeout`. */
   readonly backOff?: BackOffRule;
   /** Decides from the acceptors' votes which values to propose after phase 1. Default: `HighestVotes`. */
-  readonly picks?: (electorate: Electorate) => Picks;
+  readonly picks?: (jointQuorum: JointQuorum) => Picks;
   /** The active leader's phase 2. Default: `Proposals`. A group with a custom one never quiesces: it sends heartbeats even while idle. */
   readonly phase2?: (leader: Phase2Context) => Phase2;
   /** Selects how reads are confirmed. Default: by a lease, if the leader holds one. */
@@ -67,7 +67,7 @@ export interface LeaderWays {
 }
 
 /** Returns the default strategies, used where neither the group nor its protocol provides one. */
-export const defaultStrategies = (roster: Roster): Required<LeaderWays> => ({
+export const defaultStrategies = (roster: Roster): Required<LeaderStrategies> => ({
   election: ({ group }) => roster.preferredLeaders(group),
   backOff: ({ least, most }, random) => new ElectionTimeout(least, most, random),
   picks: () => new HighestVotes(),
@@ -84,7 +84,7 @@ const STRATEGY_NAMES = new Set<string>();
  * Defines a strategy that groups can replace. Call the returned function with the replacement, and give the resulting part to the group. A
  * protocol that lists `name` in `takes` receives the replacement in its `ways`, under that name.
  */
-export const way = <Way>(name: string): ((value: Way) => ContainerModule) => {
+export const defineStrategy = <Way>(name: string): ((value: Way) => ContainerModule) => {
   STRATEGY_NAMES.add(name);
   return (value) => new ContainerModule(({ bind }) => void bind(tokenOf(name)).toConstantValue(value));
 };
@@ -92,31 +92,31 @@ export const way = <Way>(name: string): ((value: Way) => ContainerModule) => {
 /**
  * Creates the part that selects a group's preferred leaders: `group('counters', multiPaxos(), counter, election(() => ['a', 'b', 'c']))`.
  */
-export const election = way<Election>('election');
+export const election = defineStrategy<Election>('election');
 
 /** Creates the part that sets how a group's candidates back off. Safety does not depend on it. */
-export const backOff = way<BackOffRule>('backOff');
+export const backOff = defineStrategy<BackOffRule>('backOff');
 
 /**
  * Creates the part that decides which values a group's leaders propose after phase 1. For safety it must obey the contract of `Picks`: any
  * value that may have been chosen is proposed again.
  */
-export const picks = way<NonNullable<LeaderWays['picks']>>('picks');
+export const picks = defineStrategy<NonNullable<LeaderStrategies['picks']>>('picks');
 
 /**
  * Creates the part that replaces phase 2 of a group's leaders. For safety it must propose only one value per slot, and report as chosen, in
  * slot order, only values that a phase-2 quorum has voted for at its ballot.
  */
-export const phase2 = way<NonNullable<LeaderWays['phase2']>>('phase2');
+export const phase2 = defineStrategy<NonNullable<LeaderStrategies['phase2']>>('phase2');
 
 /** Creates the part that selects how a group's reads are confirmed. */
-export const confirmation = way<Confirmation>('confirmation');
+export const confirmation = defineStrategy<Confirmation>('confirmation');
 
 /**
  * Creates the part that decides which requests a group's leaders accept. A caller whose request is refused waits, at most until its
  * deadline.
  */
-export const guard = way<NonNullable<LeaderWays['guard']>>('guard');
+export const guard = defineStrategy<NonNullable<LeaderStrategies['guard']>>('guard');
 
 /**
  * Collects the strategies that a group was given. `takes` lists the ones that its protocol allows to be replaced. Throws
@@ -125,11 +125,11 @@ export const guard = way<NonNullable<LeaderWays['guard']>>('guard');
 export const strategiesOf = (
   { name, takes = [] }: { readonly name: string; readonly takes?: readonly string[] | undefined },
   given: <T>(token: ServiceIdentifier<T>) => readonly T[],
-): LeaderWays => {
+): LeaderStrategies => {
   const ways: Record<string, unknown> = {};
   for (const part of new Set([...STRATEGY_NAMES, ...takes])) {
-    const [way, another] = given(tokenOf(part));
-    if (way === undefined) continue;
+    const [defineStrategy, another] = given(tokenOf(part));
+    if (defineStrategy === undefined) continue;
     if (another !== undefined)
       throw new ConfigurationError('OVERLAPPING_PARTS', `a group was given more than one ${part}(…). Keep only one`);
     if (!takes.includes(part))
@@ -137,7 +137,7 @@ export const strategiesOf = (
         'OVERLAPPING_PARTS',
         `a group of ${name} does not accept ${part}(…): its protocol has no such part, or has its own built in. Remove it`,
       );
-    ways[part] = way;
+    ways[part] = defineStrategy;
   }
   return ways;
 };

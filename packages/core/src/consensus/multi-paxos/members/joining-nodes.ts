@@ -2,7 +2,7 @@ import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
 import type { Member } from '../../../replication/log/membership.js';
 import { membersWithRole } from '../../membership/configuration.js';
-import { voterKey } from '../../membership/electorate.js';
+import { voterKey } from '../../membership/joint-quorum.js';
 import type { Peers } from '../leader/peers.js';
 import type { ChangeMembers, MultiPaxosMessage, PreVoteAnswer } from '../messages.js';
 import type { Roster } from './roster.js';

@@ -3,7 +3,7 @@ import { errorFrom } from '../../../errors.js';
 import type { Configuration, Member } from '../../../replication/log/membership.js';
 import { ALL_ROLES } from '../../../wiring/topology.js';
 import { hasRole, membersWithRole } from '../../membership/configuration.js';
-import { type Voters, voterKey } from '../../membership/electorate.js';
+import { type Voters, voterKey } from '../../membership/joint-quorum.js';
 import type { LearnerTracker } from '../leader/learner-tracker.js';
 import type { NodeInfoPoller } from '../leader/node-info-poller.js';
 import type { ChangeMembers, MembersAre } from '../messages.js';

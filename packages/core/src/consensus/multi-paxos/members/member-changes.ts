@@ -6,7 +6,7 @@ import { membersEntry, settledEntry } from '../../../replication/log/member-entr
 import { type Configuration, FOUNDER_GENERATION, type Membership } from '../../../replication/log/membership.js';
 import { ballotName } from '../../ballot.js';
 import { hasRole, membersWithRole } from '../../membership/configuration.js';
-import { voterKey } from '../../membership/electorate.js';
+import { voterKey } from '../../membership/joint-quorum.js';
 import type { ActiveLeader } from '../leader/active-leader.js';
 import type { LearnerTracker } from '../leader/learner-tracker.js';
 import type { NodeInfoPoller } from '../leader/node-info-poller.js';

@@ -1,7 +1,7 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
 import type { Membership } from '../../../replication/log/membership.js';
-import type { Voters } from '../../membership/electorate.js';
+import type { Voters } from '../../membership/joint-quorum.js';
 import type { MultiPaxosMessage } from '../messages.js';
 
 /**

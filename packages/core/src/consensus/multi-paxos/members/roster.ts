@@ -5,7 +5,7 @@ import type { DependentGroup } from '../../../wiring/dependent-group.js';
 import type { Topology } from '../../../wiring/topology.js';
 import { configurationOf, membersWithRole } from '../../membership/configuration.js';
 import { DependentGroups, type MembershipUpdate } from '../../membership/dependent-groups.js';
-import { Electorate, Voters } from '../../membership/electorate.js';
+import { JointQuorum, Voters } from '../../membership/joint-quorum.js';
 import { Members } from '../../membership/members.js';
 import type { QuorumSystem } from '../../quorum.js';
 import type { GroupQuorums } from '../../quorums/named.js';
@@ -229,9 +229,9 @@ export class Roster extends Members implements Placement {
   }
 
   /** Returns the acceptors whose promises a ballot of `era` needs: a joint configuration with the previous era until `era` is settled. */
-  electorate(era: number): Electorate {
+  electorate(era: number): JointQuorum {
     const eras = this.membership.settled.era < era ? [era, era - 1] : [era];
-    return new Electorate(eras.map((each) => this.voters(each)));
+    return new JointQuorum(eras.map((each) => this.voters(each)));
   }
 
   /** Returns the acceptors of `era`. */

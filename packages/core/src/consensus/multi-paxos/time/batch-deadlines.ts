@@ -1,6 +1,6 @@
 import { EXACT_FORMAT, isLowerBallot } from '../../../replication/log/entry.js';
 import { ballotNamed } from '../../ballot.js';
-import type { ReignIs, Request } from '../messages.js';
+import type { LeaderClock, Request } from '../messages.js';
 import type { MultiPaxosOptions } from '../options.js';
 import type { Batch } from '../proposer/in-flight-batches.js';
 import { LogTimeDeadlines, type ProposalDeadline, ProposalDeadlines } from './proposal-deadlines.js';
@@ -47,7 +47,7 @@ export class BatchDeadlines {
   }
 
   /** Records a leader's time in office. Returns false if a later leader is known. */
-  reignIs(reign: ReignIs, at: number): boolean {
+  reignIs(reign: LeaderClock, at: number): boolean {
     const { node } = ballotNamed(reign.ballot);
     this.#reigns.add(node);
     this.#old.delete(node);
@@ -101,7 +101,7 @@ export class BatchDeadlines {
    * True if the leader has refused the batch's last request: it named another ballot, or arrived too late although its callers may still be
    * waiting.
    */
-  isRefused({ named, sentAt, deadline }: Batch, { ballot, time }: ReignIs): boolean {
+  isRefused({ named, sentAt, deadline }: Batch, { ballot, time }: LeaderClock): boolean {
     return named !== undefined && (named.ballot !== ballot || (named.until < time && sentAt < deadline));
   }
 

@@ -1,7 +1,7 @@
 import { ballotName } from '../../ballot.js';
 import type { Barrier } from '../leader/phase-2/barrier.js';
 import type { Phase2Context } from '../leader/phase-2/phase-2-context.js';
-import type { ReignIs, Request } from '../messages.js';
+import type { LeaderClock, Request } from '../messages.js';
 
 /** Interval in ms after which a proposer that sends a request is sent the leader's time in office again. */
 const AGE_RESEND_INTERVAL_MS = 1000;
@@ -30,7 +30,7 @@ export class LeaderAge {
     return Math.floor(this.leader.context.now() - this.#since) + 1;
   }
 
-  get #message(): ReignIs {
+  get #message(): LeaderClock {
     return { kind: 'reignIs', ballot: ballotName(this.leader.ballot), time: this.#age, format: this.barrier.format };
   }
 
@@ -69,7 +69,7 @@ export class LeaderAge {
   }
 
   /** Returns the message for the other nodes that may lead; undefined if it was sent recently. */
-  forLeaders(): ReignIs | undefined {
+  forLeaders(): LeaderClock | undefined {
     const now = this.leader.context.now();
     if (now < this.#leadersToldAt + AGE_RESEND_INTERVAL_MS) return undefined;
     this.#leadersToldAt = now;

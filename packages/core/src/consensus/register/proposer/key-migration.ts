@@ -4,7 +4,7 @@ import type { Effects } from '../../../actor/effect.js';
 import type { Codec } from '../../../replication/codec.js';
 import { baseRoundOfPhase, jointPhaseOf } from '../../membership/config-phase.js';
 import type { MigrateStateRequest } from '../../membership/dependent-groups.js';
-import { voterKey } from '../../membership/electorate.js';
+import { voterKey } from '../../membership/joint-quorum.js';
 import type { ConfigPhase, PhaseMembers } from '../../membership/phase-members.js';
 import type { Closures } from '../client/calls.js';
 import type { ListResponse, RegisterMessage, SurveyResponse } from '../messages.js';

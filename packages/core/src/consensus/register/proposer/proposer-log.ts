@@ -2,7 +2,7 @@ import type { RecoveredRole } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
 import { ByteReader, ByteWriter } from '../../../encoding/bytes.js';
 import { text } from '../../../encoding/fields.js';
-import { type Checkpointed, SmallState } from '../../small-state.js';
+import { type Checkpointed, EagerCheckpointer } from '../../eager-checkpointer.js';
 
 /** Number of rounds reserved at a time, so that most changes need no storage record. */
 const ROUNDS_PER_RESERVATION = 4096;
@@ -18,13 +18,13 @@ export class ProposerLog {
   #ceiling = 0;
   #age = 0;
   readonly #deleting = new Set<string>();
-  readonly #kept: SmallState;
+  readonly #kept: EagerCheckpointer;
 
   constructor(
     private readonly effects: Effects<Checkpointed>,
     { checkpoint = [], records }: RecoveredRole,
   ) {
-    this.#kept = new SmallState(effects, () => this.#record());
+    this.#kept = new EagerCheckpointer(effects, () => this.#record());
     for (const record of [...checkpoint, ...records]) this.#read(new ByteReader(record));
     this.#used = this.#ceiling;
   }

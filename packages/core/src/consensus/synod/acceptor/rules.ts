@@ -13,7 +13,7 @@ import { type AcceptorState, promiseRecord, voteRecord } from './acceptor-log.js
 export type Triple = Pick<AcceptorState, 'promised' | 'voted' | 'value'>;
 
 /** Hooks by which a deployment extends the acceptor rules with voting eligibility and crash persistence. */
-export interface Licence {
+export interface AcceptorHooks {
   /** Returns a human-readable reason to ignore a message at this ballot, or undefined if the message may be handled. */
   refuses(ballot: Ballot, counts: 'may vote' | 'may promise', proposer: Address): string | undefined;
   /** The generation of the acceptor's data directory, if it became a member after the cluster was formed. */
@@ -23,7 +23,7 @@ export interface Licence {
 }
 
 /** No-op hooks for use outside a deployment: every acceptor may answer. */
-export const NO_OP_HOOKS: Licence = { refuses: () => undefined, by: undefined, used: () => {} };
+export const NO_OP_HOOKS: AcceptorHooks = { refuses: () => undefined, by: undefined, used: () => {} };
 
 /**
  * The bare rules of a single-decree Paxos acceptor. (Paxos Made Simple §2.2; `RULES.md` §2, rules 1 and 2)
@@ -36,7 +36,7 @@ export class AcceptorRules {
     private readonly context: Pick<ActorContext, 'tracing' | 'gauges'>,
     private readonly effects: Effects<Promise1b | Accepted | Nack | Probed>,
     private readonly state: Triple,
-    private readonly licence: Licence = NO_OP_HOOKS,
+    private readonly licence: AcceptorHooks = NO_OP_HOOKS,
   ) {}
 
   /** Handles a phase-1 request: promises the ballot if allowed, and replies with the last vote. */

@@ -3,26 +3,26 @@ import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import type { Membership } from '../../../replication/log/membership.js';
 import type { Ballot, Step } from '../../ballot.js';
+import { type Checkpointed, EagerCheckpointer } from '../../eager-checkpointer.js';
 import { Admission, type AdmittedAmong, NOT_ADMITTED } from '../../enrolment/admission.js';
 import type { AdmissionMessage } from '../../enrolment/messages.js';
 import { eraOfPhase, isPlausible } from '../../membership/config-phase.js';
 import type { MembershipUpdate } from '../../membership/dependent-groups.js';
 import type { PhaseMembers } from '../../membership/phase-members.js';
 import { VotingEligibility } from '../../membership/voting-eligibility.js';
-import { type Checkpointed, SmallState } from '../../small-state.js';
 import type { Accept, Accepted, Ask, Nack, Prepare, Probe, Probed, Promise1b } from '../messages.js';
 import { type AcceptorState, acceptorCheckpoint, membersRecord, recoverAcceptor } from './acceptor-log.js';
-import { AcceptorRules, type Licence } from './rules.js';
+import { type AcceptorHooks, AcceptorRules } from './rules.js';
 
 /**
  * The acceptor rules combined with persistence and voting eligibility. The acceptor recovers its state from earlier incarnations, votes
  * only if its data is intact and it is a member, and reports when it is not eligible.
  */
-export class Voter implements Licence {
+export class Voter implements AcceptorHooks {
   readonly admission: Admission;
   readonly #rules: AcceptorRules;
   readonly #state: AcceptorState;
-  readonly #kept: SmallState;
+  readonly #kept: EagerCheckpointer;
   readonly #rights: VotingEligibility | undefined;
 
   /**
@@ -38,7 +38,7 @@ export class Voter implements Licence {
   ) {
     this.#state = recoverAcceptor(context.recovered);
     this.#rules = new AcceptorRules(context, effects, this.#state, this);
-    this.#kept = new SmallState(effects, () => acceptorCheckpoint(this.#state));
+    this.#kept = new EagerCheckpointer(effects, () => acceptorCheckpoint(this.#state));
     const { admission } = this.#state;
     this.#rights =
       members &&
@@ -108,7 +108,7 @@ export class Voter implements Licence {
     this.#kept.persisted();
   }
 
-  // ── `Licence` hooks ────────────────────────────────────────────────────────────────────────────────────────────────
+  // ── `AcceptorHooks` hooks ────────────────────────────────────────────────────────────────────────────────────────────────
 
   get by(): string | undefined {
     return this.#rights?.by;

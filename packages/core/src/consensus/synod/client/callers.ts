@@ -10,7 +10,7 @@ import type { Call } from './calls.js';
 const NO_BYTES = new Uint8Array(0);
 
 /** The strategy by which a node obtains a decision for its callers. */
-export interface Recourse {
+export interface DecisionSource {
   /** Name of the role that owns ballots and receives the requests. */
   readonly role: string;
   readonly belief: Pick<ProposerBelief, 'told' | 'next'>;
@@ -32,7 +32,7 @@ export class Callers {
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<Request | Decided | Expired | LookTimer>,
-    private readonly recourse: Recourse,
+    private readonly decisionSource: DecisionSource,
   ) {
     this.#client = context.address('client');
   }
@@ -44,14 +44,14 @@ export class Callers {
     if (this.#decided !== undefined) return this.tell(this.#decided);
     // The first value skips the backoff if only a ballot's owner can propose it.
     const isFirst = value !== undefined && proposerAt <= this.context.now() && !this.#hasProposed;
-    if (isFirst && this.recourse.propose === undefined) this.#nextRequest = this.context.now();
+    if (isFirst && this.decisionSource.propose === undefined) this.#nextRequest = this.context.now();
     this.#calls.add(call);
     this.lookTimer();
   }
 
   /** Handles a redirect from a preempted proposer by asking the proposer that it names. */
   leaderIs({ node }: LeaderIs): void {
-    if (!this.recourse.belief.told(node)) return;
+    if (!this.decisionSource.belief.told(node)) return;
     this.#nextRequest = this.context.now();
     this.lookTimer();
   }
@@ -96,7 +96,7 @@ export class Callers {
   }
 
   #act(now: number): void {
-    const { role, belief, pauses, propose } = this.recourse;
+    const { role, belief, pauses, propose } = this.decisionSource;
     const due = [...this.#calls].filter(({ proposerAt }) => proposerAt <= now);
     // One value per node is enough. Pick the oldest, so that every retry proposes the same value.
     const proposing = due.find(({ value }) => value !== undefined);

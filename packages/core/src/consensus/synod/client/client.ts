@@ -6,7 +6,7 @@ import { withCallMetrics } from '../../call-meter.js';
 import { callDeadline } from '../../call-options.js';
 import { outcome$, resolveWith, type Settle, settleOf } from '../../calls/settle.js';
 import { type InDoubtOperation, unknownOutcome } from '../../calls/unknown-outcome.js';
-import { StopErrors, withObstacle } from '../../stop-errors.js';
+import { StopErrors, withUnavailableReason } from '../../stop-errors.js';
 import type { ClientMessage, Learn, Propose, Watch } from '../messages.js';
 import type { SynodOptions } from '../options.js';
 import { Call } from './calls.js';
@@ -173,7 +173,10 @@ export class DecreeClient<Value> implements SynodClient<Value> {
   #tooLate(call: Call): Error {
     if (call.proposed) return this.#unknown(call);
     const what = call.value === undefined ? 'nothing was proposed' : 'this value was not proposed';
-    return new RefusedError('UNDECIDED', `${withObstacle('no decision became known in time', this.decreeClientPort)}, and ${what}`);
+    return new RefusedError(
+      'UNDECIDED',
+      `${withUnavailableReason('no decision became known in time', this.decreeClientPort)}, and ${what}`,
+    );
   }
 
   #unknown({ value }: Call): Error {

@@ -1,5 +1,5 @@
 import { type Ballot, compareBallots, NO_BALLOT } from '../../ballot.js';
-import { voterKey } from '../../membership/electorate.js';
+import { voterKey } from '../../membership/joint-quorum.js';
 import type { ConfigPhase } from '../../membership/phase-members.js';
 import type { QuorumSystem } from '../../quorum.js';
 import type { Promise1b } from '../messages.js';

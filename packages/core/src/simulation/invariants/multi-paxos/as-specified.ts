@@ -30,7 +30,6 @@ import type {
 } from '../../../consensus/trace-events.js';
 import { type Entry, EntryType, formatOf, GIVEN_UP_FORMAT } from '../../../replication/log/entry.js';
 import { settledIn } from '../../../replication/log/member-entries.js';
-import { Follower } from '../../../specification/follow.js';
 import {
   acceptorOf,
   type Electorate,
@@ -42,6 +41,7 @@ import {
   type Value,
 } from '../../../specification/multi-paxos/specification.js';
 import type { Specification } from '../../../specification/specification.js';
+import { TraceValidator } from '../../../specification/trace-validator.js';
 import type { AcceptorEvidence, Told } from '../ballots/acceptor-evidence.js';
 import { type ChangingMembers, following, MembersInLog } from '../ballots/changing-members.js';
 import { digestOnce, digestsOf } from '../ballots/entries.js';
@@ -91,7 +91,7 @@ const STEPS = [
 class AsSpecified implements Observer {
   readonly traces: readonly string[];
   readonly hears: readonly string[];
-  readonly #follower: Follower<State, Steps>;
+  readonly #traceValidator: TraceValidator<State, Steps>;
   /**
    * By acceptor, the highest promise that others have received (`#told`), and the votes not received yet, which a crash may roll back
    * (`#untold`).
@@ -123,17 +123,17 @@ class AsSpecified implements Observer {
   ) {
     this.traces = [...STEPS, ...by.steps];
     this.hears = evidence.kinds;
-    this.#follower = new Follower(by.specification(electorate));
+    this.#traceValidator = new TraceValidator(by.specification(electorate));
   }
 
   dangers(): readonly string[] {
-    return this.#follower.dangers;
+    return this.#traceValidator.dangers;
   }
 
   holdAll(nodes: readonly string[]): boolean | undefined {
-    const { state } = this.#follower;
+    const { state } = this.#traceValidator;
     const by = nodes.map((node) => this.owners.present(node)).filter((at) => !this.#lost.has(at));
-    if (this.#follower.wrong('restore', { by }) !== undefined) return false;
+    if (this.#traceValidator.wrong('restore', { by }) !== undefined) return false;
     const settled = this.members?.settled ?? 0;
     const isChanging = Object.keys(state.slots).some(
       (slot) => Number(slot) >= state.executed && state.slots[Number(slot)]?.some(({ value }) => value.is === 'members'),
@@ -165,7 +165,7 @@ class AsSpecified implements Observer {
     if (role !== this.evidence.acceptor) return;
     const at = this.owners.present(node);
     const { promised, votes, truncatedBelow: forgotten } = this.evidence.began(recovered);
-    const { state } = this.#follower;
+    const { state } = this.#traceValidator;
     const { lease } = acceptorOf(state, at);
     state.acceptors[at] = { promised: higherBallot(promised, this.#told.get(at) ?? NO_BALLOT), forgotten, lease };
     // Discard the pending read rounds, because the acceptor may have lost the promises that it had when they started.
@@ -184,7 +184,7 @@ class AsSpecified implements Observer {
 
   /** Rolls back a vote that is missing from the acceptor's data and was never received. */
   #takeBack(at: string, slot: number, ballot: Step): void {
-    const { slots } = this.#follower.state;
+    const { slots } = this.#traceValidator.state;
     slots[slot] = (slots[slot] ?? []).map((one) => {
       if (!sameStep(one.ballot, ballot) || !one.by.includes(at)) return one;
       this.#takenBack.set(`${at} ${slot} ${formatBallot(ballot)}`, one.value.id);
@@ -198,7 +198,7 @@ class AsSpecified implements Observer {
   /** Reinstates rolled-back votes. A reply that was in flight when the disk was lost or rolled back proves that they were cast. */
   #wasCast(at: string, { ballot, first = 0, count = 0 }: Told): void {
     if (this.#takenBack.size === 0) return;
-    const { slots } = this.#follower.state;
+    const { slots } = this.#traceValidator.state;
     for (let slot = first; slot < first + count; slot++) {
       const key = `${at} ${slot} ${formatBallot(ballot)}`;
       const id = this.#takenBack.get(key);
@@ -220,7 +220,7 @@ class AsSpecified implements Observer {
     switch (event.event) {
       case 'promise':
         // A promise to another node implies that the lease has expired on the acceptor's clock.
-        if ((acceptorOf(this.#follower.state, at).lease?.node ?? event.ballot.node) !== event.ballot.node)
+        if ((acceptorOf(this.#traceValidator.state, at).lease?.node ?? event.ballot.node) !== event.ballot.node)
           this.#take(node, 'endLease', { at });
         return this.#take(node, 'promise', { at, ballot: event.ballot });
       case 'lead':
@@ -253,7 +253,7 @@ class AsSpecified implements Observer {
       case 'truncate':
         // A new acceptor starts at the beginning of its era, without a leader's permission to truncate.
         if (event.ballot !== undefined) return this.#take(node, 'forget', { at, ballot: event.ballot, below: event.below });
-        this.#follower.state.acceptors[at] = { ...acceptorOf(this.#follower.state, at), forgotten: event.below };
+        this.#traceValidator.state.acceptors[at] = { ...acceptorOf(this.#traceValidator.state, at), forgotten: event.below };
         return;
       case 'apply':
         return this.#execute(node, event);
@@ -282,14 +282,14 @@ class AsSpecified implements Observer {
 
   /** Records the barrier in a log of format 1, where it is only a no-op. */
   #barrierOfFormat1(ballot: Ballot, slot: number): void {
-    const { leaders } = this.#follower.state;
+    const { leaders } = this.#traceValidator.state;
     const name = ballotName(ballot);
     const leader = leaders[name];
     if (leader !== undefined && this.#ends.get(name) === slot) leaders[name] = { barrier: slot, ...leader };
   }
 
   #ask(node: string, round: number): void {
-    const { state } = this.#follower;
+    const { state } = this.#traceValidator;
     let asked = this.#asked.get(node);
     if (asked === undefined) this.#asked.set(node, (asked = new Map()));
     asked.set(round, { ...state, acceptors: { ...state.acceptors }, slots: { ...state.slots } });
@@ -297,7 +297,7 @@ class AsSpecified implements Observer {
 
   #readByLease(node: string, { ballot, index }: ReadByLeaseEvent): void {
     const step = { ballot, index };
-    this.#judge(node, this.#follower.wrong('readByLease', step));
+    this.#judge(node, this.#traceValidator.wrong('readByLease', step));
   }
 
   #read(node: string, { ballot, round, by, index }: ReadEvent): void {
@@ -316,11 +316,11 @@ class AsSpecified implements Observer {
     const asked = this.#asked.get(node);
     const then = asked?.get(round);
     asked?.delete(round);
-    if (then !== undefined) this.#judge(node, this.#follower.wrong(action, step, then));
+    if (then !== undefined) this.#judge(node, this.#traceValidator.wrong(action, step, then));
   }
 
   #take<Kind extends keyof Steps>(node: string, action: Kind, step: Steps[Kind]): void {
-    this.#judge(node, this.#follower.take(action, step));
+    this.#judge(node, this.#traceValidator.take(action, step));
   }
 
   #judge(node: string, wrong: string | undefined): void {
@@ -329,7 +329,7 @@ class AsSpecified implements Observer {
 
   /** Checks a slot's execution. The first learner to execute it takes the step, and all others must have the same outcome. */
   #execute(node: string, { slot, entry, late = false, refused = false, repeated }: ApplyEvent): void {
-    const { state } = this.#follower;
+    const { state } = this.#traceValidator;
     const { first, ...value } = this.#valueIn(entry);
     const effect = value.is !== 'nothing' && value.is !== 'barrier' && !late && !refused && !repeated;
     if (slot < state.executed) {

@@ -7,13 +7,13 @@ import type { MultiPaxosOptions } from '../../../consensus/multi-paxos/options.j
 import type { Invariant, Observer, ReadClocks, Report } from '../../../consensus/observer.js';
 import type { ChooseEvent, ConsensusEvent, LeadEvent, NeverEvent, ProposeEvent, SendEvent } from '../../../consensus/trace-events.js';
 import { type Entry, EntryType, isLowerBallot } from '../../../replication/log/entry.js';
-import { Follower } from '../../../specification/follow.js';
 import {
   lateCommandsSpecification,
   type ReceivedLeaderClock,
   type State,
   type Steps,
 } from '../../../specification/multi-paxos/late-commands-specification.js';
+import { TraceValidator } from '../../../specification/trace-validator.js';
 
 /**
  * LateCommandsAsSpecified: proposers and leaders handle a batch that may arrive late as the specification allows
@@ -58,7 +58,7 @@ class LateCommands implements Observer {
   /** By proposer and ballot, the report that implies the longest time in office for that ballot's leader. */
   readonly #told = new Map<string, Map<string, ReceivedLeaderClock>>();
   /** The specification's state for each batch, by session and number. Undefined if the batch is not checked. */
-  readonly #batches = new Map<string, Follower<State, Steps> | undefined>();
+  readonly #batches = new Map<string, TraceValidator<State, Steps> | undefined>();
   #barrier = 0;
 
   constructor(
@@ -112,7 +112,7 @@ class LateCommands implements Observer {
     const ballot = this.#ballots.numberOf(name);
     if (reign !== undefined && from === ballotNamed(name).node) {
       const state = { ...specification.begin(), reign: reignOf(ballot, ageOf(this.clocksOf(reign.node).steady - reign.steady, 'most')) };
-      this.#judge(node, new Follower(specification).wrong('hear', { ballot, age }, state));
+      this.#judge(node, new TraceValidator(specification).wrong('hear', { ballot, age }, state));
     }
     const at = this.clocksOf(node).steady;
     let told = this.#told.get(node);
@@ -143,9 +143,9 @@ class LateCommands implements Observer {
     return near(told.age - told.at, until, most);
   }
 
-  #batchOf(name: string): Follower<State, Steps> | undefined {
+  #batchOf(name: string): TraceValidator<State, Steps> | undefined {
     if (this.#batches.has(name)) return this.#batches.get(name);
-    const batch = new Follower(specification);
+    const batch = new TraceValidator(specification);
     this.#batches.set(name, batch);
     return batch;
   }

@@ -5,8 +5,8 @@ import { type Ballot, ballotName, compareBallots, compareSteps, NO_BALLOT, type 
 import type { Invariant, Observer, ReadClocks, Report } from '../../../consensus/observer.js';
 import type { ChooseEvent, ConsensusEvent, LeadEvent, ProposeEvent, VoteEvent } from '../../../consensus/trace-events.js';
 import { type Entry, EntryType, EXACT_FORMAT, formatOf, isSuperseded } from '../../../replication/log/entry.js';
-import { Follower } from '../../../specification/follow.js';
 import { type Acceptor, logTimeSpecification, type State } from '../../../specification/multi-paxos/log-time-specification.js';
+import { TraceValidator } from '../../../specification/trace-validator.js';
 import type { AcceptorEvidence } from '../ballots/acceptor-evidence.js';
 
 /**
@@ -297,7 +297,7 @@ class LogTimes implements Observer {
 
   /** Checks one step. `known` describes its inputs for the violation message. */
   #judge(node: string, action: 'vote' | 'lead' | 'pass', step: object, state: State, known = ''): void {
-    const wrong = new Follower(specification).wrong(action, step as never, state);
+    const wrong = new TraceValidator(specification).wrong(action, step as never, state);
     if (wrong !== undefined) this.report(`${node}: ${wrong}${known}`);
   }
 }

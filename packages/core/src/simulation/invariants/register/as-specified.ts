@@ -9,7 +9,6 @@ import type { ChooseEvent, EraseEvent, FenceEvent, ProposeEvent, RegisterEvent, 
 import type { Accepted, Promised } from '../../../consensus/register/messages.js';
 import { decodeState } from '../../../consensus/register/state.js';
 import { FOUNDER_GENERATION } from '../../../replication/log/membership.js';
-import { Follower } from '../../../specification/follow.js';
 import {
   acceptorOf,
   EMPTY_VALUE,
@@ -19,6 +18,7 @@ import {
   type Steps,
   type Value,
 } from '../../../specification/register/specification.js';
+import { TraceValidator } from '../../../specification/trace-validator.js';
 import { type DependentGroupOptions, dependentGroupObserver, type TermObserver } from '../ballots/dependent-group.js';
 import { authors, BY_NAME, type Owners } from '../ballots/owners.js';
 
@@ -37,7 +37,7 @@ export const asSpecified = (members: EraQuorums | DependentGroupOptions): Invari
 
 /** The checker's state for one key. */
 interface Key {
-  readonly follower: Follower<State, Steps>;
+  readonly follower: TraceValidator<State, Steps>;
   /** The key's values, by version. */
   readonly values: Map<number, Value>;
   /** By acceptor, the highest promise that other nodes have received. A crash cannot roll that back. */
@@ -156,7 +156,7 @@ class AsSpecified implements TermObserver {
   #key(name: string): Key {
     let key = this.#keys.get(name);
     if (key === undefined) {
-      const follower = new Follower(registerSpecification(this.electorate));
+      const follower = new TraceValidator(registerSpecification(this.electorate));
       follower.state.term = this.#term;
       for (const [at, term] of this.#ended) follower.take('end', { at, term });
       this.#keys.set(name, (key = { follower, values: new Map(), told: new Map(), forgotten: new Map() }));

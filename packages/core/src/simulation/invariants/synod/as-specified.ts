@@ -7,13 +7,13 @@ import type { Invariant, Report } from '../../../consensus/observer.js';
 import type { QuorumSystem } from '../../../consensus/quorum.js';
 import { recoverAcceptor } from '../../../consensus/synod/acceptor/acceptor-log.js';
 import type { Accepted, Promise1b } from '../../../consensus/synod/messages.js';
-import { tellValue } from '../../../consensus/synod/phrases.js';
+import { describeTraceValue } from '../../../consensus/synod/phrases.js';
 import type { ChooseEvent, ConsensusEvent, ProposeEvent, VoteEvent } from '../../../consensus/trace-events.js';
 import { FOUNDER_GENERATION } from '../../../replication/log/membership.js';
-import { Follower } from '../../../specification/follow.js';
 import type { Specification } from '../../../specification/specification.js';
 import { changingSynodSpecification, type Quorum, type State, type Steps } from '../../../specification/synod/changing-specification.js';
 import { acceptorOf, type Proposal } from '../../../specification/synod/specification.js';
+import { TraceValidator } from '../../../specification/trace-validator.js';
 import { type DependentGroupOptions, dependentGroupObserver, type TermObserver } from '../ballots/dependent-group.js';
 import { authors, BY_NAME, type Owners } from '../ballots/owners.js';
 import { evidence } from './evidence.js';
@@ -33,7 +33,7 @@ class AsSpecified implements TermObserver {
   readonly traces = ['promise', 'lead', 'propose', 'vote', 'choose'];
   readonly hears = evidence.kinds;
   readonly #specification: Specification<State, Steps>;
-  readonly #follower: Follower<State, Steps>;
+  readonly #traceValidator: TraceValidator<State, Steps>;
   /** The acceptors' promises and votes that some other role has received. No crash can roll these back. */
   readonly #heard: State;
   /** The acceptors that promised the ballot of the next proposal. */
@@ -45,7 +45,7 @@ class AsSpecified implements TermObserver {
     private readonly report: Report,
   ) {
     this.#specification = changingSynodSpecification(quorum);
-    this.#follower = new Follower(this.#specification);
+    this.#traceValidator = new TraceValidator(this.#specification);
     this.#heard = this.#specification.begin();
   }
 
@@ -57,14 +57,14 @@ class AsSpecified implements TermObserver {
       ? this.owners.author(node, { ballot: said.ballot, by: said.by ?? FOUNDER_GENERATION })
       : this.owners.listed(node, said.ballot);
     // The acceptor may have lost its data while this message was in flight.
-    for (const state of [this.#heard, this.#follower.state]) this.#says(state, at, said.ballot, voted, said.value);
+    for (const state of [this.#heard, this.#traceValidator.state]) this.#says(state, at, said.ballot, voted, said.value);
   }
 
   recovered({ node, role }: Address, recovered: RecoveredRole): void {
     if (role !== evidence.acceptor) return;
     const at = this.owners.present(node);
     const { promised, voted, value } = recoverAcceptor(recovered);
-    const { state } = this.#follower;
+    const { state } = this.#traceValidator;
     state.acceptors[at] = acceptorOf(this.#heard, at);
     this.#says(state, at, promised, voted, value);
   }
@@ -95,16 +95,16 @@ class AsSpecified implements TermObserver {
   #says(state: State, at: string, ballot: Ballot, voted: Ballot, value: Uint8Array): void {
     const { promise, accepted } = this.#specification.actions;
     promise.does(state, { at, ballot });
-    if (!sameBallot(voted, NO_BALLOT)) accepted.does(state, { at, ballot: voted, value: tellValue(value) });
+    if (!sameBallot(voted, NO_BALLOT)) accepted.does(state, { at, ballot: voted, value: describeTraceValue(value) });
   }
 
   #take<Kind extends keyof Steps>(node: string, action: Kind, step: Steps[Kind]): void {
-    const wrong = this.#follower.take(action, step);
+    const wrong = this.#traceValidator.take(action, step);
     if (wrong !== undefined) this.report(`${node}: ${wrong}`);
   }
 }
 
 const proposalIn = ({ ballot, entries: [entry] }: ProposeEvent | VoteEvent | ChooseEvent): Proposal => ({
   ballot,
-  value: tellValue(entry?.payload),
+  value: describeTraceValue(entry?.payload),
 });

@@ -1,4 +1,4 @@
-import { Contact } from '../../../election/contact.js';
+import { LastSeen } from '../../../election/last-seen.js';
 import type { Placement } from '../../placement.js';
 
 /** Timeout for this node's own acceptor, as a multiple of the quorum's timeout, because its disk may only be busy. */
@@ -9,7 +9,7 @@ export type UnresponsiveDependency = 'quorum' | 'disk';
 
 /** Check-quorum: a leader steps down if no phase-2 quorum responds any more, or if its own node's disk does not. (`RULES.md` §9) */
 export class CheckQuorum {
-  readonly #contact: Contact;
+  readonly #lastSeen: LastSeen;
 
   /** `own` is the leader's node, and `now` is when it took office. */
   constructor(
@@ -17,17 +17,17 @@ export class CheckQuorum {
     private readonly placement: Pick<Placement, 'acceptors' | 'quorum'>,
     now: number,
   ) {
-    this.#contact = new Contact(placement.acceptors, now);
+    this.#lastSeen = new LastSeen(placement.acceptors, now);
   }
 
   /** Records a reply from an acceptor. */
   heard(node: string, now: number): void {
-    this.#contact.heard(node, now);
+    this.#lastSeen.heard(node, now);
   }
 
   /** Returns the acceptors that have replied since `time`. */
   since(time: number): ReadonlySet<string> {
-    return this.#contact.since(time);
+    return this.#lastSeen.since(time);
   }
 
   /** Returns the dependency that has timed out, if any. `patience` is the quorum's timeout in ms. */

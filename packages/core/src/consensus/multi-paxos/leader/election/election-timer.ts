@@ -1,7 +1,7 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
 import { randomBelow } from '../../../../actor/random.js';
-import type { Patience } from '../../../election/election-timeout.js';
+import type { TimeoutPolicy } from '../../../election/election-timeout.js';
 import { lagAllowanceMs } from '../../../lag-allowance.js';
 import type { MultiPaxosMessage } from '../../messages.js';
 import type { MultiPaxosOptions } from '../../options.js';
@@ -34,7 +34,7 @@ export class ElectionTimer {
     private readonly effects: Effects<MultiPaxosMessage>,
     private readonly options: Pick<MultiPaxosOptions, 'heartbeat' | 'election'>,
     private readonly preferred: () => readonly string[],
-    private readonly timeout: Patience,
+    private readonly timeout: TimeoutPolicy,
   ) {}
 
   /** The adaptive timeout in ms for a silent leader, election or quorum. */

@@ -1,6 +1,6 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
-import type { Electorate } from '../../../membership/electorate.js';
+import type { JointQuorum } from '../../../membership/joint-quorum.js';
 import type { Roster } from '../../members/roster.js';
 import type { MultiPaxosMessage } from '../../messages.js';
 import type { Ballots } from './ballots.js';
@@ -15,7 +15,7 @@ export class PreVoteRound {
   readonly #support = new Map<string, number>();
   /** The era of the upcoming ballot, as far as it is known. */
   #era: number;
-  #electorate: Electorate;
+  #jointQuorum: JointQuorum;
   #patience = 0;
   #silence = 0;
 
@@ -26,7 +26,7 @@ export class PreVoteRound {
     private readonly ballots: Ballots,
   ) {
     this.#era = ballots.era;
-    this.#electorate = roster.electorate(this.#era);
+    this.#jointQuorum = roster.electorate(this.#era);
     this.#nonce = context.random.uint32();
   }
 
@@ -39,12 +39,12 @@ export class PreVoteRound {
     this.#patience = patience;
     this.#silence = silence;
     this.#era = this.ballots.era;
-    this.#electorate = this.roster.electorate(this.#era);
+    this.#jointQuorum = this.roster.electorate(this.#era);
     const supporters = this.#supporters();
     // Round the silence up, because the message carries an integer.
     const probe = { kind: 'probe', nonce: this.#nonce, silence: Math.ceil(silence), era: this.#era || undefined } as const;
-    for (const node of this.#electorate.nodes)
-      if (!this.#electorate.hasAnswered(node, supporters)) this.roster.ask(node, probe, this.context, this.effects);
+    for (const node of this.#jointQuorum.nodes)
+      if (!this.#jointQuorum.hasAnswered(node, supporters)) this.roster.ask(node, probe, this.context, this.effects);
   }
 
   /** Returns true if a reply with `nonce` belongs to this pre-vote. */
@@ -69,7 +69,7 @@ export class PreVoteRound {
     // Ask again if the era has changed, because other acceptors count there.
     if (this.ballots.era !== this.#era) this.ask(this.#patience, this.#silence);
     const { told, hasTaken } = this.ballots;
-    return this.#electorate.isPhase1(this.#supporters()) && (hasTaken || this.#electorate.meetsEveryPhase1(told));
+    return this.#jointQuorum.isPhase1(this.#supporters()) && (hasTaken || this.#jointQuorum.meetsEveryPhase1(told));
   }
 
   #supporters(): ReadonlySet<string> {

@@ -8,7 +8,7 @@ const QUIESCE_AFTER_HEARTBEATS = 8;
 const MAX_QUIESCE_MS = 300_000;
 /** Max time in ms that followers rely only on node heartbeats. Longer than `MAX_QUIESCE_MS`, in case the leader's heartbeat was lost. */
 export const MAX_FOLLOWER_QUIESCE_MS = 2.5 * MAX_QUIESCE_MS;
-/** Time in ms for which a node heartbeat shows that its node is alive. Counted from `Pulse.at`, which allows for announced pauses. */
+/** Time in ms for which a node heartbeat shows that its node is alive. Counted from `NodeHeartbeat.at`, which allows for announced pauses. */
 const NODE_HEARTBEAT_TTL_MS = 350;
 
 type LivenessContext = Pick<ActorContext, 'now' | 'pulseOf' | 'self'>;

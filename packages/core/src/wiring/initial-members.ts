@@ -10,7 +10,7 @@ export const INITIAL_MEMBERS = Symbol.for('@synod/core/begins-with') as ServiceI
  * `replicated({ … }, beginsWith(['a', 'b', 'd']))`. As with `cluster`, pass the same list on every node, and keep it unchanged. Throws
  * `ConfigurationError`: `EMPTY_TOPOLOGY`, `BAD_NODE_ID`, `DUPLICATE_NODE`.
  */
-export const beginsWith = (nodes: readonly string[]): ContainerModule => {
+export const initialMembers = (nodes: readonly string[]): ContainerModule => {
   const names = colocated(nodes).nodes;
   return new ContainerModule(({ bind }) => {
     bind(INITIAL_MEMBERS).toConstantValue(names);

@@ -45,7 +45,7 @@ export interface Staged {
  * Playground adapter: everything that the playground needs to run and display a real protocol. The protocol's roles trace the steps of
  * `consensus/trace-events.ts`, or steps with the same names and fields.
  */
-export interface Stage extends Reading {
+export interface ProtocolAdapter extends Reading {
   /** The protocol's identifier in URLs, which must not change. */
   readonly name: string;
   readonly title: string;

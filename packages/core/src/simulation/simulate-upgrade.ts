@@ -17,8 +17,8 @@ import { type Subject, simulate, type Verdict } from './simulate.js';
 /** A state machine definition, as returned by `state`, `stateMachine` or `replicated`. */
 export type Definition = ContainerModule | { readonly machine: object };
 
-/** Options of `rehearse`. */
-export interface Rehearsal {
+/** Options of `simulateUpgrade`. */
+export interface UpgradeSimulationOptions {
   /**
    * Draws a random command for callers to send, in the form that `submit` takes, or as `['claim', argument]` for `replicated`. It must take
    * all its randomness from `random`.
@@ -35,7 +35,7 @@ export interface Rehearsal {
 }
 
 /** The verdict and seed of the first history that did not pass, or of the last history if all passed. */
-export type Rehearsed = Verdict & { readonly seed: number };
+export type UpgradeSimulationResult = Verdict & { readonly seed: number };
 
 /** Protocol options that make elections, snapshots and restarts happen within seconds. */
 const FAST_PROTOCOL_OPTIONS = { election: { least: 150, most: 1500 }, snapshot: { slots: 40, bytes: 4096 }, tail: 10 };
@@ -46,22 +46,32 @@ const TOPOLOGY = colocated(['a', 'b', 'c']);
  * program to the other and back, and finally all run the new one. One node restores its state from a snapshot before each slot. Stops at
  * the first history in which a replica diverges, a migration throws, or a node fails. To test a single definition, pass it twice.
  */
-export const rehearse = async (old: Definition, now: Definition, rehearsal: Rehearsal): Promise<Rehearsed> => {
-  const { seed: first = 1, runs = 20, duration = 5000 } = rehearsal;
-  let rehearsed: Rehearsed = { verdict: 'undecided', why: 'there was no history', seed: first };
+export const simulateUpgrade = async (
+  old: Definition,
+  now: Definition,
+  upgradeSimulationOptions: UpgradeSimulationOptions,
+): Promise<UpgradeSimulationResult> => {
+  const { seed: first = 1, runs = 20, duration = 5000 } = upgradeSimulationOptions;
+  let upgradeSimulationResult: UpgradeSimulationResult = { verdict: 'undecided', why: 'there was no history', seed: first };
   for (let seed = first; seed < first + runs; seed++) {
-    const { verdict } = simulate({ ...subjectOf(old, now, rehearsal, seed), seed, duration, faults: allFaults, network: rough });
-    rehearsed = { ...verdict, seed };
+    const { verdict } = simulate({
+      ...subjectOf(old, now, upgradeSimulationOptions, seed),
+      seed,
+      duration,
+      faults: allFaults,
+      network: rough,
+    });
+    upgradeSimulationResult = { ...verdict, seed };
     if (verdict.verdict !== 'passed') break;
     // Yield to the event loop, or V8 keeps the clusters of all histories in memory.
     await new Promise((resolve) => setTimeout(resolve, 0));
   }
-  return rehearsed;
+  return upgradeSimulationResult;
 };
 
 type Client = LogClient<unknown, unknown, unknown, unknown>;
 
-const subjectOf = (old: Definition, now: Definition, { command, storage }: Rehearsal, seed: number): Subject<Client> => {
+const subjectOf = (old: Definition, now: Definition, { command, storage }: UpgradeSimulationOptions, seed: number): Subject<Client> => {
   const programs = new ChangingPrograms();
   const answers = new SameAnswers();
   return {

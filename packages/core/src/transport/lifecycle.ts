@@ -1,7 +1,7 @@
 import { StoppedError } from '../errors.js';
 
 /** For transports: a start/stop lifecycle that opens once, closes once and never reopens. A failed start leaves nothing open. */
-export class Lifetime {
+export class Lifecycle {
   #running = false;
   #started: Promise<void> | undefined;
   #stopped: Promise<void> | undefined;

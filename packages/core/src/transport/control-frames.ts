@@ -14,7 +14,7 @@ export interface Signal {
  * so a node ignores it even if its transport does not support signals. The sender's name is prefixed with a sign, a character that no name
  * contains, and may be followed by a space and a string.
  */
-export class Signals {
+export class ControlFrames {
   readonly #self: string;
   readonly #cluster: number;
 

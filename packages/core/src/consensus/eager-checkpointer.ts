@@ -9,7 +9,7 @@ export interface Checkpointed {
  * Eager checkpointing for a role with a small state. A checkpoint follows every record, so the role never prevents truncation of the node's
  * log. Only one checkpoint is in flight at a time; records persisted meanwhile share the next one.
  */
-export class SmallState {
+export class EagerCheckpointer {
   #checkpointing = false;
   /** True if a record was persisted since the last checkpoint started. */
   #changed = false;

@@ -2,7 +2,7 @@
  * Tracks when each acceptor last replied, for check-quorum. A leader without recent replies from a phase-2 quorum steps down. Otherwise its
  * heartbeats could keep others from campaigning while it cannot decide anything. (`RULES.md` §9)
  */
-export class Contact {
+export class LastSeen {
   readonly #heardAt = new Map<string, number>();
 
   /** Initially, every acceptor counts as last seen at `now`. */

@@ -11,7 +11,7 @@ import { wasRolledBack } from '../replication/values/value-state.js';
 import { hasOwnState } from '../replication/values/wrapped-values.js';
 import { unwrapManagedState } from '../replication/versions.js';
 import type { ClientPort } from '../wiring/protocol.js';
-import { because, type CallOutcome, withinBytes } from './calls/call.js';
+import { type CallOutcome, failedOutcome, withinBytes } from './calls/call.js';
 import type { LoggedCalls } from './calls/call-sessions.js';
 import { losslessCallOutcome } from './calls/lossless-outcome.js';
 
@@ -45,7 +45,7 @@ export class ExecutionError extends SynodError {
   override readonly name = 'ExecutionError';
 }
 
-/** Returns true if the machine is a value of `replicated` or `state`. Only such a machine needs `CalledMachine.upgrade`. */
+/** Returns true if the machine is a value of `replicated` or `state`. Only such a machine needs `CommandExecutor.upgrade`. */
 export const isReplicatedValue = (machine: StateMachine): boolean => unwrapManagedState(machine) !== undefined;
 
 /** 32-bit digests of the results and the writes of a batch of commands. */
@@ -63,7 +63,7 @@ const MAX_DESCRIBED_CHARACTERS = 300;
  * Command executor: runs encoded commands and queries on a state machine, and prefixes its snapshots with the protocol's metadata. The log
  * has no formats, so a replicated value follows the rules of format 7 until the protocol calls `upgrade`.
  */
-export class CalledMachine {
+export class CommandExecutor {
   readonly #releasedCodecs: StateMachineCodecs;
   #isUpgraded = false;
   #resultDigest = 0;
@@ -114,7 +114,7 @@ export class CalledMachine {
     try {
       command = codecs.command.decode(payload);
     } catch {
-      return because('invalid', 'the command cannot be decoded');
+      return failedOutcome('invalid', 'the command cannot be decoded');
     }
     try {
       return this.#outcomeOf('command', codecs.result, this.#execute(command, at));
@@ -123,8 +123,11 @@ export class CalledMachine {
         throw new ExecutionError('APPLY_FAILED', applyFailedMessage(`${this.unit} ${at.index} (${describeValue(command)})`, cause), {
           cause,
         });
-      if (isNotPlain(cause)) return because('unkept', cause.message);
-      return because('threw', `the state machine threw at ${this.unit} ${at.index}, so this command has no effect: ${formatThrown(cause)}`);
+      if (isNotPlain(cause)) return failedOutcome('unkept', cause.message);
+      return failedOutcome(
+        'threw',
+        `the state machine threw at ${this.unit} ${at.index}, so this command has no effect: ${formatThrown(cause)}`,
+      );
     }
   }
 
@@ -214,7 +217,7 @@ export class CalledMachine {
     } catch (error) {
       // For an argument that needs format 8, `failed` makes the client send it again in the earlier encoding.
       const outcome = this.#isUpgraded && query.olderLogs?.cannotHold(payload) ? 'threw' : 'failed';
-      return because(outcome, error instanceof Error ? error.message : String(error));
+      return failedOutcome(outcome, error instanceof Error ? error.message : String(error));
     }
   }
 

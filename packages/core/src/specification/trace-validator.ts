@@ -2,7 +2,7 @@ import { formatBallot } from '../consensus/ballot.js';
 import { brokenRule, type Specification } from './specification.js';
 
 /** Trace validator: checks the steps of real roles against a specification, and reports the rule that a step breaks. */
-export class Follower<State, Steps extends object> {
+export class TraceValidator<State, Steps extends object> {
   readonly state: State;
 
   constructor(private readonly specification: Specification<State, Steps>) {

@@ -58,7 +58,7 @@ export class Voters {
  * Joint quorum for phase 1 during a reconfiguration. A ballot needs promises from a phase-1 quorum of its era's acceptors and, until that
  * era is settled, also from a phase-1 quorum of the previous era's acceptors, which the same promises bind. (`RULES.md` §4.5, P1)
  */
-export class Electorate {
+export class JointQuorum {
   readonly nodes: readonly string[];
 
   constructor(private readonly all: readonly Voters[]) {

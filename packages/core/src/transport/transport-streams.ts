@@ -1,16 +1,16 @@
 import { type Observable, Subject } from 'rxjs';
 import { DirectSubject } from '../actor/direct-subject.js';
 import type { Logger } from '../actor/logger.js';
-import { Tally } from './tally.js';
+import { DropCounter } from './drop-counter.js';
 import type { TransportStatus } from './transport.js';
 
-/** For transports: provides the `inbound$` and `status$` streams, and a `Tally` that counts dropped frames. */
-export class Outlets {
+/** For transports: provides the `inbound$` and `status$` streams, and a `DropCounter` that counts dropped frames. */
+export class TransportStreams {
   readonly #inbound = new DirectSubject<Uint8Array>();
   readonly #status = new Subject<TransportStatus>();
   readonly inbound$: Observable<Uint8Array> = this.#inbound.asObservable();
   readonly status$: Observable<TransportStatus> = this.#status.asObservable();
-  readonly tally = new Tally((status) => this.tell(status));
+  readonly tally = new DropCounter((status) => this.tell(status));
 
   /** `transport` is the transport's name in log messages. */
   constructor(

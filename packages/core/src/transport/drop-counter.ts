@@ -6,7 +6,7 @@ import type { TransportStatus } from './transport.js';
 const REPORT_INTERVAL_MS = 1_000;
 
 /** For transports: counts dropped frames, and reports them at most once a second per node and reason. */
-export class Tally {
+export class DropCounter {
   readonly #dropped = new Map<string, Map<string, number>>();
   readonly #refused = new Map<string, { readonly count: number; readonly diagnosis: ConnectionDiagnosis | undefined }>();
   readonly #report: (status: TransportStatus) => void;

@@ -15,7 +15,7 @@ import { checkLinearizability } from './linearizability/check.js';
 import type { Model } from './linearizability/model.js';
 import { calm } from './network.js';
 import { historyOf } from './operation-history.js';
-import { overhear, simulated, watched, withSimulatedOverload } from './parts.js';
+import { observeMessages, simulated, withSimulatedOverload, withStateChecker } from './parts.js';
 import { PlatformTimerError } from './platform-timers.js';
 import { RoleLayout } from './role-layout.js';
 import { HISTORY_DEFAULTS, type History, type HistoryResult, type PartSimulationOptions, type Verdict } from './simulate.js';
@@ -33,7 +33,7 @@ const REPROBED_OUTCOMES: readonly (Operation['outcome'] | undefined)[] = [undefi
 const DEFAULT_CLIENT_NODES = ['outside-1', 'outside-2'];
 
 /** A fresh simulated cluster: its world, with the clients and observers of the subject under test. */
-export class Scene<Client> {
+export class SimulatedCluster<Client> {
   readonly world: World;
   readonly clients: Clients<Client>;
   readonly #coverage: Record<string, number> = {};
@@ -156,8 +156,9 @@ export class Scene<Client> {
   #create(life: NodeParts, observing: readonly Invariant[]): Node {
     const { topology, group: partOf, storage, newcomers = [], faults = [], besides, threads = 0 } = this.options;
     const part = partOf(life);
-    const group = 'actorDefinition' in part ? part : withSimulatedOverload(life, watched(life, this.#layout.inspect(groupOf(part))));
-    const looking = [...overhear(life, observing), ...faults.flatMap(({ parts }) => parts?.(life) ?? [])];
+    const group =
+      'actorDefinition' in part ? part : withSimulatedOverload(life, withStateChecker(life, this.#layout.inspect(groupOf(part))));
+    const looking = [...observeMessages(life, observing), ...faults.flatMap(({ parts }) => parts?.(life) ?? [])];
     const { wiped } = this.world;
     const node = createNode(
       // If the membership can change, a machine that lost its disk must join, even if the topology names it.
