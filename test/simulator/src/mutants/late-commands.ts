@@ -13,7 +13,7 @@ const EXPIRES_BY_LOG_TIME: Piece = {
 };
 
 /*
- * No mutants, since no invariant can tell; `test/core/consensus/late-commands.test.ts` does:
+ * No mutants, since no invariant can tell; `test/core/consensus/multi-paxos/time/late-commands.test.ts` does:
  * - That an entry has no effect after its last moment in log time: only older versions rely on that, and Fast Paxos while nobody leads.
  * - That a batch which came too late is not proposed again for those who do not wait any more: they are told so a moment later anyway.
  */

@@ -3,7 +3,7 @@ import type { Mutant } from './mutant.js';
 /*
  * No mutants, since no rule breaks without them: when a group may go to rest, that all acceptors have answered by then, and what wakes a
  * leader. Whoever hears no leader asks the acceptors, and the next election ends whatever went wrong; how soon that is,
- * test/core/consensus/rest.test.ts judges.
+ * test/core/consensus/multi-paxos/leader/quiescence.test.ts judges.
  */
 
 export const restMutants: readonly Mutant[] = [

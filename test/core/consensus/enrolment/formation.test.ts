@@ -1,0 +1,140 @@
+import { colocated, topology } from '@synod/core';
+import { describe, expect, test } from 'vitest';
+import { FOUNDER_GENERATION } from '../../../../packages/core/src/replication/log/membership.js';
+import { Transcript } from '../transcript.js';
+
+const formed = (t: Transcript, nodes = ['A', 'B', 'C']): string[] => nodes.filter((node) => t.gauges(node, 'acceptor').formed);
+
+describe('formation', () => {
+  test('nobody votes or stands before every acceptor has recorded its generation', () => {
+    const t = new Transcript();
+    t.flow('A', 'B').wait(5000).flow('A', 'B');
+    expect(formed(t)).toEqual([]);
+    for (const node of ['A', 'B']) expect(t.gauges(node, 'leader').phase).toBe('passive');
+    const ballot = { round: 1, node: 'B' };
+    t.send('B→A', 'leader', 'acceptor', { kind: 'prepare', ballot, nonce: 1, from: 0 } as never);
+    t.send('B→A', 'leader', 'acceptor', { kind: 'accept', ballot, first: 0, entries: [], commit: 0, truncate: 0 } as never);
+    t.send('B→A', 'leader', 'acceptor', { kind: 'heartbeat', ballot, round: 1, commit: 0, truncate: 0 } as never);
+    expect(t.onWire('A→B').filter((line) => !/enrol/.test(line))).toEqual([]);
+    t.live(2000);
+    expect(formed(t)).toEqual(['A', 'B', 'C']);
+    expect(['A', 'B', 'C'].filter((node) => t.leads(node))).toHaveLength(1);
+  });
+
+  test('survives restarts on the way, and lost questions', () => {
+    const t = new Transcript();
+    for (const node of ['A', 'B', 'C']) {
+      t.lose('*→A').live(400, 'A', 'B').restart(node);
+    }
+    t.live(3000);
+    expect(formed(t)).toEqual(['A', 'B', 'C']);
+  });
+
+  test('is remembered: nodes that formed once need no more than a majority in their next lives', () => {
+    const t = Transcript.led('A').crash('A').crash('B').crash('C').start('B').start('C');
+    expect(formed(t, ['B', 'C'])).toEqual(['B', 'C']);
+    t.live(2000);
+    expect(['B', 'C'].filter((node) => t.leads(node))).toHaveLength(1);
+  });
+
+  test('is done for a leader whom a majority of those that formed has on record, so nobody is missed that led and died at once', () => {
+    const t = new Transcript().flowOnly('*→*', 'enrol');
+    // The acceptors of B and C hear from A, and their leaders do not.
+    const answers = t.hold('A→B,C', 'enrolled');
+    t.release(answers.filter(({ to }) => to.role === 'acceptor')).form();
+    expect(formed(t)).toEqual(['A', 'B', 'C']);
+    t.elect('A').flow();
+    const x = t.submit('A', 'x');
+    t.flow().commit().flow();
+    expect(t.outcome(x)).toBe(1);
+    t.crash('A').live(3000);
+    expect(['B', 'C'].filter((node) => t.leads(node))).toHaveLength(1);
+    expect(t.applied('B')).toEqual(['x']);
+  });
+
+  test('is made up for by a node that missed it, with a majority of those that were there, though one is gone for good', () => {
+    const t = new Transcript({ topology: colocated(['A', 'B', 'C', 'D', 'E']) });
+    t.mute('*→C', 'enrolled').live(3000);
+    expect(formed(t, ['A', 'B', 'C', 'D', 'E'])).toEqual(['A', 'B', 'D', 'E']);
+    t.crash('C').crash('E').heal().start('C').live(1000);
+    expect(formed(t, ['C'])).toEqual(['C']);
+  });
+
+  describe('once members have changed', () => {
+    /** Whether C is formed by such answers of A and B, after the log has listed it with these data. */
+    const formedBy = (isFormed: boolean, listed: string | undefined): unknown => {
+      const t = new Transcript({ newcomers: ['D'] });
+      const roles = ['proposer', 'leader', 'acceptor', 'learner'];
+      const members = ['A', 'B', 'C'].map((node) => ({
+        node,
+        data: node === 'C' && listed !== undefined ? listed : FOUNDER_GENERATION,
+        roles,
+      }));
+      const newest = { version: 1, era: 1, members: [...members, { node: 'D', data: 'D#1', roles }] };
+      if (listed !== undefined)
+        t.send('A→C', 'leader', 'acceptor', { kind: 'members', membership: { newest, settled: { era: 0, floor: 0 } } } as never);
+      const answer = {
+        kind: 'enrolled',
+        generation: 'C#1',
+        recorded: { epoch: 1, nonce: 0 },
+        admitted: false,
+        changes: 1,
+        formed: isFormed,
+      };
+      for (const link of ['A→C', 'B→C'] as const) t.send(link, 'acceptor', 'acceptor', answer as never);
+      return t.gauges('C', 'acceptor').formed;
+    };
+
+    test('is a matter of those that were there, and of nobody else', () => {
+      expect([formedBy(false, FOUNDER_GENERATION), formedBy(true, FOUNDER_GENERATION)]).toEqual([false, true]);
+    });
+
+    test('is not for a node that may have been replaced: others have its new data on record as well', () => {
+      expect([formedBy(true, undefined), formedBy(true, 'C#1')]).toEqual([false, false]);
+    });
+  });
+
+  test('refuses a node that lost its disk: it neither votes nor stands under its old name, and says why', () => {
+    const t = Transcript.led('A');
+    t.submit('A', 'x');
+    // Chosen by A and B alone; B then loses its disk.
+    t.lose('A→C').flow('A', 'B');
+    expect(t.slot(3)).toBe('x');
+    t.wipe('B').crash('A').live(10_000);
+    expect(formed(t, ['B', 'C'])).toEqual(['C']);
+    expect(['B', 'C'].filter((node) => t.leads(node))).toEqual([]);
+    const refused = t.events.filter(({ event }) => event === 'generation refused');
+    expect(refused.map(({ node, by }) => [node, by])).toContainEqual(['B', 'C']);
+    expect(refused[0]?.reason).toMatch(/the data of node B was lost or replaced.*its data has generation B#2, and C has B#1 on record/);
+    // With A back there are two that remember, and x is safe.
+    t.start('A').live(3000);
+    expect(t.applied('C')).toEqual(['hello from A', 'x']);
+  });
+
+  test('refuses the old name on each node that has it on record, however often it asks', () => {
+    const t = Transcript.led('A').wipe('C').live(5000);
+    expect(t.gauges('C', 'acceptor').formed).toBe(false);
+    expect(t.events.filter(({ event, node }) => event === 'generation refused' && node === 'C').length).toBeLessThanOrEqual(2);
+    // The others serve on.
+    const x = t.submit('A', 'x');
+    t.live(200);
+    expect(t.outcome(x)).toBe(2);
+  });
+
+  test('records a generation before it says so', () => {
+    const t = new Transcript();
+    t.disk('B').stuck = true;
+    t.deliver('A→B', 'enrol');
+    expect(t.onWire('B→A').filter((line) => line.endsWith('enrolled'))).toEqual([]);
+    t.crash('B').start('B').live(2000);
+    expect(formed(t)).toEqual(['A', 'B', 'C']);
+  });
+
+  test('asks of a node that only leads what it asks of one that votes', () => {
+    const placed = topology({ L: ['proposer', 'leader', 'learner'], x: ['acceptor'], y: ['acceptor'], z: ['acceptor'] });
+    const t = Transcript.led('L', ['L'], { topology: placed });
+    t.wipe('L').live(5000);
+    expect(t.leads('L')).toBe(false);
+    expect(t.events.filter(({ event }) => event === 'generation refused')).toMatchObject([{ node: 'L' }]);
+  });
+});

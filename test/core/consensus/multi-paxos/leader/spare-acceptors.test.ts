@@ -1,0 +1,174 @@
+import { colocated } from '@synod/core';
+import { describe, expect, test } from 'vitest';
+import type { Phase2Context } from '../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/phase-2-context.js';
+import { SpareAcceptors } from '../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/spare-acceptors.js';
+import { placementOf } from '../../../../../packages/core/src/consensus/multi-paxos/placement.js';
+import { MESSAGE_CHUNK_BYTES } from '../../../../../packages/core/src/consensus/multi-paxos/sizes.js';
+import { entryOf } from '../../synod.js';
+import { Transcript } from '../../transcript.js';
+import type { Link } from '../../wire.js';
+
+const acceptsOn = (t: Transcript, link: Link): number => t.onWire(link).filter((line) => line.endsWith(' accept')).length;
+
+/** A leads, knows who answers, and has just proposed something that all have. */
+const busy = (nodes: string[] = ['A', 'B', 'C']): Transcript => {
+  const t = Transcript.led('A', ['A'], { topology: colocated(nodes) }).live(1200);
+  t.submit('A', 'first');
+  return t.flow();
+};
+
+type Sent = readonly [nodes: readonly string[], first: number, entries: number];
+
+/** Of a leader on this node, where A, B and C vote; `votes`: who has voted in any slot, if that is not chosen. */
+const spareOf = (node: string, sent: Sent[] = [], votes: string | undefined = undefined): SpareAcceptors => {
+  const leader = {
+    context: { self: { node }, now: () => 0 },
+    effects: { startTimer: () => {}, stopTimer: () => {} },
+    placement: placementOf(colocated(['A', 'B', 'C'])),
+  } as unknown as Phase2Context;
+  return new SpareAcceptors(
+    leader,
+    (nodes, first, entries) => sent.push([nodes, first, entries.length]),
+    () => (votes === undefined ? undefined : new Set(votes)),
+  );
+};
+
+describe('an acceptor that no quorum needs', () => {
+  test('gets proposals that come while others are under way in one message, a few ms later', () => {
+    const t = busy();
+    const asked = ['x', 'y', 'z'].map((command, i) => {
+      const ticket = t.submit('A', command);
+      expect([acceptsOn(t, 'A→B'), acceptsOn(t, 'A→C')]).toEqual([i + 1, 1]);
+      return ticket;
+    });
+    t.flow();
+    for (const ticket of asked) expect(t.outcome(ticket)).toBeTypeOf('number');
+    t.wait(5);
+    expect(acceptsOn(t, 'A→C')).toBe(1);
+    t.flow().commit().flow();
+    expect(t.applied('C').slice(-4)).toEqual(['first', 'x', 'y', 'z']);
+  });
+
+  test('gets a proposal at once that comes alone, also if another has just been chosen', () => {
+    const t = busy().cut('A→B');
+    const x = t.submit('A', 'x');
+    expect(acceptsOn(t, 'A→C')).toBe(1);
+    t.flow();
+    expect(t.outcome(x)).toBeTypeOf('number');
+  });
+
+  test('gets a large one a little later: it has the commands of many', () => {
+    const t = busy();
+    t.submit('A', 'x'.repeat(1024));
+    expect([acceptsOn(t, 'A→B'), acceptsOn(t, 'A→C')]).toEqual([1, 0]);
+  });
+
+  test('stands in for one that is silent, and is asked first from then on', () => {
+    const t = busy().cut('A→B');
+    const many = 'x'.repeat(1024);
+    const x = t.submit('A', many);
+    t.flow();
+    expect(t.outcome(x)).toBeUndefined();
+    t.wait(5).flow();
+    expect(t.outcome(x)).toBeTypeOf('number');
+    const y = t.submit('A', many);
+    t.flow();
+    expect(t.outcome(y)).toBeTypeOf('number');
+  });
+
+  test('is not found among those that a new leader knows nothing of', () => {
+    const t = busy().crash('A').wait(5000).lose('*→*').elect('C', 'B').flow();
+    for (const command of ['x', 'y']) {
+      const ticket = t.submit('C', command);
+      t.flow();
+      expect(t.outcome(ticket)).toBeTypeOf('number');
+    }
+  });
+
+  test('is one of two, where five nodes vote', () => {
+    const t = busy(['A', 'B', 'C', 'D', 'E']);
+    t.submit('A', 'x'.repeat(1024));
+    expect(['B', 'C', 'D', 'E'].map((node) => acceptsOn(t, `A→${node}`))).toEqual([1, 1, 0, 0]);
+  });
+
+  test('is sent what it was not sent yet before others are the spare ones', () => {
+    const sent: Sent[] = [];
+    const spare = spareOf('A', sent);
+    spare.look(0, new Set(['A', 'B']));
+    expect(spare.hold(7, [entryOf('x')], 0, false)).toEqual(['A', 'B', 'C']);
+    expect(spare.hold(8, [entryOf('y')], 1, false)).toEqual(['A', 'B']);
+    spare.look(2000, new Set(['A', 'C']));
+    expect(sent).toEqual([[['C'], 8, 1]]);
+  });
+
+  test('is sent at once what fills a message', () => {
+    const sent: Sent[] = [];
+    const spare = spareOf('A', sent);
+    spare.look(0, new Set(['A', 'B']));
+    spare.hold(0, [entryOf('x')], 0, false);
+    const large = { ...entryOf('x'), payload: new Uint8Array(MESSAGE_CHUNK_BYTES / 2) };
+    spare.hold(1, [large], 0, false);
+    expect(sent).toEqual([]);
+    spare.hold(2, [large], 0, false);
+    expect(sent).toEqual([[['C'], 1, 2]]);
+    spare.timer();
+    spare.share();
+    expect(sent).toHaveLength(1);
+  });
+
+  test.each([
+    ['A', ['A', 'B']],
+    ['B', ['B', 'C']],
+    ['C', ['C', 'A']],
+    ['a node that does not vote', ['A', 'B']],
+  ])('is another one for a leader on %s, so that leaders share the load', (node, asked) => {
+    const spare = spareOf(node);
+    spare.look(0, new Set(['A', 'B', 'C']));
+    spare.hold(0, [entryOf('x')], 0, false);
+    expect(spare.hold(1, [entryOf('y')], 1, false)).toEqual(asked);
+  });
+
+  /** Those named `first` are asked first: A and B, unless said. */
+  const sparing = (sent: Sent[] = [], votes?: string, first = 'AB'): SpareAcceptors => {
+    const spare = spareOf('A', sent, votes);
+    spare.look(0, new Set(first));
+    spare.hold(0, [entryOf('x')], 0, false);
+    return spare;
+  };
+
+  test('gets several proposals later though nothing else is under way', () => {
+    expect(sparing().hold(1, [entryOf('x'), entryOf('y')], 1, true)).toEqual(['A', 'B']);
+  });
+
+  test('gets no later proposal before those that it still lacks', () => {
+    const sent: Sent[] = [];
+    const spare = sparing(sent);
+    for (const [slot, now] of [
+      [1, 1],
+      [2, 10],
+    ] as const)
+      expect(spare.hold(slot, [entryOf('x')], now, false)).toEqual(['A', 'B']);
+    spare.share();
+    expect(sent).toEqual([[['C'], 1, 2]]);
+  });
+
+  test.each([
+    ['stands in once enough have voted without the others', 'AC', 'AB', ['A', 'C']],
+    ['does not as long as too few have', 'C', 'AB', ['A', 'B']],
+    ['does not if the others have voted, too', 'ABC', 'AC', ['A', 'C']],
+  ])('%s', (_, votes, first, asked) => {
+    const spare = sparing([], votes, first);
+    spare.hold(1, [entryOf('y')], 1, false);
+    spare.timer();
+    spare.voted();
+    spare.look(100, new Set('ABC'));
+    expect(spare.hold(2, [entryOf('z')], 1, false)).toEqual(asked);
+  });
+
+  test('is no faster than others because it has voted for what it was sent early', () => {
+    const spare = sparing([], 'AC');
+    spare.timer();
+    spare.voted();
+    expect(spare.hold(1, [entryOf('y')], 1, false)).toEqual(['A', 'B']);
+  });
+});

@@ -1,0 +1,119 @@
+import { colocated } from '@synod/core';
+import { describe, expect, test } from 'vitest';
+import { NO_BALLOT } from '../../../../../packages/core/src/consensus/ballot.js';
+import type { AskEnd, Query } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
+import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
+import { led } from '../../changing.js';
+import { readsOfB } from '../../proposer-reads.js';
+import { Transcript } from '../../transcript.js';
+
+const HELLO = ['hello from A', 'hello from B'];
+
+/** A leads, and the last read of B got its index from a quorum. */
+const served = (nodes = ['A', 'B', 'C']): Transcript => {
+  const t = Transcript.led('A', ['A', 'B'], { topology: colocated(nodes), options: { reads: 'quorum' } });
+  const first = t.query('B');
+  expect(t.flow().outcome(first)).toEqual(HELLO);
+  return t;
+};
+
+describe('a read by quorum', () => {
+  test('takes two message delays at any node, and no leader', () => {
+    const t = served();
+    const read = t.query('B');
+    expect(t.onWire()).toEqual(['B→A askEnd', 'B→C askEnd']);
+    t.deliver('B→C').deliver('C→B');
+    expect(t.outcome(read)).toEqual(HELLO);
+  });
+
+  test('goes on while nobody leads, until acceptors have heard no leader for the longest election timeout', () => {
+    const t = served()
+      .crash('A')
+      .wait(DEFAULTS.election.most - 1)
+      .lose('*→*');
+    const read = t.query('B');
+    t.deliver('B→C', 'askEnd').deliver('C→B', 'endIs');
+    expect(t.outcome(read)).toEqual(HELLO);
+    t.wait(1).lose('*→*').query('B');
+    t.deliver('B→C', 'askEnd');
+    expect(t.onWire()).toEqual(['B→A askEnd']);
+  });
+
+  test('waits for what a leader that died had under way, which may have been chosen', () => {
+    const t = served();
+    t.submit('A', 'x');
+    t.deliver('A→C', 'accept').crash('A').lose('*→*');
+    const read = t.query('B');
+    t.deliver('B→C').deliver('C→B');
+    expect(t.outcome(read)).toBeUndefined();
+    t.wait(1000).lose('*→*').elect('B', 'C').flow('B', 'C');
+    expect(t.outcome(read)).toEqual([...HELLO, 'x']);
+  });
+
+  test('waits for the barrier of a new leader, which may have found what the acceptors that were asked do not know', () => {
+    const t = served(['A', 'B', 'C', 'D', 'E']);
+    t.submit('A', 'x');
+    t.lose('A→*').wait(1000).lose('*→*').elect('B', 'A', 'C');
+    expect(t.leads('B')).toBe(true);
+    const accepts = t.hold('B→*', 'accept');
+    const read = t.query('D');
+    t.deliver('D→C,E', 'askEnd').deliver('C,E→D', 'endIs');
+    expect(t.outcome(read)).toBeUndefined();
+    t.release(accepts).flow().commit().flow();
+    expect(t.outcome(read)).toEqual([...HELLO, 'x']);
+  });
+
+  test('asks the leader if too few acceptors answer in time, and from then on at once until they answer again', () => {
+    const t = served().mute('*→*', 'askEnd');
+    const read = t.query('B');
+    expect(t.flow().outcome(read)).toBeUndefined();
+    t.wait(DEFAULTS.retry + 50).flow();
+    expect(t.outcome(read)).toEqual(HELLO);
+    const next = t.query('B');
+    expect(t.flow().outcome(next)).toEqual(HELLO);
+    t.heal().query('B');
+    t.flow().query('B');
+    expect(t.onWire()).toEqual(['B→A askEnd', 'B→C askEnd']);
+  });
+
+  test('is not answered by a learner that knows of later acceptors than were asked', () => {
+    const t = led('ABC', 'D');
+    t.changeMembers('A', { add: ['D'] });
+    t.live(5000);
+    for (const era of [0, 1]) {
+      const told = { by: new Set(['A', 'C']), era, promised: NO_BALLOT };
+      t.tell('B', 'learner', { kind: 'query', origin: 'B', id: era, index: 0, queries: [], told } as Query);
+    }
+    expect(t.traced.filter(({ event }) => event === 'read by quorum')).toMatchObject([{ era: 1 }]);
+  });
+
+  test('is answered on the node that was asked, though its learner has lost its role since: others would not hear who was asked', () => {
+    const { reads, sent, call } = readsOfB({ reads: 'quorum' }, { belief: { learner: 'A' } });
+    reads.ask([call()]);
+    const [[, { id }]] = sent as unknown as [[string, AskEnd]];
+    for (const node of ['A', 'C']) reads.endIs({ kind: 'endIs', id, end: 3, promised: NO_BALLOT }, node);
+    expect(sent.at(-1)).toMatchObject(['B', { kind: 'query', index: 3, told: { by: new Set(['A', 'C']) } }]);
+  });
+
+  test('waits for the furthest slot that one of those acceptors has voted in, whichever answers first', () => {
+    for (const ends of [
+      [3, 5],
+      [5, 3],
+    ] as const) {
+      const { reads, sent, call } = readsOfB({ reads: 'quorum' });
+      reads.ask([call()]);
+      const [[, { id }]] = sent as unknown as [[string, AskEnd]];
+      reads.endIs({ kind: 'endIs', id, end: ends[0], promised: NO_BALLOT }, 'A');
+      reads.endIs({ kind: 'endIs', id, end: ends[1], promised: NO_BALLOT }, 'C');
+      expect(sent.at(-1)).toMatchObject(['B', { kind: 'query', index: 5 }]);
+    }
+  });
+
+  test('asks the leader alone while the acceptors change, and where no learner can wait for what acceptors tell', () => {
+    for (const members of [{ membership: { newest: { era: 1 }, settled: { era: 0 } } }, { learners: ['A'] }]) {
+      const { reads, sent, call } = readsOfB({ reads: 'quorum' }, { members });
+      reads.ask([call()]);
+      expect(sent.map(([node, { kind }]) => `${kind} to ${node}`)).toEqual(['read to A']);
+    }
+  });
+});

@@ -1,0 +1,22 @@
+import { expect, test } from 'vitest';
+import { NOON, Transcript } from '../../transcript.js';
+
+const HOUR = 3_600_000;
+
+test('one wrong clock moves no log time after all have started again, though the new leader hears of no other clock', () => {
+  const t = Transcript.led('A', ['A', 'B'], { clocks: { B: HOUR } });
+  t.submit('A', 'x');
+  t.live(200);
+  for (const node of ['A', 'B', 'C']) t.crash(node);
+  t.start('B').start('C').flowOnly('B→C', 'enrol', 'enrolled').flowOnly('C→B', 'enrol', 'enrolled').flowOnly('B→C', 'enrolled');
+  t.wait(1000).lose('*→*');
+  t.mute('C→B', 'tellNode');
+  t.elect('B', 'C').flow();
+  expect(t.leads('B')).toBe(true);
+  t.heal().live(1500);
+  t.submit('B', 'y');
+  t.live(500);
+  expect(t.applied('B')).toContain('y');
+  const ahead = Number(t.gauges('B', 'learner').logTime) - (NOON + t.scheduler.now());
+  expect(Math.abs(ahead)).toBeLessThan(2000);
+});

@@ -1,0 +1,126 @@
+import {
+  colocated,
+  group,
+  MemoryNetwork,
+  memoryStorage,
+  memoryTransport,
+  multiPaxos,
+  RefusedError,
+  register,
+  startNode,
+  state,
+} from '@synod/core';
+import { expect, test } from 'vitest';
+import { plainData } from '../../../../packages/core/src/replication/values/plain-data.js';
+
+const { encode, decode } = plainData('command');
+
+class Deposit {
+  constructor(readonly amount: number) {}
+  readonly describe = (): string => `deposit of ${this.amount}`;
+  isLarge(): boolean {
+    return this.amount > 100;
+  }
+}
+class Tick {
+  isTick(): boolean {
+    return true;
+  }
+}
+
+const itself: { inner?: object } = {};
+itself.inner = itself;
+
+test.each([
+  [{ add: () => 1 }, 'command.add is a function'],
+  [() => 1, 'command is a function'],
+  [{ items: [1, { 'a b': Symbol('x') }] }, 'command.items[1]["a b"] is a symbol'],
+  [Promise.resolve(1), 'command is a Promise that was not awaited'],
+  [{ value: Promise.resolve(1) }, 'command.value is a Promise that was not awaited'],
+  [new Map([['key', [() => 1]]]), 'command.key[0] is a function'],
+  [
+    { seats: new Map([[{ row: 1 }, 'ada']]) },
+    'command.seats is a Map with keys that are no texts (send an array of keys and values instead)',
+  ],
+  [{ tags: new Set(['vip']) }, 'command.tags is a Set (send an array instead), which cannot be sent'],
+  [{ like: /a/ }, 'command.like is a RegExp (send its text instead)'],
+  [[new TypeError('x')], 'command[0] is an Error (send its message instead)'],
+  [{ deposit: new Deposit((2n ** 64n) as never) }, 'command.deposit.amount is a bigint of more than 64 bits'],
+  [{ words: JSON.parse('{"__proto__": 1}') }, 'command.words has the key "__proto__" (send an array of keys and values instead)'],
+  [{ count: Object(5) }, 'command.count is a Number that was made with "new" (send the number itself instead)'],
+  [{ file: new Blob(['x']) }, 'command.file is a Blob (send its contents instead)'],
+  [[new URLSearchParams('page=2')], 'command[0] is a URLSearchParams'],
+  [[new Headers({ accept: 'text/plain' })], 'command[0] is a Headers'],
+  [[new Map([['a', 1]]).keys()], 'command[0] is a Map Iterator'],
+  [[(function* () {})()], 'command[0] is a Generator'],
+  [[new WeakMap()], 'command[0] is a WeakMap'],
+  [[new Response('x')], 'command[0] is a Response'],
+  [itself, 'command contains itself'],
+])('what would arrive as nothing is refused, and its place named: %s', (command, message) => {
+  expect(() => encode(command)).toThrow(expect.objectContaining({ code: 'NOT_PLAIN_DATA', message: expect.stringContaining(message) }));
+  expect(() => encode(command)).toThrow(RefusedError);
+});
+
+test('what arrives as data is let through, also of objects of a class or with functions beside', () => {
+  const arrives = (value: unknown) => decode(encode(value));
+  expect(arrives(new Deposit(5))).toMatchObject({ amount: 5 });
+  expect(arrives({ amount: 5, next: { done: () => 1, by: 'a' } })).toEqual({ amount: 5, next: { by: 'a' } });
+  expect(arrives([new Tick(), {}, [], null, undefined, -1n, 2n ** 64n - 1n, Object.create(null)])).toEqual([
+    {},
+    {},
+    [],
+    null,
+    undefined,
+    -1n,
+    2n ** 64n - 1n,
+    {},
+  ]);
+  expect(arrives({ at: new Date(5), url: new URL('http://a/b') })).toEqual({
+    at: new Date(5),
+    url: 'http://a/b',
+  });
+  expect(arrives(Object.create({ inherited: () => 1 }))).toEqual({});
+});
+
+test('commands, queries, and arguments and values of registers are refused so', async () => {
+  const things = group(
+    'things',
+    multiPaxos(),
+    state({ initial: {}, apply: (_value, _command: unknown) => 0, query: (_value, _query: unknown) => 0 }),
+  );
+  const registers = group('registers', register<unknown>());
+  const node = await startNode(
+    { self: 'a', cluster: colocated(['a']) },
+    memoryTransport(new MemoryNetwork()),
+    memoryStorage(),
+    things,
+    registers,
+  );
+  const refused = (what: string) => expect.objectContaining({ message: expect.stringContaining(`${what} is a function`) });
+  const lost = { f: () => 1 };
+  await expect(node.of(things).submit(lost)).rejects.toEqual(refused('command.f'));
+  await expect(node.of(things).query(lost)).rejects.toEqual(refused('query.f'));
+  await expect(node.of(registers).setOnce('key', lost)).rejects.toEqual(refused('argument.f'));
+  await expect(node.of(registers).change('key', () => lost)).rejects.toEqual(refused('value.f'));
+  await node.stop();
+});
+
+test('what is too large is refused before it is encoded: far entries, and parts that come again and again', () => {
+  const far: unknown[] = [];
+  far[1e8] = true;
+  let twice: object = {};
+  for (let i = 0; i < 60; i++) twice = i % 2 === 0 ? [twice, twice] : { a: twice, b: twice };
+  for (const command of [far, twice, { deep: [{ text: 'x'.repeat(1001) }] }, new Uint8Array(1001)]) {
+    const began = performance.now();
+    expect(() => encode(command, 1000)).toThrow(
+      expect.objectContaining({
+        code: 'TOO_LARGE',
+        message: 'a command of more than 1000 bytes; at most 1000 are allowed. Nothing was sent',
+      }),
+    );
+    expect(performance.now() - began).toBeLessThan(2000);
+  }
+  const fits = { list: [1, 'two', null, [], {}], bytes: new Uint8Array(9), at: new Date(0), ü: { yes: true, no: undefined } };
+  const { length } = encode(fits);
+  expect(encode(fits, length)).toHaveLength(length);
+});

@@ -1,0 +1,51 @@
+import { msgpack } from '@synod/core';
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { checkSendable } from '../../../../packages/core/src/replication/values/plain-data.js';
+import { encodeSmall } from '../../../../packages/core/src/replication/values/small-values.js';
+
+const packed = (value: unknown): Uint8Array => Uint8Array.from(msgpack().encode(value));
+
+test('a value that the fast path encodes passes validation, and has the bytes of MessagePack', () => {
+  const values = [fc.nat(300), fc.nat(), fc.string(), fc.boolean(), fc.constant(null), fc.constantFrom(-1, 0.5, 'é')];
+  let encoded = 0;
+  const property = fc.property(
+    fc.anything({ values, maxKeys: 3, maxDepth: 2, withMap: true, withNullPrototype: true, withDate: true }),
+    (value) => {
+      const bytes = encodeSmall(value);
+      if (bytes === undefined) return;
+      encoded++;
+      expect([bytes, checkSendable(value, 'command', undefined, 'exact')]).toEqual([packed(value), false]);
+    },
+  );
+  fc.assert(property, { seed: 1, numRuns: 300 });
+  expect(encoded).toBeGreaterThan(40);
+});
+
+test('values at the limits are encoded exactly, or left to MessagePack', () => {
+  const tails = [-0, 127, 128, 255, 256, 65_535, 65_536, 2 ** 32 - 1, '', 'ab', true, [], {}, { a: {} }, new Array(15).fill(0)];
+  for (const tail of tails)
+    for (let length = 0; length < 32; length++) {
+      const value = ['x'.repeat(31), 'y'.repeat(length), tail];
+      expect(encodeSmall(value)).toEqual(packed(value).length <= 64 ? packed(value) : undefined);
+    }
+});
+
+test('everything that needs validation or another encoding is left out', () => {
+  const cycle: unknown[] = [];
+  cycle.push(cycle);
+  const others = [undefined, -1, 0.5, 2 ** 32, 'é', 'x'.repeat(32), new Array(16).fill(0), cycle, [].values(), { toJSON: () => 1 }];
+  for (const other of [...others, JSON.parse('{"__proto__":1}'), Object.create({ inherited: 1 }), new Set(), new Uint8Array(1)])
+    expect(encodeSmall([other])).toBeUndefined();
+});
+
+test('a getter that encodes another value does not disturb the outer one', () => {
+  const outer = {
+    first: 1,
+    get second() {
+      encodeSmall(['something', 'else']);
+      return 2;
+    },
+  };
+  expect(encodeSmall(outer)).toEqual(packed({ first: 1, second: 2 }));
+});

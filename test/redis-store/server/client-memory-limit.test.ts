@@ -1,0 +1,87 @@
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { ClientMemoryLimit } from '../../../packages/redis-store/src/server/client-memory-limit.js';
+import { LIMITS, UNAUTHENTICATED_LIMITS } from '../../../packages/redis-store/src/server/limits.js';
+import { openDoor } from '../support/door.js';
+import { bulk, RawClient } from '../support/raw-client.js';
+
+const GUARDED = { users: { default: 'secret' } };
+const MISSING = '-NOAUTH Authentication required.\r\n';
+
+/** A command of which the last byte is missing. */
+const unfinished = (bytes: number): string => bulk('SET', 'k', 'x'.repeat(bytes)).slice(0, -3);
+
+test.each([
+  [`*2\r\n$3\r\nGET\r\n$${UNAUTHENTICATED_LIMITS.commandBytes}\r\n`, 'invalid bulk length (a command has at most 16384 bytes)'],
+  [`*${UNAUTHENTICATED_LIMITS.words + 1}\r\n`, 'invalid multibulk length (at most 16 words)'],
+  ['x'.repeat(UNAUTHENTICATED_LIMITS.inlineBytes + 1), 'too big inline request'],
+])('before the password a client may not begin what is large: %.20j', async (large, told) => {
+  const stranger = await RawClient.to(await openDoor(GUARDED));
+  stranger.send(`PING\r\n${large}`);
+  expect(await stranger.rest()).toBe(`${MISSING}-ERR Protocol error: ${told}\r\n`);
+});
+
+test('what comes at once behind the password may be large, and what comes behind RESET may not', async () => {
+  const client = await RawClient.to(await openDoor(GUARDED));
+  const large = 'x'.repeat(1 << 20);
+  client.send(`PING\r\n${bulk('AUTH', 'secret')}${bulk('SET', 'k', large)}${bulk('STRLEN', 'k')}`);
+  await client.expect(`${MISSING}+OK\r\n+OK\r\n:${large.length}\r\n`);
+  client.send(bulk('RESET'));
+  await client.expect('+RESET\r\n');
+  client.send(unfinished(1 << 20));
+  expect(await client.rest()).toContain('-ERR Protocol error: invalid bulk length');
+});
+
+test('a client without a password that reads no replies is let go', async () => {
+  const stranger = await RawClient.to(await openDoor(GUARDED));
+  stranger.socket.pause();
+  const closed = new Promise((resolve) => stranger.socket.once('error', resolve).once('close', resolve));
+  const more = (error?: Error | null): void => {
+    if (!error) stranger.socket.write('x\n'.repeat(50_000), more);
+  };
+  more();
+  await closed;
+});
+
+test('who has the password comes in however many have not given it', async () => {
+  const port = await openDoor({ ...GUARDED, maxclients: 2 });
+  const silent = [await RawClient.to(port), await RawClient.to(port)];
+  for (const client of silent) client.send('PING\r\n');
+  for (const client of silent) await client.expect(MISSING);
+  expect(await (await RawClient.to(port)).rest()).toBe('-ERR max number of clients reached\r\n');
+  const now = vi.spyOn(Date, 'now').mockReturnValue(Date.now() + 10_000);
+  onTestFinished(() => void now.mockRestore());
+  const client = await RawClient.to(port);
+  client.send('AUTH secret\r\n');
+  await client.expect('+OK\r\n');
+  expect(await silent[0]!.rest()).toBe('');
+});
+
+test('clients that hold more together than the node can are turned away, those first that hold most', async () => {
+  const port = await openDoor({ heldBytes: 4 << 20 });
+  const small = await RawClient.to(port);
+  small.send(unfinished(100_000));
+  const large = await Promise.all(Array.from({ length: 4 }, () => RawClient.to(port)));
+  for (const client of large) client.send(unfinished(3 << 20));
+  const rest = await Promise.race(large.map((client) => client.rest()));
+  expect(rest).toMatch(/^-UNAVAILABLE the clients of this node exceed its memory limit/);
+  small.send('x\r\n');
+  await small.expect('+OK\r\n');
+  small.send('INFO stats\r\n');
+  await small.pass('evicted_clients:');
+});
+
+test('while many replies are not read, clients have to read theirs before more of their commands are run', () => {
+  let unsent = 10 << 20;
+  const turnAway = vi.fn();
+  const members = Array.from({ length: 3 }, () => ({ held: () => ({ received: 0, unsent }), turnAway }));
+  const crowd = new ClientMemoryLimit(() => members, 32 << 20);
+  crowd.moved(32 << 20);
+  expect(crowd.unsentBytes).toBeLessThan(1 << 20);
+  unsent = 1 << 20;
+  crowd.moved(32 << 20);
+  expect(crowd.unsentBytes).toBe(LIMITS.unsentBytes);
+  expect(turnAway).not.toHaveBeenCalled();
+  unsent = 20 << 20;
+  crowd.moved(32 << 20);
+  expect(turnAway).toHaveBeenCalledTimes(2);
+});

@@ -1,0 +1,95 @@
+import { expect, test } from 'vitest';
+import { STORE_COMMANDS } from '../../../packages/redis-store/src/store/commands.js';
+import { oldOp } from '../../../packages/redis-store/src/store/format.js';
+import type { Call, Requests } from '../../../packages/redis-store/src/store/request-types.js';
+import { call, plain, Replica } from '../support/store.js';
+
+const on = (database: number, name: string, ...args: readonly (string | number)[]): Call => ({ ...call(name, ...args), database });
+const run = (replica: Replica, ...calls: readonly Call[]): unknown[] => replica.runAll(...calls).map(plain);
+const copyOf = (replica: Replica): Replica => {
+  const copy = new Replica();
+  copy.machine.restore(replica.machine.snapshot());
+  return copy;
+};
+
+test('each database has its own keys, and DBSIZE, KEYSPACE, SCAN and FLUSHDB are about the selected one', () => {
+  const replica = new Replica();
+  run(replica, on(0, 'SET', 'k', 'zero'), on(1, 'SET', 'k', 'one', 'PX', 50), on(15, 'SET', 'l', 'last'));
+  expect(run(replica, on(0, 'GET', 'k'), on(1, 'GET', 'k'), on(2, 'GET', 'k'), on(15, 'SCAN', 0))).toEqual([
+    'zero',
+    'one',
+    null,
+    ['0', ['l']],
+  ]);
+  expect(replica.machine.deadline()).toBe(replica.time + 50);
+  replica.tick(replica.time + 50);
+  expect(run(replica, on(1, 'DBSIZE'), on(0, 'FLUSHDB'), on(0, 'DBSIZE'), on(15, 'DBSIZE'))).toEqual([0, 'OK', 0, 1]);
+  expect(run(replica, on(3, 'FLUSHALL'), on(15, 'DBSIZE'))).toEqual(['OK', 0]);
+});
+
+test('SWAPDB swaps what two databases hold, and MOVE takes a key with its expiry to where there is none of its name', () => {
+  const replica = new Replica();
+  run(replica, on(0, 'SET', 'a', '0', 'PX', 70), on(1, 'SET', 'b', '1'), on(1, 'SET', 'c', '1'), on(0, 'SET', 'c', '0'));
+  expect(run(replica, on(0, 'MOVE', 'a', 1), on(0, 'MOVE', 'c', 1), on(0, 'MOVE', 'none', 1), on(1, 'PTTL', 'a'))).toEqual([1, 0, 0, 70]);
+  expect(run(replica, on(9, 'SWAPDB', 0, 1), on(0, 'GET', 'b'), on(1, 'GET', 'c'), on(0, 'PTTL', 'a'))).toEqual(['OK', '1', '0', 70]);
+  expect(run(replica, on(0, 'MOVE', 'a', 0), on(0, 'MOVE', 'a', 16), on(0, 'SWAPDB', 'x', 1))).toEqual([
+    '(error) ERR source and destination objects are the same',
+    '(error) ERR DB index is out of range',
+    '(error) ERR invalid first DB index',
+  ]);
+});
+
+test('a snapshot holds all databases, and the digest tells in which one a key is', () => {
+  const replica = new Replica();
+  run(replica, on(0, 'SET', 'k', 'v'), on(7, 'SET', 'k', 'v', 'PX', 9));
+  const copy = copyOf(replica);
+  expect(copy.digest).toBe(replica.digest);
+  expect(run(copy, on(7, 'PTTL', 'k'), on(0, 'SWAPDB', 7, 8))).toEqual([9, 'OK']);
+  expect(copy.digest).not.toBe(replica.digest);
+});
+
+/** What nodes that know database 0 and the first 23 commands write, and all that they read. */
+const OLD = {
+  requests: [
+    call('SET', 'k', 'v'),
+    { transaction: [call('INCR', 'n'), call('GET', 'k')] },
+    call('SET', 'e', 'x', 'PX', '5000'),
+  ] satisfies Requests,
+  command: '01030202016b017600020801016e0101016b0204016501780250580435303030',
+  snapshot:
+    '534b56310000000000408f4000000000000008400100000001000000000000000000f0bf6b760100000001000000000000000000f0bf6e310100000001000000000000000070b7406578',
+  digest: 'd2d65e7dbaf10fca',
+};
+
+test('what nodes of the first format know is written and read in it, byte for byte', () => {
+  const { machine } = new Replica();
+  const { command } = machine.codecs;
+  expect(Buffer.from(command.encode(OLD.requests)).toString('hex')).toBe(OLD.command);
+  machine.apply(command.decode(Buffer.from(OLD.command, 'hex')), { index: 0, time: 1000 });
+  expect(Buffer.concat([...machine.snapshot()]).toString('hex')).toBe(OLD.snapshot);
+  const copy = new Replica();
+  copy.machine.restore([Buffer.from(OLD.snapshot, 'hex')]);
+  expect(copy.digest).toBe(OLD.digest);
+});
+
+test('only what is new takes the second format: another database, or a command that nodes of the first know by no number', () => {
+  const { command } = new Replica().machine.codecs;
+  const formatOf = (...requests: Requests): number => command.encode(requests)[0]!;
+  for (const each of STORE_COMMANDS.values()) {
+    const args = Array.from({ length: Math.abs(each.arity) - 1 }, () => '0');
+    expect([each.name, formatOf({ command: each, args })]).toEqual([each.name, oldOp(each, args) === undefined ? 2 : 1]);
+    expect(formatOf({ transaction: [call('GET', 'k'), { command: each, args, database: 1 }] })).toBe(2);
+  }
+});
+
+test('a command that has learnt something since takes the first format wherever nodes of it do the same, and then only', () => {
+  const { command } = new Replica().machine.codecs;
+  const logged = (name: string, ...args: readonly (string | number)[]): string => {
+    const [format, , op] = command.encode([call(name, ...args)]);
+    return `${format}:${op}`;
+  };
+  expect([logged('SET', 'k', 'IFEQ', 'PX', 100), logged('SET', 'k', 'v', 'PXAT', 1_900_000_000_000)]).toEqual(['1:2', '1:2']);
+  expect([logged('SET', 'k', 'v', 'IFEQ', 'w'), logged('SET', 'k', 'v', 'PX', '9007199254740993')]).toEqual(['2:27', '2:27']);
+  expect([logged('EXPIRE', 'k', 100), logged('EXPIRE', 'k', '-9007199254740993')]).toEqual(['1:16', '2:28']);
+  expect([logged('UNLINK', 'k'), logged('TOUCH', 'k')]).toEqual(['1:6', '1:7']);
+});
