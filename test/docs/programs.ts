@@ -1,11 +1,21 @@
-import { DEPENDENCY_INJECTION_PROGRAMS } from './dependency-injection-programs.js';
-import { PAGE_PROGRAMS } from './page-programs.js';
 import type { Program } from './program.js';
-import { README_PROGRAMS } from './readme-programs.js';
+import { CONCEPTS_PROGRAMS } from './programs/concepts.js';
+import { DEVELOP_PROGRAMS } from './programs/develop.js';
+import { EXTEND_PROGRAMS } from './programs/extend.js';
+import { OPERATE_PROGRAMS } from './programs/operate.js';
+import { PACKAGES_PROGRAMS } from './programs/packages.js';
+import { REFERENCE_PROGRAMS } from './programs/reference.js';
+import { SQLITE_PROGRAMS } from './programs/sqlite.js';
+import { TUTORIALS_PROGRAMS } from './programs/tutorials.js';
 
-/** By page, its blocks of TypeScript in their order. */
+/** The programs that run the TypeScript blocks of each page, in the order of the blocks. */
 export const PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
-  ...PAGE_PROGRAMS,
-  ...README_PROGRAMS,
-  ...DEPENDENCY_INJECTION_PROGRAMS,
+  ...CONCEPTS_PROGRAMS,
+  ...DEVELOP_PROGRAMS,
+  ...EXTEND_PROGRAMS,
+  ...OPERATE_PROGRAMS,
+  ...PACKAGES_PROGRAMS,
+  ...REFERENCE_PROGRAMS,
+  ...SQLITE_PROGRAMS,
+  ...TUTORIALS_PROGRAMS,
 };

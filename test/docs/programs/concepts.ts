@@ -1,0 +1,14 @@
+import type { Program } from '../program.js';
+
+export const CONCEPTS_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
+  'docs/architecture.md': [
+    {
+      before: `import type { Address, Envelope, Message, Notice, TraceEvent } from '@synod/core';
+import type * as core from '@synod/core';
+import type { ActorContext } from '@synod/core/consensus';
+import type { Observable } from 'rxjs';`,
+      after: `export const actors: [(actor: core.Actor) => Actor<Message>, (actor: Actor<Message>) => core.Actor] = [(actor) => actor, (actor) => actor];
+export const effects: [(effect: core.Effect) => Effect, (effect: Effect) => core.Effect] = [(effect) => effect, (effect) => effect];`,
+    },
+  ],
+};

@@ -1,0 +1,217 @@
+import type { Program } from '../program.js';
+import {
+  ALONE,
+  CORE,
+  COUNTER,
+  COUNTERS,
+  commandWith,
+  DECORATING,
+  EXAMPLE_OTHERS,
+  EXAMPLE_TRANSPORT,
+  FILE,
+  NODE_A,
+  namesIn,
+  ONE_FILE,
+  OTHERS,
+  REGISTER,
+  STOP,
+  TEST_PLACES,
+  ZMQ,
+} from '../snippets.js';
+
+export const EXTEND_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
+  'docs/write-an-actor.md': [
+    { file: 'examples/custom-actor/src/tickets.ts' },
+    { file: 'examples/custom-actor/src/main.ts' },
+    {
+      before: "import { colocated, MemoryNetwork, memoryStorage, memoryTransport, startNode } from '@synod/core';",
+      after: `const node = await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), memoryStorage(), batcher, echo);
+const replies = await Promise.all([1, 2].map((n) => node.of(batcher).ask({ kind: 'item', n })));
+export const told = [...replies, await node.of(echo).ask({ kind: 'ping' })];
+await node.stop();`,
+      tells: [
+        { kind: 'sum', sum: 3 },
+        { kind: 'sum', sum: 3 },
+        { kind: 'pong', node: 'a' },
+      ],
+    },
+    { file: 'examples/custom-actor/src/simulate.ts' },
+  ],
+  'docs/decorate.md': [
+    {
+      before: [DECORATING, "import { tap } from 'rxjs';", COUNTERS, ALONE].join('\n'),
+      replace: { 'console.log': 'lines.push' },
+      after: `await node.of(counters).submit({ add: 2 });\nawait node.stop();\nexport const told = lines.includes('a → a: reply');`,
+      tells: true,
+    },
+    {
+      before: [DECORATING, "import { tap } from 'rxjs';", COUNTERS, ALONE].join('\n'),
+      replace: { 'console.log': 'lines.push' },
+      after: `${commandWith('delays')}\nexport const told = lines.some((line) => /^accepted from a after \\d+\\.\\d ms$/.test(line));`,
+      tells: true,
+    },
+    {
+      before: [DECORATING, "import { delay } from 'rxjs';", COUNTERS, ALONE].join('\n'),
+      after: `const begin = performance.now();\n${commandWith('farAway')}\nexport const told = performance.now() - begin > 20;`,
+      tells: true,
+    },
+    {
+      before: [DECORATING, "import { randomBelow } from '@synod/core';\nimport { filter } from 'rxjs';", COUNTERS, ALONE].join('\n'),
+      after: `${commandWith('lossy')}\nexport const told = total;`,
+      tells: 2,
+    },
+    {
+      before: [DECORATING, "import { type Metrics, meter } from '@synod/core';\nimport { tap } from 'rxjs';", ...[COUNTERS, ALONE]].join(
+        '\n',
+      ),
+      after: `${commandWith('meter(metrics), messages')}\nexport const told = totals.get('learner.decided') !== undefined;`,
+      tells: true,
+    },
+  ],
+  'docs/write-a-transport.md': [
+    { excerptOf: 'examples/custom-transport/src/web-socket-transport.ts' },
+    {
+      before: [
+        CORE,
+        TEST_PLACES.replace('peers =', 'endpoints ='),
+        EXAMPLE_TRANSPORT,
+        COUNTERS,
+        EXAMPLE_OTHERS,
+        "const cluster = colocated(['a', 'b', 'c']);",
+      ].join('\n'),
+      replace: { 'port: 7101': 'port: ports.a' },
+      after: `export const told = await node.of(counters).submit({ add: 2 });\n${STOP}`,
+      tells: 2,
+    },
+    {
+      before: `import { type TestRunner, transportSuite } from '@synod/core/testing';
+import { webSocketTransports } from '@synod/example-custom-transport/testing';
+export const told: string[] = [];
+const describe: TestRunner['describe'] = (name, body) => { told.push(name); body(); };
+const it: TestRunner['it'] = (name) => { if (name.startsWith('carries frames between')) told.push(name); };`,
+      tells: ['the transport WebSocket', 'carries frames between two nodes, both ways'],
+    },
+  ],
+  'docs/simulation.md': [{ file: 'examples/simulation/src/main.ts' }],
+  'docs/write-a-storage.md': [
+    {
+      before: `import { StorageError } from '@synod/core';
+import { NodeDisk } from '@synod/storage-file';
+import { firstValueFrom, lastValueFrom } from 'rxjs';
+import { places } from '../../docs/places.js';
+const place = await places();`,
+      replace: {
+        "'./data/a'": 'place.directory',
+        '// Here the storage opens its files, appends, and closes them.':
+          "const others = await firstValueFrom(new NodeDisk(place.directory, 'owner.lock').lock());",
+      },
+      after: 'export const told = others;\nawait place.remove();',
+      tells: false,
+    },
+    {
+      // Another test runs the cases.
+      replace: {
+        "'./place.js'": "'../../../examples/custom-storage/src/place.js'",
+        "import { describe, it } from 'vitest';": `const cases: string[] = [];
+const describe = (_: string, body: () => void) => body();
+const it = (name: string) => void cases.push(name);`,
+      },
+      after: 'export const told = cases.length > 0;',
+      tells: true,
+    },
+    {
+      before: [CORE, ZMQ, ONE_FILE, TEST_PLACES, COUNTERS, OTHERS].join('\n'),
+      replace: NODE_A,
+      after: `export const told = await node.of(counters).submit({ add: 2 });\n${STOP}`,
+      tells: 2,
+    },
+  ],
+  'docs/write-a-protocol.md': [
+    { excerptOf: 'test/simulator/src/subjects/replaced-parts.ts' },
+    { excerptOf: 'examples/ring-paxos/src/ring-paxos.ts' },
+    {
+      before: [
+        ...[CORE, FILE, ZMQ, REGISTER, TEST_PLACES, COUNTERS],
+        namesIn('docs/write-a-protocol.md', 'What core offers', '@synod/core/consensus'),
+        namesIn('docs/write-a-protocol.md', 'Another Multi-Paxos', '@synod/core/multi-paxos'),
+        OTHERS.replace(' counters)', " counters, group('config', atomicRegister<{ motd: string }>()))"),
+      ].join('\n'),
+      replace: NODE_A,
+      after: `export const told = [await node.of(config).read(), await node.of(counters).query('total')];\n${STOP}`,
+      tells: [{ motd: 'hello' }, 2],
+    },
+    { excerptOf: 'examples/custom-protocol/src/acceptor.ts' },
+  ],
+  'packages/epaxos/README.md': [
+    {
+      before: [
+        "import { group, state } from '@synod/core';",
+        'const bank = state({',
+        '  initial: {} as Record<string, number>,',
+        '  apply: (all, { account, add }: { account: string; add: number }) => (all[account] = (all[account] ?? 0) + add),',
+        '  read: (all, account: string) => all[account] ?? 0,',
+        '});',
+      ].join('\n'),
+      after: 'export const told = accounts.name;',
+      tells: 'accounts',
+    },
+    {
+      before: [
+        "import { colocated, group, MemoryNetwork, memoryStorage, memoryTransport, startNode, state } from '@synod/core';",
+        "import { epaxos } from '@synod/epaxos';",
+        'const bank = state({',
+        '  initial: {} as Record<string, number>,',
+        '  apply: (all, { from, to }: { from: string; to: string }) => [(all[from] = (all[from] ?? 0) - 1), (all[to] = (all[to] ?? 0) + 1)],',
+        '  read: (all, account: string) => all[account] ?? 0,',
+        '});',
+      ].join('\n'),
+      after: [
+        "const started = { self: 'a', cluster: colocated(['a']) };",
+        'const node = await startNode(started, memoryTransport(new MemoryNetwork()), memoryStorage(), checked);',
+        "await node.of(checked).submit({ from: 'x', to: 'y' });",
+        "const error = await node.of(checked).submit({ from: 'y', to: 'x' }).catch(String);",
+        "export const told = String(error).includes('it matters which comes first');",
+        'await node.stop();',
+      ].join('\n'),
+      tells: true,
+    },
+  ],
+  'packages/fast-paxos/README.md': [
+    {
+      before: ["import { group, state } from '@synod/core';", COUNTER].join('\n'),
+      after: 'export const told = counters.name;',
+      tells: 'counters',
+    },
+    { excerptOf: 'test/simulator/src/subjects/replaced-fast-parts.ts' },
+  ],
+  'packages/speculative-paxos/README.md': [
+    {
+      before: ["import { group, state } from '@synod/core';", COUNTER].join('\n'),
+      after: 'export const told = counters.name;',
+      tells: 'counters',
+    },
+    {
+      before: [
+        "import { colocated, createNode, group, memoryStorage, state } from '@synod/core';",
+        "import { calm, simulated, World } from '@synod/core/simulation';",
+        "import { speculativePaxos } from '@synod/speculative-paxos';",
+        "import { checkedUndo } from '@synod/speculative-paxos/simulation';",
+      ].join('\n'),
+      after: [
+        "const nodes = ['a', 'b', 'c'];",
+        'const cluster = colocated(nodes);',
+        'const network = { ...calm, reordering: 100 };',
+        'const world = new World({ seed: 1, nodes, network, create: (parts) =>',
+        '  createNode({ self: parts.id, cluster }, simulated(parts), memoryStorage(), accounts) });',
+        'world.boot();',
+        'for (let i = 0; i < 500; i++) {',
+        "  for (const node of nodes) world.host(node).node?.of(accounts).submit$({ account: 'x', add: 1 }).subscribe({ error: () => {} });",
+        '  world.runFor(5);',
+        '}',
+        'world.runFor(5000);',
+        'export const told = nodes.some((node) => Number(world.host(node).node?.status().groups.accounts?.takenBack) > 0);',
+      ].join('\n'),
+      tells: true,
+    },
+  ],
+};

@@ -1,0 +1,208 @@
+import type { Program } from '../program.js';
+import { CORE, COUNTERS, FILE, STOP, TCP, TCP_OTHERS, TEST_PLACES, ZMQ } from '../snippets.js';
+
+export const OPERATE_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
+  'docs/backup.md': [
+    {
+      before: [
+        "import { colocated, group, MemoryNetwork, memoryStorage, memoryTransport, multiPaxos, startNode, state } from '@synod/core';",
+        "import { places } from '../../docs/places.js';\nconst place = await places();",
+        COUNTERS,
+        "const node = await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), memoryStorage(), counters);",
+      ].join('\n'),
+      replace: { "'shop.backup'": "place.directory + '/shop.backup'" },
+      after: 'await node.stop();\nawait place.remove();',
+    },
+    {
+      before: [
+        "import { writeFile } from 'node:fs/promises';",
+        "import { colocated, group, MemoryNetwork, memoryStorage, memoryTransport, multiPaxos, startNode, state } from '@synod/core';",
+        "import { places } from '../../docs/places.js';\nconst place = await places();",
+        COUNTERS,
+        "const cluster = colocated(['a']);",
+        "const node = await startNode({ self: 'a', cluster }, memoryTransport(new MemoryNetwork()), memoryStorage(), counters);",
+        'await node.of(counters).submit({ add: 2 });',
+        "await writeFile(place.directory + '/shop.backup', node.backup());",
+        'await node.stop();',
+      ].join('\n'),
+      replace: {
+        "createReadStream('shop.backup')": "createReadStream(place.directory + '/shop.backup')",
+        "'./data/a'": "place.directory + '/new'",
+        "console.log(restored.groups.get('counters'));":
+          "if (restored.groups.get('counters')?.isQuorum !== true) throw new Error('something may be missing');",
+        'console.log(': 'export const told = (',
+      },
+      after: 'await place.remove();',
+      tells: 2,
+    },
+  ],
+  'docs/membership.md': [
+    {
+      before: [
+        "import { colocated, group, memoryStorage, multiPaxos, startNode, state } from '@synod/core';",
+        ...[FILE, ZMQ, "import { places } from '../../docs/places.js';", COUNTERS],
+        "const [cluster, place] = [colocated(['a', 'b', 'c']), await places()];",
+        'const { peers } = place;',
+        'const start = (self: keyof typeof peers) =>',
+        '  startNode({ self, cluster }, zmqTransport({ bind: peers[self], peers }), memoryStorage(), counters);',
+        "const first = await Promise.all([start('a'), start('b'), start('c')]);",
+        'await first[0].of(counters).submit({ add: 2 });',
+      ].join('\n'),
+      replace: { "'tcp://10.0.0.1:7101'": 'peers.a', "'tcp://10.0.0.4:7101'": "'tcp://127.0.0.1:*'", "'./data/d'": 'place.directory' },
+      after: `export const told = await d.of(counters).query('total');
+await Promise.all([d, ...first].map((node) => node.stop()));
+await place.remove();`,
+      tells: 2,
+    },
+    {
+      before: [
+        "import { colocated, group, MemoryNetwork, memoryStorage, memoryTransport, multiPaxos, startNode, state } from '@synod/core';",
+        COUNTERS,
+        "const cluster = colocated(['a', 'b', 'c']);",
+        'const network = new MemoryNetwork();',
+        'const start = (self: string, joins = false) => startNode({ self, cluster, joins }, memoryTransport(network), memoryStorage(), counters);',
+        "const [a, lost, c] = await Promise.all([start('a'), start('b'), start('c')]);",
+        'await a.of(counters).submit({ add: 2 });',
+        'await lost.stop();',
+        "const b = await start('b');",
+        "const d = await start('d', true);",
+        'const node = a;',
+        'let changed = (): void => {};',
+        'const done = new Promise<void>((resolve) => (changed = resolve));',
+        "const print = (...words: unknown[]): unknown => words[0] === 'counters: done' && changed();",
+      ].join('\n'),
+      replace: { 'console.log': 'print' },
+      after: `await done;
+export const told = [await d.of(counters).query('total'), a.members.list().map((member) => member.node)];
+for (const each of [a, b, c, d]) await each.stop();`,
+      tells: [2, ['a', 'b', 'c', 'd']],
+    },
+    {
+      before: [
+        "import { colocated, group, memoryStorage, multiPaxos, startNode, state } from '@synod/core';",
+        ...[ZMQ, "import { places } from '../../docs/places.js';", COUNTERS],
+        "const [cluster, place] = [colocated(['a', 'b', 'c']), await places()];",
+        'const { peers, doors } = place;',
+        'const start = (self: keyof typeof peers) =>',
+        '  startNode({ self, cluster }, zmqTransport({ bind: peers[self], peers, door: doors[self] }), memoryStorage(), counters);',
+        "const members = await Promise.all([start('a'), start('b'), start('c')]);",
+      ].join('\n'),
+      replace: { "'tcp://10.0.0.1:7201'": 'doors.a', "'tcp://10.0.0.2:7201'": 'doors.b' },
+      after: `export const told = await members[0].of(counters).query('total');
+await Promise.all([shop, ...members].map((node) => node.stop()));
+await place.remove();`,
+      tells: 2,
+    },
+    {
+      before: [
+        "import { colocated, group, MemoryNetwork, memoryStorage, memoryTransport, multiPaxos, startNode, state } from '@synod/core';",
+        ...[COUNTERS, "const cluster = colocated(['a', 'b', 'c']);", 'const network = new MemoryNetwork();'],
+        'const start = (self: string, joins = false) => startNode({ self, cluster, joins }, memoryTransport(network), memoryStorage(), counters);',
+        "const nodes = await Promise.all([start('a'), start('b'), start('c'), start('e', true)]);",
+        'const [, node = nodes[0]] = nodes;',
+      ].join('\n'),
+      after: `export const told = node.members.list().map((member) => [member.node, member.roles.length]);
+for (const each of nodes) await each.stop();`,
+      tells: Object.entries({ a: 2, b: 4, c: 4, e: 4 }),
+    },
+    {
+      before: [
+        "import { colocated, counts, group, MemoryNetwork, memoryStorage, memoryTransport, multiPaxos, startNode, state, weighted } from '@synod/core';",
+        ...[COUNTERS, "const cluster = colocated(['a', 'b', 'c', 'd', 'e']);", 'const network = new MemoryNetwork();'],
+        'const start = (self: string, joins = false) => startNode({ self, cluster, joins }, memoryTransport(network), memoryStorage(), counters);',
+        "const nodes = await Promise.all([...cluster.nodes.map((self) => start(self)), start('f', true)]);",
+        'const [, node = nodes[0]] = nodes;',
+      ].join('\n'),
+      after: `export const told = await node.of(counters).submit({ add: 2 });
+for (const each of nodes) await each.stop();`,
+      tells: 2,
+    },
+  ],
+  'docs/change-a-deployment.md': [
+    {
+      before: "import { beginsWith, replicated } from '@synod/core';",
+      after: 'export const told = jobs.group.name;',
+      tells: 'jobs',
+    },
+    {
+      before: "import { replicated } from '@synod/core';\nimport { fastPaxos } from '@synod/fast-paxos';",
+      after: 'export const told = customers.commands;',
+      tells: ['claim', 'takeOver'],
+    },
+    {
+      before: `import { colocated, MemoryNetwork, memoryStorage, memoryTransport, replicated, startNode } from '@synod/core';
+const tenants = replicated({
+  name: 'tenants',
+  initial: { t1: 'ada', t2: 'bob' } as Record<string, string>,
+  commands: {},
+  reads: { all: (value) => value },
+});
+const customers = replicated({
+  name: 'customers',
+  initial: { owners: { t2: 'eve' } as Record<string, string> },
+  commands: { takeOver: (value, before: Record<string, string>) => void (value.owners = { ...before, ...value.owners }) },
+  reads: { all: (value) => value.owners },
+});
+const parts = [memoryTransport(new MemoryNetwork()), memoryStorage(), tenants, customers];
+const node = await startNode({ self: 'a', cluster: colocated(['a']) }, ...parts);`,
+      after: 'export const told = await node.of(customers).all();\nawait node.stop();',
+      tells: { t1: 'ada', t2: 'eve' },
+    },
+    {
+      before: `import { changedStorage } from '../../docs/changed-storage.js';\nconst { node, theOthers } = await changedStorage();`,
+      after: 'export const told = await theOthers();',
+      tells: [[2, 2, 2], 4],
+    },
+  ],
+  'packages/operator/README.md': [
+    {
+      before: [
+        "import { colocated, group, MemoryNetwork, memoryStorage, memoryTransport, multiPaxos, startNode, state } from '@synod/core';",
+        COUNTERS,
+        "const [self, cluster] = ['a', colocated(['a'])] as const;",
+        'const [transport, storage] = [memoryTransport(new MemoryNetwork()), memoryStorage()];',
+      ].join('\n'),
+      replace: { "'127.0.0.1:7300'": "'127.0.0.1:0', listening: (url) => (at = url)", 'const node =': 'let at = "";\nconst node =' },
+      after: `const ready = await fetch(\`\${at}/livez\`);\nexport const told = await ready.text();\nawait node.stop();`,
+      tells: 'ok\n',
+    },
+    {
+      before: [
+        "import { colocated, group, MemoryNetwork, memoryStorage, memoryTransport, multiPaxos, startNode, state } from '@synod/core';",
+        "import { operator } from '@synod/operator';",
+        "import { places } from '../../docs/places.js';\nconst place = await places();",
+        COUNTERS,
+        "const [self, cluster] = ['a', colocated(['a'])] as const;",
+        'const [transport, storage] = [memoryTransport(new MemoryNetwork()), memoryStorage()];',
+      ].join('\n'),
+      replace: { 'operator()': "operator({ listen: '127.0.0.1:0' })", "'./traces/a'": 'place.directory' },
+      after: 'export const told = await node.of(counters).submit({ add: 2 });\nawait node.stop();\nawait place.remove();',
+      tells: 2,
+    },
+  ],
+  'packages/encryption/README.md': [
+    {
+      before: [CORE, FILE, TEST_PLACES, TCP, COUNTERS, TCP_OTHERS].join('\n'),
+      replace: {
+        "process.env.SYNOD_KEY ?? ''": "Buffer.alloc(32, 7).toString('base64')",
+        "'0.0.0.0:7101', peers": 'addresses.a, peers: addresses',
+        "'./data/a'": 'place.directory',
+      },
+      after: `export const told = await node.of(counters).submit({ add: 2 });\n${STOP}`,
+      tells: 2,
+    },
+    {
+      before: [
+        "import { backupCopy, colocated, group, MemoryNetwork, memoryStorage, memoryTransport, multiPaxos, readData, startNode, state } from '@synod/core';",
+        TEST_PLACES,
+        COUNTERS,
+        "const node = await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), memoryStorage(), counters);",
+        'await node.of(counters).submit({ add: 2 });',
+        "const keys = { current: 'one', keys: { one: Buffer.alloc(32, 7) } };",
+      ].join('\n'),
+      replace: { "'shop.backup'": "place.directory + '/shop.backup'" },
+      after: `export const told = (await readData(copy, counters)).queryOf(counters)('total');\nawait node.stop();\nawait place.remove();`,
+      tells: 2,
+    },
+  ],
+};
