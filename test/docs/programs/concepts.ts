@@ -1,6 +1,17 @@
 import type { Program } from '../program.js';
 
 export const CONCEPTS_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
+  'docs/actors.md': [
+    {
+      before: 'export const told: unknown[] = [];',
+      replace: { 'console.log(effect)': 'told.push(effect)' },
+      tells: [
+        { effect: 'persist', record: Uint8Array.of(2) },
+        { effect: 'send', to: 'a', message: { kind: 'promise' } },
+        { effect: 'send', to: 'b', message: { kind: 'reject' } },
+      ],
+    },
+  ],
   'docs/architecture.md': [
     {
       before: `import type { Address, Envelope, Message, Notice, TraceEvent } from '@synod/core';
