@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
 import { COMPARED, costsOf } from '../simulator/src/compared.js';
 
-const page = readFileSync(new URL('../../docs/choose-a-protocol.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../docs/benchmarks.md', import.meta.url), 'utf8');
 
 const rounded = (value: number): string => String(Number(value.toFixed(1)));
 
@@ -15,7 +15,7 @@ test.each([3, 5])('what the page tells of %i nodes is what is measured', (nodes)
     const figures = [best, others, contended, frames, syncs].map(rounded).join(' | ');
     return `| ${nodes} | \`${protocol}\` | ${figures} | ${outage.toFixed(0)} ms |`;
   });
-  expect(page.split('\n').filter((line) => line.startsWith(`| ${nodes} | `))).toEqual(rows);
+  expect(page.split('\n').filter((line) => line.startsWith(`| ${nodes} | \``))).toEqual(rows);
 });
 
 test('over a NATS server both protocols are measured, and the programs end', async () => {
