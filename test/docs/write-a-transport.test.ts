@@ -3,6 +3,6 @@ import { textOf } from './blocks.js';
 
 test('the page names every case of the suite that is about a broker', () => {
   const cases = [...textOf('packages/core/src/testing/transport/broker.ts').matchAll(/\.rule\('([^']+)'/g)].map(([, name]) => name);
-  const [, section = ''] = textOf('docs/write-a-transport.md').split('\n### What the suite expects\n');
+  const [, section = ''] = textOf('docs/write-a-transport.md').split('\n### Conformance tests for brokers\n');
   expect([...section.matchAll(/^- \*(.*)\*[;.]$/gm)].map(([, name]) => name)).toEqual(cases);
 });
