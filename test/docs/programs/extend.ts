@@ -92,7 +92,7 @@ const it: TestRunner['it'] = (name) => { if (name.startsWith('carries frames bet
       tells: ['the transport WebSocket', 'carries frames between two nodes, both ways'],
     },
   ],
-  'docs/simulation.md': [{ file: 'examples/simulation/src/main.ts' }],
+  'docs/simulation.md': Array.from({ length: 5 }, () => ({ excerptOf: 'examples/simulation/src/main.ts' })),
   'docs/write-a-storage.md': [
     {
       before: `import { StorageError } from '@synod/core';
@@ -119,6 +119,7 @@ const it = (name: string) => void cases.push(name);`,
       after: 'export const told = cases.length > 0;',
       tells: true,
     },
+    { excerptOf: 'examples/custom-storage/src/one-file-storage.ts' },
     {
       before: [CORE, ZMQ, ONE_FILE, TEST_PLACES, COUNTERS, OTHERS].join('\n'),
       replace: NODE_A,
@@ -132,8 +133,8 @@ const it = (name: string) => void cases.push(name);`,
     {
       before: [
         ...[CORE, FILE, ZMQ, REGISTER, TEST_PLACES, COUNTERS],
-        namesIn('docs/write-a-protocol.md', 'What core offers', '@synod/core/consensus'),
-        namesIn('docs/write-a-protocol.md', 'Another Multi-Paxos', '@synod/core/multi-paxos'),
+        namesIn('docs/write-a-protocol.md', 'Consensus building blocks', '@synod/core/consensus'),
+        namesIn('docs/write-a-protocol.md', 'Extend Multi-Paxos', '@synod/core/multi-paxos'),
         OTHERS.replace(' counters)', " counters, group('config', atomicRegister<{ motd: string }>()))"),
       ].join('\n'),
       replace: NODE_A,
