@@ -1,5 +1,128 @@
+import { blocksOf, withPackagesOfClone } from '../blocks.js';
 import type { Program } from '../program.js';
-import { COUNTER, TEST_PLACES } from '../snippets.js';
+import { TEST_PLACES } from '../snippets.js';
+
+/** Returns the TypeScript files of a tutorial, so that the program of one file can include the files that it imports. */
+const filesOf = (page: string): readonly string[] =>
+  blocksOf(page)
+    .filter(({ language }) => language === 'ts')
+    .map(({ code }) => withPackagesOfClone(code));
+
+const PLACE = "import { places } from '../../docs/places.js';\nconst place = await places();";
+
+const GETTING_STARTED: Program = {
+  before: `import { once } from 'node:events';\nimport type { AddressInfo } from 'node:net';\nimport { memoryStorage } from '@synod/core';\n${PLACE}`,
+  replace: {
+    "{ a: '127.0.0.1:7111', b: '127.0.0.1:7112', c: '127.0.0.1:7113' }": 'place.peers',
+    'a: 8001': 'a: 0',
+    'process.argv[2]': "'a'",
+    'directory: `./data/': 'directory: place.directory + `/',
+    'console.log(': 'String(',
+  },
+  after: `await once(server, 'listening');
+const start = (id: 'b' | 'c') =>
+  startNode({ self: id, cluster: colocated(['a', 'b', 'c']) }, tcpTransport({ listen: peers[id], peers }), memoryStorage(), counters);
+const [b, c] = await Promise.all([start('b'), start('c')]);
+const send = async (method: string) => (await fetch('http://127.0.0.1:' + (server.address() as AddressInfo).port, { method })).text();
+await b.of(counters).add(1, { deadline: 60_000 });
+await counter.total({ deadline: 60_000 });
+export const told = [await send('POST'), await send('GET')].map((text) => text.replace(/leader: [abc]\\n$/, 'leader: any'));
+server.close();
+await Promise.all([node, b, c].map((one) => one.stop()));
+await place.remove();`,
+  tells: ['total: 2, leader: any', 'total: 2, leader: any'],
+};
+
+const [DEPLOYMENT = '', NATS_TRANSPORT = ''] = filesOf('docs/tutorial-deployment.md');
+const DEPLOYMENT_IMPORTS = {
+  "import { cluster, counters } from './deployment.mjs';": '',
+  "import { transportFor } from './transport.mjs';": '',
+};
+const IN_MEMORY = `import { MemoryNetwork, memoryTransport } from '@synod/core';
+${DEPLOYMENT}
+const network = new MemoryNetwork();
+const transportFor = (_self: string) => memoryTransport(network);`;
+
+const DEPLOYMENT_TUTORIAL: readonly Program[] = [
+  { after: "export const told = cluster.playing('learner');", tells: ['a', 'b'] },
+  // The last program runs a cluster over this transport.
+  {},
+  {
+    before: `${IN_MEMORY}\n${PLACE}`,
+    replace: {
+      ...DEPLOYMENT_IMPORTS,
+      'process.argv[2]': "'c'",
+      'directory: `./data/': 'directory: place.directory + `/',
+      'console.log(': 'export const told = (',
+      "process.once('SIGINT', () => node.stop().then(() => process.exit(0)));": 'await node.stop();',
+    },
+    after: 'await place.remove();',
+    tells: 'node c started: acceptor',
+  },
+  {
+    before: `import { memoryStorage } from '@synod/core';
+${IN_MEMORY}
+const nodes = await Promise.all(cluster.nodes.map((self) => startNode({ self, cluster }, transportFor(self), memoryStorage(), counters)));`,
+    replace: { ...DEPLOYMENT_IMPORTS, "console.log('total:', ": 'export const told = (' },
+    after: 'await Promise.all(nodes.map((node) => node.stop()));',
+    tells: 1,
+  },
+  {
+    before: `import { startNode } from '@synod/core';
+import { fileStorage } from '@synod/storage-file';
+import { runningNatsServer } from '../../support/nats-server.js';
+${PLACE}
+const nats = await runningNatsServer();
+${DEPLOYMENT}
+${NATS_TRANSPORT.replace('transportFor', 'overNats').replace("'nats://127.0.0.1:4222'", 'nats.url')}`,
+    replace: {
+      "{ a: 'tcp://127.0.0.1:7121', b: 'tcp://127.0.0.1:7122', c: 'tcp://127.0.0.1:7123' }": 'place.peers',
+      "{ a: 'tcp://127.0.0.1:7221', b: 'tcp://127.0.0.1:7222', c: 'tcp://127.0.0.1:7223' }": 'place.doors',
+    },
+    after: `const add = async (transport: typeof overNats) => {
+  const client = await startNode({ self: 'shop', cluster }, transport('shop'), counters);
+  return client.of(counters).add(1, { deadline: 60_000 }).finally(() => client.stop());
+};
+const start = (transport: typeof overNats) =>
+  Promise.all(cluster.nodes.map((self) => startNode({ self, cluster }, transport(self), fileStorage({ directory: place.directory + '/' + self }), counters)));
+const before = await start(overNats);
+export const told = [await add(overNats)];
+await Promise.all(before.map((node) => node.stop()));
+const after = await start(transportFor);
+told.push(await add(transportFor));
+await after[0]?.stop();
+told.push(await add(transportFor));
+await Promise.all(after.slice(1).map((node) => node.stop()));
+await place.remove();`,
+    tells: [1, 2, 3],
+  },
+];
+
+const [CONNECTION = '', , PRODUCER = ''] = filesOf('docs/tutorial-bullmq.md');
+const CONNECTION_IMPORT = "import { connection } from './connection.mjs';";
+
+/** The worker's program runs all three files against a store of one node. Failover is tested with `examples/job-queue`. */
+const BULLMQ_TUTORIAL: readonly Program[] = [
+  {},
+  {
+    before: `import { onTestFinished } from 'vitest';
+import { Workshop } from '../../redis-store/support/program.js';
+const workshop = await Workshop.open();
+onTestFinished(() => workshop.close());
+const [redisPort, peerPort] = workshop.ports as [number, number];
+const config = workshop.write('one.json', { nodes: [{ id: 'a', address: 'tcp://127.0.0.1:' + peerPort, redis: '127.0.0.1:' + redisPort }] });
+await workshop.program('main.js', '--node', 'a', '--config', config).prints('serves: Redis');
+${CONNECTION.replace('[7001, 7002, 7003]', '[redisPort]')}
+${PRODUCER.replace(CONNECTION_IMPORT, '').replace('<= 300', '<= 1').replace('sleep(200)', 'sleep(0)').replace('console.log(', 'String(')}
+const lines: string[] = [];`,
+    replace: { [CONNECTION_IMPORT]: '', 'console.log(': 'void lines.push(' },
+    after: `await new Promise((resolve) => worker.once('completed', resolve));
+await worker.close();
+export const told = [...lines, await workshop.cli(redisPort, 'ZCARD', 'bull:invoices:completed')];`,
+    tells: ['wrote the invoice for order 1', '(integer) 1'],
+  },
+  { before: CONNECTION, replace: { [CONNECTION_IMPORT]: 'export const produce = async () => {' }, after: '};' },
+];
 
 export const TUTORIALS_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
   'README.md': [
@@ -23,16 +146,19 @@ export const TUTORIALS_PROGRAMS: Readonly<Record<string, readonly Program[]>> = 
       tells: 1,
     },
   ],
+  'docs/getting-started.md': [GETTING_STARTED],
+  'docs/tutorial-deployment.md': DEPLOYMENT_TUTORIAL,
+  'docs/tutorial-bullmq.md': BULLMQ_TUTORIAL,
   'examples/quickstart/README.md': [{ file: 'examples/quickstart/src/main.ts' }],
   'docs/write-a-fast-paxos-plugin.md': [
     { file: 'examples/fast-paxos-plugin/src/index.ts' },
     { file: 'examples/fast-paxos-plugin/src/main.ts' },
     {
-      before: `import { colocated, MemoryNetwork, memoryStorage, memoryTransport, startNode, state } from '@synod/core';\n${COUNTER}`,
+      before: "import { colocated, MemoryNetwork, memoryStorage, memoryTransport, startNode } from '@synod/core';",
       replace: { "'synod-home-site'": "'../../../examples/fast-paxos-plugin/dist/index.js'" },
       after: `const [cluster, network] = [colocated(['a', 'b', 'c']), new MemoryNetwork()];
 const nodes = await Promise.all(cluster.nodes.map((self) => startNode({ self, cluster }, memoryTransport(network), memoryStorage(), counters)));
-export const told = await nodes[0]?.of(counters).submit({ add: 2 }, { deadline: 60_000 });
+export const told = await nodes[0]?.of(counters).add(2, { deadline: 60_000 });
 await Promise.all(nodes.map((node) => node.stop()));`,
       tells: 2,
     },
