@@ -25,7 +25,7 @@ const start = (id: 'b' | 'c') =>
 const [b, c] = await Promise.all([start('b'), start('c')]);
 const send = async (method: string) => (await fetch('http://127.0.0.1:' + (server.address() as AddressInfo).port, { method })).text();
 await b.of(counters).add(1, { deadline: 60_000 });
-await counter.total({ deadline: 60_000 });
+await counter.total(undefined, { deadline: 60_000 });
 export const told = [await send('POST'), await send('GET')].map((text) => text.replace(/leader: [abc]\\n$/, 'leader: any'));
 server.close();
 await Promise.all([node, b, c].map((one) => one.stop()));
