@@ -118,7 +118,7 @@ await client.stop();\n${STOP}`,
         "'tcp://10.0.0.2:7201'": 'place.doors.b',
         "'tcp://10.0.0.3:7201'": 'place.doors.c',
       },
-      after: `const node = await startNode({ self: 'a', cluster: colocated(['a', 'b', 'c']) }, zmqTransport({ bind: peers.a, peers, door: place.doors.a }), memoryStorage(), counters);
+      after: `const node = await startNode({ self: 'a', cluster: colocated(['a', 'b', 'c']) }, zmqTransport({ bind: peers.a, peers, clientBind: place.doors.a }), memoryStorage(), counters);
 export const told = await client.of(counters).submit({ add: 2 });
 await client.stop();\n${STOP}`,
       tells: 2,
@@ -136,7 +136,7 @@ const { secretKey } = keys.a;`,
       },
       after: `const peers = { b: 'tcp://b:1', c: 'tcp://c:1' };
 const identity = { self: 'a', cluster: 'synod', topology: colocated(['a', 'b', 'c']) };
-export const told = new ZmqTransport(identity, { bind: 'tcp://*:7101', peers, door: 'tcp://*:7201', curve }).capabilities.clients;`,
+export const told = new ZmqTransport(identity, { bind: 'tcp://*:7101', peers, clientBind: 'tcp://*:7201', curve }).capabilities.clients;`,
       tells: true,
     },
   ],
