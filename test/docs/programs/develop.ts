@@ -1,57 +1,83 @@
 import { expect } from 'vitest';
 import type { Program } from '../program.js';
-import { COUNTER, COUNTERS, FILE, IN_AN_APPLICATION, NATS, STOP, TCP, TCP_OTHERS, TEST_PLACES, ZMQ } from '../snippets.js';
+import { IN_AN_APPLICATION, STOP, TCP, TCP_OTHERS, TEST_PLACES } from '../snippets.js';
 
-const FOLLOWED = `import { colocated, group, MemoryNetwork, memoryStorage, memoryTransport, multiPaxos, startNode, state } from '@synod/core';
+const imports = (names: string): string => `import { ${names} } from '@synod/core';`;
+
+/** The exports that start a node in memory. */
+const IN_MEMORY = 'colocated, MemoryNetwork, memoryStorage, memoryTransport, startNode';
+
+/** The value that calls.md and changes.md define in their first block. */
+const COUNTERS = `const counters = replicated({
+  initial: { total: 0 },
+  commands: { add: (value, by: number) => (value.total += by) },
+  reads: { total: (value) => value.total },
+});`;
+
+const DEFINES_COUNTERS: Program = { before: imports('replicated'), after: 'export const told = counters.commands;', tells: ['add'] };
+
+/** Starts a single `node` with one part. */
+const nodeWith = (part: string): string =>
+  `const node = await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), memoryStorage(), ${part});`;
+
+const RUNNING = [imports(`${IN_MEMORY}, replicated`), COUNTERS, nodeWith('counters')].join('\n');
+
+/** Collects the arguments of `console.log` in `told`. */
+const printing = (before: string, tells: readonly unknown[], after = ''): Program => ({
+  before: `${before}\nexport const told: unknown[] = [];`,
+  replace: { 'console.log(': 'told.push(' },
+  after,
+  tells,
+});
+
+/** Starts every node of `cluster`, and runs one command of `counters`. */
+const ADDS_IN_CLUSTER = {
+  after: `const network = new MemoryNetwork();
+const nodes = await Promise.all(cluster.nodes.map((self) => startNode({ self, cluster }, memoryTransport(network), memoryStorage(), counters)));
+export const told = await nodes[0]!.of(counters).add(2, { deadline: 60_000 });
+await Promise.all(nodes.map((node) => node.stop()));`,
+  tells: 2,
+};
+
+/** The definitions at the top of frameworks.md, for blocks that have their own imports. */
+const APPLICATION = `${imports('colocated, MemoryNetwork, replicated')}
 ${COUNTERS}
-const cluster = colocated(['a']);
-const network = new MemoryNetwork();`;
+const [cluster, network] = [colocated(['a']), new MemoryNetwork()];`;
 
 const START = `const options = { self: 'a', cluster: colocated(['a']) };
 const transport = memoryTransport(new MemoryNetwork());`;
 
 export const DEVELOP_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
   'docs/calls.md': [
+    DEFINES_COUNTERS,
+    printing(RUNNING, [2, 2], 'await node.stop();'),
     {
-      before: [
-        "import { colocated, group, MemoryNetwork, memoryStorage, memoryTransport, multiPaxos, startNode, state } from '@synod/core';",
-        COUNTERS.replace('const counter =', 'const machine =').replace('multiPaxos(), counter', 'multiPaxos(), machine'),
-        "const node = await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), memoryStorage(), counters);",
-      ].join('\n'),
-      after: 'export const told = [total, read];\nawait node.stop();',
-      tells: [2, 2],
-    },
-    {
-      before: [
-        "import { colocated, group, isCallError, MemoryNetwork, memoryStorage, memoryTransport, multiPaxos, startNode, state } from '@synod/core';",
-        COUNTERS.replace('const counter =', 'const machine =').replace('multiPaxos(), counter', 'multiPaxos(), machine'),
-        "const node = await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), memoryStorage(), counters);",
-        'const counter = node.of(counters);',
-      ].join('\n'),
+      before: `${RUNNING}\nconst counter = node.of(counters);`,
       after: 'export const told = [await add(2)];\nawait node.stop();\ntold.push(await add(2));',
-      tells: ['the total is 2', expect.stringMatching(/^it did not happen: node a is not running/)],
+      tells: ['the total is 2', expect.stringMatching(/^the command did not run: node a is not running/)],
     },
+    printing(
+      `${RUNNING}\nconst counter = node.of(counters);`,
+      [2, 5],
+      `told.push(await withRetries(Promise.reject(new UnknownOutcomeError('timed out', () => counter.submit$(['add', 3])))));
+await node.stop();`,
+    ),
     {
-      before: [
-        "import { colocated, group, MemoryNetwork, memoryStorage, memoryTransport, multiPaxos, startNode, state } from '@synod/core';",
-        COUNTERS.replace('const counter =', 'const machine =').replace('multiPaxos(), counter', 'multiPaxos(), machine'),
-        "const [cluster, network] = [colocated(['a', 'b', 'c']), new MemoryNetwork()];",
-        'const start = (self: string) => startNode({ self, cluster }, memoryTransport(network), memoryStorage(), counters);',
-        "const nodes = await Promise.all(['a', 'b', 'c'].map(start));",
-        'const [counter, elsewhere] = [nodes[0]!.of(counters), nodes[1]!.of(counters)];',
-      ].join('\n'),
-      after: 'export const told = [seen];\nawait Promise.all(nodes.map((each) => each.stop()));',
-      tells: [1],
+      before: `${imports(`${IN_MEMORY}, replicated`)}
+${COUNTERS}
+const [cluster, network] = [colocated(['a', 'b', 'c']), new MemoryNetwork()];
+const start = (self: string) => startNode({ self, cluster }, memoryTransport(network), memoryStorage(), counters);
+const [a, b, c] = await Promise.all([start('a'), start('b'), start('c')]);`,
+      after: 'export const told = [position > 0, total];\nawait Promise.all([a, b, c].map((each) => each.stop()));',
+      tells: [true, 1],
     },
   ],
   'docs/changes.md': [
+    DEFINES_COUNTERS,
     {
-      before: `import { colocated, MemoryNetwork, memoryStorage, memoryTransport, replicated, startNode } from '@synod/core';
-const counters = replicated({ initial: { total: 0 }, commands: { add: (value, by: number) => (value.total += by) } });
-const node = await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), memoryStorage(), counters);
+      before: `${RUNNING}
 for (const by of [2, 3]) await node.of(counters).add(by);
-export const told: unknown[] = [];
-let saved: string | undefined;`,
+export const told: unknown[] = [];`,
       replace: {
         'console.log(command, result);': 'told.push(command, result);',
         'saved = position;': 'saved = position;\n  if (result === 5) break;',
@@ -59,27 +85,17 @@ let saved: string | undefined;`,
       after: 'await node.stop();',
       tells: [['add', 2], 2, ['add', 3], 5],
     },
+    { ...DEFINES_COUNTERS, before: imports('multiPaxos, replicated') },
     {
-      before: `import { group, multiPaxos, state } from '@synod/core';\n${COUNTER}`,
-      after: 'export const told = counters.name;',
-      tells: 'counters',
-    },
-    {
-      before: `import { colocated, group, MemoryNetwork, memoryStorage, memoryTransport, multiPaxos, startNode, state } from '@synod/core';
+      before: `${imports(`${IN_MEMORY}, group, multiPaxos, state`)}
 import { places } from '../../docs/places.js';
 const place = await places();
-interface Order { id: string; customer: string }
-const orders = group('orders', multiPaxos(), state({
-  initial: { all: [] as Order[] },
-  apply: (value, order: Order) => value.all.push(order),
-  read: (value, _: 'all') => value.all,
-}));
-const node = await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), memoryStorage(), orders);
-for (const [id, customer] of [['1', 'ada'], ['2', 'bob']] as const) await node.of(orders).submit({ id, customer });
-await node.of(orders).submit({ id: 'last', customer: '' });`,
+const [cluster, network] = [colocated(['a']), new MemoryNetwork()];`,
       replace: {
         "import { DatabaseSync } from 'node:sqlite';": "import { Database as DatabaseSync } from '@ansvar/mcp-sqlite';",
-        "'orders.db'": "place.directory + '/orders.db'",
+        "const db = new DatabaseSync('orders.db');": `for (const [id, customer] of [['1', 'ada'], ['2', 'bob'], ['last', '']] as const)
+  await node.of(orders).submit({ id, customer });
+const db = new DatabaseSync(place.directory + '/orders.db');`,
         "db.exec('COMMIT');": "db.exec('COMMIT');\n  if (command?.id === 'last') break;",
       },
       after: `export const told = db.prepare<Order>('SELECT * FROM orders ORDER BY id').all().map(({ id, customer }) => id + customer);
@@ -89,15 +105,14 @@ await place.remove();`,
       tells: ['1ada', '2bob', 'last'],
     },
     {
-      before: `import { distinctUntilChanged, lastValueFrom, map, take, tap } from 'rxjs';
-${FOLLOWED}
-const node = await startNode({ self: 'a', cluster }, memoryTransport(network), memoryStorage(), counters);
-await node.of(counters).submit({ add: 2 });`,
+      before: `import { lastValueFrom, take, tap } from 'rxjs';
+${RUNNING}
+await node.of(counters).add(2);`,
       after: `const seen: unknown[] = [];
 await lastValueFrom(totals$.pipe(
   tap((total) => {
     seen.push(total);
-    if (total === 2) for (const add of [0, 3]) void node.of(counters).submit({ add });
+    if (total === 2) for (const by of [0, 3]) void node.of(counters).add(by);
   }),
   take(2),
 ));
@@ -107,31 +122,15 @@ await node.stop();`,
     },
   ],
   'docs/compose.md': [
+    printing('', [2]),
     {
-      before: "import { replicated } from '@synod/core';",
-      after: 'export const told = tenants.group.name;',
-      tells: 'tenants',
-    },
-    {
-      before: "import { group, multiPaxos, state } from '@synod/core';",
-      after: 'export const told = counters.name;',
-      tells: 'counters',
-    },
-    {
-      before: "import { entries, replicated } from '@synod/core';",
-      after: 'export const told = stock.group.name;',
-      tells: 'stock',
-    },
-    {
-      before: [
-        "import { colocated, group, MemoryNetwork, memoryStorage, memoryTransport, multiPaxos, startNode, state } from '@synod/core';",
-        "import { levelStorage } from '@synod/storage-level';",
-        ...[FILE, NATS, ZMQ, "import { places } from '../../docs/places.js';"],
-        "import { runningNatsServer } from '../../support/nats-server.js';",
-        'const place = await places();',
-        'const server = (await runningNatsServer()).url;',
-        ...["const cluster = colocated(['a', 'b', 'c']);", 'const network = new MemoryNetwork();', COUNTERS],
-      ].join('\n'),
+      before: `${imports('colocated, replicated, startNode')}
+import { places } from '../../docs/places.js';
+import { runningNatsServer } from '../../support/nats-server.js';
+const place = await places();
+const server = (await runningNatsServer()).url;
+const cluster = colocated(['a', 'b', 'c']);
+${COUNTERS}`,
       replace: {
         "'tcp://10.0.0.1:7101'": 'place.peers.a',
         "'tcp://10.0.0.2:7101'": 'place.peers.b',
@@ -141,42 +140,41 @@ await node.stop();`,
         'levelStorage({ directory: `./data': 'levelStorage({ directory: place.directory + `/level',
       },
       after: `export const told: number[] = [];
-for (const start of [inMemory, overZmq, overNats]) {
+for (const start of [overZmq, overNats]) {
   const nodes = await Promise.all((['a', 'b', 'c'] as const).map(start));
-  told.push(await nodes[0]!.of(counters).submit({ add: 2 }));
+  told.push(await nodes[0]!.of(counters).add(2));
   await Promise.all(nodes.map((node) => node.stop()));
 }
 await place.remove();`,
-      tells: [2, 2, 2],
+      tells: [2, 2],
     },
+    { before: `${imports('MemoryNetwork, memoryStorage, memoryTransport, replicated, startNode')}\n${COUNTERS}`, ...ADDS_IN_CLUSTER },
+    { before: `${imports(IN_MEMORY)}\nconst cluster = colocated(['a', 'b', 'c', 'd', 'e']);`, ...ADDS_IN_CLUSTER },
+    { before: IN_AN_APPLICATION, after: 'export const told = await node.of(counters).add(2);\nawait node.stop();', tells: 2 },
+  ],
+  'docs/replicated-values.md': [
+    printing('', ['ada', 'ada', 'ada']),
     {
-      before: [
-        "import { colocated, MemoryNetwork, memoryStorage, memoryTransport, multiPaxos, partitioned, startNode, state } from '@synod/core';",
-        "const cluster = colocated(['a']);",
-        'const network = new MemoryNetwork();',
-      ].join('\n'),
-      after: `export const told = [await node.of(orders).query('ada', 'ada'), await node.of(orders).query('bob', 'bob')];\nawait node.stop();`,
-      tells: [2, 0],
+      before: imports(`${IN_MEMORY}, replicated`),
+      after: `${nodeWith('raffle')}
+export const told = [await node.of(raffle).draw([]), await node.of(raffle).draw(['ada'])];
+await node.stop();`,
+      tells: [{ error: 'no names' }, { winner: 'ada' }],
     },
+    printing(imports(IN_MEMORY), [2, 2]),
     {
-      before: ["import { counts, group, multiPaxos, quorums, state } from '@synod/core';", COUNTER].join('\n'),
-      after: 'export const told = few.name;',
-      tells: 'counters',
-    },
-    {
-      before: [
-        "import { colocated, group, MemoryNetwork, memoryStorage, memoryTransport, multiPaxos, service, startNode, state } from '@synod/core';",
-        COUNTERS,
-        "const cluster = colocated(['a']);",
-        'const network = new MemoryNetwork();',
-      ].join('\n'),
-      after: `export const told = await node.of(counters).submit({ add: 2 });\nawait node.stop();`,
-      tells: 2,
+      before: imports(IN_MEMORY),
+      after: `${nodeWith('stock')}
+export const told = [await node.of(stock).add('nail'), await node.of(stock).add('nail'), await node.of(stock).count('screw')];
+await node.stop();`,
+      tells: [1, 2, 0],
     },
   ],
+  'docs/sharding.md': [printing('', [2, 2]), printing(imports(`${IN_MEMORY}, multiPaxos, partitioned, state`), [true])],
   'docs/frameworks.md': [
+    { after: 'export const told = [counters.commands, cluster.nodes, network !== undefined];', tells: [['add'], ['a'], true] },
     {
-      before: `${IN_AN_APPLICATION}\nimport { logger } from '@synod/core';\nimport { whyNotReady } from '@synod/operator';\nimport fastify from 'fastify';`,
+      before: APPLICATION,
       after: `const answers = [
   await app.inject({ method: 'POST', url: '/counter', payload: { add: 2 } }),
   await app.inject('/health'),
@@ -186,14 +184,7 @@ export const told = [...answers.map(({ body }) => body), node.status().state];`,
       tells: ['{"total":2}', 'ok', 'stopped'],
     },
     {
-      before: [
-        IN_AN_APPLICATION,
-        "import 'reflect-metadata';",
-        "import type { RunningNode } from '@synod/core';",
-        "import { whyNotReady } from '@synod/operator';",
-        "import { Inject, Injectable, Module, type OnApplicationShutdown } from '@nestjs/common';",
-        "import { NestFactory } from '@nestjs/core';",
-      ].join('\n'),
+      before: APPLICATION,
       after: `const node = app.get<RunningNode>(NODE);
 const total = await app.get(Counter).add(2);
 const health = app.get(Counter).health();
@@ -206,9 +197,14 @@ export const told = [total, health, node.status().state];`,
       after: 'export const told = [total, node.status().state];',
       tells: [1, 'stopped'],
     },
+    { excerptOf: 'test/docs/hosts/cluster-mode.mjs' },
+    { excerptOf: 'test/docs/hosts/pm2.mjs' },
+    { excerptOf: 'test/docs/hosts/synod.mjs' },
+    { excerptOf: 'test/docs/hosts/instrumentation.mjs' },
+    { excerptOf: 'test/docs/hosts.apart.test.ts' },
     {
       before: `${IN_AN_APPLICATION}\nimport { clock, logger, meter } from '@synod/core';`,
-      after: `await node.of(counters).add(2);\nawait node.stop();\nexport const told = [said.length > 0, metrics.get('commands.done')];`,
+      after: `await node.of(counters).add(2);\nawait node.stop();\nexport const told = [lines.length > 0, metrics.get('commands.done')];`,
       tells: [true, 1],
     },
     {
@@ -216,11 +212,6 @@ export const told = [total, health, node.status().state];`,
       after: `await node.of(counters).add(2);\nawait node.stop();\nexport const told = records > 0;`,
       tells: true,
     },
-    { excerptOf: 'test/docs/hosts/cluster-mode.mjs' },
-    { excerptOf: 'test/docs/hosts/pm2.mjs' },
-    { excerptOf: 'test/docs/hosts/synod.mjs' },
-    { excerptOf: 'test/docs/hosts/instrumentation.mjs' },
-    { excerptOf: 'test/docs/hosts.apart.test.ts' },
   ],
   'docs/upgrade-your-application.md': [
     ...new Array(4).fill({ excerptOf: 'test/docs/ledgers.ts' }),
@@ -236,7 +227,6 @@ export const told = [total, health, node.status().state];`,
       before: [
         "import { once } from 'node:events';",
         "import { colocated, MemoryNetwork, memoryStorage, memoryTransport, startNode } from '@synod/core';",
-        "import { coordination } from '@synod/coordination';",
         "const cluster = colocated(['a']);",
         'const network = new MemoryNetwork();',
         'const writeInvoices = async (token: number, signal: AbortSignal) => [token, signal.aborted];',
@@ -252,8 +242,7 @@ export const told = [written, mails];`,
     {
       before: [
         "import { colocated, MemoryNetwork, memoryStorage, memoryTransport, startNode } from '@synod/core';",
-        "import { coordination, forNodeCron } from '@synod/coordination';",
-        "import cron from 'node-cron';",
+        "import { coordination } from '@synod/coordination';",
         'const jobs = coordination();',
         "const node = await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), memoryStorage(), jobs);",
         'const removed: string[] = [];',
@@ -269,13 +258,13 @@ export const told = removed[0];`,
   ],
   'packages/threads/README.md': [
     {
-      before: "import { multiPaxos, partitioned, state } from '@synod/core';",
       after: 'export const told = orders.groups.length;',
       tells: 64,
     },
     {
-      before: ["import { colocated, memoryStorage, startNode } from '@synod/core';", FILE, TEST_PLACES, TCP].join('\n'),
+      before: [imports('memoryStorage'), TEST_PLACES, TCP].join('\n'),
       replace: {
+        "import { tcpTransport } from '@synod/transport-tcp';": '',
         "from './orders.js'": "from '../../threads/orders.js'",
         "'0.0.0.0:7101', peers": 'addresses.a, peers: addresses',
         "'./data/a'": 'place.directory',
