@@ -46,16 +46,16 @@ describe('accepted are', () => {
 
 describe('refused, naming what is wrong and what is allowed, is', () => {
   test.each<[string, string, unknown, string, RegExp]>([
-    ['neither bind nor doors', 'a', { peers }, 'BAD_OPTION', /neither bind nor doors\. Set bind and peers/],
-    ['nothing at all for a client', 'z', {}, 'BAD_OPTION', /"z" has neither bind nor doors\. Set doors/],
+    ['neither bind nor doors', 'a', { peers }, 'BAD_OPTION', /neither bind nor servers\. Set bind and peers/],
+    ['nothing at all for a client', 'z', {}, 'BAD_OPTION', /"z" has neither bind nor servers\. Set servers/],
     ['both bind and doors', 'a', { bind, peers, doors }, 'BAD_OPTION', /Do not combine them/],
     ['doors on a listed node', 'a', { doors }, 'BAD_OPTION', /"a" is listed in the topology\. Set bind and peers/],
     ['bind on a node that is not listed', 'z', { bind, peers }, 'NODE_NOT_LISTED', /"z" has bind.*"a", "b", "c"/],
     ['no endpoint of a listed node', 'a', { bind, peers: { b: peers.b } }, 'MISSING_PEER', /peers lacks "c"/],
     ['no peers', 'a', { bind }, 'BAD_OPTION', /peers is undefined; expected an object/],
     ['a peer that is not listed', 'a', { bind, peers: { ...peers, d: bind } }, 'UNKNOWN_NODE', /peers names "d".*"a", "b", "c"/],
-    ['a door of a node that is not listed', 'z', { doors: { d: bind } }, 'UNKNOWN_NODE', /doors names "d"/],
-    ['no door', 'z', { doors: {} }, 'BAD_OPTION', /doors is empty/],
+    ['a door of a node that is not listed', 'z', { doors: { d: bind } }, 'UNKNOWN_NODE', /servers names "d"/],
+    ['no door', 'z', { doors: {} }, 'BAD_OPTION', /servers is empty/],
     ['an unknown protocol', 'a', { bind: 'http://a:1', peers }, 'BAD_ENDPOINT', /bind is "http:\/\/a:1"; allowed: tcp:\/\//],
     ['a protocol within one process', 'a', { bind: 'inproc://a', peers }, 'BAD_ENDPOINT', /bind is "inproc:\/\/a"/],
     ['an endpoint without a port', 'a', { bind, peers: { ...peers, b: 'tcp://b' } }, 'BAD_ENDPOINT', /peers\.b is "tcp:\/\/b"/],
@@ -64,13 +64,13 @@ describe('refused, naming what is wrong and what is allowed, is', () => {
     ['a peer at a wildcard address', 'a', { bind, peers: { ...peers, b: bind } }, 'BAD_ENDPOINT', /peers\.b is .*without a wildcard/],
     ['a path that is too long', 'a', { bind: `ipc:///${'x'.repeat(200)}`, peers }, 'BAD_ENDPOINT', /1 to 107 bytes/],
     ['two nodes at one endpoint', 'a', { bind, peers: { b: peers.b, c: peers.b } }, 'BAD_ENDPOINT', /peers\.b and peers\.c are both/],
-    ['a door at the endpoint of the nodes', 'a', { bind, peers, door: bind }, 'BAD_ENDPOINT', /bind and door are both/],
+    ['a door at the endpoint of the nodes', 'a', { bind, peers, door: bind }, 'BAD_ENDPOINT', /bind and clientBind are both/],
     [
       'an option that does not exist',
       'a',
       { bind, peers, dor: bind },
       'BAD_OPTION',
-      /unknown option "dor"\. The options are bind, peers, door/,
+      /unknown option "dor"\. The options are bind, peers, clientBind/,
     ],
     ['a limit out of bounds', 'a', { bind, peers, queueFrames: 0 }, 'BAD_OPTION', /queueFrames is 0; allowed: .* from 1 to/],
     ['a limit that is no number', 'a', { bind, peers, heartbeat: '1s' }, 'BAD_OPTION', /heartbeat is "1s".* ms/],
@@ -189,6 +189,6 @@ describe('a node that joins by an address', () => {
   test('is told which of the two it is, if its options are those of the other', () => {
     expect(joining(false, { bind: 'tcp://10.0.0.9:7101' })).toThrow(/"z" has no storage, so it is a client, and needs no bind/);
     expect(joining(true, { doors: {} })).toThrow(/"z" has a storage, so it may become a member, but bind is missing/);
-    expect(joining(false, { doors })).toThrow(/doors names "a", but with "join" a node gets the other addresses from the cluster/);
+    expect(joining(false, { doors })).toThrow(/servers names "a", but with "join" a node gets the other addresses from the cluster/);
   });
 });

@@ -98,7 +98,7 @@ export const checkCurve = (
   if (!isNode && given.clients !== undefined)
     refuse('BAD_OPTION', 'curve.clients is only for a listed node: a client accepts no connections');
   if (door !== undefined && given.clients === undefined)
-    refuse('MISSING_KEY', 'curve.clients is missing. List the public keys that may connect to door (an empty list allows none)');
+    refuse('MISSING_KEY', 'curve.clients is missing. List the public keys that may connect to clientBind (an empty list allows none)');
   if (given.clients !== undefined && !Array.isArray(given.clients))
     refuse('BAD_OPTION', 'curve.clients is not an array. Pass an array of public keys');
   const clients = new Set((given.clients ?? []).map((key, i) => own(`curve.clients[${i}]`, key)));

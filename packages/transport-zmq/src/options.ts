@@ -119,7 +119,7 @@ const BOUNDS: LimitBounds<keyof ZmqLimits> = {
   ioThreads: [1, 64, 'threads'],
 };
 
-const KEYS = ['bind', 'peers', 'door', 'host', 'doors', 'curve', ...Object.keys(BOUNDS)];
+const KEYS = ['bind', 'peers', 'clientBind', 'host', 'servers', 'curve', ...Object.keys(BOUNDS)];
 
 const checkEndpoints = (key: string, given: unknown, { topology, self, join }: NodeIdentity): void => {
   if (typeof given !== 'object' || given === null || Array.isArray(given))
@@ -141,9 +141,9 @@ const checkEndpoints = (key: string, given: unknown, { topology, self, join }: N
 
 const checkServer = (options: ZmqServerOptions, identity: NodeIdentity): void => {
   checkEndpoint('bind', options.bind, 'bind');
-  if (options.door !== undefined) checkEndpoint('door', options.door, 'bind');
+  if (options.door !== undefined) checkEndpoint('clientBind', options.door, 'bind');
   if (options.door === options.bind && !/:(\*|0)$/.test(options.bind))
-    refuse('BAD_ENDPOINT', `bind and door are both ${options.bind}. Nodes and clients need different endpoints`);
+    refuse('BAD_ENDPOINT', `bind and clientBind are both ${options.bind}. Nodes and clients need different endpoints`);
   if (options.host !== undefined && !isConnectable(endpointAt(options.host, '1')))
     refuse('BAD_OPTION', `host is ${JSON.stringify(options.host)}; allowed: the host name or address of this machine, without a port`);
   const { self, topology } = identity;
@@ -158,9 +158,9 @@ const checkServer = (options: ZmqServerOptions, identity: NodeIdentity): void =>
 
 const checkClient = (doors: Readonly<Record<string, string>>, identity: NodeIdentity): void => {
   const { self, topology, join, joins } = identity;
-  checkEndpoints('doors', doors, identity);
+  checkEndpoints('servers', doors, identity);
   if (Object.keys(doors).length === 0 && topology.nodes.length > 0)
-    refuse('BAD_OPTION', 'doors is empty. Add the client endpoint (door) of at least one node');
+    refuse('BAD_OPTION', 'servers is empty. Add the clientBind endpoint of at least one node');
   if (join !== undefined && joins)
     refuse(
       'BAD_OPTION',
@@ -173,12 +173,12 @@ const checkClient = (doors: Readonly<Record<string, string>>, identity: NodeIden
  * option.
  */
 export const checkOptions = (options: ZmqOptions, identity: NodeIdentity): Required<ZmqLimits> => {
-  const unknown = Object.keys(options).filter((key) => !KEYS.includes(key));
+  const unknown = Object.keys(options).filter((key) => !KEYS.includes(key) && key !== 'door' && key !== 'doors');
   if (unknown.length > 0) refuse('BAD_OPTION', `unknown option ${quoted(unknown)}. The options are ${KEYS.join(', ')}`);
   const { self, topology } = identity;
   const listed = topology.nodes.includes(self);
   if (options.doors !== undefined && (options.bind ?? options.door ?? options.peers) !== undefined)
-    refuse('BAD_OPTION', 'doors is for a client, while bind, peers and door are for a listed node. Do not combine them');
+    refuse('BAD_OPTION', 'servers is for a client, while bind, peers and clientBind are for a listed node. Do not combine them');
   const joinsAsClient = identity.join !== undefined && !identity.joins;
   if (joinsAsClient && options.bind !== undefined)
     refuse(
@@ -186,19 +186,19 @@ export const checkOptions = (options: ZmqOptions, identity: NodeIdentity): Requi
       `node ${quoted([self])} has no storage, so it is a client, and needs no bind. Remove bind, or add a storage if it may become a member`,
     );
   if (options.doors !== undefined || joinsAsClient) {
-    if (listed) refuse('BAD_OPTION', `node ${quoted([self])} is listed in the topology. Set bind and peers instead of doors`);
+    if (listed) refuse('BAD_OPTION', `node ${quoted([self])} is listed in the topology. Set bind and peers instead of servers`);
     checkClient(options.doors ?? {}, identity);
   } else if (options.bind !== undefined) {
     if (!listed && !identity.joins && topology.nodes.length > 0)
       refuse(
         'NODE_NOT_LISTED',
-        `node ${quoted([self])} has bind, but the topology lists ${quoted(topology.nodes)}. List it, or set doors to make it a client`,
+        `node ${quoted([self])} has bind, but the topology lists ${quoted(topology.nodes)}. List it, or set servers to make it a client`,
       );
     checkServer(options, identity);
   } else
     refuse(
       'BAD_OPTION',
-      `node ${quoted([self])} has neither bind nor doors. Set ${listed ? 'bind and peers' : 'doors to the client endpoints of the nodes'}`,
+      `node ${quoted([self])} has neither bind nor servers. Set ${listed ? 'bind and peers' : 'servers to the client endpoints of the nodes'}`,
     );
   return checkLimits(options, DEFAULTS, BOUNDS, (message) => refuse('BAD_OPTION', message));
 };

@@ -32,10 +32,10 @@ export interface StateOrigin {
 const MAX_DIGESTED_BYTES = 65_536;
 
 const AMBIGUOUS_INITIAL =
-  'release 3ac3ade5 and earlier ones copied this "initial" differently (a Map became an object, a Set an array, a hole undefined, bytes a Buffer). If such a release wrote this log, its commands may now give different results: see "Protocols without log formats" in docs/compose.md. Otherwise, replace "queries" or "query" with "reads" or "read" to end this warning';
+  'release 3ac3ade5 and earlier ones copied this "initial" differently (a Map became an object, a Set an array, a hole undefined, bytes a Buffer). If such a release wrote this log, its commands may now give different results: see "Protocols without log formats" in docs/upgrade.md. Otherwise, replace "queries" or "query" with "reads" or "read" to end this warning';
 
 const OLDER_INITIAL =
-  'this log has a format below 7, so commands see "initial" as release 3ac3ade5 and earlier ones copied it (a Map as an object, a Set as an array, a hole as undefined, bytes as a Buffer). If a later release created this log, its commands may now give different results: see "Logs of earlier releases" in docs/compose.md';
+  'this log has a format below 7, so commands see "initial" as release 3ac3ade5 and earlier ones copied it (a Map as an object, a Set as an array, a hole as undefined, bytes as a Buffer). If a later release created this log, its commands may now give different results: see "Logs of earlier releases" in docs/upgrade.md';
 
 const ROLLED_BACK = sharedByCopies<true>('rolled back');
 
