@@ -7,13 +7,14 @@ import { freePorts } from '../../packages/redis-store/src/cluster/free-ports.js'
 import { type Program, Workshop } from '../redis-store/support/program.js';
 import { blocksOf } from './blocks.js';
 
-const PAGE = 'docs/operate.md';
+const PAGES = ['docs/operate.md', 'docs/troubleshooting.md', 'docs/monitoring.md', 'docs/time.md'];
 const path = (relative: string): string => fileURLToPath(new URL(`../../${relative}`, import.meta.url));
 
-/** The commands of the page, in order. */
-const COMMANDS = blocksOf(PAGE)
+/** The commands of the pages, in order and without comments. */
+const COMMANDS = PAGES.flatMap(blocksOf)
   .filter(({ language }) => language === 'sh')
-  .flatMap(({ code }) => code.trim().split('\n'));
+  .flatMap(({ code }) => code.trim().split('\n'))
+  .map((line) => line.replace(/\s+#.*$/, ''));
 
 test('every command of the manual does what it says, on a store that needs it', async () => {
   const workshop = await Workshop.open();
