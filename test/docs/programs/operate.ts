@@ -84,7 +84,7 @@ for (const each of [a, b, c, d]) await each.stop();`,
         "const [cluster, place] = [colocated(['a', 'b', 'c']), await places()];",
         'const { peers, doors } = place;',
         'const start = (self: keyof typeof peers) =>',
-        '  startNode({ self, cluster }, zmqTransport({ bind: peers[self], peers, door: doors[self] }), memoryStorage(), counters);',
+        '  startNode({ self, cluster }, zmqTransport({ bind: peers[self], peers, clientBind: doors[self] }), memoryStorage(), counters);',
         "const members = await Promise.all([start('a'), start('b'), start('c')]);",
       ].join('\n'),
       replace: { "'tcp://10.0.0.1:7201'": 'doors.a', "'tcp://10.0.0.2:7201'": 'doors.b' },
@@ -120,7 +120,7 @@ for (const each of nodes) await each.stop();`,
   ],
   'docs/change-a-deployment.md': [
     {
-      before: "import { beginsWith, replicated } from '@synod/core';",
+      before: "import { initialMembers, replicated } from '@synod/core';",
       after: 'export const told = jobs.group.name;',
       tells: 'jobs',
     },
@@ -152,6 +152,23 @@ const node = await startNode({ self: 'a', cluster: colocated(['a']) }, ...parts)
       before: `import { changedStorage } from '../../docs/changed-storage.js';\nconst { node, theOthers } = await changedStorage();`,
       after: 'export const told = await theOthers();',
       tells: [[2, 2, 2], 4],
+    },
+  ],
+  'docs/monitoring.md': [
+    {
+      before: [
+        "import { colocated, group, MemoryNetwork, memoryStorage, memoryTransport, multiPaxos, state } from '@synod/core';",
+        COUNTERS,
+        "const [self, cluster] = ['a', colocated(['a'])] as const;",
+        'const [transport, storage] = [memoryTransport(new MemoryNetwork()), memoryStorage()];',
+        'const events: string[] = [];',
+      ].join('\n'),
+      replace: {
+        'logger(console)': 'logger({ ...console, debug: () => {}, info: () => {} })',
+        'console.log(event)': 'events.push(event.event)',
+      },
+      after: "await node.of(counters).submit({ add: 2 });\nawait node.stop();\nexport const told = events.includes('leading');",
+      tells: true,
     },
   ],
   'packages/operator/README.md': [
