@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { textOf } from './blocks.js';
 import { listed, namesInSources, namesInTable } from './names.js';
 
 const PAGE = 'docs/metrics.md';
@@ -7,11 +8,11 @@ test('the page names every metric that a node counts, and no other', () => {
   const [refusals = ''] = namesInSources(/type FrameRefusal = (.*);/g);
   const reasons = [...refusals.matchAll(/'(\w+)'/g)].map(([, reason]) => `frames.refused.${reason}`);
   const counted = namesInSources(/(?:[cC]ounters|metricsRegistry)\.count\('([^']+)'/g);
-  expect(namesInTable(PAGE, 'name')).toEqual(listed(...counted, ...reasons));
+  expect(namesInTable(PAGE, 'Counter')).toEqual(listed(...counted, ...reasons));
 });
 
 test('the page names every gauge that metrics are told of, and no other', () => {
-  expect(namesInTable(PAGE, 'gauge')).toEqual(listed(...namesInSources(/\bgauge\('([^']+)'/g, 'core/src/node/')));
+  expect(namesInTable(PAGE, 'Gauge')).toEqual(listed(...namesInSources(/\bgauge\('([^']+)'/g, 'core/src/node/')));
 });
 
 test('the page names every event that a node or a role tells, and no other', () => {
@@ -21,5 +22,10 @@ test('the page names every event that a node or a role tells, and no other', () 
     ...namesInSources(/(?:reports|eventReporter)\.once\(\s*'([^']+)'/g),
   ];
   expect(ofRoles).not.toContain('?');
-  expect(namesInTable(PAGE, '`event`')).toEqual(listed(...ofRoles, ...ofNodes));
+  expect(namesInTable(PAGE, 'Event')).toEqual(listed(...ofRoles, ...ofNodes));
+});
+
+test('the page lists every Prometheus metric, and no other', () => {
+  const documented = [...textOf(PAGE).matchAll(/^\| `(synod_\w+)` \|/gm)].map(([, name]) => name).sort();
+  expect(documented).toEqual(listed(...namesInSources(/'(synod_\w+)'/g, 'operator/src/metrics/catalogue.ts')));
 });
