@@ -30,7 +30,7 @@ test('a protocol whose messages the transport does not carry is refused before a
   const node = startNode({ self: 'a', cluster }, natsTransport({ servers: 'nats://127.0.0.1:4222' }), memoryStorage(), large);
   await expect(node).rejects.toMatchObject({
     name: 'ConfigurationError',
-    message: expect.stringContaining('the transport carries 1048576'),
+    message: expect.stringContaining('the transport carries at most 1048576'),
   });
 });
 
