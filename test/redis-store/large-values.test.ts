@@ -1,10 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import { STORE_COMMANDS } from '../../packages/redis-store/src/store/commands.js';
-import { LargeSet, MIN_LARGE_VALUE_BYTES } from '../../packages/redis-store/src/store/large-set.js';
+import { Databases } from '../../packages/redis-store/src/store/databases.js';
+import { LargeSet, MAX_UNDECODED_BYTES, MIN_LARGE_VALUE_BYTES } from '../../packages/redis-store/src/store/large-set.js';
 import { MAX_VALUE_BYTES } from '../../packages/redis-store/src/store/limits.js';
 import { KeyValueMachine } from '../../packages/redis-store/src/store/machine.js';
 import { requestsCodec } from '../../packages/redis-store/src/store/request.js';
 import type { Call, Request } from '../../packages/redis-store/src/store/request-types.js';
+import { runRequests } from '../../packages/redis-store/src/store/run-requests.js';
 
 const call = (name: string, ...args: string[]): Call => ({ command: STORE_COMMANDS.get(name)!, args });
 const text = (length: number, seed = 0): string => Buffer.alloc(length, Buffer.of(seed, 255, 7, 128, 0)).toString('latin1');
@@ -22,6 +24,23 @@ describe('a large value that a replica keeps as bytes', () => {
       false,
     ]);
     expect(Buffer.compare(requestsCodec.encode([decoded(SET)]), requestsCodec.encode([SET]))).toBe(0);
+  });
+
+  test('is stored as a string once the bytes of all databases reach their limit, so that the memory check counts it', () => {
+    const databases = new Databases();
+    const value = Buffer.alloc(MAX_VALUE_BYTES, 'v');
+    const set = (key: string, database: number) => runRequests([new LargeSet(SET.command, database, key, value)], databases);
+    const undecodedValues = (): number => (databases.at(0).undecodedBytes + databases.at(1).undecodedBytes) / value.length;
+    const fitting = Math.floor(MAX_UNDECODED_BYTES / value.length);
+    for (let i = 0; i < fitting; i++) set(`k${i}`, i % 2);
+    set('over', 0);
+    expect(undecodedValues()).toBe(fitting);
+    expect(runRequests([call('STRLEN', 'over')], databases)).toEqual([value.length]);
+
+    runRequests([call('DEL', 'k0')], databases);
+    expect(undecodedValues()).toBe(fitting - 1);
+    set('over', 1);
+    expect(undecodedValues()).toBe(fitting);
   });
 
   test.each<[string, Request[]]>([

@@ -46,6 +46,7 @@ export class Entries {
     },
   });
   #collections = 0;
+  #undecodedBytes = 0;
 
   get size(): number {
     return this.#stringArena.size + this.#others.size;
@@ -54,6 +55,11 @@ export class Entries {
   /** Number of entries that hold a collection. */
   get collections(): number {
     return this.#collections;
+  }
+
+  /** Total size of the values that were stored as bytes, including any that have since been decoded. */
+  get undecodedBytes(): number {
+    return this.#undecodedBytes;
   }
 
   /** Number of entries that have a deadline. */
@@ -131,6 +137,7 @@ export class Entries {
 
   #count(other: TrieEntry, sign: 1 | -1): void {
     if (!holdsPlainString(other)) this.#collections += sign;
+    if (other instanceof UndecodedEntry) this.#undecodedBytes += sign * other.length;
     if (other.deadline === undefined) return;
     if (sign > 0) this.#deadlineHeap.add(other);
     else this.#deadlineHeap.remove(other);

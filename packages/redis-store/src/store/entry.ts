@@ -19,6 +19,7 @@ export interface Entry extends Item {
 export class UndecodedEntry implements Entry {
   readonly deadline = undefined;
   place = -1;
+  readonly length: number;
   #value: Buffer | string;
 
   constructor(
@@ -29,6 +30,7 @@ export class UndecodedEntry implements Entry {
     readonly b: number,
   ) {
     this.#value = bytes;
+    this.length = bytes.length;
   }
 
   /** Decodes the value on first use, and releases the bytes. */

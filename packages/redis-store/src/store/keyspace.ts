@@ -61,6 +61,11 @@ export class Keyspace {
     return this.#entries.collections;
   }
 
+  /** Total size of the values that `setBytes` has stored. */
+  get undecodedBytes(): number {
+    return this.#entries.undecodedBytes;
+  }
+
   /** Number of keys that have a deadline. */
   get expiring(): number {
     return this.#entries.expiring;
