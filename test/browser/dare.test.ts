@@ -13,17 +13,17 @@ test('the first page moves at once; without a majority its machines wait, and wi
   await page.locator('.mark .shape').first().waitFor();
   await page.getByText(/They agree on (tea|coffee)\./).waitFor();
   for (const id of ['a', 'b']) await machine(page, id).click();
-  await page.getByRole('button', { name: 'ask two machines at once' }).click();
-  await page.getByText('They wait. No quorum: a and b have no power.').waitFor();
+  await page.getByRole('button', { name: 'propose two values at once' }).click();
+  await page.getByText('They wait. No quorum: a and b are down.').waitFor();
   await page.getByRole('button', { name: 'link between a and c' }).press('Enter');
   await page.getByRole('button', { name: 'link between a and c; from a to c ✂ cut' }).waitFor();
   for (const id of ['a', 'b']) await machine(page, id).click();
   await page.getByText('They agree on').waitFor();
-  await page.getByLabel('It takes the promises of a majority').uncheck();
+  await page.getByLabel('A proposal needs promises from a majority').uncheck();
   await page.getByText('They disagree:').waitFor();
-  await page.getByText('They have no node in common!').waitFor();
+  await page.getByText('These quorums do not overlap.').waitFor();
   expect(await page.locator('.cell.clash').count()).toBe(2);
-  await page.getByLabel('It takes the promises of a majority').check();
+  await page.getByLabel('A proposal needs promises from a majority').check();
   await page.getByText('They agree on').waitFor();
   expect(problems).toEqual([]);
 });
@@ -31,9 +31,9 @@ test('the first page moves at once; without a majority its machines wait, and wi
 test('a machine stays in the picture, and keeps the focus, while the history in which it has no power is worked out', async () => {
   const { page, problems } = await open('');
   await machine(page, 'a').press('Enter');
-  await page.getByRole('button', { name: 'node a: no power' }).waitFor();
+  await page.getByRole('button', { name: 'node a: down' }).waitFor();
   await page.keyboard.press('Enter');
-  await page.getByRole('button', { name: /^node a:(?! no power)/ }).waitFor();
+  await page.getByRole('button', { name: /^node a:(?! down)/ }).waitFor();
   expect(problems).toEqual([]);
 });
 
@@ -54,8 +54,8 @@ test('who tries something in a lesson sees at once what follows, and is led back
   const time = (): Promise<number> => page.locator('.time input').inputValue().then(Number);
   const before = await time();
   await page.getByRole('button', { name: 'link between a and b' }).click();
-  await page.getByRole('group', { name: 'both ways' }).getByLabel('cut').check();
-  await page.getByText('You have changed what happens: the line between a and b is cut.').waitFor();
+  await page.getByRole('group', { name: 'both directions' }).getByLabel('cut').check();
+  await page.getByText('You changed the scenario: the link between a and b is cut.').waitFor();
   await expect.poll(time).toBeGreaterThan(before);
   await page.getByRole('button', { name: 'back to the lesson' }).click();
   await page.getByText('1/5').waitFor();

@@ -11,22 +11,22 @@ test('it works when it is opened as a file', async () => {
   const { page, problems } = await open(`${pathToFileURL(join(site, 'index.html'))}#decision`);
   await page.getByRole('button', { name: 'continue' }).click();
   await page.getByText('2/5').waitFor();
-  await page.getByLabel('lesson').selectOption({ label: 'do not keep promises' });
-  await page.getByText('The shortest way has 8 steps.').waitFor();
+  await page.getByLabel('lesson').selectOption({ label: 'ignore promises' });
+  await page.getByText('The shortest counterexample has 8 steps.').waitFor();
   expect(problems).toEqual([]);
 });
 
 test('who comes from a link runs the quickstart in the page, changes it, and starts with the first lesson', async () => {
   const { page, problems } = await open('');
-  const written = page.getByRole('region', { name: 'a program' }).getByRole('status');
+  const written = page.getByRole('region', { name: 'example program' }).getByRole('status');
   await page.getByRole('button', { name: 'run' }).click();
   await page.getByRole('button', { name: 'run' }).waitFor();
   expect(await written.textContent()).toBe('a adds 2: 2\nb adds 3: 5\nc reads : 5');
-  await page.getByLabel('what callers ask').fill("console.log(await c.of(counters).add(40)); throw new Error('enough');");
+  await page.getByLabel('client code').fill("console.log(await c.of(counters).add(40)); throw new Error('enough');");
   await page.getByRole('button', { name: 'run' }).click();
   await page.getByRole('button', { name: 'run' }).waitFor();
   expect(await written.textContent()).toBe('40\nError: enough');
-  await page.getByRole('link', { name: 'how do they do it?' }).click();
+  await page.getByRole('link', { name: 'learn how it works' }).click();
   await page.getByRole('button', { name: /^node a:/ }).waitFor();
   expect(problems).toEqual([]);
 });

@@ -56,7 +56,7 @@ test('the page of a running store shows who leads, also once the leader that ser
   await page.goto(at(leader));
   await node(page, leader, /(leads|follows)/).waitFor();
   kill(leader);
-  await node(page, leader, /✗ no answer/).waitFor();
+  await node(page, leader, /✗ no response/).waitFor();
   await node(page, `[${others.join('')}]`, /leads/).waitFor();
   await page.getByText(`Node ${leader} does not answer`).waitFor();
   expect(others.map(at)).toContain(new URL(page.url()).origin);
@@ -66,14 +66,14 @@ test('the page of a running store shows who leads, also once the leader that ser
 test('the page of a suspended node goes on with that of another, and tells since when nothing is known once all are suspended', async () => {
   const { at, suspend, wake } = await startStore();
   const { page, problems } = await open(at('a'));
-  await page.getByText('All is well').waitFor();
+  await page.getByText('The cluster is healthy').waitFor();
   suspend('a');
   await page.waitForURL((url) => url.origin !== at('a'));
-  await node(page, 'a', /✗ no answer/).waitFor();
+  await node(page, 'a', /✗ no response/).waitFor();
 
   for (const id of ['b', 'c']) suspend(id);
-  await page.getByText(/Nothing is known since \d/).waitFor();
-  expect(await page.getByText(/All is well|does not answer/).count()).toBe(0);
+  await page.getByText(/No data since \d/).waitFor();
+  expect(await page.getByText(/The cluster is healthy|does not answer/).count()).toBe(0);
   for (const id of ['a', 'b', 'c']) wake(id);
   await page.getByText('● live').waitFor();
   expect(problems).toEqual([]);
@@ -100,7 +100,7 @@ test.each([
     // On a busy machine any page may lose its connection for a moment, and another takes its place.
     await expect.poll(() => showing('● live')).toBe(Math.min(opened, 5));
   }
-  await expect.poll(() => showing('this browser shows it in five other windows')).toBe(2);
+  await expect.poll(() => showing('this browser already shows it in five other tabs')).toBe(2);
 });
 
 test.each(SIZES)('on %s one goes back to when all was well, and on to now', async (_, viewport) => {
@@ -108,14 +108,14 @@ test.each(SIZES)('on %s one goes back to when all was well, and on to now', asyn
   const served = ['a', 'b', 'c'].find((id) => id !== leader()) as string;
   const other = ['a', 'b', 'c'].find((id) => id !== leader() && id !== served) as string;
   const { page, problems } = await open(url(served), { viewport });
-  await page.getByText('All is well').waitFor();
+  await page.getByText('The cluster is healthy').waitFor();
   await of(other).stop();
-  await node(page, other, /✗ no answer/).waitFor();
+  await node(page, other, /✗ no response/).waitFor();
   await page.locator('.time input').press('Home');
-  await page.getByText(/^as it was .+ ago$/).waitFor();
-  await page.getByText('All is well').waitFor();
+  await page.getByText(/^state .+ ago$/).waitFor();
+  await page.getByText('The cluster is healthy').waitFor();
   await page.getByRole('button', { name: 'to the end' }).click();
-  await node(page, other, /✗ no answer/).waitFor();
+  await node(page, other, /✗ no response/).waitFor();
   await page.getByText('● live').waitFor();
   const between = [served, other].sort().join(' and ');
   await page.getByRole('button', { name: `link between ${between}` }).press('Enter');

@@ -8,12 +8,12 @@ test('a node is added, shown as no member yet, and takes part in the end', async
   await page.getByText('more', { exact: true }).click();
   await page.getByLabel('protocol').selectOption('multi-paxos');
   await page.getByRole('button', { name: 'add a node' }).click();
-  await page.getByRole('button', { name: 'node d: no member yet' }).waitFor();
+  await page.getByRole('button', { name: 'node d: joining' }).waitFor();
   await page.getByText('d joins').waitFor();
   await page.getByLabel('speed').fill('5');
   await page.getByRole('button', { name: 'node d: follows' }).waitFor();
   await page.getByRole('button', { name: /^node c:/ }).click();
-  await page.getByRole('button', { name: 'remove it' }).click();
+  await page.getByRole('button', { name: 'remove', exact: true }).click();
   await expect.poll(() => page.getByRole('button', { name: /^node / }).count()).toBe(3);
   expect(problems).toEqual([]);
 });

@@ -55,8 +55,8 @@ describe.each(SIZES)('on %s', (_, viewport) => {
     await page.goBack();
     await page.getByText('1/5').waitFor();
     await node(page, 'b').click();
-    await page.getByRole('button', { name: 'cut its power' }).click();
-    await page.getByText('You have changed what happens: the power of b fails.').waitFor();
+    await page.getByRole('button', { name: 'crash' }).click();
+    await page.getByText('You changed the scenario: node b crashes.').waitFor();
     await page.goBack();
     await page.getByText('1/5').waitFor();
     await page.evaluate(() => location.assign('#highest'));
@@ -77,9 +77,9 @@ describe.each(SIZES)('on %s', (_, viewport) => {
     await page.getByRole('button', { name: 'copy link' }).waitFor({ state: 'hidden' });
     expect(await focused(page)).toBe('more');
     await node(page, 'a').press('Enter');
-    await expect.poll(() => focused(page)).toBe('what to propose');
+    await expect.poll(() => focused(page)).toBe('value to propose');
     await page.keyboard.press('Escape');
-    await page.getByLabel('what to propose').waitFor({ state: 'detached' });
+    await page.getByLabel('value to propose').waitFor({ state: 'detached' });
     expect(await focused(page)).toMatch(/^node a:/);
     expect(problems).toEqual([]);
   });

@@ -25,12 +25,12 @@ test('a lesson goes to its end, step by step, and shows what is decided', async 
   await stepUntil(page, '5/5');
   await page.getByText(LESSONS[0]?.captions.at(-1)?.text as string).waitFor();
   expect(await node(page, 'a').textContent()).toContain('● tea');
-  await page.getByText('The lesson ends here.').waitFor();
+  await page.getByText('End of the lesson.').waitFor();
   expect(await page.getByRole('button', { name: 'one step' }).isDisabled()).toBe(true);
   await page.getByRole('button', { name: 'next lesson' }).click();
   await stepUntil(page, '4/4');
-  await page.getByRole('button', { name: 'go on by yourself' }).click();
-  await page.getByLabel('lesson').getByText('your own history').waitFor({ state: 'attached' });
+  await page.getByRole('button', { name: 'explore freely' }).click();
+  await page.getByLabel('lesson').getByText('custom simulation').waitFor({ state: 'attached' });
   expect(await page.getByRole('button', { name: 'one step' }).isEnabled()).toBe(true);
   expect(problems).toEqual([]);
 });
@@ -41,7 +41,7 @@ test('a link that is copied in a lesson leads to its step; that this is said hid
   const caption = page.getByText(LESSONS[2]?.captions[2]?.text as string);
   await more(page);
   await page.getByRole('button', { name: 'copy link' }).click();
-  const notice = page.getByText('leads to this moment of the lesson');
+  const notice = page.getByText('opens this step of the lesson');
   await notice.waitFor();
   await caption.waitFor();
   expect(await page.locator('.cell.chosen').count()).toBe(2);
@@ -57,10 +57,10 @@ test('a link that is copied in a lesson leads to its step; that this is said hid
 test('who touches a node begins a history of his own, and its link holds all of it', async () => {
   const { page, problems } = await open('#leader-dies');
   await node(page, 'b').click();
-  await page.getByRole('button', { name: 'cut its power' }).click();
-  await page.getByRole('button', { name: 'node b: no power' }).waitFor();
+  await page.getByRole('button', { name: 'crash' }).click();
+  await page.getByRole('button', { name: 'node b: down' }).waitFor();
   await node(page, 'c').click();
-  await page.getByLabel('what to propose').fill('lemon');
+  await page.getByLabel('value to propose').fill('lemon');
   await page.getByRole('button', { name: 'propose', exact: true }).click();
   await page.getByLabel('speed').fill('5');
   // It stops where the client is answered.
@@ -70,7 +70,7 @@ test('who touches a node begins a history of his own, and its link holds all of 
   await page.getByRole('button', { name: 'copy link' }).click();
   await page.waitForURL(/#.{50}/);
   const other = await open(new URL(page.url()).hash);
-  await other.page.getByRole('button', { name: 'node b: no power' }).waitFor();
+  await other.page.getByRole('button', { name: 'node b: down' }).waitFor();
   await other.page
     .getByText(/◆ \d+ lemon/)
     .first()
@@ -83,9 +83,9 @@ test('who chooses a line, by keyboard too, cuts it one way', async () => {
   await page.getByRole('button', { name: 'link between a and b' }).press('Enter');
   await page.getByRole('group', { name: 'a → b' }).getByLabel('cut').check();
   await page.getByRole('button', { name: 'link between a and b; from a to b ✂ cut', exact: true }).waitFor();
-  await page.getByRole('group', { name: 'both ways' }).getByLabel('cut').check();
+  await page.getByRole('group', { name: 'both directions' }).getByLabel('cut').check();
   await page.getByRole('button', { name: 'from b to a ✂ cut' }).waitFor();
-  await page.getByRole('group', { name: 'both ways' }).getByLabel('cut').uncheck();
+  await page.getByRole('group', { name: 'both directions' }).getByLabel('cut').uncheck();
   await page.getByRole('button', { name: 'link between a and b', exact: true }).waitFor();
   expect(problems).toEqual([]);
 });
@@ -95,9 +95,9 @@ test('quorums can be chosen, and those that are not safe are refused in words', 
   await more(page);
   await page.getByLabel('protocol').selectOption('synod');
   await page.getByRole('combobox', { name: 'nodes', exact: true }).selectOption('4');
-  await page.getByLabel('quorums').selectOption('grid');
+  await page.getByRole('combobox', { name: 'quorums', exact: true }).selectOption('grid');
   await page.getByText('the promises of a+c or b+d').waitFor();
-  await page.getByLabel('quorums').selectOption('by number');
+  await page.getByRole('combobox', { name: 'quorums', exact: true }).selectOption('by number');
   await page.getByRole('combobox', { name: 'promises', exact: true }).selectOption('2');
   await page
     .getByText(
@@ -144,7 +144,7 @@ test.each([
     expect((caption?.y ?? -1) >= 0 && (caption?.y ?? 0) + (caption?.height ?? 0) < viewport.height).toBe(true);
   }
   expect(places.size).toBe(1);
-  await page.getByText('The lesson ends here.').waitFor();
+  await page.getByText('End of the lesson.').waitFor();
   expect(problems).toEqual([]);
 });
 
@@ -179,7 +179,7 @@ test.each([
 
 test('fits a phone, and says what is wrong with a link', async () => {
   const { page, problems } = await open('#nonsense', { viewport: { width: 390, height: 800 } });
-  await page.getByText('this link is not whole').waitFor();
+  await page.getByText('this link is incomplete or damaged').waitFor();
   expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBeLessThanOrEqual(390);
   expect(problems).toEqual([]);
 });
@@ -194,8 +194,8 @@ test('who takes out a rule and is shown a way to break Paxos sees two values cho
     await page.getByRole('button', { name: 'continue' }).waitFor();
     expect(steps).toBeLessThanOrEqual(1);
   }
-  await page.getByText('tea in step 5 (b gets the “accept 1.a” of a), and coffee in step 8 (b gets the “accept 1.c” of c)').waitFor();
-  await page.getByText('The missing rule: If promises tell of votes').waitFor();
+  await page.getByText('tea in step 5 (b receives “accept 1.a” from a), and coffee in step 8 (b receives “accept 1.c” from c)').waitFor();
+  await page.getByText('Disabled rule: If the promises report votes').waitFor();
   expect(await page.locator('.stage .cell.chosen').allTextContents()).toEqual([
     expect.stringContaining('tea'),
     expect.stringContaining('coffee'),
@@ -203,10 +203,10 @@ test('who takes out a rule and is shown a way to break Paxos sees two values cho
   ]);
   const whole = page.getByRole('region', { name: 'the same steps with all rules' });
   await whole.getByText('Only tea is chosen.').waitFor();
-  await whole.getByText('it has looked at all 1,508 situations').waitFor();
+  await whole.getByText('it explored all 1,508 states').waitFor();
   expect(await whole.locator('.cell').allTextContents()).toEqual(Array(3).fill(expect.stringContaining('tea')));
   await whole.getByRole('button', { name: 'try it yourself' }).click();
-  await page.getByText('All rules are in force.').waitFor();
+  await page.getByText('All rules are enabled.').waitFor();
   expect(problems).toEqual([]);
 });
 
@@ -216,7 +216,7 @@ test('who breaks Paxos himself chooses nodes, and needs two steps where one acce
     await node(page, id).click();
     await page.getByRole('button', { name: 'propose', exact: true }).click();
   }
-  await page.getByText('tea in step 1 (a client asks a for tea), and coffee in step 2').waitFor();
+  await page.getByText('tea in step 1 (a client proposes tea at a), and coffee in step 2').waitFor();
   expect(problems).toEqual([]);
 });
 
@@ -224,7 +224,7 @@ test('free play says why nothing can be decided', async () => {
   const { page, problems } = await open('#leader-dies');
   for (const id of ['a', 'b']) {
     await node(page, id).click();
-    await page.getByRole('button', { name: 'wipe its disk' }).click();
+    await page.getByRole('button', { name: 'wipe disk' }).click();
   }
   await page.getByText('No quorum: a and b have lost their data.').waitFor();
   expect(problems).toEqual([]);

@@ -6,32 +6,32 @@ const open = playground();
 
 test.each(SIZES)('on %s the example is compared at once, and one sentence says the result', async (_, viewport) => {
   const { page, problems } = await open('regions.html', { viewport });
-  const result = page.getByText(/is quickest here: a write takes \d+ ms on average/);
+  const result = page.getByText(/is fastest: a write takes \d+ ms on average/);
   await result.waitFor();
   const { y, height } = (await result.boundingBox()) ?? { y: -1, height: 0 };
   expect(y >= 0 && y + height <= viewport.height).toBe(true);
-  await expect.poll(() => page.getByRole('list', { name: 'how long a write takes on average' }).getByRole('listitem').count()).toBe(5);
+  await expect.poll(() => page.getByRole('list', { name: 'average write latency' }).getByRole('listitem').count()).toBe(5);
   await fits(page);
   expect(problems).toEqual([]);
 });
 
 test('who enters places sees how long writes take there, stops when that is enough, and gets the program and a link', async () => {
   const { page, problems } = await open('regions.html');
-  await page.getByLabel('add a place').selectOption('Virginia');
+  await page.getByLabel('add a region').selectOption('Virginia');
   await page.getByRole('button', { name: 'remove Dublin' }).click();
-  await page.getByLabel('writes a second in Virginia').fill('50');
-  await page.getByLabel('writes a second in Virginia').press('Tab');
-  const row = page.getByRole('row', { name: /^Multi-Paxos, led from Virginia/ });
+  await page.getByLabel('writes per second in Virginia').fill('50');
+  await page.getByLabel('writes per second in Virginia').press('Tab');
+  const row = page.getByRole('row', { name: /^Multi-Paxos \(leader in Virginia\)/ });
   await row.waitFor();
   const [paris, frankfurt, virginia] = (await row.getByRole('cell').allTextContents()).map(Number.parseFloat) as [number, number, number];
   expect(virginia).toBeGreaterThan(90);
   expect(Math.min(paris, frankfurt)).toBeGreaterThan(180);
   await page.getByRole('button', { name: 'stop' }).click();
   await page.getByRole('button', { name: 'compare again' }).waitFor();
-  await page.getByLabel('protocol of the program').selectOption('Multi-Paxos, led from Virginia');
+  await page.getByLabel('protocol of the program').selectOption('Multi-Paxos (leader in Virginia)');
   await page.getByText("election(() => ['virginia', 'paris', 'frankfurt'])").waitFor();
   const other = await open(page.url());
-  expect(await other.page.getByLabel('writes a second in Virginia').inputValue()).toBe('50');
+  expect(await other.page.getByLabel('writes per second in Virginia').inputValue()).toBe('50');
   expect([...problems, ...other.problems]).toEqual([]);
 });
 
@@ -45,11 +45,11 @@ test('back takes back what was entered last, and the title leads home', async ()
   await page.getByRole('button', { name: 'remove Dublin' }).click();
   await page.getByRole('button', { name: 'remove Dublin' }).waitFor({ state: 'detached' });
   await page.goBack();
-  await page.getByLabel('writes a second in Dublin').waitFor();
+  await page.getByLabel('writes per second in Dublin').waitFor();
   await page.evaluate(() => {
     location.hash = '#Tokyo:5,Sydney:5;100;5';
   });
-  await page.getByLabel('writes a second in Tokyo').waitFor();
+  await page.getByLabel('writes per second in Tokyo').waitFor();
   await page.getByRole('link', { name: 'Synod playground' }).click();
   await page.getByRole('link', { name: 'which protocol suits your regions' }).waitFor();
   expect(problems).toEqual([]);

@@ -38,7 +38,7 @@ test.each(MISSING_RULES)(
 
 test('what the page says of quorums agrees with the rule that is missing', () => {
   const toldWithout = (without: string) => quorumIn({ protocol: 'synod', nodes: 3, seed: 1, acts: [], without }, ['a', 'b', 'c'])?.told;
-  expect(toldWithout('quorum')).toBe('Without the rule, any node is a quorum');
+  expect(toldWithout('quorum')).toBe('Without this rule, any single node is a quorum');
   expect(toldWithout('value')).toBe('any 2 of 3 are a quorum');
 });
 
@@ -61,6 +61,6 @@ test('a message that waits arrives when it is let, once, though it is sent again
 
 test('rules are taken out of the Synod alone, and only those that there are', () => {
   const scene = { protocol: 'synod', nodes: 3, seed: 1 };
-  expect(() => sceneOf({ ...scene, without: 'gravity' }, STAGES)).toThrow('there is no rule "gravity" that could be taken out');
-  expect(() => sceneOf({ ...scene, protocol: 'multi-paxos', byHand: true }, STAGES)).toThrow('of the protocol synod alone');
+  expect(() => sceneOf({ ...scene, without: 'gravity' }, STAGES)).toThrow('unknown rule "gravity"');
+  expect(() => sceneOf({ ...scene, protocol: 'multi-paxos', byHand: true }, STAGES)).toThrow('support only the protocol synod');
 });

@@ -13,9 +13,9 @@ test.each([
   ['all are well', nodes(), cut(), undefined],
   ['one has no power', nodes({ a: { state: 'down' } }), cut(), undefined],
   ['two have lost their data', nodes({ a: { isWiped: true }, b: { isWiped: true, state: 'down' } }), cut(), 'a and b have lost their data'],
-  ['one of each', nodes({ a: { isWiped: true }, c: { state: 'paused' } }), cut(), 'a has lost its data and c stands still'],
+  ['one of each', nodes({ a: { isWiped: true }, c: { state: 'paused' } }), cut(), 'a has lost its data and c is suspended'],
   ['one line is cut', nodes(), cut('a→b'), undefined],
-  ['each line is cut one way', nodes(), cut('a→b', 'b→c', 'c→a'), 'so many lines are cut'],
+  ['each line is cut one way', nodes(), cut('a→b', 'b→c', 'c→a'), 'too many links are cut'],
 ])('if %s, free play says why nothing can be decided, if so', (_, views, links, why) => {
   const told = obstacleTo(views, names, links, quorum);
   if (why === undefined) expect(told).toBeUndefined();

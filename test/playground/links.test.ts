@@ -69,7 +69,7 @@ test.each([
   { at: -1, do: 'kill', node: 'a' },
   null,
 ])('the act %j is refused', (act) => {
-  expect(() => sceneOf(scene([act as Act]), STAGES)).toThrow('an action that this page does not know');
+  expect(() => sceneOf(scene([act as Act]), STAGES)).toThrow('an unknown or invalid action');
 });
 
 test('what is wrong with a link is told for each direction, and until it is mended', () => {
@@ -81,15 +81,15 @@ test('what is wrong with a link is told for each direction, and until it is mend
   ];
   const told = (time: number) => [...linksAt(scene(acts), time)].map(([way, state]) => `${way} ${tellLink(state)}`);
   expect(told(0)).toEqual([]);
-  expect(told(1)).toEqual(['a→b ✂ cut', 'b→a slow, loses half']);
-  expect(told(2)).toEqual(['b→a slow, loses half']);
+  expect(told(1)).toEqual(['a→b ✂ cut', 'b→a slow, 50% loss']);
+  expect(told(2)).toEqual(['b→a slow, 50% loss']);
 });
 
 test('a link to a moment of a lesson opens the lesson there, and one that is no link the first lesson', () => {
   const lesson = LESSONS[2] as Lesson;
   expect(beginningOf(linkToLesson(lesson, 612.345))).toEqual({ place: { scene: lesson.scene, time: 612.345 }, lesson, problem: undefined });
   expect(beginningOf(lesson.id)).toMatchObject({ place: { time: lesson.from }, lesson });
-  expect(beginningOf(`${lesson.id}@soon`)).toMatchObject({ lesson: LESSONS[0], problem: 'this link is not whole' });
+  expect(beginningOf(`${lesson.id}@soon`)).toMatchObject({ lesson: LESSONS[0], problem: 'this link is incomplete or damaged' });
 });
 
 test('the way between two nodes ends at the edges of their cards, in both directions', () => {

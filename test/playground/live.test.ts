@@ -114,7 +114,7 @@ test('an election in several groups at once is told of another one of them only 
 });
 
 test('where there are many groups, it is told how many each node leads', () => {
-  expect(leadersText([{ leader: 'a' }])).toBe('a leads. ');
+  expect(leadersText([{ leader: 'a' }])).toBe('Node a is the leader. ');
   expect(leadersText([{ leader: 'b' }, { leader: 'a' }, { leader: 'b' }])).toBe('Of 3 groups, a leads 1 and b leads 2. ');
   expect(leadersText([{}])).toBe('');
 });

@@ -132,6 +132,6 @@ test('a change that is refused is given up, and the page says why', () => {
 
 test('nobody changes the members of a protocol that keeps them', () => {
   expect(() => sceneOf({ protocol: 'synod', nodes: 3, seed: 1, acts: [{ at: 1, do: 'add' }] }, STAGES)).toThrow(
-    'the members of synod never change',
+    'synod does not support membership changes',
   );
 });

@@ -22,7 +22,7 @@ test('one sentence says which protocol is quickest, and what the next one takes'
   const findings = served([20, 30, 40, 26, 25]);
   expect(resultOf(findings.slice(0, 4), contenders, situation)).toBeUndefined();
   expect(resultOf(findings, contenders, situation)).toBe(
-    'Multi-Paxos, led from Paris is quickest here: a write takes 20 ms on average, and 25 ms with Egalitarian Paxos.',
+    'Multi-Paxos (leader in Paris) is fastest: a write takes 20 ms on average, compared with 25 ms for Egalitarian Paxos.',
   );
   expect(ranked(findings, situation).map(({ contender }) => contender)).toEqual([0, 4, 3, 1, 2]);
 });
@@ -30,9 +30,9 @@ test('one sentence says which protocol is quickest, and what the next one takes'
 test('it also says how long one waits when a place is lost, once that is known of each', () => {
   const findings = served([20, 30, 40, 26, 25]);
   const all = lost(0, [80, 1240, 90]);
-  expect(resultOf([...findings, ...all.slice(1)], contenders, situation)).not.toContain('lost');
-  expect(resultOf([...findings, ...all], contenders, situation)).toMatch(/; if Paris is lost, the others wait 1\.2 s once\.$/);
+  expect(resultOf([...findings, ...all.slice(1)], contenders, situation)).not.toContain('fails');
+  expect(resultOf([...findings, ...all], contenders, situation)).toMatch(/\. If Paris fails, writes in the other regions stall for up to 1\.2 s\.$/);
   expect(resultOf([...findings, ...lost(0, [80, Number.POSITIVE_INFINITY, 90])], contenders, situation)).toMatch(
-    /; without Paris somebody cannot write any more\.$/,
+    /\. If Paris fails, at least one other region can no longer write\.$/,
   );
 });

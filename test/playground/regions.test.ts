@@ -22,7 +22,7 @@ const foundOf = (title: string, situation: Situation, lost: number): { readonly 
 };
 
 test('a write takes a round trip to the nearest majority, and one more to the leader from elsewhere', () => {
-  const { served, losses } = foundOf('Multi-Paxos, led from Paris', situationOf(['Dublin', 'Paris', 'Frankfurt'], [50, 50, 0]), 2);
+  const { served, losses } = foundOf('Multi-Paxos (leader in Paris)', situationOf(['Dublin', 'Paris', 'Frankfurt'], [50, 50, 0]), 2);
   const [dublin, paris, frankfurt] = served.took;
   expect(paris?.median).toBeGreaterThan(10);
   expect(paris?.median).toBeLessThan(15);
@@ -45,8 +45,8 @@ test('of two places, nobody writes any more once one is lost', () => {
 test('who writes most decides from where it is best to lead', () => {
   const best = (writes: readonly number[]): string | undefined =>
     contendersIn(situationOf(['Virginia', 'Dublin', 'Frankfurt'], writes))[0]?.title;
-  expect(best([50, 1, 1])).toBe('Multi-Paxos, led from Virginia');
-  expect(best([1, 1, 50])).toBe('Multi-Paxos, led from Frankfurt');
+  expect(best([50, 1, 1])).toBe('Multi-Paxos (leader in Virginia)');
+  expect(best([1, 1, 50])).toBe('Multi-Paxos (leader in Frankfurt)');
 });
 
 test('all protocols get the same writes, from each place as many as it writes', () => {

@@ -25,7 +25,7 @@ test('proposers stand on the left, learners on the right, and acceptors between 
 });
 
 test('too few nodes for roles of their own, and unknown roles, are refused in words', () => {
-  expect(() => sceneOf(apart('synod', 4), STAGES)).toThrow('nodes of their own for the roles must be 5 or more');
-  expect(() => sceneOf({ ...apart('multi-paxos', 5), acts: [{ at: 1, do: 'add' }] }, STAGES)).toThrow('stay the same here');
-  expect(() => sceneOf({ ...apart('synod', 5), roles: 'mixed' }, STAGES)).toThrow('there are no roles "mixed"');
+  expect(() => sceneOf(apart('synod', 4), STAGES)).toThrow('separate roles need at least 5 nodes');
+  expect(() => sceneOf({ ...apart('multi-paxos', 5), acts: [{ at: 1, do: 'add' }] }, STAGES)).toThrow('cannot change the members when roles are separate');
+  expect(() => sceneOf({ ...apart('synod', 5), roles: 'mixed' }, STAGES)).toThrow('unknown role layout "mixed"');
 });

@@ -43,7 +43,7 @@ const withoutVotes = ({ promised, accepted }: Acceptor): Acceptor => {
 const synodOf = (quorum: number): Broken => {
   const specification = synodSpecification(size(quorum));
   const forget: Action<SynodState, Steps['forget']> = {
-    when: { 'votes are on disk before they are told': () => false },
+    when: { 'votes are on disk before they are sent': () => false },
     does: ({ acceptors }, { at }) => {
       const before = acceptors[at];
       if (before !== undefined) acceptors[at] = withoutVotes(before);
@@ -53,7 +53,7 @@ const synodOf = (quorum: number): Broken => {
     ...specification,
     actions: { ...specification.actions, forget },
     // Forgetting a vote can make a value unchosen but not unlearned, so the invariant is about learned values.
-    invariants: { 'nobody learns another value': ({ learned }) => new Set(learned.map(({ value }) => value)).size <= 1 },
+    invariants: { 'at most one value is learned': ({ learned }) => new Set(learned.map(({ value }) => value)).size <= 1 },
   };
 };
 
@@ -156,6 +156,6 @@ const everything = (): number => {
     synodSpecification(size(MAJORITY)),
     synodWorld({ acceptors, ballots: PROPOSALS.map(({ ballot }) => ballot), values: PROPOSERS.map(({ value }) => value) }),
   );
-  if (violation !== undefined) throw new Error(`the Synod itself is broken: ${violation.what}`);
+  if (violation !== undefined) throw new Error(`the Synod specification violates an invariant: ${violation.what}`);
   return states;
 };

@@ -42,7 +42,7 @@ export class Changing {
 
   #add(): void {
     const { world, reader } = this;
-    if (world.hosts.size - this.#gone.size >= MOST) return reader.say(world.now(), `there are ${MOST} machines already`);
+    if (world.hosts.size - this.#gone.size >= MOST) return reader.say(world.now(), `cannot add a node: the limit is ${MOST}`);
     const node = nodesOf(world.hosts.size + 1).at(-1) as string;
     world.add(node);
     reader.join(node);

@@ -73,7 +73,7 @@ export class Operator {
     const node = this.#anybody(wish.changes)?.node;
     if (node === undefined) {
       this.#told = undefined;
-      this.#say({ what: wish.what, waitsFor: 'no member is there that could be asked' });
+      this.#say({ what: wish.what, waitsFor: 'no member is running' });
       return again();
     }
     let answers = 0;

@@ -186,7 +186,7 @@ export class Play {
     const called = this.stage.called?.(text);
     if (called !== undefined) this.#reader.name(called, text);
     const say = (what: string): void => this.#reader.say(this.now, `client at ${node}: ${what}`);
-    if (host.node === undefined) return say('nobody is there');
+    if (host.node === undefined) return say('the node is down');
     say(`wants ${text}`);
     try {
       this.#staged.propose(host.node, text).subscribe({ next: say, error: ({ message }: Error) => say(message) });

@@ -98,28 +98,28 @@ export const sceneOf = (value: unknown, stages: readonly Pick<ProtocolAdapter, '
   const { protocol, nodes, seed, quorums, roles, without, byHand, acts = [] } = (value ?? {}) as Partial<Scene>;
   const stage = stages.find(({ name }) => name === protocol);
   if (stage === undefined)
-    throw new Error(`there is no protocol ${JSON.stringify(protocol)}; there are ${stages.map(({ name }) => name).join(', ')}`);
+    throw new Error(`unknown protocol ${JSON.stringify(protocol)}; use one of ${stages.map(({ name }) => name).join(', ')}`);
   if (!Number.isInteger(nodes) || (nodes as number) < FEWEST || (nodes as number) > MOST)
-    throw new Error(`there must be ${FEWEST} to ${MOST} nodes`);
-  if (!Number.isSafeInteger(seed) || (seed as number) < 0) throw new Error('the seed must be a whole number, 0 or more');
+    throw new Error(`the number of nodes must be between ${FEWEST} and ${MOST}`);
+  if (!Number.isSafeInteger(seed) || (seed as number) < 0) throw new Error('the seed must be a non-negative integer');
   if (stage.fixedQuorums !== undefined && (quorums ?? roles) !== undefined)
-    throw new Error(`the nodes of ${protocol} are equal, and their quorums are its own`);
-  if (!Array.isArray(acts)) throw new Error('what is done must be a list');
+    throw new Error(`${protocol} does not support custom quorums or separate roles`);
+  if (!Array.isArray(acts)) throw new Error('the actions must be an array');
   const did = (what: Act['do']): number => acts.filter((act) => act?.do === what).length;
   const changes = OF_MEMBERS.some(did);
-  if (stage.changesMembers !== true && changes) throw new Error(`the members of ${protocol} never change`);
+  if (stage.changesMembers !== true && changes) throw new Error(`${protocol} does not support membership changes`);
   const names = nodesOf((nodes as number) + did('add'));
-  if (!acts.every((act) => isAct(act, names))) throw new Error('there is an action that this page does not know');
-  if (roles !== undefined && roles !== 'apart') throw new Error(`there are no roles ${JSON.stringify(roles)}; there is "apart"`);
+  if (!acts.every((act) => isAct(act, names))) throw new Error('the scenario contains an unknown or invalid action');
+  if (roles !== undefined && roles !== 'apart') throw new Error(`unknown role layout ${JSON.stringify(roles)}; use "apart" or omit it`);
   if (roles === 'apart' && (nodes as number) < FEWEST_APART)
-    throw new Error(`nodes of their own for the roles must be ${FEWEST_APART} or more`);
-  if (roles === 'apart' && changes) throw new Error('nodes of their own for the roles stay the same here');
+    throw new Error(`separate roles need at least ${FEWEST_APART} nodes`);
+  if (roles === 'apart' && changes) throw new Error('the playground cannot change the members when roles are separate');
   if (without !== undefined && !MISSING_RULES.some(({ name }) => name === without))
-    throw new Error(`there is no rule ${JSON.stringify(without)} that could be taken out`);
-  if (byHand !== undefined && byHand !== true) throw new Error('messages wait, or they do not');
+    throw new Error(`unknown rule ${JSON.stringify(without)}`);
+  if (byHand !== undefined && byHand !== true) throw new Error('"byHand" must be true or omitted');
   const isLaboratory = (without ?? byHand) !== undefined;
-  if (isLaboratory && protocol !== IN_LABORATORY) throw new Error(`rules are taken out of the protocol ${IN_LABORATORY} alone`);
-  if (isLaboratory && (quorums ?? roles) !== undefined) throw new Error('where a rule is taken out, the others are as usual');
+  if (isLaboratory && protocol !== IN_LABORATORY) throw new Error(`rule challenges support only the protocol ${IN_LABORATORY}`);
+  if (isLaboratory && (quorums ?? roles) !== undefined) throw new Error('rule challenges do not support custom quorums or separate roles');
   const scene = {
     protocol: protocol as string,
     nodes: nodes as number,

@@ -7,7 +7,7 @@ export { STAGES };
 /** Returns the playground adapter of the named protocol. Throws if there is none. */
 export const stageOf = (name: string): ProtocolAdapter => {
   const found = STAGES.find((stage) => stage.name === name);
-  if (found === undefined) throw new Error(`there is no protocol ${name}`);
+  if (found === undefined) throw new Error(`unknown protocol ${name}`);
   return found;
 };
 

@@ -3,40 +3,40 @@ import type { Lesson } from './lesson.js';
 /** Lesson: how single-decree Paxos chooses a value. */
 export const decision: Lesson = {
   id: 'decision',
-  title: 'A decision',
+  title: 'Choosing one value',
   scene: { protocol: 'synod', nodes: 3, seed: 12, acts: [{ at: 500, do: 'propose', node: 'a', text: 'tea' }] },
   from: 499,
   captions: [
     {
-      text: 'Three machines are to agree on one value, and to keep it for ever. Messages may get lost, and each machine may fail. Now a client asks node a for tea.',
-      asks: 'May node a decide on tea all alone?',
+      text: 'Three nodes must agree on one value and never change it. Messages can be lost, and any node can crash. A client has just asked node a to propose tea.',
+      asks: 'Can node a choose tea on its own?',
       answers: ['no', 'yes'],
       when: { a: { promised: undefined } },
     },
     {
-      text: 'No: at the same moment, another node may want something else. So a first asks all for a promise: “prepare 1.a”. The number 1.a is its ballot: round 1, of a. Who promises will not accept a value at a lower ballot.',
-      asks: 'How many promises does a need?',
+      text: 'No, because another node may be proposing a different value. Node a first sends “prepare 1.a”, where 1.a is its ballot: round 1, node a. A node that replies with a promise will reject all lower ballots.',
+      asks: 'How many promises does node a need?',
       answers: ['2', '1', '3'],
       when: { a: { leading: 'stands', ballot: '1.a' } },
       said: 'prepare 1.a',
     },
     {
-      text: 'A majority: two of three, and its own promise counts. Nobody has accepted a value before, so a may propose what its client wants: “accept 1.a tea”.',
-      asks: 'Tea is chosen as soon as …',
-      answers: ['two accept', 'node a asks', 'all accept'],
+      text: 'A majority: two of three, including its own. No node has voted yet, so node a is free to propose its client’s value. It sends “accept 1.a tea”.',
+      asks: 'When is tea chosen?',
+      answers: ['when two accept', 'when a asks', 'when all accept'],
       when: { a: { leading: 'leads', ballot: '1.a' } },
     },
     {
-      text: '… a majority has accepted it. To accept is to vote, and to keep the vote on disk. Nodes a and b have done so. So tea is chosen, though nobody knows it yet: the blue shape is its majority.',
-      asks: 'How do they find out?',
-      answers: ['they count votes', 'node a tells them'],
+      text: 'When a majority has accepted it. A node accepts a value by voting for it and writing the vote to disk. Nodes a and b have voted, so tea is chosen, although no node knows it yet. The blue outline marks that majority.',
+      asks: 'How do the nodes find out?',
+      answers: ['they count votes', 'node a announces it'],
       when: {
         a: { cells: [{ at: 'value', vote: { ballot: '1.a', text: 'tea', durable: true }, chosen: undefined }] },
         b: { cells: [{ at: 'value', vote: { ballot: '1.a', text: 'tea', durable: true }, chosen: undefined }] },
       },
     },
     {
-      text: 'Each node tells all others of its vote, and each counts the votes. Now all know that it is tea.',
+      text: 'Each node sends its vote to the others and counts the votes it receives. All three now know that tea is chosen.',
       when: {
         a: { cells: [{ at: 'value', chosen: 'tea' }] },
         b: { cells: [{ at: 'value', chosen: 'tea' }] },
@@ -44,5 +44,5 @@ export const decision: Lesson = {
       },
     },
   ],
-  safe: 'A majority has tea on disk. Whichever majority somebody asks later, one of its nodes has voted for tea. The next lesson shows what follows from that.',
+  safe: 'A majority has tea on disk, so every future majority includes a node that voted for tea. The next lesson shows how Paxos uses this.',
 };

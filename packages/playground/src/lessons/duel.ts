@@ -3,7 +3,7 @@ import type { Lesson } from './lesson.js';
 /** Lesson: dueling proposers, and how randomized backoff ends the duel. */
 export const duel: Lesson = {
   id: 'duel',
-  title: 'A duel, and how it ends',
+  title: 'Duelling proposers',
   scene: {
     protocol: 'synod',
     nodes: 3,
@@ -18,33 +18,33 @@ export const duel: Lesson = {
   from: 520,
   captions: [
     {
-      text: 'Two clients want different things at the same time. So a asks for promises at 1.a, and c at 1.c, which is higher.',
-      asks: 'Who will be refused? Choose that node.',
+      text: 'Two clients propose different values at the same time. Node a starts ballot 1.a, and node c starts the higher ballot 1.c.',
+      asks: 'Whose ballot will be rejected? Select that node.',
       answers: { node: 'a' },
       when: { a: { leading: 'stands', ballot: '1.a' }, c: { leading: 'stands', ballot: '1.c' } },
     },
     {
-      text: 'Node a: the others promise 1.c, and refuse 1.a. That is the “nack”. So a gives up, and soon comes back with 2.a. Meanwhile c stands still for a moment, as programs do.',
-      asks: 'What does 2.a do to c?',
-      answers: ['it stops c, too', 'nothing'],
+      text: 'Node a’s. The other nodes have promised 1.c, so they reject 1.a with a “nack”. Node a will retry with ballot 2.a. Meanwhile node c pauses briefly, as it might for garbage collection.',
+      asks: 'How does ballot 2.a affect node c?',
+      answers: ['it preempts c', 'not at all'],
       when: { a: { leading: 'follows', ballot: '' } },
     },
     {
-      text: 'It stops c in the same way: now 1.c is refused. So c comes back, too, with 3.c. And a stands still just now.',
-      asks: 'Could this go on for ever?',
+      text: 'It preempts c in the same way: ballot 1.c is now rejected, and node c will retry with 3.c. This time node a pauses.',
+      asks: 'Could this continue forever?',
       answers: ['yes', 'no'],
       when: { c: { leading: 'follows', ballot: '' } },
     },
     {
-      text: 'It could: 2.a is refused in its turn. But each of them waits before it tries again, for a random time, and longer after each try.',
-      asks: 'Who gets through now? Choose that node.',
+      text: 'Yes, in theory: ballot 2.a has now been rejected too. This is a livelock. To end it, each proposer waits for a random time before it retries, and waits longer after each failure.',
+      asks: 'Which proposer succeeds now? Select that node.',
       answers: { node: 'c' },
       when: { a: { leading: 'follows', ballot: '' }, c: { leading: 'stands', ballot: '3.c' } },
     },
     {
-      text: 'Node c: it gets its votes at 3.c while a still waits. Coffee is chosen, and the client of a is told so.',
+      text: 'Node c. It collects its votes at 3.c while node a is still backing off. Coffee is chosen, and a’s client gets that result too.',
       when: { a: { leading: 'follows', cells: [{ at: 'value', isExecuted: true }] } },
     },
   ],
-  safe: 'Two proposers can only delay each other. A majority has promised 3.c, and does not vote at 2.a any more. So tea cannot be chosen as well.',
+  safe: 'Competing proposers can only delay each other. A majority has promised 3.c and no longer votes at 2.a, so tea cannot also be chosen.',
 };

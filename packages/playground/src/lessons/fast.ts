@@ -3,7 +3,7 @@ import type { Lesson } from './lesson.js';
 /** Lesson: a fast round and a collision in Fast Paxos. */
 export const fast: Lesson = {
   id: 'fast',
-  title: 'A fast decision, and a collision',
+  title: 'Fast Paxos and collisions',
   scene: {
     protocol: 'fast-paxos',
     nodes: 5,
@@ -19,20 +19,20 @@ export const fast: Lesson = {
   from: 1200.1,
   captions: [
     {
-      text: 'In Fast Paxos, the leader lets everybody propose. Here it is e, and a sends tea to all nodes at once, not only to e. They vote at the ballot “1.e fast”. It is just below 1.e, which e keeps for itself.',
-      asks: 'How many must vote for tea?',
+      text: 'In Fast Paxos, the leader lets any node propose. Node a sends tea directly to all nodes instead of through the leader, node e. They vote at ballot “1.e fast”, which is just below the leader’s own ballot, 1.e.',
+      asks: 'How many votes does tea need?',
       answers: ['4', '3', '5'],
       when: { a: { cells: [{ at: '5', vote: { text: 'tea' } }] }, e: { leading: 'leads' } },
     },
     {
-      text: 'Four of five, where otherwise three are enough. All have voted for tea. That took two messages, one after the other: “propose” and “voted”. By way of the leader it takes three or more.',
-      asks: 'If two propose at the same moment, does one get four votes?',
+      text: 'Four of five, instead of the usual three. All nodes voted for tea. That took two message delays, “propose” and “voted”, compared with at least three through the leader.',
+      asks: 'If two nodes propose at once, does one value get four votes?',
       answers: ['not always', 'always'],
       when: { a: { cells: [{ at: '5', chosen: 'tea' }] } },
     },
     {
-      text: 'Now a has proposed sugar, and b milk, at the same moment. Three nodes have voted for milk, and two for sugar. Neither has four votes: this is a collision.',
-      asks: 'Which of the two may the leader propose now?',
+      text: 'Not always. Node a proposed sugar and node b proposed milk at the same time. Milk has three votes and sugar has two, so neither has four. This is a collision.',
+      asks: 'Which value can the leader propose now?',
       answers: ['either', 'only milk', 'only sugar'],
       when: {
         a: { cells: [{ at: '6', vote: { text: 'sugar' } }] },
@@ -43,7 +43,7 @@ export const fast: Lesson = {
       },
     },
     {
-      text: 'Either, since neither can get four votes any more. It proposes milk at 1.e, where three votes are enough. Sugar goes to the next slot.',
+      text: 'Either, because neither can reach four votes any more. The leader proposes milk at ballot 1.e, where three votes are enough, and moves sugar to the next slot.',
       when: {
         e: {
           cells: [
@@ -52,11 +52,11 @@ export const fast: Lesson = {
           ],
         },
       },
-      asks: 'What has the collision cost?',
+      asks: 'What did the collision cost?',
       answers: ['one more round', 'sugar is lost'],
     },
     {
-      text: 'Another round of votes. So Fast Paxos is fast only if nodes seldom propose at the same moment.',
+      text: 'One more round of votes. Fast Paxos is therefore faster only when concurrent proposals are rare.',
       when: {
         e: {
           cells: [
@@ -67,5 +67,5 @@ export const fast: Lesson = {
       },
     },
   ],
-  safe: 'What is chosen fast has four votes of five. So of any three nodes that a leader asks, at least two have voted for it. What only one of three has voted for is not chosen.',
+  safe: 'A value chosen in a fast round has four of five votes, so at least two of any three nodes that a leader asks have voted for it. A value with only one of those three votes cannot have been chosen.',
 };

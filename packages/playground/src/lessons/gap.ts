@@ -23,14 +23,14 @@ export const gap: Lesson = {
   from: 1004,
   captions: [
     {
-      text: 'The leader c has proposed tea for slot 5. But its lines to a and b are cut, and both messages are lost.',
-      asks: 'Where does the next command go?',
-      answers: ['slot 6', 'slot 5', 'nowhere'],
+      text: 'The leader, node c, has proposed tea for slot 5. Its links to a and b are cut, so both messages are lost.',
+      asks: 'Which slot does the next command get?',
+      answers: ['slot 6', 'slot 5', 'none'],
       when: { c: { leading: 'leads', cells: [{ at: '5', vote: { text: 'tea' } }] } },
     },
     {
-      text: 'It gets slot 6. The lines work again, and a and b have voted for milk there. But then c failed, and only c has voted for tea.',
-      asks: 'What may the next leader put into slot 5?',
+      text: 'Slot 6. The links are restored, and nodes a and b have voted for milk in that slot. Then node c crashed, and it was the only node that had voted for tea.',
+      asks: 'What can the next leader propose for slot 5?',
       answers: ['anything', 'only tea', 'only milk'],
       when: {
         c: { state: 'down' },
@@ -39,15 +39,15 @@ export const gap: Lesson = {
       },
     },
     {
-      text: 'Anything: a and b are a majority, and neither has voted in slot 5, so nothing is chosen there. But slot 6 has to wait for it. So b, which now leads, fills the gap with a “no-op”, a command that does nothing.',
+      text: 'Anything. Nodes a and b form a majority and neither voted in slot 5, so nothing is chosen there. Slot 6 cannot execute before slot 5, so the new leader, node b, fills the gap with a “no-op”, a command that does nothing.',
       asks: 'Is tea lost?',
       answers: ['no', 'yes'],
       when: { b: { leading: 'leads', cells: [{ at: '5', vote: { text: 'no-op' } }] } },
     },
     {
-      text: 'No. The client of a wanted tea, and a had no answer, so it has asked the new leader. Now tea is in slot 8, and is executed once.',
+      text: 'No. Node a received no reply for tea, so it resent the request to the new leader. Tea is now in slot 8 and executes exactly once.',
       when: { a: { cells: [{ at: '8', chosen: 'tea' }] } },
     },
   ],
-  safe: 'A majority has promised b not to vote at lower ballots. So tea can never be chosen in slot 5 as well, even if c comes back with its vote.',
+  safe: 'A majority has promised node b not to vote at lower ballots. Tea can therefore never be chosen in slot 5 too, even if node c restarts with its vote.',
 };

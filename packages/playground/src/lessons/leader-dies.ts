@@ -3,7 +3,7 @@ import type { Lesson } from './lesson.js';
 /** Lesson: leader failover in Multi-Paxos. */
 export const leaderDies: Lesson = {
   id: 'leader-dies',
-  title: 'The leader dies',
+  title: 'The log and leader failover',
   scene: {
     protocol: 'multi-paxos',
     nodes: 3,
@@ -17,15 +17,15 @@ export const leaderDies: Lesson = {
   from: 1006,
   captions: [
     {
-      text: 'From here on, many values are chosen, one after the other: a log, with a slot for each. Node c leads: its promises hold for all slots, so each command needs only a round of votes. It has just proposed tea for slot 3.',
-      asks: 'If c fails right now, is tea lost?',
+      text: 'Multi-Paxos chooses a sequence of commands: a log, with one command per slot. The leader, node c, holds promises for all slots, so each command needs only one round of votes. It has just proposed tea for slot 3.',
+      asks: 'If c crashes now, is tea lost?',
       answers: ['no', 'yes'],
       when: { c: { leading: 'leads', cells: [{ at: '3', vote: { text: 'tea' } }] } },
     },
     {
-      text: 'The power of c has failed. Nodes a and b have voted for tea, but c cannot count their votes any more. Tea is chosen all the same: a majority has it on disk.',
-      asks: 'Who finds that out?',
-      answers: ['the next leader', 'nobody'],
+      text: 'No. Node c has crashed and cannot count the votes, but nodes a and b have voted for tea in slot 3. Tea is chosen, because a majority has it on disk.',
+      asks: 'Which node will discover that?',
+      answers: ['the next leader', 'none'],
       when: {
         c: { state: 'down' },
         a: { cells: [{ at: '3', vote: { text: 'tea', durable: true } }] },
@@ -33,21 +33,21 @@ export const leaderDies: Lesson = {
       },
     },
     {
-      text: 'The next leader. After some silence, a has asked b whether it still hears c. It does not. So a begins a higher ballot, for all slots from 3 on.',
-      asks: 'What must a propose in slot 3?',
+      text: 'The next leader. After a timeout, node a asked b whether it still receives heartbeats from c. It does not, so node a starts a higher ballot for slot 3 and all later slots.',
+      asks: 'What must node a propose in slot 3?',
       answers: ['tea', 'anything'],
       when: { a: { leading: 'stands', ballot: '2.a' } },
     },
     {
-      text: 'Tea. Both a and b have voted for it in slot 3. So it may be chosen there, and a must propose it again.',
-      asks: 'Does the client have to ask again?',
+      text: 'Tea. The promises report votes for tea in slot 3, so tea may already be chosen there, and node a must propose it again.',
+      asks: 'Does the client have to retry?',
       answers: ['no', 'yes'],
       when: { a: { leading: 'leads', ballot: '2.a', cells: [{ at: '3', vote: { ballot: '2.a', text: 'tea' } }] } },
     },
     {
-      text: 'No. Node a has kept its request. Tea is executed, and the client is told so now.',
+      text: 'No. Node a kept the request. It has now executed tea and replied to the client.',
       when: { a: { cells: [{ at: '3', isExecuted: true }] } },
     },
   ],
-  safe: 'What is chosen is on the disks of a majority, not only in the memory of the leader. The next leader asks a majority, and so hears of it.',
+  safe: 'A chosen command is on the disks of a majority, not only in the leader’s memory. The next leader collects promises from a majority, so it always finds that command.',
 };

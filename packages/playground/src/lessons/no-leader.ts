@@ -3,7 +3,7 @@ import type { Lesson } from './lesson.js';
 /** Lesson: leaderless consensus in Egalitarian Paxos. */
 export const noLeader: Lesson = {
   id: 'no-leader',
-  title: 'Nobody leads: Egalitarian Paxos',
+  title: 'EPaxos: no leader',
   scene: {
     protocol: 'epaxos',
     nodes: 3,
@@ -18,31 +18,31 @@ export const noLeader: Lesson = {
   from: 800.1,
   captions: [
     {
-      text: 'Here nobody leads, and there is no log: each node proposes the commands of its own clients. Milk is the first command of a, so it is a.1, and sugar is b.1.',
-      asks: 'In which order are they executed?',
-      answers: ['in any', 'a.1 first', 'b.1 first'],
+      text: 'Egalitarian Paxos (EPaxos) has no leader and no single log. Each node proposes its own clients’ commands. Milk is node a’s first command, so it is called a.1, and sugar is b.1.',
+      asks: 'In which order do they execute?',
+      answers: ['any order', 'a.1 first', 'b.1 first'],
       when: { a: { cells: [{ at: 'a.1', vote: { text: 'milk' } }] }, b: { cells: [{ at: 'b.1', vote: { text: 'sugar' } }] } },
     },
     {
-      text: 'In any order: milk and sugar have nothing to do with each other, so neither waits for the other. Both are chosen after one round trip.',
+      text: 'In any order. Milk and sugar do not conflict, so neither waits for the other. Both are chosen after one round trip.',
       asks: 'Does the order ever matter?',
       answers: ['yes', 'no'],
       when: { a: { cells: [{ at: 'a.1', isExecuted: true }] }, b: { cells: [{ at: 'b.1', isExecuted: true }] } },
     },
     {
-      text: 'Yes: a gets “n + 5”, and b “n × 2”. That makes 10 or 5. Each node says what it heard of first: c has b.2 after a.2, but b has a.2 after b.2.',
-      asks: 'Which comes first?',
-      answers: ['what two agree on', 'what b says'],
+      text: 'Yes. Node a receives “n + 5” and node b receives “n × 2”, which gives 10 or 5 depending on the order. Each node reports which command it saw first: c has b.2 after a.2, but b has a.2 after b.2.',
+      asks: 'Which order wins?',
+      answers: ['the majority’s', 'node b’s'],
       when: { b: { cells: [{ at: 'a.2', note: 'after b.2' }] }, c: { cells: [{ at: 'b.2', note: 'after a.2' }] } },
     },
     {
-      text: 'a.2: both a and c say so. They are a majority, so “n + 5” is chosen at once.',
+      text: 'The majority’s. Nodes a and c both put a.2 first, so “n + 5” is chosen immediately.',
       asks: 'What will n be?',
       answers: ['10', '5'],
       when: { a: { cells: [{ at: 'a.2', chosen: 'n + 5' }] } },
     },
     {
-      text: '10, on all nodes: first + 5, then × 2. Nodes a and c told b that b.2 comes after a.2, and b needed another round to have that accepted.',
+      text: '10 on every node: first + 5, then × 2. Nodes a and c reported that b.2 depends on a.2, and node b needed a second round to get that dependency accepted.',
       when: {
         a: { cells: [{ at: 'b.2', isExecuted: true }] },
         b: { cells: [{ at: 'b.2', isExecuted: true }] },
@@ -50,5 +50,5 @@ export const noLeader: Lesson = {
       },
     },
   ],
-  safe: 'Each of the two commands asked a majority. Two majorities have a node in common, and it had one of the commands first. So one is always told to come after the other.',
+  safe: 'Each command was sent to a majority. The two majorities share a node, which saw one command first, so at least one command always depends on the other.',
 };

@@ -3,7 +3,7 @@ import type { Lesson } from './lesson.js';
 /** Lesson: a partial network partition, in which only one node reaches all others. */
 export const oneHearsAll: Lesson = {
   id: 'one-hears-all',
-  title: 'Only one node hears everybody',
+  title: 'A partial network partition',
   scene: {
     protocol: 'multi-paxos',
     nodes: 3,
@@ -18,29 +18,29 @@ export const oneHearsAll: Lesson = {
   from: 1101,
   captions: [
     {
-      text: 'The line between a and the leader c is cut, but b hears both. A client has asked a for milk, and what a sent to c is lost. To a it seems that c has failed.',
-      asks: 'Should a take the lead?',
+      text: 'The link between node a and the leader, node c, is cut, but b can reach both. Node a forwarded a client’s request for milk to c, and the message was lost. To node a, the leader appears to have crashed.',
+      asks: 'Should node a start an election?',
       answers: ['not yet', 'yes'],
       when: { a: { leading: 'follows' }, c: { leading: 'leads' } },
     },
     {
-      text: 'Not yet: first it asks the others whether they hear a leader. Node b does, and says so. Without that question, a would take the lead from c, then c from a, and so on for ever.',
-      asks: 'How does milk get to c, then? Choose the node.',
+      text: 'Not yet. It first asks the others whether they can reach a leader, and node b can. Without this check, known as pre-vote, a and c would keep taking leadership from each other.',
+      asks: 'Which node can relay milk to the leader? Select it.',
       answers: { node: 'b' },
       when: {},
       said: 'probed: a leader lives',
     },
     {
-      text: 'By way of b. Now c has proposed it, and the votes of b and c are enough.',
-      asks: 'How does the client of a hear of it?',
-      answers: ['from b', 'from c'],
+      text: 'Node b relays it. The leader has now proposed milk, and the votes of b and c form a majority.',
+      asks: 'How does the reply reach the client at node a?',
+      answers: ['through b', 'directly from c'],
       when: { c: { leading: 'leads', cells: [{ at: '3', vote: { text: 'milk' } }] } },
     },
     {
-      text: 'By way of b, too: it was told just now. Node a itself gets slot 3 once the line works again.',
+      text: 'Through b again. The client has just received the reply. Node a itself receives slot 3 when the link is restored.',
       when: { b: { cells: [{ at: '3', isExecuted: true }] } },
       said: 'client at a: milk',
     },
   ],
-  safe: 'Nothing was ever at risk: a new leader needs the promises of a majority, and hears from them what is chosen. The question to b only keeps the cluster working.',
+  safe: 'Safety was never at risk, because a new leader needs promises from a majority, and they report every chosen value. Pre-vote only keeps the cluster available.',
 };

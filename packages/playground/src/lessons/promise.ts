@@ -3,7 +3,7 @@ import type { Lesson } from './lesson.js';
 /** Lesson: how phase 1 protects a chosen value. */
 export const promise: Lesson = {
   id: 'promise',
-  title: 'Why the value is safe',
+  title: 'Why a chosen value cannot change',
   scene: {
     protocol: 'synod',
     nodes: 3,
@@ -18,8 +18,8 @@ export const promise: Lesson = {
   from: 568,
   captions: [
     {
-      text: 'Tea is chosen: a and b have voted for it at ballot 1.a, and are a majority. But the line between a and c is cut, and c has not heard of tea.',
-      asks: 'Soon a client asks c for coffee. May c ask for votes at once?',
+      text: 'Tea is chosen, because nodes a and b, a majority, voted for it at ballot 1.a. But the link between a and c is cut, so node c does not know about tea.',
+      asks: 'A client is about to propose coffee at node c. Can c request votes right away?',
       answers: ['no', 'yes'],
       when: {
         a: { cells: [{ at: 'value', vote: { ballot: '1.a', text: 'tea', durable: true } }] },
@@ -28,22 +28,22 @@ export const promise: Lesson = {
       },
     },
     {
-      text: 'Node c begins a ballot, too: 1.c. It is higher than 1.a, since the rounds are equal, and c comes after a. If c asked for votes at once, a majority might vote for coffee. So it must ask for promises first.',
-      asks: 'Who can tell c of tea? Choose that node.',
+      text: 'No, because a majority might then vote for coffee. Node c must collect promises first. It starts ballot 1.c, which is higher than 1.a: the rounds are equal, so the node name breaks the tie.',
+      asks: 'Which node can report tea to c? Select it.',
       answers: { node: 'b' },
       when: { c: { leading: 'stands', ballot: '1.c' } },
       said: 'prepare 1.c',
     },
     {
-      text: 'Node b: it is in both majorities, that of the votes for tea, and that of the promises to c. So c has heard of tea, and must propose tea, not coffee.',
-      asks: 'And what will the client hear that wanted coffee?',
-      answers: ['it is tea', 'it is coffee'],
+      text: 'Node b, which is in both majorities: the one that voted for tea and the one that promised 1.c. Its promise reports its vote, so node c must propose tea instead of coffee.',
+      asks: 'Which result does the client at c get?',
+      answers: ['tea', 'coffee'],
       when: { c: { leading: 'leads', cells: [{ at: 'value', vote: { ballot: '1.c', text: 'tea' } }] } },
     },
     {
-      text: 'That it is tea. Coffee has lost, but the nodes agree.',
+      text: 'Tea. The client’s own value was not chosen, but all nodes agree.',
       when: { c: { cells: [{ at: 'value', chosen: 'tea' }] } },
     },
   ],
-  safe: 'Any two majorities have a node in common. Here it was b: it had voted for tea, and told c of that before c could propose anything. What if promises tell of different votes? The next lesson shows it.',
+  safe: 'Any two majorities overlap. Here they share node b, which reported its vote for tea before c could propose anything. The next lesson shows what happens when promises report different votes.',
 };

@@ -3,7 +3,7 @@ import type { Lesson } from './lesson.js';
 /** Lesson: flexible quorums, and further reading. */
 export const readOn: Lesson = {
   id: 'read-on',
-  title: 'Must it be a majority?',
+  title: 'Flexible quorums',
   scene: {
     protocol: 'synod',
     nodes: 4,
@@ -19,8 +19,8 @@ export const readOn: Lesson = {
   from: 598,
   captions: [
     {
-      text: 'Back to one value, now with four nodes. Only a and b have voted for tea. They are no majority, but here two votes are enough.',
-      asks: 'Could c and d now choose coffee, without the others?',
+      text: 'This lesson returns to a single value, now with four nodes. Only a and b have voted for tea. They are not a majority, but this cluster needs only two votes to choose a value.',
+      asks: 'Could c and d now choose coffee on their own?',
       answers: ['no', 'yes'],
       when: {
         a: { cells: [{ at: 'value', chosen: 'tea' }] },
@@ -28,24 +28,24 @@ export const readOn: Lesson = {
       },
     },
     {
-      text: 'No. They could, if two promises were enough, too. But here a proposer needs three, and of any three nodes one is a or b.',
-      asks: 'What will d propose?',
+      text: 'No. They could if two promises were also enough, but this cluster requires three, and any three nodes include a or b.',
+      asks: 'What will node d propose?',
       answers: ['tea', 'coffee'],
       when: { d: { leading: 'stands', ballot: '1.d' } },
       said: 'prepare 1.d',
     },
     {
-      text: 'Tea, since b has told it of its vote.',
-      asks: 'With five nodes and two votes: how many promises?',
+      text: 'Tea, because node b reported its vote for tea.',
+      asks: 'With five nodes and two votes, how many promises are needed?',
       answers: ['4', '3'],
       when: { d: { leading: 'leads', cells: [{ at: 'value', vote: { ballot: '1.d', text: 'tea' } }] } },
     },
     {
-      text: 'Four: promises and votes must together be more than there are nodes. Then they have a node in common. A majority of each is only the usual choice.',
+      text: 'Four. The two quorum sizes must add up to more than the number of nodes, so that the quorums always overlap. Majorities are just the most common choice.',
       when: { d: { cells: [{ at: 'value', chosen: 'tea' }] } },
     },
   ],
-  safe: 'In all of these lessons it is the same: whoever proposes has first asked a node that voted for what is chosen.',
+  safe: 'Every lesson rests on the same rule: before it proposes, a proposer asks at least one node that voted for the chosen value.',
   reads: [
     { title: 'Paxos Made Simple', url: 'https://lamport.azurewebsites.net/pubs/paxos-simple.pdf' },
     { title: 'Paxos Made Moderately Complex', url: 'https://doi.org/10.1145/2673577' },

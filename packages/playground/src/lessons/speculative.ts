@@ -3,7 +3,7 @@ import type { Lesson } from './lesson.js';
 /** Lesson: speculative execution and rollback in Speculative Paxos. */
 export const speculative: Lesson = {
   id: 'speculative',
-  title: 'Execute first, decide later',
+  title: 'Speculative Paxos and rollback',
   scene: {
     protocol: 'speculative-paxos',
     nodes: 3,
@@ -19,27 +19,27 @@ export const speculative: Lesson = {
   from: 1000.1,
   captions: [
     {
-      text: 'In Speculative Paxos, nodes execute a command as soon as it arrives, before it is chosen. Node a has sent milk to all. But its line to c is cut, and c never gets it.',
-      asks: 'What will c do with the next command?',
+      text: 'In Speculative Paxos, nodes execute a command as soon as it arrives, before it is chosen. Node a has sent milk to all nodes, but its link to c is cut, so c never receives it.',
+      asks: 'What will node c do with the next command?',
       answers: ['execute it', 'wait for milk'],
       when: { a: { cells: [{ at: '1', vote: { text: 'milk' }, isExecuted: true }] } },
     },
     {
-      text: 'It has executed sugar in slot 1, where a and b have milk. So the nodes differ, and neither is chosen yet.',
-      asks: 'Who must take something back? Choose that node.',
+      text: 'Node c has executed sugar in slot 1, where a and b have milk. The nodes have diverged, and neither command is chosen yet.',
+      asks: 'Which node must roll back? Select it.',
       answers: { node: 'c' },
       when: { c: { cells: [{ at: '1', vote: { text: 'sugar' }, isExecuted: true }] } },
     },
     {
-      text: 'Node c. Node a has asked all what they have executed, and now leads: it tells them the order that the majority had. So c has taken sugar back, and executed milk first.',
-      asks: 'When may clients be told their results?',
+      text: 'Node c. Node a collected every node’s log, became the leader and announced the majority’s order. Node c has rolled back sugar and executed milk first.',
+      asks: 'When can a client receive its result?',
       answers: ['once chosen', 'once executed'],
       when: { c: { cells: [{ at: '1', vote: { text: 'milk' }, takenBack: 'sugar' }] } },
     },
     {
-      text: 'Now: a majority has executed the same in the order of the leader, so it is chosen.',
+      text: 'Once its command is chosen. That has just happened, because a majority has executed the same commands in the leader’s order.',
       when: { a: { cells: [{ at: '2', chosen: 'sugar' }] } },
     },
   ],
-  safe: 'A node may take back what it has executed, but never what is chosen. Clients are told only what is chosen, so nobody has heard of what was taken back.',
+  safe: 'A node can roll back a speculative command, but never a chosen one. Clients receive only chosen results, so they never observe a rollback.',
 };

@@ -3,7 +3,7 @@ import type { Lesson } from './lesson.js';
 /** Lesson: why a node that has lost its disk must not vote. */
 export const wipedDisk: Lesson = {
   id: 'wiped-disk',
-  title: 'Why a wiped disk must not vote',
+  title: 'Why a wiped node must not vote',
   scene: {
     protocol: 'synod',
     nodes: 3,
@@ -17,22 +17,22 @@ export const wipedDisk: Lesson = {
   from: 701,
   captions: [
     {
-      text: 'Tea is chosen: all three had voted for it. But now the disk of b has failed, and an empty one has taken its place. The vote of b is lost, and its promise, too.',
-      asks: 'May b vote again when it is back?',
+      text: 'All three nodes voted for tea, so tea is chosen. Then node b’s disk failed and was replaced with an empty one. Node b has lost both its vote and its promise.',
+      asks: 'Can node b vote again after it restarts?',
       answers: ['no', 'yes'],
       when: { b: { state: 'down', isWiped: true } },
     },
     {
-      text: 'No. If only a and b had voted for tea, b and c could now choose coffee: neither would know of tea. But b does not even know that it has lost something. So each node with an empty disk must ask the others first: may I vote?',
-      asks: 'How can the others tell?',
-      answers: ['they know its disk', 'they ask b'],
+      text: 'No. If only a and b had voted for tea, b and c could now choose coffee. Node b cannot even detect that it has lost data, so a node with an empty disk must first ask the others whether it may vote.',
+      asks: 'How can they detect the loss?',
+      answers: ['they recorded its disk', 'they ask b'],
       when: { b: { state: 'up', isWiped: true } },
       said: 'enrol me',
     },
     {
-      text: 'They have noted with which disk b took part, and it was another one. So b has no vote. But it learns from them that tea is chosen, and can serve its clients. To vote again, it must be replaced as a member, which a later lesson shows.',
+      text: 'They recorded the identity of b’s original disk, and the new one does not match. Node b cannot vote, but it still learns that tea is chosen and can serve clients. To vote again it must be replaced, as lesson 10 shows.',
       when: { b: { promised: undefined, cells: [{ at: 'value', vote: undefined, chosen: 'tea' }] } },
     },
   ],
-  safe: 'Only nodes that remember their votes may vote. So each majority still has a node that knows of tea.',
+  safe: 'Only nodes that remember their votes can vote, so every majority still includes a node that knows about tea.',
 };

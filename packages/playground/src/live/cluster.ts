@@ -75,7 +75,7 @@ export class Cluster {
     if (status.node === node && status.cluster === cluster) return undefined;
     return {
       code: 'STRANGER',
-      message: `at ${at} answers node ${status.node} of cluster ${status.cluster}, not node ${node} of ${cluster}`,
+      message: `${at} is node ${status.node} of cluster ${status.cluster}, not node ${node} of cluster ${cluster}`,
     };
   }
 

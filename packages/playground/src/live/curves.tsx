@@ -14,8 +14,8 @@ interface Measure {
 
 const MEASURES: readonly Measure[] = [
   { title: 'Commands/s', name: 'commands', text: (value) => countText(Math.round(value)) },
-  { title: 'Latency', name: 'median', above: 'slow', told: 'median / 99 %,', text: msText },
-  { title: 'Disk', name: 'sync', above: 'slowSync', told: 'median / 99 %,', text: msText },
+  { title: 'Latency', name: 'median', above: 'slow', told: 'median / p99,', text: msText },
+  { title: 'Disk', name: 'sync', above: 'slowSync', told: 'median / p99,', text: msText },
   { title: 'Memory', name: 'memory', text: bytesText },
   { title: 'Data', name: 'state', text: bytesText },
 ];
@@ -46,7 +46,7 @@ export const Curves = ({ seen: { hours, view } }: { readonly seen: Seen }) => {
             <figcaption>
               {title}{' '}
               <small>
-                {told} up to {text(most)}
+                {told} max {text(most)}
               </small>
             </figcaption>
             <svg viewBox={`0 0 ${WIDTH} ${HEIGHT}`} preserveAspectRatio="none" role="img" aria-label={`${title}, the last hour`}>

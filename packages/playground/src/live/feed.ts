@@ -117,10 +117,10 @@ export const follow = ({ begin, hear, hearHour, lost, goTo }: Listener): void =>
   listen();
 };
 
-const SILENCE = 'it is silent, though its connection is open: it is suspended, or has too much to do';
-const NO_BEGINNING = 'it does not begin to answer: it is suspended, or has too much to do';
+const SILENCE = 'the connection is open but silent, so the process is suspended or overloaded';
+const NO_BEGINNING = 'the request timed out, so the process is suspended or overloaded';
 const MANY_PAGES =
-  'this browser shows it in five other windows, and can open few connections to one node; close one of them, or open the page of another node';
+  'this browser already shows it in five other tabs and limits the connections per host; close a tab, or open the page of another node';
 
 /** Fetches the node's reason for refusing the feed, such as too many viewers. */
 const whyNot = async (): Promise<string | undefined> => {
@@ -153,5 +153,5 @@ const newsIn = (data: string): NodeNews => {
     // Invalid JSON is reported below.
   }
   const node = /^\{"node":"([^"]*)"/.exec(data)?.[1] ?? '';
-  return { node, problem: { code: 'NOT_A_NODE', message: 'what answers there is no node of Synod, or an older one' } };
+  return { node, problem: { code: 'NOT_A_NODE', message: 'the response is not from a Synod node, or is from an older version' } };
 };

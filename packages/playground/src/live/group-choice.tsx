@@ -29,7 +29,7 @@ export const GroupChoice = ({ groups, group, choose }: Props) => {
         key={group}
         list="groups"
         placeholder={group}
-        aria-label="group: type a part of its name"
+        aria-label="group: type part of its name"
         onChange={({ currentTarget }) => {
           const typed = currentTarget.value.trim();
           const found = groups.find((name) => name === typed) ?? groups.find((name) => name.includes(typed));

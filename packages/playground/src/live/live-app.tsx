@@ -50,7 +50,7 @@ export const LiveApp = () => {
         cluster.hearHour(news);
         changed();
       },
-      lost: (why = 'it does not answer') => setLost(why),
+      lost: (why = 'it does not respond') => setLost(why),
       goTo: (at) => location.replace(`http://${at}/${location.hash}`),
     });
   }, []);
@@ -70,7 +70,7 @@ export const LiveApp = () => {
   if (newest === undefined || seen === undefined)
     return (
       <p class="caption">
-        {isLost ? `The node tells this page nothing: ${lost}. The page tries again.` : 'Waiting for what the node tells.'}
+        {isLost ? `No data from the node: ${lost}. Retrying.` : 'Waiting for data from the node.'}
       </p>
     );
   const isNow = replay.isAtEnd;
@@ -88,7 +88,7 @@ export const LiveApp = () => {
           />
         )}
         <span class={isLost ? 'source lost' : 'source'} role="status">
-          {isLost ? '✗ not live' : isNow ? `● live, as node ${newest.self} sees it` : `as it was ${spanText(newest.now - seen.now)} ago`}
+          {isLost ? '✗ not live' : isNow ? `● live from node ${newest.self}` : `state ${spanText(newest.now - seen.now)} ago`}
         </span>
       </header>
       <Viewer

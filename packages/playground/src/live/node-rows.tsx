@@ -10,18 +10,18 @@ interface Props {
 /** The details of a live node that do not fit in the diagram. */
 export const NodeRows = ({ of: name, seen }: Props) => {
   const node = seen.view.nodes.find((each) => each.name === name);
-  if (node === undefined) return <p>It was not known then.</p>;
+  if (node === undefined) return <p>This node was unknown at that time.</p>;
   const { status, place, heardBy, missedBy } = node;
   const rows: readonly (readonly [string, string | undefined])[] = [
     [
-      'answers operators',
-      seen.problems.get(name) ?? (status === undefined ? 'not asked: this node does not know where' : `at ${place?.text}`),
+      'admin address',
+      seen.problems.get(name) ?? (status === undefined ? 'unknown to the node that serves this page' : `${place?.text}`),
     ],
-    ['heard by', formatList(heardBy) || 'nobody'],
-    ['not heard by', formatList(missedBy.map(({ node, why }) => (why === undefined ? node : `${node} (${why})`))) || undefined],
-    ['callers may come', status && (status.notReady === undefined ? 'yes' : `no: ${status.notReady}`)],
+    ['reachable from', formatList(heardBy) || 'no node'],
+    ['unreachable from', formatList(missedBy.map(({ node, why }) => (why === undefined ? node : `${node} (${why})`))) || undefined],
+    ['ready', status && (status.notReady === undefined ? 'yes' : `no: ${status.notReady}`)],
     ['disk', status && diskText(status)],
-    ['event loop', status && `${msText(status.lately.lag.mean)} late on average`],
+    ['event loop lag', status && `${msText(status.lately.lag.mean)} on average`],
     ['version', status?.version],
     ['state machines', status && programsText(status)],
   ];
@@ -46,14 +46,14 @@ const programsText = ({ groups }: NonNullable<NodeView['status']>): string | und
     .flatMap(([group, { version, newestVersion }]) =>
       typeof newestVersion !== 'number' || newestVersion < 2
         ? []
-        : [`${group}: version ${version}${newestVersion === version ? '' : `, and the program knows ${newestVersion}`}`],
+        : [`${group}: version ${version}${newestVersion === version ? '' : `, supports up to ${newestVersion}`}`],
     )
     .join('; ') || undefined;
 
 const diskText = ({ lately: { syncs, seconds }, freeBytes }: NonNullable<NodeView['status']>): string =>
   [
     syncs.count === 0
-      ? `no record was timed within ${seconds} s`
-      : `${msText(syncs.mean)} until a record is durable, ${msText(syncs.atMost ?? 0)} at most within ${seconds} s`,
+      ? `no writes measured in the last ${seconds} s`
+      : `${msText(syncs.mean)} mean sync time, ${msText(syncs.atMost ?? 0)} max in the last ${seconds} s`,
     ...(freeBytes === undefined ? [] : [`${bytesText(freeBytes)} free`]),
   ].join('; ');

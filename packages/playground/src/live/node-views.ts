@@ -24,25 +24,25 @@ const roleOf = ({ name, status, heardBy, hangs }: SeenNode, group: string | unde
   const of = view.groups.find((each) => each.name === group);
   if (status === undefined) {
     // Peers keep their connections to a suspended process, so `hangs` must be checked too.
-    if (heardBy.length === 0 || hangs) return { state: 'down', down: '✗ no answer' };
+    if (heardBy.length === 0 || hangs) return { state: 'down', down: '✗ no response' };
     const ballot = [...(of?.told.values() ?? [])].find(({ leader }) => leader === name)?.ballot;
     if (of?.leader === name) return { leading: 'leads', ballot: String(ballot) };
-    return { idle: problems.has(name) ? 'runs, silent here' : 'runs' };
+    return { idle: problems.has(name) ? 'up, no status' : 'up' };
   }
   if (status.state !== 'running') return { state: 'down', down: status.state };
   const { leader, ballot, phase, noVote }: Partial<GroupStatus> = (group !== undefined && status.groups[group]) || {};
-  if (leader === name) return of?.leader === name ? { leading: 'leads', ballot: String(ballot) } : { idle: 'believes it leads' };
+  if (leader === name) return of?.leader === name ? { leading: 'leads', ballot: String(ballot) } : { idle: 'stale leader' };
   if (STANDS.includes(phase)) return { leading: 'stands', ballot: 'votes' };
-  if (noVote !== undefined) return { idle: 'has no vote' };
+  if (noVote !== undefined) return { idle: 'cannot vote' };
   // Some protocols have no leader.
-  return { idle: leader !== undefined ? `follows ${leader}` : ballot === undefined ? 'runs' : 'has no leader' };
+  return { idle: leader !== undefined ? `follows ${leader}` : ballot === undefined ? 'up' : 'no leader' };
 };
 
 /** Max number of characters that fit on one line of a card. */
 const MOST_LETTERS = 22;
 
 const diskText = ({ sync, late }: Pace): string =>
-  late !== undefined ? `busy, ${msText(late)} late` : sync === undefined ? 'disk idle' : `disk ${msText(sync)}`;
+  late !== undefined ? `busy, ${msText(late)} lag` : sync === undefined ? 'disk idle' : `disk ${msText(sync)}`;
 
 const factsOf = (node: SeenNode, group: string | undefined, { view, findings, paces, problems }: Seen): readonly Fact[] => {
   const { name } = node;

@@ -27,7 +27,7 @@ export const Numbers = ({ seen, group }: Props) => {
         </div>
       )}
       <div>
-        <dt>commands a second</dt>
+        <dt>commands per second</dt>
         <dd>{countText(Math.round(commands))}</dd>
       </div>
       {chosen !== undefined && (
@@ -38,8 +38,8 @@ export const Numbers = ({ seen, group }: Props) => {
       )}
       {furthest !== undefined && (
         <div>
-          <dt>furthest behind</dt>
-          <dd>{furthest[1] === 0 ? 'nobody' : `${furthest[0]}, by ${countText(furthest[1])}`}</dd>
+          <dt>largest lag</dt>
+          <dd>{furthest[1] === 0 ? 'none' : `${countText(furthest[1])} (node ${furthest[0]})`}</dd>
         </div>
       )}
     </dl>

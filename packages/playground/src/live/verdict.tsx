@@ -22,8 +22,8 @@ export const Verdict = ({ seen: { view, findings } }: { readonly seen: Seen }) =
     );
   return (
     <p class="caption verdict">
-      <b>✓ All is well.</b> {leadersText(view.groups)}
-      {view.nodes.length === 1 ? 'There is one node.' : `All ${countText(view.nodes.length)} nodes hear each other.`}
+      <b>✓ The cluster is healthy.</b> {leadersText(view.groups)}
+      {view.nodes.length === 1 ? 'It has one node.' : `All ${countText(view.nodes.length)} nodes can reach each other.`}
     </p>
   );
 };
@@ -39,7 +39,6 @@ interface Lost {
 /** Replaces the health summary while the page receives no data, since the last known state may be stale. */
 export const Unknown = ({ since, node, why }: Lost) => (
   <p class="caption verdict wrong">
-    <b>✗ Nothing is known since {new Date(since).toLocaleTimeString()}.</b> Node {node} tells this page nothing: {why}. The page looks for a
-    node that answers, and goes on by itself. Below is what was known last.
+    <b>✗ No data since {new Date(since).toLocaleTimeString()}.</b> The page cannot get data from node {node}: {why}. It will resume when any node responds. The last known state is shown below.
   </p>
 );

@@ -35,7 +35,7 @@ export const Actions = ({ view: { node, state, isWiped }, isSimple, canChange, p
           value={text}
           placeholder={wish}
           maxLength={20}
-          aria-label="what to propose"
+          aria-label="value to propose"
           onInput={({ currentTarget }) => setText(currentTarget.value)}
         />
         <button type="submit" disabled={isDown}>
@@ -44,15 +44,15 @@ export const Actions = ({ view: { node, state, isWiped }, isSimple, canChange, p
       </form>
       <p>
         <button type="button" onClick={() => act(isDown ? { do: 'start', node } : { do: 'kill', node })}>
-          {isDown ? 'start it' : 'cut its power'}
+          {isDown ? 'restart' : 'crash'}
         </button>
         {!isSimple && (
           <>
             <button type="button" disabled={isDown} onClick={() => act({ do: 'pause', node, ms: PAUSE })}>
-              let it stand still
+              suspend
             </button>
             <button type="button" onClick={() => act({ do: 'wipe', node })}>
-              wipe its disk
+              wipe disk
             </button>
           </>
         )}

@@ -74,7 +74,7 @@ export const App = ({ opener }: Props) => {
   // A notice applies only to the moment at which it was shown, so clear it when the time changes.
   useEffect(() => setNotice((said) => (said?.at === time ? said : undefined)), [time]);
   useEffect(() => {
-    document.title = `${lesson?.title ?? (scene.byHand ? 'break Paxos' : 'a history of your own')} · ${TITLE}`;
+    document.title = `${lesson?.title ?? (scene.byHand ? 'break Paxos' : 'custom simulation')} · ${TITLE}`;
   }, [lesson, scene.byHand]);
 
   const again = (next: Scene, at: number, its?: Lesson): void => {
@@ -123,15 +123,15 @@ export const App = ({ opener }: Props) => {
     } catch {
       return false;
     }
-    setNotice({ text: `The link is copied: it ${holds}.`, at: player.time });
+    setNotice({ text: `Link copied. It ${holds}.`, at: player.time });
     return true;
   };
   const copyLink = async (): Promise<void> => {
     player.isPlaying = false;
-    const holds = lesson === undefined ? 'holds all of this history' : 'leads to this moment of the lesson';
+    const holds = lesson === undefined ? 'replays this whole simulation' : 'opens this step of the lesson';
     history.replaceState(null, '', `#${lesson === undefined ? linkTo(player) : linkToLesson(lesson, player.time)}`);
     changed();
-    if (!(await copy(location.href, holds))) setNotice({ text: `The address of this page ${holds} now.`, at: player.time });
+    if (!(await copy(location.href, holds))) setNotice({ text: `Copy the link from the address bar. It ${holds}.`, at: player.time });
   };
   const moments = useMemo(
     () => (lesson === undefined ? stopsIn(scene, recording) : momentsOf(lesson, recording)),
@@ -210,7 +210,7 @@ export const App = ({ opener }: Props) => {
               notice={notice?.text}
               show={(acts) => enter(scene.without, acts)}
               enter={enter}
-              share={(address) => copy(address, 'shows how you broke it')}
+              share={(address) => copy(address, 'replays your counterexample')}
               seek={seek}
             />
           ) : lesson === undefined ? (
@@ -269,7 +269,7 @@ export const App = ({ opener }: Props) => {
           <p class="signs">
             <Signs nodes={moment.nodes} />
             <label>
-              <input type="checkbox" checked={showsAll} onChange={({ currentTarget }) => showAll(currentTarget.checked)} /> all details
+              <input type="checkbox" checked={showsAll} onChange={({ currentTarget }) => showAll(currentTarget.checked)} /> show details
             </label>
           </p>
         </div>
@@ -278,11 +278,11 @@ export const App = ({ opener }: Props) => {
             <WholeRun scene={scene} time={time} isStill={player.inSteps} isBroken={isBroken} repair={() => enter(undefined, scene.acts)} />
           )}
           <details open={showsLog} onToggle={({ currentTarget }) => showLog(currentTarget.open)}>
-            <summary>all that happens, in words</summary>
+            <summary>event transcript</summary>
             {showsLog && (
               <>
                 {recording.lines.some(({ at, text }) => at <= time && text.includes('▣')) && (
-                  <p class="signs">▣ the message waited until a promise or a vote was on disk</p>
+                  <p class="signs">▣ sent only after the promise or vote was written to disk</p>
                 )}
                 <Transcript
                   lines={recording.lines}

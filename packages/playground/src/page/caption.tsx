@@ -34,7 +34,7 @@ export const Caption = ({ lesson, count, notice, silence, guess, answer, leave }
         {guess !== undefined && guess.of === count - 1 && <Verdict guess={guess} isOpen={false} />}
         {caption?.text ?? lesson.title}
         {caption?.asks !== undefined && <em> {caption.asks}</em>}
-        {silence > LONG && <small> (Before this, {(silence / 1000).toFixed(1)} s with nothing but heartbeats were left out.)</small>}
+        {silence > LONG && <small> (Skipped {(silence / 1000).toFixed(1)} s with only heartbeats.)</small>}
       </p>
       {isAnswered ? (
         <p class="answers">
@@ -62,9 +62,9 @@ export const Caption = ({ lesson, count, notice, silence, guess, answer, leave }
             </p>
           )}
           <p class="next">
-            The lesson ends here.
+            End of the lesson.
             <button type="button" onClick={leave}>
-              go on by yourself
+              explore freely
             </button>
           </p>
         </>

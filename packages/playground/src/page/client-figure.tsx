@@ -21,7 +21,7 @@ export const ClientFigure = ({
       style={painted(values?.colourIn(words))}
       transform={`translate(0 ${CARD.height - HEIGHT - 4})`}
     >
-      <title>{wants === undefined ? `the client was told: ${hears}` : `a client wants ${wants}`}</title>
+      <title>{wants === undefined ? `the client received: ${hears}` : `a client proposes ${wants}`}</title>
       <rect x={26} width={CARD.width - 32} height={HEIGHT} rx={8} />
       <circle cx={15} cy={7} r={4.5} />
       <path d="M7 22C7 10 23 10 23 22Z" />

@@ -24,12 +24,12 @@ export const FreeCaption = ({ done, notice, left, goBack }: Props) => {
       <p aria-live="polite">
         {left !== undefined && last !== undefined ? (
           <>
-            <b>You have changed what happens:</b> {last}.{' '}
+            <b>You changed the scenario:</b> {last}.{' '}
           </>
         ) : (
-          'This history is your own. '
+          'This is a custom simulation. '
         )}
-        Choose a node to do something with it, or a line to cut it, one way or both, or to make it slow.
+        Select a node to propose a value or inject a fault, or select a link to cut it or slow it down.
       </p>
       <p class="notice" role="status">
         {notice}

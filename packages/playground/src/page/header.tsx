@@ -47,7 +47,7 @@ export const Header = ({ lesson, scene, protocols, learn, begin, enter, copyLink
             else enter(laboratoryIn(value)?.without);
           }}
         >
-          {lesson === undefined && !scene.byHand && <option value="">your own history</option>}
+          {lesson === undefined && !scene.byHand && <option value="">custom simulation</option>}
           <optgroup label="lessons">
             {LESSONS.map(({ id, title }, i) => (
               <option key={id} value={id}>
@@ -55,13 +55,13 @@ export const Header = ({ lesson, scene, protocols, learn, begin, enter, copyLink
               </option>
             ))}
           </optgroup>
-          <optgroup label="break Paxos: without a rule">
+          <optgroup label="break Paxos: switch off a rule">
             {MISSING_RULES.map(({ name, title }) => (
               <option key={name} value={linkToLaboratory(name)}>
                 {title}
               </option>
             ))}
-            <option value={linkToLaboratory(undefined)}>all rules in force</option>
+            <option value={linkToLaboratory(undefined)}>all rules enabled</option>
           </optgroup>
         </select>
       </label>
@@ -88,7 +88,7 @@ export const Header = ({ lesson, scene, protocols, learn, begin, enter, copyLink
           </button>
           {children}
         </div>
-        <h2>A history of your own</h2>
+        <h2>Custom simulation</h2>
         <div class="choices">
           <label>
             protocol
@@ -120,15 +120,15 @@ export const Header = ({ lesson, scene, protocols, learn, begin, enter, copyLink
                     currentTarget.value === 'apart' ? resize(Math.max(FEWEST_APART, scene.nodes), 'apart') : resize(scene.nodes, undefined)
                   }
                 >
-                  <option value="together">all on each node</option>
-                  <option value="apart">on nodes of their own</option>
+                  <option value="together">all on every node</option>
+                  <option value="apart">on separate nodes</option>
                 </select>
               </label>
               <QuorumChoice scene={scene} choose={(quorums) => change({ quorums })} />
             </>
           )}
           <button type="button" onClick={() => change({ seed: scene.seed + 1 })}>
-            another history
+            new random seed
           </button>
         </div>
       </details>

@@ -28,7 +28,7 @@ const steps = (count: number): string => (count === 1 ? '1 step' : `${count} ste
 
 /** Describes what the exhaustive search proves when no rule is removed. */
 export const tellProof = ({ states }: Way): string =>
-  `it has looked at all ${states.toLocaleString('en')} situations that two ballots can lead three acceptors to, and finds no way`;
+  `it explored all ${states.toLocaleString('en')} states that three acceptors can reach with two ballots, and found no counterexample`;
 
 /** The caption of a rule challenge: one rule of Paxos is removed, and the user tries to get two values chosen. */
 export const Laboratory = ({ scene, recording, time, choices, way, notice, show, enter, share, seek }: Props) => {
@@ -52,25 +52,25 @@ export const Laboratory = ({ scene, recording, time, choices, way, notice, show,
           </>
         ) : missing === undefined ? (
           <>
-            <b>All rules are in force.</b> {choices.length > 0 && `Only ${choices.map(({ text }) => text).join(' and ')} is chosen. `}
-            {ahead === 0 && 'Choose a node to propose something, and let messages arrive in any order. Can two values be chosen?'}
+            <b>All rules are enabled.</b> {choices.length > 0 && `Only ${choices.map(({ text }) => text).join(' and ')} is chosen. `}
+            {ahead === 0 && 'Select a node to propose a value, then deliver the messages in any order. Can you get two values chosen?'}
           </>
         ) : (
           <>
-            {isShared() && ahead > 0 && <b>Somebody has broken Paxos: watch how. </b>}
-            <b>{isOffence ? 'Here this rule was missing:' : 'The missing rule:'}</b> {missing.rule}{' '}
+            {isShared() && ahead > 0 && <b>This is a replay of a shared counterexample. </b>}
+            <b>{isOffence ? 'This step violates the disabled rule:' : 'Disabled rule:'}</b> {missing.rule}{' '}
             {done.length === 0 && `${missing.told} `}
             {done.length + ahead === 0 &&
-              'Have two values chosen: choose a node to propose something, and press the messages that are to arrive.'}
+              'Try to get two values chosen: select a node to propose a value, then click messages to deliver them.'}
           </>
         )}
       </p>
       {isBroken && missing !== undefined && (
         <p>
-          <b>The missing rule:</b> {missing.rule} {missing.why}{' '}
+          <b>Disabled rule:</b> {missing.rule} {missing.why}{' '}
           {offence !== undefined && (
-            <button type="button" title={`first ${tellStep(done, offence.at)}`} onClick={() => seek(offence.at)}>
-              show where
+            <button type="button" title={`first violated ${tellStep(done, offence.at)}`} onClick={() => seek(offence.at)}>
+              show the violation
             </button>
           )}
         </p>
@@ -83,12 +83,12 @@ export const Laboratory = ({ scene, recording, time, choices, way, notice, show,
           <span role="status">
             {last !== undefined && `Step ${done.length}: ${tellAct(last)}. `}
             {ahead > 0
-              ? `Press continue: ${steps(ahead)} to come.`
+              ? `Press continue: ${steps(ahead)} left.`
               : way === undefined
-                ? 'The search is under way.'
+                ? 'Searching for a counterexample.'
                 : shortest === undefined
-                  ? `The search is done: ${tellProof(way)}.`
-                  : `The shortest way has ${steps(shortest)}.`}
+                  ? `The search is complete: ${tellProof(way)}.`
+                  : `The shortest counterexample has ${steps(shortest)}.`}
           </span>
         )}
         {isBroken && (
@@ -112,7 +112,7 @@ export const Laboratory = ({ scene, recording, time, choices, way, notice, show,
         )}
         {done.length > 0 && (
           <button type="button" onClick={() => enter(scene.without)}>
-            begin again
+            start over
           </button>
         )}
         {isBroken && next !== undefined && (

@@ -23,7 +23,7 @@ const FAULTS: readonly {
   { name: 'cut', isOn: ({ isCut }) => isCut, turn: ([from, to], on) => ({ do: on ? 'cut' : 'mend', from, to }) },
   { name: 'slow', isOn: ({ slower }) => slower > 0, turn: ([from, to], on) => ({ do: 'slow', from, to, ms: on ? SLOWER : 0 }) },
   {
-    name: 'loses half',
+    name: '50% loss',
     isOn: ({ losses }) => losses > 0,
     turn: ([from, to], on) => ({ do: 'lose', from, to, perMille: on ? LOSSES : 0 }),
   },
@@ -33,7 +33,7 @@ const FAULTS: readonly {
 export const LinkActions = ({ ends: [one, other], links, act }: Props) => {
   const rows: readonly { readonly name: string; readonly ways: readonly Way[] }[] = [
     {
-      name: 'both ways',
+      name: 'both directions',
       ways: [
         [one, other],
         [other, one],

@@ -22,11 +22,11 @@ export const placeOf = (link: string): Place => {
     const bytes = Uint8Array.from(atob(link.replaceAll('-', '+').replaceAll('_', '/')), (letter) => letter.charCodeAt(0));
     value = JSON.parse(new TextDecoder().decode(bytes));
   } catch {
-    throw new Error('this link is not whole');
+    throw new Error('this link is incomplete or damaged');
   }
   const { time, ...scene } = value as Scene & { readonly time?: unknown };
   // The worker validates the rest. This check only ensures that the page can draw the scene.
   if (!Number.isInteger(scene.nodes) || scene.nodes < FEWEST || !Array.isArray(scene.acts))
-    throw new Error('there is no history in this link');
+    throw new Error('this link does not contain a scenario');
   return { scene, time: typeof time === 'number' && time >= 0 ? time : 0 };
 };

@@ -45,6 +45,6 @@ export const linksAt = ({ acts }: Scene, time: number): ReadonlyMap<string, Link
 export const tellLink = ({ isCut, slower, losses, isWorse, isSilent }: LinkState): string => {
   if (isSilent) return '✗ silent';
   if (isCut) return '✂ cut';
-  const lost = losses > 0 && `loses ${losses === 500 ? 'half' : `${losses / 10} %`}`;
-  return [isWorse && 'bad', slower > 0 && 'slow', lost].filter(Boolean).join(', ');
+  const lost = losses > 0 && `${losses / 10}% loss`;
+  return [isWorse && 'degraded', slower > 0 && 'slow', lost].filter(Boolean).join(', ');
 };

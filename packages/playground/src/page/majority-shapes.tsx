@@ -38,7 +38,7 @@ export const MajorityWords = ({ majorities, shared, values }: Omit<Props, 'place
       </span>
     ))}
     {majorities.length > 1 && (
-      <b>{shared.length === 0 ? 'They have no node in common!' : `${list(shared)} ${shared.length === 1 ? 'is' : 'are'} in both.`}</b>
+      <b>{shared.length === 0 ? 'These quorums do not overlap.' : `${list(shared)} ${shared.length === 1 ? 'is' : 'are'} in both.`}</b>
     )}
   </>
 );

@@ -131,7 +131,7 @@ const waitingMark = (view: WaitingView, waiting: readonly WaitingView[], place: 
     text: nameOf(view.text),
     form: formOf(view.text),
     looks: 'mark waiting',
-    title: `${view.text}: waits`,
+    title: `${view.text} (click to deliver)`,
     waits: view,
   };
 };

@@ -11,14 +11,14 @@ export const MemberActions = ({ node, isWiped, act }: Props) => (
   <>
     <button
       type="button"
-      title="another machine of the same name, with an empty disk, takes its place"
+      title="replace this node with a new machine that has the same name and an empty disk"
       onClick={() => act({ do: 'replace', node })}
     >
-      replace it
+      replace
     </button>
-    <button type="button" title="it is no member any more" onClick={() => act({ do: 'remove', node })}>
-      remove it
+    <button type="button" title="remove this node from the cluster" onClick={() => act({ do: 'remove', node })}>
+      remove
     </button>
-    {isWiped && <span>It has no vote, since it lost its votes with its disk. Replaced, it is a new member, which may vote.</span>}
+    {isWiped && <span>This node lost its votes with its disk, so it cannot vote. Replace it to admit it as a new member.</span>}
   </>
 );

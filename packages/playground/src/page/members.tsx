@@ -15,12 +15,12 @@ const list = (names: readonly string[]): string =>
 
 /** Describes the two majorities of a joint configuration. A replaced node keeps its name, so the two lists may be equal. */
 const twoOf = (before: string, now: string): string =>
-  before === now ? 'one of the former members, and one of the new ones' : `one of ${before}, and one of ${now}`;
+  before === now ? 'one of the old members and one of the new' : `one of ${before}, and one of ${now}`;
 
 /** The button that adds a node, and the progress of the current membership change. */
 export const Members = ({ moment: { nodes, members }, canChange, act }: Props) => {
   if (canChange === undefined) return null;
-  if (!canChange) return <p class="members">Here the nodes stay the same: none joins or leaves.</p>;
+  if (!canChange) return <p class="members">This configuration does not support membership changes.</p>;
   const { change, eras = [], isSettled = true } = members ?? {};
   const [before = [], now = []] = eras.slice(-2);
   return (
@@ -30,8 +30,8 @@ export const Members = ({ moment: { nodes, members }, canChange, act }: Props) =
       </button>
       <span>
         {change !== undefined && `${[change.what, change.waitsFor ?? []].flat().join(': ')}. `}
-        {change?.later !== undefined && `After that: ${list(change.later)}. `}
-        {!isSettled && `Two majorities are asked now: ${twoOf(list(before), list(now))}.`}
+        {change?.later !== undefined && `Queued: ${list(change.later)}. `}
+        {!isSettled && `Two majorities are required during the change: ${twoOf(list(before), list(now))}.`}
       </span>
     </p>
   );

@@ -32,15 +32,15 @@ interface Props {
   readonly choose: () => void;
 }
 
-const STANDS = { joins: 'no member yet', leaves: 'leaves', gone: 'is gone', asks: 'only asks' } as const;
+const STANDS = { joins: 'joining', leaves: 'leaving', gone: 'removed', asks: 'client only' } as const;
 
-const stateOf = ({ state, leading, ballot, isWiped, standing, idle = 'follows', leads = 'leads', down = 'no power' }: NodeView): string => {
-  if (state === 'down') return isWiped ? 'off, disk lost' : down;
-  if (state === 'paused') return 'stands still';
+const stateOf = ({ state, leading, ballot, isWiped, standing, idle = 'follows', leads = 'leads', down = 'down' }: NodeView): string => {
+  if (state === 'down') return isWiped ? 'down, disk lost' : down;
+  if (state === 'paused') return 'suspended';
   if (leading === 'leads') return `${leads}, ${ballot}`;
   if (leading === 'stands') return `asks for ${ballot}`;
   if (standing !== 'member') return STANDS[standing];
-  return isWiped ? 'has no vote' : idle;
+  return isWiped ? 'cannot vote' : idle;
 };
 
 /** Describes the node's promise. Empty if the protocol has no node-wide promises, in which case the `idle` label describes the node. */

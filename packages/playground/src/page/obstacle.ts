@@ -8,8 +8,8 @@ const list = (names: readonly string[]): string =>
 /** The reasons why a node cannot vote, with their singular and plural wording. */
 const REASONS: readonly { readonly is: (view: NodeView) => boolean; readonly one: string; readonly many: string }[] = [
   { is: ({ isWiped }) => isWiped, one: 'has lost its data', many: 'have lost their data' },
-  { is: ({ state }) => state === 'down', one: 'has no power', many: 'have no power' },
-  { is: ({ state }) => state === 'paused', one: 'stands still', many: 'stand still' },
+  { is: ({ state }) => state === 'down', one: 'is down', many: 'are down' },
+  { is: ({ state }) => state === 'paused', one: 'is suspended', many: 'are suspended' },
 ];
 
 /** Returns a human-readable reason why no quorum is available, or undefined if one is. */
@@ -30,12 +30,12 @@ export const obstacleTo = (
       left = left.filter((view) => !is(view));
       return names.length === 0 ? [] : [`${list(names)} ${names.length === 1 ? one : many}`];
     });
-    return reasons.length === 0 ? undefined : `No quorum: ${list(reasons)}. Nothing can be decided until that changes.`;
+    return reasons.length === 0 ? undefined : `No quorum: ${list(reasons)}. No value can be chosen until a quorum is restored.`;
   }
   const hears = (one: string, other: string): boolean =>
     links.get(way(one, other))?.isCut !== true && links.get(way(other, one))?.isCut !== true;
   const canDecide = able.some((node) => isQuorum(able.filter((other) => other === node || hears(node, other))));
   return canDecide
     ? undefined
-    : 'No quorum: so many lines are cut that nobody reaches enough others. Nothing can be decided until that changes.';
+    : 'No quorum: too many links are cut for any node to reach a quorum. No value can be chosen until a quorum is restored.';
 };

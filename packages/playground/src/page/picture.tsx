@@ -108,7 +108,7 @@ export const Picture = (props: Props) => {
   const ends = selected?.split(',').map((node) => places.get(node)) ?? [];
   return (
     <div class="picture" style={{ '--ratio': size.width / size.height }}>
-      <svg viewBox={`0 0 ${size.width} ${size.height}`} role="img" aria-label="The nodes, what each knows, and the messages between them">
+      <svg viewBox={`0 0 ${size.width} ${size.height}`} role="img" aria-label="The nodes, their state and the messages in flight">
         <defs>
           <ArrowHeads />
         </defs>

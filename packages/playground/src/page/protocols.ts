@@ -6,5 +6,5 @@ export const PROTOCOLS = (globalThis as { synodProtocols?: readonly Title[] }).s
 /** Returns the name of the script that runs a protocol's nodes. Throws if the protocol is unknown, since the name may come from a link. */
 export const scriptOf = (protocol: string): string => {
   if (PROTOCOLS.some(({ name }) => name === protocol)) return `nodes-${protocol}`;
-  throw new Error(`there is no protocol ${JSON.stringify(protocol)}; there are ${PROTOCOLS.map(({ name }) => name).join(', ')}`);
+  throw new Error(`unknown protocol ${JSON.stringify(protocol)}; use one of ${PROTOCOLS.map(({ name }) => name).join(', ')}`);
 };

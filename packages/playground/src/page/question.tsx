@@ -32,6 +32,6 @@ export const Question = ({ caption: { answers }, answer }: Props) => {
 /** Shows the user's answer and, once the next caption explains it, whether it was right. */
 export const Verdict = ({ guess: { said, isRight }, isOpen }: { readonly guess: Guess; readonly isOpen: boolean }) => (
   <b class={isOpen ? 'guess' : isRight ? 'guess right' : 'guess wrong'}>
-    {isOpen ? `You say “${said}”. Watch.` : isRight ? `✓ “${said}” was right.` : `✗ “${said}” was wrong.`}{' '}
+    {isOpen ? `You answered “${said}”. Watch what happens.` : isRight ? `✓ “${said}” was right.` : `✗ “${said}” was wrong.`}{' '}
   </b>
 );

@@ -20,7 +20,7 @@ export const quorumIn = (scene: Scene, acceptors: readonly string[], fixed?: Fix
       isPhase2: ({ size }, step = 0) => size >= (step < 0 ? fixed.fast : fixed.votes),
     };
   if (scene.without === 'quorum')
-    return { told: 'Without the rule, any node is a quorum', isPhase1: ({ size }) => size > 0, isPhase2: ({ size }) => size > 0 };
+    return { told: 'Without this rule, any single node is a quorum', isPhase1: ({ size }) => size > 0, isPhase2: ({ size }) => size > 0 };
   try {
     const system = quorumsOf(scene, acceptors);
     return {

@@ -4,12 +4,12 @@ import { signOf } from './cell-row.js';
 /** The meaning of each cell symbol, in the order in which they occur. */
 const MEANINGS: readonly (readonly [sign: string, meaning: string])[] = [
   ['□', 'voted'],
-  ['■', 'the vote is on disk'],
-  ['●', 'knows that it is chosen'],
+  ['■', 'vote on disk'],
+  ['●', 'known to be chosen'],
   ['◆', 'executed'],
-  ['≈', 'executed, and not chosen yet'],
-  ['↶', 'taken back'],
-  ['✗', 'has forgotten its vote'],
+  ['≈', 'executed speculatively'],
+  ['↶', 'rolled back'],
+  ['✗', 'vote lost'],
 ];
 
 /** The legend of the cell symbols that are currently visible. */

@@ -41,7 +41,7 @@ export const Transcript = ({ lines: all, time, from: begins, reaches = begins, s
   }, [present]);
   return useMemo(
     () => (
-      <ol class="transcript" aria-label="what happens">
+      <ol class="transcript" aria-label="event transcript">
         {lines.slice(from, showsFuture ? present + AROUND : present + 1).map(({ at, text }, i) => (
           <li
             key={from + i}

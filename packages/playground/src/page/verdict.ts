@@ -5,31 +5,31 @@ import type { Choice } from './chosen.js';
 export const tellAct = (act: Act): string => {
   switch (act.do) {
     case 'propose':
-      return `a client asks ${act.node} for ${act.text}`;
+      return `a client proposes ${act.text} at ${act.node}`;
     case 'deliver':
-      return `${act.to} gets the “${act.what}” of ${act.from}`;
+      return `${act.to} receives “${act.what}” from ${act.from}`;
     case 'kill':
-      return `the power of ${act.node} fails`;
+      return `node ${act.node} crashes`;
     case 'start':
-      return `${act.node} starts again`;
+      return `node ${act.node} restarts`;
     case 'wipe':
-      return `${act.node} loses its disk`;
+      return `node ${act.node} loses its disk`;
     case 'pause':
-      return `${act.node} stands still`;
+      return `node ${act.node} is suspended`;
     case 'cut':
-      return `the line from ${act.from} to ${act.to} is cut`;
+      return `the link from ${act.from} to ${act.to} is cut`;
     case 'mend':
-      return `the line from ${act.from} to ${act.to} works again`;
+      return `the link from ${act.from} to ${act.to} is restored`;
     case 'slow':
-      return `the line from ${act.from} to ${act.to} is ${act.ms > 0 ? 'slow' : 'as fast as ever'}`;
+      return `the link from ${act.from} to ${act.to} is ${act.ms > 0 ? 'slow' : 'back to normal speed'}`;
     case 'lose':
-      return `the line from ${act.from} to ${act.to} loses ${act.perMille > 0 ? 'messages' : 'nothing any more'}`;
+      return `the link from ${act.from} to ${act.to} ${act.perMille > 0 ? 'loses' : 'no longer loses'} messages`;
     case 'add':
-      return 'another machine is to join';
+      return 'a node is being added';
     case 'remove':
-      return `${act.node} is to leave`;
+      return `node ${act.node} is being removed`;
     case 'replace':
-      return `another machine takes the place of ${act.node}`;
+      return `a new machine replaces node ${act.node}`;
   }
 };
 

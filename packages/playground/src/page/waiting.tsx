@@ -7,7 +7,7 @@ interface Props {
 
 /** Lists the held messages as buttons, for users who cannot click them in the diagram. */
 export const Waiting = ({ messages, deliver }: Props) => (
-  <section class="messages" aria-label="messages that wait">
+  <section class="messages" aria-label="undelivered messages">
     {messages.map((message) => (
       <button key={`${message.from} ${message.to} ${message.what}`} type="button" onClick={() => deliver(message)}>
         {message.from} → {message.to} {message.text}

@@ -32,7 +32,7 @@ export const WholeRun = ({ scene, time, isStill, isBroken, repair }: Props) => {
   const proof = player.ways.get(undefined);
   return (
     <section class="whole" aria-label="the same steps with all rules">
-      <h2>The same steps, with all rules</h2>
+      <h2>The same steps with all rules</h2>
       <Picture
         {...(isBroken ? withoutMessages(shown) : shown)}
         isStill={isStill}
@@ -42,8 +42,7 @@ export const WholeRun = ({ scene, time, isStill, isBroken, repair }: Props) => {
       />
       {isBroken && (
         <p>
-          <b>{choices.length === 0 ? 'Nothing is chosen yet' : `Only ${choices.map(({ text }) => text).join(' and ')} is chosen`}.</b> And
-          no other steps break it: {proof === undefined ? 'the search is under way' : `a search proves that, for ${tellProof(proof)}`}.{' '}
+          <b>{choices.length === 0 ? 'Nothing is chosen yet' : `Only ${choices.map(({ text }) => text).join(' and ')} is chosen`}.</b> Can other steps break it? {proof === undefined ? 'The search is still running' : `An exhaustive search shows that they cannot: ${tellProof(proof)}`}.{' '}
           <button type="button" onClick={repair}>
             try it yourself
           </button>

@@ -23,31 +23,30 @@ export const Regions = () => {
     <>
       <header>
         <h1>
-          <a href="index.html">Synod playground</a>: which protocol for my regions?
+          <a href="index.html">Synod playground</a>: compare protocols across regions
         </h1>
       </header>
       {linked === undefined && address !== '' && (
         <p class="problem" role="alert">
-          The link holds no places that can be compared. Here is an example.
+          This link does not contain a valid set of regions, so an example is shown instead.
         </p>
       )}
       <main>
         <section class="result" aria-label="result">
           <p class="caption" role="status">
-            {isWritten(situation) ? (result ?? 'The nodes write with each protocol …') : 'Nobody writes: enter how often.'}
+            {isWritten(situation) ? (result ?? 'Simulating writes with each protocol…') : 'Enter a write rate for at least one region.'}
           </p>
           <Bars situation={situation} contenders={contenders} served={ranked(findings, situation)} />
           <p class="run">
             <button type="button" disabled={!isWritten(situation)} onClick={runs ? stop : again}>
               {runs ? 'stop' : 'compare again'}
             </button>
-            <progress max={all} value={findings.length} aria-label="histories" /> {`${findings.length} of ${all} histories`}
+            <progress max={all} value={findings.length} aria-label="simulations" /> {`${findings.length} of ${all} simulations`}
           </p>
         </section>
-        <section aria-label="your places">
+        <section aria-label="your regions">
           <p>
-            Say where your nodes are, and who writes there. Your browser runs the same writes with each protocol: with the real nodes, in
-            virtual time. The address of this page holds what you enter.
+            Enter the regions of your nodes and their write rates. Your browser runs the same workload with each protocol, using real nodes in virtual time. Your input is saved in the URL.
           </p>
           <SituationForm situation={situation} change={(next) => go(linkTo(next))} />
         </section>
@@ -58,16 +57,15 @@ export const Regions = () => {
         </p>
       )}
       <Results key={linkTo(situation)} situation={situation} contenders={contenders} findings={findings} />
-      <h2>What this is</h2>
+      <h2>Method</h2>
       <p>
-        The times between cloud regions are round numbers, after the{' '}
-        <a href={SOURCE}>medians that Azure measured between its regions in June 2026</a>; those between zones of a region are after{' '}
-        <a href={SOURCE_OF_ZONES}>measurements between zones of AWS</a>. Each message takes up to a tenth longer, and a disk 1 ms for a
-        write. Messages and disk writes are those of all places together, for one write from a place that does not lead.{' '}
+        Round-trip times between cloud regions are rounded from the{' '}
+        <a href={SOURCE}>medians that Azure measured between its regions in June 2026</a>. Times between zones of one region are based on{' '}
+        <a href={SOURCE_OF_ZONES}>measurements of AWS availability zones</a>. Each message has up to 10% jitter, and a disk sync takes 1 ms. Messages and disk writes are totals across all regions, for one write from a region that is not the leader.{' '}
         {isNear(situation)
-          ? 'Speculative Paxos runs over a broker that brings all writes to all places in one order. '
-          : 'Speculative Paxos is not among them: it needs a broker that brings the writes to all places in one order, and so places that are near each other. '}
-        Protocols differ in more than time: <code>docs/choose-a-protocol.md</code> says in what.
+          ? 'Speculative Paxos runs over a broker that delivers all writes to all regions in the same order. '
+          : 'Speculative Paxos is omitted, because it needs a broker that delivers writes to all regions in the same order, which requires nearby regions. '}
+        Latency is only one criterion. See <code>docs/choose-a-protocol.md</code> for the others.
       </p>
     </>
   );

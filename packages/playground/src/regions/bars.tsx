@@ -14,7 +14,7 @@ interface Props {
 export const Bars = ({ situation, contenders, served }: Props) => {
   const longest = Math.max(...served.map((each) => averageOf(each, situation)));
   return (
-    <ol class="bars" aria-label="how long a write takes on average">
+    <ol class="bars" aria-label="average write latency">
       {served.map((each, i) => {
         const average = averageOf(each, situation);
         const places = situation.places.flatMap(({ name }, at) => {

@@ -153,7 +153,7 @@ export class Cluster {
   }
 
   #finish(isDone: () => boolean, within: number): void {
-    if (!this.#world.runUntil(isDone, within, 1)) throw new Error('not all writes were executed');
+    if (!this.#world.runUntil(isDone, within, 1)) throw new Error('the simulation timed out before all writes were executed');
   }
 
   /** Submits a write, retrying on failure as a user would, and calls `done` with its total latency in ms. */

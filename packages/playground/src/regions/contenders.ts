@@ -39,14 +39,14 @@ export const contendersIn = (situation: Situation): readonly Contender[] => {
   const [best, nearest] = [byMajority[0] as number, byTwo[0] as number];
   return [
     ...byMajority.map((place) => ({
-      title: `Multi-Paxos, led from ${nameOf(place)}`,
+      title: `Multi-Paxos (leader in ${nameOf(place)})`,
       choice: { protocol: 'multiPaxos', leaders: ledFrom(place, byMajority) } as const,
     })),
     // With three regions two votes are a majority, so this variant would be a duplicate.
     ...(most > 3
       ? [
           {
-            title: `Multi-Paxos with two votes a write, led from ${nameOf(nearest)}`,
+            title: `Multi-Paxos (write quorum of 2, leader in ${nameOf(nearest)})`,
             choice: { protocol: 'multiPaxos', leaders: ledFrom(nearest, byTwo), quorums: { phase1: most - 1, phase2: 2 } } as const,
           },
         ]

@@ -17,7 +17,7 @@ const partsOf = (choice: Choice): { readonly lines: readonly string[]; readonly 
     case 'epaxos':
       return {
         lines: [
-          '// The functions say which keys a command and a query touch.',
+          '// These functions return the key that a command or query accesses.',
           'epaxos(counter, { command: (key) => key, query: (key) => key }),',
         ],
         imported,
@@ -31,7 +31,7 @@ const partsOf = (choice: Choice): { readonly lines: readonly string[]; readonly 
     lines: [
       `${choice.protocol}(),`,
       'counter,',
-      ...(leaders ? ['// The first that is up leads.', `election(() => ${list(leaders)}),`] : []),
+      ...(leaders ? ['// The first available node in this list becomes the leader.', `election(() => ${list(leaders)}),`] : []),
       ...(quorums ? [`quorums(counts({ phase1: ${quorums.phase1}, phase2: ${quorums.phase2} })),`] : []),
     ],
     imported: {
@@ -46,15 +46,15 @@ const overTcp = (nodes: readonly string[]): string => `const peers = {
 ${indented(nodes.map((node) => `'${node}': '${node}.example.org:7101',`))}
 };
 
-// Run it at each place: node main.js NAME
+// Run this in each region: node main.js NAME
 const node = await startNode(
   { self: process.argv[2] as string, cluster: colocated(Object.keys(peers)) },
-  // Give it \`tls\` too, unless the network between the places is your own.
+  // Add \`tls\` unless the network between the regions is private.
   tcpTransport({ listen: '0.0.0.0:7101', peers }),`;
 
 const overNats = (nodes: readonly string[]): string => `const servers = ${list(nodes.map((node) => `nats://${node}.example.org:4222`))};
 
-// Run it at each place: node main.js NAME
+// Run this in each region: node main.js NAME
 const node = await startNode(
   { self: process.argv[2] as string, cluster: colocated(${list(nodes)}) },
   natsTransport({ servers }),`;
@@ -76,7 +76,7 @@ export const programFor = (choice: Choice, nodes: readonly string[]): string => 
       .join(', ');
   return `${[...new Set(Object.values(imported))].map((module) => `import { ${namesOf(module)} } from '${module}';`).join('\n')}
 
-// What is replicated: a number for each key.
+// The replicated state: one counter per key.
 const counter = state({
   initial: {} as Record<string, number>,
   apply: (all, key: string) => (all[key] = (all[key] ?? 0) + 1),

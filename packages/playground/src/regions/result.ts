@@ -30,7 +30,7 @@ export const resultOf = (findings: readonly Finding[], contenders: readonly Cont
   if (best === undefined || served.length < contenders.length) return undefined;
   const { title, choice } = contenders[best.contender] as Contender;
   const next = served.find(({ contender }) => contenders[contender]?.choice.protocol !== choice.protocol);
-  const than = next === undefined ? '' : `, and ${msText(averageOf(next, situation))} with ${contenders[next.contender]?.title}`;
+  const than = next === undefined ? '' : `, compared with ${msText(averageOf(next, situation))} for ${contenders[next.contender]?.title}`;
   const losses = findings.filter((finding): finding is Losses => 'lost' in finding && finding.contender === best.contender);
   const worst = losses.length === situation.places.length ? worstLoss(losses) : undefined;
   const place = worst && situation.places[worst.lost]?.name;
@@ -38,7 +38,7 @@ export const resultOf = (findings: readonly Finding[], contenders: readonly Cont
     worst === undefined
       ? ''
       : worst.ms === Number.POSITIVE_INFINITY
-        ? `; without ${place} somebody cannot write any more`
-        : `; if ${place} is lost, the others wait ${(worst.ms / 1000).toFixed(1)} s once`;
-  return `${title} is quickest here: a write takes ${msText(averageOf(best, situation))} on average${than}${loss}.`;
+        ? `. If ${place} fails, at least one other region can no longer write`
+        : `. If ${place} fails, writes in the other regions stall for up to ${(worst.ms / 1000).toFixed(1)} s`;
+  return `${title} is fastest: a write takes ${msText(averageOf(best, situation))} on average${than}${loss}.`;
 };

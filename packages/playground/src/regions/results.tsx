@@ -17,7 +17,7 @@ const ms = (time: number): string => (time < 10 ? time.toFixed(1) : time.toFixed
 const toldOf = ({ longest }: Losses, { places }: Situation): string => {
   const others = places.map(({ name }, i) => ({ name, ms: longest[i] })).filter((each) => each.ms !== undefined);
   const writers = others.filter((each) => each.ms !== Number.POSITIVE_INFINITY);
-  if (writers.length === 0) return 'nobody writes';
+  if (writers.length === 0) return 'unavailable';
   if (writers.length < others.length) return `only ${writers.map(({ name }) => name).join(', ')}`;
   return ms(Math.max(...writers.map((each) => each.ms as number)));
 };
@@ -33,8 +33,8 @@ export const Results = ({ situation, contenders, findings }: Props) => {
   if (quickest === undefined || taken === undefined) return null;
   return (
     <>
-      <h2>How long a write takes at each place</h2>
-      <p>ms, the median, and in small what 99 of 100 writes took at most.</p>
+      <h2>Write latency by region</h2>
+      <p>Median latency in ms, with the 99th percentile in small type.</p>
       <table>
         <thead>
           <tr>
@@ -63,14 +63,14 @@ export const Results = ({ situation, contenders, findings }: Props) => {
       </table>
       {losses.length > 0 && (
         <>
-          <h2>If a place is lost</h2>
+          <h2>If a region fails</h2>
           <p>
-            ms that somebody at the other places waits for a write at most. All of them can still write, unless the table says otherwise.
+            The longest write latency in the remaining regions, in ms. All of them can still write, unless noted otherwise.
           </p>
           <table>
             <thead>
               <tr>
-                <th>without</th>
+                <th>failed region</th>
                 {places.map(({ name }, i) => (
                   <th key={i}>{name}</th>
                 ))}
@@ -94,7 +94,7 @@ export const Results = ({ situation, contenders, findings }: Props) => {
           </table>
         </>
       )}
-      <h2>The program for it</h2>
+      <h2>Example program</h2>
       <p>
         <select
           aria-label="protocol of the program"

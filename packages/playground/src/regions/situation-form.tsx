@@ -26,7 +26,7 @@ const NumberField = ({ label, value, most, set }: Range) => (
   />
 );
 
-const ANOTHER = 'another place';
+const ANOTHER = 'another region';
 
 const without = <T,>(list: readonly T[], index: number): readonly T[] => list.filter((_, i) => i !== index);
 
@@ -71,26 +71,26 @@ export const SituationForm = ({ situation, change }: Props) => {
           </select>
         </label>
         {places.length < MOST && (
-          <select aria-label="add a place" value="" onChange={({ currentTarget }) => add(currentTarget.value)}>
-            <option value="">add a place …</option>
+          <select aria-label="add a region" value="" onChange={({ currentTarget }) => add(currentTarget.value)}>
+            <option value="">add a region…</option>
             {[...KNOWN.filter((name) => !names.includes(name)), ANOTHER].map((name) => (
               <option key={name}>{name}</option>
             ))}
           </select>
         )}
       </p>
-      <p>Places, and how many writes a second begin there:</p>
+      <p>Regions and their writes per second:</p>
       <ul class="places">
         {places.map(({ name, writes }, i) => (
           <li key={i}>
             <input
-              aria-label={`name of place ${i + 1}`}
+              aria-label={`name of region ${i + 1}`}
               value={name}
               maxLength={30}
               onChange={({ currentTarget }) => edit(i, { name: currentTarget.value })}
             />
             <NumberField
-              label={`writes a second in ${name}`}
+              label={`writes per second in ${name}`}
               value={writes}
               most={LIMITS.writes}
               set={(value) => edit(i, { writes: value })}
@@ -105,7 +105,7 @@ export const SituationForm = ({ situation, change }: Props) => {
       </ul>
       <details>
         <summary>
-          between them: {[...new Set([Math.min(...roundTrips.flat()), Math.max(...roundTrips.flat())])].join(' to ')} ms there and back
+          round-trip times: {[...new Set([Math.min(...roundTrips.flat()), Math.max(...roundTrips.flat())])].join(' to ')} ms
         </summary>
         <ul class="ways">
           {roundTrips.flatMap((row, one) =>
@@ -113,7 +113,7 @@ export const SituationForm = ({ situation, change }: Props) => {
               <li key={`${one} ${other}`}>
                 {names[other]} – {names[one]}{' '}
                 <NumberField
-                  label={`ms from ${names[other]} to ${names[one]} and back`}
+                  label={`round-trip time between ${names[other]} and ${names[one]} in ms`}
                   value={ms}
                   most={LIMITS.ms}
                   set={(value) => setWay(one, other, value)}
@@ -126,12 +126,12 @@ export const SituationForm = ({ situation, change }: Props) => {
       </details>
       <p>
         <NumberField
-          label="percent of the writes for one key"
+          label="percentage of writes to the shared key"
           value={shared}
           most={LIMITS.shared}
           set={(value) => change({ ...situation, shared: value })}
         />{' '}
-        % of the writes are for one key that all places write
+        % of writes go to one key that all regions share
       </p>
     </form>
   );

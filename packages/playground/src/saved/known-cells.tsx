@@ -5,10 +5,10 @@ import type { NodeView } from '../history/picture.js';
 const MOST = 8;
 
 const tell = ({ vote, chosen, isExecuted, takenBack, isForgotten }: CellView): string => {
-  if (isForgotten) return 'voted for it, and has forgotten that';
-  if (isExecuted) return chosen === undefined ? 'executed, and not chosen yet' : 'executed';
-  if (vote === undefined && takenBack !== undefined) return `took ${takenBack} back`;
-  return chosen !== undefined ? 'knows that it is chosen' : vote?.durable ? 'voted for it, on disk' : 'voted for it, not on disk yet';
+  if (isForgotten) return 'vote lost';
+  if (isExecuted) return chosen === undefined ? 'executed speculatively' : 'executed';
+  if (vote === undefined && takenBack !== undefined) return `rolled back ${takenBack}`;
+  return chosen !== undefined ? 'known to be chosen' : vote?.durable ? 'voted, on disk' : 'voted, not on disk yet';
 };
 
 /** Lists a node's promise and cells at one time, newest first. Its card has space for only a few. */

@@ -10,7 +10,7 @@ const LARGEST = 200 << 20;
 const SEEN_LOST = 2;
 
 const NO_RECORDING =
-  'This file is no recording of a history. `npm run simulate` saves one for each history that fails, as playground.json.gz in the directory that it names; `synod record` collects what real nodes have recorded.';
+  'This file is no recording of a history. `npm run simulate` saves one for each failed run, as playground.json.gz in the directory that it prints. `synod record` collects traces from real nodes.';
 
 const isCompressed = async (file: Blob): Promise<boolean> => {
   const [first, second] = new Uint8Array(await file.slice(0, 2).arrayBuffer());
@@ -23,7 +23,7 @@ export const textIn = async (file: Blob): Promise<string> => {
   try {
     return await textOf(compressed ? file.stream().pipeThrough(new DecompressionStream('gzip')) : file.stream());
   } catch {
-    throw new Error(compressed ? 'This file is damaged: it could not be unpacked. Save it anew, or copy it again.' : NO_RECORDING);
+    throw new Error(compressed ? 'This file is damaged: it could not be decompressed. Save or copy it again.' : NO_RECORDING);
   }
 };
 
@@ -65,7 +65,7 @@ const checked = (found: unknown): SavedRecording => {
     throw new Error(
       `This recording was saved by a newer Synod: it has format ${version}, and this page reads formats up to ${VERSION}. Open the playground of that version.`,
     );
-  if (!isWhole(found as SavedRecording)) throw new Error('This recording is damaged: parts of it are missing. Save it anew.');
+  if (!isWhole(found as SavedRecording)) throw new Error('This recording is damaged: parts of it are missing. Save it again.');
   return found as SavedRecording;
 };
 

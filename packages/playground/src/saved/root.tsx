@@ -19,7 +19,7 @@ const recordingOf = async (files: readonly File[]): Promise<SavedRecording> => {
   if (texts.every(holdsTraces)) return readApart(texts);
   if (texts.length === 1) return recordingIn(texts[0] as string);
   throw new Error(
-    'These files do not belong together. Open one recording of a simulation, or what nodes have recorded, which may be several files.',
+    'These files cannot be opened together. Open either one recording of a simulation, or any number of trace files from real nodes.',
   );
 };
 
@@ -83,7 +83,7 @@ export const Root = () => {
   const chooser = <OpenFile open={(files) => void open(files)} />;
   return (
     <>
-      {(isOver || isReading) && <div class="drop">{isOver ? 'Drop the recording to see it.' : 'Reading the recording…'}</div>}
+      {(isOver || isReading) && <div class="drop">{isOver ? 'Drop the recording to open it.' : 'Reading the recording…'}</div>}
       {problem !== undefined && (
         <p class="problem" role="alert">
           {problem}{' '}

@@ -20,11 +20,11 @@ const BEFORE = 4;
 
 const titleOf = ({ protocol, seed, begun, from }: SavedRecording): string =>
   begun === undefined
-    ? `recorded: ${protocol}, seed ${seed}`
-    : `recorded by real nodes: ${protocol}, ${new Date(begun + from).toLocaleString()}`;
+    ? `simulation: ${protocol}, seed ${seed}`
+    : `trace of real nodes: ${protocol}, ${new Date(begun + from).toLocaleString()}`;
 
 const allIsWell = ({ begun }: SavedRecording): string =>
-  begun === undefined ? 'All went well in this history.' : 'No rule is broken, as far as these nodes have recorded it.';
+  begun === undefined ? 'This run violated no invariant.' : 'No rule is broken, as far as these nodes have recorded it.';
 
 const Header = ({ title, children }: { readonly title: string; readonly children: ComponentChildren }) => (
   <header>
@@ -42,8 +42,8 @@ export const SavedApp = ({ saved, children }: Props) =>
     <>
       <Header title="no recording">{children}</Header>
       <p class="caption">
-        Drop a recording on this page, or open one: a simulation that fails saves <code>playground.json.gz</code>, and{' '}
-        <code>synod record</code> collects what real nodes have recorded. It stays in this browser.
+        Drop a recording on this page, or open one: a failed simulation saves <code>playground.json.gz</code>, and{' '}
+        <code>synod record</code> collects traces from real nodes. The file is not uploaded.
       </p>
     </>
   ) : (
@@ -81,11 +81,10 @@ const Saved = ({ saved, children }: Props & { readonly saved: SavedRecording }) 
             ))}
             {saved.from > 0 && (
               <p>
-                The file holds the last {seconds} s{saved.violation !== undefined && ' before that'}, and what the nodes were when they
-                began.
+                The file contains the last {seconds} s{saved.violation !== undefined && ' before the violation'}, and the state of the nodes at the start of that period.
               </p>
             )}
-            {faults.length > 0 && <p class="troubles">Faults now: {faults.join(', ')}.</p>}
+            {faults.length > 0 && <p class="troubles">Active faults: {faults.join(', ')}.</p>}
           </div>
         }
         detailsOf={(node) => <KnownCells of={shown.recording.at(replay.time).nodes.find((view) => view.node === node)} />}

@@ -41,7 +41,7 @@ export const shownOf = (saved: SavedRecording): Shown => {
     cluster: topology(saved.roles),
     lines: allLinesOf(saved, about),
     story: storyOf(saved, about),
-    besides: saved.violation === undefined ? 'not only who led' : 'not only what the violation is about',
+    besides: saved.violation === undefined ? 'not only leadership changes' : 'not only those related to the violation',
     linksAt: (time) => linksOf(troublesAt(saved.troubles, time)),
     drawn: (nodes, time) => withNamed(nodes, time, about, votes),
     proofIn: proofOf(about),

@@ -31,7 +31,7 @@ export const leaderlessIn = (events: readonly TracedEvent[], end: number, timeOf
     if (compareBallots(ballot, newest) <= 0) return;
     newest = ballot;
     leader = ballot.node;
-    if (now !== undefined) tell(now, at, `${leader} led with ballot ${formatBallot(ballot)} from then on`);
+    if (now !== undefined) tell(now, at, `${leader} became the leader with ballot ${formatBallot(ballot)}`);
     now = undefined;
   };
   const tell = ({ from, why, tries, obstacle }: Leaderless, to: number, then: string): void => {
@@ -46,19 +46,19 @@ export const leaderlessIn = (events: readonly TracedEvent[], end: number, timeOf
     // A vote shows that the ballot's owner leads, even if the owner's own trace is missing.
     if (ballot !== undefined && (event.event === 'lead' || event.event === 'vote')) leads(at, ballot);
     else if (event.event === 'stand') {
-      if (leader !== undefined && leader !== node) lost(at, `${leader}, which had led, was not heard any more`);
-      now?.tries.push(`${node} stood for election with ballot ${name} after ${secondsOf(at - now.from)}`);
+      if (leader !== undefined && leader !== node) lost(at, `The leader, ${leader}, stopped responding`);
+      now?.tries.push(`${node} started an election with ballot ${name} after ${secondsOf(at - now.from)}`);
     } else if (event.event === 'preempted' && by !== undefined)
-      now?.tries.push(`${node} gave up ballot ${name}, since others had promised ${formatBallot(by)}`);
-    else if (event.event === 'failure' && node === leader) lost(at, `${node}, which had led, failed`);
+      now?.tries.push(`${node} abandoned ballot ${name}, because other nodes had promised ${formatBallot(by)}`);
+    else if (event.event === 'failure' && node === leader) lost(at, `The leader, ${node}, failed`);
     else if (isSaid(event)) {
       if (event.of === 'stepped down' && node === leader) lost(at, `${node} ${event.text}`);
       else if (event.of === 'transport' && event.status === 'disconnected' && event.other === leader && leader !== undefined)
-        lost(at, `${leader}, which had led, was gone: ${node} ${event.text}`);
+        lost(at, `The leader, ${leader}, disconnected: ${node} ${event.text}`);
       else if (event.of === 'unavailable' && now !== undefined) now.obstacle = `${node} ${event.text}`;
     }
   }
-  if (now !== undefined) tell(now, end, 'that was still so at the end');
+  if (now !== undefined) tell(now, end, 'There was still no leader when the trace ended');
   return told;
 };
 

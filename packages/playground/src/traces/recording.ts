@@ -26,7 +26,7 @@ export const recordingOfTraces = (given: readonly Trace[]): SavedRecording => {
   const recorded = new Set(all.traces.map(({ node }) => node));
   const views = saved.views.map((view) => ({
     ...view,
-    ...(view.state === 'down' && { down: 'away' }),
+    ...(view.state === 'down' && { down: 'unreachable' }),
     ...(!recorded.has(view.node) && { idle: 'not recorded' }),
   }));
   return { ...saved, views, begun: all.begun, findings: [...whyWritten(all), ...findings] };
@@ -41,7 +41,7 @@ const groupIn = ({ traces, events }: Together): string => {
     [undefined, 0],
   );
   const found = busiest ?? traces.flatMap(({ groups }) => Object.keys(groups))[0];
-  if (found === undefined) throw new Error('These nodes have no group: there is nothing to see in what they recorded.');
+  if (found === undefined) throw new Error('These nodes have no group, so their traces contain nothing to display.');
   return found;
 };
 
@@ -59,7 +59,7 @@ const clusterIn = ({ traces }: Together, group: string): Pick<SavedRecording, 'n
 
 const whyWritten = ({ traces }: Together): readonly string[] => [
   ...new Set(
-    traces.flatMap(({ why, clock }) => (why === undefined ? [] : [`At ${clockText(clock.time)}, a node wrote this down: ${why}`])),
+    traces.flatMap(({ why, clock }) => (why === undefined ? [] : [`At ${clockText(clock.time)}, a node saved its trace: ${why}`])),
   ),
 ];
 

@@ -31,7 +31,7 @@ export const Details = ({ of, links, close, children }: Props) => {
               <dt>
                 {from} → {to}
               </dt>
-              <dd>{state === undefined ? 'messages arrive' : [tellLink(state), state.why ?? []].flat().join(': ')}</dd>
+              <dd>{state === undefined ? 'connected' : [tellLink(state), state.why ?? []].flat().join(': ')}</dd>
             </div>
           );
         })}

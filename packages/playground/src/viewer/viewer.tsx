@@ -80,27 +80,26 @@ export const Viewer = ({ shown, replay, changed, says, detailsOf, children }: Pr
         <p class="quorums">
           <MajorityWords majorities={majorities} shared={shared} values={values} />
         </p>
-        <p class="signs">Choose a node or a line to see more of it.</p>
+        <p class="signs">Select a node or a link to see its details.</p>
       </div>
       <div class="words">
         {children}
-        <h2>What happened</h2>
+        <h2>Events</h2>
         <p class="signs">
           <input
             type="search"
             value={words}
-            placeholder="only with these words: a node, …"
-            aria-label="show only what has these words"
+            placeholder="filter by node or text"
+            aria-label="filter events"
             onInput={({ currentTarget }) => want(currentTarget.value)}
           />
           {story !== undefined && story.length < all.length && (
             <label>
-              <input type="checkbox" checked={showsAll} onChange={({ currentTarget }) => showAll(currentTarget.checked)} /> all that
-              happened, {shown.besides}
+              <input type="checkbox" checked={showsAll} onChange={({ currentTarget }) => showAll(currentTarget.checked)} /> show all events, {shown.besides}
             </label>
           )}
         </p>
-        {lines.length === 0 && <p>Nothing{words.trim() !== '' && ' has these words'}.</p>}
+        {lines.length === 0 && <p>No events{words.trim() !== '' && ' match this filter'}.</p>}
         <Transcript
           lines={lines}
           from={Number.NEGATIVE_INFINITY}

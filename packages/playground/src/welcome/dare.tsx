@@ -88,7 +88,7 @@ export const Dare = () => {
   const obstacle = obstacleTo(moment.nodes, acceptors, links, quorum);
   const wishes = scene.acts.flatMap((each) => (each.do === 'propose' ? [each.text] : []));
   return (
-    <section class="dare" aria-label="three machines">
+    <section class="dare" aria-label="three nodes">
       <div class="stage">
         <Picture
           {...(isBroken ? withoutMessages(shown) : shown)}
@@ -109,12 +109,11 @@ export const Dare = () => {
             </>
           ) : obstacle !== undefined && first === undefined ? (
             <>
-              <b>They wait.</b> {obstacle} They would rather not answer than disagree.
+              <b>They wait.</b> {obstacle} Paxos stops rather than risk a disagreement.
             </>
           ) : first === undefined ? (
             <>
-              {wishes.length > 1 ? `One client wants ${wishes.join(', another ')}` : `A client wants ${list(wishes)}`}. They may choose only
-              one.
+              {wishes.length > 1 ? `One client proposes ${wishes.join(', another ')}` : `A client proposes ${list(wishes)}`}. Only one value can be chosen.
             </>
           ) : (
             <b>They agree on {first.text}.</b>
@@ -124,15 +123,15 @@ export const Dare = () => {
           agreed: <b>{agreed}</b>, disagreed: <b>{disagreed}</b>
         </p>
         <ul>
-          <li>Press a machine: its power fails. Press it again, and it is back.</li>
-          <li>Press a line: it is cut.</li>
+          <li>Click a node to crash it, and again to restart it.</li>
+          <li>Click a link to cut it.</li>
           <li>
             <button type="button" onClick={() => begin(without)}>
-              ask two machines at once
+              propose two values at once
             </button>
           </li>
         </ul>
-        <p>Did they ever disagree? Then take out one rule:</p>
+        <p>Can’t make them disagree? Switch off this rule:</p>
         <p>
           <label class="rule">
             <input
@@ -146,7 +145,7 @@ export const Dare = () => {
         {isBroken && <p>{RULE?.why}</p>}
         <p class="ways">
           <a class="start" href={`#${LESSONS[0]?.id}`}>
-            {isBroken ? 'see how the rule works' : 'how do they do it?'}
+            {isBroken ? 'see how the rule works' : 'learn how it works'}
           </a>
           <a href={`#${linkToLaboratory(MISSING_RULES[1]?.name)}`}>break another rule</a>
           <button

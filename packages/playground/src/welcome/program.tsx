@@ -34,9 +34,9 @@ export const Program = () => {
     }
   };
   return (
-    <section class="program" aria-label="a program">
+    <section class="program" aria-label="example program">
       <textarea
-        aria-label="what callers ask"
+        aria-label="client code"
         spellcheck={false}
         rows={linesIn(calls)}
         value={calls}
@@ -46,13 +46,13 @@ export const Program = () => {
         <button type="button" onClick={() => (runs ? stop() : void run())}>
           {runs ? 'stop' : 'run'}
         </button>{' '}
-        three nodes, in this page
+        three nodes in your browser
       </p>
       <pre role="status">{lines.join('\n')}</pre>
       <details>
-        <summary>what comes before these lines</summary>
+        <summary>setup code</summary>
         <textarea
-          aria-label="the nodes, and what they replicate"
+          aria-label="code that defines the nodes and their replicated state"
           spellcheck={false}
           rows={linesIn(before)}
           value={before}

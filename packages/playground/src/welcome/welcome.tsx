@@ -2,7 +2,7 @@ import { useEffect } from 'preact/hooks';
 import { Dare } from './dare.js';
 import { Program } from './program.js';
 
-const TITLE = 'Paxos that you can see, and break';
+const TITLE = 'Interactive Paxos: watch it work, then break it';
 
 /** The landing page: a challenge to make the nodes disagree, before any explanation. */
 export const Welcome = () => {
@@ -13,13 +13,13 @@ export const Welcome = () => {
     <div class="welcome">
       <h1>Make these machines disagree.</h1>
       <p>
-        They are to agree on one value, though messages get lost and any of them may die. They are real Paxos nodes, and run in this page.
+        Three real Paxos nodes are running in your browser. They must agree on one value, even when messages are lost and nodes crash.
       </p>
       <Dare />
-      <h2>Or use it</h2>
+      <h2>Try the API</h2>
       <Program />
       <p>
-        Your nodes are far apart? Compare <a href="regions.html">which protocol suits your regions</a>.
+        Deploying across regions? Find out <a href="regions.html">which protocol suits your regions</a>.
       </p>
     </div>
   );
