@@ -31,7 +31,9 @@ test('it also says how long one waits when a place is lost, once that is known o
   const findings = served([20, 30, 40, 26, 25]);
   const all = lost(0, [80, 1240, 90]);
   expect(resultOf([...findings, ...all.slice(1)], contenders, situation)).not.toContain('fails');
-  expect(resultOf([...findings, ...all], contenders, situation)).toMatch(/\. If Paris fails, writes in the other regions stall for up to 1\.2 s\.$/);
+  expect(resultOf([...findings, ...all], contenders, situation)).toMatch(
+    /\. If Paris fails, writes in the other regions stall for up to 1\.2 s\.$/,
+  );
   expect(resultOf([...findings, ...lost(0, [80, Number.POSITIVE_INFINITY, 90])], contenders, situation)).toMatch(
     /\. If Paris fails, at least one other region can no longer write\.$/,
   );

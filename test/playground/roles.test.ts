@@ -26,6 +26,8 @@ test('proposers stand on the left, learners on the right, and acceptors between 
 
 test('too few nodes for roles of their own, and unknown roles, are refused in words', () => {
   expect(() => sceneOf(apart('synod', 4), STAGES)).toThrow('separate roles need at least 5 nodes');
-  expect(() => sceneOf({ ...apart('multi-paxos', 5), acts: [{ at: 1, do: 'add' }] }, STAGES)).toThrow('cannot change the members when roles are separate');
+  expect(() => sceneOf({ ...apart('multi-paxos', 5), acts: [{ at: 1, do: 'add' }] }, STAGES)).toThrow(
+    'cannot change the members when roles are separate',
+  );
   expect(() => sceneOf({ ...apart('synod', 5), roles: 'mixed' }, STAGES)).toThrow('unknown role layout "mixed"');
 });

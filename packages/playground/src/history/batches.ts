@@ -1,6 +1,7 @@
 import { type Entry, EntryType } from '@synod/core/consensus';
 import type { Reading } from '@synod/core/simulation';
 import type { TracedEvent } from '@synod/core/tracing';
+import { BATCH_NAMES } from './text-patterns.js';
 
 /** Max number of batches whose contents are retained. */
 const MOST = 20_000;
@@ -19,13 +20,13 @@ export class Batches {
     const cells = cellsIn({ ...event, first: 0, entries } as TracedEvent);
     for (const [i, { seq, session }] of entries.entries()) {
       const text = cells[i]?.text;
-      if (text !== undefined && session > 0) this.#texts.set(`batch ${seq} of session ${session}`, text);
+      if (text !== undefined && session > 0) this.#texts.set(`${seq} ${session}`, text);
       if (this.#texts.size > MOST) this.#texts.delete(this.#texts.keys().next().value as string);
     }
   }
 
   readable(words: string): string {
-    return words.replace(/batch \d+ of session \d+/g, (batch) => this.#texts.get(batch) ?? batch);
+    return words.replace(BATCH_NAMES, (name, seq, session) => this.#texts.get(`${seq} ${session}`) ?? name);
   }
 }
 

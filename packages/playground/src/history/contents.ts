@@ -1,5 +1,6 @@
 import type { Reading } from '@synod/core/simulation';
 import { type Fields, type Phrasebook, phrase, type TracedEvent } from '@synod/core/tracing';
+import { ENDS_WITH_SLOTS } from './text-patterns.js';
 
 /** Max number of slots whose contents are included in a message's description. */
 const MOST = 3;
@@ -11,7 +12,7 @@ export const withContents = ({ phrasebook, cellsIn }: Reading): Phrasebook => {
     (kind: string) =>
     (fields: Fields): string => {
       const words = phrase(messages, kind, fields);
-      if (!/ slots? [\d-]+$/.test(words)) return words;
+      if (!ENDS_WITH_SLOTS.test(words)) return words;
       const cells = cellsIn(fields as unknown as TracedEvent);
       return cells.length === 0 || cells.length > MOST ? words : `${words} = ${cells.map(({ text }) => text).join(', ')}`;
     };

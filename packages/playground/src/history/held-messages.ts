@@ -8,6 +8,7 @@ export interface WaitingView {
   readonly to: string;
   /** The message's kind and ballot, by which a user action refers to it. */
   readonly what: string;
+  readonly kind: string;
   /** A human-readable description. */
   readonly text: string;
 }
@@ -77,7 +78,7 @@ export class HeldMessages {
 
   #viewOf({ from, to, messages = [] }: HeldFrame): WaitingView | undefined {
     const event = messages.find((one) => HELD.includes(kindIn(one)));
-    return event && { from, to, what: `${kindIn(event)} ${formatBallot(ballotIn(event))}`, text: this.tell(event) };
+    return event && { from, to, what: `${kindIn(event)} ${formatBallot(ballotIn(event))}`, kind: kindIn(event), text: this.tell(event) };
   }
 }
 

@@ -115,6 +115,11 @@ export class Recording {
     return [time, ...changes.sort((a, b) => a - b)].find((at) => test(this.#nodesAt(at)));
   }
 
+  /** Returns the first time after `time` at which the node `from` sends a frame that starts with a message of this kind. */
+  departure(time: number, { from, kind }: Pick<FlightView, 'from' | 'kind'>): number | undefined {
+    return this.#flights.find((flight) => flight.leaves > time && flight.from === from && flight.kind === kind)?.leaves;
+  }
+
   /** Returns the next time after `time` at which a node changes, or a non-routine message leaves or arrives. */
   after(time: number): number {
     let next = Number.POSITIVE_INFINITY;

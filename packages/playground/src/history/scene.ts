@@ -111,8 +111,7 @@ export const sceneOf = (value: unknown, stages: readonly Pick<ProtocolAdapter, '
   const names = nodesOf((nodes as number) + did('add'));
   if (!acts.every((act) => isAct(act, names))) throw new Error('the scenario contains an unknown or invalid action');
   if (roles !== undefined && roles !== 'apart') throw new Error(`unknown role layout ${JSON.stringify(roles)}; use "apart" or omit it`);
-  if (roles === 'apart' && (nodes as number) < FEWEST_APART)
-    throw new Error(`separate roles need at least ${FEWEST_APART} nodes`);
+  if (roles === 'apart' && (nodes as number) < FEWEST_APART) throw new Error(`separate roles need at least ${FEWEST_APART} nodes`);
   if (roles === 'apart' && changes) throw new Error('the playground cannot change the members when roles are separate');
   if (without !== undefined && !MISSING_RULES.some(({ name }) => name === without))
     throw new Error(`unknown rule ${JSON.stringify(without)}`);

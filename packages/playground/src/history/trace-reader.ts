@@ -16,6 +16,8 @@ export interface FlightView {
   readonly arrives: number;
   /** Descriptions of the frame's messages, most important first. */
   readonly messages: readonly string[];
+  /** The kind of the first message. Absent in saved recordings. */
+  readonly kind?: string;
   /** True if the frame has only periodic messages, such as heartbeats. */
   readonly isRoutine: boolean;
 }
@@ -140,7 +142,7 @@ export class TraceReader {
     // A frame that the network drops immediately is still shown leaving.
     const arrives = at > leaves ? at : leaves + SHORTEST;
     const words = (important.length > 0 ? important : told).map(({ text }) => this.readable(text));
-    this.#news.flights.push({ id, from, to, leaves, arrives, messages: words, isRoutine: important.length === 0 });
+    this.#news.flights.push({ id, from, to, leaves, arrives, messages: words, kind: first.kind, isRoutine: important.length === 0 });
   };
 
   /** Applies an event to a node's view without adding it to the transcript. */
@@ -206,6 +208,7 @@ export class TraceReader {
 const isOfNode = ({ group }: TracedEvent): boolean => group?.startsWith('@') ?? false;
 
 interface Told {
+  readonly kind: string;
   readonly text: string;
   readonly isRoutine: boolean;
 }
@@ -213,6 +216,7 @@ interface Told {
 const messageIn = (event: TracedEvent, { messages, routine }: Phrasebook): Told => {
   const { message } = event as unknown as { readonly message: Fields & { readonly kind: string } };
   return {
+    kind: message.kind,
     text: phrase(messages, message.kind, message),
     isRoutine: isOfNode(event) || (routine?.messages?.includes(message.kind) ?? false),
   };

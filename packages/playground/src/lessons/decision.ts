@@ -18,7 +18,7 @@ export const decision: Lesson = {
       asks: 'How many promises does node a need?',
       answers: ['2', '1', '3'],
       when: { a: { leading: 'stands', ballot: '1.a' } },
-      said: 'prepare 1.a',
+      sent: { from: 'a', kind: 'prepare' },
     },
     {
       text: 'A majority: two of three, including its own. No node has voted yet, so node a is free to propose its client’s value. It sends “accept 1.a tea”.',

@@ -2,6 +2,7 @@ import type { CellView } from '../history/cell-view.js';
 import type { NodeView } from '../history/picture.js';
 import type { Recording } from '../history/recording.js';
 import type { Scene } from '../history/scene.js';
+import { repliesAt } from '../page/clients.js';
 
 /** A deep partial of `Whole`, used as a pattern. An explicit `undefined` requires the field to be absent. */
 type Part<Whole> = { readonly [Key in keyof Whole]?: (Whole[Key] extends object | undefined ? Part<Whole[Key]> : Whole[Key]) | undefined };
@@ -20,10 +21,10 @@ export interface Caption {
   readonly answers?: readonly [right: string, ...wrong: string[]] | { readonly node: string };
   /** Patterns by node name. The caption appears at the first moment, from the previous caption on, at which all of them match. */
   readonly when: Readonly<Record<string, Seen>>;
-  /**
-   * A string that must also have appeared in the transcript since the previous caption. Used for events that the node views do not show.
-   */
-  readonly said?: string;
+  /** A message that must also have been sent since the previous caption. */
+  readonly sent?: { readonly from: string; readonly kind: string };
+  /** A node whose client must also have received a reply since the previous caption. */
+  readonly replied?: string;
 }
 
 /** A scripted history that teaches one concept. */
@@ -44,11 +45,12 @@ export interface Lesson {
 /** Returns the time at which each caption appears, as far as the recording extends. */
 export const momentsOf = ({ from, captions }: Pick<Lesson, 'from' | 'captions'>, recording: Recording): readonly number[] => {
   const moments: number[] = [];
-  for (const { when, said } of captions) {
+  for (const { when, sent, replied } of captions) {
     const before = moments.at(-1) ?? from;
-    const told = said === undefined ? before : recording.lines.find(({ at, text }) => at > before && text.includes(said))?.at;
-    if (told === undefined) break;
-    const at = recording.first(told, (nodes) =>
+    const sentAt = sent === undefined ? before : recording.departure(before, sent);
+    const repliedAt = replied === undefined ? before : repliesAt(replied, recording).find((at) => at > before);
+    if (sentAt === undefined || repliedAt === undefined) break;
+    const at = recording.first(Math.max(sentAt, repliedAt), (nodes) =>
       Object.entries(when).every(([id, seen]) =>
         isLike(
           nodes.find(({ node }) => node === id),

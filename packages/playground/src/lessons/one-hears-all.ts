@@ -28,7 +28,7 @@ export const oneHearsAll: Lesson = {
       asks: 'Which node can relay milk to the leader? Select it.',
       answers: { node: 'b' },
       when: {},
-      said: 'probed: a leader lives',
+      sent: { from: 'b', kind: 'probed' },
     },
     {
       text: 'Node b relays it. The leader has now proposed milk, and the votes of b and c form a majority.',
@@ -39,7 +39,7 @@ export const oneHearsAll: Lesson = {
     {
       text: 'Through b again. The client has just received the reply. Node a itself receives slot 3 when the link is restored.',
       when: { b: { cells: [{ at: '3', isExecuted: true }] } },
-      said: 'client at a: milk',
+      replied: 'a',
     },
   ],
   safe: 'Safety was never at risk, because a new leader needs promises from a majority, and they report every chosen value. Pre-vote only keeps the cluster available.',

@@ -32,7 +32,7 @@ export const promise: Lesson = {
       asks: 'Which node can report tea to c? Select it.',
       answers: { node: 'b' },
       when: { c: { leading: 'stands', ballot: '1.c' } },
-      said: 'prepare 1.c',
+      sent: { from: 'c', kind: 'prepare' },
     },
     {
       text: 'Node b, which is in both majorities: the one that voted for tea and the one that promised 1.c. Its promise reports its vote, so node c must propose tea instead of coffee.',

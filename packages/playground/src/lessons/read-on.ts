@@ -32,7 +32,7 @@ export const readOn: Lesson = {
       asks: 'What will node d propose?',
       answers: ['tea', 'coffee'],
       when: { d: { leading: 'stands', ballot: '1.d' } },
-      said: 'prepare 1.d',
+      sent: { from: 'd', kind: 'prepare' },
     },
     {
       text: 'Tea, because node b reported its vote for tea.',

@@ -27,7 +27,7 @@ export const wipedDisk: Lesson = {
       asks: 'How can they detect the loss?',
       answers: ['they recorded its disk', 'they ask b'],
       when: { b: { state: 'up', isWiped: true } },
-      said: 'enrol me',
+      sent: { from: 'b', kind: 'enrol' },
     },
     {
       text: 'They recorded the identity of b’s original disk, and the new one does not match. Node b cannot vote, but it still learns that tea is chosen and can serve clients. To vote again it must be replaced, as lesson 10 shows.',

@@ -68,11 +68,7 @@ export const LiveApp = () => {
   });
   const seen = watched.at(replay.time);
   if (newest === undefined || seen === undefined)
-    return (
-      <p class="caption">
-        {isLost ? `No data from the node: ${lost}. Retrying.` : 'Waiting for data from the node.'}
-      </p>
-    );
+    return <p class="caption">{isLost ? `No data from the node: ${lost}. Retrying.` : 'Waiting for data from the node.'}</p>;
   const isNow = replay.isAtEnd;
   return (
     <div class={isLost && isNow ? 'stale' : ''}>

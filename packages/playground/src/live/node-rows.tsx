@@ -13,10 +13,7 @@ export const NodeRows = ({ of: name, seen }: Props) => {
   if (node === undefined) return <p>This node was unknown at that time.</p>;
   const { status, place, heardBy, missedBy } = node;
   const rows: readonly (readonly [string, string | undefined])[] = [
-    [
-      'admin address',
-      seen.problems.get(name) ?? (status === undefined ? 'unknown to the node that serves this page' : `${place?.text}`),
-    ],
+    ['admin address', seen.problems.get(name) ?? (status === undefined ? 'unknown to the node that serves this page' : `${place?.text}`)],
     ['reachable from', formatList(heardBy) || 'no node'],
     ['unreachable from', formatList(missedBy.map(({ node, why }) => (why === undefined ? node : `${node} (${why})`))) || undefined],
     ['ready', status && (status.notReady === undefined ? 'yes' : `no: ${status.notReady}`)],

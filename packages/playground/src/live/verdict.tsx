@@ -39,6 +39,7 @@ interface Lost {
 /** Replaces the health summary while the page receives no data, since the last known state may be stale. */
 export const Unknown = ({ since, node, why }: Lost) => (
   <p class="caption verdict wrong">
-    <b>✗ No data since {new Date(since).toLocaleTimeString()}.</b> The page cannot get data from node {node}: {why}. It will resume when any node responds. The last known state is shown below.
+    <b>✗ No data since {new Date(since).toLocaleTimeString()}.</b> The page cannot get data from node {node}: {why}. It will resume when any
+    node responds. The last known state is shown below.
   </p>
 );

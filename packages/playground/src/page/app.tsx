@@ -15,6 +15,7 @@ import { Header } from './header.js';
 import { Laboratory } from './laboratory.js';
 import { linkTo } from './link.js';
 import { LinkActions } from './link-actions.js';
+import { LogTable } from './log-table.js';
 import { sharedBy } from './majorities.js';
 import { MajorityWords } from './majority-shapes.js';
 import { Members } from './members.js';
@@ -274,6 +275,7 @@ export const App = ({ opener }: Props) => {
           </p>
         </div>
         <div class="words">
+          <LogTable nodes={moment.nodes} isChosen={shown.isChosen} values={values} />
           {scene.byHand && scene.without !== undefined && scene.acts.length > 0 && (
             <WholeRun scene={scene} time={time} isStill={player.inSteps} isBroken={isBroken} repair={() => enter(undefined, scene.acts)} />
           )}

@@ -18,6 +18,10 @@ export const clientsIn = (lines: Recording['lines']): readonly Client[] =>
     return node === undefined ? [] : [{ node, at, ...(wants === undefined ? { hears: words } : { wants: words }) }];
   });
 
+/** Returns the times at which a node's client received a reply. */
+export const repliesAt = (node: string, { lines }: Pick<Recording, 'lines'>): readonly number[] =>
+  clientsIn(lines).flatMap((client) => (client.node === node && client.hears !== undefined ? client.at : []));
+
 /** Time in ms by which a request is shown before its node acts on it. */
 const EARLIER = 1;
 

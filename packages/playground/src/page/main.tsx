@@ -4,6 +4,7 @@ import './style.css';
 import './scene.css';
 import './messages.css';
 import './shapes.css';
+import './log-table.css';
 import '../welcome/welcome.css';
 
 render(<Root />, document.getElementById('page') as HTMLElement);

@@ -1,8 +1,8 @@
 import type { WaitingView } from '../history/held-messages.js';
 import type { Recorded } from '../history/recording.js';
+import { labelOf, paxosKindOf } from '../history/text-patterns.js';
 import type { Named } from './labels.js';
 import { onTheWay, type Point } from './places.js';
-import { plain } from './plain.js';
 import { short } from './short.js';
 import { spread } from './spread.js';
 
@@ -13,14 +13,7 @@ const APART = 0.1;
 /** Max length of a message's label, in characters. */
 const MOST_LETTERS = 32;
 
-/** Shortens a message's description to a label. Slot numbers are omitted, since the transcript has them. */
-const nameOf = (words: string): string =>
-  short(
-    plain(words)
-      .replace(/,? (?:from |for |in )?slots? \d+(?:-\d+)?(?: =)?/, '')
-      .replace(/ \([^)]*\)/, ''),
-    MOST_LETTERS,
-  );
+const nameOf = (description: string): string => short(labelOf(description), MOST_LETTERS);
 
 /** Returns the fraction of its path that a message has traveled, or had traveled when it was lost. */
 const partOf = ({ leaves, arrives, lost }: Recorded, time: number): number => {
@@ -42,15 +35,16 @@ const BETWEEN = 26;
 /** The purpose of a message, which determines its shape. */
 export type Form = 'asks' | 'promises' | 'proposes' | 'votes' | 'refuses' | 'tells';
 
-const FORMS: readonly (readonly [words: RegExp, form: Form])[] = [
-  [/^(?:prepare|may I|do you|what have you)\b/, 'asks'],
-  [/^(?:promise|I hear|what I)\b/, 'promises'],
-  [/^(?:accept|propose|pre-accept)\b/, 'proposes'],
-  [/^(?:accepted|voted|pre-accepted)\b/, 'votes'],
-  [/^nack\b/, 'refuses'],
+/** The message kinds of each form, across all protocols. Other kinds are drawn as plain arrows. */
+const FORMS: readonly (readonly [form: Form, kinds: readonly string[]])[] = [
+  ['asks', ['prepare', 'probe', 'enrol', 'begin']],
+  ['promises', ['promise', 'promised', 'probed', 'enrolled', 'reported']],
+  ['proposes', ['accept', 'fastPropose', 'preAccept']],
+  ['votes', ['accepted', 'fastAccepted', 'preAccepted']],
+  ['refuses', ['nack']],
 ];
 
-const formOf = (words: string): Form => FORMS.find(([pattern]) => pattern.test(words))?.[1] ?? 'tells';
+const formOf = (kind = ''): Form => FORMS.find(([, kinds]) => kinds.includes(kind))?.[0] ?? 'tells';
 
 /** The marker of a message in the diagram. */
 export interface Mark extends Named {
@@ -98,12 +92,14 @@ export const marksAt = ({ flights, waiting, time, isStill, place }: Marking): re
 
 const angleOf = (from: Point, to: Point): number => Math.round((Math.atan2(to.y - from.y, to.x - from.x) * 180) / Math.PI);
 
+const ROUTINE = { text: '', form: 'tells' } as const;
+
 /** Caches the label and shape of each flight, so that they are not recomputed in every animation frame. */
 const kinds = new WeakMap<Recorded, Pick<Mark, 'text' | 'form'>>();
 
 const kindOf = (flight: Recorded): Pick<Mark, 'text' | 'form'> => {
   const words = flight.messages[0] as string;
-  const kind = kinds.get(flight) ?? { text: flight.isRoutine ? '' : nameOf(words), form: formOf(plain(words)) };
+  const kind = kinds.get(flight) ?? (flight.isRoutine ? ROUTINE : { text: nameOf(words), form: formOf(flight.kind ?? paxosKindOf(words)) });
   kinds.set(flight, kind);
   return kind;
 };
@@ -129,7 +125,7 @@ const waitingMark = (view: WaitingView, waiting: readonly WaitingView[], place: 
     at: onTheWay(place(view.from), place(view.to), part),
     angle: angleOf(place(view.from), place(view.to)),
     text: nameOf(view.text),
-    form: formOf(view.text),
+    form: formOf(view.kind),
     looks: 'mark waiting',
     title: `${view.text} (click to deliver)`,
     waits: view,

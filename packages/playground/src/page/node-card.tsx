@@ -1,4 +1,5 @@
 import type { NodeView } from '../history/picture.js';
+import { HOUSEKEEPING_ENTRIES } from '../history/text-patterns.js';
 import { Card } from './card.js';
 import { CellRow, ROW, tellBallot } from './cell-row.js';
 import type { IsChosen } from './chosen.js';
@@ -60,7 +61,7 @@ const tellRoles = (view: NodeView, roles: readonly string[]): string => {
 export const NodeCard = (props: Props) => {
   const { view, roles, place, isChosen, values, client, clashes, isSelected, showsAll, isAbout = false, cellsAbout, choose } = props;
   const { node, state, leading, promised, cells, standing, facts } = view;
-  const shown = showsAll ? cells : cells.filter((cell) => !OF_OPERATION.includes(cell.chosen ?? cell.vote?.text ?? ''));
+  const shown = showsAll ? cells : cells.filter((cell) => !HOUSEKEEPING_ENTRIES.includes(cell.chosen ?? cell.vote?.text ?? ''));
   return (
     <Card
       name={node}
@@ -91,5 +92,3 @@ export const NodeCard = (props: Props) => {
     </Card>
   );
 };
-
-const OF_OPERATION = ['session', 'barrier', 'tick'];

@@ -1,12 +1,10 @@
 import { SETTLES } from '../broken/settles.js';
 import type { Recording } from '../history/recording.js';
 import type { Scene } from '../history/scene.js';
+import { repliesAt } from './clients.js';
 
 /** Max simulated time in ms to wait for a reply after a user action. */
 const PATIENCE = 3000;
-
-/** Matches a transcript line in which a client receives a reply. */
-const ANSWER = /\bclient at (\w+): (?!wants )/;
 
 /**
  * Returns the times at which playback of a free-form history stops after an action: when the client gets a reply, or when the wait times
@@ -16,7 +14,6 @@ export const stopsIn = ({ byHand, acts }: Scene, recording: Pick<Recording, 'lin
   if (byHand) return acts.map(({ at }) => at + SETTLES);
   const last = acts.at(-1);
   if (last === undefined) return [];
-  const isAnswer = ({ at, text }: Recording['lines'][number]): boolean =>
-    last.do === 'propose' && at > last.at && ANSWER.exec(text)?.[1] === last.node;
-  return [...recording.lines.filter(isAnswer).map(({ at }) => at), last.at + PATIENCE];
+  const replies = last.do === 'propose' ? repliesAt(last.node, recording).filter((at) => at > last.at) : [];
+  return [...replies, last.at + PATIENCE];
 };

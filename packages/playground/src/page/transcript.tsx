@@ -1,5 +1,5 @@
 import { useEffect, useMemo, useRef } from 'preact/hooks';
-import { plain } from './plain.js';
+import { DETAIL_LINES, simplify } from '../history/text-patterns.js';
 
 interface Props {
   readonly lines: readonly { readonly at: number; readonly text: string }[];
@@ -18,16 +18,13 @@ interface Props {
 /** Number of lines rendered before and after the current one. More would make the page slow. */
 const AROUND = 60;
 
-/** Matches the lines that the simple view hides: node discovery, client sessions, and lines that repeat others. */
-const OF_OPERATION = /\bsession\b|= barrier|what have you promised|: promised ⊥| ignores | drops a frame| asks for | learner wants /;
-
 /** Removes the time from a line, and simplifies its wording. */
-const simple = (line: string): string => plain(line.replace(/^[\d.]+ +/, ''));
+const simple = (line: string): string => simplify(line.replace(/^[\d.]+ +/, ''));
 
 /** The transcript of a history. Clicking a line seeks to its time. */
 export const Transcript = ({ lines: all, time, from: begins, reaches = begins, showsFuture = true, showsAll = true, seek }: Props) => {
   const lines = useMemo(
-    () => all.filter(({ at, text }) => at >= begins && (showsAll || !OF_OPERATION.test(text))),
+    () => all.filter(({ at, text }) => at >= begins && (showsAll || !DETAIL_LINES.some((pattern) => pattern.test(text)))),
     [all, all.length, begins, showsAll],
   );
   const present = lines.findLastIndex(({ at }) => at <= time);

@@ -42,7 +42,9 @@ export const WholeRun = ({ scene, time, isStill, isBroken, repair }: Props) => {
       />
       {isBroken && (
         <p>
-          <b>{choices.length === 0 ? 'Nothing is chosen yet' : `Only ${choices.map(({ text }) => text).join(' and ')} is chosen`}.</b> Can other steps break it? {proof === undefined ? 'The search is still running' : `An exhaustive search shows that they cannot: ${tellProof(proof)}`}.{' '}
+          <b>{choices.length === 0 ? 'Nothing is chosen yet' : `Only ${choices.map(({ text }) => text).join(' and ')} is chosen`}.</b> Can
+          other steps break it?{' '}
+          {proof === undefined ? 'The search is still running' : `An exhaustive search shows that they cannot: ${tellProof(proof)}`}.{' '}
           <button type="button" onClick={repair}>
             try it yourself
           </button>

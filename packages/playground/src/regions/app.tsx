@@ -46,7 +46,8 @@ export const Regions = () => {
         </section>
         <section aria-label="your regions">
           <p>
-            Enter the regions of your nodes and their write rates. Your browser runs the same workload with each protocol, using real nodes in virtual time. Your input is saved in the URL.
+            Enter the regions of your nodes and their write rates. Your browser runs the same workload with each protocol, using real nodes
+            in virtual time. Your input is saved in the URL.
           </p>
           <SituationForm situation={situation} change={(next) => go(linkTo(next))} />
         </section>
@@ -61,7 +62,8 @@ export const Regions = () => {
       <p>
         Round-trip times between cloud regions are rounded from the{' '}
         <a href={SOURCE}>medians that Azure measured between its regions in June 2026</a>. Times between zones of one region are based on{' '}
-        <a href={SOURCE_OF_ZONES}>measurements of AWS availability zones</a>. Each message has up to 10% jitter, and a disk sync takes 1 ms. Messages and disk writes are totals across all regions, for one write from a region that is not the leader.{' '}
+        <a href={SOURCE_OF_ZONES}>measurements of AWS availability zones</a>. Each message has up to 10% jitter, and a disk sync takes 1 ms.
+        Messages and disk writes are totals across all regions, for one write from a region that is not the leader.{' '}
         {isNear(situation)
           ? 'Speculative Paxos runs over a broker that delivers all writes to all regions in the same order. '
           : 'Speculative Paxos is omitted, because it needs a broker that delivers writes to all regions in the same order, which requires nearby regions. '}

@@ -17,7 +17,7 @@ export interface ViewChange extends Partial<Omit<NodeView, 'cells'>> {
   readonly gone?: readonly string[];
 }
 
-export interface SavedFlight extends Omit<FlightView, 'id'> {
+export interface SavedFlight extends Omit<FlightView, 'id' | 'kind'> {
   readonly lost?: { readonly at: number; readonly why: string };
 }
 

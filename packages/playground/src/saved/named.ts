@@ -1,3 +1,5 @@
+import { LEADERSHIP_LINES, NODE_FAULT_LINE, SLOT_RANGES, VIOLATION_VERBS } from '../history/text-patterns.js';
+
 /** The entities that a violation message mentions. */
 export interface Named {
   readonly nodes: ReadonlySet<string>;
@@ -11,12 +13,11 @@ export interface Named {
 
 const BALLOTS = /(?<![\w.:])(?:\d+:)?\d+\.[a-z][\w-]*/g;
 
-/** The verbs that follow a node's name in violation messages. */
-const DOES =
-  'votes|promises|proposes|stands|leads|executed|told|took|takes|forgot|reads|commits|executes|picks|reports|restored|failed|answered|is|was';
-
 /** Matches a mention of node `a`, which must be distinguished from the article. */
-const isNodeA = new RegExp(`(?<![.\\w])a(?=[,;:)]|$| (?:${DOES})\\b)|\\b(?:at|on|node) a(?=[\\s,;:)]*(?:$|\\d|and\\b|or\\b))`, 'm');
+const isNodeA = new RegExp(
+  `(?<![.\\w])a(?=[,;:)]|$| (?:${VIOLATION_VERBS})\\b)|\\b(?:at|on|node) a(?=[\\s,;:)]*(?:$|\\d|and\\b|or\\b))`,
+  'm',
+);
 
 const isNamed = (node: string, text: string): boolean => {
   if (node === 'a') return isNodeA.test(text);
@@ -26,7 +27,7 @@ const isNamed = (node: string, text: string): boolean => {
 
 /** Returns the slots that a string mentions: `slot 17`, `slots 17-18`, or `instance 17` in Egalitarian Paxos. */
 export const slotsNamed = (text: string): readonly string[] =>
-  [...text.matchAll(/\b(?:slots?|instance) (\d+)(?:-(\d+))?/g)].flatMap(([, first, last]) => {
+  [...text.matchAll(SLOT_RANGES)].flatMap(([, first, last]) => {
     const [from, to] = [Number(first), Number(last ?? first)];
     return Array.from({ length: Math.min(to - from, 1000) + 1 }, (_, i) => String(from + i));
   });
@@ -39,12 +40,11 @@ export const namedIn = (text: string, nodes: readonly string[]): Named => ({
   ballots: new Set(text.match(BALLOTS)),
 });
 
-/** Matches lines about leadership. They, and the node faults in `BEFALLS`, are needed to understand the history of any slot. */
-const TURNS = /\b(stands with|leads with|begins ballot|is preempted|may propose)\b/;
-const BEFALLS = /^[\d.]+ +(\S+) +(CRASH|BOOT|FAILS|PAUSE|wipe|damage)\b/;
+/** True if a line is about leadership. These lines, and node faults, are needed to understand the history of any slot. */
+const isAboutLeadership = (line: string): boolean => LEADERSHIP_LINES.some((pattern) => pattern.test(line));
 
 /** True if a line is about leadership or nodes, not about individual slots. */
-export const isTurn = (line: string): boolean => TURNS.test(line) || slotsNamed(line).length === 0;
+export const isTurn = (line: string): boolean => isAboutLeadership(line) || slotsNamed(line).length === 0;
 
 /** True if a line is about a named node acting, sending or receiving at one of the named ballots. */
 const isAtBallot = ({ nodes, ballots }: Named, line: string): boolean => {
@@ -59,6 +59,6 @@ export const isAbout = (named: Named, line: string): boolean => {
   if (cells.size === 0 && isAtBallot(named, line)) return true;
   if (slotsNamed(line).some((slot) => cells.has(slot))) return true;
   if ((line.match(/[\w-]+(:\d+)?/g) ?? []).some((word) => operations.has(word) || (cells.has(word) && !/^\d/.test(word)))) return true;
-  const [, node] = BEFALLS.exec(line) ?? [];
-  return node === undefined ? TURNS.test(line) : nodes.size === 0 || nodes.has(node);
+  const [, node] = NODE_FAULT_LINE.exec(line) ?? [];
+  return node === undefined ? isAboutLeadership(line) : nodes.size === 0 || nodes.has(node);
 };

@@ -102,7 +102,7 @@ export class Recorder {
   #flights(): readonly SavedFlight[] {
     const lost = new Map(this.#pieces.flatMap(({ news }) => news.lost.map(({ id, ...how }) => [id, how] as const)));
     return this.#pieces.flatMap(({ news }) =>
-      news.flights.map(({ id, messages, ...flight }) => {
+      news.flights.map(({ id, kind: _kind, messages, ...flight }) => {
         const how = lost.get(id);
         return { ...flight, messages: messages.map((message) => this.#reader.readable(message)), ...(how !== undefined && { lost: how }) };
       }),

@@ -42,8 +42,8 @@ export const SavedApp = ({ saved, children }: Props) =>
     <>
       <Header title="no recording">{children}</Header>
       <p class="caption">
-        Drop a recording on this page, or open one: a failed simulation saves <code>playground.json.gz</code>, and{' '}
-        <code>synod record</code> collects traces from real nodes. The file is not uploaded.
+        Drop a recording on this page, or open one: a failed simulation saves <code>playground.json.gz</code>, and <code>synod record</code>{' '}
+        collects traces from real nodes. The file is not uploaded.
       </p>
     </>
   ) : (
@@ -81,7 +81,8 @@ const Saved = ({ saved, children }: Props & { readonly saved: SavedRecording }) 
             ))}
             {saved.from > 0 && (
               <p>
-                The file contains the last {seconds} s{saved.violation !== undefined && ' before the violation'}, and the state of the nodes at the start of that period.
+                The file contains the last {seconds} s{saved.violation !== undefined && ' before the violation'}, and the state of the nodes
+                at the start of that period.
               </p>
             )}
             {faults.length > 0 && <p class="troubles">Active faults: {faults.join(', ')}.</p>}

@@ -13,6 +13,7 @@ import {
   voteGuard,
 } from '@synod/core/simulation';
 import type { TracedEvent } from '@synod/core/tracing';
+import { SAFE_AT_VOTES } from '../history/text-patterns.js';
 import { isSaid } from './events.js';
 
 /** The protocols that can be checked: their roles trace the steps of `consensus/trace-events.ts`, with slots. */
@@ -40,7 +41,7 @@ export const violationIn = (protocol: string, nodes: readonly string[], events: 
   if (!JUDGED.includes(protocol)) return undefined;
   let violation: string | undefined;
   const watch = ({ name, watch }: Invariant): Observer =>
-    watch((what) => (violation ??= `${name} does not hold: ${what.replace(/ is chosen or may be yet: .*/, ' was chosen')}`));
+    watch((what) => (violation ??= `${name} does not hold: ${what.replace(SAFE_AT_VOTES, ' was chosen')}`));
   const quorum = majority(nodes);
   const ofAll = [agreement(quorum, evidence), oneValuePerBallot(quorum)].map(watch);
   const ofOneLife = (): readonly Observer[] => [oneVote(quorum, evidence), promiseMonotone(evidence), voteGuard(evidence)].map(watch);

@@ -95,7 +95,8 @@ export const Viewer = ({ shown, replay, changed, says, detailsOf, children }: Pr
           />
           {story !== undefined && story.length < all.length && (
             <label>
-              <input type="checkbox" checked={showsAll} onChange={({ currentTarget }) => showAll(currentTarget.checked)} /> show all events, {shown.besides}
+              <input type="checkbox" checked={showsAll} onChange={({ currentTarget }) => showAll(currentTarget.checked)} /> show all events,{' '}
+              {shown.besides}
             </label>
           )}
         </p>

@@ -113,7 +113,8 @@ export const Dare = () => {
             </>
           ) : first === undefined ? (
             <>
-              {wishes.length > 1 ? `One client proposes ${wishes.join(', another ')}` : `A client proposes ${list(wishes)}`}. Only one value can be chosen.
+              {wishes.length > 1 ? `One client proposes ${wishes.join(', another ')}` : `A client proposes ${list(wishes)}`}. Only one value
+              can be chosen.
             </>
           ) : (
             <b>They agree on {first.text}.</b>

@@ -12,9 +12,7 @@ export const Welcome = () => {
   return (
     <div class="welcome">
       <h1>Make these machines disagree.</h1>
-      <p>
-        Three real Paxos nodes are running in your browser. They must agree on one value, even when messages are lost and nodes crash.
-      </p>
+      <p>Three real Paxos nodes are running in your browser. They must agree on one value, even when messages are lost and nodes crash.</p>
       <Dare />
       <h2>Try the API</h2>
       <Program />

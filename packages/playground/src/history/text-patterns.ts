@@ -1,0 +1,100 @@
+/**
+ * Every pattern with which the playground matches text from other packages: transcript lines, message descriptions and violations.
+ *
+ * Saved recordings contain only this text, so the code that displays them cannot switch on event kinds. If a phrase changes, add a pattern
+ * and keep the old one for existing files. `test/playground/text-patterns.test.ts` checks the patterns against the current phrases.
+ */
+
+/** Replacements that remove operational detail from phrasebook descriptions. They are applied in order. */
+export const SIMPLIFICATIONS: readonly (readonly [pattern: RegExp, replacement: string])[] = [
+  [/enrol me(?: in epoch \d+)?/, 'may I vote?'],
+  [/enrolled(?: in epoch \d+)?/, 'your disk on record'],
+  [/probe: no leader for \d+ ms\?/, 'is the leader alive?'],
+  [/probed: no leader/, 'no leader'],
+  [/probed: a leader lives/, 'leader is alive'],
+  [/I am there, and no member/, 'request to join'],
+  [/the change is not done: .*/, 'the change is pending'],
+  [/ \((?:chosen below|commit) \d+\)/, ''],
+  [/members are settled/, 'settled'],
+  // The barrier, with which a new leader closes the open slots.
+  [/, barrier\b/, ''],
+  [/voted at (\S+) for ([^(]+?)(?= \(|$)/, 'voted $2 at $1'],
+  // Fast Paxos.
+  [/propose at \S+ (from slot .+ = )/, 'propose $1'],
+  [/voted at \S+ (from slot .+ = )/, 'voted $1'],
+  // Egalitarian Paxos.
+  [/\binstance (\w+\.\d+)/g, '$1'],
+  [/ at \d+(?=:|$)/, ''],
+  [/, unchanged| after nothing/, ''],
+  // Speculative Paxos.
+  [/executed \d+ in slot (\d+) of view .*/, 'executed slot $1'],
+  [/promise view \d+, and report .*/, 'send your log'],
+  [/promised view \d+; .*/, 'my log'],
+  [/view \d+, ordered by the leader, .*/, 'the leader’s order'],
+  [/view \d+, ordered by the network, .*/, 'my log'],
+  [/: log \d+/, ''],
+];
+
+/** Simplifies the description of a message or event, for users who have not asked for details. */
+export const simplify = (description: string): string =>
+  SIMPLIFICATIONS.reduce((text, [pattern, replacement]) => text.replace(pattern, replacement), description);
+
+/** Simplifies a message's description for the diagram. Slot numbers are omitted, since the transcript has them. */
+export const labelOf = (description: string): string =>
+  simplify(description)
+    .replace(/,? (?:from |for |in )?slots? \d+(?:-\d+)?(?: =)?/, '')
+    .replace(/ \([^)]*\)/, '');
+
+const MESSAGE_KINDS: readonly (readonly [pattern: RegExp, kind: string])[] = [
+  [/^(?:prepare|enrol me|probe:|what have you promised|promise view)/, 'prepare'],
+  [/^(?:promised?|probed|enrolled)\b/, 'promise'],
+  [/^(?:accept|propose|pre-accept)\b/, 'accept'],
+  [/^(?:accepted|voted|pre-accepted)\b/, 'accepted'],
+  [/^nack\b/, 'nack'],
+];
+
+/** Returns the kind of Paxos message that a description corresponds to. Saved recordings do not store message kinds. */
+export const paxosKindOf = (description: string): string | undefined => MESSAGE_KINDS.find(([pattern]) => pattern.test(description))?.[1];
+
+/** The transcript lines that the simple view hides: node discovery, client sessions, and lines that repeat others. */
+export const DETAIL_LINES: readonly RegExp[] = [
+  /\bsession\b/,
+  /= barrier/,
+  /what have you promised/,
+  / promised ⊥/,
+  / ignores /,
+  / drops a frame/,
+  / asks for /,
+  / learner wants /,
+];
+
+/** The transcript lines about leadership. */
+export const LEADERSHIP_LINES: readonly RegExp[] = [
+  /\bstands with\b/,
+  /\bleads with\b/,
+  /\bbegins ballot\b/,
+  /\bis preempted\b/,
+  /\bmay propose\b/,
+];
+
+/** Matches a transcript line about a node's crash, restart or disk fault, and captures the node. */
+export const NODE_FAULT_LINE = /^[\d.]+ +(\S+) +(?:CRASH|BOOT|FAILS|PAUSE|wipe|damage)\b/;
+
+/** The labels of log entries that Synod writes for its own housekeeping. */
+export const HOUSEKEEPING_ENTRIES: readonly string[] = ['session', 'barrier', 'tick'];
+
+/** Matches a description that ends with slot numbers, and so does not list the slots' contents. */
+export const ENDS_WITH_SLOTS = / slots? [\d-]+$/;
+
+/** Matches `slot 17`, `slots 17-18`, or `instance 17` in Egalitarian Paxos, and captures the first and last number. */
+export const SLOT_RANGES = /\b(?:slots?|instance) (\d+)(?:-(\d+))?/g;
+
+/** Matches the name of a batch, and captures its sequence number and session. */
+export const BATCH_NAMES = /batch (\d+) of session (\d+)/g;
+
+/** Matches the end of a `SafeAt` violation, which lists the votes. */
+export const SAFE_AT_VOTES = / is chosen or may be yet: .*/;
+
+/** The verbs that follow a node's name in violation messages. They distinguish node `a` from the article. */
+export const VIOLATION_VERBS =
+  'votes|promises|proposes|stands|leads|executed|told|took|takes|forgot|reads|commits|executes|picks|reports|restored|failed|answered|is|was';
