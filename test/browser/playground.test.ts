@@ -229,3 +229,11 @@ test('free play says why nothing can be decided', async () => {
   await page.getByText('No quorum: a and b have lost their data.').waitFor();
   expect(problems).toEqual([]);
 });
+
+test('the lesson that introduces the log draws it, with the leader’s vote in the newest slot', async () => {
+  const { page, problems } = await open('#leader-dies');
+  const log = page.getByRole('table', { name: 'The log on each node' });
+  await log.getByRole('row', { name: /^c leader .*milk.*tea/ }).waitFor();
+  expect(await log.getByRole('cell', { name: 'tea' }).count()).toBe(1);
+  expect(problems).toEqual([]);
+});

@@ -1,7 +1,7 @@
 import { type Act, nodesOf, Play, Recording, STAGES, sceneOf, stageOf } from '@synod/playground/history';
 import { LESSONS, type Lesson } from '@synod/playground/lessons';
-import { beginningOf, linkToLesson } from '@synod/playground/page/beginning';
-import { linksAt, tellLink } from '@synod/playground/page/links';
+import { initialStateOf, linkToLesson } from '@synod/playground/page/initial-state';
+import { describeLink, linksAt } from '@synod/playground/page/links';
 import { CARD, GAP, onTheWay, placesOf, sizeFor } from '@synod/playground/page/places';
 import { expect, test } from 'vitest';
 
@@ -79,7 +79,7 @@ test('what is wrong with a link is told for each direction, and until it is mend
     { at: 1, do: 'lose', from: 'b', to: 'a', perMille: 500 },
     { at: 2, do: 'mend', from: 'a', to: 'b' },
   ];
-  const told = (time: number) => [...linksAt(scene(acts), time)].map(([way, state]) => `${way} ${tellLink(state)}`);
+  const told = (time: number) => [...linksAt(scene(acts), time)].map(([way, state]) => `${way} ${describeLink(state)}`);
   expect(told(0)).toEqual([]);
   expect(told(1)).toEqual(['a→b ✂ cut', 'b→a slow, 50% loss']);
   expect(told(2)).toEqual(['b→a slow, 50% loss']);
@@ -87,9 +87,13 @@ test('what is wrong with a link is told for each direction, and until it is mend
 
 test('a link to a moment of a lesson opens the lesson there, and one that is no link the first lesson', () => {
   const lesson = LESSONS[2] as Lesson;
-  expect(beginningOf(linkToLesson(lesson, 612.345))).toEqual({ place: { scene: lesson.scene, time: 612.345 }, lesson, problem: undefined });
-  expect(beginningOf(lesson.id)).toMatchObject({ place: { time: lesson.from }, lesson });
-  expect(beginningOf(`${lesson.id}@soon`)).toMatchObject({ lesson: LESSONS[0], problem: 'this link is incomplete or damaged' });
+  expect(initialStateOf(linkToLesson(lesson, 612.345))).toEqual({
+    place: { scene: lesson.scene, time: 612.345 },
+    lesson,
+    problem: undefined,
+  });
+  expect(initialStateOf(lesson.id)).toMatchObject({ place: { time: lesson.from }, lesson });
+  expect(initialStateOf(`${lesson.id}@soon`)).toMatchObject({ lesson: LESSONS[0], problem: 'this link is incomplete or damaged' });
 });
 
 test('the way between two nodes ends at the edges of their cards, in both directions', () => {

@@ -4,15 +4,15 @@ import { viewOf } from '../../packages/operator/src/command/cluster/cluster-view
 import type { PastEvent } from '../../packages/operator/src/http/recent-events.js';
 import type { OperatorStatus } from '../../packages/operator/src/http/status.js';
 import { withSameAdvice } from '../../packages/playground/src/live/advice.js';
-import type { Seen } from '../../packages/playground/src/live/cluster.js';
+import type { LiveView } from '../../packages/playground/src/live/cluster.js';
 import { electionsOf } from '../../packages/playground/src/live/elections.js';
-import { type HeardHour, newestOf, piecesOf } from '../../packages/playground/src/live/hours.js';
 import { leadersText } from '../../packages/playground/src/live/leaders-text.js';
+import { newestOf, type ReceivedHistory, segmentsOf } from '../../packages/playground/src/live/metrics-history.js';
 import { withNewestLeaders } from '../../packages/playground/src/live/newest-leader.js';
 import type { ToldNews } from '../../packages/playground/src/live/news.js';
 import { viewsOf } from '../../packages/playground/src/live/node-views.js';
-import { Paces } from '../../packages/playground/src/live/paces.js';
 import { Progress } from '../../packages/playground/src/live/progress.js';
+import { RateTracker } from '../../packages/playground/src/live/rates.js';
 
 const told = (node: string, at: number, group: Partial<GroupStatus>, more: Partial<OperatorStatus> = {}): ToldNews => ({
   node,
@@ -58,7 +58,7 @@ test('a node that does not answer any more stays where it was, while others go o
   expect(progress.correct(seenIn(later)).groups[0]?.behind.get('b')).toBe(780);
 });
 
-const factsOf = (node: string, seen: Seen): readonly string[] =>
+const factsOf = (node: string, seen: LiveView): readonly string[] =>
   viewsOf(seen, 'kv')
     .find((view) => view.node === node)
     ?.facts?.map(({ text }) => text) ?? [];
@@ -66,22 +66,22 @@ const factsOf = (node: string, seen: Seen): readonly string[] =>
 test('only of a node that answers it is said that it is up to date', () => {
   const status = told('a', 0, { chosen: 9, applied: 9, executed: { a: 9, b: 9 } }, { peers: { b: 'connected' } });
   const linesWith = (problems: ReadonlyMap<string, string>): readonly string[] =>
-    factsOf('b', { view: seenIn(status), findings: [], paces: new Map(), problems } as unknown as Seen);
+    factsOf('b', { view: seenIn(status), findings: [], paces: new Map(), problems } as unknown as LiveView);
   expect(linesWith(new Map())).toContain('up to date');
   expect(linesWith(new Map([['b', 'it is suspended']]))).toEqual(['it is suspended']);
 });
 
 test('a curve has gaps where nothing was measured, and ends where the node fell silent', () => {
-  const curves = { median: [4, 5, null, 7] } as unknown as HeardHour['curves'];
-  const hour: HeardHour = { every: 30_000, age: 0, heardAt: 0, curves };
-  expect(piecesOf(hour, 'median', 0).map((dots) => dots.map(([, value]) => value))).toEqual([[4, 5], [7]]);
-  expect(piecesOf(hour, 'median', 1_800_000).at(-1)).toEqual([[0.5, 7]]);
-  expect(piecesOf(hour, 'median', 3_601_000)).toEqual([]);
+  const curves = { median: [4, 5, null, 7] } as unknown as ReceivedHistory['curves'];
+  const hour: ReceivedHistory = { every: 30_000, age: 0, heardAt: 0, curves };
+  expect(segmentsOf(hour, 'median', 0).map((dots) => dots.map(([, value]) => value))).toEqual([[4, 5], [7]]);
+  expect(segmentsOf(hour, 'median', 1_800_000).at(-1)).toEqual([[0.5, 7]]);
+  expect(segmentsOf(hour, 'median', 3_601_000)).toEqual([]);
   expect([newestOf(hour, 'median', 0), newestOf(hour, 'median', 300_000)]).toEqual([7, undefined]);
 });
 
 test('the pace of a node is that of the last seconds, and begins again when the node does', () => {
-  const paces = new Paces();
+  const paces = new RateTracker();
   const tell = (time: number, kv: number, count: number, sum: number): void => {
     const lately = { commands: { kv } } as unknown as OperatorStatus['lately'];
     const durations = { sync: { count, sum } } as unknown as NonNullable<OperatorStatus['durations']>;
@@ -158,7 +158,7 @@ test('advice is given once for all nodes that need the same', () => {
 });
 
 test('a busy process is not shown as a slow disk', () => {
-  const paces = new Paces();
+  const paces = new RateTracker();
   for (const count of [0, 10]) {
     const durations = { sync: { count, sum: 615 * count }, lag: { count, sum: 429 * count } } as unknown as OperatorStatus['durations'];
     paces.hear('a', told('a', 100 * count, {}, { durations } as Partial<OperatorStatus>).status);

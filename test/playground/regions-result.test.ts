@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { PRESETS } from '../../packages/playground/src/regions/cloud-regions.js';
 import { contendersIn } from '../../packages/playground/src/regions/contenders.js';
 import type { Finding } from '../../packages/playground/src/regions/measure.js';
-import { PRESETS } from '../../packages/playground/src/regions/places.js';
 import { ranked, resultOf } from '../../packages/playground/src/regions/result.js';
 
 const [[, situation]] = PRESETS;

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
+import { KNOWN_REGIONS, PRESETS, roundTripsTo } from '../../packages/playground/src/regions/cloud-regions.js';
 import { contendersIn } from '../../packages/playground/src/regions/contenders.js';
-import { writesIn } from '../../packages/playground/src/regions/history.js';
 import { linkTo, situationIn } from '../../packages/playground/src/regions/link.js';
-import { findingsIn, type Losses, type Served } from '../../packages/playground/src/regions/measure.js';
-import { KNOWN, PRESETS, roundTripsTo } from '../../packages/playground/src/regions/places.js';
+import { findingsIn, type LatencyResult, type OutageResult } from '../../packages/playground/src/regions/measure.js';
 import { nodesOf, type Situation } from '../../packages/playground/src/regions/situation.js';
+import { writesIn } from '../../packages/playground/src/regions/workload.js';
 
 const situationOf = (names: readonly string[], writes: readonly number[]): Situation => ({
   places: names.map((name, i) => ({ name, writes: writes[i] ?? 0 })),
@@ -13,12 +13,16 @@ const situationOf = (names: readonly string[], writes: readonly number[]): Situa
 });
 
 /** What is found of the contender with this title: while all places are up, and once each of the first `lost` places is lost. */
-const foundOf = (title: string, situation: Situation, lost: number): { readonly served: Served; readonly losses: readonly Losses[] } => {
+const foundOf = (
+  title: string,
+  situation: Situation,
+  lost: number,
+): { readonly served: LatencyResult; readonly losses: readonly OutageResult[] } => {
   const contender = contendersIn(situation).find((each) => each.title === title);
   if (contender === undefined) throw new Error(`nobody is called ${title}`);
   const findings = findingsIn(situation, [contender]);
   const next = () => findings.next().value;
-  return { served: next() as Served, losses: Array.from({ length: lost }, () => next() as Losses) };
+  return { served: next() as LatencyResult, losses: Array.from({ length: lost }, () => next() as OutageResult) };
 };
 
 test('a write takes a round trip to the nearest majority, and one more to the leader from elsewhere', () => {
@@ -61,7 +65,7 @@ test('nodes are called like their places, as far as that is allowed, and each by
 });
 
 test('the way between any two known places is known', () => {
-  const ways = KNOWN.flatMap((place, i) => roundTripsTo(place, KNOWN.slice(0, i)));
+  const ways = KNOWN_REGIONS.flatMap((place, i) => roundTripsTo(place, KNOWN_REGIONS.slice(0, i)));
   expect(ways.every((ms) => ms >= 10 && ms <= 340 && ms % 5 === 0)).toBe(true);
   expect(roundTripsTo('Sydney', ['Dublin', 'elsewhere'])).toEqual([270, 100]);
   for (const [, { places, roundTrips }] of PRESETS) expect(roundTrips.map(({ length }) => length)).toEqual(places.map((_, i) => i));

@@ -1,6 +1,6 @@
 import { gzipSync } from 'node:zlib';
 import type { NodeView } from '@synod/playground/history';
-import { isAbout, namedIn, readRecording, recordingOf, type SavedRecording, troublesAt } from '@synod/playground/saved';
+import { faultsAt, isAbout, namedIn, readRecording, recordingOf, type SavedRecording } from '@synod/playground/saved';
 import { describe, expect, test } from 'vitest';
 import { play } from '../simulator/src/play.js';
 import { recorderOf } from '../simulator/src/recorded.js';
@@ -42,12 +42,8 @@ describe('a recording', () => {
       const flights = ({ flights }: ReturnType<typeof all.at>) =>
         flights.filter(({ leaves }) => leaves >= end.from).map(({ id: _id, ...flight }) => flight);
       expect(flights(last.at(at))).toEqual(flights(all.at(at)));
-      const troubles = ({ cuts, worse, faults }: ReturnType<typeof troublesAt>) => [
-        [...cuts].sort(),
-        [...worse].sort(),
-        [...faults].sort(),
-      ];
-      expect(troubles(troublesAt(end.troubles, at))).toEqual(troubles(troublesAt(whole.troubles, at)));
+      const troubles = ({ cuts, worse, faults }: ReturnType<typeof faultsAt>) => [[...cuts].sort(), [...worse].sort(), [...faults].sort()];
+      expect(troubles(faultsAt(end.troubles, at))).toEqual(troubles(faultsAt(whole.troubles, at)));
     }
   });
 
@@ -58,10 +54,10 @@ describe('a recording', () => {
     expect(nodes.some(({ state }) => state === 'paused')).toBe(true);
     expect(nodes.some(({ isWiped }) => isWiped)).toBe(true);
     expect(nodes.some(({ node, standing }) => node === 'outside' && standing === 'asks')).toBe(true);
-    expect(times.some((at) => troublesAt(whole.troubles, at).cuts.size > 0)).toBe(true);
-    expect(times.some((at) => troublesAt(whole.troubles, at).worse.size > 0)).toBe(true);
+    expect(times.some((at) => faultsAt(whole.troubles, at).cuts.size > 0)).toBe(true);
+    expect(times.some((at) => faultsAt(whole.troubles, at).worse.size > 0)).toBe(true);
     // All is healed in the end.
-    const { cuts, worse, faults } = troublesAt(whole.troubles, whole.to);
+    const { cuts, worse, faults } = faultsAt(whole.troubles, whole.to);
     expect([cuts.size, worse.size, faults]).toEqual([0, 0, []]);
   });
 

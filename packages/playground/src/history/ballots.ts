@@ -1,12 +1,12 @@
 import { type Ballot, beginOf, formatBallot } from '@synod/core/consensus';
 
 /** Matches the era and round in the output of `formatBallot`: `3.a`, or `2:3.a` in era 2. */
-const WRITTEN = /^(?:(\d+):)?(\d+)/;
+const ERA_AND_ROUND = /^(?:(\d+):)?(\d+)/;
 
 /** Returns the era of a formatted ballot, which determines the members that count for it. */
-export const eraIn = (ballot: string): number => Number(WRITTEN.exec(ballot)?.[1] ?? 0);
+export const eraIn = (ballot: string): number => Number(ERA_AND_ROUND.exec(ballot)?.[1] ?? 0);
 
-const roundIn = (ballot: string): number => Number(WRITTEN.exec(ballot)?.[2] ?? 0);
+const roundIn = (ballot: string): number => Number(ERA_AND_ROUND.exec(ballot)?.[2] ?? 0);
 
 /** True if the formatted ballot `one` has a later era or round than `other`. */
 export const isLaterRound = (one: string, other: string): boolean =>

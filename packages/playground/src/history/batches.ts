@@ -4,7 +4,7 @@ import type { TracedEvent } from '@synod/core/tracing';
 import { BATCH_NAMES } from './text-patterns.js';
 
 /** Max number of batches whose contents are retained. */
-const MOST = 20_000;
+const MAX_BATCHES = 20_000;
 
 /**
  * Replaces batch numbers in descriptions with the commands that the batches contain. The phrasebooks of log protocols name batches only by
@@ -21,7 +21,7 @@ export class Batches {
     for (const [i, { seq, session }] of entries.entries()) {
       const text = cells[i]?.text;
       if (text !== undefined && session > 0) this.#texts.set(`${seq} ${session}`, text);
-      if (this.#texts.size > MOST) this.#texts.delete(this.#texts.keys().next().value as string);
+      if (this.#texts.size > MAX_BATCHES) this.#texts.delete(this.#texts.keys().next().value as string);
     }
   }
 

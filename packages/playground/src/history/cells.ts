@@ -1,14 +1,14 @@
 import type { CellView } from './cell-view.js';
 
 /** Max number of cells retained per node. Only the newest are kept, since a log has thousands. */
-const MOST = 200;
+const MAX_CELLS = 200;
 
 /** Returns the position of a cell: a slot's number, or 3 for the instance `b.3`, the third of its owner. */
-const placeOf = (at: string): number => Number(/^(?:\w+\.)?(\d+)$/.exec(at)?.[1]);
+const positionOf = (at: string): number => Number(/^(?:\w+\.)?(\d+)$/.exec(at)?.[1]);
 
 /** True if the cell named `one` sorts after the cell named `other`. Cells that are keys have no position. */
 export const isLaterCell = (one: string, other: string): boolean =>
-  placeOf(one) === placeOf(other) ? one > other : placeOf(one) > placeOf(other);
+  positionOf(one) === positionOf(other) ? one > other : positionOf(one) > positionOf(other);
 
 /** Returns the cells with the changes applied, in slot order. Cells that are keys stay in insertion order. */
 export const withCells = (
@@ -21,5 +21,5 @@ export const withCells = (
     if (found !== -1) all[found] = change(all[found] as CellView);
     else all.splice(all.findLastIndex((cell) => !isLaterCell(cell.at, at)) + 1, 0, change({ at }));
   }
-  return all.length > MOST ? all.slice(-MOST) : all;
+  return all.length > MAX_CELLS ? all.slice(-MAX_CELLS) : all;
 };

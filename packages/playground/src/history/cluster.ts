@@ -7,7 +7,7 @@ const LETTERS = 'abcdefghijklmnopqrstuvwxyz';
 export const nodesOf = (count: number): readonly string[] => LETTERS.slice(0, count).split('');
 
 /** Min cluster size with separate roles: one proposer, three acceptors and one learner. */
-export const FEWEST_APART = 5;
+export const MIN_NODES_WITH_SEPARATE_ROLES = 5;
 const ACCEPTORS = 3;
 
 /** The roles of proposer, acceptor and learner nodes, by protocol. A Synod proposer is also a learner, since it needs the decision. */

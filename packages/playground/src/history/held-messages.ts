@@ -13,12 +13,12 @@ export interface WaitingView {
   readonly text: string;
 }
 
-type Named = Pick<WaitingView, 'from' | 'to' | 'what'>;
+type MessageRef = Pick<WaitingView, 'from' | 'to' | 'what'>;
 
 /** The message kinds that are held: the ones in the Paxos paper. */
-const HELD = ['prepare', 'promise', 'accept', 'accepted', 'nack'];
+const HELD_KINDS = ['prepare', 'promise', 'accept', 'accepted', 'nack'];
 /** The message kind that is dropped. A node that waits long sends requests to other proposers too, which would only distract here. */
-const LOST = 'request';
+const DROPPED_KIND = 'request';
 
 const ballotIn = ({ message }: TracedEvent): Ballot => (message as { readonly ballot: Ballot }).ballot;
 const kindIn = ({ message }: TracedEvent): string => (message as { readonly kind: string }).kind;
@@ -26,7 +26,7 @@ const kindIn = ({ message }: TracedEvent): string => (message as { readonly kind
 /** Holds the messages between nodes until the user delivers them. */
 export class HeldMessages {
   /** Messages already delivered, kept to drop the retransmissions that nodes send until they get a reply. */
-  #delivered: readonly Named[] = [];
+  #delivered: readonly MessageRef[] = [];
   #news: { readonly at: number; readonly view: readonly WaitingView[] }[] = [];
 
   /** `tell` returns a human-readable description of a message. */
@@ -38,8 +38,8 @@ export class HeldMessages {
     for (const from of nodes)
       for (const to of nodes) {
         if (from === to) continue;
-        for (const kind of HELD) network.narrow([from, to], 0, 'held', { kind });
-        network.narrow([from, to], 0, 'lost', { kind: LOST });
+        for (const kind of HELD_KINDS) network.narrow([from, to], 0, 'held', { kind });
+        network.narrow([from, to], 0, 'lost', { kind: DROPPED_KIND });
       }
   }
 
@@ -56,7 +56,7 @@ export class HeldMessages {
   }
 
   /** Delivers a held message. */
-  deliver(at: number, message: Named): void {
+  deliver(at: number, message: MessageRef): void {
     const frame = this.network.held.find((one) => isSame(this.#viewOf(one), message));
     if (frame === undefined) return;
     this.network.letGo(frame);
@@ -77,10 +77,10 @@ export class HeldMessages {
   }
 
   #viewOf({ from, to, messages = [] }: HeldFrame): WaitingView | undefined {
-    const event = messages.find((one) => HELD.includes(kindIn(one)));
+    const event = messages.find((one) => HELD_KINDS.includes(kindIn(one)));
     return event && { from, to, what: `${kindIn(event)} ${formatBallot(ballotIn(event))}`, kind: kindIn(event), text: this.tell(event) };
   }
 }
 
-const isSame = (one: Named | undefined, other: Named): boolean =>
+const isSame = (one: MessageRef | undefined, other: MessageRef): boolean =>
   one?.from === other.from && one.to === other.to && one.what === other.what;

@@ -5,6 +5,6 @@ export type { NodeView, Standing } from './picture.js';
 export { Play, type Update } from './play.js';
 export { type QuorumRule, quorumKindsOf, quorumsOf, tellQuorums, tellRefusal } from './quorums.js';
 export { type Moment, type Recorded, Recording } from './recording.js';
-export { type Act, FEWEST, MOST, nodesOf, type Scene, sceneOf } from './scene.js';
+export { type Act, MAX_NODES, MIN_NODES, nodesOf, type Scene, sceneOf } from './scene.js';
 export { STAGES, stageOf, type Title, titleOf } from './stages.js';
-export { type FlightView, type News, TraceReader } from './trace-reader.js';
+export { type DisplayUpdates, type FlightView, TraceReader } from './trace-reader.js';

@@ -4,7 +4,7 @@ import { Subscription } from 'rxjs';
 import type { ChangeView } from './members.js';
 
 /** A requested membership change. */
-export interface Wish {
+export interface ChangeRequest {
   /** A human-readable description, such as `d joins`. */
   readonly what: string;
   readonly changes: MemberChanges;
@@ -13,19 +13,19 @@ export interface Wish {
 }
 
 /** Timeout in ms of one attempt, after which the change is requested again, possibly at another node. */
-const PATIENCE = 2000;
-const RETRY = 50;
+const ATTEMPT_TIMEOUT_MS = 2000;
+const RETRY_DELAY_MS = 50;
 /** Delay in ms before the first progress report is shown. It arrives before the nodes have had any chance to do the work. */
-const FIRST_ANSWER = 400;
+const FIRST_REPORT_DELAY_MS = 400;
 
 /** Error codes that are not retried, because every node would return the same. */
-const FINAL = ['BAD_CHANGE', 'CHANGE_REFUSED', 'FIXED_MEMBERS'];
+const FINAL_ERROR_CODES = ['BAD_CHANGE', 'CHANGE_REFUSED', 'FIXED_MEMBERS'];
 
 /** A simulated operator: performs membership changes one at a time, and retries if the node that it asked dies. */
 export class Operator {
-  #wishes: readonly Wish[] = [];
+  #wishes: readonly ChangeRequest[] = [];
   #asking = Subscription.EMPTY;
-  #told: Wish | undefined;
+  #told: ChangeRequest | undefined;
   #said: ChangeView | undefined;
 
   /** `says` is called with the current change, including what it waits for or why it was refused, and with undefined once it is done. */
@@ -35,7 +35,7 @@ export class Operator {
     private readonly says: (change: ChangeView | undefined) => void,
   ) {}
 
-  wish(wish: Wish): void {
+  wish(wish: ChangeRequest): void {
     this.#wishes = [...this.#wishes, wish];
     if (this.#wishes.length === 1) this.#ask(wish);
     else this.#say(this.#said);
@@ -62,14 +62,14 @@ export class Operator {
     if (wish !== undefined) this.#ask(wish);
   }
 
-  #ask(wish: Wish): void {
+  #ask(wish: ChangeRequest): void {
     this.#asking.unsubscribe();
     const asking = new Subscription();
     this.#asking = asking;
     const later = (work: () => void, ms: number): void => {
       this.world.scheduler.schedule(() => !asking.closed && work(), ms);
     };
-    const again = (): void => later(() => this.#ask(wish), RETRY);
+    const again = (): void => later(() => this.#ask(wish), RETRY_DELAY_MS);
     const node = this.#anybody(wish.changes)?.node;
     if (node === undefined) {
       this.#told = undefined;
@@ -80,15 +80,15 @@ export class Operator {
     if (this.#told !== wish) this.#say({ what: wish.what });
     this.#told = wish;
     asking.add(this.world.host(node.id).ended$.subscribe(again));
-    const told = node.members.change$(wish.changes, { deadline: PATIENCE }).subscribe({
+    const told = node.members.change$(wish.changes, { deadline: ATTEMPT_TIMEOUT_MS }).subscribe({
       next: ({ waitsFor }) => {
         if (waitsFor === undefined) return;
         const answer = ++answers;
-        later(() => answer === answers && this.#say({ what: wish.what, waitsFor }), answer === 1 ? FIRST_ANSWER : 0);
+        later(() => answer === answers && this.#say({ what: wish.what, waitsFor }), answer === 1 ? FIRST_REPORT_DELAY_MS : 0);
       },
       complete: () => this.#end(wish, undefined),
       error: (error: Error) => {
-        if (error instanceof RefusedError && FINAL.includes(error.code)) return this.#end(wish, error.message);
+        if (error instanceof RefusedError && FINAL_ERROR_CODES.includes(error.code)) return this.#end(wish, error.message);
         if (answers === 0) this.#say({ what: wish.what, waitsFor: 'no leader has answered' });
         again();
       },
@@ -97,7 +97,7 @@ export class Operator {
   }
 
   /** Finishes the current change and starts the next. `refusal` is the reason if the change was refused. */
-  #end(wish: Wish, refusal: string | undefined): void {
+  #end(wish: ChangeRequest, refusal: string | undefined): void {
     this.#wishes = this.#wishes.slice(1);
     this.#say(refusal === undefined ? undefined : { what: wish.what, waitsFor: refusal });
     if (refusal === undefined) wish.done?.();

@@ -11,17 +11,17 @@ import {
   World,
 } from '@synod/core/simulation';
 import { logStorage } from '@synod/storage-file/log';
-import { WITHOUT } from '../broken/roles.js';
-import { Changing } from './changing.js';
+import { RULE_REMOVERS } from '../rule-challenges/roles.js';
 import { clusterOf } from './cluster.js';
 import { HeldMessages, type WaitingView } from './held-messages.js';
 import { LinkFaults } from './link-faults.js';
+import { MembershipActions } from './membership-actions.js';
 import { ruleOf } from './quorums.js';
 import { type Act, nodesOf, type Scene } from './scene.js';
-import { type News, TraceReader } from './trace-reader.js';
+import { type DisplayUpdates, TraceReader } from './trace-reader.js';
 
 /** The changes in a simulation since the previous update. */
-export interface Update extends News {
+export interface Update extends DisplayUpdates {
   /** Simulated time in ms since the history started. */
   readonly now: number;
   /** The message of an invariant violation, which ends the history. */
@@ -33,10 +33,10 @@ export interface Update extends News {
 }
 
 /** Network latency in ms. It is long compared to the nodes' work, as between distant sites, so that messages are visible in flight. */
-const DELAY = between(18, 26);
+const NETWORK_DELAY = between(18, 26);
 
 /** Log segment size in bytes. It is small because histories are short and files are copied in memory. */
-const SEGMENT = 65_536;
+const SEGMENT_BYTES = 65_536;
 
 /** A step that the protocol forbids. */
 export interface Offence {
@@ -47,7 +47,7 @@ export interface Offence {
 }
 
 /** The only invariant that ends a history even if a rule was removed. It fails when two values are chosen. */
-const LAST = 'Agreement';
+const FATAL_INVARIANT = 'Agreement';
 
 /** Simulates one history: runs the real nodes in virtual time, and applies the user's actions. */
 export class Play {
@@ -55,7 +55,7 @@ export class Play {
   readonly #links: LinkFaults;
   readonly #staged: Staged;
   readonly #reader: TraceReader;
-  readonly #changing: Changing;
+  readonly #membershipActions: MembershipActions;
   readonly #held: HeldMessages | undefined;
   #offences: Offence[] = [];
   #violation: string | undefined;
@@ -72,23 +72,23 @@ export class Play {
     this.#reader = new TraceReader(nodes, stage);
     const { without } = scene;
     const all = stage.invariants(cluster, rule);
-    const invariants = without === undefined ? all : all.map((one) => (one.name === LAST ? one : this.#noted(one)));
+    const invariants = without === undefined ? all : all.map((one) => (one.name === FATAL_INVARIANT ? one : this.#noted(one)));
     this.#world = new World({
       seed: scene.seed,
       nodes,
       cluster,
-      network: { ...calm, delay: DELAY },
+      network: { ...calm, delay: NETWORK_DELAY },
       invariants,
       create: (parts) => {
-        const storage = logStorage({ disk: parts.disk, segmentBytes: SEGMENT });
-        const missing = without === undefined ? [] : (WITHOUT[without]?.(parts, cluster.playing('acceptor')) ?? []);
-        const identity = { self: parts.id, cluster, joins: this.#changing.joins(parts.id) };
+        const storage = logStorage({ disk: parts.disk, segmentBytes: SEGMENT_BYTES });
+        const missing = without === undefined ? [] : (RULE_REMOVERS[without]?.(parts, cluster.playing('acceptor')) ?? []);
+        const identity = { self: parts.id, cluster, joins: this.#membershipActions.joins(parts.id) };
         return this.#watched(
           createNode(identity, simulated(parts), storage, ...missing, ...observeMessages(parts, invariants), staged.group),
         );
       },
     });
-    this.#changing = new Changing(this.#world, this.#reader, nodes);
+    this.#membershipActions = new MembershipActions(this.#world, this.#reader, nodes);
     this.#world.trace.sink = this.#reader.tell;
     this.#world.trace.flights = this.#reader.depart;
     this.#links = new LinkFaults(this.#world.network);
@@ -173,7 +173,7 @@ export class Play {
       case 'add':
       case 'remove':
       case 'replace':
-        return this.#changing.do(act);
+        return this.#membershipActions.do(act);
       case 'deliver':
         return this.#held?.deliver(this.now, act);
       default:

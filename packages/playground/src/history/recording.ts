@@ -21,12 +21,12 @@ export interface Moment {
 }
 
 /** Default time in ms for which a lost frame stays visible. It suits the slow simulated network. */
-const SEEN_LOST = 15;
+const LOST_FRAME_VISIBLE_MS = 15;
 
 /** Time in ms after a frame's arrival by which the receiving node shows its effects. */
-const TAKES_IN = 1.5;
+const PROCESSING_TIME_MS = 1.5;
 /** Max time in ms between arrivals that count as one group. */
-const TOGETHER = 6;
+const ARRIVAL_GROUP_MS = 6;
 
 /** Returns the number of elements of `list`, which is sorted by time, that are not later than `time`. */
 const countUntil = <T>(list: readonly T[], time: number, timeOf: (each: T) => number): number => {
@@ -39,21 +39,21 @@ const countUntil = <T>(list: readonly T[], time: number, timeOf: (each: T) => nu
   return low;
 };
 
-interface Seen<View> {
+interface TimedView<View> {
   readonly at: number;
   readonly view: View;
 }
-const timeOf = ({ at }: Seen<unknown>): number => at;
+const timeOf = ({ at }: TimedView<unknown>): number => at;
 const leavesAt = ({ leaves }: FlightView): number => leaves;
 
 /** The recorded timeline of a history, from which any moment can be displayed again. */
 export class Recording {
-  readonly #nodes = new Map<string, Seen<NodeView>[]>();
+  readonly #nodes = new Map<string, TimedView<NodeView>[]>();
   /** The state changes of all nodes, in the order in which they were recorded. */
-  readonly views: Seen<NodeView>[] = [];
+  readonly views: TimedView<NodeView>[] = [];
   readonly #flights: Recorded[] = [];
-  readonly #members: Seen<MembersView>[] = [];
-  readonly #waiting: Seen<readonly WaitingView[]>[] = [];
+  readonly #members: TimedView<MembersView>[] = [];
+  readonly #waiting: TimedView<readonly WaitingView[]>[] = [];
   /** The protocol violations of the nodes, in chronological order. */
   readonly offences: Offence[] = [];
   readonly lines: { readonly at: number; readonly text: string }[] = [];
@@ -67,7 +67,7 @@ export class Recording {
   /** `seenLost` is the time in ms for which a lost frame stays visible. */
   constructor(
     nodes: readonly string[],
-    private readonly seenLost = SEEN_LOST,
+    private readonly seenLost = LOST_FRAME_VISIBLE_MS,
   ) {
     for (const node of nodes) this.#nodes.set(node, []);
   }
@@ -140,13 +140,13 @@ export class Recording {
   /** Returns the first time after `time`, and not after `until`, at which a group of messages that traveled together has arrived. */
   arrival(time: number, until: number): number | undefined {
     const arrivals: number[] = [];
-    for (let i = this.#oldest(time - TAKES_IN); i < this.#flights.length; i++) {
+    for (let i = this.#oldest(time - PROCESSING_TIME_MS); i < this.#flights.length; i++) {
       const { isRoutine, leaves, arrives, lost } = this.#flights[i] as Recorded;
-      if (leaves > until + TOGETHER) break;
-      if (!isRoutine && lost === undefined) arrivals.push(arrives + TAKES_IN);
+      if (leaves > until + ARRIVAL_GROUP_MS) break;
+      if (!isRoutine && lost === undefined) arrivals.push(arrives + PROCESSING_TIME_MS);
     }
     return arrivals
-      .filter((at) => at > time && at <= until && !arrivals.some((other) => other > at && other <= at + TOGETHER))
+      .filter((at) => at > time && at <= until && !arrivals.some((other) => other > at && other <= at + ARRIVAL_GROUP_MS))
       .sort((a, b) => a - b)[0];
   }
 
@@ -167,7 +167,7 @@ export class Recording {
     return last;
   }
 
-  #of(node: string): Seen<NodeView>[] {
+  #of(node: string): TimedView<NodeView>[] {
     const views = this.#nodes.get(node) ?? [];
     this.#nodes.set(node, views);
     return views;

@@ -1,6 +1,6 @@
 import type { ProtocolAdapter } from '@synod/core/simulation';
-import { MISSING_RULES } from '../broken/rules.js';
-import { clusterOf, FEWEST_APART, nodesOf } from './cluster.js';
+import { REMOVABLE_RULES } from '../rule-challenges/rules.js';
+import { clusterOf, MIN_NODES_WITH_SEPARATE_ROLES, nodesOf } from './cluster.js';
 import { type QuorumRule, quorumsOf } from './quorums.js';
 
 export { nodesOf };
@@ -37,7 +37,7 @@ export interface Scene {
   readonly quorums?: QuorumRule | undefined;
   /** `apart` puts proposers, acceptors and learners on separate nodes. By default every node has all roles. */
   readonly roles?: 'apart' | undefined;
-  /** The name of the rule in `MISSING_RULES` that is removed from the nodes. */
+  /** The name of the rule in `REMOVABLE_RULES` that is removed from the nodes. */
   readonly without?: string | undefined;
   /** True if messages are held until the user delivers them. */
   readonly byHand?: true | undefined;
@@ -46,12 +46,12 @@ export interface Scene {
 }
 
 /** The only protocol from which rules can be removed. */
-export const IN_LABORATORY = 'synod';
+export const CHALLENGE_PROTOCOL = 'synod';
 
 /** Min number of nodes in a scene. */
-export const FEWEST = 3;
+export const MIN_NODES = 3;
 /** Max number of nodes in a scene. */
-export const MOST = 7;
+export const MAX_NODES = 7;
 
 const isAmount = (value: unknown): boolean => typeof value === 'number' && value >= 0 && value < Number.POSITIVE_INFINITY;
 
@@ -91,7 +91,7 @@ const isAct = (act: unknown, nodes: readonly string[]): boolean => {
   );
 };
 
-const OF_MEMBERS: readonly Act['do'][] = ['add', 'remove', 'replace'];
+const MEMBERSHIP_ACTS: readonly Act['do'][] = ['add', 'remove', 'replace'];
 
 /** Validates an untrusted scene, such as one from a link. Throws a human-readable error if it is invalid. */
 export const sceneOf = (value: unknown, stages: readonly Pick<ProtocolAdapter, 'name' | 'changesMembers' | 'fixedQuorums'>[]): Scene => {
@@ -99,26 +99,27 @@ export const sceneOf = (value: unknown, stages: readonly Pick<ProtocolAdapter, '
   const stage = stages.find(({ name }) => name === protocol);
   if (stage === undefined)
     throw new Error(`unknown protocol ${JSON.stringify(protocol)}; use one of ${stages.map(({ name }) => name).join(', ')}`);
-  if (!Number.isInteger(nodes) || (nodes as number) < FEWEST || (nodes as number) > MOST)
-    throw new Error(`the number of nodes must be between ${FEWEST} and ${MOST}`);
+  if (!Number.isInteger(nodes) || (nodes as number) < MIN_NODES || (nodes as number) > MAX_NODES)
+    throw new Error(`the number of nodes must be between ${MIN_NODES} and ${MAX_NODES}`);
   if (!Number.isSafeInteger(seed) || (seed as number) < 0) throw new Error('the seed must be a non-negative integer');
   if (stage.fixedQuorums !== undefined && (quorums ?? roles) !== undefined)
     throw new Error(`${protocol} does not support custom quorums or separate roles`);
   if (!Array.isArray(acts)) throw new Error('the actions must be an array');
   const did = (what: Act['do']): number => acts.filter((act) => act?.do === what).length;
-  const changes = OF_MEMBERS.some(did);
+  const changes = MEMBERSHIP_ACTS.some(did);
   if (stage.changesMembers !== true && changes) throw new Error(`${protocol} does not support membership changes`);
   const names = nodesOf((nodes as number) + did('add'));
   if (!acts.every((act) => isAct(act, names))) throw new Error('the scenario contains an unknown or invalid action');
   if (roles !== undefined && roles !== 'apart') throw new Error(`unknown role layout ${JSON.stringify(roles)}; use "apart" or omit it`);
-  if (roles === 'apart' && (nodes as number) < FEWEST_APART) throw new Error(`separate roles need at least ${FEWEST_APART} nodes`);
+  if (roles === 'apart' && (nodes as number) < MIN_NODES_WITH_SEPARATE_ROLES)
+    throw new Error(`separate roles need at least ${MIN_NODES_WITH_SEPARATE_ROLES} nodes`);
   if (roles === 'apart' && changes) throw new Error('the playground cannot change the members when roles are separate');
-  if (without !== undefined && !MISSING_RULES.some(({ name }) => name === without))
+  if (without !== undefined && !REMOVABLE_RULES.some(({ name }) => name === without))
     throw new Error(`unknown rule ${JSON.stringify(without)}`);
   if (byHand !== undefined && byHand !== true) throw new Error('"byHand" must be true or omitted');
-  const isLaboratory = (without ?? byHand) !== undefined;
-  if (isLaboratory && protocol !== IN_LABORATORY) throw new Error(`rule challenges support only the protocol ${IN_LABORATORY}`);
-  if (isLaboratory && (quorums ?? roles) !== undefined) throw new Error('rule challenges do not support custom quorums or separate roles');
+  const isChallenge = (without ?? byHand) !== undefined;
+  if (isChallenge && protocol !== CHALLENGE_PROTOCOL) throw new Error(`rule challenges support only the protocol ${CHALLENGE_PROTOCOL}`);
+  if (isChallenge && (quorums ?? roles) !== undefined) throw new Error('rule challenges do not support custom quorums or separate roles');
   const scene = {
     protocol: protocol as string,
     nodes: nodes as number,

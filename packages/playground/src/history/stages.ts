@@ -1,6 +1,6 @@
 import type { FixedQuorums, ProtocolAdapter } from '@synod/core/simulation';
 import { STAGES } from '#stages';
-import { MOST } from './scene.js';
+import { MAX_NODES } from './scene.js';
 
 export { STAGES };
 
@@ -22,5 +22,5 @@ export interface Title {
 
 export const titleOf = ({ name, title, changesMembers = false, fixedQuorums }: ProtocolAdapter): Title => ({
   ...{ name, title, changesMembers },
-  ...(fixedQuorums && { fixedQuorums: Array.from({ length: MOST + 1 }, (_, nodes) => fixedQuorums(nodes)) }),
+  ...(fixedQuorums && { fixedQuorums: Array.from({ length: MAX_NODES + 1 }, (_, nodes) => fixedQuorums(nodes)) }),
 });

@@ -23,7 +23,7 @@ export interface FlightView {
 }
 
 /** Display updates that the page has not received yet. */
-export interface News {
+export interface DisplayUpdates {
   readonly nodes: readonly { readonly at: number; readonly view: NodeView }[];
   readonly flights: readonly FlightView[];
   /** The frames that were lost, by id. */
@@ -39,9 +39,9 @@ interface Sent {
 }
 
 /** Min flight time in ms, so that every frame is visible. */
-const SHORTEST = 1;
+const MIN_FLIGHT_MS = 1;
 
-const nothing = (): { -readonly [Part in keyof News]: News[Part][number][] } => ({
+const nothing = (): { -readonly [Part in keyof DisplayUpdates]: DisplayUpdates[Part][number][] } => ({
   nodes: [],
   flights: [],
   lost: [],
@@ -140,7 +140,7 @@ export class TraceReader {
       this.#flights.set(message, ids.set(to, id));
     }
     // A frame that the network drops immediately is still shown leaving.
-    const arrives = at > leaves ? at : leaves + SHORTEST;
+    const arrives = at > leaves ? at : leaves + MIN_FLIGHT_MS;
     const words = (important.length > 0 ? important : told).map(({ text }) => this.readable(text));
     this.#news.flights.push({ id, from, to, leaves, arrives, messages: words, kind: first.kind, isRoutine: important.length === 0 });
   };
@@ -164,7 +164,7 @@ export class TraceReader {
   }
 
   /** Returns and clears the updates since the previous call. `now` is the current simulated time. */
-  take(now: number): News {
+  take(now: number): DisplayUpdates {
     this.#resume(now);
     this.#transcript.end();
     const news = this.#news;
@@ -207,13 +207,13 @@ export class TraceReader {
 /** True if the event belongs to one of the node's internal groups. Their names start with `@`, which programs cannot use. */
 const isOfNode = ({ group }: TracedEvent): boolean => group?.startsWith('@') ?? false;
 
-interface Told {
+interface DescribedMessage {
   readonly kind: string;
   readonly text: string;
   readonly isRoutine: boolean;
 }
 
-const messageIn = (event: TracedEvent, { messages, routine }: Phrasebook): Told => {
+const messageIn = (event: TracedEvent, { messages, routine }: Phrasebook): DescribedMessage => {
   const { message } = event as unknown as { readonly message: Fields & { readonly kind: string } };
   return {
     kind: message.kind,

@@ -8,7 +8,7 @@ import { repliesAt } from '../page/clients.js';
 type Part<Whole> = { readonly [Key in keyof Whole]?: (Whole[Key] extends object | undefined ? Part<Whole[Key]> : Whole[Key]) | undefined };
 
 /** A pattern that a node's view must match. Each listed cell must be present; other cells are ignored. */
-export interface Seen extends Part<Omit<NodeView, 'cells'>> {
+export interface NodePattern extends Part<Omit<NodeView, 'cells'>> {
   readonly cells?: readonly (Pick<CellView, 'at'> & Part<CellView>)[];
 }
 
@@ -20,7 +20,7 @@ export interface Caption {
   /** The possible answers, the right one first; or the node that is the answer, which the user selects in the diagram. */
   readonly answers?: readonly [right: string, ...wrong: string[]] | { readonly node: string };
   /** Patterns by node name. The caption appears at the first moment, from the previous caption on, at which all of them match. */
-  readonly when: Readonly<Record<string, Seen>>;
+  readonly when: Readonly<Record<string, NodePattern>>;
   /** A message that must also have been sent since the previous caption. */
   readonly sent?: { readonly from: string; readonly kind: string };
   /** A node whose client must also have received a reply since the previous caption. */

@@ -5,14 +5,14 @@ import { findingsOf } from '../../../operator/src/command/diagnosis/diagnosis.js
 import type { Finding } from '../../../operator/src/command/diagnosis/finding.js';
 import type { PastEvent } from '../../../operator/src/http/recent-events.js';
 import type { OperatorStatus } from '../../../operator/src/http/status.js';
-import type { HeardHour } from './hours.js';
+import type { ReceivedHistory } from './metrics-history.js';
 import { withNewestLeaders } from './newest-leader.js';
 import type { HourNews, NodeNews, NodesNews, Silence, ToldNews } from './news.js';
-import { type Pace, Paces } from './paces.js';
 import { Progress } from './progress.js';
+import { type NodeRates, RateTracker } from './rates.js';
 
 /** The live page's view of a cluster at one point in time. */
-export interface Seen {
+export interface LiveView {
   /** The node that serves the feed. */
   readonly self: string;
   /** The name of the cluster. */
@@ -23,21 +23,21 @@ export interface Seen {
   readonly findings: readonly Finding[];
   /** For each node that does not respond, a human-readable reason. */
   readonly problems: ReadonlyMap<string, string>;
-  readonly paces: ReadonlyMap<string, Pace>;
+  readonly paces: ReadonlyMap<string, NodeRates>;
   /** Each node's recent events, as of its last response. */
   readonly events: ReadonlyMap<string, readonly PastEvent[]>;
   /** Each node's metrics history. Nodes of older versions have none. */
-  readonly hours: ReadonlyMap<string, HeardHour>;
+  readonly hours: ReadonlyMap<string, ReceivedHistory>;
 }
 
 /** Assembles a view of the cluster from the live feed of one node. */
 export class Cluster {
   #nodes: NodesNews | undefined;
   readonly #answers = new Map<string, StatusResult>();
-  readonly #paces = new Paces();
+  readonly #rateTracker = new RateTracker();
   readonly #progress = new Progress();
   readonly #events = new Map<string, readonly PastEvent[]>();
-  readonly #hours = new Map<string, HeardHour>();
+  readonly #hours = new Map<string, ReceivedHistory>();
 
   begin(nodes: NodesNews): void {
     this.#nodes = nodes;
@@ -51,13 +51,13 @@ export class Cluster {
     const problem = 'problem' in news ? news.problem : this.#strangeness(news, text);
     if (problem !== undefined || 'problem' in news) {
       this.#answers.set(node, { place, problem: new CliError(EXIT.nobodyAnswers, problem?.message ?? '', problem?.code) });
-      this.#paces.forget(node);
+      this.#rateTracker.forget(node);
       this.#progress.miss(node);
       return;
     }
     const { asked, answered, status } = news;
     this.#answers.set(node, { place, status, clock: { least: status.time - answered, most: status.time - asked } });
-    this.#paces.hear(node, status);
+    this.#rateTracker.hear(node, status);
     this.#progress.hear(news);
     this.#events.set(node, status.events ?? []);
   }
@@ -85,7 +85,7 @@ export class Cluster {
   }
 
   /** The current view; undefined until the node that serves the page has sent its own status. */
-  get seen(): Seen | undefined {
+  get seen(): LiveView | undefined {
     const own = this.#own;
     if (own === undefined) return undefined;
     const view = withNewestLeaders(this.#progress.correct(viewOf([...this.#answers.values()])));
@@ -99,7 +99,7 @@ export class Cluster {
       view,
       findings: findingsOf(view),
       problems: new Map(problems),
-      paces: this.#paces.all,
+      paces: this.#rateTracker.all,
       events: new Map(this.#events),
       hours: new Map(this.#hours),
     };

@@ -1,7 +1,7 @@
 import { bytesText, countText, msText } from '../../../operator/src/command/format.js';
 import type { HistorySample } from '../../../operator/src/http/metrics-history.js';
-import type { Seen } from './cluster.js';
-import { type Dot, newestOf, piecesOf } from './hours.js';
+import type { LiveView } from './cluster.js';
+import { type Dot, newestOf, segmentsOf } from './metrics-history.js';
 
 interface Measure {
   readonly title: string;
@@ -23,7 +23,7 @@ const MEASURES: readonly Measure[] = [
 const [WIDTH, HEIGHT] = [300, 60];
 
 /** Charts of the nodes' metrics over the last hour. Nodes that report no history have no line. */
-export const Curves = ({ seen: { hours, view } }: { readonly seen: Seen }) => {
+export const Curves = ({ seen: { hours, view } }: { readonly seen: LiveView }) => {
   const now = Date.now();
   const nodes = view.nodes.flatMap(({ name }) => {
     const hour = hours.get(name);
@@ -36,7 +36,7 @@ export const Curves = ({ seen: { hours, view } }: { readonly seen: Seen }) => {
       {MEASURES.map(({ title, name, above, told, text }) => {
         const lines = nodes.flatMap(({ hour }, i) =>
           [name, ...(above === undefined ? [] : [above])].flatMap((each) =>
-            piecesOf(hour, each, now).map((dots) => ({ dots, looks: `node${i % 3} ${each === above ? 'above' : ''}` })),
+            segmentsOf(hour, each, now).map((dots) => ({ dots, looks: `node${i % 3} ${each === above ? 'above' : ''}` })),
           ),
         );
         if (lines.length === 0) return null;

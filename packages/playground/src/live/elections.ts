@@ -1,4 +1,4 @@
-import type { Seen } from './cluster.js';
+import type { LiveView } from './cluster.js';
 
 /** An election that a node won. */
 export interface Election {
@@ -12,7 +12,7 @@ export interface Election {
  * Returns a group's elections, newest first, from the `leading` and `following` events that the nodes retain. An event that was merged
  * across groups names only the first group and its ballot, so it counts for another group only if the same ballot is active there.
  */
-export const electionsOf = ({ events, view }: Pick<Seen, 'events' | 'view'>, group: string): readonly Election[] => {
+export const electionsOf = ({ events, view }: Pick<LiveView, 'events' | 'view'>, group: string): readonly Election[] => {
   const known = new Map<string, Election>();
   const told = view.groups.find(({ name }) => name === group)?.told.values() ?? [];
   const inForce = new Set([...told].map(({ ballot }) => ballot));

@@ -1,24 +1,24 @@
 import type { HourNews, NodeNews, NodesNews } from './news.js';
 
-/** Interval in ms between attempts to find a responding node. `PATIENCE` is the timeout of each request. */
-const AGAIN = 1_000;
-const PATIENCE = 2_000;
+/** Interval in ms between attempts to find a responding node. `REQUEST_TIMEOUT_MS` is the timeout of each request. */
+const RETRY_INTERVAL_MS = 1_000;
+const REQUEST_TIMEOUT_MS = 2_000;
 /**
  * Time in ms without a message after which the node counts as unresponsive. It sends a keep-alive every second; an open connection proves
  * nothing, since a suspended process keeps it.
  */
-const SILENT = 5_000;
+const SILENCE_TIMEOUT_MS = 5_000;
 /** Timeout in ms for the node's first response when the page is showing stale data. */
-const SOON = 1_000;
+const RESUME_TIMEOUT_MS = 1_000;
 /**
  * Max number of pages that stream from one node. Browsers open at most six connections per host, each streaming page holds one, and the
  * last must stay free for pages to load at all.
  */
-const MOST_PAGES = 5;
+const MAX_PAGES = 5;
 /**
  * Time in ms to wait for this node's other pages to report that they are streaming, before this one connects. Later replies still count.
  */
-const ASKING = 100;
+const TAB_DISCOVERY_MS = 100;
 
 /** The callbacks of `follow`. */
 export interface Listener {
@@ -46,34 +46,34 @@ export const follow = ({ begin, hear, hearHour, lost, goTo }: Listener): void =>
   siblings.onmessage = ({ data }: MessageEvent<{ readonly here?: string; readonly whoIsHere?: string }>) => {
     if (data.whoIsHere !== undefined) {
       if (source !== undefined) siblings.postMessage({ here: data.whoIsHere });
-    } else if (data.here === question && ++pages === MOST_PAGES) giveWay();
+    } else if (data.here === question && ++pages === MAX_PAGES) giveWay();
   };
   const giveWay = (): void => {
     rest();
-    lost(MANY_PAGES);
+    lost(TOO_MANY_TABS_REASON);
     later();
   };
-  const listen = (patience = SILENT): void => {
+  const listen = (timeout = SILENCE_TIMEOUT_MS): void => {
     rest();
     if (document.hidden) return;
     pages = 0;
     question = `${Math.random()}`;
     siblings.postMessage({ whoIsHere: question });
-    silence = setTimeout(() => connect(patience), ASKING);
+    silence = setTimeout(() => connect(timeout), TAB_DISCOVERY_MS);
   };
-  const connect = (patience: number): void => {
+  const connect = (timeout: number): void => {
     let isOpen = false;
     source = new EventSource('live');
     const waitFor = (ms: number): void => {
       clearTimeout(silence);
       silence = setTimeout(() => {
         rest();
-        lost(isOpen ? SILENCE : NO_BEGINNING);
+        lost(isOpen ? SILENT_REASON : TIMEOUT_REASON);
         void lookAround();
       }, ms);
     };
-    const heard = (): void => waitFor(SILENT);
-    waitFor(patience);
+    const heard = (): void => waitFor(SILENCE_TIMEOUT_MS);
+    waitFor(timeout);
     source.addEventListener('alive', heard);
     source.addEventListener('nodes', ({ data }) => {
       isOpen = true;
@@ -94,7 +94,7 @@ export const follow = ({ begin, hear, hearHour, lost, goTo }: Listener): void =>
       rest();
       lost();
       if (isOpen) void lookAround();
-      else void whyNot().then(lost).then(later);
+      else void fetchRefusal().then(lost).then(later);
     };
   };
   const rest = (): void => {
@@ -104,28 +104,28 @@ export const follow = ({ begin, hear, hearHour, lost, goTo }: Listener): void =>
     question = '';
   };
   const lookAround = async (): Promise<void> => {
-    if (await isThere('livez')) return listen();
-    for (const at of others) if (await isThere(`http://${at}/livez`)) return goTo(at);
+    if (await responds('livez')) return listen();
+    for (const at of others) if (await responds(`http://${at}/livez`)) return goTo(at);
     later();
   };
-  const later = (): void => void setTimeout(() => void lookAround(), AGAIN);
+  const later = (): void => void setTimeout(() => void lookAround(), RETRY_INTERVAL_MS);
   document.addEventListener('visibilitychange', () => {
     if (document.hidden) rest();
     // The page still shows the data from when it was hidden, so use the short timeout.
-    else listen(SOON);
+    else listen(RESUME_TIMEOUT_MS);
   });
   listen();
 };
 
-const SILENCE = 'the connection is open but silent, so the process is suspended or overloaded';
-const NO_BEGINNING = 'the request timed out, so the process is suspended or overloaded';
-const MANY_PAGES =
+const SILENT_REASON = 'the connection is open but silent, so the process is suspended or overloaded';
+const TIMEOUT_REASON = 'the request timed out, so the process is suspended or overloaded';
+const TOO_MANY_TABS_REASON =
   'this browser already shows it in five other tabs and limits the connections per host; close a tab, or open the page of another node';
 
 /** Fetches the node's reason for refusing the feed, such as too many viewers. */
-const whyNot = async (): Promise<string | undefined> => {
+const fetchRefusal = async (): Promise<string | undefined> => {
   const end = new AbortController();
-  const late = setTimeout(() => end.abort(), PATIENCE);
+  const late = setTimeout(() => end.abort(), REQUEST_TIMEOUT_MS);
   try {
     const answer = await fetch('live', { signal: end.signal });
     return answer.ok ? undefined : await answer.text();
@@ -138,8 +138,8 @@ const whyNot = async (): Promise<string | undefined> => {
 };
 
 /** True if the URL responds. The same-origin policy hides the responses of other nodes, but not whether they respond. */
-const isThere = (url: string): Promise<boolean> =>
-  fetch(url, { mode: 'no-cors', cache: 'no-store', signal: AbortSignal.timeout(PATIENCE) }).then(
+const responds = (url: string): Promise<boolean> =>
+  fetch(url, { mode: 'no-cors', cache: 'no-store', signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) }).then(
     () => true,
     () => false,
   );

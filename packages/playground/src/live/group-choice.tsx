@@ -7,13 +7,13 @@ interface Props {
 }
 
 /** Max number of groups in a drop-down list. With more, the user types part of a name instead. */
-const MOST_LISTED = 30;
+const MAX_LISTED_GROUPS = 30;
 
 export const GroupChoice = ({ groups, group, choose }: Props) => {
   const key = groups.join('\n');
   // The groups rarely change between samples, and there may be a thousand.
   const options = useMemo(() => groups.map((name) => <option key={name}>{name}</option>), [key]);
-  if (groups.length <= MOST_LISTED)
+  if (groups.length <= MAX_LISTED_GROUPS)
     return (
       <label>
         group

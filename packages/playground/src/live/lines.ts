@@ -1,6 +1,6 @@
 import { eventText } from '../../../operator/src/event-text.js';
 import type { Lines } from '../viewer/shown.js';
-import type { Seen } from './cluster.js';
+import type { LiveView } from './cluster.js';
 import { electionsOf } from './elections.js';
 
 /** The events that are replaced by one line per election. Otherwise the new leader and all its followers would report the same thing. */
@@ -10,7 +10,7 @@ const ELECTIONS: readonly string[] = ['leading', 'following'];
  * Returns the nodes' recent events and a group's elections as transcript lines, oldest first. `begun` is the wall-clock time at time 0, in
  * ms since the epoch.
  */
-export const linesIn = (seen: Pick<Seen, 'events' | 'view'>, group: string | undefined, begun: number): Lines => {
+export const linesIn = (seen: Pick<LiveView, 'events' | 'view'>, group: string | undefined, begun: number): Lines => {
   const lineOf = (time: number, node: string, text: string) => ({
     at: time - begun,
     text: `${(time - begun).toFixed(3)}  ${node}  ${text}`,

@@ -11,10 +11,10 @@ import { follow } from './feed.js';
 import { GroupChoice } from './group-choice.js';
 import { linesIn } from './lines.js';
 import { linksIn } from './links.js';
+import { LiveRecorder } from './live-recorder.js';
 import { NodeRows } from './node-rows.js';
 import { Numbers } from './numbers.js';
 import { Unknown, Verdict } from './verdict.js';
-import { Watched } from './watched.js';
 
 /** A topology in which all nodes have the same roles. */
 const EQUAL: Roles = { nodes: [], roles: () => [], playing: () => [], plays: () => true };
@@ -24,7 +24,7 @@ export const LiveApp = () => {
   const [, count] = useReducer((before: number, _: undefined) => before + 1, 0);
   const changed = (): void => count(undefined);
   const { cluster, watched, replay } = useMemo(() => {
-    const made = new Watched();
+    const made = new LiveRecorder();
     return { cluster: new Cluster(), watched: made, replay: new Replay(made, Number.POSITIVE_INFINITY) };
   }, []);
   // The group is in the URL, which may come from the page of another node.

@@ -1,10 +1,10 @@
 import type { NodeView } from '../../../operator/src/command/cluster/cluster-view.js';
 import { bytesText, formatList, msText } from '../../../operator/src/command/format.js';
-import type { Seen } from './cluster.js';
+import type { LiveView } from './cluster.js';
 
 interface Props {
   readonly of: string;
-  readonly seen: Seen;
+  readonly seen: LiveView;
 }
 
 /** The details of a live node that do not fit in the diagram. */

@@ -4,11 +4,11 @@ import { countText, msText } from '../../../operator/src/command/format.js';
 import type { Fact, NodeView } from '../history/picture.js';
 import { UNSEEN } from '../history/unseen.js';
 import { short } from '../page/short.js';
-import type { Seen } from './cluster.js';
-import type { Pace } from './paces.js';
+import type { LiveView } from './cluster.js';
+import type { NodeRates } from './rates.js';
 
 /** Returns the views of a live cluster's nodes for the diagram, with each node's role in the given group. */
-export const viewsOf = (seen: Seen, group: string | undefined): readonly NodeView[] =>
+export const viewsOf = (seen: LiveView, group: string | undefined): readonly NodeView[] =>
   seen.view.nodes.map((node) => ({
     ...UNSEEN,
     state: 'up',
@@ -18,9 +18,9 @@ export const viewsOf = (seen: Seen, group: string | undefined): readonly NodeVie
   }));
 
 /** The phases in which a node is campaigning for leadership. */
-const STANDS: readonly unknown[] = ['scouting', 'probing'];
+const CAMPAIGN_PHASES: readonly unknown[] = ['scouting', 'probing'];
 
-const roleOf = ({ name, status, heardBy, hangs }: SeenNode, group: string | undefined, { problems, view }: Seen): Partial<NodeView> => {
+const roleOf = ({ name, status, heardBy, hangs }: SeenNode, group: string | undefined, { problems, view }: LiveView): Partial<NodeView> => {
   const of = view.groups.find((each) => each.name === group);
   if (status === undefined) {
     // Peers keep their connections to a suspended process, so `hangs` must be checked too.
@@ -32,19 +32,19 @@ const roleOf = ({ name, status, heardBy, hangs }: SeenNode, group: string | unde
   if (status.state !== 'running') return { state: 'down', down: status.state };
   const { leader, ballot, phase, noVote }: Partial<GroupStatus> = (group !== undefined && status.groups[group]) || {};
   if (leader === name) return of?.leader === name ? { leading: 'leads', ballot: String(ballot) } : { idle: 'stale leader' };
-  if (STANDS.includes(phase)) return { leading: 'stands', ballot: 'votes' };
+  if (CAMPAIGN_PHASES.includes(phase)) return { leading: 'stands', ballot: 'votes' };
   if (noVote !== undefined) return { idle: 'cannot vote' };
   // Some protocols have no leader.
   return { idle: leader !== undefined ? `follows ${leader}` : ballot === undefined ? 'up' : 'no leader' };
 };
 
 /** Max number of characters that fit on one line of a card. */
-const MOST_LETTERS = 22;
+const MAX_LINE_CHARACTERS = 22;
 
-const diskText = ({ sync, late }: Pace): string =>
+const diskText = ({ sync, late }: NodeRates): string =>
   late !== undefined ? `busy, ${msText(late)} lag` : sync === undefined ? 'disk idle' : `disk ${msText(sync)}`;
 
-const factsOf = (node: SeenNode, group: string | undefined, { view, findings, paces, problems }: Seen): readonly Fact[] => {
+const factsOf = (node: SeenNode, group: string | undefined, { view, findings, paces, problems }: LiveView): readonly Fact[] => {
   const { name } = node;
   const seen = view.groups.find((each) => each.name === group);
   const { chosen, applied } = seen?.told.get(name) ?? {};
@@ -54,14 +54,14 @@ const factsOf = (node: SeenNode, group: string | undefined, { view, findings, pa
   const isSilent = problem !== undefined || !isUp(node) || node.hangs === true;
   const wrong = findings.filter(({ nodes, short, code }) => nodes.includes(name) && short !== '' && code !== 'AWAY');
   const lines: (Fact | false | undefined)[] = [
-    problem !== undefined && { text: short(problem.replace(/^.*: /, ''), MOST_LETTERS) },
+    problem !== undefined && { text: short(problem.replace(/^.*: /, ''), MAX_LINE_CHARACTERS) },
     chosen !== undefined && { text: `chosen ${countText(chosen)}` },
     applied !== undefined && { text: `executed ${countText(applied)}` },
     // An unresponsive node is not shown as up to date, since it is unknown whether it executed everything that it received.
     behind !== undefined && (behind > 0 || !isSilent) && { text: behind === 0 ? 'up to date' : `${countText(behind)} behind` },
     pace && group !== undefined && { text: `${countText(Math.round(pace.commands[group] ?? 0))} commands/s` },
     pace && { text: diskText(pace) },
-    wrong[0] && { text: short(`! ${wrong[0].short}`, MOST_LETTERS), isWrong: true },
+    wrong[0] && { text: short(`! ${wrong[0].short}`, MAX_LINE_CHARACTERS), isWrong: true },
   ];
   return lines.filter((line) => typeof line === 'object');
 };

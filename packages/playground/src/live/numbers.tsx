@@ -1,9 +1,9 @@
 import { countText, spanText } from '../../../operator/src/command/format.js';
-import type { Seen } from './cluster.js';
+import type { LiveView } from './cluster.js';
 import { electionsOf } from './elections.js';
 
 interface Props {
-  readonly seen: Seen;
+  readonly seen: LiveView;
   readonly group: string;
 }
 

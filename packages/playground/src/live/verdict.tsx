@@ -1,11 +1,11 @@
 import { hasProblems } from '../../../operator/src/command/diagnosis/diagnosis.js';
 import { countText } from '../../../operator/src/command/format.js';
 import { withSameAdvice } from './advice.js';
-import type { Seen } from './cluster.js';
+import type { LiveView } from './cluster.js';
 import { leadersText } from './leaders-text.js';
 
 /** The health summary at the top of the page: whether the cluster is healthy and, if not, what to do. */
-export const Verdict = ({ seen: { view, findings } }: { readonly seen: Seen }) => {
+export const Verdict = ({ seen: { view, findings } }: { readonly seen: LiveView }) => {
   if (hasProblems(findings))
     return (
       <ul class="caption verdict wrong">

@@ -1,4 +1,4 @@
 import type { Act } from '../history/scene.js';
 
 /** A user action (`Act`) without its time. */
-export type Deed = Act extends infer Each ? (Each extends Act ? Omit<Each, 'at'> : never) : never;
+export type UntimedAct = Act extends infer Each ? (Each extends Act ? Omit<Each, 'at'> : never) : never;

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
 import type { NodeView } from '../history/picture.js';
-import type { Deed } from './action.js';
+import type { UntimedAct } from './action.js';
 import { MemberActions } from './member-actions.js';
 
 interface Props {
@@ -11,11 +11,11 @@ interface Props {
   readonly canChange: boolean;
   /** The number of values proposed so far. */
   readonly proposed: number;
-  readonly act: (deed: Deed) => void;
+  readonly act: (untimedAct: UntimedAct) => void;
 }
 
 /** Duration in ms of a pause. It exceeds the time for which peers wait for the node. */
-const PAUSE = 600;
+const PAUSE_MS = 600;
 const WORDS = ['tea', 'coffee', 'milk', 'sugar', 'lemon', 'honey', 'mint', 'ginger'];
 
 /** The action buttons for the selected node. */
@@ -48,7 +48,7 @@ export const Actions = ({ view: { node, state, isWiped }, isSimple, canChange, p
         </button>
         {!isSimple && (
           <>
-            <button type="button" disabled={isDown} onClick={() => act({ do: 'pause', node, ms: PAUSE })}>
+            <button type="button" disabled={isDown} onClick={() => act({ do: 'pause', node, ms: PAUSE_MS })}>
               suspend
             </button>
             <button type="button" onClick={() => act({ do: 'wipe', node })}>

@@ -1,18 +1,19 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
-import { BEGINS as LABORATORY_BEGINS, laboratoryOf, linkToLaboratory } from '../broken/laboratory.js';
-import { MISSING_RULES } from '../broken/rules.js';
 import type { WaitingView } from '../history/held-messages.js';
 import type { Scene } from '../history/scene.js';
 import { LESSONS, type Lesson, momentsOf } from '../lessons/index.js';
-import type { Deed } from './action.js';
+import { CHALLENGE_START_MS, challengeOf, linkToChallenge } from '../rule-challenges/challenge.js';
+import { REMOVABLE_RULES } from '../rule-challenges/rules.js';
+import type { UntimedAct } from './action.js';
 import { Actions } from './actions.js';
-import { beginningOf, linkToLesson } from './beginning.js';
 import { Caption } from './caption.js';
+import { ChallengeCaption } from './challenge-caption.js';
+import { ControlRun } from './control-run.js';
 import { Controls } from './controls.js';
 import { FreeCaption, type Left } from './free-caption.js';
 import { Header } from './header.js';
-import { Laboratory } from './laboratory.js';
+import { initialStateOf, linkToLesson } from './initial-state.js';
 import { linkTo } from './link.js';
 import { LinkActions } from './link-actions.js';
 import { LogTable } from './log-table.js';
@@ -28,15 +29,14 @@ import { Signs } from './signs.js';
 import { stopsIn } from './stops.js';
 import { Tally, talliesIn } from './tally.js';
 import { Transcript } from './transcript.js';
+import { useDiagram } from './use-diagram.js';
 import { usePlayer } from './use-player.js';
 import { usePlaying } from './use-playing.js';
-import { useSeen } from './use-seen.js';
 import { Waiting } from './waiting.js';
-import { WholeRun } from './whole-run.js';
 import { withoutMessages } from './without-messages.js';
 
 /** Simulated time in ms at which a free-form history starts. By then the nodes are connected, and a log has a leader. */
-const BEGINS = 700;
+const FREE_PLAY_START_MS = 700;
 
 /** The suffix of the document title. Each view has its own title, by which the user finds it in the browser history. */
 const TITLE = 'Synod playground';
@@ -48,7 +48,7 @@ interface Props {
 
 /** The playground's main page: lessons, rule challenges and free-form histories. */
 export const App = ({ opener }: Props) => {
-  const begins = useMemo(() => beginningOf(location.hash.slice(1)), []);
+  const begins = useMemo(() => initialStateOf(location.hash.slice(1)), []);
   const [lesson, setLesson] = useState(begins.lesson);
   const [left, leaveFor] = useState<Left>();
   const [guess, setGuess] = useState<Guess>();
@@ -87,13 +87,13 @@ export const App = ({ opener }: Props) => {
     setNotice(undefined);
     select(undefined);
     const ofLesson = its && (at === its.from ? its.id : linkToLesson(its, at));
-    const link = ofLesson ?? (next.byHand ? linkToLaboratory(next.without) : linkTo(player));
+    const link = ofLesson ?? (next.byHand ? linkToChallenge(next.without) : linkTo(player));
     // Each new history gets its own entry in the browser history.
     if (location.hash !== `#${link}`) history.pushState(null, '', `#${link}`);
     changed();
   };
   const learn = (next: Lesson): void => again(next.scene, next.from, next);
-  const enter = (without: string | undefined, acts: Scene['acts'] = []): void => again(laboratoryOf(without, acts), LABORATORY_BEGINS);
+  const enter = (without: string | undefined, acts: Scene['acts'] = []): void => again(challengeOf(without, acts), CHALLENGE_START_MS);
   const leave = (): void => {
     if (lesson !== undefined) {
       leaveFor({ lesson, time: player.time });
@@ -105,17 +105,17 @@ export const App = ({ opener }: Props) => {
     setGuess(undefined);
     setNotice(undefined);
   };
-  const act = (...deeds: readonly Deed[]): void => {
+  const act = (...acts: readonly UntimedAct[]): void => {
     leave();
-    player.act(...deeds);
+    player.act(...acts);
     if (!scene.byHand) history.replaceState(null, '', `#${linkTo(player)}`);
     // Close the panel, which would cover the effects of the action.
-    if (!deeds.some((deed) => 'from' in deed)) select(undefined);
+    if (!acts.some((act) => 'from' in act)) select(undefined);
     // Play on to show the consequences of the action.
     player.goOn();
     changed();
   };
-  const { shown, choices, acceptors, quorum, canChange } = useSeen(scene, recording, time);
+  const { shown, choices, acceptors, quorum, canChange } = useDiagram(scene, recording, time);
   const { moment, links, values, majorities } = shown;
   /** Copies a link to the clipboard. Resolves with false if the browser does not allow it. */
   const copy = async (address: string, holds: string): Promise<boolean> => {
@@ -141,7 +141,7 @@ export const App = ({ opener }: Props) => {
   // A lesson's history ends at its last caption, since nothing after it is scripted.
   const ends = moments.length === lesson?.captions.length ? moments.at(-1) : recording.violation && recording.end;
   player.stopsAt = ends || Number.POSITIVE_INFINITY;
-  player.startsAt = lesson?.from ?? (scene.byHand ? LABORATORY_BEGINS : 0);
+  player.startsAt = lesson?.from ?? (scene.byHand ? CHALLENGE_START_MS : 0);
   player.marks = moments;
   const view = moment.nodes.find(({ node }) => node === selected);
   const link = selected?.split(',') ?? [];
@@ -171,7 +171,7 @@ export const App = ({ opener }: Props) => {
   const next =
     lesson &&
     (following === undefined
-      ? { title: 'break Paxos', go: () => enter(MISSING_RULES[0]?.name) }
+      ? { title: 'break Paxos', go: () => enter(REMOVABLE_RULES[0]?.name) }
       : { title: 'next lesson', go: () => learn(following) });
 
   // Most animation frames only move messages, so avoid re-rendering the header.
@@ -182,7 +182,7 @@ export const App = ({ opener }: Props) => {
         scene={scene}
         protocols={PROTOCOLS}
         learn={learn}
-        begin={(next) => again(next, BEGINS)}
+        begin={(next) => again(next, FREE_PLAY_START_MS)}
         enter={enter}
         copyLink={() => void copyLink()}
       >
@@ -202,7 +202,7 @@ export const App = ({ opener }: Props) => {
         <div class="guide">
           <Controls player={player} isLesson={stopsToRead} showsAll={showsAll} next={next} changed={changed} />
           {scene.byHand ? (
-            <Laboratory
+            <ChallengeCaption
               scene={scene}
               recording={recording}
               time={time}
@@ -277,7 +277,13 @@ export const App = ({ opener }: Props) => {
         <div class="words">
           <LogTable nodes={moment.nodes} isChosen={shown.isChosen} values={values} />
           {scene.byHand && scene.without !== undefined && scene.acts.length > 0 && (
-            <WholeRun scene={scene} time={time} isStill={player.inSteps} isBroken={isBroken} repair={() => enter(undefined, scene.acts)} />
+            <ControlRun
+              scene={scene}
+              time={time}
+              isStill={player.inSteps}
+              isBroken={isBroken}
+              repair={() => enter(undefined, scene.acts)}
+            />
           )}
           <details open={showsLog} onToggle={({ currentTarget }) => showLog(currentTarget.open)}>
             <summary>event transcript</summary>
@@ -288,7 +294,7 @@ export const App = ({ opener }: Props) => {
                 )}
                 <Transcript
                   lines={recording.lines}
-                  from={lesson?.from ?? (scene.byHand ? LABORATORY_BEGINS : Math.min(BEGINS, begins.place.time))}
+                  from={lesson?.from ?? (scene.byHand ? CHALLENGE_START_MS : Math.min(FREE_PLAY_START_MS, begins.place.time))}
                   time={time}
                   showsFuture={lesson === undefined && !scene.byHand}
                   showsAll={showsAll}

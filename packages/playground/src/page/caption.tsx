@@ -16,7 +16,7 @@ interface Props {
 }
 
 /** A skipped idle period is mentioned only if it is longer than this many ms. */
-const LONG = 500;
+const MIN_REPORTED_SKIP_MS = 500;
 
 /** The current caption of a lesson with its question and, at the end of the lesson, the next steps. */
 export const Caption = ({ lesson, count, notice, silence, guess, answer, leave }: Props) => {
@@ -34,7 +34,7 @@ export const Caption = ({ lesson, count, notice, silence, guess, answer, leave }
         {guess !== undefined && guess.of === count - 1 && <Verdict guess={guess} isOpen={false} />}
         {caption?.text ?? lesson.title}
         {caption?.asks !== undefined && <em> {caption.asks}</em>}
-        {silence > LONG && <small> (Skipped {(silence / 1000).toFixed(1)} s with only heartbeats.)</small>}
+        {silence > MIN_REPORTED_SKIP_MS && <small> (Skipped {(silence / 1000).toFixed(1)} s with only heartbeats.)</small>}
       </p>
       {isAnswered ? (
         <p class="answers">

@@ -5,9 +5,9 @@ import { painted } from './values.js';
 
 /** Height of a cell row, in SVG units. */
 export const ROW = 21;
-const MOST_LETTERS = 12;
+const MAX_VALUE_CHARACTERS = 12;
 /** Width of a row in characters, shared by the cell's name, its value and its annotation. */
-const ROOM = 20;
+const ROW_CHARACTERS = 20;
 
 interface Props {
   readonly cell: CellView;
@@ -32,16 +32,16 @@ export const signOf = (cell: CellView): string => {
   return chosen !== undefined ? '●' : vote?.durable ? '■' : '□';
 };
 
-const besides = ({ vote, note, takenBack }: CellView): string => {
-  if (vote !== undefined && takenBack !== undefined) return `↶ ${short(takenBack, MOST_LETTERS)}`;
-  return note ?? (vote === undefined ? '' : tellBallot(vote));
+const annotationOf = ({ vote, note, takenBack }: CellView): string => {
+  if (vote !== undefined && takenBack !== undefined) return `↶ ${short(takenBack, MAX_VALUE_CHARACTERS)}`;
+  return note ?? (vote === undefined ? '' : ballotLabel(vote));
 };
 
 /**
  * Formats a ballot. A negative step is a fast round, open to all proposers. It is written as "fast", because the number would read like a
  * subtraction.
  */
-export const tellBallot = ({ ballot, step = 0 }: Pick<Vote, 'ballot' | 'step'>): string =>
+export const ballotLabel = ({ ballot, step = 0 }: Pick<Vote, 'ballot' | 'step'>): string =>
   step < 0 ? `${ballot.slice(0, -`${step}`.length)} fast` : ballot;
 
 /** The name of the only cell of a single-decree protocol. There is space to draw it large. */
@@ -52,7 +52,7 @@ export const isOnly = ({ at }: CellView): boolean => at === ONLY;
 /** One row of a node's card: its state for a slot or key. A single-decree value is drawn large, with the vote that it replaced below it. */
 export const CellRow = ({ cell, y, isFramed, isClash, isAbout, colourOf }: Props) => {
   const { at, vote, former } = cell;
-  const text = short(cell.chosen ?? vote?.text ?? cell.takenBack ?? '', MOST_LETTERS);
+  const text = short(cell.chosen ?? vote?.text ?? cell.takenBack ?? '', MAX_VALUE_CHARACTERS);
   const colour = colourOf(cell.chosen ?? vote?.text);
   const isLarge = isOnly(cell);
   const name = isLarge ? '' : `${at} `;
@@ -60,8 +60,8 @@ export const CellRow = ({ cell, y, isFramed, isClash, isAbout, colourOf }: Props
   const looks = ['cell', isLarge && 'only', isFramed && 'chosen', isClash && 'clash', isAbout && 'about'];
   const isReplaced = former !== undefined && vote !== undefined && cell.note === undefined;
   /** The replaced vote, shown on the same line as the current one. */
-  const replaced = isReplaced && !isLarge ? (former.text === vote.text ? tellBallot(former) : former.text) : '';
-  const hasRoom = name.length + text.length + replaced.length + besides(cell).length < ROOM - 4;
+  const replaced = isReplaced && !isLarge ? (former.text === vote.text ? ballotLabel(former) : former.text) : '';
+  const hasRoom = name.length + text.length + replaced.length + annotationOf(cell).length < ROW_CHARACTERS - 4;
   return (
     <g class={looks.filter(Boolean).join(' ')} style={painted(colour)}>
       {isFramed && <rect x={6} y={top} width={CARD.width - 12} height={height} rx={5} />}
@@ -70,12 +70,12 @@ export const CellRow = ({ cell, y, isFramed, isClash, isAbout, colourOf }: Props
         {signOf(cell)} {name}
         {text}
         {replaced !== '' && hasRoom && <tspan class="ballot replaced"> {replaced}</tspan>}
-        <tspan class="ballot"> {short(besides(cell), ROOM - name.length - text.length)}</tspan>
+        <tspan class="ballot"> {short(annotationOf(cell), ROW_CHARACTERS - name.length - text.length)}</tspan>
         {isClash && ' ≠'}
       </text>
       {isReplaced && isLarge && (
         <text class="ballot replaced" x={34} y={y + 35}>
-          {former.text} {tellBallot(former)}
+          {former.text} {ballotLabel(former)}
         </text>
       )}
     </g>

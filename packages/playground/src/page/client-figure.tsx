@@ -4,7 +4,7 @@ import { short } from './short.js';
 import { painted, type Values } from './values.js';
 
 const HEIGHT = 24;
-const MOST_LETTERS = 20;
+const MAX_BUBBLE_CHARACTERS = 20;
 
 /** A client figure at the bottom of a card, with a speech bubble for its request or the reply that it got. */
 export const ClientFigure = ({
@@ -26,7 +26,7 @@ export const ClientFigure = ({
       <circle cx={15} cy={7} r={4.5} />
       <path d="M7 22C7 10 23 10 23 22Z" />
       <text x={33} y={17}>
-        {short(words, MOST_LETTERS)}
+        {short(words, MAX_BUBBLE_CHARACTERS)}
       </text>
     </g>
   );

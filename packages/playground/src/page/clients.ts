@@ -23,12 +23,12 @@ export const repliesAt = (node: string, { lines }: Pick<Recording, 'lines'>): re
   clientsIn(lines).flatMap((client) => (client.node === node && client.hears !== undefined ? client.at : []));
 
 /** Time in ms by which a request is shown before its node acts on it. */
-const EARLIER = 1;
+const REQUEST_LEAD_MS = 1;
 
 /** Returns the requests and replies up to `time`. */
-export const heardAt = (clients: readonly Client[], time: number): readonly Client[] =>
-  clients.filter(({ at, wants }) => at <= time + (wants === undefined ? 0 : EARLIER));
+export const clientEventsUntil = (clients: readonly Client[], time: number): readonly Client[] =>
+  clients.filter(({ at, wants }) => at <= time + (wants === undefined ? 0 : REQUEST_LEAD_MS));
 
 /** Returns the latest request or reply of each node's client. */
 export const clientsAt = (clients: readonly Client[], time: number): ReadonlyMap<string, Client> =>
-  new Map(heardAt(clients, time).map((client) => [client.node, client]));
+  new Map(clientEventsUntil(clients, time).map((client) => [client.node, client]));

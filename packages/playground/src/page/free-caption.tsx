@@ -1,6 +1,6 @@
 import type { Act } from '../history/scene.js';
 import type { Lesson } from '../lessons/index.js';
-import { tellLast } from './verdict.js';
+import { describeLastAct } from './describe-acts.js';
 
 /** The lesson that the user left in order to experiment, and the time at which that happened. */
 export interface Left {
@@ -18,7 +18,7 @@ interface Props {
 
 /** The caption of a free-form history. */
 export const FreeCaption = ({ done, notice, left, goBack }: Props) => {
-  const last = tellLast(done);
+  const last = describeLastAct(done);
   return (
     <div class="caption">
       <p aria-live="polite">

@@ -1,10 +1,10 @@
 import type { ComponentChildren } from 'preact';
-import { laboratoryIn, linkToLaboratory } from '../broken/laboratory.js';
-import { MISSING_RULES } from '../broken/rules.js';
-import { FEWEST_APART } from '../history/cluster.js';
-import { FEWEST, MOST, type Scene } from '../history/scene.js';
+import { MIN_NODES_WITH_SEPARATE_ROLES } from '../history/cluster.js';
+import { MAX_NODES, MIN_NODES, type Scene } from '../history/scene.js';
 import type { Title } from '../history/stages.js';
 import { LESSONS, type Lesson } from '../lessons/index.js';
+import { challengeIn, linkToChallenge } from '../rule-challenges/challenge.js';
+import { REMOVABLE_RULES } from '../rule-challenges/rules.js';
 import { QuorumChoice } from './quorum-choice.js';
 import { home } from './share.js';
 
@@ -16,20 +16,20 @@ interface Props {
   readonly learn: (lesson: Lesson) => void;
   /** Starts a new history from another scene. */
   readonly begin: (scene: Scene) => void;
-  /** Opens the laboratory with the named rule removed, or with all rules in effect. */
+  /** Opens the challenge with the named rule removed, or with all rules in effect. */
   readonly enter: (without: string | undefined) => void;
   readonly copyLink: () => void;
   /** Additional buttons. */
   readonly children: ComponentChildren;
 }
 
-const sizes = Array.from({ length: MOST - FEWEST + 1 }, (_, i) => FEWEST + i);
+const sizes = Array.from({ length: MAX_NODES - MIN_NODES + 1 }, (_, i) => MIN_NODES + i);
 
 /** The page header, with the selectors for the lesson, or for the protocol and its nodes. */
 export const Header = ({ lesson, scene, protocols, learn, begin, enter, copyLink, children }: Props) => {
   const change = (changes: Partial<Scene>): void => begin({ ...scene, without: undefined, byHand: undefined, ...changes, acts: [] });
   const resize = (nodes: number, roles: Scene['roles']): void =>
-    change({ nodes, quorums: undefined, roles: nodes < FEWEST_APART ? undefined : roles });
+    change({ nodes, quorums: undefined, roles: nodes < MIN_NODES_WITH_SEPARATE_ROLES ? undefined : roles });
   const isFixed = (protocol: string): boolean => protocols.find(({ name }) => name === protocol)?.fixedQuorums !== undefined;
   const switchTo = (protocol: string): void => change({ protocol, quorums: undefined, ...(isFixed(protocol) && { roles: undefined }) });
   return (
@@ -40,11 +40,11 @@ export const Header = ({ lesson, scene, protocols, learn, begin, enter, copyLink
       <label class="topic">
         lesson
         <select
-          value={lesson?.id ?? (scene.byHand ? linkToLaboratory(scene.without) : '')}
+          value={lesson?.id ?? (scene.byHand ? linkToChallenge(scene.without) : '')}
           onChange={({ currentTarget: { value } }) => {
             const next = LESSONS.find(({ id }) => id === value);
             if (next !== undefined) learn(next);
-            else enter(laboratoryIn(value)?.without);
+            else enter(challengeIn(value)?.without);
           }}
         >
           {lesson === undefined && !scene.byHand && <option value="">custom simulation</option>}
@@ -56,17 +56,17 @@ export const Header = ({ lesson, scene, protocols, learn, begin, enter, copyLink
             ))}
           </optgroup>
           <optgroup label="break Paxos: switch off a rule">
-            {MISSING_RULES.map(({ name, title }) => (
-              <option key={name} value={linkToLaboratory(name)}>
+            {REMOVABLE_RULES.map(({ name, title }) => (
+              <option key={name} value={linkToChallenge(name)}>
                 {title}
               </option>
             ))}
-            <option value={linkToLaboratory(undefined)}>all rules enabled</option>
+            <option value={linkToChallenge(undefined)}>all rules enabled</option>
           </optgroup>
         </select>
       </label>
       {!scene.byHand && (
-        <button type="button" onClick={() => enter(MISSING_RULES[0]?.name)}>
+        <button type="button" onClick={() => enter(REMOVABLE_RULES[0]?.name)}>
           break Paxos
         </button>
       )}
@@ -117,7 +117,9 @@ export const Header = ({ lesson, scene, protocols, learn, begin, enter, copyLink
                 <select
                   value={scene.roles ?? 'together'}
                   onChange={({ currentTarget }) =>
-                    currentTarget.value === 'apart' ? resize(Math.max(FEWEST_APART, scene.nodes), 'apart') : resize(scene.nodes, undefined)
+                    currentTarget.value === 'apart'
+                      ? resize(Math.max(MIN_NODES_WITH_SEPARATE_ROLES, scene.nodes), 'apart')
+                      : resize(scene.nodes, undefined)
                   }
                 >
                   <option value="together">all on every node</option>

@@ -1,7 +1,7 @@
 import { CARD, type Point, type Size } from './places.js';
 
 /** An item in the diagram that needs a label. */
-export interface Named {
+export interface LabeledItem {
   readonly id: string;
   readonly at: Point;
   readonly text: string;
@@ -46,7 +46,7 @@ const boxAround = (x: number, y: number, width: number, height: number): Box => 
 const overlap = (one: Box, other: Box): boolean =>
   one.left < other.right && other.left < one.right && one.top < other.bottom && other.top < one.bottom;
 
-type Place = Omit<Label, 'id' | 'lines' | 'line'>;
+type LabelPosition = Omit<Label, 'id' | 'lines' | 'line'>;
 
 const SIDES = [
   { dx: BESIDE, anchor: 'start' },
@@ -56,14 +56,14 @@ const SIDES = [
 const ABOVE = [0, -20, 20, -40, 40].map((dx) => ({ dx, anchor: 'middle' }) as const);
 
 /** Candidate label positions in order of preference: beside the marker before above or below it, and near before far. */
-const PLACES: readonly Place[] = [
+const LABEL_POSITIONS: readonly LabelPosition[] = [
   ...SIDES.map((side) => ({ ...side, dy: 0 })),
   ...[1, -1, 2, -2, 3, -3, 4, -4, 5, -5, 6, -6, 7, -7].flatMap((row) =>
     [...ABOVE, ...SIDES].map((place) => ({ ...place, dy: row * LINE })),
   ),
 ];
 
-const boxOf = ({ at }: Named, lines: readonly string[], { dx, dy, anchor }: Place, scale: number): Box => {
+const boxOf = ({ at }: LabeledItem, lines: readonly string[], { dx, dy, anchor }: LabelPosition, scale: number): Box => {
   const width = Math.max(...lines.map(({ length }) => length)) * LETTER * scale;
   const height = lines.length * LINE * scale;
   const left = at.x + dx - (anchor === 'start' ? 0 : anchor === 'end' ? width : width / 2);
@@ -79,11 +79,11 @@ const inTwo = (text: string): readonly string[] => {
 };
 
 /** Min number of characters that remain of a shortened label. */
-const LEAST = 5;
+const MIN_LABEL_CHARACTERS = 5;
 
 /** Shortens a label to its first words. */
 const beginOf = (text: string): string => {
-  const end = text.indexOf(' ', LEAST);
+  const end = text.indexOf(' ', MIN_LABEL_CHARACTERS);
   return end === -1 ? text : text.slice(0, end);
 };
 
@@ -91,8 +91,13 @@ const beginOf = (text: string): string => {
  * Lays out labels so that they overlap neither each other, nor the nodes, nor the `words` written on links. If not all fit, shortens the
  * duplicates first, and then all of them.
  */
-export const labelsFor = (all: readonly Named[], nodes: readonly Point[], size: Size, words: readonly Named[] = []): readonly Label[] => {
-  const isFirst = ({ text }: Named, i: number): boolean => all.findIndex((other) => other.text === text) === i;
+export const labelsFor = (
+  all: readonly LabeledItem[],
+  nodes: readonly Point[],
+  size: Size,
+  words: readonly LabeledItem[] = [],
+): readonly Label[] => {
+  const isFirst = ({ text }: LabeledItem, i: number): boolean => all.findIndex((other) => other.text === text) === i;
   const wishes = [
     all,
     [...all.filter(isFirst), ...all.filter((one, i) => !isFirst(one, i)).map((one) => ({ ...one, text: beginOf(one.text) }))],
@@ -109,10 +114,10 @@ export const labelsFor = (all: readonly Named[], nodes: readonly Point[], size: 
 
 /** Places as many of the labels as fit. */
 const placed = (
-  all: readonly Named[],
+  all: readonly LabeledItem[],
   nodes: readonly Point[],
   { width, height, text: scale = 1 }: Size,
-  words: readonly Named[],
+  words: readonly LabeledItem[],
 ): readonly Label[] => {
   const taken: Box[] = [
     ...nodes.map(({ x, y }) => boxAround(x, y, CARD.width, CARD.height)),
@@ -123,7 +128,7 @@ const placed = (
     box.left >= 0 && box.right <= width && box.top >= 0 && box.bottom <= height && !taken.some((other) => overlap(box, other));
   return all.flatMap((one) => {
     for (const lines of [[one.text], inTwo(one.text)]) {
-      const place = PLACES.find((from) => isFree(boxOf(one, lines, from, scale)));
+      const place = LABEL_POSITIONS.find((from) => isFree(boxOf(one, lines, from, scale)));
       if (place === undefined) continue;
       taken.push(boxOf(one, lines, place, scale));
       return { ...place, id: one.id, lines, line: LINE * scale };

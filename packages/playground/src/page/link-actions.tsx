@@ -1,37 +1,37 @@
-import type { Deed } from './action.js';
-import { type LinkState, way } from './links.js';
+import type { UntimedAct } from './action.js';
+import { type LinkState, linkKey } from './links.js';
 
 interface Props {
   readonly ends: readonly [one: string, other: string];
-  /** The faulty link directions, keyed by `way`. */
+  /** The faulty link directions, keyed by `linkKey`. */
   readonly links: ReadonlyMap<string, LinkState>;
-  readonly act: (...deeds: readonly Deed[]) => void;
+  readonly act: (...acts: readonly UntimedAct[]) => void;
 }
 
-type Way = readonly [from: string, to: string];
+type Direction = readonly [from: string, to: string];
 
 /** Extra latency in ms of a slow link: several times the normal latency. */
-const SLOWER = 100;
+const EXTRA_LATENCY_MS = 100;
 /** Messages lost per 1000 on a lossy link. */
-const LOSSES = 500;
+const LOSS_PER_MILLE = 500;
 
 const FAULTS: readonly {
   readonly name: string;
   readonly isOn: (state: LinkState) => boolean;
-  readonly turn: (way: Way, on: boolean) => Deed;
+  readonly turn: (direction: Direction, on: boolean) => UntimedAct;
 }[] = [
   { name: 'cut', isOn: ({ isCut }) => isCut, turn: ([from, to], on) => ({ do: on ? 'cut' : 'mend', from, to }) },
-  { name: 'slow', isOn: ({ slower }) => slower > 0, turn: ([from, to], on) => ({ do: 'slow', from, to, ms: on ? SLOWER : 0 }) },
+  { name: 'slow', isOn: ({ slower }) => slower > 0, turn: ([from, to], on) => ({ do: 'slow', from, to, ms: on ? EXTRA_LATENCY_MS : 0 }) },
   {
     name: '50% loss',
     isOn: ({ losses }) => losses > 0,
-    turn: ([from, to], on) => ({ do: 'lose', from, to, perMille: on ? LOSSES : 0 }),
+    turn: ([from, to], on) => ({ do: 'lose', from, to, perMille: on ? LOSS_PER_MILLE : 0 }),
   },
 ];
 
 /** The fault controls for the selected link, for both directions or one. */
 export const LinkActions = ({ ends: [one, other], links, act }: Props) => {
-  const rows: readonly { readonly name: string; readonly ways: readonly Way[] }[] = [
+  const rows: readonly { readonly name: string; readonly ways: readonly Direction[] }[] = [
     {
       name: 'both directions',
       ways: [
@@ -48,8 +48,8 @@ export const LinkActions = ({ ends: [one, other], links, act }: Props) => {
         <fieldset key={name}>
           <legend>{name}</legend>
           {FAULTS.map(({ name: fault, isOn, turn }) => {
-            const has = ([from, to]: Way): boolean => {
-              const state = links.get(way(from, to));
+            const has = ([from, to]: Direction): boolean => {
+              const state = links.get(linkKey(from, to));
               return state !== undefined && isOn(state);
             };
             return (

@@ -1,12 +1,12 @@
-import type { Named } from './labels.js';
-import { type LinkState, tellLink, way } from './links.js';
+import type { LabeledItem } from './labels.js';
+import { describeLink, type LinkState, linkKey } from './links.js';
 import { onEnter } from './on-enter.js';
 import { onTheWay, type Point } from './places.js';
 
 interface Props {
   readonly ends: readonly [one: string, other: string];
   readonly places: ReadonlyMap<string, Point>;
-  /** The faulty link directions, keyed by `way`. */
+  /** The faulty link directions, keyed by `linkKey`. */
   readonly links: ReadonlyMap<string, LinkState>;
   readonly isChosen: boolean;
   readonly choose: () => void;
@@ -16,12 +16,12 @@ interface Props {
 const APART = 0.3;
 
 /** Returns the fault labels on the link between two nodes. Equal labels of the two directions are merged. */
-export const wordsOn = (ends: Props['ends'], { places, links }: Pick<Props, 'places' | 'links'>): readonly Named[] => {
+export const wordsOn = (ends: Props['ends'], { places, links }: Pick<Props, 'places' | 'links'>): readonly LabeledItem[] => {
   const [one, other] = ends;
   const said = [ends, [other, one] as const].flatMap(([from, to]) => {
-    const state = links.get(way(from, to));
+    const state = links.get(linkKey(from, to));
     const on = (part: number): Point => onTheWay(places.get(from) as Point, places.get(to) as Point, part);
-    return state === undefined ? [] : [{ id: way(from, to), text: tellLink(state), on }];
+    return state === undefined ? [] : [{ id: linkKey(from, to), text: describeLink(state), on }];
   });
   const [first, second] = said;
   if (first === undefined || second === undefined || first.text !== second.text)
@@ -35,8 +35,8 @@ export const LinkLine = ({ ends, places, links, isChosen, choose }: Props) => {
   const [one, other] = ends;
   const [a, b] = [places.get(one) as Point, places.get(other) as Point];
   const ways = [ends, [other, one] as const].flatMap(([from, to]) => {
-    const state = links.get(way(from, to));
-    return state === undefined ? [] : [{ from, to, state, words: tellLink(state) }];
+    const state = links.get(linkKey(from, to));
+    return state === undefined ? [] : [{ from, to, state, words: describeLink(state) }];
   });
   const wrong = ways.map(({ from, to, words }) => `; from ${from} to ${to} ${words}`).join('');
   return (

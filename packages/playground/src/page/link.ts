@@ -1,13 +1,13 @@
-import { FEWEST, type Scene } from '../history/scene.js';
+import { MIN_NODES, type Scene } from '../history/scene.js';
 
 /** A scene and the time at which it is shown. */
-export interface Place {
+export interface Bookmark {
   readonly scene: Scene;
   readonly time: number;
 }
 
 /** Encodes a scene and a time as a URL fragment (the part after `#`). */
-export const linkTo = ({ scene, time }: Place): string => {
+export const linkTo = ({ scene, time }: Bookmark): string => {
   const bytes = new TextEncoder().encode(JSON.stringify({ ...scene, time: Math.round(time * 1000) / 1000 }));
   return btoa(String.fromCharCode(...bytes))
     .replaceAll('+', '-')
@@ -16,7 +16,7 @@ export const linkTo = ({ scene, time }: Place): string => {
 };
 
 /** Decodes a URL fragment. Throws a human-readable error if it does not contain a scene. */
-export const placeOf = (link: string): Place => {
+export const bookmarkOf = (link: string): Bookmark => {
   let value: unknown;
   try {
     const bytes = Uint8Array.from(atob(link.replaceAll('-', '+').replaceAll('_', '/')), (letter) => letter.charCodeAt(0));
@@ -26,7 +26,7 @@ export const placeOf = (link: string): Place => {
   }
   const { time, ...scene } = value as Scene & { readonly time?: unknown };
   // The worker validates the rest. This check only ensures that the page can draw the scene.
-  if (!Number.isInteger(scene.nodes) || scene.nodes < FEWEST || !Array.isArray(scene.acts))
+  if (!Number.isInteger(scene.nodes) || scene.nodes < MIN_NODES || !Array.isArray(scene.acts))
     throw new Error('this link does not contain a scenario');
   return { scene, time: typeof time === 'number' && time >= 0 ? time : 0 };
 };

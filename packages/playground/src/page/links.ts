@@ -15,10 +15,10 @@ export interface LinkState {
   readonly why?: string;
 }
 
-const WELL: LinkState = { isCut: false, slower: 0, losses: 0 };
+const HEALTHY: LinkState = { isCut: false, slower: 0, losses: 0 };
 
 /** Returns the key of a link direction. */
-export const way = (from: string, to: string): string => `${from}→${to}`;
+export const linkKey = (from: string, to: string): string => `${from}→${to}`;
 
 const changeOf = (act: Act): Partial<LinkState> | undefined => {
   if (act.do === 'cut' || act.do === 'mend') return { isCut: act.do === 'cut' };
@@ -26,15 +26,15 @@ const changeOf = (act: Act): Partial<LinkState> | undefined => {
   return act.do === 'lose' ? { losses: act.perMille } : undefined;
 };
 
-/** Returns the link directions that are faulty at `time`, keyed by `way`. */
+/** Returns the link directions that are faulty at `time`, keyed by `linkKey`. */
 export const linksAt = ({ acts }: Scene, time: number): ReadonlyMap<string, LinkState> => {
   const links = new Map<string, LinkState>();
   for (const act of acts) {
     if (act.at > time) break;
     const change = changeOf(act);
     if (change === undefined || !('from' in act)) continue;
-    const key = way(act.from, act.to);
-    const state = { ...WELL, ...links.get(key), ...change };
+    const key = linkKey(act.from, act.to);
+    const state = { ...HEALTHY, ...links.get(key), ...change };
     if (state.isCut || state.slower > 0 || state.losses > 0) links.set(key, state);
     else links.delete(key);
   }
@@ -42,7 +42,7 @@ export const linksAt = ({ acts }: Scene, time: number): ReadonlyMap<string, Link
 };
 
 /** Describes the faults of a link direction in a few words. */
-export const tellLink = ({ isCut, slower, losses, isWorse, isSilent }: LinkState): string => {
+export const describeLink = ({ isCut, slower, losses, isWorse, isSilent }: LinkState): string => {
   if (isSilent) return '✗ silent';
   if (isCut) return '✂ cut';
   const lost = losses > 0 && `${losses / 10}% loss`;

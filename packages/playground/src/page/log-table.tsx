@@ -1,6 +1,6 @@
 import type { CellView } from '../history/cell-view.js';
 import type { NodeView } from '../history/picture.js';
-import { signOf, tellBallot } from './cell-row.js';
+import { ballotLabel, signOf } from './cell-row.js';
 import type { IsChosen } from './chosen.js';
 import { visibleSlots } from './log-slots.js';
 import { painted, type Values } from './values.js';
@@ -54,7 +54,7 @@ const Entry = ({ cell, isChosen, values }: Omit<Props, 'nodes'> & { readonly cel
     <td class={isChosen(cell) ? 'log-chosen' : 'log-voted'} style={painted(values.colourOf(text))} title={text}>
       {text}{' '}
       <small>
-        {signOf(cell)} {cell.vote && tellBallot(cell.vote)}
+        {signOf(cell)} {cell.vote && ballotLabel(cell.vote)}
       </small>
     </td>
   );

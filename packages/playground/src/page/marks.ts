@@ -1,36 +1,36 @@
 import type { WaitingView } from '../history/held-messages.js';
 import type { Recorded } from '../history/recording.js';
 import { labelOf, paxosKindOf } from '../history/text-patterns.js';
-import type { Named } from './labels.js';
+import type { LabeledItem } from './labels.js';
 import { onTheWay, type Point } from './places.js';
 import { short } from './short.js';
 import { spread } from './spread.js';
 
 /** Min fraction of the path at which a lost message is drawn, so that one that is lost immediately does not sit on its sender. */
-const LEFT = 0.12;
+const MIN_LOST_FRACTION = 0.12;
 /** Min distance of a message from a node, as a fraction of the path. It leaves space for the label. */
-const APART = 0.1;
+const MIN_NODE_GAP_FRACTION = 0.1;
 /** Max length of a message's label, in characters. */
-const MOST_LETTERS = 32;
+const MAX_LABEL_CHARACTERS = 32;
 
-const nameOf = (description: string): string => short(labelOf(description), MOST_LETTERS);
+const nameOf = (description: string): string => short(labelOf(description), MAX_LABEL_CHARACTERS);
 
 /** Returns the fraction of its path that a message has traveled, or had traveled when it was lost. */
 const partOf = ({ leaves, arrives, lost }: Recorded, time: number): number => {
   const part = (Math.min(time, lost?.at ?? time) - leaves) / Math.max(arrives - leaves, 0.001);
-  return Math.min(1, Math.max(lost !== undefined && time >= lost.at ? LEFT : 0, part));
+  return Math.min(1, Math.max(lost !== undefined && time >= lost.at ? MIN_LOST_FRACTION : 0, part));
 };
 
 /**
  * Returns a message's fixed position in reduced-motion mode: the middle of its path, or evenly spaced among other messages on that path.
  */
-const standing = (flight: Recorded, flights: readonly Recorded[]): number => {
+const stillPosition = (flight: Recorded, flights: readonly Recorded[]): number => {
   const same = flights.filter(({ from, to }) => from === flight.from && to === flight.to);
   return (same.indexOf(flight) + 1) / (same.length + 1);
 };
 
 /** Min distance between the centers of two messages on the same path, in SVG units, so that both are visible. */
-const BETWEEN = 26;
+const MIN_MARK_DISTANCE = 26;
 
 /** The purpose of a message, which determines its shape. */
 export type Form = 'asks' | 'promises' | 'proposes' | 'votes' | 'refuses' | 'tells';
@@ -47,7 +47,7 @@ const FORMS: readonly (readonly [form: Form, kinds: readonly string[]])[] = [
 const formOf = (kind = ''): Form => FORMS.find(([, kinds]) => kinds.includes(kind))?.[0] ?? 'tells';
 
 /** The marker of a message in the diagram. */
-export interface Mark extends Named {
+export interface Mark extends LabeledItem {
   readonly looks: 'mark' | 'mark lost' | 'mark routine' | 'mark waiting';
   readonly form: Form;
   /** The direction of travel in degrees: 0 is right, 90 is down. */
@@ -80,8 +80,11 @@ export const marksAt = ({ flights, waiting, time, isStill, place }: Marking): re
     const { from, to } = same[0] as Recorded;
     const on = (part: number): Point => onTheWay(place(from), place(to), part);
     const [begin, end] = [on(0), on(1)];
-    const parts = same.map((flight) => APART + (1 - 2 * APART) * (isStill ? standing(flight, flights) : partOf(flight, time)));
-    const apart = spread(parts, BETWEEN / Math.hypot(end.x - begin.x, end.y - begin.y), APART);
+    const parts = same.map(
+      (flight) =>
+        MIN_NODE_GAP_FRACTION + (1 - 2 * MIN_NODE_GAP_FRACTION) * (isStill ? stillPosition(flight, flights) : partOf(flight, time)),
+    );
+    const apart = spread(parts, MIN_MARK_DISTANCE / Math.hypot(end.x - begin.x, end.y - begin.y), MIN_NODE_GAP_FRACTION);
     return same.map((flight, i) => ({
       ...markOf(flight, on(apart[i] as number), angleOf(begin, end), time),
       ...(isStill && !flight.isRoutine && { way: [begin, end] as const }),
@@ -119,7 +122,7 @@ const markOf = (flight: Recorded, at: Point, angle: number, time: number): Mark 
 
 const waitingMark = (view: WaitingView, waiting: readonly WaitingView[], place: Marking['place']): Mark => {
   const same = waiting.filter(({ from, to }) => from === view.from && to === view.to);
-  const part = APART + (0.5 * same.indexOf(view)) / same.length;
+  const part = MIN_NODE_GAP_FRACTION + (0.5 * same.indexOf(view)) / same.length;
   return {
     id: `${view.from} ${view.to} ${view.what}`,
     at: onTheWay(place(view.from), place(view.to), part),

@@ -1,9 +1,9 @@
-import type { Deed } from './action.js';
+import type { UntimedAct } from './action.js';
 
 interface Props {
   readonly node: string;
   readonly isWiped: boolean;
-  readonly act: (deed: Deed) => void;
+  readonly act: (untimedAct: UntimedAct) => void;
 }
 
 /** The membership actions for a node: replace and remove. */

@@ -1,12 +1,12 @@
 import type { Moment } from '../history/recording.js';
-import { MOST } from '../history/scene.js';
-import type { Deed } from './action.js';
+import { MAX_NODES } from '../history/scene.js';
+import type { UntimedAct } from './action.js';
 
 interface Props {
   readonly moment: Moment;
   /** True if the protocol supports membership changes; undefined until that is known. */
   readonly canChange: boolean | undefined;
-  readonly act: (deed: Deed) => void;
+  readonly act: (untimedAct: UntimedAct) => void;
 }
 
 /** Formats names as `a, b and c`. */
@@ -25,7 +25,7 @@ export const Members = ({ moment: { nodes, members }, canChange, act }: Props) =
   const [before = [], now = []] = eras.slice(-2);
   return (
     <p class="members" aria-live="polite">
-      <button type="button" disabled={nodes.length >= MOST} onClick={() => act({ do: 'add' })}>
+      <button type="button" disabled={nodes.length >= MAX_NODES} onClick={() => act({ do: 'add' })}>
         add a node
       </button>
       <span>

@@ -1,5 +1,5 @@
 import type { WaitingView } from '../history/held-messages.js';
-import { type Label, labelsFor, type Named } from './labels.js';
+import { type Label, type LabeledItem, labelsFor } from './labels.js';
 import type { Form, Mark } from './marks.js';
 import { onEnter } from './on-enter.js';
 import type { Point, Size } from './places.js';
@@ -10,7 +10,7 @@ interface Props {
   readonly nodes: readonly Point[];
   readonly size: Size;
   /** The labels on links, which message labels must not overlap. */
-  readonly words: readonly Named[];
+  readonly words: readonly LabeledItem[];
   readonly values: Values | undefined;
   /** Delivers a held message. */
   readonly deliver: ((message: WaitingView) => void) | undefined;

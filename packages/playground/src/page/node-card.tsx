@@ -1,7 +1,7 @@
 import type { NodeView } from '../history/picture.js';
 import { HOUSEKEEPING_ENTRIES } from '../history/text-patterns.js';
 import { Card } from './card.js';
-import { CellRow, ROW, tellBallot } from './cell-row.js';
+import { ballotLabel, CellRow, ROW } from './cell-row.js';
 import type { IsChosen } from './chosen.js';
 import { ClientFigure } from './client-figure.js';
 import type { Client } from './clients.js';
@@ -33,26 +33,26 @@ interface Props {
   readonly choose: () => void;
 }
 
-const STANDS = { joins: 'joining', leaves: 'leaving', gone: 'removed', asks: 'client only' } as const;
+const MEMBERSHIP_LABELS = { joins: 'joining', leaves: 'leaving', gone: 'removed', asks: 'client only' } as const;
 
 const stateOf = ({ state, leading, ballot, isWiped, standing, idle = 'follows', leads = 'leads', down = 'down' }: NodeView): string => {
   if (state === 'down') return isWiped ? 'down, disk lost' : down;
   if (state === 'paused') return 'suspended';
   if (leading === 'leads') return `${leads}, ${ballot}`;
   if (leading === 'stands') return `asks for ${ballot}`;
-  if (standing !== 'member') return STANDS[standing];
+  if (standing !== 'member') return MEMBERSHIP_LABELS[standing];
   return isWiped ? 'cannot vote' : idle;
 };
 
 /** Describes the node's promise. Empty if the protocol has no node-wide promises, in which case the `idle` label describes the node. */
 const promiseOf = ({ promised, idle }: NodeView): string =>
-  promised !== undefined ? `promised ${tellBallot(promised)}` : idle ? '' : 'has promised nothing';
+  promised !== undefined ? `promised ${ballotLabel(promised)}` : idle ? '' : 'has promised nothing';
 
 /** The role name with which a topology gives a node all roles. */
 const ALL_ROLES = '*';
 
 /** Describes the node's promise and, unless it has all roles, its roles. */
-const tellRoles = (view: NodeView, roles: readonly string[]): string => {
+const describeRoles = (view: NodeView, roles: readonly string[]): string => {
   if (roles.length === 0 || roles.includes(ALL_ROLES)) return promiseOf(view);
   return [...roles, ...(view.promised === undefined ? [] : [promiseOf(view)])].join(', ');
 };
@@ -72,7 +72,7 @@ export const NodeCard = (props: Props) => {
     >
       {facts === undefined ? (
         <text class={promised?.durable === false ? 'promise pending' : 'promise'} x={14} y={46}>
-          {tellRoles(view, roles)}
+          {describeRoles(view, roles)}
         </text>
       ) : (
         <Facts facts={facts} />

@@ -1,5 +1,5 @@
 import type { NodeView } from '../history/picture.js';
-import { type LinkState, way } from './links.js';
+import { type LinkState, linkKey } from './links.js';
 import type { ShownQuorum } from './quorum.js';
 
 const list = (names: readonly string[]): string =>
@@ -33,7 +33,7 @@ export const obstacleTo = (
     return reasons.length === 0 ? undefined : `No quorum: ${list(reasons)}. No value can be chosen until a quorum is restored.`;
   }
   const hears = (one: string, other: string): boolean =>
-    links.get(way(one, other))?.isCut !== true && links.get(way(other, one))?.isCut !== true;
+    links.get(linkKey(one, other))?.isCut !== true && links.get(linkKey(other, one))?.isCut !== true;
   const canDecide = able.some((node) => isQuorum(able.filter((other) => other === node || hears(node, other))));
   return canDecide
     ? undefined

@@ -3,7 +3,6 @@ import { useMemo } from 'preact/hooks';
 import type { WaitingView } from '../history/held-messages.js';
 import { inCircle, type Roles } from '../history/in-circle.js';
 import type { Moment } from '../history/recording.js';
-import { Beside } from './beside.js';
 import type { IsChosen } from './chosen.js';
 import type { Client } from './clients.js';
 import { ArrowHeads, LinkLine, wordsOn } from './link-line.js';
@@ -14,6 +13,7 @@ import { marksAt } from './marks.js';
 import { Messages } from './messages.js';
 import { NodeCard } from './node-card.js';
 import { NARROW, type Point, placesOf, sizeFor } from './places.js';
+import { Popover } from './popover.js';
 import { useMedia } from './use-media.js';
 import type { Values } from './values.js';
 
@@ -26,7 +26,7 @@ interface Props {
   readonly nodes: readonly string[];
   /** The initial topology, with the nodes' roles. */
   readonly cluster: Roles;
-  /** The faulty link directions, keyed by `way`. */
+  /** The faulty link directions, keyed by `linkKey`. */
   readonly links: ReadonlyMap<string, LinkState>;
   readonly isChosen?: IsChosen;
   /** The colors of values. Without them everything has one color. */
@@ -119,9 +119,9 @@ export const Picture = (props: Props) => {
         {cards}
       </svg>
       {ends.every((end) => end !== undefined) && ends.length > 0 && (
-        <Beside key={selected} ends={ends as Point[]} size={size} isNarrow={isNarrow} close={() => selected && select(selected)}>
+        <Popover key={selected} ends={ends as Point[]} size={size} isNarrow={isNarrow} close={() => selected && select(selected)}>
           {props.children}
-        </Beside>
+        </Popover>
       )}
     </div>
   );

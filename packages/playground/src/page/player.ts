@@ -1,7 +1,7 @@
-import type { Way } from '../broken/search.js';
-import { SETTLES } from '../broken/settles.js';
 import { Recording } from '../history/recording.js';
 import { type Act, nodesOf, type Scene } from '../history/scene.js';
+import type { SearchResult } from '../rule-challenges/search.js';
+import { SETTLE_TIME_MS } from '../rule-challenges/settle-time.js';
 import type { Answer, Request } from './worker.js';
 
 /** The part of a worker that the player uses. Tests substitute their own. */
@@ -13,21 +13,21 @@ export interface Port {
 export const SPEEDS = [5, 10, 30, 100, 300, 1000] as const;
 
 /** Simulated ms by which the simulation runs ahead of playback, so that playback never waits. */
-const AHEAD = 60;
+const LOOKAHEAD_MS = 60;
 
 /**
  * For reduced-motion mode, in real ms: how long each still image is shown, and the span of playback whose events are merged into one image.
  */
-const [STANDS, TOGETHER] = [2000, 500];
+const [STILL_IMAGE_MS, MERGE_WINDOW_MS] = [2000, 500];
 
 /** Playback pauses `for` this many real ms when messages have arrived, so that their effects can be seen, at speeds `upTo` this one. */
-const RESTS = { for: 800, upTo: 30 };
+const ARRIVAL_PAUSE = { for: 800, upTo: 30 };
 
 /** Idle periods that would take more than `longest` real ms are shortened to `rest` ms. */
-const SILENCE = { longest: 600, rest: 150 };
+const IDLE_SKIP = { longest: 600, rest: 150 };
 
 /** Simulated ms by which the simulation runs ahead during an idle period. */
-const FAR_AHEAD = 1_000;
+const IDLE_LOOKAHEAD_MS = 1_000;
 
 /**
  * Playback controller of a simulated history. It moves through the recording, and asks the worker to simulate further as it nears the end.
@@ -52,7 +52,7 @@ export class Player {
   silence = 0;
   error: string | undefined;
   /** The counterexample search results, by removed rule. */
-  readonly ways = new Map<string | undefined, Way>();
+  readonly ways = new Map<string | undefined, SearchResult>();
   #history = 0;
   /** True if a step is pending until the next event is known. */
   #steps = false;
@@ -95,7 +95,7 @@ export class Player {
     this.#history++;
     this.#steps = false;
     this.#stepsFrom = undefined;
-    this.#asked = time + AHEAD;
+    this.#asked = time + LOOKAHEAD_MS;
     this.port.postMessage({ ask: 'begin', history: this.#history, scene, until: this.#asked });
   }
 
@@ -105,7 +105,7 @@ export class Player {
     const before = this.scene.acts.filter((other) => other.at <= this.time);
     const last = before.at(-1)?.at;
     // If messages are delivered by hand, each action takes effect before the next, however fast the user clicks.
-    const at = this.scene.byHand && last !== undefined ? Math.max(this.time, last + SETTLES) : this.time;
+    const at = this.scene.byHand && last !== undefined ? Math.max(this.time, last + SETTLE_TIME_MS) : this.time;
     this.begin({ ...this.scene, acts: [...before, ...acts.map((act) => ({ ...act, at }) as Act)] }, at);
   }
 
@@ -147,17 +147,17 @@ export class Player {
   #withoutSilence(next: number): number {
     if (this.#goesOnFrom === undefined) return next;
     const event = Math.min(this.recording.after(this.time), this.recording.end);
-    if (event - this.time < (SILENCE.longest * this.speed) / 1000) return next;
-    const soon = event - (SILENCE.rest * this.speed) / 1000;
+    if (event - this.time < (IDLE_SKIP.longest * this.speed) / 1000) return next;
+    const soon = event - (IDLE_SKIP.rest * this.speed) / 1000;
     this.#leftOut += soon - this.time;
     return soon;
   }
 
   /** Limits `next` to the next arrival of messages, and starts a pause there. */
   #restful(next: number): number {
-    if (this.#goesOnFrom === undefined || this.speed > RESTS.upTo) return next;
+    if (this.#goesOnFrom === undefined || this.speed > ARRIVAL_PAUSE.upTo) return next;
     const arrival = this.recording.arrival(this.time, Math.min(next, this.recording.end));
-    if (arrival !== undefined) this.#rests = RESTS.for;
+    if (arrival !== undefined) this.#rests = ARRIVAL_PAUSE.for;
     return arrival ?? next;
   }
 
@@ -167,9 +167,9 @@ export class Player {
    */
   #leap(ms: number): number | undefined {
     this.#stood += ms;
-    if (this.#stood < STANDS) return undefined;
+    if (this.#stood < STILL_IMAGE_MS) return undefined;
     this.#stood = 0;
-    const near = Math.min(this.time + (TOGETHER * this.speed) / 1000, this.recording.end);
+    const near = Math.min(this.time + (MERGE_WINDOW_MS * this.speed) / 1000, this.recording.end);
     let next = this.recording.after(this.time);
     for (let later = next; later <= near; later = this.recording.after(later)) next = later;
     return next;
@@ -209,7 +209,7 @@ export class Player {
 
   #askFor(): void {
     const isSilent = (this.#steps || this.#goesOnFrom !== undefined) && this.recording.after(this.time) > this.recording.end;
-    const wanted = this.time + Math.max(isSilent ? FAR_AHEAD : AHEAD, this.speed / 4);
+    const wanted = this.time + Math.max(isSilent ? IDLE_LOOKAHEAD_MS : LOOKAHEAD_MS, this.speed / 4);
     if (this.recording.violation !== undefined || this.error !== undefined || this.#asked > this.recording.end || wanted <= this.#asked)
       return;
     this.#asked = wanted;

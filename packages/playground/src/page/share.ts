@@ -1,5 +1,5 @@
-import { BEGINS } from '../broken/laboratory.js';
 import type { Scene } from '../history/scene.js';
+import { CHALLENGE_START_MS } from '../rule-challenges/challenge.js';
 import { linkTo } from './link.js';
 
 /** A copy of this page that differs only in its link preview, which shows two values chosen. */
@@ -9,7 +9,7 @@ const PAGE = 'broken.html';
 export const home = (): string => (location.pathname.endsWith(`/${PAGE}`) ? 'index.html' : '#');
 
 /** Returns a URL that replays how the user broke Paxos, from the first step on. */
-export const linkToBreak = (scene: Scene): string => `${PAGE}#${linkTo({ scene, time: BEGINS })}`;
+export const linkToBreak = (scene: Scene): string => `${PAGE}#${linkTo({ scene, time: CHALLENGE_START_MS })}`;
 
 /** True if the page was opened through a link from `linkToBreak`. */
 export const isShared = (): boolean => location.pathname.endsWith(`/${PAGE}`);

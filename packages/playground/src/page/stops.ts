@@ -1,19 +1,19 @@
-import { SETTLES } from '../broken/settles.js';
 import type { Recording } from '../history/recording.js';
 import type { Scene } from '../history/scene.js';
+import { SETTLE_TIME_MS } from '../rule-challenges/settle-time.js';
 import { repliesAt } from './clients.js';
 
 /** Max simulated time in ms to wait for a reply after a user action. */
-const PATIENCE = 3000;
+const REPLY_TIMEOUT_MS = 3000;
 
 /**
  * Returns the times at which playback of a free-form history stops after an action: when the client gets a reply, or when the wait times
  * out.
  */
 export const stopsIn = ({ byHand, acts }: Scene, recording: Pick<Recording, 'lines'>): readonly number[] => {
-  if (byHand) return acts.map(({ at }) => at + SETTLES);
+  if (byHand) return acts.map(({ at }) => at + SETTLE_TIME_MS);
   const last = acts.at(-1);
   if (last === undefined) return [];
   const replies = last.do === 'propose' ? repliesAt(last.node, recording).filter((at) => at > last.at) : [];
-  return [...replies, last.at + PATIENCE];
+  return [...replies, last.at + REPLY_TIMEOUT_MS];
 };

@@ -37,16 +37,16 @@ interface Props {
 }
 
 /** Min interval in real ms between updates of the slider and the clock during playback. */
-const SELDOM = 200;
+const THROTTLE_INTERVAL_MS = 200;
 
 /**
  * Throttles a value during playback. A browser repaints the whole area between two changes in a frame, and the controls are far from the
  * diagram.
  */
-const useSeldom = <T,>(now: T, isPlaying: boolean): T => {
+const useThrottled = <T,>(now: T, isPlaying: boolean): T => {
   const last = useRef({ shown: now, at: 0 });
   const at = performance.now();
-  if (!isPlaying || at - last.current.at >= SELDOM) last.current = { shown: now, at: isPlaying ? at : 0 };
+  if (!isPlaying || at - last.current.at >= THROTTLE_INTERVAL_MS) last.current = { shown: now, at: isPlaying ? at : 0 };
   return last.current.shown;
 };
 
@@ -67,7 +67,7 @@ export const TimeControls = ({
   changed,
   children,
 }: Props) => {
-  const shown = useSeldom({ time: of.time, ends, clock }, of.isPlaying);
+  const shown = useThrottled({ time: of.time, ends, clock }, of.isPlaying);
   const doing = (work: () => void) => (): void => {
     work();
     changed();

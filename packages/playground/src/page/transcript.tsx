@@ -16,7 +16,7 @@ interface Props {
 }
 
 /** Number of lines rendered before and after the current one. More would make the page slow. */
-const AROUND = 60;
+const CONTEXT_LINES = 60;
 
 /** Removes the time from a line, and simplifies its wording. */
 const simple = (line: string): string => simplify(line.replace(/^[\d.]+ +/, ''));
@@ -28,7 +28,7 @@ export const Transcript = ({ lines: all, time, from: begins, reaches = begins, s
     [all, all.length, begins, showsAll],
   );
   const present = lines.findLastIndex(({ at }) => at <= time);
-  const from = Math.max(0, present - AROUND);
+  const from = Math.max(0, present - CONTEXT_LINES);
   const here = useRef<HTMLLIElement>(null);
   useEffect(() => {
     const line = here.current;
@@ -39,7 +39,7 @@ export const Transcript = ({ lines: all, time, from: begins, reaches = begins, s
   return useMemo(
     () => (
       <ol class="transcript" aria-label="event transcript">
-        {lines.slice(from, showsFuture ? present + AROUND : present + 1).map(({ at, text }, i) => (
+        {lines.slice(from, showsFuture ? present + CONTEXT_LINES : present + 1).map(({ at, text }, i) => (
           <li
             key={from + i}
             ref={from + i === present ? here : null}

@@ -1,5 +1,5 @@
 import { useEffect, useReducer, useRef } from 'preact/hooks';
-import type { Place } from './link.js';
+import type { Bookmark } from './link.js';
 import { Player } from './player.js';
 import { scriptOf } from './protocols.js';
 import { startWorker } from './start-worker.js';
@@ -12,7 +12,7 @@ interface Played {
 }
 
 /** Creates a player. The nodes of each protocol run in a separate worker. */
-const playerOf = ({ scene, time }: Place, changed: () => void): Played => {
+const playerOf = ({ scene, time }: Bookmark, changed: () => void): Played => {
   let [protocol, worker]: [string | undefined, Promise<Worker> | undefined] = [undefined, undefined];
   const started = async (name: string): Promise<Worker> => {
     const nodes = await startWorker(scriptOf(name));
@@ -35,14 +35,14 @@ const playerOf = ({ scene, time }: Place, changed: () => void): Played => {
 };
 
 /**
- * A hook that creates a player starting at `place`, and terminates its worker when the component unmounts. `changed` re-renders the
+ * A hook that creates a player starting at `bookmark`, and terminates its worker when the component unmounts. `changed` re-renders the
  * component.
  */
-export const usePlayer = (place: Place): { readonly player: Player; readonly changed: () => void } => {
+export const usePlayer = (bookmark: Bookmark): { readonly player: Player; readonly changed: () => void } => {
   const [, count] = useReducer((before: number, _: undefined) => before + 1, 0);
   const changed = (): void => count(undefined);
   const made = useRef<Played>();
-  made.current ??= playerOf(place, changed);
+  made.current ??= playerOf(bookmark, changed);
   const { player, end } = made.current;
   useEffect(() => end, [end]);
   return { player, changed };

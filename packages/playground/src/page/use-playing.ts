@@ -12,7 +12,7 @@ export interface Plays {
 }
 
 /** Max real time in ms that one animation frame advances playback, so that it resumes where it was after the browser has paused. */
-const LONGEST_FRAME = 100;
+const MAX_FRAME_MS = 100;
 
 /**
  * A hook that advances playback in each animation frame and handles the keyboard: space calls `toggle`, and the arrow keys step. It
@@ -23,7 +23,7 @@ export const usePlaying = (plays: Plays, toggle: () => void, changed: () => void
     let last = performance.now();
     let frame = 0;
     const show = (now: number): void => {
-      if (plays.pass(Math.min(now - last, LONGEST_FRAME))) changed();
+      if (plays.pass(Math.min(now - last, MAX_FRAME_MS))) changed();
       last = now;
       frame = requestAnimationFrame(show);
     };

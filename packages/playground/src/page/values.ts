@@ -3,7 +3,7 @@ import type { Act } from '../history/scene.js';
 /** The number of value colors defined in style.css. */
 export const COLOURS = 6;
 
-const MOST_KEPT = 1000;
+const MAX_CACHED_COLOURS = 1000;
 
 /** Assigns a color to each proposed value, in order of proposal. Cells, votes and messages take the color of their value. */
 export class Values {
@@ -25,7 +25,7 @@ export class Values {
 
   /** Returns the color of the value that a message's description mentions, if any. If it mentions several, the last one counts. */
   colourIn(words: string): string | undefined {
-    if (this.#colours.size > MOST_KEPT) this.#colours.clear();
+    if (this.#colours.size > MAX_CACHED_COLOURS) this.#colours.clear();
     if (!this.#colours.has(words)) this.#colours.set(words, this.#find(words));
     return this.#colours.get(words);
   }

@@ -1,8 +1,8 @@
-import { BEGINS } from '../broken/laboratory.js';
-import { findWay, type Way } from '../broken/search.js';
 import { Play, type Update } from '../history/play.js';
 import { type Act, type Scene, sceneOf } from '../history/scene.js';
 import { STAGES, stageOf } from '../history/stages.js';
+import { CHALLENGE_START_MS } from '../rule-challenges/challenge.js';
+import { findCounterexample, type SearchResult } from '../rule-challenges/search.js';
 
 /** A request from the page to the worker. `history` identifies the history, so that responses about an earlier one can be discarded. */
 export type Request =
@@ -17,7 +17,7 @@ export interface Answer {
   readonly history: number;
   readonly update?: Update;
   /** The result of a counterexample search. */
-  readonly found?: { readonly without: string | undefined; readonly way: Way };
+  readonly found?: { readonly without: string | undefined; readonly way: SearchResult };
   /** The message of an unexpected error. */
   readonly error?: string;
 }
@@ -36,7 +36,7 @@ worker.onmessage = ({ data }) => {
   try {
     if (data.ask === 'search') {
       const { without } = data;
-      return worker.postMessage({ history, found: { without, way: findWay(without, BEGINS + 1) } });
+      return worker.postMessage({ history, found: { without, way: findCounterexample(without, CHALLENGE_START_MS + 1) } });
     }
     if (data.ask === 'begin') play = new Play(sceneOf(data.scene, STAGES), stageOf(data.scene.protocol));
     if (play === undefined) return;

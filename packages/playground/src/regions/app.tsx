@@ -1,9 +1,9 @@
 import { useMemo } from 'preact/hooks';
 import { useAddress } from '../page/use-address.js';
 import { Bars } from './bars.js';
+import { PRESETS, SOURCE, SOURCE_OF_ZONES } from './cloud-regions.js';
 import { contendersIn, isNear } from './contenders.js';
 import { linkTo, situationIn } from './link.js';
-import { PRESETS, SOURCE, SOURCE_OF_ZONES } from './places.js';
 import { ranked, resultOf } from './result.js';
 import { Results } from './results.js';
 import { isWritten } from './situation.js';

@@ -1,5 +1,5 @@
 import type { Contender } from './contenders.js';
-import type { Served } from './measure.js';
+import type { LatencyResult } from './measure.js';
 import { averageOf, msText } from './result.js';
 import type { Situation } from './situation.js';
 
@@ -7,7 +7,7 @@ interface Props {
   readonly situation: Situation;
   readonly contenders: readonly Contender[];
   /** The latency results, fastest first. */
-  readonly served: readonly Served[];
+  readonly served: readonly LatencyResult[];
 }
 
 /** A bar chart of each protocol's mean write latency, with the median per region as text. */

@@ -48,11 +48,11 @@ export interface Cost {
 /** The number of sequential writes per client in a measurement. */
 const CALLS = 40;
 /** Timeout in ms of a write. */
-const GIVEN_UP = 15_000;
+const WRITE_TIMEOUT_MS = 15_000;
 /** Warm-up time in ms before anything is measured. By then leadership is stable. */
-const SETTLES = 4000;
+const WARM_UP_MS = 4000;
 /** In ms: how long clients write before a node is lost, how long after it, and the min pause between two writes or attempts. */
-const [BEFORE, AFTER, PAUSE] = [500, 1000, 10];
+const [BEFORE_CRASH_MS, AFTER_CRASH_MS, WRITE_PAUSE_MS] = [500, 1000, 10];
 
 /** A warmed-up simulated cluster of real nodes in virtual time, with clients that measure write latency. */
 export class Cluster {
@@ -77,7 +77,7 @@ export class Cluster {
     for (const from of nodes)
       for (const to of nodes) if (from !== to) this.#world.network.worsen([[from, to]], (than) => ({ ...than, delay: way(from, to) }));
     this.#world.boot();
-    this.#world.runFor(SETTLES);
+    this.#world.runFor(WARM_UP_MS);
     // A node's first write is slower because it opens a session, so do it before measuring.
     this.ask(nodes, (node) => node, 1);
   }
@@ -101,7 +101,7 @@ export class Cluster {
           open--;
         });
       }, at);
-    this.#finish(() => open === 0, (writes.at(-1)?.at ?? 0) + GIVEN_UP);
+    this.#finish(() => open === 0, (writes.at(-1)?.at ?? 0) + WRITE_TIMEOUT_MS);
     return waits;
   }
 
@@ -113,7 +113,7 @@ export class Cluster {
         if ((waits.get(node)?.push(ms) ?? calls) < calls) call(node);
       });
     for (const node of nodes) call(node);
-    this.#finish(() => nodes.every((node) => waits.get(node)?.length === calls), calls * GIVEN_UP);
+    this.#finish(() => nodes.every((node) => waits.get(node)?.length === calls), calls * WRITE_TIMEOUT_MS);
     return waits;
   }
 
@@ -124,20 +124,20 @@ export class Cluster {
   lose(lost: string, keyOf: (node: string) => string): ReadonlyMap<string, number> {
     const { scheduler } = this.#world;
     const longest = new Map(this.#nodes.filter((node) => node !== lost).map((node) => [node, 0]));
-    const dies = scheduler.now() + BEFORE;
-    const ends = dies + AFTER;
+    const dies = scheduler.now() + BEFORE_CRASH_MS;
+    const ends = dies + AFTER_CRASH_MS;
     const waiting = new Set(longest.keys());
     const call = (node: string): void =>
       this.#write(node, keyOf(node), (ms) => {
         const now = scheduler.now();
         if (now > dies) longest.set(node, Math.max(longest.get(node) ?? 0, ms));
-        if (now < ends) scheduler.schedule(() => call(node), PAUSE);
+        if (now < ends) scheduler.schedule(() => call(node), WRITE_PAUSE_MS);
         else waiting.delete(node);
       });
     for (const node of this.#nodes) call(node);
-    this.#world.runFor(BEFORE);
+    this.#world.runFor(BEFORE_CRASH_MS);
     this.#world.crash(lost);
-    this.#world.runUntil(() => waiting.size === 0, AFTER + GIVEN_UP);
+    this.#world.runUntil(() => waiting.size === 0, AFTER_CRASH_MS + WRITE_TIMEOUT_MS);
     for (const node of waiting) longest.set(node, Number.POSITIVE_INFINITY);
     return longest;
   }
@@ -164,8 +164,8 @@ export class Cluster {
       this.#world
         .host(node)
         .node?.of(this.#group)
-        .submit$(key, { deadline: GIVEN_UP })
-        .subscribe({ next: () => done(scheduler.now() - begun), error: () => scheduler.schedule(attempt, PAUSE) });
+        .submit$(key, { deadline: WRITE_TIMEOUT_MS })
+        .subscribe({ next: () => done(scheduler.now() - begun), error: () => scheduler.schedule(attempt, WRITE_PAUSE_MS) });
     };
     attempt();
   }

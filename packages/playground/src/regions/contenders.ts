@@ -8,7 +8,7 @@ export interface Contender {
 }
 
 /** Max round-trip time in ms at which regions count as near. */
-const NEAR = 5;
+const MAX_NEAR_ROUND_TRIP_MS = 5;
 
 /** Estimates the mean write latency in ms if the region `leader` leads and needs `votes` votes. */
 const waitUnder = (situation: Situation, leader: number, votes: number): number => {
@@ -22,7 +22,7 @@ const waitUnder = (situation: Situation, leader: number, votes: number): number 
 export const longestRoundTrip = ({ roundTrips }: Situation): number => Math.max(...roundTrips.flat());
 
 /** True if the regions are close enough for a broker to deliver writes to all of them in the same order, most of the time. */
-export const isNear = (situation: Situation): boolean => longestRoundTrip(situation) <= NEAR;
+export const isNear = (situation: Situation): boolean => longestRoundTrip(situation) <= MAX_NEAR_ROUND_TRIP_MS;
 
 /** Returns all protocol configurations that apply to a situation. */
 export const contendersIn = (situation: Situation): readonly Contender[] => {

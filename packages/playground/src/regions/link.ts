@@ -1,4 +1,4 @@
-import { FEWEST, LIMITS, MOST, type Situation } from './situation.js';
+import { LIMITS, MAX_REGIONS, MIN_REGIONS, type Situation } from './situation.js';
 
 /**
  * Encodes a situation as a URL fragment, such as `Dublin:5,Paris:5;20;10`: the regions with their write rates, the round-trip times, and
@@ -19,7 +19,7 @@ export const situationIn = (link: string): Situation | undefined => {
       return { name: decodeURIComponent(name), writes: Number(writes) };
     });
     const count = places.length;
-    if (count < FEWEST || count > MOST || roundTrips.length !== (count * (count - 1)) / 2) return undefined;
+    if (count < MIN_REGIONS || count > MAX_REGIONS || roundTrips.length !== (count * (count - 1)) / 2) return undefined;
     if (!isWithin(LIMITS.writes, ...places.map(({ writes }) => writes))) return undefined;
     if (!isWithin(LIMITS.ms, ...roundTrips) || !isWithin(LIMITS.shared, Number(shared))) return undefined;
     return {

@@ -1,37 +1,37 @@
 import { between, type Delay, SeededRandom } from '@synod/core/simulation';
 import { Cluster, type Cost, type Deployment, evenly, quantile } from './cluster.js';
 import { type Contender, contendersIn, longestRoundTrip } from './contenders.js';
-import { keysOf, writesIn } from './history.js';
 import { nodesOf, roundTrip, type Situation } from './situation.js';
+import { keysOf, writesIn } from './workload.js';
 
 /** The write latency in one region, in ms. */
-export interface Took {
+export interface Latency {
   readonly median: number;
   /** The 99th percentile. */
   readonly p99: number;
 }
 
 /** The result of a run with all regions up. Regions and contenders are identified by index. */
-export interface Served {
+export interface LatencyResult {
   readonly contender: number;
   /** The latency per region; undefined for a region without writes. */
-  readonly took: readonly (Took | undefined)[];
+  readonly took: readonly (Latency | undefined)[];
   /** The cost of one write at a node that does not lead, with no concurrent writes. */
   readonly cost: Cost;
 }
 
 /** The result of a run in which one region was lost. */
-export interface Losses {
+export interface OutageResult {
   readonly contender: number;
   readonly lost: number;
   /** The longest write latency per region, in ms. `Infinity` where writes did not succeed again, and undefined for the lost region. */
   readonly longest: readonly (number | undefined)[];
 }
 
-export type Finding = Served | Losses;
+export type Finding = LatencyResult | OutageResult;
 
 /** The duration of a disk sync, in ms. */
-const SYNC = 1;
+const SYNC_MS = 1;
 /** Max latency of a frame, as a multiple of its min latency. */
 const JITTER = 1.1;
 
@@ -42,7 +42,7 @@ const deploymentOf = (situation: Situation, { choice }: Contender): Deployment =
   return {
     nodes,
     way: (from, to) => withJitter(roundTrip(situation, nodes.indexOf(from), nodes.indexOf(to)) / 2),
-    sync: SYNC,
+    sync: SYNC_MS,
     ...(choice.protocol === 'speculativePaxos' && { broker: withJitter(longestRoundTrip(situation) / 2) }),
   };
 };

@@ -1,24 +1,24 @@
 import type { Contender } from './contenders.js';
-import type { Finding, Losses, Served } from './measure.js';
+import type { Finding, LatencyResult, OutageResult } from './measure.js';
 import type { Situation } from './situation.js';
 
 /** Formats a time in ms, with a decimal only below 10 ms. */
 export const msText = (time: number): string => `${time < 10 ? time.toFixed(1) : time.toFixed(0)} ms`;
 
 /** Returns the mean of the regions' median latencies in ms, weighted by write rate. */
-export const averageOf = ({ took }: Served, { places }: Situation): number => {
+export const averageOf = ({ took }: LatencyResult, { places }: Situation): number => {
   const total = places.reduce((sum, { writes }) => sum + writes, 0);
   return places.reduce((sum, { writes }, i) => sum + writes * (took[i]?.median ?? 0), 0) / total;
 };
 
 /** Returns the latency results, fastest first. */
-export const ranked = (findings: readonly Finding[], situation: Situation): readonly Served[] =>
+export const ranked = (findings: readonly Finding[], situation: Situation): readonly LatencyResult[] =>
   findings
-    .filter((finding): finding is Served => 'took' in finding)
+    .filter((finding): finding is LatencyResult => 'took' in finding)
     .sort((one, other) => averageOf(one, situation) - averageOf(other, situation));
 
 /** Returns the region whose loss caused the longest wait elsewhere, and that wait. */
-const worstLoss = (losses: readonly Losses[]): { readonly lost: number; readonly ms: number } | undefined =>
+const worstLoss = (losses: readonly OutageResult[]): { readonly lost: number; readonly ms: number } | undefined =>
   losses
     .map(({ lost, longest }) => ({ lost, ms: Math.max(...longest.filter((ms) => ms !== undefined)) }))
     .sort((one, other) => other.ms - one.ms)[0];
@@ -31,7 +31,7 @@ export const resultOf = (findings: readonly Finding[], contenders: readonly Cont
   const { title, choice } = contenders[best.contender] as Contender;
   const next = served.find(({ contender }) => contenders[contender]?.choice.protocol !== choice.protocol);
   const than = next === undefined ? '' : `, compared with ${msText(averageOf(next, situation))} for ${contenders[next.contender]?.title}`;
-  const losses = findings.filter((finding): finding is Losses => 'lost' in finding && finding.contender === best.contender);
+  const losses = findings.filter((finding): finding is OutageResult => 'lost' in finding && finding.contender === best.contender);
   const worst = losses.length === situation.places.length ? worstLoss(losses) : undefined;
   const place = worst && situation.places[worst.lost]?.name;
   const loss =

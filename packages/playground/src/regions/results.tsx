@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
 import type { Contender } from './contenders.js';
-import type { Finding, Losses } from './measure.js';
+import type { Finding, OutageResult } from './measure.js';
 import { programFor } from './program.js';
 import { ranked } from './result.js';
 import { nodesOf, type Situation } from './situation.js';
@@ -14,7 +14,7 @@ interface Props {
 const ms = (time: number): string => (time < 10 ? time.toFixed(1) : time.toFixed(0));
 
 /** Describes how the other regions fared when one was lost. */
-const toldOf = ({ longest }: Losses, { places }: Situation): string => {
+const describeOutage = ({ longest }: OutageResult, { places }: Situation): string => {
   const others = places.map(({ name }, i) => ({ name, ms: longest[i] })).filter((each) => each.ms !== undefined);
   const writers = others.filter((each) => each.ms !== Number.POSITIVE_INFINITY);
   if (writers.length === 0) return 'unavailable';
@@ -82,7 +82,7 @@ export const Results = ({ situation, contenders, findings }: Props) => {
                     const loss = losses.find((each) => each.contender === contender && each.lost === i);
                     return (
                       <td key={i} data-of={`without ${name}`}>
-                        {loss === undefined ? '…' : toldOf(loss, situation)}
+                        {loss === undefined ? '…' : describeOutage(loss, situation)}
                       </td>
                     );
                   })}

@@ -1,5 +1,5 @@
-import { KNOWN, PRESETS, roundTripsTo } from './places.js';
-import { FEWEST, LIMITS, MOST, type Place, type Situation } from './situation.js';
+import { KNOWN_REGIONS, PRESETS, roundTripsTo } from './cloud-regions.js';
+import { LIMITS, MAX_REGIONS, MIN_REGIONS, type Region, type Situation } from './situation.js';
 
 interface Props {
   readonly situation: Situation;
@@ -34,7 +34,7 @@ const without = <T,>(list: readonly T[], index: number): readonly T[] => list.fi
 export const SituationForm = ({ situation, change }: Props) => {
   const { places, roundTrips, shared } = situation;
   const names = places.map(({ name }) => name);
-  const edit = (index: number, changes: Partial<Place>): void =>
+  const edit = (index: number, changes: Partial<Region>): void =>
     change({ ...situation, places: places.map((place, i) => (i === index ? { ...place, ...changes } : place)) });
   const add = (name: string): void =>
     change({
@@ -70,10 +70,10 @@ export const SituationForm = ({ situation, change }: Props) => {
             ))}
           </select>
         </label>
-        {places.length < MOST && (
+        {places.length < MAX_REGIONS && (
           <select aria-label="add a region" value="" onChange={({ currentTarget }) => add(currentTarget.value)}>
             <option value="">add a region…</option>
-            {[...KNOWN.filter((name) => !names.includes(name)), ANOTHER].map((name) => (
+            {[...KNOWN_REGIONS.filter((name) => !names.includes(name)), ANOTHER].map((name) => (
               <option key={name}>{name}</option>
             ))}
           </select>
@@ -95,7 +95,7 @@ export const SituationForm = ({ situation, change }: Props) => {
               most={LIMITS.writes}
               set={(value) => edit(i, { writes: value })}
             />
-            {places.length > FEWEST && (
+            {places.length > MIN_REGIONS && (
               <button type="button" aria-label={`remove ${name}`} onClick={() => remove(i)}>
                 ✕
               </button>

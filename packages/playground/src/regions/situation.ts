@@ -1,5 +1,5 @@
 /** A region with one node. */
-export interface Place {
+export interface Region {
   /** The display name. */
   readonly name: string;
   /** Writes per second that originate in the region. */
@@ -8,7 +8,7 @@ export interface Place {
 
 /** The input of a comparison, as entered by the user. */
 export interface Situation {
-  readonly places: readonly Place[];
+  readonly places: readonly Region[];
   /** Round-trip times in ms: for each region, the times to the regions before it in the list. */
   readonly roundTrips: readonly (readonly number[])[];
   /** The percentage of writes that go to a key shared by all regions. The others go to keys of their own region. */
@@ -19,7 +19,7 @@ export interface Situation {
 export const isWritten = ({ places }: Situation): boolean => places.some(({ writes }) => writes > 0);
 
 /** Min and max number of regions in a comparison. */
-export const [FEWEST, MOST] = [2, 7];
+export const [MIN_REGIONS, MAX_REGIONS] = [2, 7];
 
 /** Max input values: writes per second in a region, round-trip time in ms, and percentage of writes to the shared key. */
 export const LIMITS = { writes: 50, ms: 1000, shared: 100 } as const;

@@ -2,7 +2,7 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import { startWorker } from '../page/start-worker.js';
 import type { Finding } from './measure.js';
 import { isWritten, type Situation } from './situation.js';
-import type { Told } from './worker.js';
+import type { WorkerMessage } from './worker.js';
 
 export interface Comparison {
   /** The results for the current situation so far. */
@@ -28,9 +28,9 @@ export const useComparison = (situation: Situation): Comparison => {
     end.current();
     setRuns(false);
   };
-  const hear = (told: Told): void => {
-    if ('finding' in told) return set(({ of, findings }) => ({ of, findings: [...findings, told.finding] }));
-    tell(told.problem);
+  const hear = (workerMessage: WorkerMessage): void => {
+    if ('finding' in workerMessage) return set(({ of, findings }) => ({ of, findings: [...findings, workerMessage.finding] }));
+    tell(workerMessage.problem);
     stop();
   };
   const start = async (): Promise<void> => {

@@ -2,11 +2,11 @@ import { type Finding, findingsIn } from './measure.js';
 import type { Situation } from './situation.js';
 
 /** A message from the worker to the page: one result, or the end of the comparison. */
-export type Told = { readonly finding: Finding } | { readonly ended: true; readonly problem?: string };
+export type WorkerMessage = { readonly finding: Finding } | { readonly ended: true; readonly problem?: string };
 
 const worker = globalThis as unknown as {
   onmessage: (event: { readonly data: Situation }) => void;
-  postMessage(told: Told): void;
+  postMessage(workerMessage: WorkerMessage): void;
 };
 
 worker.onmessage = ({ data: situation }) => {

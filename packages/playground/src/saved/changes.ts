@@ -4,12 +4,12 @@ import type { NodeView } from '../history/picture.js';
 import { UNSEEN } from '../history/unseen.js';
 import type { ViewChange } from './format.js';
 
-type Seen = { readonly at: number; readonly view: NodeView };
+type TimedView = { readonly at: number; readonly view: NodeView };
 
 const isLike = (one: unknown, other: unknown): boolean => one === other || JSON.stringify(one) === JSON.stringify(other);
 
 /** Delta-encodes a node's views: returns how each differs from the previous one. `keeps` selects the cells to include. */
-export const changesOf = (views: readonly Seen[], keeps: (cell: string) => boolean): readonly ViewChange[] => {
+export const changesOf = (views: readonly TimedView[], keeps: (cell: string) => boolean): readonly ViewChange[] => {
   let last: NodeView | undefined;
   return views.flatMap(({ at, view }) => {
     const before = last;
@@ -28,7 +28,7 @@ export const changesOf = (views: readonly Seen[], keeps: (cell: string) => boole
 };
 
 /** Decodes the output of `changesOf` into full views. */
-export const viewsOf = (changes: readonly ViewChange[]): readonly Seen[] => {
+export const viewsOf = (changes: readonly ViewChange[]): readonly TimedView[] => {
   const last = new Map<string, NodeView>();
   return changes.map(({ at, cells = [], gone = [], ...change }) => {
     const before = last.get(change.node) ?? { ...UNSEEN, node: change.node };

@@ -1,6 +1,6 @@
 import type { CellView } from '../history/cell-view.js';
 import type { NodeView } from '../history/picture.js';
-import type { FlightView, News } from '../history/trace-reader.js';
+import type { DisplayUpdates, FlightView } from '../history/trace-reader.js';
 
 /** The marker that identifies a recording file, in its `kind` field. */
 export const KIND = 'synod recording';
@@ -22,7 +22,7 @@ export interface SavedFlight extends Omit<FlightView, 'id' | 'kind'> {
 }
 
 /** A fault event: a change of one link direction, or the start or end of a fault in the simulated world. */
-export type Trouble = { readonly at: number } & (
+export type FaultEvent = { readonly at: number } & (
   | { readonly what: 'cut' | 'mend' | 'worsen' | 'ease'; readonly from: string; readonly to: string }
   | { readonly what: 'begins' | 'ends'; readonly fault: string; readonly number: number }
 );
@@ -55,8 +55,8 @@ export interface SavedRecording {
   readonly to: number;
   readonly views: readonly ViewChange[];
   readonly flights: readonly SavedFlight[];
-  readonly lines: News['lines'];
+  readonly lines: DisplayUpdates['lines'];
   /** The membership changes, if there were any. */
-  readonly members: News['members'];
-  readonly troubles: readonly Trouble[];
+  readonly members: DisplayUpdates['members'];
+  readonly troubles: readonly FaultEvent[];
 }

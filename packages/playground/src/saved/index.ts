@@ -1,5 +1,5 @@
+export { faultsAt } from './faults.js';
 export type { SavedRecording } from './format.js';
 export { isAbout, type Named, namedIn } from './named.js';
 export { readRecording, recordingOf } from './read.js';
 export { Recorder } from './recorder.js';
-export { troublesAt } from './troubles.js';

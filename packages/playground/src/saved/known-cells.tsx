@@ -2,9 +2,9 @@ import type { CellView } from '../history/cell-view.js';
 import type { NodeView } from '../history/picture.js';
 
 /** Max number of cells listed, counted from the newest. */
-const MOST = 8;
+const MAX_LISTED_CELLS = 8;
 
-const tell = ({ vote, chosen, isExecuted, takenBack, isForgotten }: CellView): string => {
+const describeCell = ({ vote, chosen, isExecuted, takenBack, isForgotten }: CellView): string => {
   if (isForgotten) return 'vote lost';
   if (isExecuted) return chosen === undefined ? 'executed speculatively' : 'executed';
   if (vote === undefined && takenBack !== undefined) return `rolled back ${takenBack}`;
@@ -24,14 +24,14 @@ export const KnownCells = ({ of }: { readonly of: NodeView | undefined }) => (
       </div>
     )}
     {of?.cells
-      .slice(-MOST)
+      .slice(-MAX_LISTED_CELLS)
       .reverse()
       .map((cell) => (
         <div key={cell.at}>
           <dt>{cell.at}</dt>
           <dd>
             {cell.chosen ?? cell.vote?.text}{' '}
-            <small>{[tell(cell), cell.vote && `ballot ${cell.vote.ballot}`, cell.note].filter(Boolean).join('; ')}</small>
+            <small>{[describeCell(cell), cell.vote && `ballot ${cell.vote.ballot}`, cell.note].filter(Boolean).join('; ')}</small>
           </dd>
         </div>
       ))}

@@ -4,10 +4,10 @@ import { viewsOf } from './changes.js';
 import { KIND, type SavedRecording, VERSION } from './format.js';
 
 /** Max size of a file's contents, in characters. It is far above the size of any real recording. */
-const LARGEST = 200 << 20;
+const MAX_FILE_CHARACTERS = 200 << 20;
 
 /** Time in ms for which a lost frame stays visible. It is short because the simulator's networks are fast. */
-const SEEN_LOST = 2;
+const LOST_FRAME_VISIBLE_MS = 2;
 
 const NO_RECORDING =
   'This file is no recording of a history. `npm run simulate` saves one for each failed run, as playground.json.gz in the directory that it prints. `synod record` collects traces from real nodes.';
@@ -50,7 +50,7 @@ const textOf = async (stream: ReadableStream<Uint8Array>): Promise<string> => {
     if (done) return parts.join('');
     const part = decoder.decode(value, { stream: true });
     letters += part.length;
-    if (letters > LARGEST) {
+    if (letters > MAX_FILE_CHARACTERS) {
       await reader.cancel();
       throw new Error('too large');
     }
@@ -65,7 +65,7 @@ const checked = (found: unknown): SavedRecording => {
     throw new Error(
       `This recording was saved by a newer Synod: it has format ${version}, and this page reads formats up to ${VERSION}. Open the playground of that version.`,
     );
-  if (!isWhole(found as SavedRecording)) throw new Error('This recording is damaged: parts of it are missing. Save it again.');
+  if (!isWellFormed(found as SavedRecording)) throw new Error('This recording is damaged: parts of it are missing. Save it again.');
   return found as SavedRecording;
 };
 
@@ -79,7 +79,7 @@ const isTopology = (roles: SavedRecording['roles'], nodes: readonly string[]): b
 };
 
 /** True if the recording is well-formed enough for the page to draw it. */
-const isWhole = ({
+const isWellFormed = ({
   protocol,
   nodes,
   roles,
@@ -128,7 +128,7 @@ const isWhole = ({
 
 /** Converts a saved recording to a `Recording`, as if it had just been simulated. */
 export const recordingOf = ({ nodes, to, views, flights, lines, members, violation }: SavedRecording): Recording => {
-  const recording = new Recording(nodes, SEEN_LOST);
+  const recording = new Recording(nodes, LOST_FRAME_VISIBLE_MS);
   recording.add({
     now: to,
     nodes: viewsOf(views),

@@ -1,42 +1,46 @@
 import type { Flight, ProtocolAdapter, Reading } from '@synod/core/simulation';
 import type { TracedEvent } from '@synod/core/tracing';
 import type { NodeView, Standing } from '../history/picture.js';
-import { type News, TraceReader } from '../history/trace-reader.js';
+import { type DisplayUpdates, TraceReader } from '../history/trace-reader.js';
 import { changesOf } from './changes.js';
-import { KIND, type SavedFlight, type SavedRecording, type Trouble, VERSION } from './format.js';
+import { faultEventIn, unfinishedFaults } from './faults.js';
+import { type FaultEvent, KIND, type SavedFlight, type SavedRecording, VERSION } from './format.js';
 import { namedIn } from './named.js';
-import { lasting, troubleIn } from './troubles.js';
 
 /** Duration in ms of a chunk, the unit in which the history is retained or evicted. */
-const PIECE = 100;
+const CHUNK_MS = 100;
 
 /** Max total number of views, flights and lines retained. That is a few seconds of a busy history, which a browser opens instantly. */
-const MOST = 40_000;
+const MAX_RETAINED_ITEMS = 40_000;
 
-interface Piece {
+interface Chunk {
   readonly from: number;
-  readonly news: News;
-  readonly troubles: readonly Trouble[];
+  readonly news: DisplayUpdates;
+  readonly troubles: readonly FaultEvent[];
 }
 
-const sizeOf = ({ news: { nodes, flights, lines } }: Piece): number => nodes.length + flights.length + lines.length;
+const sizeOf = ({ news: { nodes, flights, lines } }: Chunk): number => nodes.length + flights.length + lines.length;
 
 /** Records a running history for saving to a file. Of a long history only the end is retained. */
 export class Recorder {
   readonly #reader: TraceReader;
-  #pieces: Piece[] = [];
+  #pieces: Chunk[] = [];
   #size = 0;
   #begins = 0;
-  #troubles: Trouble[] = [];
+  #troubles: FaultEvent[] = [];
   /** The state at the start of the first retained chunk. */
-  readonly #before = { views: new Map<string, NodeView>(), members: [] as News['members'], troubles: [] as readonly Trouble[] };
+  readonly #before = {
+    views: new Map<string, NodeView>(),
+    members: [] as DisplayUpdates['members'],
+    troubles: [] as readonly FaultEvent[],
+  };
 
   constructor(
     private readonly about: Pick<SavedRecording, 'protocol' | 'nodes' | 'roles' | 'seed'>,
     /** The membership state of the nodes that are not members, yet or ever. */
     standings: ReadonlyMap<string, Standing>,
     reading: Reading & Partial<Pick<ProtocolAdapter, 'idle'>>,
-    private readonly most = MOST,
+    private readonly most = MAX_RETAINED_ITEMS,
   ) {
     const members = about.nodes.filter((node) => !standings.has(node));
     this.#reader = new TraceReader(members, reading);
@@ -45,9 +49,9 @@ export class Recorder {
 
   /** Processes a trace event. Assign it to `Trace.sink`. */
   readonly tell = (event: TracedEvent): void => {
-    if (event.at >= this.#begins + PIECE) this.#cut(event.at);
+    if (event.at >= this.#begins + CHUNK_MS) this.#cut(event.at);
     this.#reader.tell(event);
-    const trouble = troubleIn(event);
+    const trouble = faultEventIn(event);
     if (trouble !== undefined) this.#troubles.push(trouble);
   };
 
@@ -117,10 +121,10 @@ export class Recorder {
     const { cells } = namedIn(told, this.about.nodes);
     const kept = new Set(cells);
     const seen = new Map([...this.#before.views].map(([node, view]) => [node, new Set(view.cells)]));
-    for (const view of this.#before.views.values()) for (const { at } of view.cells.slice(-LAST)) kept.add(at);
+    for (const view of this.#before.views.values()) for (const { at } of view.cells.slice(-EARLIER_CELLS)) kept.add(at);
     for (const { news } of this.#pieces)
       for (const { view } of news.nodes)
-        for (const cell of view.cells.slice(-WINDOW)) if (seen.get(view.node)?.has(cell) !== true) kept.add(cell.at);
+        for (const cell of view.cells.slice(-CHECKED_CELLS)) if (seen.get(view.node)?.has(cell) !== true) kept.add(cell.at);
     return (cell) => kept.has(cell);
   }
 
@@ -130,18 +134,18 @@ export class Recorder {
     this.#size += sizeOf(piece);
     this.#troubles = [];
     this.#begins = now;
-    while (this.#size > this.most && this.#pieces.length > 1) this.#forget(this.#pieces.shift() as Piece);
+    while (this.#size > this.most && this.#pieces.length > 1) this.#forget(this.#pieces.shift() as Chunk);
   }
 
-  #forget(piece: Piece): void {
+  #forget(piece: Chunk): void {
     this.#size -= sizeOf(piece);
     for (const { view } of piece.news.nodes) this.#before.views.set(view.node, view);
     if (piece.news.members.length > 0) this.#before.members = piece.news.members.slice(-1);
-    this.#before.troubles = lasting([...this.#before.troubles, ...piece.troubles]);
+    this.#before.troubles = unfinishedFaults([...this.#before.troubles, ...piece.troubles]);
   }
 }
 
 /** Number of cells per node that are kept from before the retained period. */
-const LAST = 4;
+const EARLIER_CELLS = 4;
 /** Number of a node's newest cells that are checked for changes. Older ones do not change. */
-const WINDOW = 64;
+const CHECKED_CELLS = 64;

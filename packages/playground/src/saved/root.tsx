@@ -1,7 +1,7 @@
 import { useEffect, useState } from 'preact/hooks';
 import { LESSONS } from '../lessons/index.js';
 import { App } from '../page/app.js';
-import { readApart } from '../traces/read-apart.js';
+import { readInWorker } from '../traces/read-in-worker.js';
 import { holdsTraces } from '../traces/trace.js';
 import { Welcome } from '../welcome/welcome.js';
 import type { SavedRecording } from './format.js';
@@ -16,7 +16,7 @@ const RECORDING = '#recording';
 /** Reads a recording from files: a single file from a simulation, or one or more trace files from real nodes, which are merged. */
 const recordingOf = async (files: readonly File[]): Promise<SavedRecording> => {
   const texts = await Promise.all(files.map(textIn));
-  if (texts.every(holdsTraces)) return readApart(texts);
+  if (texts.every(holdsTraces)) return readInWorker(texts);
   if (texts.length === 1) return recordingIn(texts[0] as string);
   throw new Error(
     'These files cannot be opened together. Open either one recording of a simulation, or any number of trace files from real nodes.',

@@ -2,11 +2,11 @@ import type { ComponentChildren } from 'preact';
 import { useMemo, useReducer } from 'preact/hooks';
 import { Replay } from '../viewer/replay.js';
 import { Viewer } from '../viewer/viewer.js';
+import { faultsAt } from './faults.js';
 import type { SavedRecording } from './format.js';
 import { KnownCells } from './known-cells.js';
 import { ruleIn } from './rules.js';
 import { shownOf } from './shown-of.js';
-import { troublesAt } from './troubles.js';
 
 interface Props {
   /** The recording; undefined if none has been opened yet, or the page was reloaded. */
@@ -16,14 +16,14 @@ interface Props {
 }
 
 /** The number of lines before a violation at which playback starts. */
-const BEFORE = 4;
+const LINES_BEFORE_VIOLATION = 4;
 
 const titleOf = ({ protocol, seed, begun, from }: SavedRecording): string =>
   begun === undefined
     ? `simulation: ${protocol}, seed ${seed}`
     : `trace of real nodes: ${protocol}, ${new Date(begun + from).toLocaleString()}`;
 
-const allIsWell = ({ begun }: SavedRecording): string =>
+const successText = ({ begun }: SavedRecording): string =>
   begun === undefined ? 'This run violated no invariant.' : 'No rule is broken, as far as these nodes have recorded it.';
 
 const Header = ({ title, children }: { readonly title: string; readonly children: ComponentChildren }) => (
@@ -57,12 +57,12 @@ const Saved = ({ saved, children }: Props & { readonly saved: SavedRecording }) 
     const made = shownOf(saved);
     const player = new Replay(made);
     player.follow(made, made.story ?? made.lines);
-    if (saved.violation !== undefined) player.nearEnd(BEFORE);
+    if (saved.violation !== undefined) player.nearEnd(LINES_BEFORE_VIOLATION);
     // Start a trace of real nodes at its end, since nothing is known about them at its start.
     else if (saved.begun !== undefined) player.toEnd();
     return { shown: made, replay: player };
   }, [saved]);
-  const { faults } = troublesAt(saved.troubles, replay.time);
+  const { faults } = faultsAt(saved.troubles, replay.time);
   const rule = ruleIn(saved.violation ?? '');
   const seconds = ((saved.to - saved.from) / 1000).toFixed(1);
   return (
@@ -74,7 +74,7 @@ const Saved = ({ saved, children }: Props & { readonly saved: SavedRecording }) 
         changed={() => count(undefined)}
         says={
           <div class={replay.isAtEnd && saved.violation !== undefined ? 'caption violated' : 'caption'}>
-            <p>{saved.violation === undefined ? allIsWell(saved) : <b>{saved.violation}</b>}</p>
+            <p>{saved.violation === undefined ? successText(saved) : <b>{saved.violation}</b>}</p>
             {rule !== undefined && <p>What must hold: {rule}</p>}
             {saved.findings?.map((finding) => (
               <p key={finding}>{finding}</p>

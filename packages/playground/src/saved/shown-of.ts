@@ -3,12 +3,12 @@ import { majoritiesIn, sharedBy } from '../page/majorities.js';
 import { COLOURS, Values } from '../page/values.js';
 import type { Shown } from '../viewer/shown.js';
 import { choicesIn } from './choices.js';
+import { faultsAt } from './faults.js';
 import type { SavedRecording } from './format.js';
 import { type Named, namedIn } from './named.js';
 import { recordingOf } from './read.js';
 import { linksOf, votesIn, withNamed } from './shown.js';
 import { allLinesOf, storyOf } from './story.js';
-import { troublesAt } from './troubles.js';
 
 /**
  * Returns colors for the values of the cells that the violation mentions, or of all cells if it mentions none. Returns undefined if there
@@ -42,7 +42,7 @@ export const shownOf = (saved: SavedRecording): Shown => {
     lines: allLinesOf(saved, about),
     story: storyOf(saved, about),
     besides: saved.violation === undefined ? 'not only leadership changes' : 'not only those related to the violation',
-    linksAt: (time) => linksOf(troublesAt(saved.troubles, time)),
+    linksAt: (time) => linksOf(faultsAt(saved.troubles, time)),
     drawn: (nodes, time) => withNamed(nodes, time, about, votes),
     proofIn: proofOf(about),
     values: valuesIn(saved, about),

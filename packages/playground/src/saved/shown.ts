@@ -1,9 +1,9 @@
 import type { CellView, Vote } from '../history/cell-view.js';
 import type { NodeView } from '../history/picture.js';
 import type { LinkState } from '../page/links.js';
+import type { ActiveFaults } from './faults.js';
 import type { ViewChange } from './format.js';
 import type { Named } from './named.js';
-import type { Troubles } from './troubles.js';
 
 /** Number of cells that fit on a card. */
 const ROWS = 4;
@@ -39,5 +39,5 @@ export const withNamed = (views: readonly NodeView[], time: number, { cells }: N
   });
 
 /** Converts the active faults to the link states that the diagram takes. */
-export const linksOf = ({ cuts, worse }: Troubles): ReadonlyMap<string, LinkState> =>
+export const linksOf = ({ cuts, worse }: ActiveFaults): ReadonlyMap<string, LinkState> =>
   new Map([...cuts, ...worse].map((way) => [way, { isCut: cuts.has(way), slower: 0, losses: 0, isWorse: worse.has(way) }]));

@@ -6,7 +6,7 @@ import { isAbout, isTurn, type Named } from './named.js';
 type Lines = SavedRecording['lines'];
 
 /** Lines within this many ms of the end of a recording belong to the violation. */
-const LAST = 0.002;
+const VIOLATION_WINDOW_MS = 0.002;
 
 /** Returns a transcript line for each vote in the violation's cells that a node lost in a crash, because it was not durable yet. */
 const lossesIn = ({ views }: SavedRecording, { cells: named }: Named): Lines => {
@@ -42,4 +42,4 @@ export const allLinesOf = (saved: SavedRecording, named: Named): Lines => {
 export const storyOf = (saved: SavedRecording, named: Named): Lines =>
   saved.begun !== undefined && saved.violation === undefined
     ? saved.lines.filter(({ text }) => isTurn(text))
-    : allLinesOf(saved, named).filter(({ at, text }) => at >= saved.to - LAST || isAbout(named, text));
+    : allLinesOf(saved, named).filter(({ at, text }) => at >= saved.to - VIOLATION_WINDOW_MS || isAbout(named, text));

@@ -3,7 +3,7 @@ import type { TracedEvent } from '@synod/core/tracing';
 import type { Trace } from './trace.js';
 
 /** Min time in ms between a cause and its effect, so that they sort in that order. */
-const LATER = 0.001;
+const MIN_CAUSAL_GAP_MS = 0.001;
 
 interface Step extends TracedEvent {
   readonly ballot?: Ballot;
@@ -57,7 +57,7 @@ export const clocksOf = (traces: readonly Trace[]): readonly number[] => {
         const cause = caused.get(`${event.group} ${effect}`);
         if (cause === undefined || cause.trace === trace) continue;
         const of = bounds[cause.trace] as Map<number, number>;
-        of.set(trace, Math.min(of.get(trace) ?? Number.POSITIVE_INFINITY, event.at - cause.at - LATER));
+        of.set(trace, Math.min(of.get(trace) ?? Number.POSITIVE_INFINITY, event.at - cause.at - MIN_CAUSAL_GAP_MS));
       }
   const clocks = traces.map(() => 0);
   // Bellman-Ford: each round fixes at least one more trace in a chain of dependencies.

@@ -4,7 +4,7 @@ import { clocksOf } from './clocks.js';
 import type { Trace } from './trace.js';
 
 /** The traces of all nodes, merged in chronological order. */
-export interface Together {
+export interface MergedTraces {
   readonly traces: readonly Trace[];
   readonly events: readonly TracedEvent[];
   /** The wall-clock time at time 0 of the events, in ms since the epoch. */
@@ -12,10 +12,10 @@ export interface Together {
 }
 
 /** True if the trace event is a human-readable node event. */
-export const isSaid = (event: TracedEvent): event is TracedEvent & NodeTextEvent => event.event === 'says';
+export const isTextEvent = (event: TracedEvent): event is TracedEvent & NodeTextEvent => event.event === 'says';
 
 /** Merges traces onto one timeline. Events that a node saved more than once are deduplicated. */
-export const together = (given: readonly Trace[]): Together => {
+export const mergeTraces = (given: readonly Trace[]): MergedTraces => {
   const traces = withoutRepetition(given);
   const clocks = clocksOf(traces);
   const events = traces.flatMap(({ events }, i) => events.map((event) => ({ ...event, at: event.at + (clocks[i] as number) })));
@@ -34,7 +34,9 @@ const withoutRepetition = (traces: readonly Trace[]): readonly Trace[] => {
     const last = known?.events.at(-1)?.at ?? Number.NEGATIVE_INFINITY;
     // The wall clock may have been adjusted between the two traces. Their clock offsets show by how much.
     const moved = known === undefined ? 0 : trace.clock.time - trace.clock.at - (known.clock.time - known.clock.at);
-    const newer = trace.events.filter(({ at }) => at - moved > last + SAME).map((event) => ({ ...event, at: event.at - moved }));
+    const newer = trace.events
+      .filter(({ at }) => at - moved > last + TIME_TOLERANCE_MS)
+      .map((event) => ({ ...event, at: event.at - moved }));
     lives.set(life, {
       ...trace,
       ...(known?.why !== undefined && trace.why === undefined && { why: known.why }),
@@ -45,4 +47,4 @@ const withoutRepetition = (traces: readonly Trace[]): readonly Trace[] => {
 };
 
 /** Tolerance in ms for equal event times, which are written with µs precision. */
-const SAME = 0.002;
+const TIME_TOLERANCE_MS = 0.002;

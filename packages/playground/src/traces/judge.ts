@@ -14,7 +14,7 @@ import {
 } from '@synod/core/simulation';
 import type { TracedEvent } from '@synod/core/tracing';
 import { SAFE_AT_VOTES } from '../history/text-patterns.js';
-import { isSaid } from './events.js';
+import { isTextEvent } from './events.js';
 
 /** The protocols that can be checked: their roles trace the steps of `consensus/trace-events.ts`, with slots. */
 const JUDGED = ['multi-paxos', 'fast-paxos', 'synod'];
@@ -58,7 +58,7 @@ export const violationIn = (protocol: string, nodes: readonly string[], events: 
   }
   for (const event of events) {
     const { node } = event;
-    if (isSaid(event) && event.of === 'started') lives.set(node, ofOneLife());
+    if (isTextEvent(event) && event.of === 'started') lives.set(node, ofOneLife());
     for (const observer of [...ofAll, ...(lives.get(node) ?? [])])
       if (observer.traces?.includes(event.event)) observer.traced?.(node, event);
     if (event.event === 'propose') chosen.traced?.(node, event);

@@ -1,9 +1,9 @@
 import { type Ballot, compareBallots, formatBallot } from '@synod/core/consensus';
 import type { TracedEvent } from '@synod/core/tracing';
-import { isSaid } from './events.js';
+import { isTextEvent } from './events.js';
 
 /** Min length in ms of a leaderless period that is reported. An election after a graceful step-down is shorter. */
-const LEAST = 100;
+const MIN_LEADERLESS_MS = 100;
 
 interface Leaderless {
   readonly from: number;
@@ -35,8 +35,8 @@ export const leaderlessIn = (events: readonly TracedEvent[], end: number, timeOf
     now = undefined;
   };
   const tell = ({ from, why, tries, obstacle }: Leaderless, to: number, then: string): void => {
-    if (to - from < LEAST) return;
-    const reasons = [why, ...(obstacle === undefined ? [] : [obstacle]), ...tries.slice(-MOST_TRIES), then];
+    if (to - from < MIN_LEADERLESS_MS) return;
+    const reasons = [why, ...(obstacle === undefined ? [] : [obstacle]), ...tries.slice(-MAX_LISTED_CAMPAIGNS), then];
     told.push(`At ${timeOf(from)}, nobody led for ${secondsOf(to - from)}. ${reasons.map(sentence).join(' ')}`);
   };
   for (const event of events) {
@@ -51,7 +51,7 @@ export const leaderlessIn = (events: readonly TracedEvent[], end: number, timeOf
     } else if (event.event === 'preempted' && by !== undefined)
       now?.tries.push(`${node} abandoned ballot ${name}, because other nodes had promised ${formatBallot(by)}`);
     else if (event.event === 'failure' && node === leader) lost(at, `The leader, ${node}, failed`);
-    else if (isSaid(event)) {
+    else if (isTextEvent(event)) {
       if (event.of === 'stepped down' && node === leader) lost(at, `${node} ${event.text}`);
       else if (event.of === 'transport' && event.status === 'disconnected' && event.other === leader && leader !== undefined)
         lost(at, `The leader, ${leader}, disconnected: ${node} ${event.text}`);
@@ -62,6 +62,6 @@ export const leaderlessIn = (events: readonly TracedEvent[], end: number, timeOf
   return told;
 };
 
-const MOST_TRIES = 4;
+const MAX_LISTED_CAMPAIGNS = 4;
 
 const sentence = (text: string): string => `${text.replace(/\.$/, '')}.`;

@@ -3,7 +3,7 @@ import type { TracedEvent } from '@synod/core/tracing';
 import type { SavedRecording } from '../saved/format.js';
 import { Recorder } from '../saved/recorder.js';
 import { clockText } from '../viewer/clock-text.js';
-import { isSaid, type Together, together } from './events.js';
+import { isTextEvent, type MergedTraces, mergeTraces } from './events.js';
 import { flightsIn } from './flights.js';
 import { violationIn } from './judge.js';
 import { leaderlessIn } from './leaders.js';
@@ -13,9 +13,9 @@ import type { Trace } from './trace.js';
 
 /** Converts the traces of real nodes to the recording format that simulations use. Throws a human-readable error. */
 export const recordingOfTraces = (given: readonly Trace[]): SavedRecording => {
-  const all = together(given);
+  const all = mergeTraces(given);
   const group = groupIn(all);
-  const events = all.events.filter((event) => event.group === group || (isSaid(event) && event.group === undefined));
+  const events = all.events.filter((event) => event.group === group || (isTextEvent(event) && event.group === undefined));
   const protocol = protocolOf(all, group);
   const { nodes, roles } = clusterIn(all, group);
   const recorder = new Recorder({ protocol, nodes, roles, seed: 0 }, new Map(), readingOf(protocol, events));
@@ -33,7 +33,7 @@ export const recordingOfTraces = (given: readonly Trace[]): SavedRecording => {
 };
 
 /** Selects the group to display: the one with the most events, since a program may have many. */
-const groupIn = ({ traces, events }: Together): string => {
+const groupIn = ({ traces, events }: MergedTraces): string => {
   const counts = new Map<string, number>();
   for (const { group } of events) if (group !== undefined && !group.startsWith('@')) counts.set(group, (counts.get(group) ?? 0) + 1);
   const [busiest] = [...counts].reduce<readonly [string | undefined, number]>(
@@ -45,10 +45,10 @@ const groupIn = ({ traces, events }: Together): string => {
   return found;
 };
 
-const protocolOf = ({ traces }: Together, group: string): string =>
+const protocolOf = ({ traces }: MergedTraces, group: string): string =>
   traces.flatMap(({ groups }) => groups[group]?.protocol?.replace(/\/\d+$/, '') ?? [])[0] ?? 'unknown protocol';
 
-const clusterIn = ({ traces }: Together, group: string): Pick<SavedRecording, 'nodes' | 'roles'> => {
+const clusterIn = ({ traces }: MergedTraces, group: string): Pick<SavedRecording, 'nodes' | 'roles'> => {
   const nodes = [...new Set(traces.flatMap(({ node, groups }) => [node, ...(groups[group]?.members ?? [])]))].sort();
   const rolesOf = (node: string): readonly string[] | undefined =>
     traces.findLast((trace) => trace.node === node && trace.groups[group] !== undefined)?.groups[group]?.roles;
@@ -57,17 +57,17 @@ const clusterIn = ({ traces }: Together, group: string): Pick<SavedRecording, 'n
   return { nodes, roles: Object.fromEntries(nodes.map((node) => [node, told(rolesOf(node))])) };
 };
 
-const whyWritten = ({ traces }: Together): readonly string[] => [
+const whyWritten = ({ traces }: MergedTraces): readonly string[] => [
   ...new Set(
     traces.flatMap(({ why, clock }) => (why === undefined ? [] : [`At ${clockText(clock.time)}, a node saved its trace: ${why}`])),
   ),
 ];
 
 /** Node events that duplicate a trace event, and get no line of their own. */
-const TOLD_TWICE: readonly string[] = ['leading'];
+const DUPLICATE_EVENTS: readonly string[] = ['leading'];
 
 /** A repeated `ignore` event within this many ms of the previous one is omitted. */
-const AGAIN = 1_000;
+const REPEAT_WINDOW_MS = 1_000;
 
 /** Feeds the events to the recorder. `states` and `flights` appear in the diagram but not in the transcript. */
 const play = (recorder: Recorder, events: readonly TracedEvent[], states: readonly TracedEvent[], flights: readonly Flight[]): void => {
@@ -79,13 +79,13 @@ const play = (recorder: Recorder, events: readonly TracedEvent[], states: readon
       const what = `${node} ${event.role} ${event.message} ${event.reason}`;
       const last = ignored.get(what) ?? Number.NEGATIVE_INFINITY;
       ignored.set(what, at);
-      if (at - last < AGAIN) continue;
+      if (at - last < REPEAT_WINDOW_MS) continue;
     }
     for (let state = states[seen]; state !== undefined && state.at <= at; state = states[++seen]) recorder.see(state);
     for (let flight = flights[left]; flight !== undefined && flight.leaves <= at; flight = flights[++left]) recorder.depart(flight);
-    if (isSaid(event)) {
+    if (isTextEvent(event)) {
       if (event.of === 'stepped down' || event.of === 'following') recorder.see({ at, node, event: 'steps down' });
-      if (!TOLD_TWICE.includes(event.of)) recorder.say(at, `${node.padEnd(10)}  ${event.text}`);
+      if (!DUPLICATE_EVENTS.includes(event.of)) recorder.say(at, `${node.padEnd(10)}  ${event.text}`);
       continue;
     }
     recorder.tell(event);

@@ -1,9 +1,13 @@
 import { type Ballot, compareBallots } from '@synod/core/consensus';
 import type { TracedEvent } from '@synod/core/tracing';
-import { isSaid, type Together } from './events.js';
+import { isTextEvent, type MergedTraces } from './events.js';
 
 /** Infers when each node ran and led. For a node without a trace, uses the events of its peers. */
-export const statesIn = ({ traces, begun }: Together, events: readonly TracedEvent[], nodes: readonly string[]): readonly TracedEvent[] => {
+export const statesIn = (
+  { traces, begun }: MergedTraces,
+  events: readonly TracedEvent[],
+  nodes: readonly string[],
+): readonly TracedEvent[] => {
   const spans = traces.map(({ node, events: [first], clock, state }) => ({
     node,
     from: (first?.at ?? clock.time) - begun,
@@ -23,7 +27,7 @@ export const statesIn = ({ traces, begun }: Together, events: readonly TracedEve
       newest = ballot;
       if (!tells(ballot.node, event.at)) states.push({ at: event.at, node: ballot.node, event: 'lead', ballot } as TracedEvent);
     }
-    if (!isSaid(event) || event.of !== 'transport' || event.other === undefined) continue;
+    if (!isTextEvent(event) || event.of !== 'transport' || event.other === undefined) continue;
     const { at, other, status } = event;
     if (!nodes.includes(other) || tells(other, at)) continue;
     if (status === 'connected' || status === 'disconnected')

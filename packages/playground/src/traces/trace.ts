@@ -59,7 +59,7 @@ const checked = (head: TraceHeader): TraceHeader => {
 
 const blanks = new Map<number, Uint8Array>();
 /** Max size in bytes of a placeholder payload. */
-const MOST = 65_536;
+const MAX_PLACEHOLDER_BYTES = 65_536;
 
 /** True if a payload is a placeholder for one that was not recorded. */
 export const isLeftOut = (payload: Uint8Array): boolean => blanks.get(payload.length) === payload;
@@ -69,7 +69,7 @@ const withPayload = (_: string, value: unknown): unknown => {
   const { bytes, base64 } = (value ?? {}) as { readonly bytes?: unknown; readonly base64?: string };
   if (typeof value !== 'object' || typeof bytes !== 'number') return value;
   if (base64 !== undefined) return Uint8Array.from(atob(base64), (letter) => letter.charCodeAt(0));
-  const length = Math.min(bytes, MOST);
+  const length = Math.min(bytes, MAX_PLACEHOLDER_BYTES);
   let blank = blanks.get(length);
   if (blank === undefined) blanks.set(length, (blank = new Uint8Array(length)));
   return blank;

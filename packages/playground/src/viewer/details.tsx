@@ -1,5 +1,5 @@
 import type { ComponentChildren } from 'preact';
-import { type LinkState, tellLink, way } from '../page/links.js';
+import { describeLink, type LinkState, linkKey } from '../page/links.js';
 
 interface Props {
   /** The selected node, or the two ends of the selected link, separated by a comma. */
@@ -25,13 +25,13 @@ export const Details = ({ of, links, close, children }: Props) => {
       {other === undefined && children}
       <dl>
         {ways.map(([from, to]) => {
-          const state = links.get(way(from, to));
+          const state = links.get(linkKey(from, to));
           return (
             <div key={from}>
               <dt>
                 {from} → {to}
               </dt>
-              <dd>{state === undefined ? 'connected' : [tellLink(state), state.why ?? []].flat().join(': ')}</dd>
+              <dd>{state === undefined ? 'connected' : [describeLink(state), state.why ?? []].flat().join(': ')}</dd>
             </div>
           );
         })}

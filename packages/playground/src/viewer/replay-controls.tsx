@@ -1,5 +1,5 @@
 import { TimeControls } from '../page/time-controls.js';
-import { PACES, type Replay } from './replay.js';
+import { REPLAY_SPEEDS, type Replay } from './replay.js';
 
 interface Props {
   readonly replay: Replay;
@@ -16,7 +16,7 @@ export const ReplayControls = ({ replay, clock, changed }: Props) => (
     isOver={replay.isAtEnd}
     ends={[replay.from, replay.end]}
     play={() => replay.toggle()}
-    paces={PACES}
+    paces={REPLAY_SPEEDS}
     pace={replay.pace}
     choosePace={(pace) => {
       replay.pace = pace;

@@ -2,10 +2,10 @@ import type { Plays } from '../page/use-playing.js';
 import type { Lines, Shown } from './shown.js';
 
 /** Playback speeds, in transcript lines per second. */
-export const PACES = [0.5, 1, 2, 4, 10] as const;
+export const REPLAY_SPEEDS = [0.5, 1, 2, 4, 10] as const;
 
 /** Min speed in lines per second at which a single step is animated. */
-const STEPS = 2;
+const MIN_STEP_SPEED = 2;
 
 /**
  * Playback controller that advances through a recording line by line. In a simulation, messages take fractions of a ms between long idle
@@ -15,7 +15,7 @@ const STEPS = 2;
 export class Replay implements Plays {
   isPlaying = false;
   inSteps = false;
-  pace: number = PACES[1];
+  pace: number = REPLAY_SPEEDS[1];
   #of: Pick<Shown, 'recording' | 'from'>;
   /** The playback position. `Infinity` follows the end of the recording. */
   #time: number;
@@ -75,7 +75,7 @@ export class Replay implements Plays {
 
   pass(ms: number): boolean {
     if (!this.isPlaying && this.#goal === undefined) return false;
-    let left = (ms / 1000) * (this.isPlaying ? this.pace : Math.max(this.pace, STEPS));
+    let left = (ms / 1000) * (this.isPlaying ? this.pace : Math.max(this.pace, MIN_STEP_SPEED));
     while (left > 0) {
       const time = this.#now;
       const next = this.#stops.find((at) => at > time);

@@ -21,7 +21,7 @@ export interface Shown {
   readonly story?: Lines;
   /** The label that describes the lines outside `story`, for the checkbox that shows them. */
   readonly besides?: string;
-  /** Returns the link directions that are faulty at a time, keyed by `way`. */
+  /** Returns the link directions that are faulty at a time, keyed by `linkKey`. */
   readonly linksAt: (time: number) => ReadonlyMap<string, LinkState>;
   /** Reduces the node views for drawing, if not all their cells fit on the cards. */
   readonly drawn?: (nodes: readonly NodeView[], time: number) => readonly NodeView[];

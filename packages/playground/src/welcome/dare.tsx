@@ -1,26 +1,26 @@
 import { useEffect, useState } from 'preact/hooks';
-import { linkToLaboratory } from '../broken/laboratory.js';
-import { MISSING_RULES } from '../broken/rules.js';
 import { LESSONS } from '../lessons/index.js';
-import type { Deed } from '../page/action.js';
-import { way } from '../page/links.js';
+import type { UntimedAct } from '../page/action.js';
+import { linkKey } from '../page/links.js';
 import { sharedBy } from '../page/majorities.js';
 import { MajorityWords } from '../page/majority-shapes.js';
 import { obstacleTo } from '../page/obstacle.js';
 import { Picture } from '../page/picture.js';
+import { useDiagram } from '../page/use-diagram.js';
 import { usePlayer } from '../page/use-player.js';
 import { usePlaying } from '../page/use-playing.js';
-import { useSeen } from '../page/use-seen.js';
 import { withoutMessages } from '../page/without-messages.js';
-import { ASKS, brokenAt, isForgotten, roundOf } from './rounds.js';
+import { linkToChallenge } from '../rule-challenges/challenge.js';
+import { REMOVABLE_RULES } from '../rule-challenges/rules.js';
+import { injectedFaultsAt, isForgotten, PROPOSE_AT_MS, roundOf } from './rounds.js';
 
 /** Simulated time in ms after a decision for all nodes to learn it. Then the next round starts. */
-const HEARS = 60;
+const NEXT_ROUND_DELAY_MS = 60;
 /** Playback speed in simulated ms per second. A message then takes 1 to 2 s. */
 const SPEED = 15;
 
 /** The rule that the user can remove. Without it, two values are chosen as soon as two clients ask. */
-const [RULE] = MISSING_RULES;
+const [RULE] = REMOVABLE_RULES;
 
 const list = (names: readonly string[]): string => names.join(' and ');
 
@@ -30,17 +30,17 @@ export const Dare = () => {
   /** The outcomes of the previous rounds. */
   const [before, remember] = useState({ agreed: 0, disagreed: 0 });
   const [without, takeOut] = useState<string>();
-  const { player, changed } = usePlayer({ scene: roundOf(0, { down: [], cut: [] }, undefined), time: ASKS });
+  const { player, changed } = usePlayer({ scene: roundOf(0, { down: [], cut: [] }, undefined), time: PROPOSE_AT_MS });
   const pause = (): void => {
     player.isPlaying = !player.isPlaying;
   };
   usePlaying(player, pause, changed);
   const { scene, time, recording } = player;
-  const { shown, choices, acceptors, quorum } = useSeen(scene, recording, time);
+  const { shown, choices, acceptors, quorum } = useDiagram(scene, recording, time);
   const { moment, links, values, majorities } = shown;
   const isBroken = choices.length > 1;
   const [first] = choices;
-  const isOver = first === undefined ? isForgotten(scene, time) : !isBroken && time >= first.at + HEARS;
+  const isOver = first === undefined ? isForgotten(scene, time) : !isBroken && time >= first.at + NEXT_ROUND_DELAY_MS;
 
   const agreed = before.agreed + Number(first !== undefined && !isBroken);
   const disagreed = before.disagreed + Number(isBroken);
@@ -49,10 +49,10 @@ export const Dare = () => {
    * Returns the current faults from the player. The diagram memoizes its handlers, and effects run after the frame, so `scene` and `time`
    * may be stale there.
    */
-  const brokenNow = () => brokenAt(player.scene, player.time);
+  const brokenNow = () => injectedFaultsAt(player.scene, player.time);
   /** Starts the next round, with new proposals. */
   const begin = (rule: string | undefined): void => {
-    player.begin(roundOf(round + 1, brokenNow(), rule), ASKS);
+    player.begin(roundOf(round + 1, brokenNow(), rule), PROPOSE_AT_MS);
     player.isPlaying = true;
     count(round + 1);
     remember({ agreed, disagreed });
@@ -69,8 +69,8 @@ export const Dare = () => {
     if (isOver) begin(without);
   }, [isOver]);
 
-  const act = (...deeds: readonly Deed[]): void => {
-    player.act(...deeds);
+  const act = (...acts: readonly UntimedAct[]): void => {
+    player.act(...acts);
     player.isPlaying = true;
     changed();
   };
@@ -78,7 +78,7 @@ export const Dare = () => {
   const toggle = (what: string): void => {
     const [one = '', other] = what.split(',');
     if (other === undefined) return act({ do: brokenNow().down.includes(one) ? 'start' : 'kill', node: one });
-    const isCut = links.get(way(one, other))?.isCut === true;
+    const isCut = links.get(linkKey(one, other))?.isCut === true;
     const ways = [
       [one, other],
       [other, one],
@@ -148,7 +148,7 @@ export const Dare = () => {
           <a class="start" href={`#${LESSONS[0]?.id}`}>
             {isBroken ? 'see how the rule works' : 'learn how it works'}
           </a>
-          <a href={`#${linkToLaboratory(MISSING_RULES[1]?.name)}`}>break another rule</a>
+          <a href={`#${linkToChallenge(REMOVABLE_RULES[1]?.name)}`}>break another rule</a>
           <button
             type="button"
             onClick={() => {

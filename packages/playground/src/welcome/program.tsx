@@ -1,7 +1,7 @@
 import { useRef, useState } from 'preact/hooks';
 import { startWorker } from '../page/start-worker.js';
 import { QUICKSTART } from './quickstart.js';
-import type { Told } from './worker.js';
+import type { WorkerMessage } from './worker.js';
 
 const linesIn = (text: string): number => text.split('\n').length;
 
@@ -17,9 +17,9 @@ export const Program = () => {
     worker.current?.terminate();
     setRuns(false);
   };
-  const hear = (told: Told): void => {
-    if ('line' in told) return write(told.line);
-    if (told.problem !== undefined) write(told.problem);
+  const hear = (workerMessage: WorkerMessage): void => {
+    if ('line' in workerMessage) return write(workerMessage.line);
+    if (workerMessage.problem !== undefined) write(workerMessage.problem);
     stop();
   };
   const run = async (): Promise<void> => {

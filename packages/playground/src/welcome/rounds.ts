@@ -1,37 +1,37 @@
 import type { Act, Scene } from '../history/scene.js';
-import { linksAt, way } from '../page/links.js';
+import { linkKey, linksAt } from '../page/links.js';
 
 /** Simulated time in ms at which clients propose. By then the nodes have found each other. */
-export const ASKS = 500;
-/** Simulated time in ms, just before `ASKS`, at which the faults of the previous round are applied again. */
-const BREAKS = 480;
+export const PROPOSE_AT_MS = 500;
+/** Simulated time in ms, just before `PROPOSE_AT_MS`, at which the faults of the previous round are applied again. */
+const FAULTS_AT_MS = 480;
 /** Time in ms between the proposals of two concurrent clients. */
-const BETWEEN = 4;
+const PROPOSAL_GAP_MS = 4;
 
 const NODES = ['a', 'b', 'c'] as const;
-const WISHES = ['tea', 'coffee', 'milk', 'mint', 'water', 'juice'] as const;
+const VALUES = ['tea', 'coffee', 'milk', 'mint', 'water', 'juice'] as const;
 
 /** The faults that the user has injected. They carry over to the next round. */
-export interface Broken {
+export interface InjectedFaults {
   readonly down: readonly string[];
   /** The link directions that are cut. */
   readonly cut: readonly (readonly [from: string, to: string])[];
 }
 
 /** Returns the faults that are active at `time`. */
-export const brokenAt = (scene: Scene, time: number): Broken => {
+export const injectedFaultsAt = (scene: Scene, time: number): InjectedFaults => {
   const links = linksAt(scene, time);
   const lastOf = (node: string): string | undefined =>
     scene.acts.findLast((act) => act.at <= time && (act.do === 'kill' || act.do === 'start') && act.node === node)?.do;
   return {
     down: NODES.filter((node) => lastOf(node) === 'kill'),
-    cut: NODES.flatMap((from) => NODES.filter((to) => links.get(way(from, to))?.isCut).map((to) => [from, to] as const)),
+    cut: NODES.flatMap((from) => NODES.filter((to) => links.get(linkKey(from, to))?.isCut).map((to) => [from, to] as const)),
   };
 };
 
 /** True if the round is stuck: a majority is up, but every node that got a proposal has crashed since and lost its client. */
 export const isForgotten = (scene: Scene, time: number): boolean =>
-  brokenAt(scene, time).down.length < NODES.length / 2 &&
+  injectedFaultsAt(scene, time).down.length < NODES.length / 2 &&
   scene.acts.every(
     (ask, i) => ask.do !== 'propose' || scene.acts.slice(i).some((act) => act.do === 'kill' && act.node === ask.node && act.at <= time),
   );
@@ -40,15 +40,15 @@ export const isForgotten = (scene: Scene, time: number): boolean =>
  * Returns the scene of a round: two clients concurrently propose different values at two running nodes. The round number selects the nodes
  * and values.
  */
-export const roundOf = (round: number, { down, cut }: Broken, without: string | undefined): Scene => {
+export const roundOf = (round: number, { down, cut }: InjectedFaults, without: string | undefined): Scene => {
   const there = NODES.filter((node) => !down.includes(node));
   const asked = there.length > 0 ? [there[round % there.length], there[(round + 1) % there.length]] : [];
-  const wishes = [WISHES[(2 * round) % WISHES.length], WISHES[(2 * round + 1) % WISHES.length]] as [string, string];
+  const wishes = [VALUES[(2 * round) % VALUES.length], VALUES[(2 * round + 1) % VALUES.length]] as [string, string];
   const acts: readonly Act[] = [
-    ...down.map((node) => ({ at: BREAKS, do: 'kill', node }) as const),
-    ...cut.map(([from, to]) => ({ at: BREAKS, do: 'cut', from, to }) as const),
+    ...down.map((node) => ({ at: FAULTS_AT_MS, do: 'kill', node }) as const),
+    ...cut.map(([from, to]) => ({ at: FAULTS_AT_MS, do: 'cut', from, to }) as const),
     ...[...new Set(asked)].map(
-      (node, i) => ({ at: ASKS + i * BETWEEN, do: 'propose', node: node as string, text: wishes[i] as string }) as const,
+      (node, i) => ({ at: PROPOSE_AT_MS + i * PROPOSAL_GAP_MS, do: 'propose', node: node as string, text: wishes[i] as string }) as const,
     ),
   ];
   return { protocol: 'synod', nodes: NODES.length, seed: 1 + round, ...(without && { without }), acts };

@@ -1,11 +1,11 @@
 import * as core from '@synod/core';
 
 /** A message from the worker: a line of the program's output, or its end. */
-export type Told = { readonly line: string } | { readonly ended: true; readonly problem?: string };
+export type WorkerMessage = { readonly line: string } | { readonly ended: true; readonly problem?: string };
 
 const worker = globalThis as unknown as {
   onmessage: (event: { readonly data: string }) => void;
-  postMessage(told: Told): void;
+  postMessage(workerMessage: WorkerMessage): void;
 };
 
 const shown = (value: unknown): string => (typeof value === 'string' ? value : (JSON.stringify(value) ?? String(value)));

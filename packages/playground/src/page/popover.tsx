@@ -15,7 +15,7 @@ interface Props {
 const percent = (part: number): string => `${(100 * Math.min(1, Math.max(0, part))).toFixed(2)}%`;
 
 /** A popover next to a node or link of the diagram, on the side with more space, or above or below it on a narrow screen. */
-export const Beside = ({ ends, size, isNarrow, close, children }: Props) => {
+export const Popover = ({ ends, size, isNarrow, close, children }: Props) => {
   const panel = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => {
     const [box, opener] = [panel.current, document.activeElement as HTMLElement | SVGElement | null];

@@ -2,10 +2,10 @@ import { isSyncInflatedByLag } from '../../../operator/src/http/event-loop-lag.j
 import type { OperatorStatus } from '../../../operator/src/http/status.js';
 
 /** Window in ms over which rates are computed. A shorter one makes the numbers jump, and a longer one makes them lag. */
-const OVER = 3_000;
+const RATE_WINDOW_MS = 3_000;
 
 /** A node's throughput and latencies over the last few seconds. */
-export interface Pace {
+export interface NodeRates {
   /** Commands of the node's callers that completed per second, by group. */
   readonly commands: Readonly<Record<string, number>>;
   /** Mean time in ms until records were durable; absent if there were none. */
@@ -29,12 +29,12 @@ interface Sums {
 const NONE: Sum = { count: 0, sum: 0 };
 
 /** Computes recent rates from the cumulative totals that nodes report, by retaining the totals of the last few seconds. */
-export class Paces {
+export class RateTracker {
   readonly #sums = new Map<string, readonly Sums[]>();
 
   hear(node: string, { time, lately, durations }: OperatorStatus): void {
     const now = { time, commands: lately.commands ?? {}, syncs: durations?.sync ?? NONE, lags: durations?.lag ?? NONE };
-    const before = (this.#sums.get(node) ?? []).filter((sums) => sums.time > time - OVER && sums.syncs.count <= now.syncs.count);
+    const before = (this.#sums.get(node) ?? []).filter((sums) => sums.time > time - RATE_WINDOW_MS && sums.syncs.count <= now.syncs.count);
     this.#sums.set(node, [...before, now]);
   }
 
@@ -42,12 +42,12 @@ export class Paces {
     this.#sums.delete(node);
   }
 
-  get all(): ReadonlyMap<string, Pace> {
-    return new Map([...this.#sums].map(([node, sums]) => [node, paceOf(sums[0] as Sums, sums.at(-1) as Sums)]));
+  get all(): ReadonlyMap<string, NodeRates> {
+    return new Map([...this.#sums].map(([node, sums]) => [node, ratesOf(sums[0] as Sums, sums.at(-1) as Sums)]));
   }
 }
 
-const paceOf = (first: Sums, last: Sums): Pace => {
+const ratesOf = (first: Sums, last: Sums): NodeRates => {
   const seconds = (last.time - first.time) / 1000;
   const sync = meanOf(first.syncs, last.syncs);
   const lag = meanOf(first.lags, last.lags) ?? 0;

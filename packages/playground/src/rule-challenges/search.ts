@@ -12,15 +12,15 @@ import {
   without,
 } from '@synod/core/specification';
 import type { Act } from '../history/scene.js';
-import { SETTLES } from './settles.js';
+import { SETTLE_TIME_MS } from './settle-time.js';
 
 /** The steps of the Synod, plus `forget`: an acceptor loses power, and with it its votes. */
 type Steps = SynodSteps & { readonly forget: { readonly at: string } };
-type Broken = Specification<SynodState, Steps>;
+type ChallengeSpecification = Specification<SynodState, Steps>;
 type Acceptor = SynodState['acceptors'][string];
 
 /** The result of a search for a counterexample. */
-export interface Way {
+export interface SearchResult {
   /** The user actions that lead to two different values, in order; undefined if there are none. */
   readonly acts: readonly Act[] | undefined;
   /** Number of states explored. */
@@ -40,7 +40,7 @@ const withoutVotes = ({ promised, accepted }: Acceptor): Acceptor => {
 };
 
 /** Returns the Synod specification for a quorum size, with a `forget` action that is never enabled unless its rule is removed. */
-const synodOf = (quorum: number): Broken => {
+const synodOf = (quorum: number): ChallengeSpecification => {
   const specification = synodSpecification(size(quorum));
   const forget: Action<SynodState, Steps['forget']> = {
     when: { 'votes are on disk before they are sent': () => false },
@@ -64,7 +64,7 @@ const RULES: Readonly<Record<string, readonly [action: keyof Steps, rule: string
   disk: ['forget', 'votes are on disk'],
 };
 
-const specificationOf = (missing: string): Broken => {
+const specificationOf = (missing: string): ChallengeSpecification => {
   const whole = synodOf(missing === 'quorum' ? 1 : MAJORITY);
   const [action, begins] = RULES[missing] ?? [];
   if (action === undefined || begins === undefined) return whole;
@@ -72,37 +72,38 @@ const specificationOf = (missing: string): Broken => {
   return without(whole, action, rule ?? begins);
 };
 
-/** The two proposers, each with one ballot and one value. Both use the acceptor `BETWEEN`. */
+/** The two proposers, each with one ballot and one value. Both use the acceptor `SHARED_ACCEPTOR`. */
 const PROPOSERS = [
   { node: 'a', value: 'tea' },
   { node: 'c', value: 'coffee' },
 ] as const;
-const BETWEEN = 'b';
+const SHARED_ACCEPTOR = 'b';
 const ballotOf = (node: string): Ballot => ({ round: 1, node });
 const PROPOSALS = PROPOSERS.map(({ node, value }) => ({ ballot: ballotOf(node), value }));
 
-/** Returns the bounded model to explore. Each proposer is also an acceptor, and contacts only itself and `BETWEEN`. */
-const worldFor = (missing: string): BoundedModel<SynodState, Steps> => {
-  const atEach = <Said extends { readonly ballot: Ballot }>(said: Said) => [said.ballot.node, BETWEEN].map((at) => ({ ...said, at }));
-  const quorumOf = ({ ballot: { node } }: { readonly ballot: Ballot }) => (missing === 'quorum' ? [node] : [node, BETWEEN]);
+/** Returns the bounded model to explore. Each proposer is also an acceptor, and contacts only itself and `SHARED_ACCEPTOR`. */
+const modelFor = (missing: string): BoundedModel<SynodState, Steps> => {
+  const atEach = <Said extends { readonly ballot: Ballot }>(said: Said) =>
+    [said.ballot.node, SHARED_ACCEPTOR].map((at) => ({ ...said, at }));
+  const quorumOf = ({ ballot: { node } }: { readonly ballot: Ballot }) => (missing === 'quorum' ? [node] : [node, SHARED_ACCEPTOR]);
   return {
     tries: {
       promise: () => PROPOSALS.flatMap(({ ballot }) => atEach({ ballot })),
       accept: () => PROPOSALS.flatMap(({ ballot }) => PROPOSALS.map(({ value }) => ({ ballot, value, by: quorumOf({ ballot }) }))),
       accepted: ({ proposed }) => proposed.flatMap(atEach),
       learn: ({ proposed, learned }) => proposed.filter(({ ballot }) => !learned.some((one) => one.ballot.node === ballot.node)),
-      forget: () => [{ at: BETWEEN }],
+      forget: () => [{ at: SHARED_ACCEPTOR }],
     },
     atOnce: ['learn'],
   };
 };
 
-type Deed = Act extends infer Each ? (Each extends Act ? Omit<Each, 'at'> : never) : never;
+type UntimedAct = Act extends infer Each ? (Each extends Act ? Omit<Each, 'at'> : never) : never;
 
 /**
  * Returns the user actions that produce a step of the specification. A node's messages to itself need none, since they arrive immediately.
  */
-const deedsFor = ({ action, step }: StepOf<Steps>): readonly Deed[] => {
+const actsFor = ({ action, step }: StepOf<Steps>): readonly UntimedAct[] => {
   if (action === 'forget')
     return [
       { do: 'kill', node: step.at },
@@ -139,19 +140,19 @@ const inOrder = (steps: readonly StepOf<Steps>[]): readonly StepOf<Steps>[] => {
  * Searches the interleavings of two proposers, shortest first, for a counterexample in which two values are learned. `missing` is the name
  * of the removed rule, and `from` the time in ms of the first action.
  */
-export const findWay = (missing: string | undefined, from: number): Way => {
-  if (missing === undefined) return { acts: undefined, states: everything() };
-  const { violation, states } = explore(specificationOf(missing), worldFor(missing));
-  const deeds = violation && inOrder(violation.steps).flatMap(deedsFor);
-  return { acts: deeds?.map((deed, i) => ({ ...deed, at: from + i * (SETTLES + 1) }) as Act), states };
+export const findCounterexample = (missing: string | undefined, from: number): SearchResult => {
+  if (missing === undefined) return { acts: undefined, states: countSafeStates() };
+  const { violation, states } = explore(specificationOf(missing), modelFor(missing));
+  const untimed = violation && inOrder(violation.steps).flatMap(actsFor);
+  return { acts: untimed?.map((act, i) => ({ ...act, at: from + i * (SETTLE_TIME_MS + 1) }) as Act), states };
 };
 
 /**
  * Explores all states that three acceptors can reach with no rule removed and any proposer contacting any of them. Returns the number of
  * states.
  */
-const everything = (): number => {
-  const acceptors = [...PROPOSERS.map(({ node }) => node), BETWEEN];
+const countSafeStates = (): number => {
+  const acceptors = [...PROPOSERS.map(({ node }) => node), SHARED_ACCEPTOR];
   const { violation, states } = explore(
     synodSpecification(size(MAJORITY)),
     synodWorld({ acceptors, ballots: PROPOSALS.map(({ ballot }) => ballot), values: PROPOSERS.map(({ value }) => value) }),

@@ -1,10 +1,10 @@
-import { MISSING_RULES } from '../broken/rules.js';
-import type { Way } from '../broken/search.js';
 import type { Recording } from '../history/recording.js';
 import type { Scene } from '../history/scene.js';
+import { REMOVABLE_RULES } from '../rule-challenges/rules.js';
+import type { SearchResult } from '../rule-challenges/search.js';
 import type { Choice } from './chosen.js';
+import { describeAct, describeChoices, describeStep } from './describe-acts.js';
 import { isShared, linkToBreak } from './share.js';
-import { tellAct, tellChoices, tellStep } from './verdict.js';
 
 interface Props {
   readonly scene: Scene;
@@ -13,7 +13,7 @@ interface Props {
   /** The values chosen up to `time`. */
   readonly choices: readonly Choice[];
   /** The result of the counterexample search; undefined while the search is running. */
-  readonly way: Way | undefined;
+  readonly way: SearchResult | undefined;
   readonly notice: string | undefined;
   /** Plays the counterexample from its start. */
   readonly show: (acts: Scene['acts']) => void;
@@ -27,12 +27,12 @@ interface Props {
 const steps = (count: number): string => (count === 1 ? '1 step' : `${count} steps`);
 
 /** Describes what the exhaustive search proves when no rule is removed. */
-export const tellProof = ({ states }: Way): string =>
+export const describeProof = ({ states }: SearchResult): string =>
   `it explored all ${states.toLocaleString('en')} states that three acceptors can reach with two ballots, and found no counterexample`;
 
 /** The caption of a rule challenge: one rule of Paxos is removed, and the user tries to get two values chosen. */
-export const Laboratory = ({ scene, recording, time, choices, way, notice, show, enter, share, seek }: Props) => {
-  const missing = MISSING_RULES.find(({ name }) => name === scene.without);
+export const ChallengeCaption = ({ scene, recording, time, choices, way, notice, show, enter, share, seek }: Props) => {
+  const missing = REMOVABLE_RULES.find(({ name }) => name === scene.without);
   const done = scene.acts.filter(({ at }) => at <= time);
   const last = done.at(-1);
   /** The number of scripted steps that have not played yet. */
@@ -42,13 +42,13 @@ export const Laboratory = ({ scene, recording, time, choices, way, notice, show,
   const offence = recording.offences[0];
   /** True if the latest step is the one that the removed rule would have forbidden. */
   const isOffence = offence !== undefined && last !== undefined && offence.at <= time && offence.at >= last.at;
-  const next = MISSING_RULES[MISSING_RULES.findIndex(({ name }) => name === scene.without) + 1];
+  const next = REMOVABLE_RULES[REMOVABLE_RULES.findIndex(({ name }) => name === scene.without) + 1];
   return (
     <div class={isBroken ? 'caption violated' : 'caption'}>
       <p aria-live="polite">
         {isBroken ? (
           <>
-            <b>Two values are chosen:</b> {tellChoices(done, choices)}.
+            <b>Two values are chosen:</b> {describeChoices(done, choices)}.
           </>
         ) : missing === undefined ? (
           <>
@@ -69,7 +69,7 @@ export const Laboratory = ({ scene, recording, time, choices, way, notice, show,
         <p>
           <b>Disabled rule:</b> {missing.rule} {missing.why}{' '}
           {offence !== undefined && (
-            <button type="button" title={`first violated ${tellStep(done, offence.at)}`} onClick={() => seek(offence.at)}>
+            <button type="button" title={`first violated ${describeStep(done, offence.at)}`} onClick={() => seek(offence.at)}>
               show the violation
             </button>
           )}
@@ -81,13 +81,13 @@ export const Laboratory = ({ scene, recording, time, choices, way, notice, show,
       <p class="next">
         {!isBroken && (
           <span role="status">
-            {last !== undefined && `Step ${done.length}: ${tellAct(last)}. `}
+            {last !== undefined && `Step ${done.length}: ${describeAct(last)}. `}
             {ahead > 0
               ? `Press continue: ${steps(ahead)} left.`
               : way === undefined
                 ? 'Searching for a counterexample.'
                 : shortest === undefined
-                  ? `The search is complete: ${tellProof(way)}.`
+                  ? `The search is complete: ${describeProof(way)}.`
                   : `The shortest counterexample has ${steps(shortest)}.`}
           </span>
         )}

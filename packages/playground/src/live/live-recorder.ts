@@ -1,28 +1,28 @@
 import type { NodeView } from '../history/picture.js';
 import { Recording } from '../history/recording.js';
-import type { Seen } from './cluster.js';
+import type { LiveView } from './cluster.js';
 import { viewsOf } from './node-views.js';
 
 /**
  * Max total size of the samples, in units of `sizeOf`. That is 15 minutes for three nodes with one group, and a few seconds with thousands
  * of groups.
  */
-const MOST = 30_000;
+const MAX_TOTAL_SIZE = 30_000;
 /** The size that a node counts for, in addition to its groups. */
-const OF_NODE = 10;
+const NODE_SIZE = 10;
 
-const sizeOf = ({ view: { nodes, groups } }: Seen): number => nodes.length * (OF_NODE + groups.length);
+const sizeOf = ({ view: { nodes, groups } }: LiveView): number => nodes.length * (NODE_SIZE + groups.length);
 
 interface Sample {
   /** Time in ms since the recording started. */
   readonly at: number;
-  readonly seen: Seen;
+  readonly seen: LiveView;
 }
 
 /**
  * Records the live view of a cluster so that any moment can be displayed again. The oldest samples are evicted when the limit is reached.
  */
-export class Watched {
+export class LiveRecorder {
   #samples: readonly Sample[] = [];
   #size = 0;
   #wanted: string | undefined;
@@ -44,12 +44,12 @@ export class Watched {
   }
 
   /** Returns the view at `time`, or undefined if there are no samples yet. */
-  at(time: number): Seen | undefined {
+  at(time: number): LiveView | undefined {
     return (this.#samples.findLast(({ at }) => at <= time) ?? this.#samples[0])?.seen;
   }
 
   /** The most recent view. */
-  get newest(): Seen | undefined {
+  get newest(): LiveView | undefined {
     return this.#samples.at(-1)?.seen;
   }
 
@@ -65,7 +65,7 @@ export class Watched {
     if (this.group !== this.#told) this.#tellAnew();
   }
 
-  take(seen: Seen): void {
+  take(seen: LiveView): void {
     const last = this.#samples.at(-1);
     if (last === undefined) this.begun = seen.now;
     // Keep times monotonic even if the clock is set back. Reports of several nodes with the same time form one sample.
@@ -73,7 +73,7 @@ export class Watched {
     const isSame = last?.at === sample.at;
     this.#size += sizeOf(seen) - (isSame ? sizeOf(last.seen) : 0);
     this.#samples = [...(isSame ? this.#samples.slice(0, -1) : this.#samples), sample];
-    if (this.#size > MOST && this.#samples.length > 2) this.#forget();
+    if (this.#size > MAX_TOTAL_SIZE && this.#samples.length > 2) this.#forget();
     if (this.group === this.#told) this.#record(sample);
     else this.#tellAnew();
   }

@@ -24,20 +24,20 @@ const REGIONS: readonly (readonly [place: string, roundTrips: readonly number[]]
 export const SOURCE = 'https://github.com/MicrosoftDocs/azure-docs/blob/main/articles/networking/azure-network-latency.md';
 export const SOURCE_OF_ZONES = 'https://www.xkyle.com/Measuring-AWS-Region-and-AZ-Latency/';
 
-export const KNOWN: readonly string[] = REGIONS.map(([place]) => place);
+export const KNOWN_REGIONS: readonly string[] = REGIONS.map(([place]) => place);
 
 /** Returns the round-trip time in ms between two regions, or undefined if either is unknown. */
 const knownRoundTrip = (one: string, other: string): number | undefined => {
-  const [first, second] = [KNOWN.indexOf(one), KNOWN.indexOf(other)].sort((a, b) => a - b) as [number, number];
+  const [first, second] = [KNOWN_REGIONS.indexOf(one), KNOWN_REGIONS.indexOf(other)].sort((a, b) => a - b) as [number, number];
   return first < 0 ? undefined : REGIONS[second]?.[1][first];
 };
 
 /** The assumed round-trip time in ms to an unknown region. */
-const UNKNOWN = 100;
+const DEFAULT_ROUND_TRIP_MS = 100;
 
 /** Returns the round-trip times from a new region to the existing ones. */
 export const roundTripsTo = (place: string, others: readonly string[]): readonly number[] =>
-  others.map((other) => knownRoundTrip(place, other) ?? UNKNOWN);
+  others.map((other) => knownRoundTrip(place, other) ?? DEFAULT_ROUND_TRIP_MS);
 
 const among = (names: readonly string[], writes: number, shared: number): Situation => ({
   places: names.map((name) => ({ name, writes })),

@@ -1,2 +1,2 @@
 /** Time in ms within which all consequences of a user action have played out, when messages are delivered by hand. */
-export const SETTLES = 35;
+export const SETTLE_TIME_MS = 35;

@@ -4,7 +4,7 @@ import { clusterOf } from '../history/cluster.js';
 import type { Recording } from '../history/recording.js';
 import type { Scene } from '../history/scene.js';
 import { Chosen } from './chosen.js';
-import { clientsAt, clientsIn, heardAt } from './clients.js';
+import { clientEventsUntil, clientsAt, clientsIn } from './clients.js';
 import { linksAt } from './links.js';
 import { majoritiesIn } from './majorities.js';
 import { PROTOCOLS } from './protocols.js';
@@ -26,7 +26,7 @@ const useUntilKnown = <Cards extends { readonly views: readonly unknown[] }>({ p
  * A hook that returns everything that the diagram shows of a history at one time. Unchanged parts keep their identity, to avoid
  * re-rendering.
  */
-export const useSeen = (scene: Scene, recording: Recording, time: number) => {
+export const useDiagram = (scene: Scene, recording: Recording, time: number) => {
   const cluster = useMemo(() => clusterOf(scene), [scene]);
   const moment = recording.at(time);
   const nodes = useMemo(() => (moment.nodes.length > 0 ? moment.nodes.map(({ node }) => node) : cluster.nodes), [moment.nodes, cluster]);
@@ -50,7 +50,7 @@ export const useSeen = (scene: Scene, recording: Recording, time: number) => {
   );
 
   const said = useMemo(() => clientsIn(recording.lines), [recording, recording.lines.length]);
-  const heard = heardAt(said, time).length;
+  const heard = clientEventsUntil(said, time).length;
   const clients = useMemo(() => clientsAt(said, time), [said, heard]);
   const cards = useUntilKnown(scene, { views: moment.nodes, nodes, isChosen, values, clients, majorities });
   const { views, ...others } = cards;

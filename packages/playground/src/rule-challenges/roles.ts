@@ -8,7 +8,7 @@ import { delay, filter, map, mergeMap, Observable, of, tap } from 'rxjs';
  * Creates the decorators that remove a rule from the real Synod roles, for one incarnation of a node. They must be installed before the
  * parts that observe messages.
  */
-type Without = (life: Pick<NodeParts, 'scheduler'>, acceptors: readonly string[]) => readonly ReturnType<typeof decorate>[];
+type RuleRemover = (life: Pick<NodeParts, 'scheduler'>, acceptors: readonly string[]) => readonly ReturnType<typeof decorate>[];
 
 /** Removes the quorum rule: a reply from one acceptor counts as a reply from all. */
 const oneCountsForAll =
@@ -26,7 +26,7 @@ const oneCountsForAll =
   };
 
 /** Strips the previous vote from each promise that a proposer receives. */
-const deafToVotes: ActorDecorator = (actor) => (mailbox$, context) => {
+const ignoresVotes: ActorDecorator = (actor) => (mailbox$, context) => {
   const heard$ = mailbox$.pipe(
     map((envelope) => {
       const { message } = envelope;
@@ -58,7 +58,7 @@ const forgetsPromises: ActorDecorator = (actor) => (mailbox$, context) =>
   });
 
 /** Delay in ms before a vote that was already sent is persisted. */
-const LATE = 1000;
+const WRITE_DELAY_MS = 1000;
 
 /** Delays all writes of an acceptor from its first vote on, so that its messages leave before their records are durable. */
 const writesLate =
@@ -74,15 +74,15 @@ const writesLate =
     return actor(heard$, context).pipe(
       mergeMap((effect) => {
         const isWritten = effect.effect === 'persist' || effect.effect === 'checkpoint';
-        return hasVoted && isWritten ? of(effect).pipe(delay(LATE, scheduler)) : of(effect);
+        return hasVoted && isWritten ? of(effect).pipe(delay(WRITE_DELAY_MS, scheduler)) : of(effect);
       }),
     );
   };
 
 /** The decorators for each removable rule, keyed by the names in `MISSING_RULES`. */
-export const WITHOUT: Readonly<Record<string, Without>> = {
+export const RULE_REMOVERS: Readonly<Record<string, RuleRemover>> = {
   quorum: (_, acceptors) => ['proposer', 'learner'].map((role) => decorate(role, oneCountsForAll(acceptors))),
-  value: () => [decorate('proposer', deafToVotes)],
+  value: () => [decorate('proposer', ignoresVotes)],
   promises: () => [decorate('acceptor', forgetsPromises)],
   disk: ({ scheduler }) => [decorate('acceptor', writesLate(scheduler))],
 };

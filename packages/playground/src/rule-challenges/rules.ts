@@ -1,5 +1,5 @@
 /** A rule of Paxos that the user can remove, to see why it is needed. */
-export interface MissingRule {
+export interface RemovableRule {
   /** A stable identifier, used in links. */
   readonly name: string;
   /** How the nodes behave without the rule, in a few words. */
@@ -13,7 +13,7 @@ export interface MissingRule {
 }
 
 /** The removable rules, from the easiest to the hardest to exploit. */
-export const MISSING_RULES: readonly MissingRule[] = [
+export const REMOVABLE_RULES: readonly RemovableRule[] = [
   {
     name: 'quorum',
     title: 'a quorum of one',

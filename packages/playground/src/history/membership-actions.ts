@@ -1,13 +1,13 @@
 import type { World } from '@synod/core/simulation';
 import { Operator } from './operator.js';
-import { type Act, MOST, nodesOf } from './scene.js';
+import { type Act, MAX_NODES, nodesOf } from './scene.js';
 import type { TraceReader } from './trace-reader.js';
 
 /** A user action that changes the membership. */
 export type MemberAct = Extract<Act, { readonly do: 'add' | 'remove' | 'replace' }>;
 
 /** Simulates membership changes: adds machines to a running cluster, removes them and replaces them, as an operator would. */
-export class Changing {
+export class MembershipActions {
   readonly #operator: Operator;
   readonly #gone = new Set<string>();
 
@@ -42,7 +42,7 @@ export class Changing {
 
   #add(): void {
     const { world, reader } = this;
-    if (world.hosts.size - this.#gone.size >= MOST) return reader.say(world.now(), `cannot add a node: the limit is ${MOST}`);
+    if (world.hosts.size - this.#gone.size >= MAX_NODES) return reader.say(world.now(), `cannot add a node: the limit is ${MAX_NODES}`);
     const node = nodesOf(world.hosts.size + 1).at(-1) as string;
     world.add(node);
     reader.join(node);

@@ -3,7 +3,7 @@ import type { SavedRecording } from '../saved/format.js';
 import type { Read } from './worker.js';
 
 /** Converts the contents of trace files to a recording, in a worker. Rejects with a human-readable error. */
-export const readApart = async (texts: readonly string[]): Promise<SavedRecording> => {
+export const readInWorker = async (texts: readonly string[]): Promise<SavedRecording> => {
   const worker = await startWorker('traces');
   const read = new Promise<SavedRecording>((resolve, reject) => {
     worker.onmessage = ({ data }: MessageEvent<Read>) => ('recording' in data ? resolve(data.recording) : reject(new Error(data.error)));

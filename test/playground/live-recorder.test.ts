@@ -2,13 +2,13 @@ import type { GroupStatus } from '@synod/core';
 import { expect, test } from 'vitest';
 import { viewOf } from '../../packages/operator/src/command/cluster/cluster-view.js';
 import type { OperatorStatus } from '../../packages/operator/src/http/status.js';
-import type { Seen } from '../../packages/playground/src/live/cluster.js';
-import { Watched } from '../../packages/playground/src/live/watched.js';
+import type { LiveView } from '../../packages/playground/src/live/cluster.js';
+import { LiveRecorder } from '../../packages/playground/src/live/live-recorder.js';
 
 const BEGUN = 1.7e12;
 
 /** What is known of three nodes at a moment, `after` ms from the first. `led`: by whom each group is. */
-const seenAfter = (after: number, led: Readonly<Record<string, string>>, members = ['a', 'b', 'c']): Seen => {
+const seenAfter = (after: number, led: Readonly<Record<string, string>>, members = ['a', 'b', 'c']): LiveView => {
   const groups = Object.fromEntries(
     Object.entries(led).map(([group, leader]) => [group, { roles: [], leader, ballot: `1.${leader}` } as GroupStatus]),
   );
@@ -28,17 +28,17 @@ const seenAfter = (after: number, led: Readonly<Record<string, string>>, members
     paces: new Map(),
     events: new Map(),
     hours: new Map(),
-  } as unknown as Seen;
+  } as unknown as LiveView;
 };
 
-const leadersAt = (watched: Watched, time: number): readonly string[] =>
+const leadersAt = (watched: LiveRecorder, time: number): readonly string[] =>
   watched.recording
     .at(time)
     .nodes.filter(({ leading }) => leading === 'leads')
     .map(({ node }) => node);
 
 test('who watches a cluster can go back to what was so before, of each group', () => {
-  const watched = new Watched();
+  const watched = new LiveRecorder();
   watched.take(seenAfter(0, { kv: 'a', locks: 'c' }));
   watched.take(seenAfter(1000, { kv: 'b', locks: 'c' }));
   expect([0, 999, 1000].map((time) => leadersAt(watched, time))).toEqual([['a'], ['a'], ['b']]);
@@ -51,14 +51,14 @@ test('who watches a cluster can go back to what was so before, of each group', (
 });
 
 test('a node that was taken out is shown only when it was there', () => {
-  const watched = new Watched();
+  const watched = new LiveRecorder();
   watched.take(seenAfter(0, { kv: 'a' }));
   watched.take(seenAfter(1000, { kv: 'a' }, ['a', 'b']));
   expect([0, 1000].map((time) => watched.recording.at(time).nodes.length)).toEqual([3, 2]);
 });
 
 test('of a long time the end is kept', () => {
-  const watched = new Watched();
+  const watched = new LiveRecorder();
   const others = Object.fromEntries(Array.from({ length: 200 }, (_, i) => [`locks ${i}`, 'c']));
   for (let second = 0; second < 100; second++) watched.take(seenAfter(1000 * second, { kv: second < 95 ? 'a' : 'b', ...others }));
   expect(watched.recording.end).toBe(99_000);

@@ -1,10 +1,10 @@
-import { BEGINS, laboratoryIn } from '../broken/laboratory.js';
 import { LESSONS, type Lesson } from '../lessons/index.js';
-import { type Place, placeOf } from './link.js';
+import { CHALLENGE_START_MS, challengeIn } from '../rule-challenges/challenge.js';
+import { type Bookmark, bookmarkOf } from './link.js';
 
 /** The initial state of the page. */
-export interface Beginning {
-  readonly place: Place;
+export interface InitialState {
+  readonly place: Bookmark;
   readonly lesson: Lesson | undefined;
   /** The error message if the link is invalid. */
   readonly problem: string | undefined;
@@ -14,17 +14,17 @@ export interface Beginning {
 export const linkToLesson = ({ id }: Lesson, time: number): string => `${id}@${Number(time.toFixed(3))}`;
 
 /** Returns the initial state for a URL fragment. Falls back to the first lesson. */
-export const beginningOf = (link: string): Beginning => {
+export const initialStateOf = (link: string): InitialState => {
   const [first] = LESSONS as readonly [Lesson];
   const [, name, moment = '0'] = /^([\w-]+)(?:@(\d{1,5}(?:\.\d+)?))?$/.exec(link) ?? [];
   const named = LESSONS.find(({ id }) => id === name);
   const lesson = named ?? first;
   const ofLesson = { place: { scene: lesson.scene, time: Math.max(lesson.from, Number(moment)) }, lesson, problem: undefined };
-  const laboratory = laboratoryIn(link);
-  if (laboratory !== undefined) return { place: { scene: laboratory, time: BEGINS }, lesson: undefined, problem: undefined };
+  const challenge = challengeIn(link);
+  if (challenge !== undefined) return { place: { scene: challenge, time: CHALLENGE_START_MS }, lesson: undefined, problem: undefined };
   if (link === '' || named !== undefined) return ofLesson;
   try {
-    return { place: placeOf(link), lesson: undefined, problem: undefined };
+    return { place: bookmarkOf(link), lesson: undefined, problem: undefined };
   } catch (error) {
     return { ...ofLesson, problem: (error as Error).message };
   }

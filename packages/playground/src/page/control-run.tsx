@@ -1,10 +1,10 @@
 import { useEffect, useMemo } from 'preact/hooks';
-import { laboratoryOf } from '../broken/laboratory.js';
 import type { Scene } from '../history/scene.js';
-import { tellProof } from './laboratory.js';
+import { challengeOf } from '../rule-challenges/challenge.js';
+import { describeProof } from './challenge-caption.js';
 import { Picture } from './picture.js';
+import { useDiagram } from './use-diagram.js';
 import { usePlayer } from './use-player.js';
-import { useSeen } from './use-seen.js';
 import { withoutMessages } from './without-messages.js';
 
 interface Props {
@@ -19,8 +19,8 @@ interface Props {
 }
 
 /** A second diagram that shows the same steps at the same time, on nodes that keep all rules. */
-export const WholeRun = ({ scene, time, isStill, isBroken, repair }: Props) => {
-  const whole = useMemo(() => laboratoryOf(undefined, scene.acts), [scene]);
+export const ControlRun = ({ scene, time, isStill, isBroken, repair }: Props) => {
+  const whole = useMemo(() => challengeOf(undefined, scene.acts), [scene]);
   const { player } = usePlayer({ scene: whole, time });
   useEffect(() => {
     if (player.scene !== whole) player.begin(whole, time);
@@ -28,7 +28,7 @@ export const WholeRun = ({ scene, time, isStill, isBroken, repair }: Props) => {
   useEffect(() => player.search(undefined), [player]);
   const { recording } = player;
   useEffect(() => player.seek(time), [time, recording, recording.end]);
-  const { shown, choices } = useSeen(whole, recording, time);
+  const { shown, choices } = useDiagram(whole, recording, time);
   const proof = player.ways.get(undefined);
   return (
     <section class="whole" aria-label="the same steps with all rules">
@@ -44,7 +44,7 @@ export const WholeRun = ({ scene, time, isStill, isBroken, repair }: Props) => {
         <p>
           <b>{choices.length === 0 ? 'Nothing is chosen yet' : `Only ${choices.map(({ text }) => text).join(' and ')} is chosen`}.</b> Can
           other steps break it?{' '}
-          {proof === undefined ? 'The search is still running' : `An exhaustive search shows that they cannot: ${tellProof(proof)}`}.{' '}
+          {proof === undefined ? 'The search is still running' : `An exhaustive search shows that they cannot: ${describeProof(proof)}`}.{' '}
           <button type="button" onClick={repair}>
             try it yourself
           </button>

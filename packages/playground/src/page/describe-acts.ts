@@ -2,7 +2,7 @@ import type { Act } from '../history/scene.js';
 import type { Choice } from './chosen.js';
 
 /** Returns a human-readable description of a user action. */
-export const tellAct = (act: Act): string => {
+export const describeAct = (act: Act): string => {
   switch (act.do) {
     case 'propose':
       return `a client proposes ${act.text} at ${act.node}`;
@@ -34,21 +34,21 @@ export const tellAct = (act: Act): string => {
 };
 
 /** Describes the latest user action. The same action on both directions of a link is described as one. */
-export const tellLast = (acts: readonly Act[]): string | undefined => {
+export const describeLastAct = (acts: readonly Act[]): string | undefined => {
   const last = acts.at(-1);
   if (last === undefined) return undefined;
   const before = acts.at(-2);
   const isBoth = before?.at === last.at && before.do === last.do && 'from' in before && 'from' in last && before.from === last.to;
-  return isBoth ? tellAct(before).replace(/from (\w+) to/, 'between $1 and') : tellAct(last);
+  return isBoth ? describeAct(before).replace(/from (\w+) to/, 'between $1 and') : describeAct(last);
 };
 
 /** Describes the step that led to an event at time `at`. */
-export const tellStep = (acts: readonly Act[], at: number): string => {
+export const describeStep = (acts: readonly Act[], at: number): string => {
   const before = acts.filter((act) => act.at <= at);
   const last = before.at(-1);
-  return last === undefined ? 'before the first step' : `in step ${before.length} (${tellAct(last)})`;
+  return last === undefined ? 'before the first step' : `in step ${before.length} (${describeAct(last)})`;
 };
 
 /** Describes the chosen values, and the step at which each was chosen. */
-export const tellChoices = (acts: readonly Act[], choices: readonly Choice[]): string =>
-  choices.map(({ text, at }) => `${text} ${tellStep(acts, at)}`).join(', and ');
+export const describeChoices = (acts: readonly Act[], choices: readonly Choice[]): string =>
+  choices.map(({ text, at }) => `${text} ${describeStep(acts, at)}`).join(', and ');

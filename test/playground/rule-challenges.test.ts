@@ -1,6 +1,6 @@
-import { findWay, MISSING_RULES } from '@synod/playground/broken';
 import { nodesOf, Play, Recording, type Scene, STAGES, sceneOf, stageOf } from '@synod/playground/history';
 import { quorumIn } from '@synod/playground/page/quorum';
+import { findCounterexample, REMOVABLE_RULES } from '@synod/playground/rule-challenges';
 import { expect, test } from 'vitest';
 
 const FROM = 500;
@@ -23,10 +23,10 @@ const OFFENCES: Readonly<Record<string, string>> = {
   disk: 'reported a vote in slot 0 at ballot 1.a, but restarted without it',
 };
 
-test.each(MISSING_RULES)(
+test.each(REMOVABLE_RULES)(
   'the way that is found without the rule "$title" leads real nodes to two values, and only without it',
   ({ name }) => {
-    const { acts = [] } = findWay(name, FROM);
+    const { acts = [] } = findCounterexample(name, FROM);
     const broken = played({ without: name, acts });
     expect(broken.violation).toMatch(/^Agreement does not hold/);
     expect(broken.offences.map(({ what }) => what).join()).toContain(OFFENCES[name]);
@@ -43,7 +43,7 @@ test('what the page says of quorums agrees with the rule that is missing', () =>
 });
 
 test('where no rule is missing, nothing is found', () => {
-  const { acts, states } = findWay(undefined, FROM);
+  const { acts, states } = findCounterexample(undefined, FROM);
   expect(acts).toBeUndefined();
   expect(states).toBeGreaterThan(1000);
 });

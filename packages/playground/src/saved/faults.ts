@@ -1,8 +1,8 @@
 import type { TracedEvent } from '@synod/core/tracing';
-import type { Trouble } from './format.js';
+import type { FaultEvent } from './format.js';
 
 /** Converts a trace event of the simulated world to a fault event, or returns undefined if it is not one. */
-export const troubleIn = ({ at, node, event, ...more }: TracedEvent): Trouble | undefined => {
+export const faultEventIn = ({ at, node, event, ...more }: TracedEvent): FaultEvent | undefined => {
   const { to, fault, number } = more as { readonly to?: string; readonly fault?: string; readonly number?: number };
   if (event === 'cut' || event === 'mend' || event === 'worsen' || event === 'ease')
     return { at, what: event, from: node, to: to as string };
@@ -11,8 +11,8 @@ export const troubleIn = ({ at, node, event, ...more }: TracedEvent): Trouble | 
 };
 
 /** Returns the faults that have started and not ended. */
-export const lasting = (troubles: readonly Trouble[]): readonly Trouble[] => {
-  const now = new Map<string, Trouble>();
+export const unfinishedFaults = (troubles: readonly FaultEvent[]): readonly FaultEvent[] => {
+  const now = new Map<string, FaultEvent>();
   for (const trouble of troubles) {
     const begins = trouble.what === 'cut' || trouble.what === 'worsen' || trouble.what === 'begins';
     const key =
@@ -26,7 +26,7 @@ export const lasting = (troubles: readonly Trouble[]): readonly Trouble[] => {
 };
 
 /** The faults that are active at one time. */
-export interface Troubles {
+export interface ActiveFaults {
   /** The link directions that are cut, such as `a→b`. */
   readonly cuts: ReadonlySet<string>;
   /** The link directions that lose, delay, duplicate or reorder more than usual. */
@@ -35,9 +35,9 @@ export interface Troubles {
   readonly faults: readonly string[];
 }
 
-export const troublesAt = (all: readonly Trouble[], time: number): Troubles => {
-  const now = lasting(all.filter(({ at }) => at <= time));
-  const links = (what: Trouble['what']): ReadonlySet<string> =>
+export const faultsAt = (all: readonly FaultEvent[], time: number): ActiveFaults => {
+  const now = unfinishedFaults(all.filter(({ at }) => at <= time));
+  const links = (what: FaultEvent['what']): ReadonlySet<string> =>
     new Set(now.flatMap((trouble) => (trouble.what === what && 'from' in trouble ? [`${trouble.from}→${trouble.to}`] : [])));
   return { cuts: links('cut'), worse: links('worsen'), faults: now.flatMap((trouble) => ('fault' in trouble ? [trouble.fault] : [])) };
 };

@@ -1,0 +1,30 @@
+import type { Scene } from '../history/scene.js';
+import { REMOVABLE_RULES } from './rules.js';
+
+/** Simulated time in ms at which the user starts to act. By then the nodes have found each other. */
+export const CHALLENGE_START_MS = 500;
+
+/**
+ * Returns the challenge scene: single-decree Paxos in which the user delivers messages by hand, optionally with the rule `without`
+ * removed.
+ */
+export const challengeOf = (without: string | undefined, acts: Scene['acts'] = []): Scene => ({
+  protocol: 'synod',
+  nodes: 3,
+  seed: 1,
+  byHand: true,
+  ...(without !== undefined && { without }),
+  acts,
+});
+
+const PREFIX = 'break';
+
+/** Returns the URL fragment (the part after `#`) of a challenge scene. */
+export const linkToChallenge = (without: string | undefined): string => (without === undefined ? PREFIX : `${PREFIX}-${without}`);
+
+/** Returns the challenge scene for a URL fragment, or undefined if the fragment is of another kind. */
+export const challengeIn = (link: string): Scene | undefined => {
+  if (link === PREFIX) return challengeOf(undefined);
+  const missing = REMOVABLE_RULES.find(({ name }) => link === linkToChallenge(name));
+  return missing && challengeOf(missing.name);
+};
