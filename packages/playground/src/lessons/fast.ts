@@ -19,7 +19,7 @@ export const fast: Lesson = {
   from: 1200.1,
   captions: [
     {
-      text: 'In Fast Paxos, the leader lets any node propose. Node a sends tea directly to all nodes instead of through the leader, node e. They vote at ballot “1.e fast”, which is just below the leader’s own ballot, 1.e.',
+      text: 'In Fast Paxos, the leader lets any node propose. Node a sends tea directly to all nodes, bypassing the leader, e. They vote at ballot “1.e fast”, just below the leader’s own ballot, 1.e.',
       asks: 'How many votes does tea need?',
       answers: ['4', '3', '5'],
       when: { a: { cells: [{ at: '5', vote: { text: 'tea' } }] }, e: { leading: 'leads' } },
