@@ -1,3 +1,4 @@
+import { readdirSync, readFileSync } from 'node:fs';
 import { msgpack } from '@synod/core';
 import { EntryType } from '@synod/core/consensus';
 import { type Fields, phrase, type TracedEvent, transcriptOf } from '@synod/core/tracing';
@@ -14,7 +15,7 @@ import {
   paxosKindOf,
   SIMPLIFICATIONS,
 } from '../../packages/playground/src/history/text-patterns.js';
-import { slotsNamed } from '../../packages/playground/src/saved/named.js';
+import { namedIn, slotsNamed } from '../../packages/playground/src/saved/named.js';
 
 // Every input here is produced by the real phrasebooks, so these tests fail if a phrase that the playground matches is reworded.
 
@@ -69,10 +70,11 @@ const sentLine = (protocol: string, message: Fields): string => lineOf(protocol,
 const unmatched = (patterns: readonly RegExp[], texts: readonly string[]): readonly RegExp[] =>
   patterns.filter((pattern) => texts.every((text) => text.search(pattern) === -1));
 
-test.each(MESSAGES)('the %s message "%s" gets its short label and its Paxos kind', (protocol, kind, fields, label, paxosKind?) => {
-  const description = describeMessage(protocol, kind, fields);
-  expect([labelOf(description), paxosKindOf(description)]).toEqual([label, paxosKind]);
-});
+for (const [protocol, kind, fields, label, paxosKind] of MESSAGES)
+  test(`the ${protocol} message "${kind}" gets the label "${label}" and its Paxos kind`, () => {
+    const description = describeMessage(protocol, kind, fields);
+    expect([labelOf(description), paxosKindOf(description)]).toEqual([label, paxosKind]);
+  });
 
 test('every simplification matches a current phrase', () => {
   const texts = [
@@ -117,4 +119,12 @@ test('slots, batches and housekeeping entries are recognized by their current na
   expect(batches.readable(describeMessage('multi-paxos', 'decided', { first: 3, entries: [batch] }))).toBe('decided slot 3 = tea');
   const housekeeping = [EntryType.Open, EntryType.Barrier, EntryType.Tick].map(entryOf);
   expect(cellsIn(eventOf(housekeeping)).map(({ text }) => text)).toEqual(HOUSEKEEPING_ENTRIES);
+});
+
+test('node a is recognized before every word that follows a node in the violation messages of core', () => {
+  const folder = new URL('../../packages/core/src/simulation/invariants/', import.meta.url);
+  const sources = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.ts'));
+  const words = sources.flatMap((file) => readFileSync(new URL(file, folder), 'utf8').match(/(?<=\$\{node\} )[a-z]+/g) ?? []);
+  expect(words.length).toBeGreaterThan(10);
+  expect(words.filter((word) => !namedIn(`a ${word} something`, ['a']).nodes.has('a'))).toEqual([]);
 });

@@ -95,6 +95,6 @@ export const BATCH_NAMES = /batch (\d+) of session (\d+)/g;
 /** Matches the end of a `SafeAt` violation, which lists the votes. */
 export const SAFE_AT_VOTES = / is chosen or may be yet: .*/;
 
-/** The verbs that follow a node's name in violation messages. They distinguish node `a` from the article. */
+/** The words that follow a node's name in violation messages. They distinguish node `a` from the article. */
 export const VIOLATION_VERBS =
-  'votes|promises|proposes|stands|leads|executed|told|took|takes|forgot|reads|commits|executes|picks|reports|restored|failed|answered|is|was';
+  'votes|promises|proposes|stands|leads|executed|told|took|takes|forgot|reads|commits|executes|picks|reports|restored|failed|answered|is|was|campaigns|considered|resumes|treats|truncated|voted|goes|has|only';
