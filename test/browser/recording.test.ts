@@ -55,7 +55,7 @@ test('a history that failed is dropped on the page, and shows there what went wr
   const { page, problems } = await open();
   await drop(page, 'playground.json.gz', recorded());
   await page.getByText(/^DurableReply does not hold: \w reported a vote in slot/).waitFor();
-  await page.getByText('What must hold: What an acceptor has told others, its disk knows').waitFor();
+  await page.getByText('Invariant: An acceptor writes its promises and votes to disk').waitFor();
   // A little before: what it voted for is still there. In the end it is not.
   expect(await page.locator('.node.about').textContent()).not.toContain('✗');
   await page.getByRole('button', { name: 'to the end' }).click();
@@ -71,19 +71,19 @@ test('a history that failed is dropped on the page, and shows there what went wr
     .getByRole('button', { name: /BOOT \(life 1\)/ })
     .first()
     .click();
-  expect(await page.locator('.node.about').textContent()).toContain('has promised nothing');
+  expect(await page.locator('.node.about').textContent()).toContain('no promise yet');
   const next = async (): Promise<string> => {
     await page.keyboard.press('ArrowRight');
     return (await page.locator('.node').allTextContents()).join();
   };
-  await expect.poll(next).toContain('asks for');
+  await expect.poll(next).toContain('prepares');
   // A card has room for little of what a node knows.
   await page.getByRole('button', { name: /^node a:/ }).press('Enter');
-  await page.getByRole('region', { name: 'more of node a' }).waitFor();
+  await page.getByRole('region', { name: 'details of node a' }).waitFor();
   await page.keyboard.press('Escape');
-  await page.getByRole('region', { name: 'more of node a' }).waitFor({ state: 'detached' });
+  await page.getByRole('region', { name: 'details of node a' }).waitFor({ state: 'detached' });
   await drop(page, 'notes.txt', Buffer.from('tea, milk'));
-  await page.getByText('notes.txt: This file is no recording of a history.').waitFor();
+  await page.getByText('notes.txt: This file is not a recording.').waitFor();
   await page.goBack();
   await page.getByText(LESSONS[0]?.captions[0]?.text as string).waitFor();
   await page.goForward();
@@ -127,8 +127,8 @@ test('what real nodes recorded shows who led, and when nobody did', async () => 
   expect((await called('record', to, '--at', cluster.at(leader))).exit).toBe(0);
   const { page, problems } = await open();
   await drop(page, 'now.trace.gz', readFileSync(join(to, 'now.trace.gz')));
-  await page.getByText('No rule is broken, as far as these nodes have recorded it.').waitFor();
-  await page.getByText(/nobody led for .* has been unavailable for 3 s: no node leads/).waitFor();
+  await page.getByText('These traces show no invariant violation.').waitFor();
+  await page.getByText(/there was no leader for .* has been unavailable for 3 s: no node leads/).waitFor();
   expect(await page.locator('.node').count()).toBe(3);
   await page
     .getByRole('button', { name: /leader leads with/ })

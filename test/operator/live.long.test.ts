@@ -3,11 +3,11 @@ import type { AddressInfo } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
 import { Feed } from '../../packages/operator/src/live/feed.js';
 import { fetchStatusText } from '../../packages/operator/src/live/peer-status.js';
-import type { HourNews, NodeNews, NodesNews } from '../../packages/playground/src/live/news.js';
+import type { HistoryMessage, NodeMessage, NodesMessage } from '../../packages/playground/src/live/news.js';
 import { freePorts } from '../../packages/redis-store/src/cluster/free-ports.js';
 import { threeNodes } from './nodes.js';
 
-type News = NodesNews | NodeNews | HourNews;
+type News = NodesMessage | NodeMessage | HistoryMessage;
 
 /** What a viewer of the page is told. */
 class Viewer {
@@ -50,8 +50,8 @@ class Viewer {
   }
 }
 
-type Told = Extract<NodeNews, { status: unknown }>;
-type Silent = Extract<NodeNews, { problem: unknown }>;
+type Told = Extract<NodeMessage, { status: unknown }>;
+type Silent = Extract<NodeMessage, { problem: unknown }>;
 const tells =
   (node: string) =>
   (news: object): news is Told =>
@@ -74,7 +74,7 @@ test('one node tells viewers of all, and why one is silent', async () => {
   expect(status.events).toContainEqual(
     expect.objectContaining({ event: expect.stringMatching(/leading|following/), time: expect.any(Number) }),
   );
-  const { hour } = await viewer.hears((news): news is HourNews => 'hour' in news && news.node === 'b');
+  const { hour } = await viewer.hears((news): news is HistoryMessage => 'hour' in news && news.node === 'b');
   expect(hour).toMatchObject({ every: 30_000, curves: { commands: [] } });
   await node('c').stop();
   expect((await viewer.hears(isSilent('c'))).problem.message).toMatch(/^no response from 127\.0\.0\.1:\d+: nothing listens there$/);
@@ -169,5 +169,5 @@ test('viewers hear that a node is there also while there is nothing new to tell'
   const feed = new Feed({ self: 'a', status, others: [] });
   onTestFinished(() => feed.close());
   const viewer = await Viewer.at(`http://127.0.0.1:${port}`);
-  await viewer.hears((news): news is NodeNews => Object.keys(news).length === 0);
+  await viewer.hears((news): news is NodeMessage => Object.keys(news).length === 0);
 });

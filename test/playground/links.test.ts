@@ -1,4 +1,4 @@
-import { type Act, nodesOf, Play, Recording, STAGES, sceneOf, stageOf } from '@synod/playground/history';
+import { type Act, nodesOf, Play, Recording, STAGES, scenarioOf, stageOf } from '@synod/playground/history';
 import { LESSONS, type Lesson } from '@synod/playground/lessons';
 import { initialStateOf, linkToLesson } from '@synod/playground/page/initial-state';
 import { describeLink, linksAt } from '@synod/playground/page/links';
@@ -10,7 +10,7 @@ const scene = (acts: readonly Act[]) => ({ protocol: 'synod', nodes: 3, seed: 1,
 /** What the network did until 700 ms with what left after 500 ms. */
 const flights = (acts: readonly Act[]) => {
   const recording = new Recording(nodesOf(3));
-  recording.add(new Play(sceneOf(scene(acts), STAGES), stageOf('synod')).run(700));
+  recording.add(new Play(scenarioOf(scene(acts), STAGES), stageOf('synod')).run(700));
   const seen = new Map(
     Array.from({ length: 200 }, (_, ms) => recording.at(500 + ms).flights.map((flight) => [flight.id, flight] as const)).flat(),
   );
@@ -58,7 +58,7 @@ test('a link of before this could be done is the same scene', () => {
     { at: 520, do: 'pause', node: 'c', ms: 600 },
     { at: 530, do: 'mend', from: 'a', to: 'b' },
   ];
-  expect(sceneOf(scene(acts), STAGES)).toEqual(scene(acts));
+  expect(scenarioOf(scene(acts), STAGES)).toEqual(scene(acts));
 });
 
 test.each([
@@ -69,7 +69,7 @@ test.each([
   { at: -1, do: 'kill', node: 'a' },
   null,
 ])('the act %j is refused', (act) => {
-  expect(() => sceneOf(scene([act as Act]), STAGES)).toThrow('an unknown or invalid action');
+  expect(() => scenarioOf(scene([act as Act]), STAGES)).toThrow('an unknown or invalid action');
 });
 
 test('what is wrong with a link is told for each direction, and until it is mended', () => {

@@ -9,12 +9,12 @@ import { electionsOf } from '../../packages/playground/src/live/elections.js';
 import { leadersText } from '../../packages/playground/src/live/leaders-text.js';
 import { newestOf, type ReceivedHistory, segmentsOf } from '../../packages/playground/src/live/metrics-history.js';
 import { withNewestLeaders } from '../../packages/playground/src/live/newest-leader.js';
-import type { ToldNews } from '../../packages/playground/src/live/news.js';
+import type { StatusMessage } from '../../packages/playground/src/live/news.js';
 import { viewsOf } from '../../packages/playground/src/live/node-views.js';
 import { Progress } from '../../packages/playground/src/live/progress.js';
 import { RateTracker } from '../../packages/playground/src/live/rates.js';
 
-const told = (node: string, at: number, group: Partial<GroupStatus>, more: Partial<OperatorStatus> = {}): ToldNews => ({
+const told = (node: string, at: number, group: Partial<GroupStatus>, more: Partial<OperatorStatus> = {}): StatusMessage => ({
   node,
   asked: at,
   answered: at,
@@ -119,7 +119,7 @@ test('where there are many groups, it is told how many each node leads', () => {
   expect(leadersText([{}])).toBe('');
 });
 
-const seenIn = (...all: readonly ToldNews[]) =>
+const seenIn = (...all: readonly StatusMessage[]) =>
   viewOf(all.map(({ status }) => ({ status, clock: { least: 0, most: 0 }, place: { host: '', port: 0, text: '' } })));
 
 test('of two nodes that believe to lead, the one with the higher ballot does', () => {

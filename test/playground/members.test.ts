@@ -1,4 +1,4 @@
-import { type Act, type Moment, nodesOf, Play, Recording, STAGES, sceneOf, stageOf } from '@synod/playground/history';
+import { type Act, type Moment, nodesOf, Play, Recording, STAGES, scenarioOf, stageOf } from '@synod/playground/history';
 import { expect, test } from 'vitest';
 
 /** ms after which every change is done. */
@@ -6,7 +6,7 @@ const DONE = 4000;
 
 const play = (acts: readonly Act[], protocol = 'multi-paxos', nodes = 3): Recording => {
   const recording = new Recording(nodesOf(nodes));
-  const scene = sceneOf({ protocol, nodes, seed: 1, acts }, STAGES);
+  const scene = scenarioOf({ protocol, nodes, seed: 1, acts }, STAGES);
   recording.add(new Play(scene, stageOf(protocol)).run(DONE));
   expect(recording.violation).toBeUndefined();
   return recording;
@@ -22,7 +22,7 @@ type Done<Each = Act> = Each extends Act ? Omit<Each, 'at'> : never;
 /** A history of three nodes in which what is done depends on what was to be seen. */
 class Course {
   readonly recording = new Recording(nodesOf(3));
-  readonly #play = new Play(sceneOf({ protocol: 'multi-paxos', nodes: 3, seed: 1, acts: [] }, STAGES), stageOf('multi-paxos'));
+  readonly #play = new Play(scenarioOf({ protocol: 'multi-paxos', nodes: 3, seed: 1, acts: [] }, STAGES), stageOf('multi-paxos'));
 
   /** Who leads, once all have heard from it what is chosen: before, a former leader may not know yet that it leads no more. */
   leader(): string {
@@ -125,13 +125,13 @@ test('a change waits for a leader where too few are left that could elect one', 
 test('a change that is refused is given up, and the page says why', () => {
   const scene = { protocol: 'multi-paxos', nodes: 4, seed: 1, quorums: { kind: 'grid', rows: 2 }, acts: [{ at: 800, do: 'add' }] };
   const recording = new Recording(nodesOf(4));
-  recording.add(new Play(sceneOf(scene, STAGES), stageOf('multi-paxos')).run(DONE));
+  recording.add(new Play(scenarioOf(scene, STAGES), stageOf('multi-paxos')).run(DONE));
   const { change } = recording.at(DONE).members ?? {};
   expect(change?.waitsFor).toMatch(/the members stay as they are: .*5 nodes do not fill 2 rows/);
 });
 
 test('nobody changes the members of a protocol that keeps them', () => {
-  expect(() => sceneOf({ protocol: 'synod', nodes: 3, seed: 1, acts: [{ at: 1, do: 'add' }] }, STAGES)).toThrow(
+  expect(() => scenarioOf({ protocol: 'synod', nodes: 3, seed: 1, acts: [{ at: 1, do: 'add' }] }, STAGES)).toThrow(
     'synod does not support membership changes',
   );
 });

@@ -1,16 +1,16 @@
 import type { SynodError } from '@synod/core';
 import type { CellView, NodeView } from '@synod/playground/history';
 import {
+  describeQuorums,
+  describeRefusal,
   nodesOf,
   Play,
   quorumKindsOf,
   quorumsOf,
   Recording,
   STAGES,
-  sceneOf,
+  scenarioOf,
   stageOf,
-  tellQuorums,
-  tellRefusal,
 } from '@synod/playground/history';
 import { Chosen } from '@synod/playground/page/chosen';
 import { expect, test } from 'vitest';
@@ -24,7 +24,7 @@ const choices = STAGES.filter(({ fixedQuorums }) => fixedQuorums === undefined).
 test.each(choices)(
   '$protocol decides with the quorums "$kind", and what a quorum has voted for is blue from then on',
   ({ protocol, quorums }) => {
-    const scene = sceneOf(
+    const scene = scenarioOf(
       { protocol, nodes: NODES, seed: 1, quorums, acts: [{ at: 1000, do: 'propose', node: 'b', text: 'tea' }] },
       STAGES,
     );
@@ -60,7 +60,7 @@ test('what is chosen is blue, and stays so when its votes are replaced; what onl
 });
 
 const told = (protocol: string, nodes: number, quorums?: Parameters<typeof quorumsOf>[0]['quorums']) =>
-  tellQuorums(quorumsOf({ protocol, quorums }, nodesOf(nodes)));
+  describeQuorums(quorumsOf({ protocol, quorums }, nodesOf(nodes)));
 
 test('what a quorum is, is said in a few words', () => {
   expect(told('synod', 3)).toBe('any 2 of 3 are a quorum');
@@ -82,7 +82,7 @@ test.each([
   ['fast-paxos', { kind: 'counts', phase1: 3, phase2: 2, fast: 2 }, 'must together be more than 8'],
   ['synod', 'all', 'no quorums undefined'],
 ])('%s refuses the quorums %j in words', (protocol, quorums, why) => {
-  expect(() => sceneOf({ protocol, nodes: 4, seed: 1, quorums, acts: [] }, STAGES)).toThrow(why);
+  expect(() => scenarioOf({ protocol, nodes: 4, seed: 1, quorums, acts: [] }, STAGES)).toThrow(why);
 });
 
 test.each([
@@ -96,7 +96,7 @@ test.each([
   try {
     quorumsOf({ protocol: 'fast-paxos', quorums: { kind: 'counts', ...numbers } }, nodesOf(4));
   } catch (error) {
-    message = tellRefusal(error as SynodError, 4);
+    message = describeRefusal(error as SynodError, 4);
   }
   expect(message).toContain(told);
   expect(message).not.toMatch(/phase/);

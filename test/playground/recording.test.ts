@@ -1,8 +1,8 @@
-import { nodesOf, Play, Recording, STAGES, sceneOf, stageOf } from '@synod/playground/history';
+import { nodesOf, Play, Recording, STAGES, scenarioOf, stageOf } from '@synod/playground/history';
 import { expect, test } from 'vitest';
 
 const NODES = 3;
-const scene = sceneOf(
+const scene = scenarioOf(
   {
     protocol: 'multi-paxos',
     nodes: NODES,

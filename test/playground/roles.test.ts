@@ -1,4 +1,4 @@
-import { clusterOf, inCircle, nodesOf, Play, Recording, STAGES, sceneOf, stageOf } from '@synod/playground/history';
+import { clusterOf, inCircle, nodesOf, Play, Recording, STAGES, scenarioOf, stageOf } from '@synod/playground/history';
 import { expect, test } from 'vitest';
 
 const apart = (protocol: string, nodes: number) => ({ protocol, nodes, seed: 1, roles: 'apart', acts: [] }) as const;
@@ -6,7 +6,7 @@ const apart = (protocol: string, nodes: number) => ({ protocol, nodes, seed: 1, 
 test.each(
   STAGES.filter(({ fixedQuorums }) => fixedQuorums === undefined).flatMap(({ name }) => [5, 7].map((nodes) => [name, nodes] as const)),
 )('%s decides with its roles on nodes of their own, of %i in all', (protocol, nodes) => {
-  const scene = sceneOf({ ...apart(protocol, nodes), acts: [{ at: 1000, do: 'propose', node: 'a', text: 'tea' }] }, STAGES);
+  const scene = scenarioOf({ ...apart(protocol, nodes), acts: [{ at: 1000, do: 'propose', node: 'a', text: 'tea' }] }, STAGES);
   const recording = new Recording(nodesOf(nodes));
   recording.add(new Play(scene, stageOf(protocol)).run(1400));
   expect(recording.violation).toBeUndefined();
@@ -25,9 +25,9 @@ test('proposers stand on the left, learners on the right, and acceptors between 
 });
 
 test('too few nodes for roles of their own, and unknown roles, are refused in words', () => {
-  expect(() => sceneOf(apart('synod', 4), STAGES)).toThrow('separate roles need at least 5 nodes');
-  expect(() => sceneOf({ ...apart('multi-paxos', 5), acts: [{ at: 1, do: 'add' }] }, STAGES)).toThrow(
+  expect(() => scenarioOf(apart('synod', 4), STAGES)).toThrow('separate roles need at least 5 nodes');
+  expect(() => scenarioOf({ ...apart('multi-paxos', 5), acts: [{ at: 1, do: 'add' }] }, STAGES)).toThrow(
     'cannot change the members when roles are separate',
   );
-  expect(() => sceneOf({ ...apart('synod', 5), roles: 'mixed' }, STAGES)).toThrow('unknown role layout "mixed"');
+  expect(() => scenarioOf({ ...apart('synod', 5), roles: 'mixed' }, STAGES)).toThrow('unknown role layout "mixed"');
 });

@@ -1,4 +1,4 @@
-import { nodesOf, Play, Recording, type Scene, STAGES, sceneOf, stageOf } from '@synod/playground/history';
+import { nodesOf, Play, Recording, type Scenario, STAGES, scenarioOf, stageOf } from '@synod/playground/history';
 import { quorumIn } from '@synod/playground/page/quorum';
 import { findCounterexample, REMOVABLE_RULES } from '@synod/playground/rule-challenges';
 import { expect, test } from 'vitest';
@@ -8,9 +8,9 @@ const FROM = 500;
 const AFTER = 50;
 
 /** Lets the real nodes do it. */
-const played = ({ acts, without }: Pick<Scene, 'acts' | 'without'>): Recording => {
+const played = ({ acts, without }: Pick<Scenario, 'acts' | 'without'>): Recording => {
   const recording = new Recording(nodesOf(3));
-  const whole = sceneOf({ protocol: 'synod', nodes: 3, seed: 1, byHand: true, without, acts }, STAGES);
+  const whole = scenarioOf({ protocol: 'synod', nodes: 3, seed: 1, byHand: true, without, acts }, STAGES);
   recording.add(new Play(whole, stageOf('synod')).run((acts.at(-1)?.at ?? 0) + AFTER));
   return recording;
 };
@@ -61,6 +61,6 @@ test('a message that waits arrives when it is let, once, though it is sent again
 
 test('rules are taken out of the Synod alone, and only those that there are', () => {
   const scene = { protocol: 'synod', nodes: 3, seed: 1 };
-  expect(() => sceneOf({ ...scene, without: 'gravity' }, STAGES)).toThrow('unknown rule "gravity"');
-  expect(() => sceneOf({ ...scene, protocol: 'multi-paxos', byHand: true }, STAGES)).toThrow('support only the protocol synod');
+  expect(() => scenarioOf({ ...scene, without: 'gravity' }, STAGES)).toThrow('unknown rule "gravity"');
+  expect(() => scenarioOf({ ...scene, protocol: 'multi-paxos', byHand: true }, STAGES)).toThrow('support only the protocol synod');
 });

@@ -65,9 +65,9 @@ describe('a recording', () => {
     const bytes = gzipSync(JSON.stringify(end));
     const { flights: _flights, ...without } = end;
     for (const [file, said] of [
-      [new Blob(['a picture']), 'This file is no recording of a history. `npm run simulate` saves one'],
-      [new Blob([JSON.stringify(HISTORY)]), 'This file is no recording of a history'],
-      [new Blob([]), 'This file is no recording of a history'],
+      [new Blob(['a picture']), 'This file is not a recording. `npm run simulate` saves one'],
+      [new Blob([JSON.stringify(HISTORY)]), 'This file is not a recording'],
+      [new Blob([]), 'This file is not a recording'],
       [new Blob([bytes.subarray(0, bytes.length / 2)]), 'This file is damaged'],
       [fileOf(without), 'This recording is damaged'],
       [fileOf({ ...end, version: 2 }), 'saved by a newer Synod: it has format 2, and this page reads formats up to 1'],

@@ -1,4 +1,4 @@
-import { type NodeView, nodesOf, Play, Recording, STAGES, sceneOf, stageOf } from '@synod/playground/history';
+import { type NodeView, nodesOf, Play, Recording, STAGES, scenarioOf, stageOf } from '@synod/playground/history';
 import { expect, test } from 'vitest';
 
 /** ms by which each protocol has done what was asked. */
@@ -16,7 +16,7 @@ test('the protocols of all packages are found, in one order, and each has a name
 });
 
 test.each(STAGES.map(({ name }) => name))('every node shows what is decided by %s, also after a crash', (protocol) => {
-  const scene = sceneOf(
+  const scene = scenarioOf(
     {
       protocol,
       nodes: 3,

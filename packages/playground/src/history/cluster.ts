@@ -1,5 +1,5 @@
 import { colocated, type Topology, topology } from '@synod/core';
-import type { Scene } from './scene.js';
+import type { Scenario } from './scenario.js';
 
 const LETTERS = 'abcdefghijklmnopqrstuvwxyz';
 
@@ -22,7 +22,7 @@ const ROLES_OF_A_LOG = [['proposer', 'leader'], ['acceptor'], ['learner']];
  * Returns the topology of a scene. Either every node has all roles or, with separate roles, the proposers come first, then the acceptors,
  * then the learners.
  */
-export const clusterOf = ({ protocol, nodes: count, roles }: Pick<Scene, 'protocol' | 'nodes' | 'roles'>): Topology => {
+export const clusterOf = ({ protocol, nodes: count, roles }: Pick<Scenario, 'protocol' | 'nodes' | 'roles'>): Topology => {
   const nodes = nodesOf(count);
   if (roles !== 'apart') return colocated(nodes);
   const [proposer, acceptor, learner = proposer] = (ROLES[protocol] ?? ROLES_OF_A_LOG) as [string[], string[], string[] | undefined];

@@ -1,6 +1,6 @@
 import type { World } from '@synod/core/simulation';
 import { Operator } from './operator.js';
-import { type Act, MAX_NODES, nodesOf } from './scene.js';
+import { type Act, MAX_NODES, nodesOf } from './scenario.js';
 import type { TraceReader } from './trace-reader.js';
 
 /** A user action that changes the membership. */

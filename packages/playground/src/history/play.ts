@@ -17,7 +17,7 @@ import { HeldMessages, type WaitingView } from './held-messages.js';
 import { LinkFaults } from './link-faults.js';
 import { MembershipActions } from './membership-actions.js';
 import { ruleOf } from './quorums.js';
-import { type Act, nodesOf, type Scene } from './scene.js';
+import { type Act, nodesOf, type Scenario } from './scenario.js';
 import { type DisplayUpdates, TraceReader } from './trace-reader.js';
 
 /** The changes in a simulation since the previous update. */
@@ -61,7 +61,7 @@ export class Play {
   #violation: string | undefined;
 
   constructor(
-    readonly scene: Scene,
+    readonly scene: Scenario,
     private readonly stage: ProtocolAdapter,
   ) {
     const nodes = nodesOf(scene.nodes);

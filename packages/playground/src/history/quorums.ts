@@ -1,7 +1,7 @@
 import type { SynodError } from '@synod/core';
 import { counts, grid, majority, type QuorumSystem, type Quorums } from '@synod/core';
 import { fastCounts, fastMajority, twoThirds } from '@synod/fast-paxos';
-import type { Scene } from './scene.js';
+import type { Scenario } from './scenario.js';
 
 /** A serializable description of a quorum system: the name of a kind, and that kind's numeric parameters. */
 export interface QuorumRule {
@@ -77,7 +77,7 @@ const FAST: readonly QuorumKind[] = [
 export const quorumKindsOf = (protocol: string): readonly QuorumKind[] => (protocol === 'fast-paxos' ? FAST : USUAL);
 
 /** Returns the quorums that a scene has chosen, if any. Throws a human-readable error if the protocol does not support them. */
-export const ruleOf = ({ protocol, quorums }: Pick<Scene, 'protocol' | 'quorums'>): Quorums | undefined => {
+export const ruleOf = ({ protocol, quorums }: Pick<Scenario, 'protocol' | 'quorums'>): Quorums | undefined => {
   if (quorums === undefined) return undefined;
   const { kind, ...numbers } = quorums;
   const kinds = quorumKindsOf(protocol);
@@ -88,13 +88,13 @@ export const ruleOf = ({ protocol, quorums }: Pick<Scene, 'protocol' | 'quorums'
 };
 
 /** Returns a scene's quorum system for these acceptors. Throws a human-readable error if the choice is unsafe or impossible. */
-export const quorumsOf = (scene: Pick<Scene, 'protocol' | 'quorums'>, acceptors: readonly string[]): QuorumSystem => {
+export const quorumsOf = (scene: Pick<Scenario, 'protocol' | 'quorums'>, acceptors: readonly string[]): QuorumSystem => {
   const [usual] = quorumKindsOf(scene.protocol) as readonly [QuorumKind];
   return (ruleOf(scene) ?? usual.make({}))(acceptors);
 };
 
 /** Describes an error about invalid quorums in the terms that the playground's controls use. */
-export const tellRefusal = ({ message, diagnosis }: Pick<SynodError, 'message' | 'diagnosis'>, acceptors: number): string => {
+export const describeRefusal = ({ message, diagnosis }: Pick<SynodError, 'message' | 'diagnosis'>, acceptors: number): string => {
   if (diagnosis?.code === 'QUORUMS_DISJOINT') {
     const { phase1, phase2 } = diagnosis;
     return `the promises of ${phase1.join(', ')} and the votes of ${phase2.join(', ')} have no node in common; ${phase1.length} promises and ${phase2.length} votes must together be more than the ${acceptors} acceptors`;
@@ -107,7 +107,7 @@ export const tellRefusal = ({ message, diagnosis }: Pick<SynodError, 'message' |
 };
 
 /** Describes the minimal quorums, such as "any 2 of 3". */
-const tellSets = (members: readonly string[], isQuorum: (nodes: ReadonlySet<string>) => boolean): string => {
+const describeSets = (members: readonly string[], isQuorum: (nodes: ReadonlySet<string>) => boolean): string => {
   const sets = Array.from({ length: 1 << members.length }, (_, set) => members.filter((_, i) => (set & (1 << i)) !== 0));
   const least = sets.filter(
     (set) => isQuorum(new Set(set)) && !set.some((node) => isQuorum(new Set(set.filter((other) => other !== node)))),
@@ -119,11 +119,11 @@ const tellSets = (members: readonly string[], isQuorum: (nodes: ReadonlySet<stri
 };
 
 /** Describes a quorum system in a few words. */
-export const tellQuorums = (system: QuorumSystem): string => {
+export const describeQuorums = (system: QuorumSystem): string => {
   const { members } = system;
-  const promises = tellSets(members, (nodes) => system.isPhase1(nodes));
-  const votes = tellSets(members, (nodes) => system.isPhase2(nodes));
-  const fast = tellSets(members, (nodes) => system.isPhase2(nodes, -1));
+  const promises = describeSets(members, (nodes) => system.isPhase1(nodes));
+  const votes = describeSets(members, (nodes) => system.isPhase2(nodes));
+  const fast = describeSets(members, (nodes) => system.isPhase2(nodes, -1));
   const usual =
     promises === votes ? `${promises} are a quorum` : `a leader needs the promises of ${promises}, a decision the votes of ${votes}`;
   return fast === votes ? usual : `${usual}; without the leader, ${fast} must vote`;

@@ -1,6 +1,6 @@
 import type { FixedQuorums, ProtocolAdapter } from '@synod/core/simulation';
 import { STAGES } from '#stages';
-import { MAX_NODES } from './scene.js';
+import { MAX_NODES } from './scenario.js';
 
 export { STAGES };
 

@@ -1,7 +1,7 @@
 import type { CellView } from '../history/cell-view.js';
 import type { NodeView } from '../history/picture.js';
 import type { Recording } from '../history/recording.js';
-import type { Scene } from '../history/scene.js';
+import type { Scenario } from '../history/scenario.js';
 import { repliesAt } from '../page/clients.js';
 
 /** A deep partial of `Whole`, used as a pattern. An explicit `undefined` requires the field to be absent. */
@@ -32,7 +32,7 @@ export interface Lesson {
   /** A stable identifier, used in links. */
   readonly id: string;
   readonly title: string;
-  readonly scene: Scene;
+  readonly scene: Scenario;
   /** The simulated time in ms at which the lesson starts and its first caption can appear. Everything earlier is setup. */
   readonly from: number;
   readonly captions: readonly Caption[];

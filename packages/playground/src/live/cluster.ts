@@ -7,7 +7,7 @@ import type { PastEvent } from '../../../operator/src/http/recent-events.js';
 import type { OperatorStatus } from '../../../operator/src/http/status.js';
 import type { ReceivedHistory } from './metrics-history.js';
 import { withNewestLeaders } from './newest-leader.js';
-import type { HourNews, NodeNews, NodesNews, Silence, ToldNews } from './news.js';
+import type { HistoryMessage, NodeMessage, NodeProblem, NodesMessage, StatusMessage } from './news.js';
 import { Progress } from './progress.js';
 import { type NodeRates, RateTracker } from './rates.js';
 
@@ -32,19 +32,19 @@ export interface LiveView {
 
 /** Assembles a view of the cluster from the live feed of one node. */
 export class Cluster {
-  #nodes: NodesNews | undefined;
+  #nodes: NodesMessage | undefined;
   readonly #answers = new Map<string, StatusResult>();
   readonly #rateTracker = new RateTracker();
   readonly #progress = new Progress();
   readonly #events = new Map<string, readonly PastEvent[]>();
   readonly #hours = new Map<string, ReceivedHistory>();
 
-  begin(nodes: NodesNews): void {
+  begin(nodes: NodesMessage): void {
     this.#nodes = nodes;
     this.#answers.clear();
   }
 
-  hear(news: NodeNews): void {
+  hear(news: NodeMessage): void {
     const { node } = news;
     const text = this.#nodes?.others[node] ?? location.host;
     const place = { host: '', port: 0, text };
@@ -62,7 +62,7 @@ export class Cluster {
     this.#events.set(node, status.events ?? []);
   }
 
-  hearHour({ node, hour }: HourNews): void {
+  hearHour({ node, hour }: HistoryMessage): void {
     this.#hours.set(node, { ...hour, heardAt: Date.now() });
   }
 
@@ -70,7 +70,7 @@ export class Cluster {
    * Returns a problem if the response came from another cluster, or from a node other than the expected one. Merging such a status would
    * give a wrong view.
    */
-  #strangeness({ node, status }: ToldNews, at: string): Silence | undefined {
+  #strangeness({ node, status }: StatusMessage, at: string): NodeProblem | undefined {
     const cluster = this.#own?.cluster ?? status.cluster;
     if (status.node === node && status.cluster === cluster) return undefined;
     return {

@@ -1,4 +1,4 @@
-import type { HourNews, NodeNews, NodesNews } from './news.js';
+import type { HistoryMessage, NodeMessage, NodesMessage } from './news.js';
 
 /** Interval in ms between attempts to find a responding node. `REQUEST_TIMEOUT_MS` is the timeout of each request. */
 const RETRY_INTERVAL_MS = 1_000;
@@ -22,10 +22,10 @@ const TAB_DISCOVERY_MS = 100;
 
 /** The callbacks of `follow`. */
 export interface Listener {
-  readonly begin: (nodes: NodesNews) => void;
-  readonly hear: (news: NodeNews) => void;
+  readonly begin: (nodes: NodesMessage) => void;
+  readonly hear: (news: NodeMessage) => void;
   /** Receives a node's metrics history. Nodes of older versions never send one. */
-  readonly hearHour: (news: HourNews) => void;
+  readonly hearHour: (news: HistoryMessage) => void;
   /** Called when the node that serves the page stops responding or refuses this page, with the reason if it is known. */
   readonly lost: (why?: string) => void;
   /** Called with the admin address of another node that responds, to continue on that node's page. */
@@ -78,7 +78,7 @@ export const follow = ({ begin, hear, hearHour, lost, goTo }: Listener): void =>
     source.addEventListener('nodes', ({ data }) => {
       isOpen = true;
       heard();
-      const nodes = JSON.parse(data) as NodesNews;
+      const nodes = JSON.parse(data) as NodesMessage;
       others = Object.values(nodes.others);
       begin(nodes);
     });
@@ -88,7 +88,7 @@ export const follow = ({ begin, hear, hearHour, lost, goTo }: Listener): void =>
     });
     source.addEventListener('hour', ({ data }) => {
       heard();
-      hearHour(JSON.parse(data) as HourNews);
+      hearHour(JSON.parse(data) as HistoryMessage);
     });
     source.onerror = () => {
       rest();
@@ -145,9 +145,9 @@ const responds = (url: string): Promise<boolean> =>
   );
 
 /** Parses and validates a feed message. The serving node forwards its peers' responses without parsing them. */
-const newsIn = (data: string): NodeNews => {
+const newsIn = (data: string): NodeMessage => {
   try {
-    const news = JSON.parse(data) as NodeNews;
+    const news = JSON.parse(data) as NodeMessage;
     if ('problem' in news || typeof news.status?.lately === 'object') return news;
   } catch {
     // Invalid JSON is reported below.

@@ -2,13 +2,13 @@ import type { HistoryResponse } from '../../../operator/src/http/metrics-history
 import type { OperatorStatus } from '../../../operator/src/http/status.js';
 
 /** The first message of the feed: the node that serves it, and the admin addresses of the others. */
-export interface NodesNews {
+export interface NodesMessage {
   readonly self: string;
   readonly others: Readonly<Record<string, string>>;
 }
 
 /** A feed message with a node's status. Times are in ms since the epoch, on the clock of the node that serves the feed. */
-export interface ToldNews {
+export interface StatusMessage {
   readonly node: string;
   readonly asked: number;
   readonly answered: number;
@@ -16,15 +16,15 @@ export interface ToldNews {
 }
 
 /** A feed message with a node's metrics history of the last hour. */
-export interface HourNews {
+export interface HistoryMessage {
   readonly node: string;
   readonly hour: HistoryResponse;
 }
 
 /** The reason why a node does not respond. */
-export interface Silence {
+export interface NodeProblem {
   readonly code: string;
   readonly message: string;
 }
 
-export type NodeNews = ToldNews | { readonly node: string; readonly problem: Silence };
+export type NodeMessage = StatusMessage | { readonly node: string; readonly problem: NodeProblem };

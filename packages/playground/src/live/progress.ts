@@ -1,5 +1,5 @@
 import type { ClusterView, GroupView } from '../../../operator/src/command/cluster/cluster-view.js';
-import type { ToldNews } from './news.js';
+import type { StatusMessage } from './news.js';
 
 /**
  * Computes each node's replication lag. Nodes report at different times, and many entries are chosen in between, so each node is compared
@@ -7,12 +7,12 @@ import type { ToldNews } from './news.js';
  */
 export class Progress {
   /** The last two reports of each node. */
-  readonly #told = new Map<string, readonly ToldNews[]>();
+  readonly #told = new Map<string, readonly StatusMessage[]>();
 
   /** Nodes that have stopped responding. */
   readonly #silent = new Set<string>();
 
-  hear(news: ToldNews): void {
+  hear(news: StatusMessage): void {
     this.#silent.delete(news.node);
     this.#told.set(news.node, [...(this.#told.get(news.node) ?? []).slice(-1), news]);
   }

@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import type { WaitingView } from '../history/held-messages.js';
-import type { Scene } from '../history/scene.js';
+import type { Scenario } from '../history/scenario.js';
 import { LESSONS, type Lesson, momentsOf } from '../lessons/index.js';
 import { CHALLENGE_START_MS, challengeOf, linkToChallenge } from '../rule-challenges/challenge.js';
 import { REMOVABLE_RULES } from '../rule-challenges/rules.js';
@@ -78,7 +78,7 @@ export const App = ({ opener }: Props) => {
     document.title = `${lesson?.title ?? (scene.byHand ? 'break Paxos' : 'custom simulation')} · ${TITLE}`;
   }, [lesson, scene.byHand]);
 
-  const again = (next: Scene, at: number, its?: Lesson): void => {
+  const again = (next: Scenario, at: number, its?: Lesson): void => {
     player.isPlaying = false;
     player.begin(next, at);
     setLesson(its);
@@ -93,7 +93,7 @@ export const App = ({ opener }: Props) => {
     changed();
   };
   const learn = (next: Lesson): void => again(next.scene, next.from, next);
-  const enter = (without: string | undefined, acts: Scene['acts'] = []): void => again(challengeOf(without, acts), CHALLENGE_START_MS);
+  const enter = (without: string | undefined, acts: Scenario['acts'] = []): void => again(challengeOf(without, acts), CHALLENGE_START_MS);
   const leave = (): void => {
     if (lesson !== undefined) {
       leaveFor({ lesson, time: player.time });

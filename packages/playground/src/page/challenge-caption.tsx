@@ -1,5 +1,5 @@
 import type { Recording } from '../history/recording.js';
-import type { Scene } from '../history/scene.js';
+import type { Scenario } from '../history/scenario.js';
 import { REMOVABLE_RULES } from '../rule-challenges/rules.js';
 import type { SearchResult } from '../rule-challenges/search.js';
 import type { Choice } from './chosen.js';
@@ -7,7 +7,7 @@ import { describeAct, describeChoices, describeStep } from './describe-acts.js';
 import { isShared, linkToBreak } from './share.js';
 
 interface Props {
-  readonly scene: Scene;
+  readonly scene: Scenario;
   readonly recording: Recording;
   readonly time: number;
   /** The values chosen up to `time`. */
@@ -16,7 +16,7 @@ interface Props {
   readonly way: SearchResult | undefined;
   readonly notice: string | undefined;
   /** Plays the counterexample from its start. */
-  readonly show: (acts: Scene['acts']) => void;
+  readonly show: (acts: Scenario['acts']) => void;
   /** Restarts with another rule removed, or with none. */
   readonly enter: (without: string | undefined) => void;
   /** Copies a URL to the clipboard. Resolves with false if the browser does not allow it. */

@@ -1,5 +1,5 @@
 import { useEffect, useMemo } from 'preact/hooks';
-import type { Scene } from '../history/scene.js';
+import type { Scenario } from '../history/scenario.js';
 import { challengeOf } from '../rule-challenges/challenge.js';
 import { describeProof } from './challenge-caption.js';
 import { Picture } from './picture.js';
@@ -9,7 +9,7 @@ import { withoutMessages } from './without-messages.js';
 
 interface Props {
   /** The scene with a rule removed. */
-  readonly scene: Scene;
+  readonly scene: Scenario;
   readonly time: number;
   readonly isStill: boolean;
   /** True if two values were chosen without the rule. */

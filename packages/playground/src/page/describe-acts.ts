@@ -1,4 +1,4 @@
-import type { Act } from '../history/scene.js';
+import type { Act } from '../history/scenario.js';
 import type { Choice } from './chosen.js';
 
 /** Returns a human-readable description of a user action. */

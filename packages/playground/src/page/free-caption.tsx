@@ -1,4 +1,4 @@
-import type { Act } from '../history/scene.js';
+import type { Act } from '../history/scenario.js';
 import type { Lesson } from '../lessons/index.js';
 import { describeLastAct } from './describe-acts.js';
 

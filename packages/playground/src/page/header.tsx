@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact';
 import { MIN_NODES_WITH_SEPARATE_ROLES } from '../history/cluster.js';
-import { MAX_NODES, MIN_NODES, type Scene } from '../history/scene.js';
+import { MAX_NODES, MIN_NODES, type Scenario } from '../history/scenario.js';
 import type { Title } from '../history/stages.js';
 import { LESSONS, type Lesson } from '../lessons/index.js';
 import { challengeIn, linkToChallenge } from '../rule-challenges/challenge.js';
@@ -11,11 +11,11 @@ import { home } from './share.js';
 interface Props {
   /** The current lesson; undefined in a free-form history. */
   readonly lesson: Lesson | undefined;
-  readonly scene: Scene;
+  readonly scene: Scenario;
   readonly protocols: readonly Title[];
   readonly learn: (lesson: Lesson) => void;
   /** Starts a new history from another scene. */
-  readonly begin: (scene: Scene) => void;
+  readonly begin: (scene: Scenario) => void;
   /** Opens the challenge with the named rule removed, or with all rules in effect. */
   readonly enter: (without: string | undefined) => void;
   readonly copyLink: () => void;
@@ -27,8 +27,8 @@ const sizes = Array.from({ length: MAX_NODES - MIN_NODES + 1 }, (_, i) => MIN_NO
 
 /** The page header, with the selectors for the lesson, or for the protocol and its nodes. */
 export const Header = ({ lesson, scene, protocols, learn, begin, enter, copyLink, children }: Props) => {
-  const change = (changes: Partial<Scene>): void => begin({ ...scene, without: undefined, byHand: undefined, ...changes, acts: [] });
-  const resize = (nodes: number, roles: Scene['roles']): void =>
+  const change = (changes: Partial<Scenario>): void => begin({ ...scene, without: undefined, byHand: undefined, ...changes, acts: [] });
+  const resize = (nodes: number, roles: Scenario['roles']): void =>
     change({ nodes, quorums: undefined, roles: nodes < MIN_NODES_WITH_SEPARATE_ROLES ? undefined : roles });
   const isFixed = (protocol: string): boolean => protocols.find(({ name }) => name === protocol)?.fixedQuorums !== undefined;
   const switchTo = (protocol: string): void => change({ protocol, quorums: undefined, ...(isFixed(protocol) && { roles: undefined }) });

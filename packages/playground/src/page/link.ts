@@ -1,8 +1,8 @@
-import { MIN_NODES, type Scene } from '../history/scene.js';
+import { MIN_NODES, type Scenario } from '../history/scenario.js';
 
 /** A scene and the time at which it is shown. */
 export interface Bookmark {
-  readonly scene: Scene;
+  readonly scene: Scenario;
   readonly time: number;
 }
 
@@ -24,7 +24,7 @@ export const bookmarkOf = (link: string): Bookmark => {
   } catch {
     throw new Error('this link is incomplete or damaged');
   }
-  const { time, ...scene } = value as Scene & { readonly time?: unknown };
+  const { time, ...scene } = value as Scenario & { readonly time?: unknown };
   // The worker validates the rest. This check only ensures that the page can draw the scene.
   if (!Number.isInteger(scene.nodes) || scene.nodes < MIN_NODES || !Array.isArray(scene.acts))
     throw new Error('this link does not contain a scenario');

@@ -1,4 +1,4 @@
-import type { Act, Scene } from '../history/scene.js';
+import type { Act, Scenario } from '../history/scenario.js';
 
 /** The faults of one direction of a link. */
 export interface LinkState {
@@ -27,7 +27,7 @@ const changeOf = (act: Act): Partial<LinkState> | undefined => {
 };
 
 /** Returns the link directions that are faulty at `time`, keyed by `linkKey`. */
-export const linksAt = ({ acts }: Scene, time: number): ReadonlyMap<string, LinkState> => {
+export const linksAt = ({ acts }: Scenario, time: number): ReadonlyMap<string, LinkState> => {
   const links = new Map<string, LinkState>();
   for (const act of acts) {
     if (act.at > time) break;

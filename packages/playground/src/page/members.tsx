@@ -1,5 +1,5 @@
 import type { Moment } from '../history/recording.js';
-import { MAX_NODES } from '../history/scene.js';
+import { MAX_NODES } from '../history/scenario.js';
 import type { UntimedAct } from './action.js';
 
 interface Props {

@@ -39,14 +39,14 @@ const stateOf = ({ state, leading, ballot, isWiped, standing, idle = 'follows', 
   if (state === 'down') return isWiped ? 'down, disk lost' : down;
   if (state === 'paused') return 'suspended';
   if (leading === 'leads') return `${leads}, ${ballot}`;
-  if (leading === 'stands') return `asks for ${ballot}`;
+  if (leading === 'stands') return `prepares ${ballot}`;
   if (standing !== 'member') return MEMBERSHIP_LABELS[standing];
   return isWiped ? 'cannot vote' : idle;
 };
 
 /** Describes the node's promise. Empty if the protocol has no node-wide promises, in which case the `idle` label describes the node. */
 const promiseOf = ({ promised, idle }: NodeView): string =>
-  promised !== undefined ? `promised ${ballotLabel(promised)}` : idle ? '' : 'has promised nothing';
+  promised !== undefined ? `promised ${ballotLabel(promised)}` : idle ? '' : 'no promise yet';
 
 /** The role name with which a topology gives a node all roles. */
 const ALL_ROLES = '*';

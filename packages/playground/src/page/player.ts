@@ -1,5 +1,5 @@
 import { Recording } from '../history/recording.js';
-import { type Act, nodesOf, type Scene } from '../history/scene.js';
+import { type Act, nodesOf, type Scenario } from '../history/scenario.js';
 import type { SearchResult } from '../rule-challenges/search.js';
 import { SETTLE_TIME_MS } from '../rule-challenges/settle-time.js';
 import type { Answer, Request } from './worker.js';
@@ -34,7 +34,7 @@ const IDLE_LOOKAHEAD_MS = 1_000;
  * Acting at an earlier time forks a new history with the same past.
  */
 export class Player {
-  scene: Scene;
+  scene: Scenario;
   recording: Recording;
   /** The playback position, in ms since the history started. */
   time = 0;
@@ -72,7 +72,7 @@ export class Player {
   /** `changed` is called when there is something new to show, even though playback has not advanced. */
   constructor(
     private readonly port: Port,
-    scene: Scene,
+    scene: Scenario,
     time: number,
     private readonly changed: () => void,
   ) {
@@ -82,7 +82,7 @@ export class Player {
   }
 
   /** Starts a new history, shown from `time` on. */
-  begin(scene: Scene, time: number): void {
+  begin(scene: Scenario, time: number): void {
     this.scene = scene;
     this.recording = new Recording(nodesOf(scene.nodes));
     this.time = time;

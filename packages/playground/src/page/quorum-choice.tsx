@@ -1,11 +1,11 @@
 import type { SynodError } from '@synod/core';
 import { useState } from 'preact/hooks';
 import { clusterOf } from '../history/cluster.js';
-import { type QuorumRule, quorumKindsOf, quorumsOf, tellRefusal } from '../history/quorums.js';
-import type { Scene } from '../history/scene.js';
+import { describeRefusal, type QuorumRule, quorumKindsOf, quorumsOf } from '../history/quorums.js';
+import type { Scenario } from '../history/scenario.js';
 
 interface Props {
-  readonly scene: Scene;
+  readonly scene: Scenario;
   readonly choose: (quorums: QuorumRule) => void;
 }
 
@@ -14,7 +14,7 @@ export const QuorumChoice = ({ scene, choose }: Props) => {
   const kinds = quorumKindsOf(scene.protocol);
   const acceptors = clusterOf(scene).playing('acceptor');
   /** The rejected rule stays in the form, because one number may have to change before another can. */
-  const [refused, refuse] = useState<{ readonly rule: QuorumRule; readonly scene: Scene; readonly why: string }>();
+  const [refused, refuse] = useState<{ readonly rule: QuorumRule; readonly scene: Scenario; readonly why: string }>();
   const isRefused = refused?.scene === scene;
   const rule = isRefused ? refused.rule : (scene.quorums ?? { kind: 'majority' });
   const kind = kinds.find((each) => each.kind === rule.kind);
@@ -23,7 +23,7 @@ export const QuorumChoice = ({ scene, choose }: Props) => {
       quorumsOf({ ...scene, quorums: next }, acceptors);
       choose(next);
     } catch (error) {
-      refuse({ rule: next, scene, why: tellRefusal(error as SynodError, acceptors.length) });
+      refuse({ rule: next, scene, why: describeRefusal(error as SynodError, acceptors.length) });
     }
   };
   return (

@@ -1,7 +1,7 @@
 import type { QuorumSystem } from '@synod/core';
 import type { FixedQuorums } from '@synod/core/simulation';
-import { quorumsOf, tellQuorums } from '../history/quorums.js';
-import type { Scene } from '../history/scene.js';
+import { describeQuorums, quorumsOf } from '../history/quorums.js';
+import type { Scenario } from '../history/scenario.js';
 
 /** A quorum system and its human-readable description. */
 export interface ShownQuorum extends Pick<QuorumSystem, 'isPhase1' | 'isPhase2'> {
@@ -12,19 +12,19 @@ export interface ShownQuorum extends Pick<QuorumSystem, 'isPhase1' | 'isPhase2'>
  * Returns a scene's quorum system for these acceptors. `fixed` is given if the protocol has fixed quorums. Returns undefined if the scene,
  * which may come from a link, asks for invalid quorums; the worker reports the reason.
  */
-export const quorumIn = (scene: Scene, acceptors: readonly string[], fixed?: FixedQuorums): ShownQuorum | undefined => {
+export const quorumIn = (scenario: Scenario, acceptors: readonly string[], fixed?: FixedQuorums): ShownQuorum | undefined => {
   if (fixed !== undefined)
     return {
       told: fixed.told,
       isPhase1: ({ size }) => size >= fixed.votes,
       isPhase2: ({ size }, step = 0) => size >= (step < 0 ? fixed.fast : fixed.votes),
     };
-  if (scene.without === 'quorum')
+  if (scenario.without === 'quorum')
     return { told: 'Without this rule, any single node is a quorum', isPhase1: ({ size }) => size > 0, isPhase2: ({ size }) => size > 0 };
   try {
-    const system = quorumsOf(scene, acceptors);
+    const system = quorumsOf(scenario, acceptors);
     return {
-      told: tellQuorums(system),
+      told: describeQuorums(system),
       isPhase1: (nodes) => system.isPhase1(nodes),
       isPhase2: (nodes, step) => system.isPhase2(nodes, step),
     };

@@ -1,4 +1,4 @@
-import type { Scene } from '../history/scene.js';
+import type { Scenario } from '../history/scenario.js';
 import { CHALLENGE_START_MS } from '../rule-challenges/challenge.js';
 import { linkTo } from './link.js';
 
@@ -9,7 +9,7 @@ const PAGE = 'broken.html';
 export const home = (): string => (location.pathname.endsWith(`/${PAGE}`) ? 'index.html' : '#');
 
 /** Returns a URL that replays how the user broke Paxos, from the first step on. */
-export const linkToBreak = (scene: Scene): string => `${PAGE}#${linkTo({ scene, time: CHALLENGE_START_MS })}`;
+export const linkToBreak = (scene: Scenario): string => `${PAGE}#${linkTo({ scene, time: CHALLENGE_START_MS })}`;
 
 /** True if the page was opened through a link from `linkToBreak`. */
 export const isShared = (): boolean => location.pathname.endsWith(`/${PAGE}`);

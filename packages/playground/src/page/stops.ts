@@ -1,5 +1,5 @@
 import type { Recording } from '../history/recording.js';
-import type { Scene } from '../history/scene.js';
+import type { Scenario } from '../history/scenario.js';
 import { SETTLE_TIME_MS } from '../rule-challenges/settle-time.js';
 import { repliesAt } from './clients.js';
 
@@ -10,7 +10,7 @@ const REPLY_TIMEOUT_MS = 3000;
  * Returns the times at which playback of a free-form history stops after an action: when the client gets a reply, or when the wait times
  * out.
  */
-export const stopsIn = ({ byHand, acts }: Scene, recording: Pick<Recording, 'lines'>): readonly number[] => {
+export const stopsIn = ({ byHand, acts }: Scenario, recording: Pick<Recording, 'lines'>): readonly number[] => {
   if (byHand) return acts.map(({ at }) => at + SETTLE_TIME_MS);
   const last = acts.at(-1);
   if (last === undefined) return [];

@@ -1,4 +1,4 @@
-import type { Act } from '../history/scene.js';
+import type { Act } from '../history/scenario.js';
 
 /** The number of value colors defined in style.css. */
 export const COLOURS = 6;

@@ -1,12 +1,12 @@
 import { Play, type Update } from '../history/play.js';
-import { type Act, type Scene, sceneOf } from '../history/scene.js';
+import { type Act, type Scenario, scenarioOf } from '../history/scenario.js';
 import { STAGES, stageOf } from '../history/stages.js';
 import { CHALLENGE_START_MS } from '../rule-challenges/challenge.js';
 import { findCounterexample, type SearchResult } from '../rule-challenges/search.js';
 
 /** A request from the page to the worker. `history` identifies the history, so that responses about an earlier one can be discarded. */
 export type Request =
-  | { readonly ask: 'begin'; readonly history: number; readonly scene: Scene; readonly until: number }
+  | { readonly ask: 'begin'; readonly history: number; readonly scene: Scenario; readonly until: number }
   | { readonly ask: 'run'; readonly history: number; readonly until: number }
   | { readonly ask: 'act'; readonly history: number; readonly act: Act }
   /** Searches for a counterexample with two chosen values, with the rule `without` removed. */
@@ -38,7 +38,7 @@ worker.onmessage = ({ data }) => {
       const { without } = data;
       return worker.postMessage({ history, found: { without, way: findCounterexample(without, CHALLENGE_START_MS + 1) } });
     }
-    if (data.ask === 'begin') play = new Play(sceneOf(data.scene, STAGES), stageOf(data.scene.protocol));
+    if (data.ask === 'begin') play = new Play(scenarioOf(data.scene, STAGES), stageOf(data.scene.protocol));
     if (play === undefined) return;
     if (data.ask === 'act') play.act(data.act);
     worker.postMessage({ history, update: play.run(data.ask === 'act' ? play.now : data.until) });

@@ -1,4 +1,4 @@
-import type { Scene } from '../history/scene.js';
+import type { Scenario } from '../history/scenario.js';
 import { REMOVABLE_RULES } from './rules.js';
 
 /** Simulated time in ms at which the user starts to act. By then the nodes have found each other. */
@@ -8,7 +8,7 @@ export const CHALLENGE_START_MS = 500;
  * Returns the challenge scene: single-decree Paxos in which the user delivers messages by hand, optionally with the rule `without`
  * removed.
  */
-export const challengeOf = (without: string | undefined, acts: Scene['acts'] = []): Scene => ({
+export const challengeOf = (without: string | undefined, acts: Scenario['acts'] = []): Scenario => ({
   protocol: 'synod',
   nodes: 3,
   seed: 1,
@@ -23,7 +23,7 @@ const PREFIX = 'break';
 export const linkToChallenge = (without: string | undefined): string => (without === undefined ? PREFIX : `${PREFIX}-${without}`);
 
 /** Returns the challenge scene for a URL fragment, or undefined if the fragment is of another kind. */
-export const challengeIn = (link: string): Scene | undefined => {
+export const challengeIn = (link: string): Scenario | undefined => {
   if (link === PREFIX) return challengeOf(undefined);
   const missing = REMOVABLE_RULES.find(({ name }) => link === linkToChallenge(name));
   return missing && challengeOf(missing.name);

@@ -11,7 +11,7 @@ import {
   synodWorld,
   without,
 } from '@synod/core/specification';
-import type { Act } from '../history/scene.js';
+import type { Act } from '../history/scenario.js';
 import { SETTLE_TIME_MS } from './settle-time.js';
 
 /** The steps of the Synod, plus `forget`: an acceptor loses power, and with it its votes. */

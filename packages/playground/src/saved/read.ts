@@ -10,7 +10,7 @@ const MAX_FILE_CHARACTERS = 200 << 20;
 const LOST_FRAME_VISIBLE_MS = 2;
 
 const NO_RECORDING =
-  'This file is no recording of a history. `npm run simulate` saves one for each failed run, as playground.json.gz in the directory that it prints. `synod record` collects traces from real nodes.';
+  'This file is not a recording. `npm run simulate` saves one for each failed run, as playground.json.gz in the directory that it prints. `synod record` collects traces from real nodes.';
 
 const isCompressed = async (file: Blob): Promise<boolean> => {
   const [first, second] = new Uint8Array(await file.slice(0, 2).arrayBuffer());

@@ -8,7 +8,7 @@ export const RULES: Readonly<Record<string, string>> = {
   ChosenSame: 'The commands that each node treats as chosen are a prefix of one common log.',
   ConfigByLog: 'A node votes at a ballot only after the log has made it a member.',
   ConflictEdge: 'Of any two conflicting commands, at least one depends on the other.',
-  DurableReply: 'What an acceptor has told others, its disk knows: it remembers its promises and votes after every crash.',
+  DurableReply: 'An acceptor writes its promises and votes to disk before it sends them, so they survive every crash.',
   ErasCovered: 'A new leader has promises from a quorum of every configuration that may have chosen a value.',
   EventualProgress: 'Once all faults have ended, every node serves requests again and all nodes agree.',
   ExactlyOnce: 'An acknowledged command takes effect exactly once, and a refused command never takes effect.',

@@ -24,7 +24,7 @@ const titleOf = ({ protocol, seed, begun, from }: SavedRecording): string =>
     : `trace of real nodes: ${protocol}, ${new Date(begun + from).toLocaleString()}`;
 
 const successText = ({ begun }: SavedRecording): string =>
-  begun === undefined ? 'This run violated no invariant.' : 'No rule is broken, as far as these nodes have recorded it.';
+  begun === undefined ? 'This run violated no invariant.' : 'These traces show no invariant violation.';
 
 const Header = ({ title, children }: { readonly title: string; readonly children: ComponentChildren }) => (
   <header>
@@ -75,7 +75,7 @@ const Saved = ({ saved, children }: Props & { readonly saved: SavedRecording }) 
         says={
           <div class={replay.isAtEnd && saved.violation !== undefined ? 'caption violated' : 'caption'}>
             <p>{saved.violation === undefined ? successText(saved) : <b>{saved.violation}</b>}</p>
-            {rule !== undefined && <p>What must hold: {rule}</p>}
+            {rule !== undefined && <p>Invariant: {rule}</p>}
             {saved.findings?.map((finding) => (
               <p key={finding}>{finding}</p>
             ))}

@@ -37,7 +37,7 @@ export const leaderlessIn = (events: readonly TracedEvent[], end: number, timeOf
   const tell = ({ from, why, tries, obstacle }: Leaderless, to: number, then: string): void => {
     if (to - from < MIN_LEADERLESS_MS) return;
     const reasons = [why, ...(obstacle === undefined ? [] : [obstacle]), ...tries.slice(-MAX_LISTED_CAMPAIGNS), then];
-    told.push(`At ${timeOf(from)}, nobody led for ${secondsOf(to - from)}. ${reasons.map(sentence).join(' ')}`);
+    told.push(`At ${timeOf(from)}, there was no leader for ${secondsOf(to - from)}. ${reasons.map(sentence).join(' ')}`);
   };
   for (const event of events) {
     const { at, node } = event;

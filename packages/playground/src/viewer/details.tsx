@@ -15,7 +15,7 @@ export const Details = ({ of, links, close, children }: Props) => {
   const [one = '', other] = of.split(',');
   const ways = other === undefined ? [] : ([[one, other] as const, [other, one] as const] as const);
   return (
-    <section class="details" aria-label={other === undefined ? `more of node ${one}` : `between ${one} and ${other}`}>
+    <section class="details" aria-label={other === undefined ? `details of node ${one}` : `between ${one} and ${other}`}>
       <h2>
         {other === undefined ? `Node ${one}` : `Between ${one} and ${other}`}
         <button type="button" aria-label="close" onClick={close}>

@@ -1,4 +1,4 @@
-import type { Act, Scene } from '../history/scene.js';
+import type { Act, Scenario } from '../history/scenario.js';
 import { linkKey, linksAt } from '../page/links.js';
 
 /** Simulated time in ms at which clients propose. By then the nodes have found each other. */
@@ -19,10 +19,10 @@ export interface InjectedFaults {
 }
 
 /** Returns the faults that are active at `time`. */
-export const injectedFaultsAt = (scene: Scene, time: number): InjectedFaults => {
-  const links = linksAt(scene, time);
+export const injectedFaultsAt = (scenario: Scenario, time: number): InjectedFaults => {
+  const links = linksAt(scenario, time);
   const lastOf = (node: string): string | undefined =>
-    scene.acts.findLast((act) => act.at <= time && (act.do === 'kill' || act.do === 'start') && act.node === node)?.do;
+    scenario.acts.findLast((act) => act.at <= time && (act.do === 'kill' || act.do === 'start') && act.node === node)?.do;
   return {
     down: NODES.filter((node) => lastOf(node) === 'kill'),
     cut: NODES.flatMap((from) => NODES.filter((to) => links.get(linkKey(from, to))?.isCut).map((to) => [from, to] as const)),
@@ -30,17 +30,17 @@ export const injectedFaultsAt = (scene: Scene, time: number): InjectedFaults => 
 };
 
 /** True if the round is stuck: a majority is up, but every node that got a proposal has crashed since and lost its client. */
-export const isForgotten = (scene: Scene, time: number): boolean =>
-  injectedFaultsAt(scene, time).down.length < NODES.length / 2 &&
-  scene.acts.every(
-    (ask, i) => ask.do !== 'propose' || scene.acts.slice(i).some((act) => act.do === 'kill' && act.node === ask.node && act.at <= time),
+export const isForgotten = (scenario: Scenario, time: number): boolean =>
+  injectedFaultsAt(scenario, time).down.length < NODES.length / 2 &&
+  scenario.acts.every(
+    (ask, i) => ask.do !== 'propose' || scenario.acts.slice(i).some((act) => act.do === 'kill' && act.node === ask.node && act.at <= time),
   );
 
 /**
  * Returns the scene of a round: two clients concurrently propose different values at two running nodes. The round number selects the nodes
  * and values.
  */
-export const roundOf = (round: number, { down, cut }: InjectedFaults, without: string | undefined): Scene => {
+export const roundOf = (round: number, { down, cut }: InjectedFaults, without: string | undefined): Scenario => {
   const there = NODES.filter((node) => !down.includes(node));
   const asked = there.length > 0 ? [there[round % there.length], there[(round + 1) % there.length]] : [];
   const wishes = [VALUES[(2 * round) % VALUES.length], VALUES[(2 * round + 1) % VALUES.length]] as [string, string];

@@ -27,7 +27,7 @@ export type LinkAct = { readonly from: string; readonly to: string } & (
 );
 
 /** A scenario: all the inputs of a simulation. The same scene produces the same history on every machine. */
-export interface Scene {
+export interface Scenario {
   /** The name of a `ProtocolAdapter`. */
   readonly protocol: string;
   /** The number of nodes. They are named a, b, c and so on. */
@@ -94,8 +94,11 @@ const isAct = (act: unknown, nodes: readonly string[]): boolean => {
 const MEMBERSHIP_ACTS: readonly Act['do'][] = ['add', 'remove', 'replace'];
 
 /** Validates an untrusted scene, such as one from a link. Throws a human-readable error if it is invalid. */
-export const sceneOf = (value: unknown, stages: readonly Pick<ProtocolAdapter, 'name' | 'changesMembers' | 'fixedQuorums'>[]): Scene => {
-  const { protocol, nodes, seed, quorums, roles, without, byHand, acts = [] } = (value ?? {}) as Partial<Scene>;
+export const scenarioOf = (
+  value: unknown,
+  stages: readonly Pick<ProtocolAdapter, 'name' | 'changesMembers' | 'fixedQuorums'>[],
+): Scenario => {
+  const { protocol, nodes, seed, quorums, roles, without, byHand, acts = [] } = (value ?? {}) as Partial<Scenario>;
   const stage = stages.find(({ name }) => name === protocol);
   if (stage === undefined)
     throw new Error(`unknown protocol ${JSON.stringify(protocol)}; use one of ${stages.map(({ name }) => name).join(', ')}`);
