@@ -67,13 +67,13 @@ describe(`over ZeroMQ's sockets, ${ONE_WAY} ms from node to node`, () => {
   /** From a node that does not lead; once more if another came to lead meanwhile. */
   const commands = async (expected: number, adder: Adder, ready: (leader: RunningNode) => Promise<unknown>): Promise<number> => {
     for (;;) {
-      await nodes[0]!.of(adder).submit(0);
+      await nodes[0]!.of(adder).submit(0, { deadline: 120_000 });
       const leader = leaderOf(adder);
       if (leader === undefined) continue;
       await ready(leader);
       const other = nodes.find((node) => node !== leader)!.of(adder);
       // Opens its session.
-      await other.submit(0);
+      await other.submit(0, { deadline: 120_000 });
       const took = await delays(expected, () => other.submit(1));
       if (leaderOf(adder) === leader) return took;
     }

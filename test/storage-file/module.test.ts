@@ -61,5 +61,5 @@ test('logStorage runs on any disk, and warns through the logger of the deploymen
   restarted.bind(LOGGER).toConstantValue({ warn: (message: string) => warnings.push(message) });
   restarted.load(logStorage({ disk: after }));
   now(restarted.get<Storage>(STORAGE).open(IDENTITY));
-  expect(warnings).toEqual([expect.stringContaining('cut off')]);
+  expect(warnings).toEqual([expect.stringContaining('truncated a torn tail')]);
 });

@@ -62,7 +62,7 @@ test('where a node listens may be called as with ZeroMQ', () => {
 });
 
 test('a cluster whose name is too long for a hello is refused at once', () => {
-  expect(() => make('a', { listen, peers }, { cluster: 'x'.repeat(2_000) })).toThrow(/the cluster name is too long (2000 characters)/);
+  expect(() => make('a', { listen, peers }, { cluster: 'x'.repeat(2_000) })).toThrow(/the cluster name is too long \(2000 characters\)/);
 });
 
 test('a node says when its certificates run out: the first of a chain, and the last of several authorities', async () => {

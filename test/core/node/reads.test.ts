@@ -74,7 +74,7 @@ describe('a definition is refused', () => {
     [
       'a misnamed option, which would be ignored',
       () => replicated({ initial, commands: { push }, read: { best } } as never),
-      'has no option "read": it is "reads"',
+      'has no option "read". Use "reads"',
     ],
     ['"read" beside "query"', () => state({ initial, apply: push, read: best, query: best } as never), 'has both "read" and "query"'],
     ['a "read" that is no function', () => state({ initial, apply: push, read: 'best' } as never), 'read is string'],

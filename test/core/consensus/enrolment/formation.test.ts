@@ -105,7 +105,7 @@ describe('formation', () => {
     expect(['B', 'C'].filter((node) => t.leads(node))).toEqual([]);
     const refused = t.events.filter(({ event }) => event === 'generation refused');
     expect(refused.map(({ node, by }) => [node, by])).toContainEqual(['B', 'C']);
-    expect(refused[0]?.reason).toMatch(/the data of node B was lost or replaced.*its data has generation B#2, and C has B#1 on record/);
+    expect(refused[0]?.reason).toMatch(/the data of node B was lost or replaced.*its data has generation B#2, but C has B#1 on record/);
     // With A back there are two that remember, and x is safe.
     t.start('A').live(3000);
     expect(t.applied('C')).toEqual(['hello from A', 'x']);

@@ -90,8 +90,8 @@ describe('when the acceptors of registers change', () => {
     t.deliver('P1→*', 'prepare').deliver('*→P1', 'promise').lose('P1→*');
     const waiting = t.ask('P1', set(6));
     t.leave('P1');
-    expect(proposed.settlement).toMatchObject({ status: 'unknown', reason: 'P1 is no longer a member' });
-    expect(waiting.settlement).toMatchObject({ status: 'refused', reason: 'P1 is no longer a member' });
+    expect(proposed.settlement).toMatchObject({ status: 'unknown', reason: 'P1 is no member any more' });
+    expect(waiting.settlement).toMatchObject({ status: 'refused', reason: 'P1 is no member any more' });
     expect(t.read('P1').settlement).toMatchObject({ status: 'refused' });
   });
 

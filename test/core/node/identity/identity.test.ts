@@ -123,7 +123,7 @@ test('a node on the data of another cluster is a stranger to those whose place i
   // Nor does it give what it has to those who do not ask for the newest.
   const local = follow(clusters.client('prod-c').query$({ of: 'total' } as never, { consistency: 'local' }));
   clusters.run(100);
-  expect(local.error).toMatchObject({ code: 'OTHER_CLUSTER', message: expect.stringContaining('node c serves nobody') });
+  expect(local.error).toMatchObject({ code: 'OTHER_CLUSTER', message: expect.stringContaining('node c refuses requests') });
   expect(clusters.log).toContainEqual(expect.stringContaining("or one of the two nodes uses another cluster's data"));
   expect(clusters.add1('prod-a')).toBe(2);
 });

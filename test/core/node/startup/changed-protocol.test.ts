@@ -37,7 +37,7 @@ test.each(ways)('data of %s are refused by %s, which names the way to change the
   await first.stop();
   await expect(started(storage, after)).rejects.toMatchObject({
     code: expect.stringMatching(/^(CHANGED_PROTOCOL|CHANGED_ACCEPTORS|UNKNOWN_FORMAT)$/),
-    message: expect.stringMatching(/(give|switch) back.*docs\/change-a-deployment\.md/),
+    message: expect.stringMatching(/(Restore the previous protocol|switch back).*docs\/change-a-deployment\.md/),
   });
   await (await started(storage, before)).stop();
 });

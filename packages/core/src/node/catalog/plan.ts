@@ -202,4 +202,4 @@ const lists = (log: ClusterGroup, follower: ClusterGroup): boolean =>
   log.entry.configuration?.followers.includes(follower.entry.name) ?? false;
 
 const notInProgram = (nodes: readonly string[]): string =>
-  `this group is not in the program of ${nodes.join(', ')}: finish the rollout, or roll it back`;
+  `this group is missing from the program of ${nodes.join(', ')}: finish the rollout, or roll it back`;
