@@ -62,7 +62,7 @@ test('whoever has a certificate of another authority, or none, is not let in, an
   await refused(a, /^from 127\.0\.0\.1: it does not use TLS, but this node does: all nodes and clients have it, or none$/);
   const nameless = connectSecurely({ port: Number(peers.a.split(':')[1]), host: '127.0.0.1', rejectUnauthorized: false });
   await closed(nameless.on('error', () => {}));
-  await refused(a, /believes: UNABLE_TO_GET_ISSUER_CERT/);
+  await refused(a, /no trusted certificate: UNABLE_TO_GET_ISSUER_CERT/);
   expect(a.transport.send('till', bytes('hello'))).toBe(false);
   expect(a.transport.send('shop', bytes('hello'))).toBe(false);
 });

@@ -107,7 +107,7 @@ export class ExecutionDigests {
     if (this.rules.changedReplay !== 'accept')
       throw new ExecutionError(
         'REPLAY_DIFFERS',
-        `${mismatch}. Either a command was changed, or it depends on a clock, on randomness or on something else outside the state. This node is stopping, and its log is unchanged. To keep the results that callers received, run the previous program once and stop it with node.stop(), which writes a snapshot; to accept the difference, set the protocol option changedReplay: 'accept' for one start (docs/upgrade-your-application.md)`,
+        `${mismatch}. Either a command was changed, or it depends on a clock, on randomness or on something else outside the state. This node is stopping, and its log is unchanged. To keep the results that callers received, run the previous program once, wait until it serves calls, and stop it with node.stop(), which writes a snapshot; to accept the difference, set the protocol option changedReplay: 'accept' for one start (docs/upgrade-your-application.md)`,
       );
     this.#unverified.clear();
     const reason = `${mismatch}. The option changedReplay is 'accept', so the new outcome stands, here and in later commands`;

@@ -146,7 +146,9 @@ describe('a replay under a changed program', () => {
           /slot \d+ \(.*pay.*11.*\) returns different results.*previous program once.*changedReplay: 'accept'/,
         ),
       });
-    await (await deployment.start(previous)).stop();
+    const { nodes, stop } = await deployment.start(previous);
+    await Promise.all(nodes.map((node) => node.of(previous).query('balance', { deadline: 120_000 })));
+    await stop();
     const { client } = await deployment.start(changed);
     expect(await client.submit({ pay: 10 })).toBe(975);
   });

@@ -19,7 +19,7 @@ const DOCS = '(docs/upgrade-your-application.md)';
 export const replayDivergedError = (mismatch: string): ApplyError =>
   new ApplyError(
     'REPLAY_DIFFERS',
-    `${mismatch}. ${CAUSES}. This node is stopping, and its log is unchanged. To keep the results that callers received, run the previous program once and stop it with node.stop(), which writes a snapshot; ${ACCEPT} for one start ${DOCS}`,
+    `${mismatch}. ${CAUSES}. This node is stopping, and its log is unchanged. To keep the results that callers received, run the previous program once, wait until it serves calls, and stop it with node.stop(), which writes a snapshot; ${ACCEPT} for one start ${DOCS}`,
   );
 
 /** Creates the error with which `readData` and `restoreNode` reject when the replay diverges. */
