@@ -26,6 +26,8 @@ test('a file is imported with its rowids, types, counters and triggers, and only
     CREATE TABLE orders (user REFERENCES users, note, twice AS (user * 2));
     CREATE TABLE users (id INTEGER PRIMARY KEY AUTOINCREMENT, name TEXT UNIQUE);
     CREATE TABLE tags (name TEXT PRIMARY KEY, weight) WITHOUT ROWID;
+    CREATE TABLE hidden (_rowid_);
+    INSERT INTO hidden (rowid, _rowid_) VALUES (7, 'column');
     CREATE INDEX by_user ON orders (user);
     WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 2300) INSERT INTO users SELECT i, printf('%0500d', i) FROM n;
     DELETE FROM users WHERE id = 2300;
@@ -38,11 +40,12 @@ test('a file is imported with its rowids, types, counters and triggers, and only
   const progress: ImportProgress[] = [];
   await a.importFile(path, { onProgress: (step) => progress.push(step) });
   expect(progress.length).toBeGreaterThan(4);
-  expect(progress.at(-1)).toEqual({ table: 'tags', rows: 2303, totalRows: 2303 });
+  expect(progress.at(-1)).toEqual({ table: 'hidden', rows: 2304, totalRows: 2304 });
   await expect(b.importFile(path)).rejects.toThrow('only an empty database');
   expect((await b.execute("INSERT INTO users (name) VALUES ('ada')")).lastInsertRowid).toBe(2301);
   const results = await b.batch(['SELECT rowid, twice, quote(note) FROM orders', 'SELECT name FROM heavy', 'PRAGMA user_version']);
   expect(results.map(({ values }) => values.flat())).toEqual([[5, 2, '9007199254740993', 9, 4, "X''", 10, 4, '1.0'], ['ada'], [4]]);
+  expect((await b.execute('SELECT rowid, * FROM hidden')).values).toEqual([[7, 'column']]);
   await expect(b.execute('INSERT INTO orders (user) VALUES (9999)')).rejects.toMatchObject({ code: 'SQLITE_CONSTRAINT_FOREIGNKEY' });
 });
 
@@ -53,6 +56,9 @@ test('a file that cannot be imported whole is refused before anything is written
     'is a virtual table': "CREATE VIRTUAL TABLE t USING fts5(words, content = '')",
     'not valid UTF-8': "CREATE TABLE t AS SELECT CAST(x'636166e9' AS TEXT) AS latin1",
     'a row of t has': 'CREATE TABLE t AS SELECT zeroblob(2000000) AS large',
+    'u has text that is not valid': "CREATE TABLE u AS SELECT CAST(x'6100e9' AS TEXT) AS after_nul",
+    'reserves for the full-text table t': 'CREATE TABLE t_content (body); CREATE VIRTUAL TABLE t USING fts5(body, content = t_content)',
+    'are reserved': 'CREATE TABLE _synod_notes (body)',
     'write ABORT': 'CREATE TABLE t (id UNIQUE ON CONFLICT ROLLBACK)',
   };
   for (const [message, sql] of Object.entries(refusals)) await expect(db.importFile(await fileWith(sql))).rejects.toThrow(message);
@@ -63,6 +69,7 @@ test('a file that cannot be imported whole is refused before anything is written
 test('full-text tables are imported with their options', async () => {
   const path = await fileWith(`
     CREATE TABLE notes (id INTEGER PRIMARY KEY, body);
+    INSERT INTO notes VALUES (6, 'a fox that is not indexed');
     CREATE VIRTUAL TABLE external USING fts5(body, content = notes, content_rowid = id);
     CREATE TRIGGER indexed AFTER INSERT ON notes BEGIN INSERT INTO external (rowid, body) VALUES (new.id, new.body); END;
     CREATE VIRTUAL TABLE own USING fts5(title, body);
@@ -71,6 +78,7 @@ test('full-text tables are imported with their options', async () => {
     INSERT INTO own (own, rank) VALUES ('rank', 'bm25(10.0, 1.0)'), ('automerge', 8)`);
   const [a, b] = (await clientsOf(shop)).clients;
   await a.importFile(path);
+  await b.execute('DELETE FROM notes WHERE id = 6');
   await b.execute("INSERT INTO notes VALUES (8, 'grey fox')");
   await b.execute("INSERT INTO external (external, rank) VALUES ('integrity-check', 1)");
   const results = await b.batch([

@@ -23,8 +23,12 @@ export interface Definition {
 
 const DEFINITIONS = `
   SELECT iif(sql LIKE 'CREATE VIRTUAL %', 'virtual', type) AS type, name, sql FROM sqlite_schema
-  WHERE sql IS NOT NULL AND name NOT GLOB 'sqlite_*' AND name NOT GLOB '_synod*' AND name NOT IN (SELECT name FROM pragma_table_list WHERE type = 'shadow')
+  WHERE sql IS NOT NULL AND name NOT GLOB 'sqlite_*' AND name NOT IN ('_synod', '_synod_results', '_synod_metadata')
+    AND name NOT IN (SELECT name FROM pragma_table_list WHERE type = 'shadow')
   ORDER BY rowid`;
+
+/** The names of the rowid. A column may hide any of them. */
+const ROWID_NAMES = ['_rowid_', 'rowid', 'oid'];
 
 const valueBytes = (value: unknown): number =>
   VALUE_OVERHEAD_BYTES + (typeof value === 'string' ? Buffer.byteLength(value) : value instanceof Uint8Array ? value.length : 0);
@@ -36,6 +40,9 @@ const refuse = (reason: string): never => {
 /** True for an FTS5 table whose text can be read back, so that its index can be built again. */
 const isReadableFts5 = (sql: string): boolean =>
   /\busing\s+["'`[]?fts5\b/i.test(sql) && !/\bcontent\s*=\s*(''|""|(?=[,)]))/i.test(stripComments(sql));
+
+/** True for an FTS5 table that indexes the text of another table. */
+const hasExternalContent = ({ type, sql }: Definition): boolean => type === 'virtual' && /\bcontent\s*=/i.test(stripCommentsAndQuoted(sql));
 
 /** Reads the file of an import. The connection must be in a read transaction, so that all reads see one state. */
 export class ImportSource {
@@ -55,11 +62,15 @@ export class ImportSource {
 
   /** Refuses a file whose import would fail partway through or change its data. Returns the number of rows. */
   validate(): number {
-    for (const { type, name, sql } of this.#definitions) {
+    for (const definition of this.#definitions) {
+      const { type, name, sql } = definition;
       planOf(sql);
       if (name === IMPORT_MARKER_TABLE) refuse('it is a copy of an unfinished import. Import the original file');
       if (type === 'virtual' && !isReadableFts5(sql))
         refuse(`${name} is a virtual table, and not FTS5 with content. Drop it in a copy of the file, and build it again afterwards`);
+      // SQLite recognizes shadow tables by name, so the application's table would be left out.
+      if (hasExternalContent(definition) && this.#hasTable(`${name}_content`))
+        refuse(`${name}_content has a name that SQLite reserves for the full-text table ${name}. Rename it in a copy of the file`);
     }
     const violated = this.file.prepare('SELECT "table" FROM pragma_foreign_key_check').pluck().get();
     if (violated !== undefined) refuse(`rows of ${violated} violate a foreign key. PRAGMA foreign_key_check lists them`);
@@ -72,7 +83,7 @@ export class ImportSource {
     const maxBytes = Math.min(MAX_BATCH_BYTES, this.maxBytes / 2);
     const columns = this.#columnsOf(table);
     const sql = `INSERT INTO ${quoteIdentifier(table)} (${columns.join()}) VALUES (${columns.map(() => '?').join()})`;
-    const select = this.file.prepare(`SELECT ${columns.join()} FROM ${quoteIdentifier(table)}`);
+    const select = this.file.prepare(`SELECT ${columns.join()} FROM ${this.#rowsOf(table)}`);
     let [rows, bytes]: [SqlValue[][], number] = [[], 0];
     for (const row of select.raw().safeIntegers().iterate() as Iterable<SqlValue[]>) {
       const rowBytes = row.reduce((sum: number, value) => sum + valueBytes(value), ROW_OVERHEAD_BYTES);
@@ -114,12 +125,13 @@ export class ImportSource {
     const isUtf8File = this.file.pragma('encoding', { simple: true }) === 'UTF-8';
     // Text of a UTF-16 file may take half as much again in UTF-8.
     const sizes = columns.map((c) => `coalesce(octet_length(${c}), 0) * iif(typeof(${c}) = 'text', ${isUtf8File ? 1 : 1.5}, 1)`);
-    // Drivers replace invalid bytes silently. Only text that is not ASCII needs the call.
+    // Drivers replace invalid bytes silently. Only text that is not ASCII needs the call. GLOB and length() stop at a NUL.
     const invalid = columns.map(
-      (c) => `CASE WHEN typeof(${c}) = 'text' AND ${c} GLOB '*[^\x01-\x7f]*' THEN NOT _synod_is_utf8(CAST(${c} AS BLOB)) ELSE 0 END`,
+      (c) =>
+        `CASE WHEN typeof(${c}) = 'text' AND (length(${c}) < octet_length(${c}) OR ${c} GLOB '*[^\x01-\x7f]*') THEN NOT _synod_is_utf8(CAST(${c} AS BLOB)) ELSE 0 END`,
     );
     const [count, largest, invalidValues] = this.file
-      .prepare(`SELECT count(*), max(${sumOf(sizes)}), total(${isUtf8File ? sumOf(invalid) : 0}) FROM ${quoteIdentifier(name)}`)
+      .prepare(`SELECT count(*), max(${sumOf(sizes)}), total(${isUtf8File ? sumOf(invalid) : 0}) FROM ${this.#rowsOf(name)}`)
       .raw()
       .get() as [number, number | null, number];
     const bytes = Math.ceil(largest ?? 0) + columns.length * VALUE_OVERHEAD_BYTES + 2 * Buffer.byteLength(sql) + BATCH_OVERHEAD_BYTES;
@@ -129,6 +141,18 @@ export class ImportSource {
     return count;
   }
 
+  #hasTable(name: string): boolean {
+    return this.file.prepare('SELECT 1 FROM pragma_table_list(?)').get(name) !== undefined;
+  }
+
+  /** Returns the `FROM` clause for the rows to copy. A full-text table with external content also returns rows that it has not indexed. */
+  #rowsOf(table: string): string {
+    const indexed = `${table}_docsize`;
+    const isExternal = this.#definitions.some((definition) => definition.name === table && hasExternalContent(definition));
+    const filter = isExternal && this.#hasTable(indexed) ? ` WHERE +rowid IN (SELECT id FROM ${quoteIdentifier(indexed)})` : '';
+    return quoteIdentifier(table) + filter;
+  }
+
   /** Returns the stored columns of a table, preceded by the rowid if no column is an alias for it. */
   #columnsOf(table: string): readonly string[] {
     const { file } = this;
@@ -136,7 +160,8 @@ export class ImportSource {
     const isWithoutRowid = file.prepare('SELECT wr FROM pragma_table_list(?)').pluck().get(table) === 1;
     const hasKey = file.prepare('SELECT 1 FROM pragma_table_info(?) WHERE pk').get(table) !== undefined;
     const hasKeyIndex = file.prepare("SELECT 1 FROM pragma_index_list(?) WHERE origin = 'pk'").get(table) !== undefined;
-    return [...(isWithoutRowid || (hasKey && !hasKeyIndex) ? [] : ['_rowid_']), ...columns.map(quoteIdentifier)];
+    const rowid = ROWID_NAMES.filter((name) => !columns.some((column) => column.toLowerCase() === name)).slice(0, 1);
+    return [...(isWithoutRowid || (hasKey && !hasKeyIndex) ? [] : rowid), ...columns.map(quoteIdentifier)];
   }
 }
 
