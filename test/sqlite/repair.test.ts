@@ -1,7 +1,8 @@
 import { colocated, createNode, group, multiPaxos, type StateMachine, stateMachine } from '@synod/core';
 import { calm, quickDisk, simulated, World } from '@synod/core/simulation';
 import { logStorage } from '@synod/storage-file/log';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { SnapshotFetcher } from '../../packages/core/src/consensus/multi-paxos/snapshots/snapshot-fetcher.js';
 import { follow } from '../core/node/cluster.js';
 
 // The repair protocol in virtual time, with a stand-in for the database: `npm test` does not compile a driver.
@@ -89,7 +90,7 @@ const start = (ids = ['a', 'b', 'c']) => {
   });
   const nodeOf = (id: string) => world.host(id).node as NonNullable<ReturnType<World['host']>['node']>;
   const machineOf = (id: string): Totals => machines.get(id) as Totals;
-  const submit = (): void => void follow(nodeOf('a').of(groupOf('a')).submit$(1));
+  const submit = (id = 'a') => follow(nodeOf(id).of(groupOf(id)).submit$(1));
   const add = (): void => {
     submit();
     world.runFor(3000);
@@ -208,4 +209,20 @@ test('a finished repair is not repeated after a restart', () => {
   world.restart('c');
   world.runFor(1000);
   expect([machineOf('c').query(), logged]).toEqual(['2 0', []]);
+});
+
+test('a leader transfers leadership while it waits for a snapshot', () => {
+  const { world, nodeOf, machineOf, submit } = start();
+  const leader = nodeOf('a').status().groups.totals?.leader as string;
+  const other = leader === 'a' ? 'b' : 'a';
+  const transfer = vi.spyOn(SnapshotFetcher.prototype, 'received').mockReturnValue(undefined);
+  onTestFinished(() => transfer.mockRestore());
+  machineOf(leader).untouched = 7;
+  world.runFor(4 * COMPARE_INTERVAL_MS);
+  submit(other);
+  world.runFor(1000);
+  const call = submit(other);
+  world.runFor(100);
+  expect([call.value, machineOf(leader).isSetAside]).toEqual([null, true]);
+  expect(nodeOf(other).status().groups.totals?.leader).not.toBe(leader);
 });

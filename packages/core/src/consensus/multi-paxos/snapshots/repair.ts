@@ -145,7 +145,7 @@ export class Repair {
   poll(): void {
     if (!this.#isActive) return;
     const suspicion = this.#suspicion;
-    if (suspicion !== undefined && this.context.now() - suspicion.since >= CONFIRMATION_TIMEOUT_MS) throw suspicion.error;
+    if (suspicion !== undefined && this.context.now() - suspicion.since >= CONFIRMATION_TIMEOUT_MS) this.#giveUp(suspicion);
     const donors = this.#donors;
     const asked = suspicion === undefined ? donors.slice(this.#round++ % donors.length).slice(0, 1) : this.#others;
     if (!this.catchUp.isFetching)
@@ -168,6 +168,14 @@ export class Repair {
   /** Ends the repair, once the installed state is in a durable checkpoint. */
   saved(): void {
     if (!this.#isActive && this.#record.donors.length > 0) this.#write(NO_REPAIR);
+  }
+
+  #giveUp({ error, ahead }: Suspicion): never {
+    const found = ahead.size === 0 ? 'no other replica' : `only ${[...ahead].join(' and ')}`;
+    this.context.logger.error(
+      `this node cannot be repaired, because ${found} confirmed executing slot ${this.#minNext - 1}, which is no majority. If other nodes are down, start them and then this one. If a majority fails at this slot, a restart does not help: keep the data of all nodes, and restore a backup`,
+    );
+    throw error;
   }
 
   #distrust(): void {
