@@ -13,6 +13,10 @@ const VALUE_COST_BYTES = 64;
 const TABLES_SQL = `
   SELECT t.name, t.type, t.wr, s.sql FROM pragma_table_list t JOIN sqlite_schema s ON s.name = t.name AND s.type = 'table'
   WHERE t.schema = 'main'`;
+/** Selects the indexes that have an entry for every row. */
+const FULL_INDEXES_SQL = 'SELECT name FROM pragma_index_list(?) WHERE NOT partial';
+/** Selects the columns of an index that its table stores, which excludes expressions and generated columns. */
+const INDEX_COLUMNS_SQL = 'SELECT name FROM pragma_index_xinfo(?) WHERE name IN (SELECT name FROM pragma_table_info(?)) ORDER BY seqno';
 const MODULE = /\busing\s+["'`[]?(\w+)/i;
 
 /** False for this package's bookkeeping, which is local, and for statistics, which depend on the driver. */
@@ -22,8 +26,8 @@ const isCompared = (name: string): boolean => !/^(_synod|sqlite_stat)/.test(name
 const valueSql = (column: string): string => `iif(typeof(${column}) = 'text', hex(${column}), ${column})`;
 
 /**
- * Computes a digest of a database's schema and rows in small steps. It covers logical contents only, because pages, row order and the
- * segments of a full-text index differ between correct replicas.
+ * Computes a digest of a database's schema, rows and index entries in small steps. It covers logical contents only, because pages, row order
+ * and the segments of a full-text index differ between correct replicas.
  */
 export class DatabaseScan implements ContentScan {
   readonly #steps = this.#run();
@@ -67,10 +71,20 @@ export class DatabaseScan implements ContentScan {
     }
   }
 
-  #addTable(table: string, hasRowid: boolean): Generator<void, void> {
-    const columns = this.db.prepare('SELECT name FROM pragma_table_info(?)').pluck().all(table) as string[];
-    const values = [...(hasRowid ? ['_rowid_'] : []), ...columns.map(quoteIdentifier)].map(valueSql);
-    return this.#addRows(table, `SELECT ${values.join()} FROM main.${quoteIdentifier(table)} NOT INDEXED`);
+  *#addTable(table: string, hasRowid: boolean): Generator<void, void> {
+    const names = (sql: string, ...values: string[]): string[] =>
+      this.db
+        .prepare(sql)
+        .pluck()
+        .all(...values) as string[];
+    const select = (columns: readonly string[], access: string): string => {
+      const values = [...(hasRowid ? ['_rowid_'] : []), ...columns.map(quoteIdentifier)].map(valueSql);
+      return `SELECT ${values.join() || 1} FROM main.${quoteIdentifier(table)} ${access}`;
+    };
+    yield* this.#addRows(table, select(names('SELECT name FROM pragma_table_info(?)', table), 'NOT INDEXED'));
+    // With an outdated index, a replica accepts a write that violates a constraint on the others.
+    for (const index of names(FULL_INDEXES_SQL, table))
+      yield* this.#addRows(index, select(names(INDEX_COLUMNS_SQL, index, table), `INDEXED BY ${quoteIdentifier(index)}`));
   }
 
   *#addFullTextIndex(table: string): Generator<void, void> {

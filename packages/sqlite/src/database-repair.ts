@@ -39,7 +39,8 @@ export class DatabaseRepair implements StateRepair {
   /** Records that a logged entry failed. Its statements succeeded on their origin, so this database may differ from the others. */
   replayFailed(error: unknown): void {
     const cause = error instanceof Error ? error.cause : undefined;
-    if (cause !== undefined && !isLocalFailure(cause)) this.#damage ??= error as Error;
+    // Check both: a local failure may be wrapped, or may itself wrap the native error of `node:sqlite`.
+    if (cause !== undefined && !isLocalFailure(error) && !isLocalFailure(cause)) this.#damage ??= error as Error;
   }
 
   setAside(): void {

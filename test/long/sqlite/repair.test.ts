@@ -6,6 +6,8 @@ import { sqliteDatabase } from '@synod/sqlite';
 import { fileStorage } from '@synod/storage-file';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { DatabaseScan } from '../../../packages/sqlite/dist/content-scan.js';
+import { DatabaseRepair } from '../../../packages/sqlite/dist/database-repair.js';
+import { DirectoryStore } from '../../../packages/sqlite/dist/directory-store.js';
 import { connect } from '../../../packages/sqlite/dist/driver.js';
 import { BARRIER } from '../../../packages/sqlite/dist/statements/entry.js';
 import { LocalReplica } from '../../../packages/sqlite/dist/statements/local-replica.js';
@@ -123,16 +125,19 @@ test('every node shows the holder of the write turn', async () => {
   await expect.poll(turn).toBeUndefined();
 });
 
-const scanOf = (sql: string): { readonly digest: string; readonly steps: number } => {
-  const db = connect(':memory:');
-  db.exec(`CREATE TABLE _synod (next); CREATE TABLE t (a, b); ${sql}`);
-  const scan = new DatabaseScan(db);
+const finish = (scan: DatabaseScan): { readonly digest: string; readonly steps: number } => {
   for (let steps = 1; ; steps++) {
     const digest = scan.step();
     if (digest === undefined) continue;
     scan.close();
     return { digest, steps };
   }
+};
+
+const scanOf = (sql: string): ReturnType<typeof finish> => {
+  const db = connect(':memory:');
+  db.exec(`CREATE TABLE _synod (next); CREATE TABLE t (a, b); ${sql}`);
+  return finish(new DatabaseScan(db));
 };
 
 test('different contents have different digests', () => {
@@ -152,6 +157,40 @@ test('different contents have different digests', () => {
     ]),
   ];
   expect(new Set(variants.map((sql) => scanOf(sql).digest)).size).toBe(variants.length);
+});
+
+test.each(['', 'WITHOUT ROWID'])('an outdated index changes the digest %s', (kind) => {
+  const sql = `CREATE TABLE u (id INTEGER PRIMARY KEY, mail UNIQUE, size AS (length(mail))) ${kind}; INSERT INTO u VALUES (1, 'x');
+    CREATE INDEX computed ON u (lower(mail), size); CREATE INDEX partial ON u (mail) WHERE id > 1`;
+  const imageOf = (more: string) => {
+    const db = connect(':memory:');
+    db.exec(`CREATE TABLE _synod (next); ${sql}; ${more}`);
+    const page = db.prepare("SELECT rootpage FROM sqlite_schema WHERE name GLOB 'sqlite_autoindex_u_*'").pluck().get() as number;
+    const bytes = Buffer.from(db.serialize());
+    db.close();
+    return { bytes, index: bytes.subarray((page - 1) * 4096, page * 4096) };
+  };
+  const { bytes, index } = imageOf("INSERT INTO u VALUES (2, 'y')");
+  const { digest } = finish(new DatabaseScan(connect(bytes)));
+  index.set(imageOf('').index);
+  expect(finish(new DatabaseScan(connect(bytes))).digest).not.toBe(digest);
+});
+
+test('a full disk is no damage, with either driver', () => {
+  const damageAfter = (error: Error): Error | undefined => {
+    const repair = new DatabaseRepair(
+      new DirectoryStore('unused'),
+      () => undefined,
+      () => expect.unreachable(),
+      () => {},
+    );
+    repair.replayFailed(error);
+    return repair.damage();
+  };
+  const sqliteError = (code: string, cause?: Error): Error => Object.assign(new Error(code, { cause }), { code });
+  expect(damageAfter(sqliteError('SQLITE_FULL'))).toBeUndefined();
+  expect(damageAfter(sqliteError('SQLITE_FULL', sqliteError('ERR_SQLITE_ERROR')))).toBeUndefined();
+  expect(damageAfter(new Error('a logged statement failed', { cause: sqliteError('SQLITE_CONSTRAINT_UNIQUE') }))).toBeDefined();
 });
 
 test('the digest ignores index segments, statistics and bookkeeping', () => {
