@@ -13,6 +13,9 @@ const VALUE_COST_BYTES = 64;
 const TABLES_SQL = `
   SELECT t.name, t.type, t.wr, s.sql FROM pragma_table_list t JOIN sqlite_schema s ON s.name = t.name AND s.type = 'table'
   WHERE t.schema = 'main'`;
+const COLUMNS_SQL = 'SELECT name FROM pragma_table_info(?)';
+/** Omits the coordinates of an R*Tree, which SQLite builds round differently to 32 bits. */
+const EXACT_RTREE_COLUMNS_SQL = `${COLUMNS_SQL} WHERE type <> 'REAL'`;
 /** Selects the indexes that have an entry for every row. */
 const FULL_INDEXES_SQL = 'SELECT name FROM pragma_index_list(?) WHERE NOT partial';
 /** Selects the columns of an index that its table stores, which excludes expressions and generated columns. */
@@ -65,13 +68,13 @@ export class DatabaseScan implements ContentScan {
       const module = type === 'virtual' ? MODULE.exec(stripComments(sql))?.[1]?.toLowerCase() : undefined;
       // Of the shadow tables, only the one with a full-text table's documents has a defined layout.
       if (type === 'table' || (type === 'shadow' && name.endsWith('_content')) || module?.startsWith('rtree') === true)
-        yield* this.#addTable(name, isWithoutRowid === 0);
+        yield* this.#addTable(name, isWithoutRowid === 0, module === 'rtree' ? EXACT_RTREE_COLUMNS_SQL : COLUMNS_SQL);
       else if (module === 'fts5') yield* this.#addFullTextIndex(name);
       yield;
     }
   }
 
-  *#addTable(table: string, hasRowid: boolean): Generator<void, void> {
+  *#addTable(table: string, hasRowid: boolean, columnsSql: string): Generator<void, void> {
     const names = (sql: string, ...values: string[]): string[] =>
       this.db
         .prepare(sql)
@@ -81,7 +84,7 @@ export class DatabaseScan implements ContentScan {
       const values = [...(hasRowid ? ['_rowid_'] : []), ...columns.map(quoteIdentifier)].map(valueSql);
       return `SELECT ${values.join() || 1} FROM main.${quoteIdentifier(table)} ${access}`;
     };
-    yield* this.#addRows(table, select(names('SELECT name FROM pragma_table_info(?)', table), 'NOT INDEXED'));
+    yield* this.#addRows(table, select(names(columnsSql, table), 'NOT INDEXED'));
     // With an outdated index, a replica accepts a write that violates a constraint on the others.
     for (const index of names(FULL_INDEXES_SQL, table))
       yield* this.#addRows(index, select(names(INDEX_COLUMNS_SQL, index, table), `INDEXED BY ${quoteIdentifier(index)}`));

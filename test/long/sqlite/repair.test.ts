@@ -151,7 +151,8 @@ test('different contents have different digests', () => {
       `CREATE TABLE u (a PRIMARY KEY) WITHOUT ROWID; INSERT INTO u VALUES (${value})`,
       `CREATE VIRTUAL TABLE u USING fts5(a, content = ''); INSERT INTO u (rowid, a) VALUES (1, 'word${value}')`,
       `CREATE VIRTUAL TABLE u USING fts4(a); INSERT INTO u VALUES ('word${value}')`,
-      `CREATE VIRTUAL TABLE u USING rtree(id, x0, x1); INSERT INTO u VALUES (1, 0, ${value})`,
+      `CREATE VIRTUAL TABLE u USING rtree_i32(id, x0, x1); INSERT INTO u VALUES (1, 0, ${value})`,
+      `CREATE VIRTUAL TABLE u USING rtree(id, x0, x1, +name); INSERT INTO u VALUES (1, 0, 1, ${value})`,
       `CREATE INDEX i${value} ON t (a)`,
       `PRAGMA user_version = ${value}`,
     ]),
@@ -196,6 +197,12 @@ test('a full disk is no damage, with either driver', () => {
 test('the digest ignores index segments, statistics and bookkeeping', () => {
   const sql = "CREATE VIRTUAL TABLE u USING fts5(a); INSERT INTO u VALUES ('one'); INSERT INTO u VALUES ('two');";
   expect(scanOf(`${sql} INSERT INTO u (u) VALUES ('optimize'); ANALYZE; INSERT INTO _synod VALUES (1)`).digest).toBe(scanOf(sql).digest);
+});
+
+test('the digest ignores how an R*Tree has rounded a coordinate', () => {
+  const digestOf = (x1: number): string =>
+    scanOf(`CREATE VIRTUAL TABLE u USING rtree(id, x0, x1); INSERT INTO u VALUES (1, 0, ${x1})`).digest;
+  expect(digestOf(0.7000001072883606)).toBe(digestOf(0.7000000476837158));
 });
 
 test('a large table is scanned in many steps', () => {
