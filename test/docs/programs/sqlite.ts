@@ -10,10 +10,19 @@ const shop = sqliteDatabase();
 const node = await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), memoryStorage(), shop);
 await node.of(shop).execute('CREATE TABLE seats (seat TEXT PRIMARY KEY, who TEXT NOT NULL)');`;
 
+const ADAS_SEAT = { seat: '12A', who: 'ada' };
+
+/** Checks the columns of the tutorial's Drizzle table. */
+const schemaWith = (columns: readonly string[]): Program => ({
+  before: "import { getTableColumns } from 'drizzle-orm';",
+  after: 'export const told = Object.keys(getTableColumns(seats));',
+  tells: columns,
+});
+
 const ORM_PROGRAM: Program = {
   before: SHOP_WITH_SEATS,
   after: 'await node.stop();\nexport const told = all;',
-  tells: [{ seat: '12A', who: 'ada' }],
+  tells: [ADAS_SEAT],
 };
 
 export const SQLITE_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
@@ -40,24 +49,6 @@ export const SQLITE_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
     ORM_PROGRAM,
     {
       before: [
-        "import { buildDriver } from '../../long/sqlite/driver.js';",
-        TEST_PLACES.replace('peers =', 'endpoints ='),
-        ADDRESSES,
-        'buildDriver();',
-      ].join('\n'),
-      replace: {
-        "{ a: '127.0.0.1:7111', b: '127.0.0.1:7112', c: '127.0.0.1:7113' }": '{ a: addresses.a }',
-        '127.0.0.1:7300': '127.0.0.1:0',
-        'process.env.NODE_ID': "'a'",
-        "process.env.SYNOD_TOKEN ?? ''": "'token-of-the-test'",
-        "colocated(['a', 'b', 'c'])": "colocated(['a'])",
-        'directory: `./data/': 'directory: place.directory + `/',
-      },
-      after: "export const told = (await client.execute('SELECT 7')).values.flat();\nawait node.stop();\nawait place.remove();",
-      tells: [7],
-    },
-    {
-      before: [
         "import { writeFileSync } from 'node:fs';",
         "import { colocated, MemoryNetwork, memoryStorage, memoryTransport, startNode } from '@synod/core';",
         "import { sqliteDatabase } from '@synod/sqlite';",
@@ -82,5 +73,65 @@ export const SQLITE_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
       after: 'await place.remove();\nexport const told = [...restored.groups.keys()];',
       tells: ['sqlite'],
     },
+  ],
+  'docs/tutorial-sqlite.md': [
+    schemaWith(['seat', 'who']),
+    {
+      before: [
+        "import { buildDriver } from '../../long/sqlite/driver.js';",
+        TEST_PLACES.replace('peers =', 'endpoints ='),
+        ADDRESSES,
+        'buildDriver();',
+      ].join('\n'),
+      replace: {
+        "{ a: '127.0.0.1:7111', b: '127.0.0.1:7112', c: '127.0.0.1:7113' }": '{ a: addresses.a }',
+        '127.0.0.1:7300': '127.0.0.1:0',
+        'process.env.NODE_ID': "'a'",
+        "process.env.SYNOD_TOKEN ?? ''": "'token-of-the-test'",
+        "colocated(['a', 'b', 'c'])": "colocated(['a'])",
+        'console.log(': 'void (',
+        'directory: `./data/': 'directory: place.directory + `/',
+      },
+      after: "export const told = (await client.execute('SELECT 7')).values.flat();\nawait node.stop();\nawait place.remove();",
+      tells: [7],
+    },
+    {
+      before: [
+        "import { once } from 'node:events';",
+        "import { mkdirSync, writeFileSync } from 'node:fs';",
+        "import type { AddressInfo } from 'node:net';",
+        "import { colocated, MemoryNetwork, memoryStorage, memoryTransport, startNode } from '@synod/core';",
+        "import { sqliteDatabase } from '@synod/sqlite';",
+        "import { sqliteTable, text } from 'drizzle-orm/sqlite-core';",
+        "import { buildDriver } from '../../long/sqlite/driver.js';",
+        "import { places } from '../../docs/places.js';",
+        'buildDriver();',
+        'const place = await places();',
+        "mkdirSync(place.directory + '/meta');",
+        "writeFileSync(place.directory + '/meta/_journal.json', JSON.stringify({ entries: [{ when: 1, tag: 'create_seats' }] }));",
+        "writeFileSync(place.directory + '/create_seats.sql', 'CREATE TABLE seats (seat TEXT PRIMARY KEY, who TEXT NOT NULL)');",
+        'const app = sqliteDatabase();',
+        "const node = await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), memoryStorage(), app);",
+      ].join('\n'),
+      replace: {
+        "import { client } from './replica.js';": 'const client = node.of(app);',
+        "import { seats } from './schema.js';": "const seats = sqliteTable('seats', { seat: text().primaryKey(), who: text().notNull() });",
+        "migrationsFolder: 'drizzle'": 'migrationsFolder: place.directory',
+        'Number(process.env.PORT)': '0',
+        'console.log(': 'void (',
+      },
+      after: [
+        "await once(server, 'listening');",
+        "const url = 'http://127.0.0.1:' + (server.address() as AddressInfo).port;",
+        'const send = async (method: string, path: string) => (await fetch(url + path, { method })).json();',
+        "export const told = [await send('PUT', '/12A/ada'), await send('PUT', '/12A/ben'), await send('GET', '/')];",
+        'server.close();',
+        'server.closeAllConnections();',
+        'await node.stop();',
+        'await place.remove();',
+      ].join('\n'),
+      tells: [ADAS_SEAT, ADAS_SEAT, [ADAS_SEAT]],
+    },
+    schemaWith(['seat', 'who', 'meal']),
   ],
 };
