@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { DEFAULTS } from '../../packages/core/src/consensus/multi-paxos/options.js';
+import { STANDARD_OPTION_NAMES } from '../../packages/core/src/consensus/option-aliases.js';
 import { DEFAULTS as REGISTER } from '../../packages/core/src/consensus/register/options.js';
 import { DEFAULTS as SYNOD } from '../../packages/core/src/consensus/synod/options.js';
 import { textOf } from './blocks.js';
@@ -14,31 +15,27 @@ const valueIn = (cell: string): unknown => {
 
 const defaultsIn = (section: string): Readonly<Record<string, unknown>> => {
   const [, text = ''] = textOf('docs/options.md').split(`\n${section}\n`);
-  const rows = (text.split(/\n##? |\n\n\| `/)[0] as string).matchAll(/^\| `([\w.]+)` \| ([^|]*) \|/gm);
+  const rows = (text.split('\n## ')[0] as string).matchAll(/^\| `([\w.]+)` \| ([^|]*) \|/gm);
   return Object.fromEntries([...rows].map(([, name = '', cell = '']) => [name, valueIn(cell)]));
 };
 
-/** `{ election: { least: 400 } }` as `{ 'election.least': 400 }`. */
+const standard = (name: string): string => STANDARD_OPTION_NAMES[name] ?? name;
+
+/** Flattens the options and gives them their standard names: `{ election: { least: 400 } }` becomes `{ 'election.min': 400 }`. */
 const flat = (options: object): Readonly<Record<string, unknown>> =>
   Object.fromEntries(
     Object.entries(options).flatMap(([name, value]) =>
-      typeof value === 'object' ? Object.entries(value as object).map(([inner, at]) => [`${name}.${inner}`, at]) : [[name, value]],
+      typeof value === 'object'
+        ? Object.entries(value as object).map(([inner, at]) => [`${standard(name)}.${standard(inner)}`, at])
+        : [[standard(name), value]],
     ),
   );
 
 test('the page has every option of multiPaxos with its default', () => {
-  expect(defaultsIn('## All options of `multiPaxos`')).toEqual({ ...flat(DEFAULTS), format: 'the newest' });
+  expect(defaultsIn('## All options of `multiPaxos`')).toEqual({ ...flat(DEFAULTS), format: 'The newest' });
 });
 
 test('the page has the defaults of registers and of single decisions', () => {
-  const [registers, decisions] = [defaultsIn('| `register` | default | |'), defaultsIn('| `synod` | default | |')];
-  expect(registers).toMatchObject({
-    valueBytes: REGISTER.valueBytes,
-    retry: REGISTER.retry,
-    cachedKeys: REGISTER.cachedKeys,
-    queue: REGISTER.queue,
-    checkpointBytes: REGISTER.checkpointBytes,
-  });
-  expect(Object.keys(REGISTER).filter((name) => !(name in registers))).toEqual([]);
-  expect(decisions).toMatchObject({ valueBytes: SYNOD.valueBytes, callers: SYNOD.callers });
+  expect(defaultsIn('## Options of `register`')).toMatchObject(flat(REGISTER));
+  expect(defaultsIn('## Options of `synod`')).toMatchObject(flat(SYNOD));
 });

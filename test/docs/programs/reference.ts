@@ -1,12 +1,15 @@
 import type { Program } from '../program.js';
-import { COUNTER } from '../snippets.js';
 
 export const REFERENCE_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
   'docs/options.md': [
     {
-      before: `import { group, multiPaxos, state } from '@synod/core';\n${COUNTER}`,
-      after: 'export const told = counters.name;',
-      tells: 'counters',
+      before: "import { colocated, MemoryNetwork, memoryStorage, memoryTransport, startNode } from '@synod/core';",
+      after: [
+        "const node = await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), memoryStorage(), counters);",
+        'export const told = await node.of(counters).add(2);',
+        'await node.stop();',
+      ].join('\n'),
+      tells: 2,
     },
   ],
 };
