@@ -3,11 +3,37 @@
  * after its version. What is gone since then makes the next release one that may break programs.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { reference } from './manual.js';
-import { root } from './packages.js';
+import { createRequire } from 'node:module';
+import { dirname, join, relative } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { entryPoints, root } from './packages.js';
 
 const file = join(root, 'test/released/api.txt');
+
+/** Returns TypeDoc's model of all entry points. */
+const reference = async () => {
+  const typedoc = createRequire(join(root, 'packages/playground/package.json')).resolve('typedoc');
+  const { Application, ReflectionKind } = await import(pathToFileURL(typedoc).href);
+  const entries = entryPoints();
+  const app = await Application.bootstrap({
+    name: 'Synod',
+    entryPoints: entries.map((entry) => entry.file),
+    tsconfig: join(root, 'packages/playground/reference.tsconfig.json'),
+    skipErrorChecking: true,
+    excludeInternal: true,
+    excludePrivate: true,
+    excludeExternals: true,
+    disableSources: true,
+    disableGit: true,
+    logLevel: 'Error',
+  });
+  const project = await app.convert();
+  if (project === undefined) throw new Error('TypeDoc could not read the declarations');
+  // TypeDoc names modules after their folders.
+  const folderOf = (entry) => relative(join(root, 'packages'), dirname(entry.file)).replaceAll('\\', '/');
+  for (const module of project.children) module.name = entries.find((entry) => folderOf(entry) === module.name)?.name ?? module.name;
+  return { project, kinds: ReflectionKind };
+};
 
 const isValue = (kinds, kind) => [kinds.Class, kinds.Enum, kinds.Function, kinds.Variable, kinds.Namespace].includes(kind);
 

@@ -16,6 +16,15 @@ export const packageNames = () =>
     .map(({ name }) => name)
     .sort();
 
+/** Returns what can be imported (`synod`, `synod/storage-file` and so on), each with the path of its declarations. */
+export const entryPoints = () =>
+  packageNames().flatMap((name) =>
+    Object.entries(readPackage(name).exports).map(([path, { types }]) => ({
+      name: name === 'core' && path === '.' ? 'synod' : path.replace('.', `synod/${name}`),
+      file: join(root, 'packages', name, types),
+    })),
+  );
+
 /** The paths below `folder` that end in `suffix`, sorted, with forward slashes. */
 export const pathsIn = (folder, suffix) =>
   readdirSync(folder, { recursive: true })

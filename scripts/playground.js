@@ -4,22 +4,23 @@ import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import { frameTimes } from './frames.js';
-import { makeManual } from './manual.js';
 import { root } from './packages.js';
 import { makeSite } from './site.js';
 import { repositoryUrl } from './stage.js';
+import { makeWebsite } from './website/build.js';
 
 const HELP = `npm run playground [-- OPTION]
 
-Makes the page, serves it on this machine, prints its address, and opens it where there is a browser. Ctrl-C ends it.
+Builds the playground, serves it on this machine, prints its address, and opens it if there is a browser. Ctrl-C stops it.
 
-  --port N     serves it at this port; otherwise at one that is free
-  --build DIR  only makes it, as a folder for any server of files; without DIR in packages/playground/site
-  --manual     also makes the manual and the reference, in the folder manual of the page: so one folder is the whole website
-  --url URL    with --build: where the folder will be found. Other sites need it for the picture that they show with a link
-  --picture    takes the pictures that the README and other sites show of it, with Chromium
-  --frames     measures in Chromium how long its frames take with seven nodes; "taskset -c 0" before it allows one core
-  --help       this text`;
+  --port N          serve on this port; by default, on a free one
+  --build DIR       only build, into a folder of static files; DIR defaults to packages/playground/site
+  --manual          build the whole website: the home page, the manual, the API reference, and the playground in playground/
+  --url URL         with --build: the public address of the folder. Link previews need it, and so does a website that is not at /
+  --repository URL  with --manual: the web address of the sources; by default, git's remote "origin", if that is on the web
+  --picture         take the screenshots for the README and for link previews, with Chromium
+  --frames          measure the frame times with seven nodes, in Chromium; put "taskset -c 0" in front to allow one core
+  --help            print this text`;
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -28,6 +29,7 @@ const { values, positionals } = parseArgs({
     manual: { type: 'boolean' },
     port: { type: 'string' },
     url: { type: 'string' },
+    repository: { type: 'string' },
     picture: { type: 'boolean' },
     frames: { type: 'boolean' },
     help: { type: 'boolean', short: 'h' },
@@ -38,8 +40,13 @@ if (values.help) {
   process.exit();
 }
 const port = Number(values.port ?? 0);
-const wrong =
+const wrongPort =
   !Number.isInteger(port) || port < 0 || port > 65_535 ? `--port: found ${JSON.stringify(values.port)}, and it must be a port` : undefined;
+const wrongUrl =
+  values.manual && values.url !== undefined && !URL.canParse(values.url)
+    ? `--url: found ${JSON.stringify(values.url)}; give a full address, such as https://example.org/synod`
+    : undefined;
+const wrong = wrongPort ?? wrongUrl;
 const [directory, ...others] = positionals;
 const unknown = values.build ? others : positionals;
 if (wrong !== undefined || unknown.length > 0) {
@@ -64,7 +71,10 @@ const inBrowser = async (work) => {
   const { chromium } = (await from('test', 'playwright-core')).default;
   const browser = await chromium.launch({ executablePath: process.env.SYNOD_BROWSER ?? '/usr/bin/chromium', args: ['--no-sandbox'] });
   try {
-    await work(await browser.newPage({ viewport: { width: 1200, height: 800 }, colorScheme: 'light' }), server.resolvedUrls.local[0]);
+    await work(
+      await browser.newPage({ viewport: { width: 1200, height: 800 }, colorScheme: 'light' }),
+      server.resolvedUrls.local[0] + (values.manual ? 'playground/' : ''),
+    );
   } finally {
     await browser.close();
     await server.close();
@@ -85,14 +95,18 @@ const takePicture = async (page, url) => {
 };
 
 const site = values.build && directory !== undefined ? resolve(directory) : join(folder, 'site');
-await makeSite(site, values.url, values.manual);
-if (values.manual) await makeManual(join(site, 'manual'), repositoryUrl());
+if (values.manual) {
+  const url = values.build ? values.url : undefined;
+  const repository = repositoryUrl(values.repository);
+  makeWebsite(site, { url, repository });
+  await makeSite(join(site, 'playground'), url && `${url.replace(/\/$/, '')}/playground`, true, repository);
+} else await makeSite(site, values.url);
 if (values.build) console.log(`made in ${site}`);
 else if (values.picture) await inBrowser(takePicture);
 else if (values.frames) await inBrowser(async (page, url) => console.log(await frameTimes(page, url)));
 else {
   const server = await serve(process.stdout.isTTY === true);
-  console.log('the playground is at');
+  console.log(`the ${values.manual ? 'website' : 'playground'} is at`);
   server.printUrls();
   console.log('  end it with Ctrl-C');
 }

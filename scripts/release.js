@@ -87,7 +87,8 @@ const publish = async () => {
 if (values.publish) {
   if (apiReleased().version !== version) fail(`${version} is not prepared: run npm run release -- --prepare, and commit what it writes`);
   await publish();
-  execFileSync(process.execPath, [join(root, 'scripts/playground.js'), '--manual', '--build', join(root, 'site')], { stdio: 'inherit' });
+  const site = ['--manual', '--build', join(root, 'site'), ...(repository === undefined ? [] : ['--repository', repository])];
+  execFileSync(process.execPath, [join(root, 'scripts/playground.js'), ...site], { stdio: 'inherit' });
 } else {
   const [released, api] = [apiReleased(), await apiNow()];
   const changes = compareApis(released.lines, api);

@@ -60,11 +60,24 @@ const bundle = async (input, ...plugins) => {
   };
 };
 
-/** Leads to what `scripts/manual.js` makes. */
-const LINKS = `<nav style="position: absolute; right: 1rem; top: 0.5rem; font: 0.9rem system-ui">
-      <a href="manual/index.html">Manual</a> · <a href="manual/modules.html">Reference</a>
-    </nav>
-    `;
+/** Returns the website's header, with the links of `website/config.js`. Without the website, it has only the name and the dark mode switch. */
+const siteHeader = (inWebsite, repository) => {
+  const links = [
+    '<a href="../docs/index.html">Manual</a>',
+    '<a href="../api/index.html">API</a>',
+    '<a href="index.html" aria-current="page">Playground</a>',
+    ...(repository === undefined ? [] : [`<a class="source" href="${repository}">Source</a>`]),
+  ];
+  return `<nav class="site-header" aria-label="site">
+      <a class="brand" href="${inWebsite ? '../' : ''}index.html"><img src="logo.svg" alt="" width="24" height="24" />Synod</a>
+      ${inWebsite ? links.join('\n      ') : ''}
+      <button type="button" id="appearance" aria-label="switch between light and dark mode"></button>
+    </nav>`;
+};
+
+/** The three nodes alone, for the frame on the website's home page. Links open the whole playground in place of that page. */
+const embeddedPage = (page) =>
+  page.replace('<html', '<html class="embed"').replace('<head>', '<head>\n    <base href="index.html" target="_top" />');
 
 /** The same page under another address, since servers never see what comes after `#`: other sites show with it how two values are chosen. */
 const brokenPage = (page) =>
@@ -76,8 +89,11 @@ const brokenPage = (page) =>
     )
     .replace('playground.png', 'broken.png');
 
-/** `url`: where the folder will be found. Other sites need it for the picture that they show with a link. `manual`: the folder has that too. */
-export const makeSite = async (to, url, manual = false) => {
+/**
+ * `url` is the public address of the folder, which link previews need for their image. `inWebsite` is true if the parent folder has the
+ * website, and `repository` is the web address of the sources.
+ */
+export const makeSite = async (to, url, inWebsite = false, repository = undefined) => {
   mkdirSync(to, { recursive: true });
   const { STAGES, titleOf } = await import(pathToFileURL(join(folder, 'dist/history/index.js')).href);
   const protocols = `globalThis.synodProtocols = ${JSON.stringify(STAGES.map(titleOf))};\n`;
@@ -96,8 +112,11 @@ export const makeSite = async (to, url, manual = false) => {
   for (const [i, { name }] of STAGES.entries()) writeWorker(`nodes-${name}`, await bundle('src/page/worker.ts', onlyStage(i)));
   const base = url === undefined ? '' : `${url.replace(/\/$/, '')}/`;
   const page = readFileSync(join(folder, 'index.html'), 'utf8').replaceAll('%URL%', base);
-  writeFileSync(join(to, 'index.html'), manual ? page.replace('<div id="page">', `${LINKS}<div id="page">`) : page);
-  writeFileSync(join(to, 'broken.html'), brokenPage(page));
-  copyFileSync(join(folder, 'regions.html'), join(to, 'regions.html'));
+  const withHeader = (html) => html.replace('<body>', `<body>\n    ${siteHeader(inWebsite, repository)}`);
+  writeFileSync(join(to, 'index.html'), withHeader(page));
+  writeFileSync(join(to, 'broken.html'), withHeader(brokenPage(page)));
+  writeFileSync(join(to, 'regions.html'), withHeader(readFileSync(join(folder, 'regions.html'), 'utf8')));
+  if (inWebsite) writeFileSync(join(to, 'embed.html'), embeddedPage(page));
+  for (const name of ['appearance.js', 'logo.svg']) copyFileSync(join(folder, name), join(to, name));
   for (const picture of ['playground.png', 'broken.png']) copyFileSync(join(root, 'docs', picture), join(to, picture));
 };

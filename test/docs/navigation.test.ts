@@ -1,0 +1,14 @@
+import { expect, test } from 'vitest';
+import { PAGES } from './blocks.js';
+
+interface Pages {
+  navigation(): readonly { readonly group: string; readonly pages: readonly string[] }[];
+}
+
+const { navigation } = (await import(new URL('../../scripts/website/pages.js', import.meta.url).href)) as Pages;
+
+test("every page is in the website's navigation (scripts/website/pages.js) exactly once", () => {
+  const listed = navigation().flatMap(({ pages }) => pages);
+  // A release writes the changelog, which is not a page of the manual.
+  expect(listed.sort()).toEqual(PAGES.filter((page) => page !== 'CHANGELOG.md').sort());
+});
