@@ -7,13 +7,32 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 
-/** Search queries, each with a page that must be among the first three results. */
+/** Search queries, each with a page that must be among the first three results. A model that had not read the manual chose the first 20. */
 const QUERIES: readonly (readonly [query: string, page: string])[] = [
-  ['backup', 'docs/backup.html'],
-  ['write a transport', 'docs/write-a-transport.html'],
+  ['getting started', 'docs/getting-started.html'],
+  ['paxos vs raft', 'docs/comparison.html'],
+  ['consistency guarantees', 'docs/guarantees.html'],
+  ['benchmarks', 'docs/benchmarks.html'],
+  ['production ready', 'docs/production-checklist.html'],
+  ['custom state machine', 'docs/dependency-injection.html'],
+  ['nats transport', 'packages/transport-nats/'],
+  ['supported redis commands', 'docs/redis-compatibility.html'],
+  ['sqlite transactions', 'packages/sqlite/'],
+  ['distributed lock', 'packages/coordination/'],
+  ['retry idempotency', 'docs/calls.html'],
+  ['configuration options', 'docs/options.html'],
+  ['kubernetes deployment', 'examples/deploy/'],
+  ['add remove node', 'docs/membership.html'],
+  ['leader election', 'docs/concepts.html'],
+  ['snapshot log compaction', 'docs/concepts.html'],
+  ['backup restore', 'docs/backup.html'],
+  ['metrics monitoring', 'docs/monitoring.html'],
+  ['tls authentication', 'docs/security.html'],
+  ['custom transport', 'docs/write-a-transport.html'],
+  ['sharding', 'docs/sharding.html'],
+  ['logging', 'docs/monitoring.html'],
   ['dependency injection', 'docs/dependency-injection.html'],
   ['error codes', 'docs/errors.html'],
-  ['sqlite', 'packages/sqlite/'],
   ['github pages', 'docs/host-the-playground.html'],
   ['startNode', 'api/startNode.html'],
   ['fileStorage', 'api/fileStorage.html'],

@@ -59,7 +59,9 @@ export const testConnections = ({ started, probe, helloOfB }: Wire): void => {
       for (let i = 0; i < 100; i++) expect(a.transport.send('b', bytes(`${life} ${i}`))).toBe(true);
       const b = await started('b', { listen: peers.b, peers });
       await heard(b, `${life} 99`);
-      const disconnected = firstValueFrom(a.transport.status$.pipe(filter((event) => event.status === 'disconnected' && event.node === 'b')));
+      const disconnected = firstValueFrom(
+        a.transport.status$.pipe(filter((event) => event.status === 'disconnected' && event.node === 'b')),
+      );
       await b.transport.stop();
       await disconnected;
       const frames = await lastValueFrom(b.frames$.pipe(toArray()));

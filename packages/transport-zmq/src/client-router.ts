@@ -2,7 +2,7 @@ import { type DropCounter, isPlainName } from '@synod/core/transport';
 import type { Router } from 'zeromq';
 
 /**
- * Routes frames to the clients connected to this server's `door` endpoint. It learns of clients from their frames, the first of which is
+ * Routes frames to the clients connected to this server's `clientBind` endpoint. It learns of clients from their frames, the first of which is
  * empty, and keeps them in least-recently-seen order.
  */
 export class ClientRouter {

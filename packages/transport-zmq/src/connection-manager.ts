@@ -22,7 +22,7 @@ export interface ConnectionServices {
 
 /**
  * Connection manager: tracks every destination that this node can send to, namely known peers, unknown nodes that contacted it, and clients
- * at its `door` endpoint. Also handles their control frames (signals).
+ * at its `clientBind` endpoint. Also handles their control frames (signals).
  */
 export class ConnectionManager {
   readonly peers: Peers;

@@ -20,7 +20,7 @@ export interface ZmqCurve {
 
 /** CURVE options of a node that the topology lists. */
 export interface ZmqServerCurve extends Omit<ZmqCurve, 'clients'> {
-  /** Public keys of the clients that may connect to `door`. They are not accepted elsewhere, and node keys are not accepted at `door`. */
+  /** Public keys of the clients that may connect to `clientBind`. They are not accepted elsewhere, and node keys are not accepted at `clientBind`. */
   readonly clients?: readonly string[];
 }
 

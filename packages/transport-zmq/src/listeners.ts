@@ -23,7 +23,7 @@ export interface ListenerDependencies {
   readonly listening: (at: string) => void;
 }
 
-/** A node's listening sockets: `bind` for nodes, `door` for clients and, with CURVE, the ZAP handler that checks their keys. */
+/** A node's listening sockets: `bind` for nodes, `clientBind` for clients and, with CURVE, the ZAP handler that checks their keys. */
 export class Listeners {
   pull: Pull | undefined;
   router: Router | undefined;

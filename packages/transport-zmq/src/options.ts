@@ -15,7 +15,7 @@ export interface ZmqLimits {
   readonly queueFrames?: number;
   /** Max bytes of frames queued for one peer. Must be at least `maxFrameBytes`. Default: 64 MiB. */
   readonly queueBytes?: number;
-  /** Max number of clients that a server tracks at `door`. The least recently seen is evicted first. Default: 1,024. */
+  /** Max number of clients that a server tracks at `clientBind`. The least recently seen is evicted first. Default: 1,024. */
   readonly maxClients?: number;
   /** Heartbeat interval in ms. A connection that is silent for five intervals is considered dead. Default: 1,000. */
   readonly heartbeat?: number;

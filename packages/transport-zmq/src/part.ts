@@ -7,8 +7,8 @@ import { ZmqTransport } from './zmq-transport.js';
 /**
  * A part that provides the ZeroMQ transport.
  *
- * - A node that the topology lists: `zmqTransport({ bind, peers, door })`, where `door` is the optional endpoint for clients.
- * - A client: `zmqTransport({ doors })`, or `zmqTransport()` if it has `join`.
+ * - A node that the topology lists: `zmqTransport({ bind, peers, clientBind })`, where `clientBind` is the optional endpoint for clients.
+ * - A client: `zmqTransport({ servers })`, or `zmqTransport()` if it has `join`.
  *
  * Both accept `curve`, for encryption and an allow-list of keys. Invalid options cause a `ConfigurationError` when the node is created.
  */

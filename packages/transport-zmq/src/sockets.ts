@@ -14,7 +14,7 @@ import { Context, Dealer, Pull, Push, Router } from './zeromq.js';
 const SEND_HIGH_WATER_FRAMES = 256;
 const RECEIVE_HIGH_WATER_FRAMES = 64;
 /**
- * Max frames that ZeroMQ queues per client. The socket for clients (option `door`) has no application queue in front of it, so that one
+ * Max frames that ZeroMQ queues per client. The socket for clients (option `clientBind`) has no application queue in front of it, so that one
  * slow client cannot block the others.
  */
 const CLIENT_HIGH_WATER_FRAMES = 1_000;

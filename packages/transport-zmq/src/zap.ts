@@ -21,7 +21,7 @@ interface Verdict {
 
 /**
  * The key allow-list, implemented as a handler for ZeroMQ's authentication protocol (ZAP, ZeroMQ RFC 27). Listed nodes are accepted at
- * `bind`, and clients at `door`. Every request must be answered, or the peer would hang. Without this handler, ZeroMQ would reject all
+ * `bind`, and clients at `clientBind`. Every request must be answered, or the peer would hang. Without this handler, ZeroMQ would reject all
  * connections (`zapEnforceDomain`).
  */
 export class Zap {

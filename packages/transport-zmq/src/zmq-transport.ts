@@ -28,7 +28,7 @@ export interface ZmqSockets {
   readonly context: Context;
   /** Receives frames from nodes; absent on a client. */
   readonly pull?: Pull;
-  /** Receives frames from clients and sends the replies; absent without `door`. */
+  /** Receives frames from clients and sends the replies; absent without `clientBind`. */
   readonly router?: Router;
   /** The ZAP handler's socket, on which ZeroMQ requests authorization of keys. Absent without `curve`, and on a client. */
   readonly zap?: Router;
@@ -37,7 +37,7 @@ export interface ZmqSockets {
 }
 
 /**
- * A transport over ZeroMQ. Nodes push frames to each other's `bind` endpoint. A client connects to their `door` endpoints, and gets replies
+ * A transport over ZeroMQ. Nodes push frames to each other's `bind` endpoint. A client connects to their `clientBind` endpoints, and gets replies
  * over the same connection. One ZeroMQ message is one frame.
  */
 export class ZmqTransport implements Transport {
@@ -107,7 +107,7 @@ export class ZmqTransport implements Transport {
     return false;
   }
 
-  /** Sets a node's address. A client connects to that node's `door` endpoint. */
+  /** Sets a node's address. A client connects to that node's `clientBind` endpoint. */
   reach(node: string, at: string): void {
     this.#others.reach(node, at);
   }
@@ -116,7 +116,7 @@ export class ZmqTransport implements Transport {
     this.#others.forget(node);
   }
 
-  /** Resolves to the name of the node at an address. A client passes a `door` endpoint, and a node passes a `bind` endpoint. */
+  /** Resolves to the name of the node at an address. A client passes a `clientBind` endpoint, and a node passes a `bind` endpoint. */
   whoIs(at: string): Promise<string> {
     return this.#others.whoIs(at);
   }
