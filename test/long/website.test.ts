@@ -14,7 +14,7 @@ const QUERIES: readonly (readonly [query: string, page: string])[] = [
   ['consistency guarantees', 'docs/guarantees.html'],
   ['benchmarks', 'docs/benchmarks.html'],
   ['production ready', 'docs/production-checklist.html'],
-  ['custom state machine', 'docs/dependency-injection.html'],
+  ['custom state machine', 'docs/replicated-values.html'],
   ['nats transport', 'packages/transport-nats/'],
   ['supported redis commands', 'docs/redis-compatibility.html'],
   ['sqlite transactions', 'packages/sqlite/'],
