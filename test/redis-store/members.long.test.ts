@@ -40,7 +40,7 @@ test('a node that lost its disk is taken in again by one command, and another le
   expect(await members()).toEqual([0, expect.stringMatching(/^a at [\d.:]+\nb at [\d.:]+\n$/)]);
   expect(await members('change', 'b', '--roles', 'acceptor,learner')).toEqual([0, expect.stringContaining('done: b has these roles')]);
   expect(await members()).toEqual([0, expect.stringMatching(/\nb at [\d.:]+ as acceptor, learner\n$/)]);
-  expect(await members('change', 'b', '--roles=voter')).toEqual([1, expect.stringContaining('there are proposer, leader')]);
+  expect(await members('change', 'b', '--roles=voter')).toEqual([1, expect.stringContaining('expected at least one of proposer, leader')]);
   expect(await members('remove', 'a', 'b')).toEqual([1, expect.stringContaining('no node would be left')]);
   expect(await members('remove', 'b')).toEqual([0, expect.stringContaining('done: b can be shut down')]);
   expect(await members('add', 'b')).toEqual([0, expect.stringContaining('done: b is a member')]);
