@@ -246,7 +246,7 @@ export const laggingNodes: Check = (view) => {
     ...[...most].map(([node, { group, entries }]) => ({
       code: 'BEHIND',
       weight: 'slow' as const,
-      text: `Node ${node} is ${countText(entries)} entries behind in group ${group}: its "stale" reads return old data, and if other nodes fail it must catch up first.`,
+      text: `Node ${node} is ${countText(entries)} entries behind in group ${group}: its "local" reads return old data, and if other nodes fail it must catch up first.`,
       advice: `Check again in a minute. If the lag is not shrinking, ${node} lacks the CPU, disk or network capacity for the write load.`,
       short: `${countText(entries)} entries behind`,
       nodes: [node],
