@@ -30,7 +30,8 @@ export const miniSearch = {
       if (!/\/api\/(modules\/)?[\w-]+\.html/.test(id)) return (isPageTop ? 2 : 1) * (id.includes('/examples/') ? 0.7 : 1);
       const name = title.replace('()', '').toLowerCase();
       const isNamed = /[a-z][A-Z]/.test(title) && name.startsWith(term) && name.length - term.length <= 4;
-      return isNamed ? 3 : isPageTop ? 0.4 : 0.15;
+      if (isNamed) return isPageTop ? 3 : 1;
+      return isPageTop ? 0.4 : 0.15;
     },
   },
 };

@@ -23,7 +23,7 @@ const QUERIES: readonly (readonly [query: string, page: string])[] = [
   ['configuration options', 'docs/options.html'],
   ['kubernetes deployment', 'examples/deploy/'],
   ['add remove node', 'docs/membership.html'],
-  ['leader election', 'docs/concepts.html'],
+  ['leader election', 'docs/protocols.html'],
   ['snapshot log compaction', 'docs/concepts.html'],
   ['backup restore', 'docs/backup.html'],
   ['metrics monitoring', 'docs/monitoring.html'],
