@@ -34,9 +34,12 @@ const DEEP = [
   'test/examples/scale.long.test.ts',
   // Longer forms of what other tests cover.
   'test/conformance/swapping.apart.more.test.ts',
+  'test/conformance/storages.apart.more.test.ts',
+  'test/core/replication/values/tracked-values.more.test.ts',
   'test/docs/simulation.apart.more.test.ts',
   'test/epaxos/wander.more.test.ts',
   'test/examples/topologies.apart.more.test.ts',
+  'test/storage-file/crash-points.more.test.ts',
   // The client settings in the store's README, under node failures. No other test covers them.
   'test/long/recipes.test.ts',
 ];

@@ -55,8 +55,8 @@ export const epaxosMutants: readonly Mutant[] = [
     name: 'epaxos-vote-below-promise',
     protocol,
     file: acceptor,
-    find: 'ballot < promised',
-    replace: 'false',
+    find: 'if (ballot < promised) {',
+    replace: 'if (false) {',
     breaks: 'an acceptor does not vote below its promise',
   },
   {
