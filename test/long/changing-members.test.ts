@@ -25,7 +25,7 @@ test.each(['zmq', 'tcp', 'nats'] as const)(
     // The leader dies when the log has decided on the next members, and before those are at work.
     await Promise.all([cluster.start('d', 'a'), cluster.start('e', 'c')]);
     const added = cluster.change('add', 'd', 'e');
-    await cluster.says('d', /members now: a, b, c, d, e/);
+    await cluster.says('d', /now has these members: a, b, c, d, e/);
     const leader = await cluster.leader();
     await cluster.kill(leader);
     await cluster.serves();
