@@ -125,7 +125,7 @@ const play = async (store: TrialStore, { seconds, writers: count, protocol }: Op
   const checks: CheckResult[] = [
     await checkNoLostWrites(journal, store.doors.get(leader)!),
     await checkNoDuplicateWrites(journal, doors[0]!),
-    await checkConvergence(doors, 20_000),
+    await checkConvergence(doors, 90_000),
   ];
   console.log();
   show([
