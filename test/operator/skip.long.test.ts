@@ -46,7 +46,10 @@ test.each([
   expect(why).toMatchObject({ exit: 1, out: expect.stringMatching(/^1\. Node a .* slot \d+ of group counter.*; 1: \["spin"/) });
   const [, advice = ''] = /"synod (skip [^"]+)"/.exec(why.out) ?? [];
   expect(await called('skip', 'next', '--at', at)).toMatchObject({ exit: 2 });
-  expect(await called('skip', '99999', '--at', at, '--yes')).toMatchObject({ exit: 1, errors: expect.stringContaining('none of the queried nodes') });
+  expect(await called('skip', '99999', '--at', at, '--yes')).toMatchObject({
+    exit: 1,
+    errors: expect.stringContaining('none of the queried nodes'),
+  });
   const skip = (command: string) => called(...advice.split(' '), '--command', command, '--at', at, '--yes');
   expect(await skip('last')).toMatchObject({ exit: 2 });
   expect((await skip('3')).errors).toContain('only the commands 0 to 2');
