@@ -9,7 +9,8 @@ export class InboundConnections {
   constructor(private readonly isCertain: (connection: Connection) => boolean = () => true) {}
 
   get(node: string): Connection | undefined {
-    const open = this.#open.get(node);
+    // A destroyed socket stays here until its `close` event, and would lose every frame.
+    const open = this.#open.get(node)?.filter(({ socket }) => !socket.destroyed);
     return open?.findLast(this.isCertain) ?? open?.at(-1);
   }
 
