@@ -97,4 +97,4 @@ export const SAFE_AT_VOTES = / is chosen or may be yet: .*/;
 
 /** The words that follow a node's name in violation messages. They distinguish node `a` from the article. */
 export const VIOLATION_VERBS =
-  'votes|promises|proposes|stands|leads|executed|told|took|takes|forgot|reads|commits|executes|picks|reports|restored|failed|answered|is|was|campaigns|considered|resumes|treats|truncated|voted|goes|has|only';
+  'votes|promises|proposes|stands|leads|executed|told|took|takes|forgot|reads|commits|executes|picks|reports|reported|restored|failed|answered|is|was|campaigns|considered|resumes|treats|truncated|voted|goes|has|only';
