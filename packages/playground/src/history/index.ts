@@ -3,8 +3,39 @@ export { clusterOf } from './cluster.js';
 export { inCircle } from './in-circle.js';
 export type { NodeView, Standing } from './picture.js';
 export { Play, type Update } from './play.js';
-export { describeQuorums, describeRefusal, type QuorumRule, quorumKindsOf, quorumsOf } from './quorums.js';
+export {
+  describeQuorums,
+  /** @deprecated Use `describeQuorums`. */
+  describeQuorums as tellQuorums,
+  describeRefusal,
+  /** @deprecated Use `describeRefusal`. */
+  describeRefusal as tellRefusal,
+  type QuorumRule,
+  quorumKindsOf,
+  quorumsOf,
+} from './quorums.js';
 export { type Moment, type Recorded, Recording } from './recording.js';
-export { type Act, MAX_NODES, MIN_NODES, nodesOf, type Scenario, scenarioOf } from './scenario.js';
+export type {
+  /** @deprecated Use `Scenario`. */
+  Scenario as Scene,
+} from './scenario.js';
+export {
+  type Act,
+  MAX_NODES,
+  /** @deprecated Use `MAX_NODES`. */
+  MAX_NODES as MOST,
+  MIN_NODES,
+  /** @deprecated Use `MIN_NODES`. */
+  MIN_NODES as FEWEST,
+  nodesOf,
+  type Scenario,
+  scenarioOf,
+  /** @deprecated Use `scenarioOf`. */
+  scenarioOf as sceneOf,
+} from './scenario.js';
 export { STAGES, stageOf, type Title, titleOf } from './stages.js';
+export type {
+  /** @deprecated Use `DisplayUpdates`. */
+  DisplayUpdates as News,
+} from './trace-reader.js';
 export { type DisplayUpdates, type FlightView, TraceReader } from './trace-reader.js';

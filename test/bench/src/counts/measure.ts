@@ -5,7 +5,7 @@ import type { BenchOptions } from '../options.js';
 import { BUDGETS, type CheckName, type Counts } from './budgets.js';
 import { CHECKS } from './checks.js';
 
-/** Runs the checks one after the other, and prints each count with its budget. Returns true if no budget is exceeded. */
+/** Runs the checks in sequence, and prints each count with its budget. Returns true if no budget is exceeded. */
 export const checkCounts = async (
   checks: readonly CheckName[],
   { directory, json }: Pick<BenchOptions, 'directory' | 'json'>,

@@ -59,7 +59,7 @@ const statements = sqliteDatabase();
 
 export const databaseOf = (api: Api) => (api === 'named' ? items : statements);
 
-/** Returns the calls that insert a row of so many bytes, and that read the last row. */
+/** Returns the calls that insert a row of the given size, and that read the last row. */
 export const targetOf = (node: Node, api: Api, bytes: number): Target => {
   const value = 'x'.repeat(bytes);
   if (api === 'named') {
