@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { pathsIn, root, specifierOf } from '../packages.js';
 
 /** Core's `Part`, an interface that extends Inversify's `ContainerModule` and adds nothing. */
-const PART = 'wiring/part.d.ts';
+const PART = 'wiring/node-module.d.ts';
 
 /**
  * An application's own declarations name the types that our functions return, and the compiler refuses a name from a package that the application

@@ -17,8 +17,8 @@ import {
   take,
   throwError,
 } from 'rxjs';
-import { bytesIn } from '../support/bytes-in.js';
 import { copyDirectory } from '../support/copy-directory.js';
+import { bytesIn } from '../support/directory-size.js';
 
 const WRITING = ['create', 'rename', 'remove', 'syncDirectory', 'write', 'sync', 'writeDurably', 'truncate'];
 

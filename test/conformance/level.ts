@@ -6,8 +6,8 @@ import type { StoragePlace, StorageUnderTest } from '@synod/core/testing';
 import { LevelStorage } from '@synod/storage-level';
 import { ClassicLevel } from 'classic-level';
 import { defer, type ObservableInput, tap } from 'rxjs';
-import { bytesIn } from '../support/bytes-in.js';
 import { copyDirectory } from '../support/copy-directory.js';
+import { bytesIn } from '../support/directory-size.js';
 
 /** Directories whose databases take no write any more. */
 const broken = new Set<string>();

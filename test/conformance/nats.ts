@@ -3,7 +3,7 @@ import { colocated } from '@synod/core';
 import type { TransportSetting, TransportUnderTest } from '@synod/core/testing';
 import { NatsTransport } from '@synod/transport-nats';
 import { connect, headers } from 'nats';
-import { deaf } from '../transport-nats/deaf.js';
+import { deaf } from '../transport-nats/stalled-subscriber.js';
 import { runningNatsServer } from '../transport-nats/support.js';
 
 const MAX_FRAME_BYTES = 1024 * 1024;

@@ -1,7 +1,7 @@
 import type { StateMachine } from '@synod/core';
 import { type StateMachineUnderTest, stateMachineSuite, type TestRunner } from '@synod/core/testing';
 import { describe, expect, it, test } from 'vitest';
-import { deferredMachine } from '../../packages/core/src/replication/deferred-machine.js';
+import { deferredMachine } from '../../packages/core/src/replication/lazily-opened-machine.js';
 import { type Bug, MachineDisk, MachineOnDisk } from '../simulator/src/machine-on-disk.js';
 
 /** Each command adds an item, and is told how many there were. */
@@ -59,9 +59,9 @@ const brokenBy = async (subject: ReturnType<typeof lists>): Promise<readonly str
   return broken;
 };
 
-const CRASH = 'is unchanged by a crash, whenever it comes';
-const GIVES = 'gives its state to another node as it was, while commands go on';
-const GOES_BACK = 'goes back to what its own log has if it crashes after it has taken over a state, and before a checkpoint';
+const CRASH = 'is unchanged by a crash at any moment';
+const GIVES = 'transfers a consistent snapshot to another node while commands continue';
+const GOES_BACK = 'reverts to its own log if it crashes between installing a snapshot and the next checkpoint';
 
 test.each<[Bug, string]>([
   ['executes what comes again', CRASH],

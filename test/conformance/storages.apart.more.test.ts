@@ -1,13 +1,17 @@
 import { type StorageUnderTest, storageSuite, type TestRunner } from '@synod/core/testing';
 import { describe, it } from 'vitest';
-import { isLong } from '../support/histories.js';
+import { isDeep, isLong } from '../support/histories.js';
 import { encryptedStorages } from './encrypted.js';
 import { fileStorages } from './file.js';
 import { levelStorages } from './level.js';
 import { memoryStorages } from './memory.js';
 import { simulatedFileStorages } from './simulated-disk.js';
 
-/** A crash at every moment takes long on a real disk. `npm test` has it on a simulated one, and `npm run test:long` on all. */
+/** The cases that `npm test` runs on every storage. It runs the whole suite only on the memory storage. */
+const BASIC_CASES = /^(?:recovers the records of every role|replaces the records that a checkpoint covers)/;
+const basicOnly: TestRunner = { describe, it: (name, ...test) => it.runIf(BASIC_CASES.test(name))(name, ...test) };
+
+/** Crashing at every moment is slow on a real disk. `npm run test:long` does it on a simulated disk, and `npm run test:deep` on all. */
 const withoutCrashes: TestRunner = { describe, it: (name, ...test) => it.skipIf(name.includes('crash'))(name, ...test) };
 
 const storages: readonly (readonly [storage: StorageUnderTest, isReal: boolean])[] = [
@@ -16,7 +20,10 @@ const storages: readonly (readonly [storage: StorageUnderTest, isReal: boolean])
   [fileStorages, true],
   [levelStorages, true],
   [encryptedStorages(memoryStorages), false],
-  ...(isLong ? ([[encryptedStorages(simulatedFileStorages), false]] as const) : []),
+  ...(isDeep ? ([[encryptedStorages(simulatedFileStorages), false]] as const) : []),
 ];
 
-for (const [storage, isReal] of storages) storageSuite(isReal && !isLong ? withoutCrashes : { describe, it }, storage);
+for (const [storage, isReal] of storages) {
+  if (!isLong && storage !== memoryStorages) storageSuite(basicOnly, storage);
+  else storageSuite(isReal && !isDeep ? withoutCrashes : { describe, it }, storage);
+}

@@ -8,12 +8,24 @@ import { natsTransports } from './nats.js';
 import { tcpTransports, tlsTransports } from './tcp.js';
 import { curveTransports, zmqTransports } from './zmq.js';
 
-/** Every transport, but the encrypted ones and the worked example in `npm run test:long` alone. */
-const transports: readonly TransportUnderTest[] = isLong
-  ? [workedExample, tlsTransports, curveTransports]
-  : [memoryTransports, natsTransports, tcpTransports, zmqTransports];
+/** The encrypted transports and the worked example run only in the long tests. */
+const transports: readonly TransportUnderTest[] = [
+  memoryTransports,
+  natsTransports,
+  tcpTransports,
+  zmqTransports,
+  ...(isLong ? [workedExample, tlsTransports, curveTransports] : []),
+];
 
-for (const subject of transports) transportSuite({ describe, it }, subject);
+/** The cases that `npm test` runs on every transport. */
+const BASIC_CASES = /^(?:carries frames between two nodes|accepts a client without a port|reports its address|stops under load)/;
+/** The cases that `npm test` skips on the memory transport, where it runs the rest of the suite. */
+const SLOW_CASES = /deployment|up to its limit/;
+
+for (const subject of transports) {
+  const isQuick = (name: string): boolean => (subject === memoryTransports ? !SLOW_CASES.test(name) : BASIC_CASES.test(name));
+  transportSuite({ describe, it: (name, ...rest) => it.runIf(isLong || isQuick(name))(name, ...rest) }, subject);
+}
 
 const resources = (): string[] => process.getActiveResourcesInfo().sort();
 
@@ -23,14 +35,14 @@ test.each(transports)(
     const run = async (): Promise<void> => {
       const network = await subject.create({ cluster: 'resources', nodes: ['a', 'b', 'c'], clients: [] });
       const [a, b] = [network.transport('a'), network.transport('b')];
-      const heard = firstValueFrom(b.inbound$);
+      const received = firstValueFrom(b.inbound$);
       const ended = Promise.all([a.inbound$, a.status$].map((stream: Observable<unknown>) => lastValueFrom(stream, { defaultValue: 0 })));
       for (const transport of [a, b]) await firstValueFrom(from(transport.start()), { defaultValue: undefined });
       const sending = setInterval(() => {
         for (const node of ['b', 'c', 'nobody']) a.send(node, new Uint8Array(1_000));
         a.send('b', new Uint8Array(a.capabilities.maxFrameBytes + 1));
       }, 10);
-      await heard;
+      await received;
       clearInterval(sending);
       const d = network.newcomer?.('d');
       if (d !== undefined) {
@@ -46,11 +58,11 @@ test.each(transports)(
       await ended;
       await network.close();
     };
-    // What lives as long as the process, as the threads of a library, is there after the first run.
+    // The first run creates the resources that live as long as the process, such as a library's threads.
     await run();
     const before = resources();
     await run();
-    // Without a timer, which would be one too many.
+    // Polls without a timer, which would count as a resource.
     const late = performance.now() + 20_000;
     while (resources().length > before.length && performance.now() < late) await new Promise((done) => setImmediate(done));
     if (resources().length > before.length) expect(resources()).toEqual(before);

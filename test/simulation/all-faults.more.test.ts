@@ -1,9 +1,9 @@
 import { allFaults, type Fault } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
-import { part } from '../support/histories.js';
+import { isLong, part } from '../support/histories.js';
 import { cluster } from './cluster.js';
 
-/** A cluster under load that meets one fault for a second, and then lives on without. */
+/** Runs a cluster under load with one fault for a second, and then without it. */
 const meeting = (fault: Fault, seed: number) => {
   const { ids, world, clients, leaders } = cluster({ seed, size: 4, others: ['x'] });
   world.boot();
@@ -25,22 +25,23 @@ const meeting = (fault: Fault, seed: number) => {
 };
 
 describe('every fault', () => {
-  test.each(part(allFaults, 3).map((fault) => [fault.name, fault] as const))(
-    '%s ends, leaves nothing behind, and goes the same way again',
+  test.runIf(isLong).each(part(allFaults, allFaults.length).map((fault) => [fault.name, fault] as const))(
+    '%s ends, is fully undone, and is deterministic',
     (_name, fault) => {
-      const seed = [1, 2, 3].find((seed) => meeting(fault, seed).began) ?? 0;
-      const [one, two] = [meeting(fault, seed), meeting(fault, seed)];
+      let seed = 1;
+      let one = meeting(fault, seed);
+      while (!one.began && seed < 3) one = meeting(fault, ++seed);
       expect(one).toMatchObject({ began: true, whole: true, settled: true });
-      expect(two).toEqual(one);
+      expect(meeting(fault, seed)).toEqual(one);
     },
   );
 
-  test('has a name of its own', () => {
+  test('has a unique name', () => {
     expect(new Set(allFaults.map(({ name }) => name)).size).toBe(allFaults.length);
   });
 });
 
-test('who listens changes nothing, though nodes die in the middle of what they tell', () => {
+test.runIf(isLong)('a trace sink does not change the history, even if nodes crash while they emit events', () => {
   const lived = (listens: boolean) => {
     const { world, clients } = cluster({ seed: 5, size: 3 });
     if (listens) world.trace.sink = () => {};

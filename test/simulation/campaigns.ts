@@ -1,6 +1,6 @@
 import { Campaign } from '../simulator/src/campaign.js';
 import { FAULT_KINDS } from '../simulator/src/options.js';
-import { turn } from '../simulator/src/turn.js';
+import { turn } from '../simulator/src/yield-event-loop.js';
 
 /** The usual sizes come first, since a short campaign reaches only these. */
 const SIZES = [3, 5, 2, 4, 1, 7, 3, 5];

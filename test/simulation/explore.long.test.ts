@@ -8,7 +8,7 @@ import type { TracedEvent } from '@synod/core/tracing';
 import { afterAll, describe, expect, test } from 'vitest';
 import { subjectOf } from '../simulator/src/campaign.js';
 import { readExploreOptions } from '../simulator/src/explore/options.js';
-import { played, troubleIn } from '../simulator/src/explore/played.js';
+import { played, troubleIn } from '../simulator/src/explore/replay-schedule.js';
 import { Search } from '../simulator/src/explore/search.js';
 import type { Step } from '../simulator/src/explore/step.js';
 import type { Finding } from '../simulator/src/explore/task.js';

@@ -1,7 +1,7 @@
-import { sendHunter } from '../simulator/src/hunter.js';
 import { MUTANTS, type Mutant } from '../simulator/src/mutants/index.js';
+import { sendHunter } from '../simulator/src/mutation-process.js';
+import type { Catch, Hunt } from '../simulator/src/mutation-types.js';
 import { FAULT_KINDS } from '../simulator/src/options.js';
-import type { Catch, Hunt } from '../simulator/src/prey.js';
 
 export const SETTING = { protocol: 'multi-paxos', sizes: [3], seed: 1, duration: 10_000, clients: 4, kinds: FAULT_KINDS };
 

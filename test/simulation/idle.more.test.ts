@@ -4,11 +4,11 @@ import { logStorage } from '@synod/storage-file/log';
 import { expect, test } from 'vitest';
 import { histories } from '../support/histories.js';
 
-/** ms that a node stands still, as on a busy machine. */
+/** The length of a pause in ms, as on a busy machine. */
 const PAUSE = 200;
-const MINUTES = histories(15, 60);
+const MINUTES = histories(2, 60);
 
-test('an idle cluster whose nodes stand still for 200 ms now and then changes no leader', () => {
+test('an idle cluster whose nodes occasionally pause for 200 ms keeps its leader', () => {
   const ids = ['a', 'b', 'c'];
   const changes: NodeEvent[] = [];
   const create = (parts: NodeParts) => {

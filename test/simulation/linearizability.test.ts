@@ -168,12 +168,12 @@ describe('a verdict', () => {
         { operation: wrong, expected: false },
       ],
       explanation: [
-        'not linearizable (key "x"): 1 of 3 operations can be put in order, and nothing can follow',
+        'not linearizable (key "x"): 1 of 3 operations can be ordered, and no operation can follow them',
         'the order is',
         '  alice write "x" 1, from 0 to 10 ms, answered null',
-        'next would have to come',
-        '  bob read "x", from 11 to 12 ms, answered 0, where 1 is right',
-        '  carol cas "x" [0,5], from 11 to 13 ms, answered true, where false is right',
+        'the next operation would have to be one of',
+        '  bob read "x", from 11 to 12 ms, answered 0, but the model expects 1',
+        '  carol cas "x" [0,5], from 11 to 13 ms, answered true, but the model expects false',
         'none of the 1 operations with unknown outcome helps',
       ].join('\n'),
     });

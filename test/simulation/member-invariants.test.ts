@@ -2,7 +2,7 @@ import type { Message } from '@synod/core/consensus';
 import { multiPaxosInvariants } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
 import { beginOf } from '../../packages/core/src/consensus/ballot.js';
-import { genesis } from '../../packages/core/src/consensus/membership/configuration.js';
+import { genesis } from '../../packages/core/src/consensus/membership/configuration-helpers.js';
 import { EntryType, emptyEntry } from '../../packages/core/src/replication/log/entry.js';
 import { membersEntry, settledEntry } from '../../packages/core/src/replication/log/member-entries.js';
 import { topology } from '../../packages/core/src/wiring/topology.js';
@@ -48,7 +48,7 @@ describe('where members change', () => {
     lead('a', 'b', 'c');
     expect(violations).toEqual([]);
     lead('a', 'b');
-    expect(violations).toEqual(['a leads with 1:1.a by the votes of a, b, and those of a, b, c count in that era']);
+    expect(violations).toEqual(['a leads with 1:1.a by the votes of a, b, but the votes of a, b, c count in that era']);
   });
 
   test('VoteListed: a member votes with the data by which it is one', () => {

@@ -1,8 +1,8 @@
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { sendHunter } from '../simulator/src/hunter.js';
 import { MUTANTS } from '../simulator/src/mutants/index.js';
+import { sendHunter } from '../simulator/src/mutation-process.js';
 import { replacementsOf } from '../simulator/src/replacement.js';
 import { huntFor, named, SETTING } from './hunts.js';
 

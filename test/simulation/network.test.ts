@@ -166,7 +166,7 @@ describe('the simulated network', () => {
     network.conditions = calm;
     a.send('b', sent);
     sent[0] = 9;
-    expect(() => scheduler.flush()).toThrow('a changed a frame to b after handing it to send');
+    expect(() => scheduler.flush()).toThrow('a changed a frame to b after passing it to send');
   });
 
   test('the same seed gives the same history, another seed another', () => {

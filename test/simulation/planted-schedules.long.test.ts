@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, expect, test } from 'vitest';
-import { played } from '../simulator/src/explore/played.js';
+import { played } from '../simulator/src/explore/replay-schedule.js';
 import type { NarrowLink, Step } from '../simulator/src/explore/step.js';
 import { SCHEDULED } from '../simulator/src/mutants/scheduled.js';
 

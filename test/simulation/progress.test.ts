@@ -1,7 +1,7 @@
 import type { GroupStatus, NodeStatus } from '@synod/core';
 import { describeProgress } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
-import { describeDifferences } from '../../packages/core/src/simulation/invariants/eventual-progress.js';
+import { describeDifferences } from '../../packages/core/src/simulation/invariants/progress-diagnosis.js';
 
 describe('EventualProgress, when it does not come', () => {
   const machine = (id: string, group?: Partial<GroupStatus>, more: object = {}) => ({

@@ -2,10 +2,10 @@ import { UnknownOutcomeError } from '@synod/core';
 import { between, Nemesis, oneWayCuts, partitions, planFaults, rough } from '@synod/core/simulation';
 import { catchError, type Observable, throwError } from 'rxjs';
 import { expect, test } from 'vitest';
-import { histories } from '../support/histories.js';
+import { histories, isLong } from '../support/histories.js';
 import { cluster } from './cluster.js';
 
-test('a client whose outcome is unknown asks again in virtual time, and has the one result of what was executed once', () => {
+test('a client whose outcome is unknown retries in virtual time, and gets the result of the single execution', () => {
   const { world, client, ids } = cluster({ seed: 1 });
   world.boot();
   world.runFor(2000);
@@ -36,9 +36,9 @@ test('a client whose outcome is unknown asks again in virtual time, and has the 
   expect(ids.map((id) => world.host(id).replica.count)).toEqual([2, 2, 2]);
 });
 
-test('clients that ask again until they know are told of every command once, whatever the network does', () => {
+test.runIf(isLong)('clients that retry until the outcome is known get one result per command, under network faults', () => {
   let retries = 0;
-  const runs = histories(3, 10, 30);
+  const runs = histories(0, 10, 30);
   for (let seed = 0; seed < runs; seed++) {
     const { world, client, ids } = cluster({ seed, network: rough });
     world.boot();

@@ -94,7 +94,7 @@ describe('found not linearizable is', () => {
     expect(verdict).toMatchObject({
       verdict: 'violated',
       invariant: 'Linearizable',
-      what: expect.stringContaining('next would have to come'),
+      what: expect.stringContaining('the next operation would have to be one of'),
     });
   });
 });

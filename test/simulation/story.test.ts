@@ -57,7 +57,8 @@ const tellStory = (seed: number): string => {
  * new one is right, `npx vitest run test/simulation/story.test.ts -u` writes it anew; read the difference before it is committed.
  */
 test('three nodes elect a leader, execute a command, and lose the leader, and the next one finds what was chosen', async () => {
-  await expect(tellStory(1)).toMatchFileSnapshot('story.txt');
+  const expected = tellStory(1);
+  await expect(expected).toMatchFileSnapshot('story.txt');
   // It is the protocol's story, and not that of a seed.
-  for (const seed of [2, 3, 7]) expect(tellStory(seed)).toBe(tellStory(1));
+  for (const seed of [2, 3, 7]) expect(tellStory(seed)).toBe(expected);
 });

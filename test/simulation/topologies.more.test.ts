@@ -21,9 +21,9 @@ import { describe, expect, test } from 'vitest';
 import { DEPLOYMENTS, type Deployment } from '../../examples/topologies/src/deployments.js';
 import { decreeOn, fastDecreeOn, QUICK } from '../simulator/src/subjects/decrees.js';
 import { registersOn } from '../simulator/src/subjects/registers.js';
-import { part, seeds } from '../support/histories.js';
+import { isLong, part, seeds } from '../support/histories.js';
 
-/** As a user writes it: without `clientNodes` or `mayLose`. */
+/** A subject as a user would write it, without `clientNodes` or `mayLose`. */
 const list = ({ roles, quorums: rule }: Pick<Deployment, 'roles' | 'quorums'>, ...parts: ContainerModule[]): Subject<ListClient> => ({
   topology: topology(roles),
   group: ({ recorder }) =>
@@ -81,22 +81,22 @@ const SUBJECTS = [
   { name: 'registers with separate roles', run: running(withDefaults(registersOn(separate('proposer')))) },
 ];
 
-describe.each(part(SUBJECTS, 3))('$name', ({ run }) => {
-  test('passes without faults, and no request goes to a node that cannot accept it', () => {
+describe.each(SUBJECTS.filter(({ name }) => isLong || name === 'the deployment counts'))('$name', ({ run }) => {
+  test.runIf(isLong)('passes without faults, and no request goes to a node that cannot accept it', () => {
     const { verdict, operations } = run({ seed: 1, duration: 100, clients: 2 });
     expect(verdict).toEqual({ verdict: 'passed' });
     expect(operations.map(({ outcome }) => outcome)).toContain('done');
     expect(operations.filter(({ code }) => code === 'NO_ENTRY_ROLE')).toEqual([]);
   });
 
-  test.each(seeds(1, 2, 5))('passes under all faults, seed %i', (seed) => {
+  test.runIf(isLong).each(seeds(1, 2, 5))('passes under all faults, seed %i', (seed) => {
     const { verdict, faults } = run({ seed, duration: 5000, faults: allFaults, network: rough });
     expect(verdict).toEqual({ verdict: 'passed' });
     expect(faults).not.toEqual({});
   });
 });
 
-test.each(['apart', 'counts'])('the deployment %s violates EventualProgress if its acceptors never vote', (name) => {
+test.runIf(isLong).each(part(['apart', 'counts'], 2))('the deployment %s violates EventualProgress if its acceptors never vote', (name) => {
   const neverVotes = decorate(
     'acceptor',
     (actor) => (mailbox$, context) => actor(mailbox$.pipe(filter(({ message }) => message.kind !== 'accept')), context),
@@ -105,13 +105,15 @@ test.each(['apart', 'counts'])('the deployment %s violates EventualProgress if i
   expect(verdict).toMatchObject({ verdict: 'violated', invariant: 'EventualProgress' });
 });
 
-test.each([
+const WIPED = [
   { name: 'colocated', of: deployment('colocated'), wiped: ['a'] },
   { name: 'counts', of: deployment('counts'), wiped: ['a1'] },
   { name: 'grid', of: deployment('grid'), wiped: ['near1'] },
   { name: 'sites', of: deployment('sites'), wiped: ['oslo-1', 'oslo-2'] },
   { name: 'witnesses', of: WITNESSES, wiped: ['b'] },
-])('of the acceptors of $name, taken in order, only $wiped may lose their disks', ({ of, wiped }) => {
+];
+
+test.each(part(WIPED, 2))('when the acceptors of $name are wiped in order, only $wiped may lose their disks', ({ of, wiped }) => {
   const lost: string[] = [];
   simulate({
     ...list(of),

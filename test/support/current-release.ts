@@ -1,5 +1,5 @@
 import { msgpack } from '@synod/core';
-import { encodeCommands } from '../../packages/core/src/replication/log/batch.js';
+import { encodeCommands } from '../../packages/core/src/replication/log/batch-encoding.js';
 import { Replica } from '../../packages/core/src/replication/replica.js';
 import type { Release } from './replica-driver.js';
 

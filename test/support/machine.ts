@@ -6,10 +6,10 @@ import { fileURLToPath } from 'node:url';
 import { firstValueFrom, ReplaySubject, timeout } from 'rxjs';
 import { filter } from 'rxjs/operators';
 import { onTestFinished } from 'vitest';
-import { isFree } from '../../packages/redis-store/src/cluster/free-ports.js';
+import { isFree } from '../../packages/redis-store/src/cluster/reserve-ports.js';
 import { PATIENCE } from './probe.js';
 
-export { freePorts } from '../../packages/redis-store/src/cluster/free-ports.js';
+export { freePorts } from '../../packages/redis-store/src/cluster/reserve-ports.js';
 
 /** Resolves once nobody listens at the port: a library may close its sockets a little after it said so. */
 export const portFree = async (port: number): Promise<void> => {

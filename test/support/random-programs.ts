@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 
 /*
- * Random initial values and commands, as JSON, and their interpreter. `test/released/values.test.ts` replays recordings of this interpreter
+ * Random initial values and commands, as JSON, and their interpreter. `test/released/values.more.test.ts` replays recordings of this interpreter
  * on earlier releases, so add to its lists only at the end, and change nothing that exists. It must not import Synod.
  */
 

@@ -1,5 +1,5 @@
-import { brandClass } from './package-copies.js';
-import type { ErrorDiagnosis } from './text/diagnosis.js';
+import { brandClass } from './duplicate-package-support.js';
+import type { ErrorDiagnosis } from './text/diagnosis-codes.js';
 
 /** Base class of every error that Synod throws deliberately. `code` is stable across versions; the message is human-readable. */
 export class SynodError extends Error {
@@ -45,8 +45,8 @@ export class OverloadedError extends RefusedError {
     brandClass(OverloadedError, 'OverloadedError');
   }
 
-  constructor(what: string) {
-    super('OVERLOADED', `${what}; nothing was sent, try again later`);
+  constructor(reason: string) {
+    super('OVERLOADED', `${reason}; nothing was sent, try again later`);
   }
 }
 

@@ -20,41 +20,32 @@ export type {
   /** @deprecated Use `TransferLeadershipOptions`. */
   TransferLeadershipOptions as HandOverOptions,
 } from './node/admin/options.js';
-export { backupCopy } from './node/backup/backup-copy.js';
-export { type BackupPiece, backupPieces } from './node/backup/backup-pieces.js';
-export { type QueryOf, type ReadData, readData } from './node/backup/read-data.js';
+export { SERVICE, type Service, service } from './node/background-services.js';
+export { backupCopy } from './node/backup/backup-as-restore-source.js';
+export { type QueryOf, type ReadData, readData } from './node/backup/query-offline-data.js';
 export { type Restored, type RestoreOptions, restoreNode } from './node/backup/restore-node.js';
+export { type BackupPiece, backupPieces } from './node/backup/stream-backup-chunks.js';
 export { createNode, type JoinOptions, type NodeOptions } from './node/create-node.js';
-export { memoryStorage, memoryTransport } from './node/memory-parts.js';
-export { DURATION_BOUNDS, type Durations } from './node/monitoring/durations.js';
+export { memoryStorage, memoryTransport } from './node/in-memory-modules.js';
+export { DURATION_BOUNDS, type Durations } from './node/monitoring/duration-histogram.js';
 export type { Count, Measure, Measures, NodeDurations } from './node/monitoring/metrics-registry.js';
 export { schedulerOn } from './node/monotonic-scheduler.js';
-export type { NamedGroups, Node, NodeStatus, OffersClient, RunningNode } from './node/node.js';
+export type { NamedGroups, Node, OffersClient, RunningNode } from './node/node.js';
 export type { NodeEvent } from './node/node-event.js';
-export { SERVICE, type Service, service } from './node/service.js';
+export type { NodeStatus } from './node/node-status-type.js';
 export { startNode } from './node/start-node.js';
 export { THREADS, type ThreadPort, type Threads } from './node/threads/port.js';
-export { groupsAmong, runGroups } from './node/threads/run-groups.js';
+export { groupsAmong, runGroups } from './node/threads/worker-runtime.js';
 export { MemoryStorage } from './storage/memory-storage.js';
 export { MemoryNetwork } from './transport/memory-transport.js';
 export { VERSION } from './version.js';
-export { decorate } from './wiring/decorate.js';
+export { decorate } from './wiring/decorate-actors.js';
 export type { GroupLike } from './wiring/group-like.js';
 export {
   initialMembers,
   /** @deprecated Use `initialMembers`. */
   initialMembers as beginsWith,
 } from './wiring/initial-members.js';
-export type {
-  MachineContext,
-  /** @deprecated Use `MachineContext`. */
-  MachineContext as MachinePlace,
-} from './wiring/machine-source.js';
-export { parentContainer } from './wiring/parent-container.js';
-export type { Part } from './wiring/part.js';
-export { clock, logger, meter, random, tracing } from './wiring/platform-parts.js';
-export type { GroupStatus } from './wiring/protocol.js';
-export type { QuarantinedBatch } from './wiring/skip.js';
 export {
   CERTIFICATES,
   LOGGER,
@@ -71,7 +62,17 @@ export {
   TRACING,
   WALL_CLOCK,
   type WallClock,
-} from './wiring/tokens.js';
+} from './wiring/injection-tokens.js';
+export type {
+  MachineContext,
+  /** @deprecated Use `MachineContext`. */
+  MachineContext as MachinePlace,
+} from './wiring/instantiate-state-machine.js';
+export type { Part } from './wiring/node-module.js';
+export { parentContainer } from './wiring/parent-container.js';
+export { clock, logger, meter, random, tracing } from './wiring/platform-parts.js';
+export type { GroupStatus } from './wiring/protocol.js';
+export type { QuarantinedBatch } from './wiring/quarantined-batch.js';
 export { colocated, type Topology, topology } from './wiring/topology.js';
 
 // ── Define the replicated state and its protocol.
@@ -93,10 +94,11 @@ export {
   type ReplicatedOptions,
   replicated,
 } from './node/replicated.js';
-export { logOf, type ReplicatedLog, type ValueClient, type ValueLog } from './node/replicated-log.js';
+export { logOf, type ReplicatedLog, type ValueClient, type ValueLog } from './node/value-client-types.js';
 export { type Codec, msgpack } from './replication/codec.js';
 export type { CommandContext } from './replication/command-context.js';
-export type { ContentScan, StateRepair } from './replication/divergence/state-repair.js';
+export type { ProgramCheck } from './replication/divergence/program-check-interface.js';
+export type { ContentScan, StateRepair } from './replication/divergence/repair-hook-interfaces.js';
 export type {
   At,
   MachineVersions,
@@ -107,8 +109,9 @@ export type {
   WriteTurnStatus,
 } from './replication/state-machine.js';
 export { Entries, entries } from './replication/values/entries.js';
-export type { DeepReadonly, OwnCopy, ReadonlyEntries } from './replication/values/read-only.js';
+export type { DeepReadonly, OwnCopy, ReadonlyEntries } from './replication/values/read-only-types.js';
 export type { ValueMachine } from './replication/values/value-machine.js';
+export type { NextReadableValue } from './wiring/group.js';
 export {
   GROUP,
   Group,
@@ -124,7 +127,7 @@ export {
   stateMachine,
 } from './wiring/group.js';
 export { Partitioned, type PartitionedClient, type PartitionLayout, partitioned } from './wiring/partitioned.js';
-export type { NextReadableValue, ReadableValue } from './wiring/readable-value.js';
+export type { ReadableValue } from './wiring/value-state-machine-types.js';
 
 // ── Add your own actors.
 
@@ -133,27 +136,27 @@ export { ActorError } from './actor/actor-error.js';
 export type { Address } from './actor/address.js';
 export type { Effect } from './actor/effect.js';
 export type { Envelope, Message } from './actor/envelope.js';
-export { react } from './actor/react.js';
+export { react } from './actor/role-to-actor.js';
 export { type ActorClient, AskError, type AskOptions, type SendOptions } from './node/user-actors/actor-client.js';
-export { type ActorEffect, type ActorOptions, ActorPart, actor } from './node/user-actors/actor-part.js';
+export { type ActorEffect, type ActorOptions, ActorPart, actor } from './node/user-actors/define-actor.js';
 
 // ── Choose a group's quorums.
 
 export type { DurationRange, SettingsOf } from './consensus/option-aliases.js';
 export type { QuorumSystem, Quorums } from './consensus/quorum.js';
-export { type Counts, counts } from './consensus/quorums/counts.js';
+export { type Counts, counts } from './consensus/quorums/by-size.js';
+export { type Sets, sets } from './consensus/quorums/explicit-sets.js';
 export { grid } from './consensus/quorums/grid.js';
 export { majority } from './consensus/quorums/majority.js';
-export { quorums } from './consensus/quorums/part.js';
-export { type Sets, sets } from './consensus/quorums/sets.js';
+export { quorums } from './consensus/quorums/quorum-module.js';
 export { type Weights, weighted } from './consensus/quorums/weighted.js';
 
 // ── Call a group through its client.
 
-export type { Versioned } from './consensus/register/client/calls.js';
+export type { Versioned } from './consensus/register/client/call-types.js';
 export type { CallOptions, ChangeOptions, RegisterClient } from './consensus/register/client/client.js';
 export type { LearnOptions, ProposeOptions, SynodClient } from './consensus/synod/client/client.js';
-export type { Change, ChangedState, Changes, ChangesOptions } from './replication/changes.js';
+export type { Change, ChangedState, Changes, ChangesOptions } from './replication/change-feed-types.js';
 export type {
   ChangesMembers,
   LogClient,
@@ -162,13 +165,13 @@ export type {
   QueryOptions,
   ReplicatedClient,
   SubmitOptions,
-} from './replication/client.js';
+} from './replication/client-types-and-errors.js';
 
 // ── Errors.
 
 export { ConfigurationError, errorFrom, OverloadedError, RefusedError, StoppedError, StorageError, SynodError } from './errors.js';
-export { type CallError, type CallErrorCode, isCallError } from './replication/call-errors.js';
-export { QueryError, ResultWithheldError, UnknownOutcomeError } from './replication/client.js';
+export { type CallError, type CallErrorCode, isCallError } from './replication/call-error-codes.js';
+export { QueryError, ResultWithheldError, UnknownOutcomeError } from './replication/client-types-and-errors.js';
 
 // ── Deprecated.
 

@@ -19,12 +19,6 @@ export {
 } from './actor/address.js';
 export {
   /** @deprecated Import it from `@synod/core/consensus` instead. */
-  type AgentOptions,
-  /** @deprecated Import it from `@synod/core/consensus` instead. */
-  agent,
-} from './actor/agent.js';
-export {
-  /** @deprecated Import it from `@synod/core/consensus` instead. */
   Effects,
   /** @deprecated Import it from `@synod/core/consensus` instead. */
   type Notice,
@@ -36,7 +30,13 @@ export {
   extended,
   /** @deprecated Import it from `@synod/core/consensus` instead. */
   type Role,
-} from './actor/react.js';
+} from './actor/role-to-actor.js';
+export {
+  /** @deprecated Import it from `@synod/core/consensus` instead. */
+  type AgentOptions,
+  /** @deprecated Import it from `@synod/core/consensus` instead. */
+  agent,
+} from './actor/standalone-role.js';
 export type {
   /** @deprecated Import it from `@synod/core/tracing` instead. */
   TracedEvent,
@@ -48,15 +48,15 @@ export {
 export {
   /** @deprecated Import it from `@synod/core/tracing` instead. */
   multiPaxosPhrases,
-} from './consensus/multi-paxos/messages/phrases.js';
+} from './consensus/multi-paxos/messages/transcript-templates.js';
 export {
   /** @deprecated Import it from `@synod/core/tracing` instead. */
   registerPhrases,
-} from './consensus/register/phrases.js';
+} from './consensus/register/transcript-templates.js';
 export {
   /** @deprecated Import it from `@synod/core/tracing` instead. */
   synodPhrases,
-} from './consensus/synod/phrases.js';
+} from './consensus/synod/transcript-templates.js';
 export {
   /** @deprecated Import it from `@synod/core/consensus` instead. */
   ByteReader,
@@ -64,7 +64,7 @@ export {
   ByteWriter,
   /** @deprecated Import it from `@synod/core/consensus` instead. */
   MalformedError,
-} from './encoding/bytes.js';
+} from './encoding/byte-reader-writer.js';
 export {
   /** @deprecated Import it from `@synod/core/storage` instead. */
   crc32,
@@ -77,16 +77,16 @@ export type {
 } from './encoding/message-codec.js';
 export type {
   /** @deprecated Import it from `@synod/core/storage` instead. */
-  DataCopy,
-  /** @deprecated Import `PersistedData` from `@synod/core/storage` instead. */
-  PersistedData as LeftData,
-} from './storage/data-copy.js';
-export type {
-  /** @deprecated Import it from `@synod/core/storage` instead. */
   Disk,
   /** @deprecated Import it from `@synod/core/storage` instead. */
   DiskFile,
 } from './storage/disk.js';
+export type {
+  /** @deprecated Import it from `@synod/core/storage` instead. */
+  DataCopy,
+  /** @deprecated Import `PersistedData` from `@synod/core/storage` instead. */
+  PersistedData as LeftData,
+} from './storage/offline-reader-interface.js';
 export type {
   /** @deprecated Import it from `@synod/core/storage` instead. */
   LogRecord,
@@ -109,6 +109,10 @@ export {
 } from './text/index.js';
 export {
   /** @deprecated Import it from `@synod/core/tracing` instead. */
+  traceLine,
+} from './tracing/event-json.js';
+export {
+  /** @deprecated Import it from `@synod/core/tracing` instead. */
   type Fields,
   /** @deprecated Import it from `@synod/core/tracing` instead. */
   type Phrase,
@@ -116,11 +120,7 @@ export {
   type Phrasebook,
   /** @deprecated Import it from `@synod/core/tracing` instead. */
   phrase,
-} from './tracing/phrases.js';
-export {
-  /** @deprecated Import it from `@synod/core/tracing` instead. */
-  traceLine,
-} from './tracing/trace-line.js';
+} from './tracing/message-templates.js';
 export {
   /** @deprecated Import it from `@synod/core/tracing` instead. */
   story,
@@ -142,13 +142,19 @@ export {
 export {
   /** @deprecated Import it from `@synod/core/transport` instead. */
   certificatesOf,
-} from './transport/certificates.js';
+} from './transport/certificate-validity.js';
 export {
   /** @deprecated Import `ControlFrames` from `@synod/core/transport` instead. */
   ControlFrames as Signals,
   /** @deprecated Import it from `@synod/core/transport` instead. */
   type Signal,
 } from './transport/control-frames.js';
+export {
+  /** @deprecated Import `describeDnsError` from `@synod/core/transport` instead. */
+  describeDnsError as whyNoAddress,
+  /** @deprecated Import it from `@synod/core/transport` instead. */
+  HostNames,
+} from './transport/dns-resolver.js';
 export {
   /** @deprecated Import `DropCounter` from `@synod/core/transport` instead. */
   DropCounter as Tally,
@@ -157,12 +163,6 @@ export {
   /** @deprecated Import it from `@synod/core/transport` instead. */
   senderOf,
 } from './transport/frame.js';
-export {
-  /** @deprecated Import `describeDnsError` from `@synod/core/transport` instead. */
-  describeDnsError as whyNoAddress,
-  /** @deprecated Import it from `@synod/core/transport` instead. */
-  HostNames,
-} from './transport/host-names.js';
 export {
   /** @deprecated Import `Lifecycle` from `@synod/core/transport` instead. */
   Lifecycle as Lifetime,
@@ -176,7 +176,7 @@ export {
 export {
   /** @deprecated Import `resolveOptionAlias` from `@synod/core/transport` instead. */
   resolveOptionAlias as underOwnName,
-} from './transport/option-names.js';
+} from './transport/option-aliases.js';
 export type {
   /** @deprecated Import it from `@synod/core/transport` instead. */
   Certificate,
@@ -193,16 +193,28 @@ export {
   /** @deprecated Import `TransportStreams` from `@synod/core/transport` instead. */
   TransportStreams as Outlets,
 } from './transport/transport-streams.js';
-export type {
+export {
+  /** @deprecated Import it from `@synod/core/transport` instead. */
+  LIMITS,
   /** @deprecated Import it from `@synod/core/consensus` instead. */
-  GivesState,
+  ONE_OF_MANY,
   /** @deprecated Import it from `@synod/core/consensus` instead. */
-  StateFragment,
-} from './wiring/gives-state.js';
+  QUORUMS_AT_FIRST,
+  /** @deprecated Import it from `@synod/core/consensus` instead. */
+  STATE_MACHINE,
+  /** @deprecated Import it from `@synod/core/consensus` instead. */
+  STATE_MACHINES,
+  /** @deprecated Import it from `@synod/core/storage` instead. */
+  STORAGE,
+  /** @deprecated Import it from `@synod/core/consensus` instead. */
+  type StateMachines,
+  /** @deprecated Import it from `@synod/core/transport` instead. */
+  TRANSPORT,
+} from './wiring/injection-tokens.js';
 export {
   /** @deprecated Import it from `@synod/core/transport` instead. */
   isPlainName,
-} from './wiring/names.js';
+} from './wiring/name-validation.js';
 export {
   /** @deprecated Import it from `@synod/core/consensus` instead. */
   type ClientPort,
@@ -226,22 +238,10 @@ export type {
   Salvaged,
   /** @deprecated Import `SalvageReport` from `@synod/core/consensus` instead. */
   SalvageReport as Extract,
-} from './wiring/salvage.js';
-export {
-  /** @deprecated Import it from `@synod/core/transport` instead. */
-  LIMITS,
+} from './wiring/salvage-interfaces.js';
+export type {
   /** @deprecated Import it from `@synod/core/consensus` instead. */
-  ONE_OF_MANY,
+  GivesState,
   /** @deprecated Import it from `@synod/core/consensus` instead. */
-  QUORUMS_AT_FIRST,
-  /** @deprecated Import it from `@synod/core/consensus` instead. */
-  STATE_MACHINE,
-  /** @deprecated Import it from `@synod/core/consensus` instead. */
-  STATE_MACHINES,
-  /** @deprecated Import it from `@synod/core/storage` instead. */
-  STORAGE,
-  /** @deprecated Import it from `@synod/core/consensus` instead. */
-  type StateMachines,
-  /** @deprecated Import it from `@synod/core/transport` instead. */
-  TRANSPORT,
-} from './wiring/tokens.js';
+  StateFragment,
+} from './wiring/snapshot-stream-interface.js';

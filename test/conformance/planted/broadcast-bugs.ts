@@ -1,9 +1,9 @@
 import { filter } from 'rxjs';
 import type { TransportBug } from './frame-bugs.js';
 
-const TO_ALL = 'brings a broadcast to every node that hears them, its sender too, and to no other';
-const ONE_ORDER = 'brings the broadcasts of all nodes to each of them in one order, most of the time';
-const AGAIN = 'hears broadcasts again once its broker is there again';
+const TO_ALL = 'delivers a broadcast to every subscribed node, including its sender, and to no other';
+const ONE_ORDER = 'delivers the broadcasts of all nodes to each of them in one order, most of the time';
+const AGAIN = 'receives broadcasts again once its broker is back';
 
 /** Of frames for all nodes at once. */
 export const broadcastBugs: readonly TransportBug[] = [

@@ -17,7 +17,7 @@ export const frameBugs: readonly TransportBug[] = [
   [
     'says of itself what it is not',
     ({ capabilities }) => ({ capabilities: { ...capabilities, tellsPeers: true } }),
-    ['says of itself what its subject says, and a limit of frames'],
+    ['reports the capabilities that its subject declares, and a frame size limit'],
   ],
   [
     'hands itself what it sends itself',
@@ -27,7 +27,7 @@ export const frameBugs: readonly TransportBug[] = [
         return sound.send(node, frame);
       },
     }),
-    ['never hands a node what it sends itself'],
+    ['never delivers frames that a node sends to itself'],
   ],
   [
     'reorders bytes of frames of 64 KiB',
@@ -49,19 +49,19 @@ export const frameBugs: readonly TransportBug[] = [
       send: (node, frame) =>
         sound.send(node, frame.every((byte) => byte === 255) && frame.length > 1 ? new TextEncoder().encode('\uFFFD') : frame),
     }),
-    ['carries any bytes, and of a larger buffer no more than the frame'],
+    ['carries any bytes, and only the frame if it is a view of a larger buffer'],
   ],
   [
     'delivers frames over its limit',
     (sound) => ({ send: (node, frame) => (sound.unwrap() as Transport).send(node, frame) }),
-    ['drops a frame over its limit at once, tells so, and carries the next'],
+    ['drops a frame over its limit at once, reports that, and carries the next'],
   ],
   [
     'tells of no frame that it drops',
     (sound) => ({ status$: sound.status$.pipe(filter(({ status }) => status !== 'dropped')) }),
     [
-      'drops a frame over its limit at once, tells so, and carries the next',
-      'keeps a bounded queue for a peer that takes nothing, and delays nobody else',
+      'drops a frame over its limit at once, reports that, and carries the next',
+      'keeps a bounded queue for a peer that reads nothing, and delays no other peer',
     ],
   ],
   [
@@ -79,7 +79,7 @@ export const frameBugs: readonly TransportBug[] = [
         ),
       };
     },
-    ['never changes or reuses a frame that it handed over'],
+    ['never changes or reuses a frame that it delivered'],
   ],
   [
     'throws when it is sent something for an unknown node',
@@ -90,18 +90,18 @@ export const frameBugs: readonly TransportBug[] = [
       },
     }),
     [
-      'takes a frame for a name that nobody has, and troubles nobody with it',
-      'takes no frame before start and after stop',
-      'answers a node that nobody has told it of',
-      'takes addresses before it starts',
-      'finds out who is at an address, or why nobody answers',
-      'reaches nodes that have moved, several at once, with frames under way',
-      'sends nothing to a node that it forgot, and tells nothing of it',
+      'tolerates a frame for an unknown node, and delivers it to no other',
+      'accepts no frame before start and after stop',
+      'answers an unknown node',
+      'accepts addresses before it starts',
+      'identifies the node at an address, or reports why there is no response',
+      'reaches nodes that have moved, several at once, with frames in flight',
+      'sends nothing to a node that it forgot, and reports no status for it',
     ],
   ],
   [
     'serves five nodes and no more',
     (sound, self, { nodes }) => ({ send: (node, frame) => nodes.indexOf(self) < 5 && sound.send(node, frame) }),
-    ['joins many nodes, each with each'],
+    ['connects many nodes in a full mesh'],
   ],
 ];

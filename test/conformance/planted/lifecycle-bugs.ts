@@ -29,15 +29,15 @@ export const lifecycleBugs: readonly TransportBug[] = [
       };
     },
     [
-      'takes no frame before start and after stop',
-      'leaves its place free if it is stopped while it starts',
+      'accepts no frame before start and after stop',
+      'releases its address if it is stopped while it starts',
       'stops under load, and nothing arrives afterwards',
     ],
   ],
   [
     'takes frames before it is started',
     (sound, self, { running }) => ({ send: (node, frame) => sound.send(node, frame) || !running.has(self) }),
-    ['takes no frame before start and after stop'],
+    ['accepts no frame before start and after stop'],
   ],
   [
     'fails when it is started twice, with any error',
@@ -95,7 +95,7 @@ export const lifecycleBugs: readonly TransportBug[] = [
         stop: () => (starting ? EMPTY : sound.stop()),
       };
     },
-    ['leaves its place free if it is stopped while it starts'],
+    ['releases its address if it is stopped while it starts'],
   ],
   [
     'takes the place of a node that is up',
@@ -105,7 +105,7 @@ export const lifecycleBugs: readonly TransportBug[] = [
         return sound.start();
       },
     }),
-    ['refuses a second node of the same name while the first is up, and the first goes on'],
+    ['refuses a second node of the same name while the first is up, and the first keeps working'],
   ],
   [
     'refuses a second node with any error',
@@ -118,7 +118,7 @@ export const lifecycleBugs: readonly TransportBug[] = [
         }
       },
     }),
-    ['refuses a second node of the same name while the first is up, and the first goes on'],
+    ['refuses a second node of the same name while the first is up, and the first keeps working'],
   ],
   [
     'waits with its stop for peers that are absent',
@@ -159,7 +159,7 @@ export const lifecycleBugs: readonly TransportBug[] = [
         },
       };
     },
-    ['starts while its peers are absent, and reaches them once they come'],
+    ['starts while its peers are absent, and reaches them once they start'],
   ],
   [
     'hands frames to earlier lives too',
@@ -168,7 +168,7 @@ export const lifecycleBugs: readonly TransportBug[] = [
       sound.inbound$.subscribe((frame) => earlier?.next(frame));
       return {};
     },
-    ['takes no frame before start and after stop', 'reaches every new life of a peer'],
+    ['accepts no frame before start and after stop', 'reaches every new incarnation of a peer'],
   ],
   [
     'lets a peer that takes nothing hold up the others',
@@ -182,12 +182,12 @@ export const lifecycleBugs: readonly TransportBug[] = [
         },
       };
     },
-    ['keeps a bounded queue for a peer that takes nothing, and delays nobody else'],
+    ['keeps a bounded queue for a peer that reads nothing, and delays no other peer'],
   ],
   [
     'keeps everything for a peer that takes nothing',
     (sound, _, { stalled }) => ({ send: (node, frame) => stalled.has(node) || sound.send(node, frame) }),
-    ['keeps a bounded queue for a peer that takes nothing, and delays nobody else'],
+    ['keeps a bounded queue for a peer that reads nothing, and delays no other peer'],
   ],
   [
     'answers all clients at once',
@@ -195,7 +195,7 @@ export const lifecycleBugs: readonly TransportBug[] = [
       send: (node, frame) =>
         clients.includes(node) ? clients.map((client) => sound.send(client, frame)).includes(true) : sound.send(node, frame),
     }),
-    ['lets a client in without a port, and brings it the replies'],
+    ['accepts a client without a port, and delivers replies to it'],
   ],
   [
     'knows a client by what it was asked alone',
@@ -205,7 +205,7 @@ export const lifecycleBugs: readonly TransportBug[] = [
         return (!clients.includes(node) || askedIn(memory).has(`${node} ${self}`)) && sound.send(node, frame);
       },
     }),
-    ['brings a client the replies of a node that it has asked nothing'],
+    ['delivers replies to a client from a node that it has not contacted'],
   ],
   [
     'never finds its broker again',
@@ -217,10 +217,10 @@ export const lifecycleBugs: readonly TransportBug[] = [
       return { send: (node, frame) => !lost && sound.send(node, frame) };
     },
     [
-      'tells that its broker has ended, and goes on once it is there again',
-      'tells that its broker stands still, and goes on once it does',
-      'waits with its start for a broker that is absent, and tells so',
-      'stops while its broker stands still',
+      'reports that its broker has exited, and resumes once it is back',
+      'reports that its broker hangs, and resumes once the broker does',
+      'delays its start while its broker is absent, and reports that',
+      'stops while its broker hangs',
     ],
   ],
   [
@@ -230,7 +230,7 @@ export const lifecycleBugs: readonly TransportBug[] = [
       broker.subscribe((value) => queueMicrotask(() => (there = value)));
       return { status$: sound.status$.pipe(filter(({ status }) => status !== 'unreachable' || !there)) };
     },
-    ['tells that its broker has ended, and goes on once it is there again', 'tells that its broker stands still, and goes on once it does'],
+    ['reports that its broker has exited, and resumes once it is back', 'reports that its broker hangs, and resumes once the broker does'],
   ],
   [
     'does not start without its broker',
@@ -240,11 +240,11 @@ export const lifecycleBugs: readonly TransportBug[] = [
         return sound.start();
       },
     }),
-    ['waits with its start for a broker that is absent, and tells so'],
+    ['delays its start while its broker is absent, and reports that'],
   ],
   [
     'waits for its broker to stop',
     (sound, _, { broker }) => ({ stop: () => (broker.value ? sound.stop() : NEVER) }),
-    ['stops while its broker stands still'],
+    ['stops while its broker hangs'],
   ],
 ];

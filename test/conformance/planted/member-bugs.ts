@@ -13,7 +13,7 @@ export const memberBugs: readonly TransportBug[] = [
         } catch {}
       },
     }),
-    ['tells where it is reached, and refuses what is no address'],
+    ['reports its address, and refuses invalid addresses'],
   ],
   [
     'answers only those that it was told of',
@@ -28,9 +28,9 @@ export const memberBugs: readonly TransportBug[] = [
       };
     },
     [
-      'answers a node that nobody has told it of',
-      'takes addresses before it starts',
-      'finds out who is at an address, or why nobody answers',
+      'answers an unknown node',
+      'accepts addresses before it starts',
+      'identifies the node at an address, or reports why there is no response',
     ],
   ],
   [
@@ -40,7 +40,7 @@ export const memberBugs: readonly TransportBug[] = [
         sound.reach?.(node, running.has(self) ? at : 'nowhere');
       },
     }),
-    ['takes addresses before it starts'],
+    ['accepts addresses before it starts'],
   ],
   [
     'says of every address who was at the first',
@@ -53,7 +53,7 @@ export const memberBugs: readonly TransportBug[] = [
         },
       };
     },
-    ['finds out who is at an address, or why nobody answers'],
+    ['identifies the node at an address, or reports why there is no response'],
   ],
   [
     'waits for ever for somebody at an address',
@@ -61,7 +61,7 @@ export const memberBugs: readonly TransportBug[] = [
       whoIs: (at) =>
         from(sound.whoIs?.(at) ?? EMPTY).pipe(catchError((error) => (error.code === 'NOBODY_ANSWERS' ? NEVER : throwError(() => error)))),
     }),
-    ['finds out who is at an address, or why nobody answers'],
+    ['identifies the node at an address, or reports why there is no response'],
   ],
   [
     'stays with the first address of a node',
@@ -78,7 +78,7 @@ export const memberBugs: readonly TransportBug[] = [
         },
       };
     },
-    ['reaches nodes that have moved, several at once, with frames under way'],
+    ['reaches nodes that have moved, several at once, with frames in flight'],
   ],
   [
     'forgets a node that it is told of twice',
@@ -95,12 +95,12 @@ export const memberBugs: readonly TransportBug[] = [
         },
       };
     },
-    ['answers a node that nobody has told it of', 'changes nothing when it is told the same address again'],
+    ['answers an unknown node', 'changes nothing when it is given the same address again'],
   ],
   [
     'goes on sending to a node that it forgot',
     () => ({ forget: () => {} }),
-    ['sends nothing to a node that it forgot, and tells nothing of it'],
+    ['sends nothing to a node that it forgot, and reports no status for it'],
   ],
   [
     'keeps what waits for a node that it forgot',
@@ -114,7 +114,7 @@ export const memberBugs: readonly TransportBug[] = [
         },
       };
     },
-    ['keeps nothing for a node that it forgot, and answers it when it comes again'],
+    ['keeps nothing for a node that it forgot, and answers it when it reconnects'],
   ],
   [
     'never answers again whom it forgot',
@@ -132,6 +132,6 @@ export const memberBugs: readonly TransportBug[] = [
         send: (node, frame) => !forgotten.has(node) && sound.send(node, frame),
       };
     },
-    ['keeps nothing for a node that it forgot, and answers it when it comes again'],
+    ['keeps nothing for a node that it forgot, and answers it when it reconnects'],
   ],
 ];

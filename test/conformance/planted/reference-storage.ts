@@ -58,7 +58,7 @@ export class ReferencePlace implements StoragePlace {
     this.failing = true;
   }
 
-  mend(): void {
+  repair(): void {
     this.failing = false;
   }
 

@@ -8,7 +8,7 @@ export const storageBugs: readonly [bug: string, Storage: new (place: ReferenceP
     class extends ReferenceStorage {
       override readonly capabilities = { durable: false };
     },
-    ['says of itself what its subject says'],
+    ['reports the capabilities that its subject declares'],
   ],
   [
     'takes itself for new as long as it is empty',
@@ -37,7 +37,7 @@ export const storageBugs: readonly [bug: string, Storage: new (place: ReferenceP
         return super.close();
       }
     },
-    ['is closed while it appends: what it acknowledged stays'],
+    ['keeps acknowledged records when it is closed during an append'],
   ],
   [
     'mixes up roles whose names differ in case alone',
@@ -46,7 +46,7 @@ export const storageBugs: readonly [bug: string, Storage: new (place: ReferenceP
         return super.append(records.map(({ role, bytes }) => ({ role: role.toLowerCase(), bytes })));
       }
     },
-    ['tells roles apart whatever their names are'],
+    ['keeps roles separate, regardless of their names'],
   ],
   [
     'turns the order of two records round',
@@ -55,7 +55,7 @@ export const storageBugs: readonly [bug: string, Storage: new (place: ReferenceP
         return super.append(records.length === 5 ? records.toReversed() : records);
       }
     },
-    ['finds the records of every role again, in the order of appending'],
+    ['recovers the records of every role in append order'],
   ],
   [
     'loses count of its positions',
@@ -66,8 +66,8 @@ export const storageBugs: readonly [bug: string, Storage: new (place: ReferenceP
       }
     },
     [
-      'counts positions on from life to life, without a gap',
-      'finds every acknowledged record after a crash at any moment, and of the rest a prefix',
+      'continues positions across restarts, without a gap',
+      'recovers every acknowledged record after a crash at any moment, and a prefix of the rest',
     ],
   ],
   [
@@ -77,7 +77,7 @@ export const storageBugs: readonly [bug: string, Storage: new (place: ReferenceP
         return super.append(records.length === 0 ? [{ role: 'empty', bytes: new Uint8Array(0) }] : records);
       }
     },
-    ['takes an empty batch, which has no position'],
+    ['accepts an empty batch, which has no position'],
   ],
   [
     'loses the last byte of a record of 64 KiB',
@@ -86,7 +86,7 @@ export const storageBugs: readonly [bug: string, Storage: new (place: ReferenceP
         return super.append(records.map(({ role, bytes }) => ({ role, bytes: bytes.length === 65_536 ? bytes.subarray(1) : bytes })));
       }
     },
-    ['keeps records of one byte up to 1 MiB unchanged, whatever their bytes are'],
+    ['keeps records of one byte up to 1 MiB unchanged, regardless of their contents'],
   ],
   [
     'loses what does not fit into a batch',
@@ -114,7 +114,7 @@ export const storageBugs: readonly [bug: string, Storage: new (place: ReferenceP
         return pieces.length > 100 ? [Buffer.concat(pieces)] : pieces;
       }
     },
-    ['hands a checkpoint back in the pieces in which it was written'],
+    ['returns a checkpoint in the chunks in which it was written'],
   ],
   [
     'takes a checkpoint of no pieces for none',
@@ -123,7 +123,7 @@ export const storageBugs: readonly [bug: string, Storage: new (place: ReferenceP
         if (checkpoint.pieces.length > 0) await super.replace(role, checkpoint);
       }
     },
-    ['takes a checkpoint of no pieces for a state like any other'],
+    ['accepts a checkpoint without chunks'],
   ],
   [
     'lets a checkpoint take what was appended beside it',
@@ -135,7 +135,7 @@ export const storageBugs: readonly [bug: string, Storage: new (place: ReferenceP
         if (beside > 0) await super.checkpoint(role, covers + beside, this.place.data.checkpoints.get(role)!.pieces);
       }
     },
-    ['appends beside a checkpoint that is being written, and writes those of two roles side by side'],
+    ['appends while a checkpoint is being written, and writes checkpoints of two roles concurrently'],
   ],
   [
     'goes on after a checkpoint whose state could not be had',
@@ -144,7 +144,7 @@ export const storageBugs: readonly [bug: string, Storage: new (place: ReferenceP
         if (error.message !== 'no state') super.failed(error);
       }
     },
-    ['keeps the older checkpoint when the state of the next cannot be had, and acknowledges nothing more'],
+    ['keeps the older checkpoint when reading the state of the next fails, and acknowledges nothing more'],
   ],
   [
     'takes records before it is open',
@@ -165,7 +165,7 @@ export const storageBugs: readonly [bug: string, Storage: new (place: ReferenceP
     class extends ReferenceStorage {
       protected override lock(): void {}
     },
-    ['is opened by one at a time: a second is refused, and the first goes on'],
+    ['refuses a second open, and the first keeps working'],
   ],
   [
     'opens the data of another node',
@@ -174,7 +174,7 @@ export const storageBugs: readonly [bug: string, Storage: new (place: ReferenceP
         super.checkIdentity(known, { ...identity, node: known.node });
       }
     },
-    ['is opened by its own node alone: the data of another node or cluster are refused, and stay'],
+    ['refuses to open the data of another node or cluster, and leaves it unchanged'],
   ],
   [
     'opens the data of another cluster',
@@ -183,7 +183,7 @@ export const storageBugs: readonly [bug: string, Storage: new (place: ReferenceP
         super.checkIdentity(known, { ...identity, cluster: known.cluster });
       }
     },
-    ['is opened by its own node alone: the data of another node or cluster are refused, and stay'],
+    ['refuses to open the data of another node or cluster, and leaves it unchanged'],
   ],
   [
     'goes on after an error of append, once the disk works again',
@@ -233,9 +233,9 @@ export const storageBugs: readonly [bug: string, Storage: new (place: ReferenceP
     },
     [
       'acknowledges nothing more after a write that failed, though the disk works again',
-      'finds every acknowledged record after a crash at any moment, and of the rest a prefix',
-      'finds of a batch that a crash cut the whole, a part from its front, or nothing',
-      'finds the older checkpoint, and the records above it, when a crash interrupts the next',
+      'recovers every acknowledged record after a crash at any moment, and a prefix of the rest',
+      'recovers all, a prefix or none of a batch that a crash interrupted',
+      'recovers the older checkpoint, and the records above it, when a crash interrupts the next',
     ],
   ],
   [
@@ -245,7 +245,7 @@ export const storageBugs: readonly [bug: string, Storage: new (place: ReferenceP
         return records.length > 2 ? [records.slice(1)] : super.parts(records);
       }
     },
-    ['finds of a batch that a crash cut the whole, a part from its front, or nothing'],
+    ['recovers all, a prefix or none of a batch that a crash interrupted'],
   ],
   [
     'gives the older checkpoint up before the newer is durable',
@@ -258,7 +258,7 @@ export const storageBugs: readonly [bug: string, Storage: new (place: ReferenceP
         await super.replace(role, checkpoint);
       }
     },
-    ['finds the older checkpoint, and the records above it, when a crash interrupts the next'],
+    ['recovers the older checkpoint, and the records above it, when a crash interrupts the next'],
   ],
   [
     'refuses what an interrupted first opening left',

@@ -36,7 +36,7 @@ test('a storage that never gives space back is found out', async () => {
       return this.data.log.reduce((sum, { bytes }) => sum + bytes.length, 0);
     }
   }
-  const cases = ['gives back the space of what checkpoints replaced'];
+  const cases = ['reclaims the space of records that checkpoints replaced'];
   expect(await brokenBy(ReferenceStorage, cases, Hoarding)).toEqual(cases);
 });
 
@@ -54,6 +54,6 @@ test('a storage that keeps older checkpoints for ever is found out', async () =>
       await super.replace(role, checkpoint);
     }
   }
-  const cases = ['gives back the space of older checkpoints'];
+  const cases = ['reclaims the space of older checkpoints'];
   expect(await brokenBy(Keeping, cases, Attic)).toEqual(cases);
 });

@@ -4,7 +4,7 @@ import { filter, map, retry, switchMap, tap } from 'rxjs';
 import { describe, expect, test } from 'vitest';
 import { ActorSystem } from '../../../packages/core/src/actor/system.js';
 import { Tracer } from '../../../packages/core/src/actor/tracer.js';
-import { Bench, bytes, handling, type Say, say } from './bench.js';
+import { Bench, bytes, handling, type Say, say } from './harness.js';
 
 describe('fail-stop', () => {
   test('a throw in a handler stops the node before another message is handled', () => {
@@ -35,7 +35,7 @@ describe('fail-stop', () => {
     bench.tell(one, 'go');
     bench.run();
     expect(bench.failures.map(({ message }) => message)).toEqual([
-      'role one of group group failed: the role one has no method say for what it is sent',
+      'role one of group group failed: the role one has no method say to handle that message',
     ]);
   });
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { Bench, say } from './bench.js';
+import { Bench, say } from './harness.js';
 
 const clock = () => {
   const bench = new Bench();

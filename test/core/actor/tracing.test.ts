@@ -1,6 +1,6 @@
 import type { TracedEvent } from '@synod/core/tracing';
 import { describe, expect, test } from 'vitest';
-import { Bench, bytes, say } from './bench.js';
+import { Bench, bytes, say } from './harness.js';
 
 /** What was traced, in short: the event, who, and what it is about. */
 const traced = (bench: Bench): string[] => {

@@ -1,5 +1,5 @@
 import type { Invariant } from '@synod/core/simulation';
-import { Observers } from '../../../packages/core/src/simulation/observers.js';
+import { Observers } from '../../../packages/core/src/simulation/observer-dispatcher.js';
 
 /** What watches a transcript: throws at the first step that breaks one of these. */
 export const observersOf = (invariants: readonly Invariant[]): Observers =>

@@ -1,11 +1,17 @@
+import { group, memoryStorage, replicated, restoreNode, state } from '@synod/core';
+import { listWorkload, SimulatedCluster } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
 import { withDefaults as multiPaxos } from '../../../packages/core/src/consensus/multi-paxos/options.js';
 import { withDefaults as register } from '../../../packages/core/src/consensus/register/options.js';
 import { withDefaults as synod } from '../../../packages/core/src/consensus/synod/options.js';
+import { chainOf } from '../../../packages/core/src/wiring/group.js';
 import { withDefaults as epaxos } from '../../../packages/epaxos/src/options.js';
 import { withFastDefaults as fastPaxos } from '../../../packages/fast-paxos/src/log/options.js';
 import { withDefaults as speculativePaxos } from '../../../packages/speculative-paxos/src/options.js';
 import { normalizeOptions as zmq } from '../../../packages/transport-zmq/src/options.js';
+import { plainList } from '../../simulation/plain-list.js';
+import { ALONE, backupOf, quickPaxos, startAlone } from '../../support/single-node.js';
+import { Bench } from '../actor/harness.js';
 
 describe('option aliases', () => {
   const range = { min: 500.5, max: 900 };
@@ -43,4 +49,49 @@ describe('option aliases', () => {
     expect(() => synod({ backoff: { max: -1 } })).toThrow('backoff.max is -1');
     expect(() => synod({ backOff: { most: -1 } })).toThrow('backOff.most is -1');
   });
+});
+
+describe('the activation of a later version', () => {
+  const next = (option: object) =>
+    replicated({ version: 2, before: replicated({ initial: {}, commands: {} }), migrate: () => ({}), commands: {}, ...option });
+
+  test.each([
+    [{}, false],
+    [{ activation: 'automatic' }, false],
+    [{ activation: 'manual' }, true],
+    [{ inForce: 'by itself' }, false],
+    [{ inForce: 'by call' }, true],
+  ])('with %o, waits for a call: %s', (option, waits) => {
+    expect(chainOf(next(option).machine)?.at(-1)?.waits).toBe(waits);
+  });
+
+  test('is refused if it is unknown or given under both names', () => {
+    expect(() => next({ activation: 'by call' })).toThrow('activation is "by call"');
+    expect(() => next({ activation: 'manual', inForce: 'by call' })).toThrow('inForce is the deprecated name of activation');
+  });
+});
+
+test('restoreNode reports progress to onProgress and to its deprecated name', async () => {
+  const empty = group('empty', quickPaxos(), state({ initial: {}, apply: () => 0, read: () => 0 }));
+  const backup = await backupOf(await startAlone(memoryStorage(), empty));
+  for (const name of ['onProgress', 'tell']) {
+    const steps: object[] = [];
+    await restoreNode({ ...ALONE, name: 'second', [name]: (step: object) => steps.push(step) }, [backup], memoryStorage(), empty);
+    expect(steps).toEqual(expect.arrayContaining([{ reading: 'backup' }, { writing: 'empty/acceptor' }]));
+  }
+});
+
+test.each(['maxDrift', 'mostDrift'])('a simulation takes the drift limit as %s', (name) => {
+  const { world } = new SimulatedCluster({ ...plainList(ALONE.cluster), workload: listWorkload(), seed: 1, [name]: 7 });
+  expect(world.options.mostDrift).toBe(7);
+});
+
+test("an actor's context has lastHeartbeat under its deprecated name too", () => {
+  const bench = new Bench();
+  const found: unknown[] = [];
+  const actor = bench.add('one', (_text, _effects, { lastHeartbeat, pulseOf }) => found.push(lastHeartbeat, pulseOf));
+  bench.start();
+  bench.tell(actor, 'anything');
+  bench.run();
+  expect(found).toEqual([expect.any(Function), found[0]]);
 });

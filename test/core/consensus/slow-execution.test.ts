@@ -3,10 +3,10 @@ import { AddressBook, type Effect, Effects } from '@synod/core/consensus';
 import { expect, test } from 'vitest';
 import { SlowHandlers } from '../../../packages/core/src/actor/slow-handlers.js';
 import type { Backlog } from '../../../packages/core/src/consensus/multi-paxos/leader/phase-2/backlog.js';
-import { Decisions } from '../../../packages/core/src/consensus/multi-paxos/leader/phase-2/decisions.js';
+import { Decisions } from '../../../packages/core/src/consensus/multi-paxos/leader/phase-2/decision-announcer.js';
 import type { Phase2 } from '../../../packages/core/src/consensus/multi-paxos/leader/phase-2/phase-2.js';
 import type { Phase2Context } from '../../../packages/core/src/consensus/multi-paxos/leader/phase-2/phase-2-context.js';
-import { placementOf } from '../../../packages/core/src/consensus/multi-paxos/placement.js';
+import { placementOf } from '../../../packages/core/src/consensus/multi-paxos/role-placement.js';
 
 /** Returns the effects of leader A when a slot is chosen, after its learner twice took `ms` for a message of this kind. */
 const effectsAfter = (kind: string, ms: number): readonly string[] => {

@@ -19,7 +19,8 @@ const helped = (nodes: readonly string[], rounds: number, silent: readonly strin
   );
   let name = 0;
   for (let round = 0; round < rounds; round++) {
-    for (const node of nodes) if (!whole.has(node)) sender.help(book.of(node, 'g', 'learner'), () => ({ name: ++name, pieces: SNAPSHOT }));
+    for (const node of nodes)
+      if (!whole.has(node)) sender.sendSnapshot(book.of(node, 'g', 'learner'), () => ({ name: ++name, pieces: SNAPSHOT }));
     for (let i = 0; i < 10; i++) {
       const arriving = said.filter(({ to }) => !silent.includes(to.node));
       said = [];

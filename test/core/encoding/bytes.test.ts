@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { ByteReader } from '../../../packages/core/src/encoding/bytes.js';
+import { ByteReader } from '../../../packages/core/src/encoding/byte-reader-writer.js';
 
 test('what is read from a Buffer is plain bytes, as from any other transport or storage', () => {
   const text = new ByteReader(Buffer.from([0, 0, 0, 2, 104, 105])).blob();

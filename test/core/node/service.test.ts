@@ -148,7 +148,7 @@ describe('a client is told', () => {
     const cluster = new Cluster(topology({ a: ['acceptor'], b: ['*'], c: ['*'] }));
     const decree = group('decree', synod<string>());
     const node = cluster.add('a', decree);
-    const refused = { name: 'RefusedError', code: 'NO_ENTRY_ROLE', message: expect.stringContaining('ask through b, c') };
+    const refused = { name: 'RefusedError', code: 'NO_ENTRY_ROLE', message: expect.stringContaining('Send the request through b, c') };
     const submitted = follow(cluster.client('a').submit$({ add: 1 }));
     cluster.run(1);
     expect(submitted.error).toMatchObject(refused);

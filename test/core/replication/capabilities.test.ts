@@ -1,8 +1,8 @@
 import type { StateMachine } from '@synod/core';
 import { expect, test, vi } from 'vitest';
-import { CAPABILITIES, wrapMachine } from '../../../packages/core/src/replication/capabilities.js';
-import { deferredMachine } from '../../../packages/core/src/replication/deferred-machine.js';
-import { VersionedMachine } from '../../../packages/core/src/replication/versions.js';
+import { deferredMachine } from '../../../packages/core/src/replication/lazily-opened-machine.js';
+import { CAPABILITIES, wrapMachine } from '../../../packages/core/src/replication/machine-forwarding.js';
+import { VersionedMachine } from '../../../packages/core/src/replication/versioned-machine.js';
 
 const bare = (): StateMachine => ({ apply: () => 0, query: () => 0, snapshot: () => [], restore: () => {} });
 
@@ -17,6 +17,7 @@ const complete = (): Required<StateMachine> => ({
   engine: 'engine 1',
   digest: () => 'digest',
   repair: { damage: () => undefined, setAside: () => {}, scan: () => undefined },
+  programCheck: { fingerprint: 'program', doubt: () => undefined },
   writeTurn: () => undefined,
   takeWriteDigest: () => 42,
   deadline: () => 5,

@@ -1,8 +1,13 @@
 import { msgpack } from '@synod/core';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { MalformedError } from '../../../packages/core/src/encoding/bytes.js';
-import { decodeCommands, decodeOutcomes, encodeCommands, encodeOutcomes } from '../../../packages/core/src/replication/log/batch.js';
+import { MalformedError } from '../../../packages/core/src/encoding/byte-reader-writer.js';
+import {
+  decodeCommands,
+  decodeOutcomes,
+  encodeCommands,
+  encodeOutcomes,
+} from '../../../packages/core/src/replication/log/batch-encoding.js';
 
 /** Bytes come back as views of one kind or another. */
 const plain = (values: readonly unknown[] | undefined): unknown[] | undefined =>

@@ -9,7 +9,7 @@ const asked = <Answer>(query: (state: { users: Record<string, { name: string }>;
     copies++;
     return structuredClone(state);
   };
-  const run = () => new QueryRunner(() => {}).ask(query, () => 'find', { shown: (view) => view.of(state), copy });
+  const run = () => new QueryRunner(() => {}).run(query, () => 'find', { readonlyView: (view) => view.of(state), copy });
   return { run, copies: () => copies };
 };
 

@@ -2,7 +2,7 @@ import { inspect } from 'node:util';
 import { msgpack, type StateMachine } from '@synod/core';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { encodeCommands } from '../../../packages/core/src/replication/log/batch.js';
+import { encodeCommands } from '../../../packages/core/src/replication/log/batch-encoding.js';
 import { barrierEntry, type Entry, EntryType, emptyEntry, NEWEST_FORMAT } from '../../../packages/core/src/replication/log/entry.js';
 import { Replica } from '../../../packages/core/src/replication/replica.js';
 import { valueMachine } from '../../../packages/core/src/replication/values/value-machine.js';

@@ -58,13 +58,11 @@ const WORLDS = {
   'a late leader of the members before': [exchange, late],
 } as const;
 
-/** The largest world, which only `npm run test:deep` explores. */
-const DEEP = 'letting go of votes in two slots';
-/** The worlds that `npm test` explores. */
-const QUICK: readonly string[] = ['other members', 'a late leader of the members before'];
+/** The worlds that `npm run test:long` explores. `npm run test:deep` explores all. */
+const LONG: readonly string[] = ['other members', 'a late leader of the members before'];
 
 describe('by the rules of Multi-Paxos, nothing goes wrong in any interleaving', () => {
-  test.each(Object.entries(WORLDS).filter(([name]) => isDeep || (isLong ? name !== DEEP : QUICK.includes(name))))(
+  test.runIf(isLong).each(Object.entries(WORLDS).filter(([name]) => isDeep || LONG.includes(name)))(
     'of a small world with %s',
     (_, [specification, world]) => {
       const { exhaustive, violation } = explore(specification, world);
@@ -74,7 +72,7 @@ describe('by the rules of Multi-Paxos, nothing goes wrong in any interleaving', 
   );
 });
 
-/** Where it is found that a rule is missing. */
+/** For each rule, a world in which removing it causes a violation. */
 const MISSED: readonly (readonly [action: string, rule: string, world: keyof typeof WORLDS])[] = [
   ['promise', 'it has promised no higher ballot', 'votes'],
   ['promise', 'no other leader has its lease', 'leases'],
@@ -105,7 +103,7 @@ const MISSED: readonly (readonly [action: string, rule: string, world: keyof typ
   ['restore', 'they are a phase-1 quorum of each era that counts by now', 'other members'],
 ];
 
-test.runIf(isLong).each(MISSED)('without the rule of %s that %s, it does (%s)', (action, rule, name) => {
+test.runIf(isDeep).each(MISSED)('without the rule of %s that %s, an invariant is violated (%s)', (action, rule, name) => {
   const [specification, world] = WORLDS[name];
   expect(explore(without(specification, action as 'vote', rule), world).violation).toBeDefined();
 });
@@ -146,7 +144,7 @@ test('the floor binds the leaders of the settled era who may have heard of it, a
   expect(lead(1, 4, 'b', 1)).toBeUndefined();
 });
 
-test.runIf(isLong)('if the last barrier decided, and not the highest, what was given up would come back with an old one', () => {
+test.runIf(isDeep)('if the last barrier decided, and not the highest, what was given up would come back with an old one', () => {
   const { execute } = both.actions;
   const byTheLast: typeof execute = {
     ...execute,
@@ -159,7 +157,7 @@ test.runIf(isLong)('if the last barrier decided, and not the highest, what was g
   expect(violation?.what).toBe('what was given up never happens');
 });
 
-test('small worlds come to every danger', () => {
+test.runIf(isLong)('small worlds reach every dangerous state', () => {
   const met = [explore(exchange, late), explore(both, small({ acceptors: ['a', 'b'], slots: 1, with: ['forgetting'] }))].flatMap(
     ({ dangers }) => dangers.map(({ what }) => what),
   );

@@ -1,8 +1,8 @@
 import { explore, registerSpecification, registerWorld, rulesOf, without } from '@synod/core/specification';
 import { describe, expect, test } from 'vitest';
 import type { Ballot } from '../../../packages/core/src/consensus/ballot.js';
-import { baseRoundOfPhase } from '../../../packages/core/src/consensus/membership/config-phase.js';
-import { isLong } from '../../support/histories.js';
+import { baseRoundOfPhase } from '../../../packages/core/src/consensus/membership/reconfiguration-phase-numbering.js';
+import { isDeep, isLong } from '../../support/histories.js';
 
 const membersOf = (members: readonly string[], reads: number, writes: number) => {
   const counted = (acceptors: ReadonlySet<string>): number => members.filter((at) => acceptors.has(at)).length;
@@ -42,17 +42,20 @@ const WORLDS = {
   ],
 } as const;
 
-/** What `npm test` explores; `npm run test:long` all of them. */
-const QUICK: readonly string[] = ['changes', 'other members'];
-const isTried = (world: string): boolean => isLong || QUICK.includes(world);
+/** The worlds that `npm run test:long` explores. `npm run test:deep` explores all. */
+const LONG: readonly string[] = ['changes', 'other members'];
+const isTried = (world: string): boolean => isDeep || LONG.includes(world);
 
 describe('by the rules of registers, every change is made of the last in any interleaving', () => {
-  test.each(Object.entries(WORLDS).filter(([name]) => isTried(name)))('of a small world with %s', (_, [specification, world]) => {
-    expect(explore(specification, world)).toEqual({ states: expect.any(Number), exhaustive: true, dangers: [] });
-  });
+  test.runIf(isLong).each(Object.entries(WORLDS).filter(([name]) => isTried(name)))(
+    'of a small world with %s',
+    (_, [specification, world]) => {
+      expect(explore(specification, world)).toEqual({ states: expect.any(Number), exhaustive: true, dangers: [] });
+    },
+  );
 });
 
-/** Where it is found that a rule is missing. */
+/** For each rule, a world in which removing it causes a violation. */
 const MISSED: readonly (readonly [action: string, rule: string, world: keyof typeof WORLDS])[] = [
   ['promise', 'it has promised no higher ballot', 'changes'],
   ['propose', 'a quorum has promised', 'changes'],
@@ -74,10 +77,13 @@ const MISSED: readonly (readonly [action: string, rule: string, world: keyof typ
   ['begin', 'what was chosen is chosen again, or a quorum of the acceptors before had nothing when it ended its terms', 'other members'],
 ];
 
-test.each(MISSED.filter(([, , name]) => isTried(name)))('without the rule of %s that %s, it is not (%s)', (action, rule, name) => {
-  const [specification, world] = WORLDS[name];
-  expect(explore(without(specification, action as 'vote', rule), world).violation).toBeDefined();
-});
+test.runIf(isLong).each(MISSED.filter(([, , name]) => isTried(name)))(
+  'without the rule of %s that %s, an invariant is violated (%s)',
+  (action, rule, name) => {
+    const [specification, world] = WORLDS[name];
+    expect(explore(without(specification, action as 'vote', rule), world).violation).toBeDefined();
+  },
+);
 
 test('every rule is one of these, or says what a step is', () => {
   const missed = new Set(MISSED.map(([action, rule]) => `${action}: ${rule}`));

@@ -46,7 +46,7 @@ const HOMES: Readonly<Record<string, Home>> = {
     ],
     // What puts a log together from copies keeps the rule of `restore`.
     in: [
-      ...['acceptor', 'leader', 'learner', 'proposer', 'members', 'reads', 'snapshots', 'time', 'salvage.ts'].map(
+      ...['acceptor', 'leader', 'learner', 'proposer', 'members', 'reads', 'snapshots', 'time', 'disaster-recovery.ts'].map(
         (name) => `${MULTI_PAXOS}/${name}`,
       ),
       'core/src/consensus/log-clock.ts',
@@ -65,7 +65,7 @@ const HOMES: Readonly<Record<string, Home>> = {
   },
   'work that Egalitarian Paxos does for other nodes': {
     rules: rulesOf(lateWorkSpecification(0)),
-    in: [`${CALLS}/remote-deadline.ts`, 'epaxos/src/leader/forwarded-commands.ts'],
+    in: [`${CALLS}/remote-deadline.ts`, 'epaxos/src/leader/forwarded-command-handler.ts'],
   },
   'what callers are told': {
     rules: rulesOf(outcomeSpecification),
@@ -79,7 +79,7 @@ test.each(Object.entries(HOMES))('the code names each rule of %s where it keeps 
   const actions = [...new Set(rules.map(([action]) => action))].join('|');
   const named = places
     .flatMap(sourcesIn)
-    .flatMap((text) => [...text.matchAll(new RegExp(`// ((?:${actions}): .*)$`, 'gm'))].map(([, rule]) => rule));
+    .flatMap((text) => [...text.matchAll(new RegExp(`// Spec rule "((?:${actions}): .*)"$`, 'gm'))].map(([, rule]) => rule));
   const kept = rules
     .filter(([action, rule]) => !but.includes(action) && !but.includes(`${action}: ${rule}`))
     .map((rule) => rule.join(': '));

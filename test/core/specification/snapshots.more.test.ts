@@ -2,7 +2,7 @@ import { explore, rulesOf, snapshotSpecification, snapshotWorld, type Value, wit
 import { expect, test } from 'vitest';
 import type { Ballot } from '../../../packages/core/src/consensus/ballot.js';
 import type { AppliedState } from '../../../packages/core/src/specification/multi-paxos/snapshot-specification.js';
-import { isLong } from '../../support/histories.js';
+import { isDeep, isLong } from '../../support/histories.js';
 
 const [first, second] = [1, 2].map((round) => Object.freeze({ round, node: `leader ${round}` })) as [Ballot, Ballot];
 const value = (id: string, is: Value['is'], by = first, command?: string): Value =>
@@ -27,7 +27,7 @@ const WORLDS: readonly (readonly [slots: number, replicas: readonly string[], lo
   [5, ['a', 'b', 'c'], [...LOG.slice(0, 2), ...LOG.slice(3)]],
 ];
 
-test.each(isLong ? WORLDS : WORLDS.slice(0, 1))(
+test.runIf(isLong).each(isDeep ? WORLDS : WORLDS.slice(0, 1))(
   'a log of %i slots is executed, saved and taken over by the replicas %j, and nothing goes wrong in any interleaving',
   { timeout: 600_000 },
   (_, replicas, log) => {
@@ -37,11 +37,11 @@ test.each(isLong ? WORLDS : WORLDS.slice(0, 1))(
   },
 );
 
-/** That says only what a step is. */
+/** This rule only defines a step. */
 const MEANING = 'what is chosen, and not forgotten';
 
 test.each(rulesOf(snapshotSpecification(two, 2)).filter(([, rule]) => rule !== MEANING))(
-  'without the rule of %s that %s, something does',
+  'without the rule of %s that %s, an invariant is violated',
   (action, rule) => {
     expect(
       explore(without(snapshotSpecification(two, 2), action, rule), snapshotWorld({ replicas: two, log: short })).violation,

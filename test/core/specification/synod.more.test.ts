@@ -8,8 +8,8 @@ import {
   without,
 } from '@synod/core/specification';
 import { expect, test } from 'vitest';
-import { baseRoundOfPhase } from '../../../packages/core/src/consensus/membership/config-phase.js';
-import { isLong } from '../../support/histories.js';
+import { baseRoundOfPhase } from '../../../packages/core/src/consensus/membership/reconfiguration-phase-numbering.js';
+import { isDeep, isLong } from '../../support/histories.js';
 
 const isMajority = ({ size }: ReadonlySet<string>): boolean => size >= 2;
 const synod = synodSpecification({ isPhase1: isMajority, isPhase2: isMajority });
@@ -25,11 +25,11 @@ test('by the rules of the Synod, nothing goes wrong in any interleaving of two b
   expect(explore(synod, duel)).toEqual(ALL_IS_WELL);
 });
 
-test.runIf(isLong)('nor in any of three', () => {
+test.runIf(isDeep)('no invariant is violated in any interleaving of three ballots', () => {
   expect(explore(synod, ballotsOf('A', 'B', 'C'))).toEqual(ALL_IS_WELL);
 });
 
-test.each(rulesOf(synod))('without the rule of %s that %s, it does', (action, rule) => {
+test.runIf(isLong).each(rulesOf(synod))('without the rule of %s that %s, an invariant is violated', (action, rule) => {
   expect(explore(without(synod, action, rule), duel).violation).toBeDefined();
 });
 
@@ -51,11 +51,14 @@ const exchanged = (...terms: readonly number[]) =>
     values: ['x', 'y'],
   });
 
-test('nor does anything go wrong while members change', () => {
+test.runIf(isLong)('no invariant is violated while members change', () => {
   expect(explore(exchange, exchanged(0, 1, 2))).toEqual(ALL_IS_WELL);
-  if (isLong) expect(explore(exchange, exchanged(0, 1, 1, 2))).toEqual(ALL_IS_WELL);
+  if (isDeep) expect(explore(exchange, exchanged(0, 1, 1, 2))).toEqual(ALL_IS_WELL);
 });
 
-test.each(rulesOf(exchange))('without the rule of %s that %s, it does while members change', (action, rule) => {
-  expect(explore(without(exchange, action, rule), exchanged(0, 1, 2)).violation).toBeDefined();
-});
+test.runIf(isLong).each(rulesOf(exchange))(
+  'without the rule of %s that %s, an invariant is violated while members change',
+  (action, rule) => {
+    expect(explore(without(exchange, action, rule), exchanged(0, 1, 2)).violation).toBeDefined();
+  },
+);

@@ -1,7 +1,7 @@
 import { OverloadedError, RefusedError, StoppedError, UnknownOutcomeError } from '@synod/core';
 import { type OutcomeState, type OutcomeSteps, outcomeSpecification, type Told, TraceValidator } from '@synod/core/specification';
 import { expect, test } from 'vitest';
-import type { Settle } from '../../../packages/core/src/consensus/calls/settle.js';
+import type { Settle } from '../../../packages/core/src/consensus/calls/call-completion.js';
 import { unknownOutcome } from '../../../packages/core/src/consensus/calls/unknown-outcome.js';
 
 const MOVES = [
@@ -49,7 +49,7 @@ class History {
       case 'execute':
       case 'end':
       case 'forget':
-        return this.#follower.wrong(move, {}) === undefined;
+        return this.#follower.violationOf(move, {}) === undefined;
       case 'answer':
         return this.#question !== undefined && !isForgotten && (happened > 0 || isOver);
       case 'answer that it is unknown':

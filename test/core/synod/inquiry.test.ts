@@ -18,7 +18,7 @@ test('a learner asks less and less often while answers tell it nothing new, and 
   const inquiry = new Inquiry(context, effects, placementOf(colocated(NODES), 'all'), 300, () => {});
   const answers = (node: string, round: number): void =>
     inquiry.accepted({ kind: 'accepted', ballot: { round, node: 'a' }, value: Uint8Array.of(round) }, address('acceptor', node));
-  inquiry.begin();
+  inquiry.start();
   for (let asked = 0; asked < 10; asked++) {
     answers('b', 1);
     inquiry.askTimer();

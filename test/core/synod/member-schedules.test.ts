@@ -1,16 +1,16 @@
 import { topology } from '@synod/core';
 import type { Message } from '@synod/core/consensus';
 import { beforeEach, describe, expect, test } from 'vitest';
-import { admitted } from '../../../packages/core/src/consensus/enrolment/admission.js';
-import { genesis } from '../../../packages/core/src/consensus/membership/configuration.js';
+import { admitted } from '../../../packages/core/src/consensus/enrolment/voter-admission.js';
+import { genesis } from '../../../packages/core/src/consensus/membership/configuration-helpers.js';
 import { Acceptor } from '../../../packages/core/src/consensus/synod/acceptor/acceptor.js';
-import { Call } from '../../../packages/core/src/consensus/synod/client/calls.js';
+import { Call } from '../../../packages/core/src/consensus/synod/client/call-type.js';
 import { Learner } from '../../../packages/core/src/consensus/synod/learner/learner.js';
 import type { AcceptorMessage, Propose } from '../../../packages/core/src/consensus/synod/messages.js';
 import { DEFAULTS } from '../../../packages/core/src/consensus/synod/options.js';
 import { placementOf } from '../../../packages/core/src/consensus/synod/placement.js';
-import { enrolledProposer } from '../../../packages/core/src/consensus/synod/proposer/enrolled-proposer.js';
-import type { Membership } from '../../../packages/core/src/replication/log/membership.js';
+import { enrolledProposer } from '../../../packages/core/src/consensus/synod/proposer/durable-proposer.js';
+import type { Membership } from '../../../packages/core/src/replication/log/membership-types-and-codecs.js';
 import { ScriptedRoles, utf8 } from './scripted-roles.js';
 
 const seats = (acceptors: readonly string[]) =>

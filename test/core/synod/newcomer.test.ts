@@ -2,12 +2,12 @@ import { silentLogger, topology } from '@synod/core';
 import { type ActorContext, type Address, AddressBook, Effects, type Message } from '@synod/core/consensus';
 import { SeededRandom } from '@synod/core/simulation';
 import { expect, test } from 'vitest';
-import { admitted } from '../../../packages/core/src/consensus/enrolment/admission.js';
+import { admitted } from '../../../packages/core/src/consensus/enrolment/voter-admission.js';
 import { Acceptor } from '../../../packages/core/src/consensus/synod/acceptor/acceptor.js';
 import type { AcceptorMessage } from '../../../packages/core/src/consensus/synod/messages.js';
 import { DEFAULTS } from '../../../packages/core/src/consensus/synod/options.js';
 import { placementOf } from '../../../packages/core/src/consensus/synod/placement.js';
-import { FOUNDER_GENERATION, type Membership } from '../../../packages/core/src/replication/log/membership.js';
+import { FOUNDER_GENERATION, type Membership } from '../../../packages/core/src/replication/log/membership-types-and-codecs.js';
 
 const BOOK = new AddressBook(['a', 'b']);
 const of = (node: string, role = 'acceptor'): Address => BOOK.of(node, 'decree', role);

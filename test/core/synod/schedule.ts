@@ -1,14 +1,14 @@
 import { topology } from '@synod/core';
 import type { ActorContext, Effects, Role } from '@synod/core/consensus';
-import { admitted } from '../../../packages/core/src/consensus/enrolment/admission.js';
+import { admitted } from '../../../packages/core/src/consensus/enrolment/voter-admission.js';
 import type { Quorums } from '../../../packages/core/src/consensus/quorum.js';
 import { Acceptor } from '../../../packages/core/src/consensus/synod/acceptor/acceptor.js';
-import { Call } from '../../../packages/core/src/consensus/synod/client/calls.js';
+import { Call } from '../../../packages/core/src/consensus/synod/client/call-type.js';
 import { Learner } from '../../../packages/core/src/consensus/synod/learner/learner.js';
 import type { AcceptorMessage, Propose } from '../../../packages/core/src/consensus/synod/messages.js';
 import { DEFAULTS, type Learning } from '../../../packages/core/src/consensus/synod/options.js';
 import { type Placement, placementOf } from '../../../packages/core/src/consensus/synod/placement.js';
-import { enrolledProposer } from '../../../packages/core/src/consensus/synod/proposer/enrolled-proposer.js';
+import { enrolledProposer } from '../../../packages/core/src/consensus/synod/proposer/durable-proposer.js';
 import { asSpecified } from '../../../packages/core/src/simulation/invariants/synod/as-specified.js';
 import { Checker } from '../consensus/checker.js';
 import { observersOf } from '../consensus/observers-of.js';

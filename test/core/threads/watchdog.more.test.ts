@@ -56,7 +56,7 @@ const oneNode = async (counter = counterWith(), storage = new MemoryStorage()) =
 };
 
 describe('a blocked worker', () => {
-  test('loses the lead of an idle group, and its node is not ready until it continues', async () => {
+  test.runIf(isLong)('loses the lead of an idle group, and its node is not ready until it continues', async () => {
     const { counter, worker, cluster, a, b } = await threeNodes();
     worker.block();
     expect(await cluster.settle(a.of(counter).submit(null))).toBe(2);
@@ -96,7 +96,7 @@ describe('a blocked worker', () => {
     expect(a.status().groups.counter?.leader).toBe('b');
   });
 
-  test('fails the node after the timeout, which ends the calls that wait for it', async () => {
+  test.runIf(isLong)('fails the node after the timeout, which ends the calls that wait for it', async () => {
     const { worker, cluster, node, failures } = await oneNode();
     worker.block();
     const { ms, outcome } = await cluster.timed(node.transferLeadership({ deadline: Number.POSITIVE_INFINITY }));
@@ -139,7 +139,7 @@ describe('the watchdog does not fire', () => {
     expect(await cluster.settle(node.of(counter).submit(null))).toBe(1);
   });
 
-  test('during a slow snapshot, for which stop() waits', async () => {
+  test.runIf(isLong)('during a slow snapshot, for which stop() waits', async () => {
     let isSlow = false;
     const { worker, cluster, node, failures } = await oneNode(counterWith({ snapshot: () => isSlow && worker.block() }));
     isSlow = true;
@@ -163,7 +163,7 @@ test('the storage stays locked until the worker has ended', async () => {
   expect(terminatedAtClose).toEqual([true]);
 });
 
-test('a worker computes digests for the status only when the status is read', async () => {
+test.runIf(isLong)('a worker computes digests for the status only when the status is read', async () => {
   const digestsWith = async (hasWorker: boolean) => {
     let calls = 0;
     const counter = counterWith({ digest: () => calls++ });

@@ -113,7 +113,8 @@ describe('damage', () => {
       expect(places.size).toBe(1);
       for (const place of places) hit.add(place);
       undo();
-      expect(read()).toEqual(sound);
+      // Comparing strings is much faster than `toEqual` on thousands of numbers.
+      expect(read().join()).toBe(sound.join());
       expect(disk.atFault).toBe(false);
     }
     // The last two syncs are spared: after them a log may end.

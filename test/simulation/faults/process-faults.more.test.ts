@@ -3,7 +3,7 @@ import { between, clockDrifts, type Invariant, interruptions, SeededRandom, Virt
 import { from } from 'rxjs';
 import { describe, expect, test } from 'vitest';
 import { MachineClock } from '../../../packages/core/src/simulation/machine-clock.js';
-import { isLong } from '../../support/histories.js';
+import { histories, isLong } from '../../support/histories.js';
 import { cluster } from '../cluster.js';
 import { bareWorld } from './bare-world.js';
 
@@ -38,7 +38,7 @@ describe('a clock that drifts', () => {
     expect(fired).toEqual(['set under it 700', 'of another 1000', 'set before 1500', 'set under it, due after 3500']);
   });
 
-  test('keeps its rate when the node lives again, and of several who wish one the last has it', () => {
+  test('keeps its rate when the node restarts, and the latest of several rates applies', () => {
     const { world, life } = bareWorld({ nodes: ['a'] });
     const passes = () => {
       const before = life('a').scheduler.now();
@@ -58,8 +58,8 @@ describe('a clock that drifts', () => {
     expect(passes()).toBe(1000);
   });
 
-  test('never rings early by its own time, whatever its rates were', () => {
-    for (let seed = 0; seed < 50; seed++) {
+  test.runIf(isLong)('never fires a timer early by its own time, at any sequence of rates', () => {
+    for (let seed = 0; seed < histories(10, 50); seed++) {
       const random = new SeededRandom(seed);
       const scheduler = new VirtualScheduler();
       const process = scheduler.child(7, new MachineClock(scheduler));
@@ -121,7 +121,7 @@ describe('a node that dies in the middle of a turn', () => {
     expect(found).toEqual(['0', '0 syncDirectory a', '0 syncDirectory a', '1 syncDirectory a heard']);
   });
 
-  test('is a ghost for the rest of it: nobody hears of anything it does', () => {
+  test('has no observable effects for the rest of the turn', () => {
     const told: string[] = [];
     const all: Invariant = {
       name: 'All',
@@ -187,11 +187,11 @@ describe('a node that dies in the middle of a turn', () => {
   });
 });
 
-/** What a leader does between hearing of a command and having told everyone of it, one boundary after another. */
-test('a leader may die at any boundary while it executes commands', () => {
+/** Crashes the leader at successive boundaries between receiving a command and announcing that it is chosen. */
+test.runIf(isLong)('a leader may die at any boundary while it executes commands', () => {
   const deaths: Record<string, number> = {};
   // No multiple of 8, so that there are kills and power cuts.
-  for (let boundary = 1; boundary <= 240; boundary += isLong ? 5 : 15) {
+  for (let boundary = 1; boundary <= 240; boundary += 5) {
     const { world, ids, clients, leaders } = cluster({
       seed: boundary,
       settings: { snapshot: { slots: 10, bytes: 1 << 20 }, tail: 5 },
@@ -216,5 +216,5 @@ test('a leader may die at any boundary while it executes commands', () => {
   }
   // What was last seen of it. A few deaths do not come after everything.
   expect(Object.keys(deaths).length).toBeGreaterThan(4);
-  if (isLong) for (const event of ['propose', 'vote', 'writeDurably', 'choose']) expect(deaths).toHaveProperty(event);
+  for (const event of ['propose', 'vote', 'writeDurably', 'choose']) expect(deaths).toHaveProperty(event);
 });

@@ -10,7 +10,7 @@ import {
   type Subject,
   simulate,
 } from '@synod/core/simulation';
-import { UsageError } from '../../../packages/redis-store/dist/program.js';
+import { UsageError } from '../../../packages/redis-store/dist/cli-helpers.js';
 import type { CampaignOptions } from './options.js';
 import { nodesOf, PROTOCOLS } from './protocols.js';
 import { countIn, emptyTotals, type Totals } from './totals.js';

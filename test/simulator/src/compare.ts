@@ -1,6 +1,6 @@
-import { exitOnBrokenPipe, exitWithError, numberFrom, onlyOptions } from '../../../packages/redis-store/dist/program.js';
-import { COMPARED, costsOf } from './compared.js';
+import { exitOnBrokenPipe, exitWithError, numberFrom, onlyOptions } from '../../../packages/redis-store/dist/cli-helpers.js';
 import { measureOverNats } from './over-nats.js';
+import { COMPARED, costsOf } from './protocol-costs.js';
 
 const HELP = `npm run compare -- [--nats] [--seconds N]
 

@@ -1,13 +1,13 @@
 import { join } from 'node:path';
 import { HISTORY_DEFAULTS, type History, type Run, shrink, simulate } from '@synod/core/simulation';
 import { type Failure, subjectOf } from './campaign.js';
+import { tell } from './log.js';
 import { FAULT_KINDS, type SimulateOptions } from './options.js';
 import { save } from './play.js';
 import { lookAt, RECORDING } from './recorded.js';
 import { savedFrom } from './saved-history.js';
-import { tell } from './tell.js';
-import { turn } from './turn.js';
 import { verdictIn } from './verdict.js';
+import { turn } from './yield-event-loop.js';
 
 /** How long a failing history is shrunk, ms. */
 const SHRINKING = 30_000;

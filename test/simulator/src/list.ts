@@ -1,8 +1,8 @@
 import { allFaults } from '@synod/core/simulation';
-import { ABOUT } from './about.js';
 import { subjectOf } from './campaign.js';
 import { BUILT_IN } from './mutant-table.js';
 import { MUTANTS } from './mutants/index.js';
+import { ABOUT } from './protocol-descriptions.js';
 import { PROTOCOLS } from './protocols.js';
 
 /** All that has a name. */

@@ -1,4 +1,4 @@
-import { exitOnBrokenPipe, exitWithError } from '../../../packages/redis-store/dist/program.js';
+import { exitOnBrokenPipe, exitWithError } from '../../../packages/redis-store/dist/cli-helpers.js';
 import { checkPlanted, mutantOf, plant } from './mutate.js';
 import { HELP, readOptionsOf } from './options.js';
 import { readSaved } from './saved.js';

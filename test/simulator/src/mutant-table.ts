@@ -1,11 +1,11 @@
 import { availableParallelism } from 'node:os';
 import { subjectOf } from './campaign.js';
-import { sendHunter } from './hunter.js';
+import { tell } from './log.js';
 import { MUTANTS, type Mutant } from './mutants/index.js';
 import { SCHEDULED } from './mutants/scheduled.js';
+import { sendHunter } from './mutation-process.js';
+import type { Catch, Hunt } from './mutation-types.js';
 import type { SimulateOptions } from './options.js';
-import type { Catch, Hunt } from './prey.js';
-import { tell } from './tell.js';
 
 /** What became of a mutant. */
 interface Row extends Catch {

@@ -1,5 +1,5 @@
 import { register } from 'node:module';
-import { UsageError } from '../../../packages/redis-store/dist/program.js';
+import { UsageError } from '../../../packages/redis-store/dist/cli-helpers.js';
 import { MUTANTS, type Mutant } from './mutants/index.js';
 import { replacementsOf } from './replacement.js';
 

@@ -1,7 +1,7 @@
 import { colocated, memoryStorage, startNode } from '@synod/core';
 import { natsTransport } from '@synod/transport-nats';
-import { exitWithError } from '../../../packages/redis-store/dist/program.js';
-import { type Compared, groupOf } from './compared.js';
+import { exitWithError } from '../../../packages/redis-store/dist/cli-helpers.js';
+import { type Compared, groupOf } from './protocol-costs.js';
 
 /** What one caller of this node found in a while. */
 export interface Heard {

@@ -1,5 +1,5 @@
 import type { FaultKind } from '@synod/core/simulation';
-import { onlyOptions, UsageError, wholeNumberFrom } from '../../../packages/redis-store/dist/program.js';
+import { onlyOptions, UsageError, wholeNumberFrom } from '../../../packages/redis-store/dist/cli-helpers.js';
 
 export const OPTIONS = {
   protocol: { type: 'string' },

@@ -2,8 +2,8 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { NatsServer } from '../../../packages/redis-store/dist/cluster/nats-server.js';
-import type { Compared } from './compared.js';
 import type { Heard } from './nats-node.js';
+import type { Compared } from './protocol-costs.js';
 
 const NODES = ['a', 'b', 'c'];
 const PROTOCOLS: readonly Compared[] = ['speculativePaxos', 'multiPaxos'];

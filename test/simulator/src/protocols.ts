@@ -13,9 +13,9 @@ import { locksOn } from './subjects/locks.js';
 import { changingRegistersOn, registersOn } from './subjects/registers.js';
 import { replacedFastListOn } from './subjects/replaced-fast-parts.js';
 import { replacedListOn } from './subjects/replaced-parts.js';
-import { throwingListOn, versionedListOn } from './subjects/ruled-lists.js';
 import { speculativeListOn } from './subjects/speculative-paxos.js';
 import { storeOn } from './subjects/store.js';
+import { throwingListOn, versionedListOn } from './subjects/versioned-lists.js';
 
 /** The protocols that can be simulated, by name: each makes of the nodes what is put through a history. */
 export const PROTOCOLS: Readonly<Record<string, (nodes: readonly string[]) => Subject<unknown>>> = {

@@ -1,18 +1,18 @@
 import type { Verdict } from '@synod/core/simulation';
 import { Campaign } from './campaign.js';
-import { played } from './explore/played.js';
+import { played } from './explore/replay-schedule.js';
 import { reportFailure } from './failure.js';
 import { INTERRUPTED } from './interrupted.js';
 import { listing } from './list.js';
+import { tell } from './log.js';
 import { runAllMutants } from './mutant-table.js';
 import type { SimulateOptions } from './options.js';
 import { play } from './play.js';
 import { lookAt, recorderOf, saveRecording } from './recorded.js';
 import type { Saved } from './saved.js';
-import { tell } from './tell.js';
 import { rate, summary, type Totals } from './totals.js';
-import { turn } from './turn.js';
 import { verdictIn } from './verdict.js';
+import { turn } from './yield-event-loop.js';
 
 /** ms of real time between two lines of progress. */
 const TELL_EVERY = 2000;

@@ -1,5 +1,5 @@
 import { calm, HISTORY_DEFAULTS, type History, type PlannedFault } from '@synod/core/simulation';
-import { UsageError } from '../../../packages/redis-store/dist/program.js';
+import { UsageError } from '../../../packages/redis-store/dist/cli-helpers.js';
 import { faultsOf, networkOf } from './campaign.js';
 import { FAULT_KINDS } from './options.js';
 import type { SavedPlan } from './saved.js';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { z } from 'zod';
-import { UsageError } from '../../../packages/redis-store/dist/program.js';
+import { UsageError } from '../../../packages/redis-store/dist/cli-helpers.js';
 import { STEPS } from './explore/step.js';
 import { MAX_NODES } from './options.js';
 

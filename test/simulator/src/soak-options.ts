@@ -1,4 +1,4 @@
-import { numberFrom, onlyOptions, UsageError, wholeNumberFrom } from '../../../packages/redis-store/dist/program.js';
+import { numberFrom, onlyOptions, UsageError, wholeNumberFrom } from '../../../packages/redis-store/dist/cli-helpers.js';
 
 export const SOAK_HELP = `npm run soak -- [options]
 

@@ -1,10 +1,10 @@
 import { availableParallelism } from 'node:os';
-import { EXIT_FAILURE, exitOnBrokenPipe, exitWithError } from '../../../packages/redis-store/dist/program.js';
+import { EXIT_FAILURE, exitOnBrokenPipe, exitWithError } from '../../../packages/redis-store/dist/cli-helpers.js';
 import { INTERRUPTED } from './interrupted.js';
+import { tell } from './log.js';
 import { PROTOCOLS } from './protocols.js';
 import { Simulations } from './simulations.js';
 import { readSoakOptions, SOAK_HELP, type SoakOptions } from './soak-options.js';
-import { tell } from './tell.js';
 import { addTo, emptyTotals, summary, type Totals } from './totals.js';
 
 const SIZES = '1,2,3,4,5,7';

@@ -1,5 +1,5 @@
+import { brandClass } from '../duplicate-package-support.js';
 import { errorFrom, SynodError } from '../errors.js';
-import { brandClass } from '../package-copies.js';
 import type { Address } from './address.js';
 
 /** The stream of an actor emitted an error (`ACTOR_FAILED`, with the error as `cause`) or completed (`ACTOR_COMPLETED`). */

@@ -16,7 +16,9 @@ export class ActorRun {
   readonly #mailbox$ = new DirectSubject<Envelope>();
   readonly #subscription = new Subscription();
 
-  /** `onEnded` is called at most once, if the stream emits an error or completes before `stop`. The error names the actor. */
+  /**
+   * `onEnded` is called at most once, with an error that names the actor, if the actor's effect stream fails or completes before `stop`.
+   */
   constructor(
     private readonly address: Address,
     scheduler: NodeScheduler,
@@ -46,7 +48,8 @@ export class ActorRun {
 
   /** Emits the envelope on the mailbox. Does nothing after the run has ended. */
   deliver(envelope: Envelope): void {
-    // Equivalent to `runAs`, without a closure for each message. `Subject.next` does not throw.
+    // Sets the current actor inline, as `runAs` does, to avoid a closure per message. No `finally` is needed: `Subject.next` does not
+    // throw.
     const outer = current.actor;
     current.actor = this.address;
     this.#mailbox$.next(envelope);

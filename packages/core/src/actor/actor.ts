@@ -1,5 +1,5 @@
 import type { Observable, SchedulerLike } from 'rxjs';
-import type { ObstacleDiagnosis } from '../text/diagnosis.js';
+import type { ObstacleDiagnosis } from '../text/diagnosis-codes.js';
 import type { Address } from './address.js';
 import type { Effect } from './effect.js';
 import type { Envelope, Message } from './envelope.js';
@@ -14,8 +14,8 @@ export interface RecoveredRole {
   /** The records persisted after the checkpoint. */
   readonly records: Iterable<Uint8Array>;
   /**
-   * The records written with `setAside` and not cleared since. Storages omit this field: they store these records under a separate role
-   * key.
+   * The actor's side records: those written with the `setAside` effect, which survive checkpoints, and not cleared since. A `Storage` never
+   * sets this field: it returns these records under a separate role key.
    */
   readonly aside?: Iterable<Uint8Array>;
 }
@@ -29,8 +29,8 @@ export interface NodeHeartbeat {
 }
 
 /**
- * The status values that a role exposes: plain fields that it overwrites, or getters defined with `show`. Operator tools know the listed
- * fields, which mean the same as in `GroupStatus`.
+ * The status values (gauges) that a role publishes for monitoring: plain fields that it overwrites, or getters defined with `exposeGauges`.
+ * Operator tools know the fields listed here, which mean the same as in `GroupStatus`.
  */
 export interface RoleGauges {
   leader?: string | undefined;
@@ -43,7 +43,10 @@ export interface RoleGauges {
   [detail: string]: unknown;
 }
 
-/** An actor's view of its environment. No member blocks, and actors share no state except through `shared`. */
+/**
+ * An actor's access to its node: clocks, randomness, addresses and its recovered data. No method blocks, and actors share no state except
+ * through `shared`.
+ */
 export interface ActorContext {
   readonly self: Address;
   /**
@@ -52,7 +55,7 @@ export interface ActorContext {
   readonly generation: string;
   readonly random: Random;
   readonly logger: Logger;
-  /** True if trace events are enabled. */
+  /** True if the node records trace events. If false, the actor should not build any. */
   readonly tracing: boolean;
   /**
    * Returns true if a high-frequency event (thousands per second) with this sequence number, such as a log slot, should be traced. If the
@@ -81,9 +84,11 @@ export interface ActorContext {
   /** Returns `Storage.freeBytes` of this node's storage, or Infinity if the storage does not report it. */
   freeBytes?(): number;
   /**
-   * Returns the last heartbeat from another node, or undefined if none has arrived yet or its version sends none. Nodes send heartbeats to
-   * the peers that they query.
+   * Returns the last heartbeat from another node, or undefined if none has arrived yet or its release sends none. Calling this also makes
+   * this node send heartbeats to that node.
    */
+  lastHeartbeat?(node: string): NodeHeartbeat | undefined;
+  /** @deprecated Use `lastHeartbeat`. The built-in roles still read this one, so a context that you build for them must provide it. */
   pulseOf?(node: string): NodeHeartbeat | undefined;
   /**
    * Requests fast failure detection for the next second, because there is work to do. While no node in the cluster requests it, heartbeats
@@ -112,7 +117,7 @@ export interface ActorContext {
   address(role: string, node?: string, group?: string): Address;
 }
 
-/** The context that a node gives to an actor. */
+/** The `ActorContext` that a running node gives to an actor. Unlike a context built by a test, it always has a scheduler. */
 export interface NodeActorContext extends ActorContext {
   readonly scheduler: SchedulerLike;
 }

@@ -21,17 +21,17 @@ export class AddressBook {
     if (address === undefined) {
       // Clients keep arriving under new names, so evict old entries. That is harmless, because existing references to an address stay
       // valid.
-      if (nodes.size >= MAX_INTERNED_NODES) for (const key of nodes.keys()) if (!this.#kept.has(key)) nodes.delete(key);
+      if (nodes.size >= MAX_INTERNED_NODES) for (const key of nodes.keys()) if (!this.#pinnedNodes.has(key)) nodes.delete(key);
       nodes.set(node, (address = Object.freeze({ node, group, role })));
     }
     return address;
   }
 
-  readonly #kept: ReadonlySet<string>;
+  readonly #pinnedNodes: ReadonlySet<string>;
 
-  /** `kept` lists the nodes of the topology, whose addresses are never evicted. */
-  constructor(kept: Iterable<string> = []) {
-    this.#kept = new Set(kept);
+  /** `pinnedNodes` lists the nodes of the topology, whose addresses are never evicted. */
+  constructor(pinnedNodes: Iterable<string> = []) {
+    this.#pinnedNodes = new Set(pinnedNodes);
   }
 }
 

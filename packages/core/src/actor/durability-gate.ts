@@ -2,40 +2,43 @@ import { concat, defer, from, type ObservableInput } from 'rxjs';
 import { assertionFailed } from '../assertion.js';
 import { errorFrom, StorageError } from '../errors.js';
 import type { Address } from './address.js';
-import { type BytesOrChunks, lengthOf, withChunks } from './chunks.js';
+import { type BytesOrChunks, lengthOf, withChunks } from './byte-chunks.js';
 import type { Envelope, Message } from './envelope.js';
 
-/** A record to be appended to the node's log. */
+/** A record that an actor persists, to be appended to the node's write-ahead log. */
 export interface JournalRecord {
   /** The actor that wrote the record, as `group/role`. */
   readonly role: string;
   readonly bytes: Uint8Array;
 }
 
-/** The storage operations that the gate needs. */
+/** The storage operations that the `DurabilityGate` needs: appending records to the node's write-ahead log, and writing checkpoints. */
 export interface Journal {
   /**
-   * Translates a checkpoint's `covers` into a position in a log that is shared with other writers, each with its own positions. Called as
-   * soon as all records below `covers` are durable; the result is passed to `checkpoint`, possibly much later. Absent if there is no other
-   * writer.
+   * Translates `covers`, the position below which a checkpoint replaces this writer's records, into a position in a log that several
+   * writers share. Called as soon as all records below `covers` are durable; the result is passed to `checkpoint`, possibly much later.
+   * Absent if there is no other writer.
    */
-  placeOf?(covers: number): number;
+  sharedPositionOf?(covers: number): number;
   append(records: readonly JournalRecord[]): ObservableInput<unknown>;
   checkpoint(role: string, covers: number, state: Iterable<Uint8Array>): ObservableInput<unknown>;
   freeBytes?(): number;
 }
 
-/** One actor's pending writes at the gate. */
+/** Tracks one actor's writes that are not durable yet, so that the `DurabilityGate` can hold back its messages until they are. */
 export class PendingWrites {
-  /** The batch that holds the actor's newest record. The actor's sends wait for this batch. */
+  /** The group-commit batch that holds the actor's newest record. The actor's messages are held until this batch is durable. */
   batch: Batch | undefined;
   /**
-   * The position after the actor's newest record. A checkpoint covers only records below it, and no record of another actor that is still
-   * being batched.
+   * The write-ahead log position after this actor's newest record. The actor's checkpoint replaces only the records below it, which
+   * excludes any that other actors have added to the same append since.
    */
   end = 0;
   checkpointing = false;
-  /** Records that replace everything the actor has persisted, as soon as no checkpoint is in progress. */
+  /**
+   * Records from a `clear` call, which will replace everything that the actor has persisted. They wait here until the actor's checkpoint in
+   * progress has completed.
+   */
   replacement: Iterable<Uint8Array> | undefined;
 
   constructor(readonly role: string) {}
@@ -62,22 +65,21 @@ class Batch {
   bytes = 0;
   readonly sends: Envelope[] = [];
   readonly checkpoints: Checkpoint[] = [];
-  /** The position after the batch's last record. */
+  /** The position in the write-ahead log just after the last record of this group-commit batch. */
   end = 0;
   durable = false;
 }
 
 /**
- * Durability gate: enforces the write-ahead rule for all protocols. A message is sent only once everything that its actor persisted before
- * it, in any turn, is durable. Implements group commit: records of all actors accumulate while an append is in flight, and form the next
- * append.
+ * Enforces the write-ahead rule for all protocols: a message is sent only once everything that its actor persisted before it is durable.
+ * Also implements group commit: records of all actors accumulate while an append is in flight, and form the next append.
  */
 export class DurabilityGate {
-  #gathering = new Batch();
+  #nextBatch = new Batch();
   #inFlight: Batch | undefined;
-  /** Lazy records, which wait for an append caused by another record. */
-  readonly #lazy: { readonly owner: PendingWrites; readonly record: Uint8Array }[] = [];
-  readonly #start: number;
+  /** Records that cause no disk write of their own. They join the next append that another record causes. */
+  readonly #lazyRecords: { readonly owner: PendingWrites; readonly record: Uint8Array }[] = [];
+  readonly #startPosition: number;
   #position: number;
   /** All records below this position are durable. */
   #durableBelow: number;
@@ -85,7 +87,7 @@ export class DurabilityGate {
   /**
    * - `position` is the position of the next record.
    * - `release` receives each envelope that may be sent and, if it had to wait, the position below which records had to be durable.
-   * - `wake` requests a turn, and `fail` stops the node.
+   * - `wake` schedules a round of message handling, and `fail` stops the node.
    * - `durable` is called after each append, with the position below which all records are durable, and the append's record count.
    */
   constructor(
@@ -96,47 +98,49 @@ export class DurabilityGate {
     private readonly fail: (error: Error) => void,
     private readonly durable?: (below: number, records: number) => void,
   ) {
-    this.#start = position;
+    this.#startPosition = position;
     this.#position = position;
     this.#durableBelow = position;
   }
 
-  /** Number of records that are not durable yet. */
+  /** Number of records that actors have persisted but that are not durable yet: those queued, plus those in the append in flight. */
   get pending(): number {
-    return this.#gathering.records.length + (this.#inFlight?.records.length ?? 0);
+    return this.#nextBatch.records.length + (this.#inFlight?.records.length ?? 0);
   }
 
-  /** True if the backlog has reached a limit, because the disk is too slow or has stalled. */
+  /**
+   * True if the record bytes or the messages that wait for the disk have reached their limit, because the disk is too slow or has stalled.
+   */
   get isFull(): boolean {
-    const next = this.#gathering;
+    const next = this.#nextBatch;
     const now = this.#inFlight;
     return next.bytes + (now?.bytes ?? 0) >= MAX_PENDING_BYTES || next.sends.length + (now?.sends.length ?? 0) >= MAX_HELD_MESSAGES;
   }
 
-  /** Returns true if a message that the actor sends now would have to wait for the disk. */
+  /** Returns true if an actor has records that are not durable yet, so that any message it sends now would be held back. */
   holds({ batch }: PendingWrites): boolean {
     return batch !== undefined && !batch.durable;
   }
 
   persist(owner: PendingWrites, record: BytesOrChunks): void {
-    this.#gatherLazy();
-    this.#gather(owner, record);
+    this.#addLazyRecords();
+    this.#addToBatch(owner, record);
   }
 
   persistLazily(owner: PendingWrites, record: Uint8Array): void {
-    this.#lazy.push({ owner, record });
+    this.#lazyRecords.push({ owner, record });
   }
 
-  #gatherLazy(): void {
-    if (this.#lazy.length > 0) for (const { owner, record } of this.#lazy.splice(0)) this.#gather(owner, record);
+  #addLazyRecords(): void {
+    if (this.#lazyRecords.length > 0) for (const { owner, record } of this.#lazyRecords.splice(0)) this.#addToBatch(owner, record);
   }
 
-  #gather(owner: PendingWrites, record: BytesOrChunks): void {
+  #addToBatch(owner: PendingWrites, record: BytesOrChunks): void {
     const { role } = owner;
-    this.#gathering.records.push(record instanceof Uint8Array ? { role, bytes: record } : withChunks({ role }, 'bytes', record));
-    this.#gathering.bytes += lengthOf(record);
-    owner.end = this.#gathering.end = ++this.#position;
-    owner.batch = this.#gathering;
+    this.#nextBatch.records.push(record instanceof Uint8Array ? { role, bytes: record } : withChunks({ role }, 'bytes', record));
+    this.#nextBatch.bytes += lengthOf(record);
+    owner.end = this.#nextBatch.end = ++this.#position;
+    owner.batch = this.#nextBatch;
   }
 
   send(owner: PendingWrites, envelope: Envelope): void {
@@ -156,15 +160,18 @@ export class DurabilityGate {
     then?: Message,
     after?: () => ObservableInput<unknown>,
   ): void {
-    if (owner.checkpointing) throw new Error(`${owner.role} began a checkpoint before its last one was durable`);
+    if (owner.checkpointing) throw new Error(`${owner.role} started a checkpoint before its last one was durable`);
     owner.checkpointing = true;
-    const covers = owner.batch === undefined ? this.#start : owner.end;
+    const covers = owner.batch === undefined ? this.#startPosition : owner.end;
     const checkpoint = { owner, self, covers, state, ...(then && { then }), ...(after && { after }) };
     if (this.holds(owner)) owner.batch?.checkpoints.push(checkpoint);
-    else this.#write(checkpoint);
+    else this.#writeCheckpoint(checkpoint);
   }
 
-  /** Replaces everything that `owner` has persisted with `retain`. May be called at any time, even during a checkpoint. */
+  /**
+   * Replaces everything that one actor (`owner`) has persisted with the records in `retain`, by writing them as its checkpoint. If a
+   * checkpoint is in progress, the replacement is written after it.
+   */
   clear(owner: PendingWrites, self: Address, retain: Iterable<Uint8Array> = []): void {
     owner.replacement = owner.checkpointing ? retain : undefined;
     if (!owner.checkpointing) this.checkpoint(owner, self, retain);
@@ -175,16 +182,16 @@ export class DurabilityGate {
    * this returns.
    */
   flush(): void {
-    while (this.#inFlight === undefined && this.#gathering.records.length > 0) {
-      this.#gatherLazy();
-      const batch = this.#gathering;
+    while (this.#inFlight === undefined && this.#nextBatch.records.length > 0) {
+      this.#addLazyRecords();
+      const batch = this.#nextBatch;
       this.#inFlight = batch;
-      this.#gathering = new Batch();
+      this.#nextBatch = new Batch();
       let synchronous = true;
       from(this.journal.append(batch.records)).subscribe({
         error: (error) => this.fail(storageFailure('append to', error)),
         complete: () => {
-          this.#durable(batch);
+          this.#onBatchDurable(batch);
           if (!synchronous) this.wake();
         },
       });
@@ -192,19 +199,19 @@ export class DurabilityGate {
     }
   }
 
-  #durable(batch: Batch): void {
+  #onBatchDurable(batch: Batch): void {
     this.#durableBelow = batch.end;
     batch.durable = true;
     this.#inFlight = undefined;
     this.durable?.(batch.end, batch.records.length);
     for (const envelope of batch.sends) this.release(envelope, batch.end);
-    for (const checkpoint of batch.checkpoints) this.#write(checkpoint);
+    for (const checkpoint of batch.checkpoints) this.#writeCheckpoint(checkpoint);
   }
 
-  #write({ owner, self, covers, state, then, after }: Checkpoint): void {
-    const place = this.journal.placeOf?.(covers) ?? covers;
-    // This also runs outside a turn, and `defer` makes a throw fail the node there too.
-    const writing = defer(() => this.journal.checkpoint(owner.role, place, state));
+  #writeCheckpoint({ owner, self, covers, state, then, after }: Checkpoint): void {
+    const position = this.journal.sharedPositionOf?.(covers) ?? covers;
+    // `defer` turns a synchronous throw into a stream error, so that it fails the node even when no message handler is on the stack.
+    const writing = defer(() => this.journal.checkpoint(owner.role, position, state));
     (after === undefined ? writing : concat(defer(after), writing)).subscribe({
       error: (error) => this.fail(storageFailure('write a checkpoint to', error)),
       complete: () => {
@@ -217,14 +224,14 @@ export class DurabilityGate {
   }
 }
 
-/** Wraps a thrown value in a `StorageError`. `what` is the failed operation as a phrase, such as "append to". */
-export const storageFailure = (what: string, thrown: unknown): Error => {
+/** Wraps a thrown value in a `StorageError`. `operation` is the failed operation as a phrase, such as "append to". */
+export const storageFailure = (operation: string, thrown: unknown): Error => {
   const cause = errorFrom(thrown);
   return cause instanceof StorageError
     ? cause
     : new StorageError(
         'STORAGE_FAILED',
-        `could not ${what} the storage: ${cause.message}. The node is stopping and acknowledges nothing more`,
+        `could not ${operation} the storage: ${cause.message}. The node is stopping and acknowledges nothing more`,
         {
           cause,
         },

@@ -1,6 +1,6 @@
 import type { ObservableInput } from 'rxjs';
 import type { Address } from './address.js';
-import { type BytesOrChunks, withChunks } from './chunks.js';
+import { type BytesOrChunks, withChunks } from './byte-chunks.js';
 import type { Message } from './envelope.js';
 
 /**
@@ -41,14 +41,19 @@ export type Effect<Out extends Message = Message> =
       readonly after?: () => ObservableInput<unknown>;
     }
   /**
-   * Appends a record to the node's log, separately from the actor's other records: no send waits for it, and no checkpoint replaces it. At
-   * the next start the actor finds it in `recovered.aside`; versions without this effect do not see it. Once it is durable, the actor
-   * receives `then`.
+   * Appends a side record to the node's write-ahead log: unlike `persist`, it delays no message and survives checkpoints. The actor
+   * receives `then` once it is durable, and finds it in `recovered.aside` at the next start. Releases without this effect do not see it.
    */
   | { readonly effect: 'setAside'; readonly record: Uint8Array; readonly then: Out }
-  /** Like `setAside`, but causes no write of its own: the record joins the node's next append, and is lost if there is none. */
+  /**
+   * Writes a side record (one that survives checkpoints) like `setAside`, but starts no disk write: the record joins the node's next
+   * append, and is lost if there is none.
+   */
   | { readonly effect: 'setAsideLazily'; readonly record: Uint8Array }
-  /** Discards all set-aside records, and atomically replaces them with `retain`, which is read like a checkpoint's state. */
+  /**
+   * Atomically deletes the actor's side records (those written with `setAside`), and stores those in `retain` instead, if any. `retain` is
+   * read incrementally, like a checkpoint's state.
+   */
   | { readonly effect: 'clearAside'; readonly retain?: Iterable<Uint8Array> }
   /** Delivers `message` to the actor after `delay` ms. Replaces a timer of the same name. */
   | { readonly effect: 'startTimer'; readonly name: string; readonly delay: number; readonly message: Out }
@@ -82,7 +87,10 @@ export class Effects<Out extends Message = Message> {
     this.emit({ effect: 'checkpoint', state, then, ...(after && { after }) } as Effect);
   }
 
-  /** Persists a record that no send waits for. Use it for data that can be obtained again, but only slowly. */
+  /**
+   * Persists a record without delaying the role's messages until it is durable, and delivers `then` once it is. Use it for data that can be
+   * obtained again after a crash, but only slowly.
+   */
   setAside(record: Uint8Array, then: Out): void {
     this.emit({ effect: 'setAside', record, then });
   }

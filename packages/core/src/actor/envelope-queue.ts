@@ -1,7 +1,7 @@
 import type { Envelope } from './envelope.js';
 
-/** Number of unused places that the array may keep. A short queue thus allocates nothing. */
-const MAX_SPARE_PLACES = 1024;
+/** Max number of unused elements that the queue's array keeps for reuse, so that a short queue never allocates. */
+const MAX_SPARE_SLOTS = 1024;
 
 /** FIFO queue of envelopes with amortized O(1) `shift`. The array is compacted once its front half is empty. */
 export class EnvelopeQueue {
@@ -23,9 +23,9 @@ export class EnvelopeQueue {
     this.#envelopes[this.#head++] = undefined;
     const { length } = this;
     if (length === 0) {
-      if (this.#envelopes.length > MAX_SPARE_PLACES) this.#envelopes = [];
+      if (this.#envelopes.length > MAX_SPARE_SLOTS) this.#envelopes = [];
       this.#head = this.#tail = 0;
-    } else if (this.#head >= MAX_SPARE_PLACES && this.#head >= length) {
+    } else if (this.#head >= MAX_SPARE_SLOTS && this.#head >= length) {
       this.#envelopes = this.#envelopes.slice(this.#head, this.#tail);
       this.#head = 0;
       this.#tail = length;

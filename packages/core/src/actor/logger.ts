@@ -1,4 +1,4 @@
-import { oneLine } from '../text/one-line.js';
+import { oneLine } from '../text/sanitize-line.js';
 
 /**
  * Receives a node's log messages for operators. `details` is plain data. `console` and the loggers of pino and winston can be used
@@ -11,9 +11,9 @@ export interface Logger {
   error(message: string, details?: object): void;
 }
 
-const nothing = (): void => {};
+const noop = (): void => {};
 
-export const silentLogger: Logger = { debug: nothing, info: nothing, warn: nothing, error: nothing };
+export const silentLogger: Logger = { debug: noop, info: noop, warn: noop, error: noop };
 
 /** Creates the default logger, which writes warnings and errors to the console (stderr where there is one), prefixed with `node`. */
 export const consoleLogger = (node: string): Logger => {
@@ -33,28 +33,28 @@ interface PinoLogger extends Record<keyof Logger, (details: object, message: str
   child(bindings: object): unknown;
 }
 
-const wantsDetailsFirst = (logger: object): logger is PinoLogger =>
+const isPinoLogger = (logger: object): logger is PinoLogger =>
   typeof (logger as PinoLogger).bindings === 'function' && typeof (logger as PinoLogger).child === 'function';
 
 /** Adapts the application's logger to Synod's calling convention. Keeps each message on one line, since it may contain caller input. */
 export const adaptLogger = (logger: Logger | PinoLogger): Logger => {
   if (logger === silentLogger) return logger;
-  if (wantsDetailsFirst(logger))
-    return levels(
+  if (isPinoLogger(logger))
+    return createLogger(
       (level) =>
         (message, details = {}) =>
           logger[level](details, oneLine(message)),
     );
-  const own = levels(
+  const adapted = createLogger(
     (level) => (message, details) => (details === undefined ? logger[level](oneLine(message)) : logger[level](oneLine(message), details)),
   );
   // Inherit from the original logger, because the application's services may use its other methods.
-  return Object.create(logger, Object.getOwnPropertyDescriptors(own)) as Logger;
+  return Object.create(logger, Object.getOwnPropertyDescriptors(adapted)) as Logger;
 };
 
-const levels = (say: (level: keyof Logger) => Logger['info']): Logger => ({
-  debug: say('debug'),
-  info: say('info'),
-  warn: say('warn'),
-  error: say('error'),
+const createLogger = (methodFor: (level: keyof Logger) => Logger['info']): Logger => ({
+  debug: methodFor('debug'),
+  info: methodFor('info'),
+  warn: methodFor('warn'),
+  error: methodFor('error'),
 });

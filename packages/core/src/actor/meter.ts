@@ -3,6 +3,6 @@ export interface Meter {
   count(name: string, by?: number): void;
   /** Records a duration in ms. */
   duration(name: string, ms: number): void;
-  /** Records a quantity or a size. */
+  /** Records one observation of a quantity other than time, such as a batch size, in the histogram `name`. */
   size(name: string, size: number): void;
 }

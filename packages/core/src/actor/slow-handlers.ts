@@ -1,11 +1,14 @@
 import type { Address } from './address.js';
 import type { Envelope } from './envelope.js';
 
-/** A handler that runs longer than this, in ms, takes more time than sending a frame or starting a write before it. */
+/**
+ * A message handler counts as slow if it runs longer than this, in ms. It then pays to send pending frames and start pending writes before
+ * it runs.
+ */
 const SLOW_HANDLER_MS = 1;
 /**
- * A saturating counter, as in a branch predictor: a slow run adds `SLOW_RUN_SCORE`, and a fast run subtracts 1. A single slow run, such as
- * a garbage collection, stays below `MIN_SLOW_SCORE`.
+ * Points that one slow run adds to a message handler's slowness score, a saturating counter; a fast run subtracts 1. A single slow run,
+ * such as one with a garbage collection, is too little to mark the handler as slow (`MIN_SLOW_SCORE`).
  */
 const SLOW_RUN_SCORE = 2;
 const MIN_SLOW_SCORE = 3;
@@ -16,10 +19,13 @@ const MAX_SCORE = 4;
  * that other nodes wait for should start before it. Handlers take no virtual time, so none is slow in a simulation.
  */
 export class SlowHandlers {
-  /** Positive scores, by actor and message kind. */
+  /**
+   * The slowness score of each message handler, by actor and message kind. Slow runs raise it and fast runs lower it; a score of 0 has no
+   * entry.
+   */
   readonly #scores = new Map<Address, Map<string, number>>();
 
-  /** Returns true if the actor will probably take long to handle a message of this kind. */
+  /** Predicts from recent run times whether `actor` will block the event loop for long when it handles a message of this kind. */
   isSlow(actor: Address, kind: string): boolean {
     return (this.#scores.get(actor)?.get(kind) ?? 0) >= MIN_SLOW_SCORE;
   }

@@ -3,19 +3,19 @@ import { errorFrom } from '../errors.js';
 import type { Actor, RecoveredRole, RoleGauges } from './actor.js';
 import { ActorRun } from './actor-run.js';
 import type { Address } from './address.js';
-import { piecesOf } from './chunks.js';
-import { contextOf, type RecoveredDataHolder, sharedIn } from './context.js';
+import { piecesOf } from './byte-chunks.js';
+import { contextOf, type RecoveredDataHolder, sharedIn } from './create-actor-context.js';
 import { DurabilityGate, PendingWrites } from './durability-gate.js';
 import type { Effect, Notice } from './effect.js';
 import type { Envelope, Message } from './envelope.js';
-import { NodeQueue } from './node-queue.js';
+import { NodeQueue } from './message-queue.js';
 import { SlowHandlers } from './slow-handlers.js';
-import type { SystemParts } from './system-parts.js';
+import type { SystemParts } from './system-dependencies.js';
 import { Timers } from './timers.js';
 
 /**
- * Max length of a turn, in messages and in ms. The turn then yields to the event loop, so that a flood of messages does not starve sockets
- * and timers.
+ * Limits on one turn (a round of handling queued messages), in messages and in ms. The node then yields to the event loop, so that a flood
+ * of messages does not starve sockets and timers.
  */
 const MAX_MESSAGES_PER_TURN = 8192;
 const MAX_TURN_MS = 10;
@@ -31,18 +31,27 @@ interface ActorCell {
 
 const NO_RECORDS: RecoveredRole = { records: [] };
 
-/** Returns the storage key for a role's set-aside records. Code that looks for role data does not mistake it for a role's key. */
-const asideOf = (role: string): string => `${role}:aside`;
+/**
+ * Returns the storage key for the records that a role writes with `setAside`. The suffix keeps code that looks for a role's data from
+ * mistaking it for a role's own key.
+ */
+const asideKeyOf = (role: string): string => `${role}:aside`;
 
-/** Yields the records that the last `clearAside` retained, then the later ones. */
+/**
+ * Yields an actor's recovered `setAside` records: first those that the last `clearAside` retained, which are stored as a checkpoint, then
+ * the later ones.
+ */
 function* recordsOf({ checkpoint = [], records }: RecoveredRole): Generator<Uint8Array> {
   yield* checkpoint;
   yield* records;
 }
 
-/** Returns the recovered data of the role with this storage key, including its set-aside records. */
+/**
+ * Returns what one role had persisted: its checkpoint and records, merged with its side records (`setAside`), which are stored under a
+ * separate key. `role` is the role's storage key.
+ */
 export const recoveredOf = (roles: ReadonlyMap<string, RecoveredRole>, role: string): RecoveredRole | undefined => {
-  const [recovered, aside] = [roles.get(role), roles.get(asideOf(role))];
+  const [recovered, aside] = [roles.get(role), roles.get(asideKeyOf(role))];
   if (aside === undefined) return recovered;
   const { checkpoint, records } = recovered ?? NO_RECORDS;
   return { ...(checkpoint && { checkpoint }), records, aside: { [Symbol.iterator]: () => recordsOf(aside) } };
@@ -60,20 +69,20 @@ export class ActorSystem {
   readonly #slowHandlers: SlowHandlers;
   readonly #deadLetters$ = new Subject<Envelope>();
   readonly #notices$ = new Subject<{ readonly from: Address; readonly notice: Notice }>();
-  /** True if messages and records are traced. Checked for each of them. */
+  /** True if every message and persisted record is traced. Cached here, because it is checked for each of them. */
   readonly #tracing: boolean;
   #state: 'starting' | 'running' | 'halted' = 'starting';
   #handled = 0;
-  #awake = false;
-  #outgoing = false;
+  #isTurnScheduled = false;
+  #hasOutgoing = false;
 
   readonly deadLetters$: Observable<Envelope> = this.#deadLetters$;
   readonly notices$: Observable<{ readonly from: Address; readonly notice: Notice }> = this.#notices$;
 
-  /** `failed` is called once, synchronously, when an actor or the storage throws. No further message is handled after that. */
+  /** `onFailure` is called once, synchronously, when an actor or the storage throws. No further message is handled after that. */
   constructor(
     private readonly parts: SystemParts,
-    private readonly failed: (error: Error) => void,
+    private readonly onFailure: (error: Error) => void,
   ) {
     const { tracer } = parts;
     this.#tracing = tracer.messages;
@@ -88,12 +97,12 @@ export class ActorSystem {
     );
   }
 
-  /** Number of messages that actors have handled since the start. */
+  /** Number of messages that this node's actors have handled since the node started, including those in worker threads. */
   get handled(): number {
     return this.#handled + (this.parts.elsewhere?.handled ?? 0);
   }
 
-  /** Number of messages waiting for a turn. */
+  /** Number of queued messages that have not been handled yet, including those in worker threads. */
   get queued(): number {
     return this.#queue.length + (this.parts.elsewhere?.queued ?? 0);
   }
@@ -114,7 +123,7 @@ export class ActorSystem {
    */
   add(address: Address, actor: Actor, recovered: RecoveredRole = NO_RECORDS, urgent?: 'urgent'): void {
     if (this.#state === 'halted') return;
-    if (urgent) this.#queue.first = address;
+    if (urgent) this.#queue.urgentAddress = address;
     const { parts } = this;
     const run = new ActorRun(address, parts.scheduler, parts.logger, (error) => this.#fail(error));
     const recoveredDataHolder: RecoveredDataHolder = { recovered };
@@ -123,7 +132,7 @@ export class ActorSystem {
       address,
       run,
       persistence: new PendingWrites(`${address.group}/${address.role}`),
-      aside: new PendingWrites(asideOf(`${address.group}/${address.role}`)),
+      aside: new PendingWrites(asideKeyOf(`${address.group}/${address.role}`)),
       // Enqueue even if the queue is full, because a lost timer message is never repeated.
       timers: new Timers(parts.scheduler, (message) => this.#enqueue({ from: address, to: address, message })),
       gauges: context.gauges,
@@ -131,19 +140,25 @@ export class ActorSystem {
     this.#cells.set(address, cell);
     run.start(actor, context, (effect) => {
       this.#perform(cell, effect);
-      // An effect that a decorator has delayed may arrive outside a turn.
+      // Schedule a round of message handling, because an effect that a decorator has delayed may arrive while none is running.
       this.#wake();
     });
-    // Roles retain their context, so release the recovered log from it.
+    // Release the recovered records, which would otherwise stay in memory for as long as the role keeps its context.
     recoveredDataHolder.recovered = undefined;
   }
 
-  /** Adds a caller that is not an actor, before `start`. `take` receives the messages that actors send to this address. */
-  addCaller(address: Address, take: (message: Message) => void): void {
-    this.#callers.set(address, take);
+  /**
+   * Registers a recipient that is not an actor, such as a group's client. Call it before `start`. `receive` is called with each message
+   * that actors send to this address.
+   */
+  addCaller(address: Address, receive: (message: Message) => void): void {
+    this.#callers.set(address, receive);
   }
 
-  /** Starts running turns. Messages that actors sent during startup go out with the first turn. */
+  /**
+   * Starts delivering queued messages to the actors. Messages that actors sent during startup are transmitted after the first round of
+   * deliveries.
+   */
   start(): void {
     if (this.#state !== 'starting') return;
     this.#state = 'running';
@@ -164,7 +179,7 @@ export class ActorSystem {
    * Queues a message from an actor or caller of this node in another thread. Ignores the queue limit, because local messages must not be
    * lost.
    */
-  take(envelope: Envelope): void {
+  deliverLocal(envelope: Envelope): void {
     if (this.#state !== 'halted') this.#enqueue(envelope);
   }
 
@@ -173,7 +188,7 @@ export class ActorSystem {
     return this.#cells.has(address) || (this.parts.elsewhere?.has(address) ?? false);
   }
 
-  /** Returns the gauges that an actor exposes. */
+  /** Returns the status values (gauges) that the actor at `address` publishes, whichever thread it runs in. */
   gauges(address: Address): Readonly<RoleGauges> {
     return this.#cells.get(address)?.gauges ?? this.parts.elsewhere?.gauges(address) ?? {};
   }
@@ -196,12 +211,12 @@ export class ActorSystem {
   #fail(error: unknown): void {
     if (this.#state === 'halted') return;
     this.halt();
-    this.failed(errorFrom(error));
+    this.onFailure(errorFrom(error));
   }
 
   /**
-   * Returns true for a message from another node to an actor that waits for the disk, and so could not even reply. Remote messages may be
-   * dropped; local ones may not.
+   * Returns true if a message may be dropped while too many writes are waiting for the disk: it comes from another node, and its recipient
+   * could not reply until its own writes are durable. Messages from this node must never be dropped.
    */
   #addsToDisk({ from, to }: Envelope): boolean {
     const cell = this.#cells.get(to);
@@ -213,10 +228,13 @@ export class ActorSystem {
     this.#wake();
   }
 
-  /** Schedules a turn: as a microtask if `delay` is 0, otherwise after yielding to the event loop. */
+  /**
+   * Schedules a round of handling queued messages, unless one is already scheduled. It runs in a microtask if `delay` is 0, and otherwise
+   * after yielding to the event loop.
+   */
   #wake(delay = 0): void {
-    if (this.#awake || this.#state !== 'running') return;
-    this.#awake = true;
+    if (this.#isTurnScheduled || this.#state !== 'running') return;
+    this.#isTurnScheduled = true;
     this.parts.scheduler.schedule(this.#runTurn, delay);
   }
 
@@ -228,39 +246,43 @@ export class ActorSystem {
     }
   };
 
-  /** Reads the clock once per message, which both limits the turn and times the handler. Actors never see these readings. */
+  /**
+   * Runs one turn: handles queued messages up to a count and time limit, then sends and persists their output. It reads the clock once per
+   * message, both for the limit and to time the handler; actors never see these readings.
+   */
   #turn(): void {
-    // First send the messages whose records became durable since the last turn.
+    // Before handling new messages, transmit those that were waiting for a disk write that has since completed.
     this.#flushOutgoing();
     const { scheduler } = this.parts;
-    const begun = scheduler.now();
-    const deadline = begun + MAX_TURN_MS;
-    let now = begun;
+    const startedAt = scheduler.now();
+    const deadline = startedAt + MAX_TURN_MS;
+    let now = startedAt;
     let budget = MAX_MESSAGES_PER_TURN;
-    this.#queue.follow(begun);
+    this.#queue.startSample(startedAt);
     do {
       for (; budget > 0 && now < deadline; budget--) {
         const envelope = this.#queue.shift();
         if (envelope === undefined) break;
         if (this.#slowHandlers.isSlow(envelope.to, envelope.message.kind)) {
-          // Other nodes and the disk then work in parallel with the handler.
+          // Send and persist pending output before a slow handler, so that other nodes and the disk work while it runs.
           if (!this.#flush()) return;
           this.parts.beforeSlowHandler?.();
           now = scheduler.now();
         }
         const before = now;
-        this.#handOver(envelope);
+        this.#dispatch(envelope);
         now = scheduler.now();
         this.#slowHandlers.record(envelope, now - before);
       }
-      // The append may complete synchronously. This turn then also handles the messages that it releases.
+      // Transmit the output and write the records. A write that completes synchronously releases the messages that waited for it, and this
+      // loop then handles them too.
       if (!this.#flush()) return;
       now = scheduler.now();
-    } while (budget > 0 && now < deadline && (this.#queue.length > 0 || this.#outgoing));
-    this.#awake = false;
+    } while (budget > 0 && now < deadline && (this.#queue.length > 0 || this.#hasOutgoing));
+    this.#isTurnScheduled = false;
     this.#queue.measure(now);
-    this.parts.turned?.(now - begun);
-    if (this.#queue.length > 0 || this.#outgoing) this.#wake(1);
+    this.parts.turned?.(now - startedAt);
+    if (this.#queue.length > 0 || this.#hasOutgoing) this.#wake(1);
   }
 
   /** Sends the outgoing messages and appends the persisted records. Returns false if the node has halted, before or because of that. */
@@ -275,22 +297,22 @@ export class ActorSystem {
     return this.#state === 'halted';
   }
 
-  #handOver(envelope: Envelope): void {
+  #dispatch(envelope: Envelope): void {
     const cell = this.#cells.get(envelope.to);
-    const take = cell === undefined ? this.#callers.get(envelope.to) : undefined;
-    if (cell === undefined && take === undefined) {
-      const { elsewhere } = this.parts;
-      return elsewhere?.has(envelope.to) ? elsewhere.send(envelope) : this.#deadLetters$.next(envelope);
+    const receive = cell === undefined ? this.#callers.get(envelope.to) : undefined;
+    if (cell === undefined && receive === undefined) {
+      const { elsewhere: workerActors } = this.parts;
+      return workerActors?.has(envelope.to) ? workerActors.send(envelope) : this.#deadLetters$.next(envelope);
     }
     if (this.#tracing) this.parts.tracer.deliver(envelope);
-    if (cell === undefined) return take?.(envelope.message);
+    if (cell === undefined) return receive?.(envelope.message);
     this.#handled++;
     cell.run.deliver(envelope);
   }
 
   #flushOutgoing(): void {
-    if (!this.#outgoing) return;
-    this.#outgoing = false;
+    if (!this.#hasOutgoing) return;
+    this.#hasOutgoing = false;
     this.parts.outbox.flush();
   }
 
@@ -341,8 +363,8 @@ export class ActorSystem {
   }
 
   /**
-   * Routes an envelope that the gate has released. A local one is queued rather than delivered directly, because a re-entrant `next` would
-   * reorder messages.
+   * Routes a message that no longer waits for a disk write: to the outbox if it is for another node, otherwise to this node's queue.
+   * Delivering it directly would re-enter the recipient's mailbox and reorder messages.
    */
   #route(envelope: Envelope, awaited?: number): void {
     if (this.#state === 'halted') return;
@@ -351,7 +373,7 @@ export class ActorSystem {
       this.#queue.push(envelope);
     } else {
       this.parts.outbox.push(envelope);
-      this.#outgoing = true;
+      this.#hasOutgoing = true;
     }
   }
 }

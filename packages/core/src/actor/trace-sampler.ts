@@ -1,6 +1,6 @@
-/** Consecutive numbers are sampled in blocks of this size, so that related events are traced together. */
+/** Events with consecutive sequence numbers are sampled in blocks of this size, so that related events are traced together. */
 const EVENTS_PER_BLOCK = 64;
-/** Approximate max number of samples per second. */
+/** Approximate max number of high-frequency events per second that the sampler selects for tracing. */
 const MAX_SAMPLES_PER_SECOND = 300;
 /** Number of calls to `has` between two measurements of the event rate. */
 const CALLS_PER_RATE_CHECK = 512;
@@ -11,26 +11,26 @@ const CALLS_PER_RATE_CHECK = 512;
  * node's.
  */
 export class TraceSampler {
-  /** One in this many blocks of numbers is sampled. Always a power of 2. */
-  #every = 1;
-  #asked = 0;
-  #since: number;
+  /** The sampler traces one in this many blocks of consecutive events. Always a power of 2. */
+  #samplingPeriod = 1;
+  #calls = 0;
+  #windowStart: number;
 
-  /** `now` returns the time in ms. */
+  /** `now` is the clock, in ms, with which the sampler measures the event rate. */
   constructor(private readonly now: () => number) {
-    this.#since = now();
+    this.#windowStart = now();
   }
 
   has(number: number): boolean {
-    if (++this.#asked === CALLS_PER_RATE_CHECK) this.#look();
-    return Math.floor(number / EVENTS_PER_BLOCK) % this.#every === 0;
+    if (++this.#calls === CALLS_PER_RATE_CHECK) this.#adjustRate();
+    return Math.floor(number / EVENTS_PER_BLOCK) % this.#samplingPeriod === 0;
   }
 
-  #look(): void {
+  #adjustRate(): void {
     const now = this.now();
-    const inSecond = (1000 * CALLS_PER_RATE_CHECK) / Math.max(1, now - this.#since);
-    this.#every = 2 ** Math.max(0, Math.ceil(Math.log2(inSecond / MAX_SAMPLES_PER_SECOND)));
-    this.#asked = 0;
-    this.#since = now;
+    const callsPerSecond = (1000 * CALLS_PER_RATE_CHECK) / Math.max(1, now - this.#windowStart);
+    this.#samplingPeriod = 2 ** Math.max(0, Math.ceil(Math.log2(callsPerSecond / MAX_SAMPLES_PER_SECOND)));
+    this.#calls = 0;
+    this.#windowStart = now;
   }
 }

@@ -18,8 +18,8 @@ export const TRACING_LEVELS: readonly Tracing[] = ['off', 'samples', 'rules', 'm
 /**
  * A traced event: plain data, identical on a real node and in a simulation. An event traced by a role also has its own fields. The level
  * `messages` adds these events:
- * - `send`: `message` from `role` left the gate for `to`, and is binding from now on. If `awaited` is set, it waited for all records below
- *   that position. An actor's message to itself, such as a timer's, is traced only on delivery.
+ * - `send`: `message` from `role` was released to `to`, and is binding from now on. If `awaited` is set, it was held until all records
+ *   below that position were durable. An actor's message to itself, such as a timer's, is traced only on delivery.
  * - `deliver`: `role` takes `message`, sent by `from`, from its mailbox.
  * - `drop`: a `message` was lost, for a `reason`. With `to`, `role` was the sender; with `from`, `role` was the recipient. Without
  *   `message`, this node could not read a frame.
@@ -46,7 +46,9 @@ export const isMessageEvent = ({ event }: TraceEvent): boolean => MESSAGE_EVENTS
 export class Tracer {
   readonly rules: boolean;
   readonly messages: boolean;
-  /** The sampler at the level `samples`. Undefined at other levels. */
+  /**
+   * The sampler that picks which high-frequency events to trace. Set only at the tracing level `samples`, which traces a fraction of them.
+   */
   readonly sampling: TraceSampler | undefined;
   readonly #events$ = new Subject<TracedEvent>();
   readonly events$: Observable<TracedEvent> = this.#events$;
@@ -61,10 +63,11 @@ export class Tracer {
     this.sampling = level === 'samples' ? new TraceSampler(now) : undefined;
   }
 
-  /** Emits an event that a role traced. */
+  /** Publishes a protocol event that a role reported, such as a promise or a vote, after adding the time and the role's address. */
   rule({ group, role }: Address, event: TraceEvent): void {
     if (!this.rules) return;
-    // Mutate the event, which the role built only for this call. Copying it costs more than all its other processing.
+    // Add the fields to the event in place, which is safe because the role built it only for this call. A copy would cost more than the
+    // rest of tracing it.
     const traced = event as { -readonly [Field in keyof TracedEvent]: TracedEvent[Field] };
     traced.at = this.now();
     traced.node = this.node;
@@ -83,9 +86,9 @@ export class Tracer {
   }
 
   drop({ from, to, message }: Envelope, reason: string): void {
-    const mine = from.node === this.node ? from : to;
-    const other = mine === from ? { to } : { from };
-    const { group, role } = mine;
+    const local = from.node === this.node ? from : to;
+    const other = local === from ? { to } : { from };
+    const { group, role } = local;
     this.#events$.next({ at: this.now(), node: this.node, event: 'drop', group, role, ...other, message, reason });
   }
 

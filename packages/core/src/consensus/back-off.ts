@@ -7,24 +7,24 @@ import { type Random, randomBelow } from '../actor/random.js';
 export class BackOff {
   #bound: number;
 
-  /** `least` and `most` are the initial and the max bound on the delay, in ms. */
+  /** `minMs` and `maxMs` are the initial and the max bound on the delay, in ms. */
   constructor(
-    private readonly least: number,
-    private readonly most: number,
+    private readonly minMs: number,
+    private readonly maxMs: number,
     private readonly random: Random,
   ) {
-    this.#bound = least;
+    this.#bound = minMs;
   }
 
   /** Returns the next delay in ms, between half the bound and the full bound, and then doubles the bound. */
   next(): number {
     const bound = this.#bound;
-    this.#bound = Math.min(2 * bound, this.most);
+    this.#bound = Math.min(2 * bound, this.maxMs);
     return bound / 2 + randomBelow(this.random, Math.ceil(bound / 2) + 1);
   }
 
-  /** Resets the delay to its minimum. */
+  /** Resets the backoff, so that the next retry waits for the shortest delay again. */
   reset(): void {
-    this.#bound = this.least;
+    this.#bound = this.minMs;
   }
 }

@@ -1,33 +1,39 @@
-import { type ByteReader, type ByteWriter, MalformedError, sizeOfAscii } from '../encoding/bytes.js';
-import type { Field } from '../encoding/fields.js';
+import { type ByteReader, type ByteWriter, MalformedError, sizeOfAscii } from '../encoding/byte-reader-writer.js';
+import type { Field } from '../encoding/field-codecs.js';
 
 /**
  * A ballot number: a round and the node that owns it, compared in that order. A node uses each round only once, so a ballot identifies one
  * proposal. (Lamport, The Part-Time Parliament §2.1; van Renesse & Altinbuken, Paxos Made Moderately Complex §2.2)
  */
 export interface Ballot {
-  /** The round number, which also increases across eras: all rounds of an era are above `beginOf(era)`. */
+  /**
+   * The round number. Its high bits hold the era (the period between two changes of the acceptors), so rounds keep increasing across eras:
+   * all rounds of an era are above `beginOf(era)`.
+   */
   readonly round: number;
   readonly node: string;
 }
 
 /**
- * A position in the order of votes: a ballot and a step within it. Step 0, the default, is the phase 2 of the ballot's owner. In protocols
- * whose acceptors vote before the owner proposes anything, those votes are at the earlier steps -2 and -1. The steps of a ballot are
- * consecutive, so a promise for the ballot permits all of them. (Lamport, Fast Paxos §2.2 and §3.2, calls steps rounds, and requires
- * consecutive ones to share a coordinator)
+ * A ballot and a voting round (step) within it, which together order votes. Step 0, the default, is the ordinary phase 2 of the ballot's
+ * owner. Fast Paxos acceptors vote before the owner proposes anything, at earlier steps such as -2 and -1. One promise for the ballot
+ * permits all of its steps, because they are consecutive. (Lamport, Fast Paxos §2.2 and §3.2, calls steps rounds, and requires consecutive
+ * ones to share a coordinator)
  */
 export interface Step extends Ballot {
   readonly step?: number;
 }
 
-/** Max number of rounds in an era. */
+/** Max number of ballot rounds in an era, the period between two changes of the acceptors or their quorums. */
 const ROUNDS_PER_ERA = 2 ** 36;
 
-/** Returns a ballot's era, which determines the acceptors whose votes count. Always 0 if the acceptors never change. (`RULES.md` §4.5) */
+/**
+ * Returns a ballot's era: the number of the acceptor configuration whose votes count at that ballot. Always 0 if the acceptors never
+ * change. (`RULES.md` §4.5)
+ */
 export const eraOf = ({ round }: Pick<Ballot, 'round'>): number => Math.floor(round / ROUNDS_PER_ERA);
 
-/** Returns the base round of an era. All of the era's ballots have higher rounds. */
+/** Returns the round at which an era (the period of one acceptor configuration) begins. All of the era's ballots have higher rounds. */
 export const beginOf = (era: number): number => era * ROUNDS_PER_ERA;
 
 /** The null ballot, which is lower than every real ballot. */
@@ -72,11 +78,11 @@ export const ballotNamed = (name: string): Ballot => ({ round: Number.parseInt(n
 const MAX_SKIPPED_ROUNDS = 2 ** 32;
 
 /**
- * Returns true if `ballot` is at most 2^32 rounds ahead of `known`, the highest ballot seen, and its era is not after `newest`, the latest
- * existing era. For a ballot of a later era, the distance is counted from the start of that era.
+ * Guards against a corrupt ballot that would exhaust the round numbers. Returns true if the ballot's acceptor configuration (era) is no
+ * later than `newestEra`, and its round is at most 2^32 above `highestSeen` or the start of that era, whichever is higher.
  */
-export const isPlausible = (ballot: Ballot, known: Ballot, newest = eraOf(known)): boolean =>
-  eraOf(ballot) <= newest && ballot.round - Math.max(known.round, beginOf(eraOf(ballot))) <= MAX_SKIPPED_ROUNDS;
+export const isPlausible = (ballot: Ballot, highestSeen: Ballot, newestEra = eraOf(highestSeen)): boolean =>
+  eraOf(ballot) <= newestEra && ballot.round - Math.max(highestSeen.round, beginOf(eraOf(ballot))) <= MAX_SKIPPED_ROUNDS;
 
 // Binary encoding of ballots and steps. The `read…` functions throw `MalformedError`.
 
@@ -117,5 +123,5 @@ export const readStep = (reader: ByteReader): Step => {
   return before === 0 ? ballot : { ...ballot, step: -before };
 };
 
-/** Codec for a step: its ballot, then the negated step number in one byte. */
+/** Codec for a voting round within a ballot (`Step`): the ballot, then the step number, which is 0 or negative, negated to fit one byte. */
 export const stepField: Field<Step> = { size: sizeOfStep, write: writeStep, read: readStep };

@@ -1,7 +1,7 @@
 import type { Meter } from '../actor/meter.js';
 import { RefusedError } from '../errors.js';
-import { UnknownOutcomeError } from '../replication/client.js';
-import type { Settle } from './calls/settle.js';
+import { UnknownOutcomeError } from '../replication/client-types-and-errors.js';
+import type { Settle } from './calls/call-completion.js';
 
 /** The kind of a call, for metrics. */
 export type CallKind = 'command' | 'read';
@@ -32,18 +32,18 @@ export const withCallMetrics = <Value>(
   callKind: CallKind,
 ): Settle<Value> => {
   if (meter === undefined) return settle;
-  const begun = now();
-  const ended = (end: CallEnd): void => {
+  const startedAt = now();
+  const record = (end: CallEnd): void => {
     countCalls(meter, callKind, end);
-    meter.duration(callKind, now() - begun);
+    meter.duration(callKind, now() - startedAt);
   };
   return {
     resolve(value) {
-      ended('done');
+      record('done');
       settle.resolve(value);
     },
     reject(error) {
-      ended(endOf(error));
+      record(endOf(error));
       settle.reject(error);
     },
   };

@@ -1,8 +1,8 @@
 import { ConfigurationError } from '../errors.js';
 
-const refuse = (option: string, found: unknown, allowed: string): never => {
-  const shown = typeof found === 'string' ? JSON.stringify(found) : String(found);
-  throw new ConfigurationError('BAD_OPTION', `${option} is ${shown}; expected ${allowed}`);
+const throwBadOption = (option: string, found: unknown, allowed: string): never => {
+  const formatted = typeof found === 'string' ? JSON.stringify(found) : String(found);
+  throw new ConfigurationError('BAD_OPTION', `${option} is ${formatted}; expected ${allowed}`);
 };
 
 /**
@@ -10,14 +10,16 @@ const refuse = (option: string, found: unknown, allowed: string): never => {
  * (`BAD_OPTION`) if `deadline` is not a number, because the call would never end.
  */
 export const callDeadline = (now: number, deadline = 5000): number =>
-  typeof deadline === 'number' && !Number.isNaN(deadline) ? now + deadline : refuse('deadline', deadline, 'a number of ms');
+  typeof deadline === 'number' && !Number.isNaN(deadline) ? now + deadline : throwBadOption('deadline', deadline, 'a number of ms');
 
-/** Validates the log position given as `atLeast`. Throws `ConfigurationError` (`BAD_OPTION`). */
+/** Validates the read option `atLeast`, the min log position that the read must reflect. Throws `ConfigurationError` (`BAD_OPTION`). */
 export const positionOf = (given = 0): number =>
-  Number.isSafeInteger(given) && given >= 0 ? given : refuse('atLeast', given, 'a numeric position returned by a client of the same group');
+  Number.isSafeInteger(given) && given >= 0
+    ? given
+    : throwBadOption('atLeast', given, 'a numeric position returned by a client of the same group');
 
 const CONSISTENCIES = ['linearizable', 'sequential', 'local'] as const;
 
 /** Validates a consistency level, so that a typo cannot result in a weaker read. Throws `ConfigurationError` (`BAD_OPTION`). */
 export const consistencyOf = (given: (typeof CONSISTENCIES)[number]): (typeof CONSISTENCIES)[number] =>
-  CONSISTENCIES.includes(given) ? given : refuse('consistency', given, CONSISTENCIES.join(', '));
+  CONSISTENCIES.includes(given) ? given : throwBadOption('consistency', given, CONSISTENCIES.join(', '));

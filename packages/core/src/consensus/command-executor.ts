@@ -1,4 +1,4 @@
-import { ByteReader, MalformedError, sameBytes } from '../encoding/bytes.js';
+import { ByteReader, MalformedError, sameBytes } from '../encoding/byte-reader-writer.js';
 import { digestBytes, digestText, extendDigest } from '../encoding/digest.js';
 import { OverloadedError, SynodError } from '../errors.js';
 import { applyFailedMessage, formatThrown } from '../replication/apply-errors.js';
@@ -6,12 +6,12 @@ import { type Codec, msgpack } from '../replication/codec.js';
 import { describeValue } from '../replication/divergence/first-difference.js';
 import type { At, StateMachine, StateMachineCodecs } from '../replication/state-machine.js';
 import { isNotPlain } from '../replication/values/deep-copy.js';
-import { plainData } from '../replication/values/plain-data.js';
+import { plainData } from '../replication/values/plain-data-codec.js';
 import { wasRolledBack } from '../replication/values/value-state.js';
-import { hasOwnState } from '../replication/values/wrapped-values.js';
-import { unwrapManagedState } from '../replication/versions.js';
+import { hasOwnState } from '../replication/values/wrapper-registry.js';
+import { unwrapManagedState } from '../replication/versioned-machine.js';
 import type { ClientPort } from '../wiring/protocol.js';
-import { type CallOutcome, failedOutcome, withinBytes } from './calls/call.js';
+import { type CallOutcome, failedOutcome, withinBytes } from './calls/call-messages.js';
 import type { LoggedCalls } from './calls/call-sessions.js';
 import { losslessCallOutcome } from './calls/lossless-outcome.js';
 
@@ -21,8 +21,11 @@ export const codecsOf = ({ codecs }: StateMachine): StateMachineCodecs => {
   return { command, result, query, answer };
 };
 
-/** Returns the codecs of earlier releases, which replicas use until their value is upgraded. */
-const releasedCodecs = (codecs: StateMachineCodecs): StateMachineCodecs => ({
+/**
+ * Returns the codecs with the command and query encodings of earlier releases. Replicas use them until the state machine is upgraded to
+ * data format 8.
+ */
+const legacyCodecs = (codecs: StateMachineCodecs): StateMachineCodecs => ({
   ...codecs,
   command: codecs.command.olderLogs?.codec ?? codecs.command,
   query: codecs.query.olderLogs?.codec ?? codecs.query,
@@ -45,57 +48,68 @@ export class ExecutionError extends SynodError {
   override readonly name = 'ExecutionError';
 }
 
-/** Returns true if the machine is a value of `replicated` or `state`. Only such a machine needs `CommandExecutor.upgrade`. */
+/**
+ * Returns true if the state machine was created by `replicated` or `state`. Only such a machine has a format that `CommandExecutor.upgrade`
+ * changes.
+ */
 export const isReplicatedValue = (machine: StateMachine): boolean => unwrapManagedState(machine) !== undefined;
 
-/** 32-bit digests of the results and the writes of a batch of commands. */
+/** 32-bit hashes of what a batch of commands returned and of what it wrote to the state, used to detect a replay that differs. */
 export interface BatchDigest {
   readonly results: number;
   readonly writes: number;
 }
 
-/** Precedes the state in a snapshot of an upgraded value. MessagePack never starts with 0xc1, so earlier releases reject it. */
+/**
+ * Marks a snapshot of a state machine that was upgraded to data format 8 (lossless encoding, transactional commands). The chunk precedes
+ * the state and starts with 0xc1, which is invalid MessagePack, so earlier releases reject the snapshot.
+ */
 const UPGRADED_MARK = Uint8Array.of(0xc1, ...new TextEncoder().encode('upgraded to format 8'));
 
 const MAX_DESCRIBED_CHARACTERS = 300;
 
 /**
- * Command executor: runs encoded commands and queries on a state machine, and prefixes its snapshots with the protocol's metadata. The log
- * has no formats, so a replicated value follows the rules of format 7 until the protocol calls `upgrade`.
+ * Runs encoded commands and queries on a state machine, and prefixes its snapshots with the protocol's metadata. It serves protocols whose
+ * log records no data format version. A machine defined with `replicated` or `state` therefore keeps the encoding and semantics of earlier
+ * releases (format 7) until the protocol calls `upgrade`.
  */
 export class CommandExecutor {
-  readonly #releasedCodecs: StateMachineCodecs;
+  readonly #legacyCodecs: StateMachineCodecs;
   #isUpgraded = false;
   #resultDigest = 0;
   #writeDigest = 0;
-  /** The state machine's chunks for each snapshot of an upgraded value. */
-  readonly #openPieces = new WeakMap<Iterable<Uint8Array>, Iterable<Uint8Array>>();
+  /**
+   * The state machine's own chunk iterable behind each snapshot that this executor returned, so that `release` can close an unread
+   * snapshot. Filled only after the data format upgrade (`upgrade`).
+   */
+  readonly #openSnapshots = new WeakMap<Iterable<Uint8Array>, Iterable<Uint8Array>>();
 
   constructor(
     private readonly machine: StateMachine,
     private readonly codecs: StateMachineCodecs,
-    /** The unit that `At.index` counts. */
+    /** The protocol's word for a position in its command sequence, used in error messages: "slot" in a log, "instance" in EPaxos. */
     private readonly unit: 'slot' | 'instance' = 'slot',
-    /** Called before each command, for a machine with `undo`. */
+    /** Called before each command, to capture how to roll it back. Given only for a state machine that implements `undo`. */
     private readonly prepareUndo?: (command: unknown) => void,
   ) {
-    this.#releasedCodecs = releasedCodecs(codecs);
+    this.#legacyCodecs = legacyCodecs(codecs);
     unwrapManagedState(machine)?.useLegacyRules();
   }
 
-  /** True if the machine is a replicated value in format 8. */
+  /** True once `upgrade` has switched the state machine to data format 8, which has lossless encoding and transactional commands. */
   get isUpgraded(): boolean {
     return this.#isUpgraded;
   }
 
-  /** The digests of the last batch of commands. Undefined unless `isUpgraded`. */
+  /** Hashes of the last command batch's results and state writes, for checking a replay. Undefined until the data format is upgraded. */
   get digest(): BatchDigest | undefined {
     return this.#isUpgraded ? { results: this.#resultDigest, writes: this.#writeDigest } : undefined;
   }
 
   /**
-   * Switches a replicated value to format 8, if it is not upgraded yet. All replicas must call this between the same two commands. Returns
-   * a function that reverts the switch, once all later commands are undone.
+   * Switches a machine defined with `replicated` or `state` to data format 8 (lossless encoding, transactional commands), unless already
+   * done. All replicas must call this between the same two commands. Returns a function that reverts the switch, once all later commands
+   * are undone.
    */
   upgrade(): () => void {
     if (this.#isUpgraded) return () => {};
@@ -119,7 +133,7 @@ export class CommandExecutor {
     try {
       return this.#outcomeOf('command', codecs.result, this.#execute(command, at));
     } catch (cause) {
-      if (!this.#isUpgraded || !wasRolledBack(cause) || hasOwnState(this.machine) || this.#mayThrowAlone(payload, cause))
+      if (!this.#isUpgraded || !wasRolledBack(cause) || hasOwnState(this.machine) || this.#mayBeLocalFailure(payload, cause))
         throw new ExecutionError('APPLY_FAILED', applyFailedMessage(`${this.unit} ${at.index} (${describeValue(command)})`, cause), {
           cause,
         });
@@ -138,18 +152,19 @@ export class CommandExecutor {
         payloads.map((payload) => this.query(payload)),
         resultBytes,
       );
-    const held = unwrapManagedState(this.machine);
-    // Skip normalization if undo is in use, because it replaces the objects that undo functions refer to.
-    const legacy = this.prepareUndo === undefined ? held?.legacy : undefined;
+    const managedState = unwrapManagedState(this.machine);
+    // For compatibility with older data formats, the state is normalized by encoding it as a snapshot and decoding it again. Skip that if
+    // commands can be undone, because the undo functions would still refer to the replaced objects.
+    const legacy = this.prepareUndo === undefined ? managedState?.legacy : undefined;
     legacy?.track();
-    // Discard the writes of any undo, which belong to no batch.
-    held?.takeWriteDigest();
+    // Reset the running hash of state writes, so that this batch's digest excludes writes made by rolling back earlier commands.
+    managedState?.takeWriteDigest();
     const outcomes = payloads.map((payload) => this.apply(payload, at));
     const lost = legacy?.settle(at.index);
-    if (lost !== undefined) legacy?.tell(lost);
+    if (lost !== undefined) legacy?.warnLost(lost);
     if (this.#isUpgraded) {
       this.#resultDigest = outcomes.reduce((digest, outcome) => extendDigest(digest, digestOfOutcome(outcome)), 0) >>> 0;
-      this.#writeDigest = held?.takeWriteDigest() ?? 0;
+      this.#writeDigest = managedState?.takeWriteDigest() ?? 0;
     }
     return withinBytes(outcomes, resultBytes);
   }
@@ -166,46 +181,49 @@ export class CommandExecutor {
     return `${this.unit} ${index} (${describeValue(commands.length === 1 ? commands[0] : commands, MAX_DESCRIBED_CHARACTERS)})`;
   }
 
-  /** Takes a snapshot that later commands do not change. It yields each of `heads`, then the state machine's chunks. */
+  /**
+   * Takes a snapshot that later commands do not change. It yields one header chunk from each of `heads`, then the state machine's chunks.
+   */
   snapshot(...heads: readonly (() => Uint8Array)[]): Iterable<Uint8Array> {
-    const [pieces, isUpgraded] = [this.machine.snapshot(), this.#isUpgraded];
+    const [chunks, isUpgraded] = [this.machine.snapshot(), this.#isUpgraded];
     const snapshot = (function* () {
       for (const head of heads) yield head();
       if (isUpgraded) yield UPGRADED_MARK.slice();
-      yield* pieces;
+      yield* chunks;
     })();
-    if (isUpgraded) this.#openPieces.set(snapshot, pieces);
+    if (isUpgraded) this.#openSnapshots.set(snapshot, chunks);
     return snapshot;
   }
 
   /** Closes a snapshot that will not be read. While it is open, commands preserve the values that they overwrite. */
   release(snapshot: Iterable<Uint8Array>): void {
-    // A generator runs its cleanup only if it was started.
-    for (const _ of this.#openPieces.get(snapshot) ?? []) break;
+    // Start the snapshot's generator and stop it at once, because closing a generator that never started would skip its cleanup.
+    for (const _ of this.#openSnapshots.get(snapshot) ?? []) break;
   }
 
   /** Replaces the state with a snapshot, first passing its header chunks to `heads`. Throws `MalformedError`. */
   restore(snapshot: Iterable<Uint8Array>, ...heads: readonly ((reader: ByteReader) => void)[]): void {
-    const pieces = snapshot[Symbol.iterator]();
+    const chunks = snapshot[Symbol.iterator]();
     for (const read of heads) {
-      const head = pieces.next();
+      const head = chunks.next();
       if (head.done) throw new MalformedError('the snapshot is incomplete');
       read(new ByteReader(head.value));
     }
-    const first = pieces.next();
+    const first = chunks.next();
     const isUpgraded = !first.done && sameBytes(first.value, UPGRADED_MARK);
     this.machine.restore(
       (function* () {
         try {
-          for (let piece = isUpgraded ? pieces.next() : first; !piece.done; piece = pieces.next()) yield piece.value;
+          for (let chunk = isUpgraded ? chunks.next() : first; !chunk.done; chunk = chunks.next()) yield chunk.value;
         } finally {
-          // The machine may stop reading early.
-          pieces.return?.();
+          // Close the snapshot's iterator, because the state machine may stop reading before the end.
+          chunks.return?.();
         }
       })(),
     );
     this.#isUpgraded = false;
-    // A versioned machine has a new value after a restore, so set its format again.
+    // Reapply the snapshot's data format (upgraded or legacy): restoring a versioned state machine creates a new state object that lacks
+    // it.
     if (isUpgraded) this.upgrade();
     else unwrapManagedState(this.machine)?.useLegacyRules();
   }
@@ -215,21 +233,23 @@ export class CommandExecutor {
     try {
       return this.#outcomeOf('query', answer, this.machine.query(query.decode(payload)));
     } catch (error) {
-      // For an argument that needs format 8, `failed` makes the client send it again in the earlier encoding.
+      // For an argument in the lossless encoding, the client takes `failed` to mean that this replica cannot decode it, and resends it in
+      // the older encoding. An upgraded replica can decode it, so it reports the query's error as `threw` instead.
       const outcome = this.#isUpgraded && query.olderLogs?.cannotHold(payload) ? 'threw' : 'failed';
       return failedOutcome(outcome, error instanceof Error ? error.message : String(error));
     }
   }
 
   get #codecs(): StateMachineCodecs {
-    return this.#isUpgraded ? this.codecs : this.#releasedCodecs;
+    return this.#isUpgraded ? this.codecs : this.#legacyCodecs;
   }
 
   #execute(command: unknown, at: At): unknown {
     try {
       this.prepareUndo?.(command);
     } catch (error) {
-      // `undo` often throws for the same reason as the command. If that is rolled back, no undo is needed.
+      // The machine's `undo` often throws for the same reason as the command would, so run the command to get its own error. An upgraded
+      // machine rolls back a command that throws, so no undo function is needed then.
       if (this.#isUpgraded) this.machine.apply(command, at);
       throw error;
     }
@@ -244,7 +264,7 @@ export class CommandExecutor {
    * Returns true if other replicas have probably executed the command that threw here: this node ran out of stack or memory, or its program
    * rejects a command that the sender's program validated. Replicas do not compare throws, so this node must then stop.
    */
-  #mayThrowAlone(payload: Uint8Array, cause: unknown): boolean {
+  #mayBeLocalFailure(payload: Uint8Array, cause: unknown): boolean {
     if (cause instanceof RangeError && /call stack|allocation failed/i.test(cause.message)) return true;
     try {
       // Decode again, because the command may have mutated its argument.
@@ -256,6 +276,9 @@ export class CommandExecutor {
   }
 }
 
-/** Returns the digest of an outcome. Error messages are excluded, because they may differ between versions of Synod and of JavaScript. */
+/**
+ * Returns the hash of a call's outcome, for comparing executions. Error messages are excluded, because they may differ between versions of
+ * Synod and of JavaScript.
+ */
 const digestOfOutcome = ({ outcome, value }: CallOutcome): number =>
   outcome === 'done' || outcome === 'exact' ? digestBytes(value) : digestText(outcome);

@@ -11,7 +11,7 @@ export interface Checkpointed {
  */
 export class EagerCheckpointer {
   #checkpointing = false;
-  /** True if a record was persisted since the last checkpoint started. */
+  /** True if the role has persisted a record since the last checkpoint started, so that another checkpoint must follow. */
   #changed = false;
 
   /** `state` encodes the role's current state: everything that it needs after a restart. */

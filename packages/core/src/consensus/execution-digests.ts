@@ -1,22 +1,31 @@
 import type { ActorContext } from '../actor/actor.js';
 import type { Effects } from '../actor/effect.js';
-import { ByteReader } from '../encoding/bytes.js';
-import { index, list, structure, u32 } from '../encoding/fields.js';
+import { ByteReader } from '../encoding/byte-reader-writer.js';
+import { index, list, structure, u32 } from '../encoding/field-codecs.js';
 import { type BatchDigest, ExecutionError } from './command-executor.js';
-import { recordOf } from './record.js';
+import { recordOf } from './storage-records.js';
 
-/** Messages from the role to itself: `digestTimer` goes to `ExecutionDigests.timer`, and `digestsSynced` needs no action. */
+/**
+ * Messages that a role which records execution digests sends to itself. It must pass `digestTimer` to `ExecutionDigests.timer`;
+ * `digestsSynced` only reports a finished write, and needs no action.
+ */
 export type DigestMessage = { readonly kind: 'digestTimer' } | { readonly kind: 'digestsSynced' };
 
 /** The recorded digest of one executed batch. */
 interface RecordedDigest extends BatchDigest {
   /** The batch's slot or instance. */
   readonly position: number;
-  /** Distinguishes the logs that may have been executed up to `position`. 0 if only decided batches are executed. */
+  /**
+   * Identifies which batches were executed before this one. Speculative execution can differ between runs, so a replay is compared with
+   * this digest only if its `history` is equal. Always 0 if only decided batches are executed.
+   */
   readonly history: number;
 }
 
-/** The only kind of record that the role sets aside. */
+/**
+ * The type tag, in the first byte, of a storage record that holds digests. They are the role's only records written with `setAside`, which
+ * does not hold back its messages.
+ */
 const DIGESTS_RECORD_KIND = 1;
 const DIGEST_BYTES = 24;
 const MAX_DIGESTS_PER_RECORD = 2048;
@@ -24,25 +33,29 @@ const IDLE_MS = 250;
 
 const digestsField = list(structure<RecordedDigest>({ position: index, history: index, results: u32, writes: u32 }), DIGEST_BYTES);
 
-/** Settings for comparing a replay with the recorded digests. */
+/** Settings for the check that replaying the log after a restart gives the same results as the first execution. */
 export interface DigestRules {
   readonly changedReplay: 'refuse' | 'accept';
-  /** False if a replay may reorder batches that commute: their results are the same in any order, but their writes need not be. */
+  /**
+   * Whether the digests of a replay's writes are compared, in addition to those of its results. Disable it if a replay may reorder batches
+   * that commute: their results are the same in any order, but their writes need not be.
+   */
   readonly comparesWrites: boolean;
 }
 
 /**
- * Detects a restart that rewrites history, for a role that executes a `CommandExecutor`. It persists a digest of each batch executed since the
- * last snapshot, and compares the replay with it. Digests join the node's next log write, so they cost an fsync only when the node is idle.
+ * Detects that replaying the log after a restart gives other results or writes than the first execution, for example because the program
+ * changed. It persists a digest of each batch that a `CommandExecutor` has executed since the last snapshot, and compares the replay with
+ * it. Digests join the node's next log write, so they cost an fsync only when the node is idle.
  */
 export class ExecutionDigests {
-  /** The recorded digests by position. */
+  /** The digest of each batch executed since the last snapshot, by its log slot or EPaxos instance. */
   readonly #digests = new Map<number, RecordedDigest>();
   /** The positions whose digests come from before this start and have not been compared yet. */
   readonly #unverified: Set<number>;
-  #sync: 'done' | 'busy' | 'idle' = 'done';
+  #syncState: 'done' | 'busy' | 'idle' = 'done';
 
-  /** Loads the digests from the role's set-aside records. Throws `MalformedError`. */
+  /** Loads the digests that the role persisted before the restart. Throws `MalformedError`. */
   constructor(
     private readonly context: Pick<ActorContext, 'recovered' | 'logger'>,
     private readonly effects: Effects<DigestMessage>,
@@ -67,27 +80,30 @@ export class ExecutionDigests {
       const sameWrites = recorded.writes === writes || !this.rules.comparesWrites;
       if (recorded.results === results && sameWrites) return;
       if (isReplay)
-        this.#differs(
+        this.#onMismatch(
           `replaying ${describe()} ${recorded.results === results ? 'changes the state differently' : 'returns different results'}`,
         );
     }
     this.#digests.set(position, digest);
     this.effects.setAsideLazily(recordOf(DIGESTS_RECORD_KIND, digestsField, [digest]));
-    if (this.#sync === 'done') this.#startTimer();
-    this.#sync = 'busy';
+    if (this.#syncState === 'done') this.#startTimer();
+    this.#syncState = 'busy';
   }
 
-  /** Writes the last digests once no batch has been executed for a while. */
+  /**
+   * Handles the idle timer: once no batch has been executed for a while, syncs the digests that were waiting for the node's next disk
+   * write.
+   */
   timer(): void {
-    if (this.#sync === 'busy') {
-      this.#sync = 'idle';
+    if (this.#syncState === 'busy') {
+      this.#syncState = 'idle';
       return this.#startTimer();
     }
-    this.#sync = 'done';
+    this.#syncState = 'done';
     this.effects.setAside(recordOf(DIGESTS_RECORD_KIND, digestsField, []), { kind: 'digestsSynced' });
   }
 
-  /** Releases the digests of the positions that a durable snapshot covers. */
+  /** Discards the digests of batches that a durable snapshot already includes, since those batches will never be replayed. */
   compact(isCovered: (position: number) => boolean): void {
     const { size } = this.#digests;
     for (const position of this.#digests.keys())
@@ -102,8 +118,8 @@ export class ExecutionDigests {
     this.effects.startTimer('digests', IDLE_MS, { kind: 'digestTimer' });
   }
 
-  #differs(what: string): void {
-    const mismatch = `${what} than when it was first executed`;
+  #onMismatch(description: string): void {
+    const mismatch = `${description} than when it was first executed`;
     if (this.rules.changedReplay !== 'accept')
       throw new ExecutionError(
         'REPLAY_DIFFERS',

@@ -16,21 +16,21 @@ export type {
   RoleGauges,
 } from '../actor/actor.js';
 export { type Address, AddressBook, formatAddress } from '../actor/address.js';
-export { type AgentOptions, agent } from '../actor/agent.js';
 export { type Effect, Effects, type Notice, type TraceEvent } from '../actor/effect.js';
 export type { Envelope, Message } from '../actor/envelope.js';
-export { extended, type Role, react } from '../actor/react.js';
+export { extended, type Role, react } from '../actor/role-to-actor.js';
+export { type AgentOptions, agent } from '../actor/standalone-role.js';
 export { assertionFailed } from '../assertion.js';
-export { ByteReader, ByteWriter, MalformedError } from '../encoding/bytes.js';
-/** Codecs for message fields. */
-export * as fields from '../encoding/fields.js';
-export type { MessageCodec, WireMessages } from '../encoding/message-codec.js';
 export {
   brandClass,
   /** @deprecated Use `brandClass`. */
   brandClass as knowCopies,
-} from '../package-copies.js';
-export type { GivesState, StateFragment } from '../wiring/gives-state.js';
+} from '../duplicate-package-support.js';
+export { ByteReader, ByteWriter, MalformedError } from '../encoding/byte-reader-writer.js';
+/** Codecs for message fields. */
+export * as fields from '../encoding/field-codecs.js';
+export type { MessageCodec, WireMessages } from '../encoding/message-codec.js';
+export { ONE_OF_MANY, QUORUMS_AT_FIRST, STATE_MACHINE, STATE_MACHINES, type StateMachines } from '../wiring/injection-tokens.js';
 export { type ClientPort, type Gauges, PROTOCOL, type Protocol, type RoleDefinition } from '../wiring/protocol.js';
 export type {
   Purpose,
@@ -42,12 +42,12 @@ export type {
   SalvageReport,
   /** @deprecated Use `SalvageReport`. */
   SalvageReport as Extract,
-} from '../wiring/salvage.js';
-export { ONE_OF_MANY, QUORUMS_AT_FIRST, STATE_MACHINE, STATE_MACHINES, type StateMachines } from '../wiring/tokens.js';
+} from '../wiring/salvage-interfaces.js';
+export type { GivesState, StateFragment } from '../wiring/snapshot-stream-interface.js';
 
 // ── Components shared by protocols.
 
-export { sameBytes } from '../encoding/bytes.js';
+export { sameBytes } from '../encoding/byte-reader-writer.js';
 export { digestBytes, digestText, extendDigest } from '../encoding/digest.js';
 export { contextOf } from '../replication/command-context.js';
 export {
@@ -80,8 +80,8 @@ export {
   writeEntries,
   writeEntry,
 } from '../replication/log/entry.js';
-export { plainData } from '../replication/values/plain-data.js';
-export { checkKnown } from '../replication/versions.js';
+export { plainData } from '../replication/values/plain-data-codec.js';
+export { checkKnown } from '../replication/versioned-machine.js';
 export { BackOff } from './back-off.js';
 export {
   type Ballot,
@@ -110,6 +110,13 @@ export {
 } from './ballot.js';
 export { BatchedCalls, type CallBatch, type CallLimits, type CallTaker, type CallTooLate, type FlushCalls } from './calls/batched-calls.js';
 export {
+  CallClient,
+  type CallRules,
+  type NodePort,
+  /** @deprecated Use `NodePort`. */
+  type NodePort as CallDoor,
+} from './calls/call-client.js';
+export {
   type AskAgain,
   type Call,
   type CallAnswer,
@@ -124,14 +131,7 @@ export {
   outcomesField,
   type SubmitCall,
   withinBytes,
-} from './calls/call.js';
-export {
-  CallClient,
-  type CallRules,
-  type NodePort,
-  /** @deprecated Use `NodePort`. */
-  type NodePort as CallDoor,
-} from './calls/call-client.js';
+} from './calls/call-messages.js';
 export { CallSessions, type LoggedCalls } from './calls/call-sessions.js';
 export {
   clockNow,
@@ -160,16 +160,35 @@ export {
   EagerCheckpointer as SmallState,
 } from './eager-checkpointer.js';
 export {
+  LastSeen,
+  /** @deprecated Use `LastSeen`. */
+  LastSeen as Contact,
+} from './election/check-quorum-tracker.js';
+export {
   ElectionTimeout,
   type TimeoutPolicy,
   /** @deprecated Use `TimeoutPolicy`. */
   type TimeoutPolicy as Patience,
 } from './election/election-timeout.js';
 export {
-  LastSeen,
-  /** @deprecated Use `LastSeen`. */
-  LastSeen as Contact,
-} from './election/last-seen.js';
+  type AdmissionState,
+  noAdmission,
+  readAdmission,
+  replayAdmission,
+  sizeOfAdmission,
+  writeAdmission,
+} from './enrolment/admission-log.js';
+export { Enrolment } from './enrolment/data-directory-registration.js';
+export { type SupportedFormat, supportedFormatWire, type Upgrader, UpgradingAdmission } from './enrolment/format-support-tracker.js';
+export {
+  type AdmissionMessage,
+  type Enrol,
+  type Enrolled,
+  type EnrolTimer,
+  type EpochTimer,
+  enrolWire,
+  settledWire,
+} from './enrolment/messages.js';
 export {
   Admission,
   type AdmittedAmong,
@@ -180,40 +199,20 @@ export {
   type TruncatedLog,
   /** @deprecated Use `TruncatedLog`. */
   type TruncatedLog as SettledLog,
-} from './enrolment/admission.js';
-export {
-  type AdmissionState,
-  noAdmission,
-  readAdmission,
-  replayAdmission,
-  sizeOfAdmission,
-  writeAdmission,
-} from './enrolment/admission-log.js';
-export { Enrolment } from './enrolment/enrolment.js';
-export {
-  type AdmissionMessage,
-  type Enrol,
-  type Enrolled,
-  type EnrolTimer,
-  type EpochTimer,
-  enrolWire,
-  settledWire,
-} from './enrolment/messages.js';
-export { type SupportedFormat, supportedFormatWire, type Upgrader, UpgradingAdmission } from './enrolment/upgrading-admission.js';
+} from './enrolment/voter-admission.js';
 export { type DigestMessage, type DigestRules, ExecutionDigests } from './execution-digests.js';
 export { LogClock, lowerMedian, SLOWEST } from './log-clock.js';
 export { type DigestListener, type FrozenLog, LogExecutor, type LoggedEntry, type LogPlace, placeOfLog } from './log-executor.js';
 export { PromiseSurvey } from './promise-survey.js';
-export { machineProtocolPart, needRoles, type ProtocolParts, protocolPart, refuseDeadlines } from './protocol-part.js';
+export { machineProtocolPart, needRoles, type ProtocolParts, protocolPart, refuseDeadlines } from './protocol-part-builder.js';
 export { meetsEveryPhase1, type QuorumSystem, type Quorums } from './quorum.js';
-export { atLeast } from './quorums/counts.js';
-export { QUORUMS, quorumsOf } from './quorums/part.js';
-export { describeGap, onlyMembers, refuse, wholeNumber } from './quorums/refuse.js';
-export { unknownRecord } from './record.js';
+export { atLeast } from './quorums/by-size.js';
+export { QUORUMS, quorumsOf } from './quorums/quorum-module.js';
+export { describeGap, onlyMembers, refuse, wholeNumber } from './quorums/validation-helpers.js';
 export { RoundLog } from './round-log.js';
-export { SettingsCheck, shown } from './settings.js';
+export { SettingsCheck, shown } from './settings-check.js';
 export { type NextStatePart, type StatePart, stateTransferWire } from './state-transfer/messages.js';
-export { StateReceiver, StateSender, StateTransfers } from './state-transfer/transfers.js';
+export { StateReceiver, StateSender, StateTransfers } from './state-transfer/snapshot-sender-receiver.js';
 export {
   StopErrors,
   /** @deprecated Use `StopErrors`. */
@@ -222,6 +221,7 @@ export {
   /** @deprecated Use `withUnavailableReason`. */
   withUnavailableReason as withObstacle,
 } from './stop-errors.js';
+export { unknownRecord } from './storage-records.js';
 export {
   type ApplyEvent,
   type AskEvent,

@@ -1,21 +1,24 @@
-import { ByteReader, ByteWriter } from '../encoding/bytes.js';
-import * as fields from '../encoding/fields.js';
+import { ByteReader, ByteWriter } from '../encoding/byte-reader-writer.js';
+import * as fields from '../encoding/field-codecs.js';
 import type { StateMachine, StateMachineCodecs } from '../replication/state-machine.js';
 import { CallSessions, type LoggedCalls } from './calls/call-sessions.js';
 import { type BatchDigest, CommandExecutor } from './command-executor.js';
 
-/** Identifies the log that a state corresponds to. `hash` is a number that the protocol stores with it, such as a hash of the log. */
+/**
+ * The position in the log that a snapshot corresponds to: the number of entries executed (`length`), and a `hash` that the protocol
+ * supplies, for example of those entries.
+ */
 export interface LogPlace {
   readonly length: number;
   readonly hash: number;
 }
 
-/** A snapshot: a log that is kept only as its resulting state. */
+/** A snapshot of a `LogExecutor`: the state after the first `length` log entries, as chunks. */
 export interface FrozenLog extends LogPlace {
   readonly pieces: Iterable<Uint8Array>;
 }
 
-/** A batch of calls, or the entry that switches a replicated value to format 8 (`CommandExecutor.upgrade`). */
+/** A log entry: a batch of calls, or the command that upgrades the state machine to data format 8 (`CommandExecutor.upgrade`). */
 export interface LoggedEntry extends Omit<LoggedCalls, 'type'> {
   readonly type: LoggedCalls['type'] | 'upgrade';
 }
@@ -29,8 +32,8 @@ const headField = fields.structure<LogPlace & { readonly time: number }>({
   time: fields.index,
 });
 
-/** Reads the `LogPlace` from the first chunk of a frozen log. Throws `MalformedError`. */
-export const placeOfLog = (piece: Uint8Array): LogPlace => headField.read(new ByteReader(piece));
+/** Reads from a snapshot's first chunk how many log entries the snapshot includes, and their hash. Throws `MalformedError`. */
+export const placeOfLog = (chunk: Uint8Array): LogPlace => headField.read(new ByteReader(chunk));
 
 /**
  * Executes a log of batches in order, for protocols that agree on a log by their own means. Its state consists of the state machine and a
@@ -39,10 +42,10 @@ export const placeOfLog = (piece: Uint8Array): LogPlace => headField.read(new By
 export class LogExecutor {
   readonly sessions = new CallSessions();
   #length = 0;
-  /** The highest timestamp of any command so far. */
+  /** The highest timestamp of any command executed so far. It is part of the replicated state, and is saved in snapshots. */
   #time = 0;
-  readonly #called: CommandExecutor;
-  /** The undo functions of the current batch's commands, if the batch may have to be rolled back. */
+  readonly #executor: CommandExecutor;
+  /** Collects a rollback function for each command while a batch is executed speculatively; otherwise undefined. */
   #undos: (() => void)[] | undefined;
 
   constructor(
@@ -52,12 +55,12 @@ export class LogExecutor {
     private readonly resultBytes: number,
     private readonly onDigest?: DigestListener,
   ) {
-    this.#called = new CommandExecutor(machine, codecs, 'slot', machine.undo && ((command) => this.#prepareUndo(machine, command)));
+    this.#executor = new CommandExecutor(machine, codecs, 'slot', machine.undo && ((command) => this.#prepareUndo(machine, command)));
   }
 
-  /** True if the machine is a replicated value in format 8. */
+  /** True once a log entry has upgraded the state machine to data format 8, which has lossless encoding and transactional commands. */
   get isUpgraded(): boolean {
-    return this.#called.isUpgraded;
+    return this.#executor.isUpgraded;
   }
 
   /** Number of log entries executed so far. */
@@ -73,9 +76,9 @@ export class LogExecutor {
     const time = Math.max(this.#time, calls.time);
     this.#time = time;
     this.sessions.run(calls, index, () => {
-      const outcomes = this.#called.run({ type, payloads }, { index, time }, this.resultBytes);
-      const digest = type === 'command' ? this.#called.digest : undefined;
-      if (digest !== undefined) this.onDigest?.(index, digest, () => this.#called.describe(payloads, index));
+      const outcomes = this.#executor.run({ type, payloads }, { index, time }, this.resultBytes);
+      const digest = type === 'command' ? this.#executor.digest : undefined;
+      if (digest !== undefined) this.onDigest?.(index, digest, () => this.#executor.describe(payloads, index));
       return outcomes;
     });
     this.#length++;
@@ -85,7 +88,7 @@ export class LogExecutor {
    * Executes the next batch speculatively; requires a state machine with `undo`. Returns a function that rolls it back, once all later
    * commands have been rolled back.
    */
-  runForNow(calls: LoggedEntry): () => void {
+  runSpeculatively(calls: LoggedEntry): () => void {
     if (calls.type === 'upgrade') return this.#upgrade();
     const [time, undoSessions] = [this.#time, this.sessions.undo(calls)];
     const undos: (() => void)[] = [];
@@ -100,23 +103,23 @@ export class LogExecutor {
     };
   }
 
-  /** Takes a snapshot of the current state, which later batches do not change. */
+  /** Takes a snapshot of the state machine and the deduplication sessions, which later batches do not change. `hash` is stored with it. */
   freeze(hash = 0): FrozenLog {
     const head = { length: this.#length, hash, time: this.#time };
     const writer = new ByteWriter(headField.size(head));
     headField.write(head, writer);
-    return { length: this.#length, hash, pieces: this.#called.snapshot(() => writer.bytes, this.sessions.freeze()) };
+    return { length: this.#length, hash, pieces: this.#executor.snapshot(() => writer.bytes, this.sessions.freeze()) };
   }
 
-  /** Closes a frozen state that will not be read. */
+  /** Closes a snapshot that will not be read, so that later commands no longer keep copies of the values that they overwrite. */
   release({ pieces }: FrozenLog): void {
-    this.#called.release(pieces);
+    this.#executor.release(pieces);
   }
 
-  /** Replaces the state with a frozen one. Throws `MalformedError`. */
+  /** Replaces the state with a snapshot from `freeze`, and returns which log prefix it covers. Throws `MalformedError`. */
   restore(frozen: Iterable<Uint8Array>): LogPlace {
     let head = { length: 0, hash: 0, time: 0 };
-    this.#called.restore(
+    this.#executor.restore(
       frozen,
       (reader) => (head = headField.read(reader)),
       (reader) => this.sessions.read(reader),
@@ -126,9 +129,9 @@ export class LogExecutor {
     return head;
   }
 
-  /** Executes an upgrade entry, and returns a function that rolls it back. */
+  /** Executes the entry that upgrades the state machine's data format, and returns a function that rolls it back. */
   #upgrade(): () => void {
-    const revert = this.#called.upgrade();
+    const revert = this.#executor.upgrade();
     this.#length++;
     return () => {
       revert();
@@ -136,7 +139,7 @@ export class LogExecutor {
     };
   }
 
-  /** Stores the function that rolls back the next command. */
+  /** During speculative execution, gets from the state machine a function that rolls back the command about to run, and stores it. */
   #prepareUndo(machine: StateMachine, command: unknown): void {
     if (this.#undos === undefined) return;
     const undo = machine.undo?.(command);

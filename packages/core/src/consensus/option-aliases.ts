@@ -1,6 +1,6 @@
 /**
- * Option aliases. The effective options, which plug-ins read, keep the field names of earlier releases. Users give them under these
- * standard names, or under the earlier ones, which are deprecated.
+ * Aliases between the standard option names and those of earlier releases. Users may give either, but the earlier names are deprecated. The
+ * resolved options, which plug-ins read, keep the earlier names.
  */
 export const STANDARD_OPTION_NAMES: Readonly<Record<string, string>> = {
   least: 'min',

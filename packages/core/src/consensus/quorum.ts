@@ -11,12 +11,15 @@ export interface QuorumSystem {
   isPhase1(nodes: ReadonlySet<string>): boolean;
   /**
    * True if votes from `nodes` at one ballot suffice to choose a value. Such a set intersects every phase-1 quorum, so it can also confirm
-   * that no higher ballot is active. `step` is the step of the votes, 0 by default; a protocol may need more votes at steps before 0.
+   * that no higher ballot is active.
+   *
+   * `step` is the voting round within the ballot, by default 0, the ordinary phase 2. Negative steps are fast rounds, which may need more
+   * votes.
    */
   isPhase2(nodes: ReadonlySet<string>, step?: number): boolean;
   /**
-   * A string that is equal for equal quorum systems. It is part of every message's group number, so nodes with different quorums ignore
-   * each other.
+   * A string that is equal for equal quorum systems. It goes into the number that identifies the group in every message, so nodes with
+   * different quorums ignore each other.
    */
   readonly fingerprint: string;
 }
@@ -27,6 +30,6 @@ export interface QuorumSystem {
  */
 export type Quorums = (members: readonly string[]) => QuorumSystem;
 
-/** True if `nodes` intersects every phase-1 quorum, that is, if the remaining acceptors are not a quorum. */
+/** Returns true if every phase-1 quorum contains at least one of `nodes`, so that no ballot can complete phase 1 without one of them. */
 export const meetsEveryPhase1 = ({ members, isPhase1 }: QuorumSystem, nodes: ReadonlySet<string>): boolean =>
   !isPhase1(new Set(members.filter((member) => !nodes.has(member))));

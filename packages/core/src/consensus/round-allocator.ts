@@ -2,14 +2,14 @@ import type { ActorContext } from '../actor/actor.js';
 import type { Address } from '../actor/address.js';
 import type { Effects } from '../actor/effect.js';
 import type { Checkpointed } from './eager-checkpointer.js';
-import { Enrolment } from './enrolment/enrolment.js';
+import { Enrolment } from './enrolment/data-directory-registration.js';
 import type { Enrol, Enrolled, EnrolTimer } from './enrolment/messages.js';
 import { RoundLog } from './round-log.js';
 
 /**
- * Allocates rounds for a node that owns ballots. The node may use rounds only once enough acceptors have recorded its generation, so that a
- * later loss of its data, and with it of the used rounds, is detected. The owning role must forward the messages that this class has
- * methods for.
+ * Allocates ballot round numbers for a leader or proposer, never the same one twice. It first registers the node's data directory id with
+ * the acceptors, so that losing the disk, and with it the used rounds, is detected. The role that owns this object must forward to it the
+ * messages that it has methods for.
  */
 export class RoundAllocator {
   readonly #log: RoundLog;
@@ -26,20 +26,20 @@ export class RoundAllocator {
   }
 
   /**
-   * True if the node's generation was recorded, in this or an earlier incarnation. From then on the round log holds a round, even if only
-   * 0.
+   * True once this node's data directory has been registered with the acceptors, in this run or an earlier one, so that it may use ballots.
+   * The first record in the round log persists this, even if no round was used.
    */
-  get mayBeTaken(): boolean {
-    return this.#log.begun;
+  get canAllocate(): boolean {
+    return this.#log.isInitialized;
   }
 
   /**
-   * Enables rounds without enrolment. Call when the group's log lists this node with its generation, which is equivalent to the acceptors'
-   * records.
+   * Allows allocating rounds without first registering with the acceptors. Call when the group's log lists this node with the id of its
+   * data directory (its generation), which is equivalent to that registration.
    */
-  begin(): void {
-    if (this.mayBeTaken) return;
-    this.#log.begin();
+  enable(): void {
+    if (this.canAllocate) return;
+    this.#log.initialize();
     this.#enrolment.end();
   }
 
@@ -48,19 +48,19 @@ export class RoundAllocator {
     return this.#log.used;
   }
 
-  /** Allocates an unused round above `seen`. Call only if `mayBeTaken`. The round is durable before any later message is sent. */
+  /** Allocates a never-used ballot round above `seen`, which is durable before any later message is sent. Requires `canAllocate`. */
   take(seen: number): number {
     return this.#log.take(seen);
   }
 
-  enrolled(answer: Enrolled, { node }: Address): void {
-    if (this.mayBeTaken) return;
-    this.#enrolment.answered(node, answer);
-    if (this.#enrolment.granted) this.#log.begin();
+  enrolled(response: Enrolled, { node }: Address): void {
+    if (this.canAllocate) return;
+    this.#enrolment.answered(node, response);
+    if (this.#enrolment.granted) this.#log.initialize();
   }
 
   enrolTimer(): void {
-    if (!this.mayBeTaken) this.#enrolment.ask();
+    if (!this.canAllocate) this.#enrolment.ask();
   }
 
   checkpointed(): void {

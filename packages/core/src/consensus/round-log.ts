@@ -1,6 +1,6 @@
 import type { RecoveredRole } from '../actor/actor.js';
 import type { Effects } from '../actor/effect.js';
-import { ByteReader, ByteWriter } from '../encoding/bytes.js';
+import { ByteReader, ByteWriter } from '../encoding/byte-reader-writer.js';
 import { type Checkpointed, EagerCheckpointer } from './eager-checkpointer.js';
 
 /**
@@ -12,53 +12,56 @@ import { type Checkpointed, EagerCheckpointer } from './eager-checkpointer.js';
  * Multi-Paxos, `PreVoteRound.answered`).
  */
 export class RoundLog {
-  #used = 0;
-  #begun = false;
-  readonly #kept: EagerCheckpointer;
+  #highestRound = 0;
+  #initialized = false;
+  readonly #checkpointer: EagerCheckpointer;
 
-  /** Recovers from the actor's `context.recovered`. Throws `MalformedError` if that contains anything but round records. */
+  /**
+   * Restores the highest used ballot round from the actor's stored data. Throws `MalformedError` if that data holds any other kind of
+   * record.
+   */
   constructor(
     private readonly effects: Effects<Checkpointed>,
     { checkpoint = [], records }: RecoveredRole,
   ) {
-    this.#kept = new EagerCheckpointer(effects, () => roundRecord(this.#used));
+    this.#checkpointer = new EagerCheckpointer(effects, () => roundRecord(this.#highestRound));
     for (const record of [...checkpoint, ...records]) {
-      this.#begun = true;
-      this.#used = Math.max(this.#used, new ByteReader(record).index());
+      this.#initialized = true;
+      this.#highestRound = Math.max(this.#highestRound, new ByteReader(record).index());
     }
   }
 
-  /** True if a record was persisted, in this incarnation or an earlier one. */
-  get begun(): boolean {
-    return this.#begun;
+  /** True once this node has persisted a highest used ballot round, even 0, in this run or an earlier one. */
+  get isInitialized(): boolean {
+    return this.#initialized;
   }
 
   /** The highest round that this node has ever used; 0 if none. */
   get used(): number {
-    return this.#used;
+    return this.#highestRound;
   }
 
   /** Persists an initial record, which states that no round has been used yet. */
-  begin(): void {
-    this.#begun = true;
+  initialize(): void {
+    this.#initialized = true;
     this.#persist();
   }
 
   /** Reserves and returns an unused round above `seen`. The round is durable before any later message leaves the node. */
   take(seen: number): number {
-    this.#used = Math.max(this.#used, seen) + 1;
+    this.#highestRound = Math.max(this.#highestRound, seen) + 1;
     this.#persist();
-    return this.#used;
+    return this.#highestRound;
   }
 
-  /** Handles the `checkpointed` message, which the owning role must forward. */
+  /** Called when a checkpoint of the round log is durable. The owning role must forward its `checkpointed` message here. */
   checkpointed(): void {
-    this.#kept.checkpointed();
+    this.#checkpointer.checkpointed();
   }
 
   #persist(): void {
-    this.effects.persist(roundRecord(this.#used));
-    this.#kept.persisted();
+    this.effects.persist(roundRecord(this.#highestRound));
+    this.#checkpointer.persisted();
   }
 }
 

@@ -62,11 +62,11 @@ export interface LeadEvent extends TraceEvent {
   readonly end: number;
   readonly adopted: number;
   readonly gaps: number;
-  /** The acceptors of the phase-1 quorum, by name, and also by generation if they joined later. */
+  /** The names of the acceptors that promised the ballot. Those that joined after bootstrap also carry their data directory id. */
   readonly by?: readonly string[];
   /** The acceptors whose votes the leader counts. */
   readonly acceptors?: readonly string[];
-  /** The latest era that the leader knows to be settled. */
+  /** The number of the latest configuration (era) whose membership change the leader knows to be complete. */
   readonly settled?: number;
 }
 
@@ -88,8 +88,8 @@ export interface ChooseEvent extends TraceEvent {
 }
 
 /**
- * A confirmation round starts for pending reads: a leader asks the acceptors whether it still leads, or a proposer asks how far they have
- * voted. `round` numbers these rounds.
+ * Trace event: a node starts to poll the acceptors so that pending reads are linearizable. A leader asks whether it still leads ('ask'), or
+ * a proposer asks for their highest voted slots ('ask quorum'). `round` numbers these polls.
  */
 export interface AskEvent extends TraceEvent {
   readonly event: 'ask' | 'ask quorum';
@@ -98,8 +98,8 @@ export interface AskEvent extends TraceEvent {
 }
 
 /**
- * The acceptors in `by` confirmed the leader's ballot, so the reads of this round are served from a state with all slots below `index`.
- * (Ongaro, §6.4)
+ * Trace event: the acceptors in `by` confirmed that the leader still leads, so the reads that waited for poll number `round` are served
+ * from a state that includes all slots below `index`. (Ongaro, §6.4)
  */
 export interface ReadEvent extends TraceEvent {
   readonly event: 'read';
@@ -109,7 +109,10 @@ export interface ReadEvent extends TraceEvent {
   readonly index: number;
 }
 
-/** A leader with a lease at `ballot` has reads served from a state with all slots below `index`. (Gray and Cheriton, Leases) */
+/**
+ * A leader that holds a lease at `ballot` serves reads without a confirmation round, from a state with all slots below `index`. (Gray and
+ * Cheriton, Leases)
+ */
 export interface ReadByLeaseEvent extends TraceEvent {
   readonly event: 'read by lease';
   readonly ballot: Ballot;
@@ -117,9 +120,9 @@ export interface ReadByLeaseEvent extends TraceEvent {
 }
 
 /**
- * A quorum read: the acceptors in `by` reported to the local proposer how far they had voted, and a learner that has executed all slots
- * below `next` serves the reads of this round. `era` is the learner's latest era, and `leader` is the ballot of the highest barrier.
- * (Charapko, Linearizable Quorum Reads in Paxos)
+ * Trace event for a read that bypasses the leader: the acceptors in `by` reported their highest voted slots, and a learner that has
+ * executed all slots below `next` serves the reads of poll number `round`. `era` numbers the learner's membership configuration, and
+ * `leader` is the ballot of the latest leader whose first own entry it has executed. (Charapko, Linearizable Quorum Reads in Paxos)
  */
 export interface ReadByQuorumEvent extends TraceEvent {
   readonly event: 'read by quorum';
@@ -157,8 +160,8 @@ export interface TruncateEvent extends TraceEvent {
   readonly event: 'truncate';
   readonly below: number;
   /**
-   * The ballot of the leader that ordered the truncation, which the acceptor has promised. Undefined if a new acceptor starts above the
-   * slots that others have truncated.
+   * The ballot of the leader that ordered this log truncation; the acceptor has promised that ballot. Undefined if no leader did, because a
+   * new acceptor starts its log where the others have truncated theirs.
    */
   readonly ballot?: Ballot | undefined;
 }
@@ -171,7 +174,10 @@ export interface GrantLeaseEvent extends TraceEvent {
   readonly ballot: Ballot;
 }
 
-/** An acceptor records the generation of another node. From now on, no other generation may vote under that node's name. */
+/**
+ * An acceptor records the id of another node's data directory (its generation). From now on, no other data directory may vote under that
+ * node's name.
+ */
 export interface RecordEvent extends TraceEvent {
   readonly event: 'record';
   readonly of: string;
@@ -229,9 +235,9 @@ export interface RequestEvent extends TraceEvent {
 }
 
 /**
- * A proposer sends a batch or, once `deadline` has passed on its clock, asks for the batch's outcome. The commands may be proposed only
- * under `ballot`, and only until its leader has led for `until` ms; without these fields, log time decides. Sampled traces omit this event.
- * (`RULES.md` §4.6)
+ * Trace event: a proposer sends a batch of commands or, after `deadline` on its clock, asks for its outcome. If `ballot` and `until` are
+ * set, only that ballot's leader may propose the batch, within its first `until` ms of leading. Otherwise the log's timestamps enforce the
+ * deadline. Sampled traces omit this event. (`RULES.md` §4.6)
  */
 export interface SendEvent extends TraceEvent {
   readonly event: 'send batch' | 'ask outcome';
@@ -243,8 +249,7 @@ export interface SendEvent extends TraceEvent {
 }
 
 /**
- * A proposer reports to a batch's callers that their commands were not executed and never will be, because a copy of the batch arrived too
- * late.
+ * A proposer reports to a batch's callers that their commands were not executed and never will be, because the batch missed its deadline.
  */
 export interface NeverEvent extends TraceEvent {
   readonly event: 'never happened';
@@ -272,7 +277,8 @@ export const tracesAt = ({ tracing, samples }: Pick<ActorContext, 'tracing' | 's
   tracing && (samples === undefined || samples(number));
 
 /**
- * True if the entries that start at slot `first` should be traced. Entries other than command batches are rare, so they bypass sampling.
+ * Returns true if an event about these log entries, from slot `first` on, should be traced. Command batches are traced only for a sample of
+ * slots; other entries are rare, so they are always traced while tracing is on.
  */
 export const tracesEntries = (context: Pick<ActorContext, 'tracing' | 'samples'>, first: number, entries: readonly Entry[]): boolean =>
   tracesAt(context, first) || (context.tracing && entries.some(({ type }) => type !== EntryType.Batch));

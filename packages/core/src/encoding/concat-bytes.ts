@@ -2,11 +2,11 @@
 export const concatBytes = (parts: readonly Uint8Array[]): Uint8Array => {
   const [only] = parts;
   if (parts.length === 1 && only !== undefined) return only;
-  const whole = new Uint8Array(parts.reduce((size, { length }) => size + length, 0));
+  const result = new Uint8Array(parts.reduce((size, { length }) => size + length, 0));
   let at = 0;
   for (const part of parts) {
-    whole.set(part, at);
+    result.set(part, at);
     at += part.length;
   }
-  return whole;
+  return result;
 };

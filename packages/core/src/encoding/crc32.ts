@@ -24,7 +24,7 @@ for (let byte = 0; byte < 256; byte++) {
   for (const table of tables.slice(1)) table[byte] = crc = t0[crc & 0xff]! ^ (crc >>> 8);
 }
 
-const bySlicing = (bytes: Uint8Array, start: number, end: number, seed: number): number => {
+const crc32SliceBy8 = (bytes: Uint8Array, start: number, end: number, seed: number): number => {
   let crc = ~seed;
   let at = start;
   for (; at + 8 <= end; at += 8) {
@@ -49,11 +49,13 @@ interface NodeProcess {
 }
 
 // Look up zlib at run time instead of importing it, because this code also runs outside Node.
-const native = (globalThis as { readonly process?: NodeProcess }).process?.getBuiltinModule?.('node:zlib')?.crc32;
+const nativeCrc32 = (globalThis as { readonly process?: NodeProcess }).process?.getBuiltinModule?.('node:zlib')?.crc32;
 
 /** Min size in bytes for using zlib. Below it, the native call costs more than it saves. */
 const MIN_NATIVE_CRC_BYTES = 128;
 
 /** Returns the CRC-32 of `bytes[start, end)`, continuing from `seed`. */
 export const crc32 = (bytes: Uint8Array, seed = 0, start = 0, end = bytes.length): number =>
-  native && end - start >= MIN_NATIVE_CRC_BYTES ? native(bytes.subarray(start, end), seed) : bySlicing(bytes, start, end, seed);
+  nativeCrc32 && end - start >= MIN_NATIVE_CRC_BYTES
+    ? nativeCrc32(bytes.subarray(start, end), seed)
+    : crc32SliceBy8(bytes, start, end, seed);

@@ -1,5 +1,5 @@
 import type { Message } from '../actor/envelope.js';
-import type { ByteReader, ByteWriter } from './bytes.js';
+import type { ByteReader, ByteWriter } from './byte-reader-writer.js';
 
 /** Binary codec for one message kind, with explicit methods to size, write and read it. */
 export interface MessageCodec<M extends Message = Message> {
@@ -12,26 +12,31 @@ export interface MessageCodec<M extends Message = Message> {
    */
   read(reader: ByteReader): M;
   /**
-   * For a codec in `later` whose kind also has an older codec: returns true if this message needs the newer one. If absent, the newer one
-   * is always used.
+   * Returns true if `message` needs this codec instead of the original codec of its kind. Applies only to a newer encoding of an existing
+   * kind (listed in a role's `later` codecs). If the method is absent, the newer encoding is always used.
    */
   needed?(message: M): boolean;
   /**
-   * For a codec in `later`: returns the name of another codec in `later`, if this message needs an even newer form. Nodes that do not know
-   * that form drop the message.
+   * Returns the name of an even newer codec to use instead of this one, if `message` needs it. Both are codecs added after the protocol's
+   * release (a role's `later` codecs). Nodes that do not know the newer encoding drop the message.
    */
   newest?(message: M): string | undefined;
   /**
-   * For a codec in `later`: the version that introduced it. It is 2 for the first kinds added after some nodes already knew others in
-   * `later`, and increases with each further addition. Nodes that do not know this version drop the message, but keep the rest of its
-   * frame.
+   * The wire version that introduced this codec, if it was added after the protocol's release (a role's `later` codecs): 2 for the second
+   * set of additions, and higher for each further set. Nodes that do not know the version drop the message, but keep the rest of its frame.
    */
   readonly since?: number;
-  /** True if the message is also accepted from nodes of other clusters, and from nodes that do not know their cluster yet. */
+  /**
+   * True if the message bypasses the cluster id check: it is also accepted from nodes of other clusters, and from nodes that do not know
+   * their cluster yet.
+   */
   readonly forStrangers?: true;
 }
 
-/** Codecs of the messages that a role receives from other nodes, by kind. Their order is the wire format, so only append. */
+/**
+ * Codecs of the messages that a role receives from other nodes, by kind. A kind is encoded as its position here, so add kinds only at the
+ * end.
+ */
 export type WireMessages<In extends Message = Message> = {
   readonly [Kind in In['kind']]: MessageCodec<Extract<In, { readonly kind: Kind }>>;
 };

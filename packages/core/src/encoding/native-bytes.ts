@@ -2,7 +2,7 @@ type View = (buffer: ArrayBufferLike, at: number, length: number) => Uint8Array;
 
 const { Buffer } = globalThis as { readonly Buffer?: { readonly from: View } };
 
-const view: View = Buffer === undefined ? (buffer, at, length) => new Uint8Array(buffer, at, length) : (...part) => Buffer.from(...part);
+const view: View = Buffer === undefined ? (buffer, at, length) => new Uint8Array(buffer, at, length) : (...args) => Buffer.from(...args);
 
 const prototype: unknown = Object.getPrototypeOf(view(new ArrayBuffer(0), 0, 0));
 

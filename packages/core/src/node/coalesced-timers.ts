@@ -1,8 +1,8 @@
 import { Subscription, type Unsubscribable } from 'rxjs';
 
-/** Granularity in ms to which the end of a long delay is rounded up. */
+/** The due time of a coalesced timer is rounded up to a multiple of this many ms, so that many timers share one wake-up. */
 const GRANULARITY_MS = 1000;
-/** Max delay in ms of a platform timer. With a longer delay, the timer would fire immediately. */
+/** Max delay in ms that `setTimeout` and `setInterval` support. With a longer delay, they would fire immediately. */
 const MAX_TIMER_MS = 2 ** 31 - 1;
 
 /**
@@ -41,7 +41,7 @@ interface TimerBucket {
 }
 
 /** The shared timers, keyed by their wall-clock due time in ms. */
-const moments = new Map<number, TimerBucket>();
+const buckets = new Map<number, TimerBucket>();
 
 /**
  * Timer coalescing: runs `run` after `delay` ms or up to `GRANULARITY_MS` later, together with all other work due then. Any number of quiesced
@@ -51,26 +51,26 @@ const moments = new Map<number, TimerBucket>();
 export const coalescedTimer = (delay: number, run: () => void): Subscription => {
   const now = Date.now();
   const at = Math.ceil((now + delay) / GRANULARITY_MS) * GRANULARITY_MS;
-  const moment = moments.get(at) ?? begin(at, at - now);
-  moment.runs.add(run);
+  const bucket = buckets.get(at) ?? createBucket(at, at - now);
+  bucket.runs.add(run);
   return new Subscription(() => {
     // Cancel a timer that has no callbacks left, so that it does not keep the process alive.
-    if (moment.runs.delete(run) && moment.runs.size === 0) end(at, moment);
+    if (bucket.runs.delete(run) && bucket.runs.size === 0) cancelBucket(at, bucket);
   });
 };
 
-const begin = (at: number, delay: number): TimerBucket => {
+const createBucket = (at: number, delay: number): TimerBucket => {
   const runs = new Set<() => void>();
   const timer = new PlatformTimer(delay, () => {
-    moments.delete(at);
+    buckets.delete(at);
     for (const run of runs) run();
   });
-  const moment = { runs, timer };
-  moments.set(at, moment);
-  return moment;
+  const bucket = { runs, timer };
+  buckets.set(at, bucket);
+  return bucket;
 };
 
-const end = (at: number, moment: TimerBucket): void => {
-  moment.timer.unsubscribe();
-  if (moments.get(at) === moment) moments.delete(at);
+const cancelBucket = (at: number, bucket: TimerBucket): void => {
+  bucket.timer.unsubscribe();
+  if (buckets.get(at) === bucket) buckets.delete(at);
 };

@@ -28,49 +28,43 @@ import type { TracedEvent } from '../actor/tracer.js';
 import { ConfigurationError, errorFrom, StoppedError } from '../errors.js';
 import type { Recovered } from '../storage/storage.js';
 import type { Group } from '../wiring/group.js';
+import { MEMORY, type Memory, type NodeIdentity, RANDOM, WALL_CLOCK } from '../wiring/injection-tokens.js';
 import type { Partitioned } from '../wiring/partitioned.js';
-import { MEMORY, type Memory, type NodeIdentity, RANDOM, WALL_CLOCK } from '../wiring/tokens.js';
 import type { AdminContext } from './admin/admin-context.js';
 import type { Members } from './admin/members.js';
 import type { ResyncLogTimeOptions, SkipOptions, TransferLeadershipOptions } from './admin/options.js';
 import { resyncLogTime$ } from './admin/resync-log-time.js';
-import { skip$ } from './admin/skip.js';
+import { skip$ } from './admin/skip-batch.js';
 import { prepareStop$, transferLeadership$ } from './admin/transfer-leadership.js';
 import { refuseHalfRestored } from './backup/restore-mark.js';
-import { Clients } from './clients.js';
-import type { DirectoryBinding } from './directory/directory-binding.js';
+import type { DirectoryBinding } from './directory/directory-transport-bridge.js';
+import { fetchTopology$ } from './directory/fetch-initial-topology.js';
 import { type InitialTopology, resolveInitialTopology } from './directory/initial-topology.js';
-import { fetchTopology$ } from './directory/joining.js';
 import { NODES } from './directory/messages.js';
 import { MISSING_GROUPS } from './directory/missing-groups-messages.js';
 import { missingGroupsOf, reportUnavailableGroups } from './directory/missing-groups-probe.js';
 import { pollNodeMetadata } from './directory/node-metadata.js';
 import { NODE_METADATA } from './directory/node-metadata-messages.js';
-import { formatClusterIds } from './identity/bootstrap-set.js';
-import type { ClusterIdentity } from './identity/cluster-identity.js';
+import { Clients } from './group-clients.js';
+import type { ClusterIdentity } from './identity/cluster-id-handshake.js';
+import { formatClusterIds } from './identity/founding-nodes.js';
 import { briefStatusOf, type GroupStatusInputs } from './monitoring/group-status.js';
 import { HealthMonitor } from './monitoring/health-monitor.js';
 import type { Measures } from './monitoring/metrics-registry.js';
 import { nodeStatus } from './monitoring/node-status.js';
-import type { NamedGroups, Node, NodeStatus, OffersClient } from './node.js';
+import type { NamedGroups, Node, OffersClient } from './node.js';
 import type { NodeEvent } from './node-event.js';
-import { type Assembly, assemble } from './startup/assembly.js';
+import type { NodeStatus } from './node-status-type.js';
+import { type Assembly, assemble } from './startup/assemble-actors.js';
 import { closeAll$ } from './startup/close-all.js';
-import { refuseEncrypted } from './startup/encrypted-data.js';
-import { finalGroups$ } from './startup/final-groups.js';
+import { type Deployment, get } from './startup/load-deployment.js';
 import { NodeComponents } from './startup/node-components.js';
-import {
-  type Deployment,
-  get,
-  isMemberOrJoining,
-  nameOf,
-  type ResolvedGroup,
-  type WiredGroup,
-  withoutContainers,
-} from './startup/parts.js';
-import { askEverywhere$, withoutThreads } from './threads/ask-everywhere.js';
-import { GroupThreads } from './threads/group-threads.js';
-import { isActorPart } from './user-actors/actor-part.js';
+import { refuseEncrypted } from './startup/refuse-encrypted-data.js';
+import { finalGroups$ } from './startup/resolve-groups.js';
+import { isMemberOrJoining, nameOf, type ResolvedGroup, type WiredGroup, withoutContainers } from './startup/resolved-group.js';
+import { askEverywhere$, withoutThreads } from './threads/admin-fan-out.js';
+import { GroupThreads } from './threads/worker-pool.js';
+import { isActorPart } from './user-actors/define-actor.js';
 import { UserActors } from './user-actors/user-actors.js';
 
 /** Interval in ms between updates on `status$`. */
@@ -83,7 +77,7 @@ const FIRST_CONTACT_TIMEOUT_MS = 500;
 /** The implementation of `Node`. Opens the node's parts in order, runs the actors on them, and always closes them. */
 export class ComposedNode implements Node {
   readonly id: string;
-  readonly #own: NodeComponents;
+  readonly #components: NodeComponents;
   readonly #healthMonitor: HealthMonitor;
   readonly #userActors: UserActors;
   readonly #deadLetters$ = new Subject<Envelope>();
@@ -93,7 +87,10 @@ export class ComposedNode implements Node {
   /** The node's identity. Until the storage is open, it is the one that the program configured. */
   #identity: NodeIdentity;
   #groups: readonly ResolvedGroup[] | undefined;
-  /** The wired groups as the program configured them; released once their actors are created. */
+  /**
+   * The groups as the program configured them, with the dependency-injection containers that create their actors. Released once the actors
+   * exist.
+   */
   #wired: readonly WiredGroup[] | undefined;
   /** The group clients; undefined until the cluster's initial topology is known. */
   #clients: Clients | undefined;
@@ -113,28 +110,33 @@ export class ComposedNode implements Node {
 
   /** `groups` is undefined if the program does not specify the cluster's initial topology. */
   constructor(
-    private readonly given: NodeIdentity,
+    private readonly configuredIdentity: NodeIdentity,
     private readonly deployment: Deployment,
     groups?: readonly WiredGroup[],
   ) {
-    const own = new NodeComponents(given, deployment);
-    const { scheduler, reports } = own;
-    this.id = nameOf(given);
-    this.#identity = given;
+    const own = new NodeComponents(configuredIdentity, deployment);
+    const { scheduler, eventReporter } = own;
+    this.id = nameOf(configuredIdentity);
+    this.#identity = configuredIdentity;
     this.#wired = groups;
     this.#groups = groups && withoutContainers(groups);
-    this.#own = own;
-    this.#userActors = new UserActors(deployment.container, given.self, own.addresses, () => this.#running());
-    this.events$ = reports.events$;
+    this.#components = own;
+    this.#userActors = new UserActors(deployment.container, configuredIdentity.self, own.addresses, () => this.#running());
+    this.events$ = eventReporter.events$;
     this.trace$ = own.tracer.events$;
     this.#healthMonitor = new HealthMonitor(
       scheduler,
-      reports,
+      eventReporter,
       own.counters,
       own.certificates,
-      (group) => briefStatusOf(group, this.#known),
-      (obstructed) =>
-        reportUnavailableGroups(this.#running(), own.addresses.of(given.self, NODES, MISSING_GROUPS), obstructed, this.#modern),
+      (group) => briefStatusOf(group, this.#statusInputs),
+      (unavailable) =>
+        reportUnavailableGroups(
+          this.#running(),
+          own.addresses.of(configuredIdentity.self, NODES, MISSING_GROUPS),
+          unavailable,
+          this.#upToDateMembers,
+        ),
     );
     if (this.#groups !== undefined) this.#clients = this.#clientsOf(this.#groups);
     this.status$ = concat(timer(0, STATUS_INTERVAL_MS, scheduler).pipe(takeUntil(this.#ended$)), of(undefined)).pipe(
@@ -147,17 +149,21 @@ export class ComposedNode implements Node {
       if (this.#state !== 'new') throw new StoppedError('STARTED_BEFORE', `node ${this.id} was already started once. Create a new one`);
       this.#state = 'starting';
       // Check the certificates first: with an expired one, the node may reach no peer and never finish starting.
-      this.#own.certificates.look(this.#own.scheduler.now());
-      const { threads, scheduler } = this.#own;
-      if (threads !== undefined && isMemberOrJoining(this.given))
+      this.#components.certificates.check(this.#components.scheduler.now());
+      const { threads, scheduler } = this.#components;
+      if (threads !== undefined && isMemberOrJoining(this.configuredIdentity))
         this.#threads = new GroupThreads(threads, scheduler, (error) => void this.#shutDown('failed', error));
       return concat(
-        this.#own.services.start$(this),
+        this.#components.services.start$(this),
         defer(() => this.#threads?.loaded$ ?? EMPTY).pipe(takeUntil(this.#ended$)),
-        this.#open().pipe(concatMap((recovered) => this.#origin(recovered).pipe(concatMap((origin) => this.#wire(origin, recovered))))),
+        this.#open().pipe(
+          concatMap((recovered) =>
+            this.#resolveTopology(recovered).pipe(concatMap((initialTopology) => this.#wire(initialTopology, recovered))),
+          ),
+        ),
         defer(() => this.#threads?.ready$ ?? EMPTY).pipe(takeUntil(this.#ended$)),
         // If the node stopped or failed during startup, open nothing more and do not run.
-        defer(() => (this.#state === 'starting' ? this.#own.transport.start() : EMPTY)),
+        defer(() => (this.#state === 'starting' ? this.#components.transport.start() : EMPTY)),
         defer(() => {
           if (this.#failure !== undefined) throw this.#failure;
           if (this.#state === 'starting') this.#run();
@@ -184,25 +190,25 @@ export class ComposedNode implements Node {
         `node.of was given ${typeof part === 'string' ? JSON.stringify(part) : String(part)}. Pass the same part that was passed to startNode, such as the result of replicated({ … })`,
       );
     if (isActorPart(part)) return this.#userActors.clientOf(part.actorDefinition) as Client;
-    return 'on' in part ? part.on(this) : this.#knownClients.of(part);
+    return 'on' in part ? part.on(this) : this.#requiredClients.of(part);
   }
 
   async *backup(...groups: NamedGroups): AsyncGenerator<Uint8Array, void, undefined> {
     const time = get(this.deployment.container, WALL_CLOCK).now();
-    yield* this.#knownClients.backup(time, this.#clusterIdentity?.known, groups);
+    yield* this.#requiredClients.backup(time, this.#clusterIdentity?.bootstrapSet, groups);
   }
 
   get members(): Members {
-    return this.#knownClients.members;
+    return this.#requiredClients.members;
   }
 
-  get #knownClients(): Clients {
+  get #requiredClients(): Clients {
     if (this.#clients !== undefined) return this.#clients;
     throw new StoppedError('NOT_RUNNING', `node ${this.id} does not know its cluster yet. Wait until it has started`);
   }
 
   status(): NodeStatus {
-    return nodeStatus(this.#own, this.#known, {
+    return nodeStatus(this.#components, this.#statusInputs, {
       node: this.id,
       state: this.#state === 'new' ? 'starting' : this.#state,
       lag: this.#healthMonitor.lag,
@@ -212,16 +218,23 @@ export class ComposedNode implements Node {
   }
 
   remarks(): ReadonlyMap<string, string> {
-    return pollNodeMetadata(this.#running(), this.#own.addresses.of(this.given.self, NODES, NODE_METADATA), this.#modern);
+    return pollNodeMetadata(
+      this.#running(),
+      this.#components.addresses.of(this.configuredIdentity.self, NODES, NODE_METADATA),
+      this.#upToDateMembers,
+    );
   }
 
-  /** The members whose version supports the newer node-level requests. Older versions would log a warning on receiving them. */
-  get #modern(): readonly string[] {
-    return this.members.list().flatMap(({ node }) => (this.#clusterIdentity?.isModern(node) ? [node] : []));
+  /**
+   * The members known to run a release with cluster ids. Only they are sent the newer node-level requests, since older releases would log a
+   * warning on receiving them.
+   */
+  get #upToDateMembers(): readonly string[] {
+    return this.members.list().flatMap(({ node }) => (this.#clusterIdentity?.supportsClusterId(node) ? [node] : []));
   }
 
   measures(): Measures {
-    return this.#own.counters.measures;
+    return this.#components.counters.measures;
   }
 
   handOver(options?: TransferLeadershipOptions): Promise<ReadonlyMap<string, string>> {
@@ -230,18 +243,22 @@ export class ComposedNode implements Node {
 
   transferLeadership(options: TransferLeadershipOptions = {}): Promise<ReadonlyMap<string, string>> {
     return firstValueFrom(
-      defer(() => askEverywhere$(this.#leading(this.#running()), this.#threads, 'handOver', transferLeadership$, options)),
+      defer(() => askEverywhere$(this.#adminContext(this.#running()), this.#threads, 'handOver', transferLeadership$, options)),
     );
   }
 
-  believeClocks(options: ResyncLogTimeOptions = {}): Promise<ReadonlyMap<string, number>> {
+  believeClocks(options?: ResyncLogTimeOptions): Promise<ReadonlyMap<string, number>> {
+    return this.resyncLogTime(options);
+  }
+
+  resyncLogTime(options: ResyncLogTimeOptions = {}): Promise<ReadonlyMap<string, number>> {
     return firstValueFrom(
-      defer(() => askEverywhere$(this.#leading(this.#running()), this.#threads, 'believeClocks', resyncLogTime$, options)),
+      defer(() => askEverywhere$(this.#adminContext(this.#running()), this.#threads, 'believeClocks', resyncLogTime$, options)),
     );
   }
 
   skip(options: SkipOptions): Promise<void> {
-    return firstValueFrom(defer(() => skip$(this.#leading(this.#running()), this.#threads, options)));
+    return firstValueFrom(defer(() => skip$(this.#adminContext(this.#running()), this.#threads, options)));
   }
 
   stop$(): Observable<never> {
@@ -252,11 +269,13 @@ export class ComposedNode implements Node {
    * Resolves once another member has confirmed or denied that this node's data belongs to its cluster, or after a timeout. Rejects if the
    * node fails meanwhile.
    */
-  async met(): Promise<void> {
+  async waitForFirstContact(): Promise<void> {
     const identity = this.#clusterIdentity;
     if (identity !== undefined) {
-      const met$ = new Observable<void>((subscriber) => identity.met(() => subscriber.next()));
-      await firstValueFrom(race(this.#ended$, met$, timer(FIRST_CONTACT_TIMEOUT_MS, this.#own.scheduler)), { defaultValue: undefined });
+      const contact$ = new Observable<void>((subscriber) => identity.onFirstContact(() => subscriber.next()));
+      await firstValueFrom(race(this.#ended$, contact$, timer(FIRST_CONTACT_TIMEOUT_MS, this.#components.scheduler)), {
+        defaultValue: undefined,
+      });
     }
     if (this.#failure === undefined) return;
     // Close everything before the caller gets the error.
@@ -265,77 +284,89 @@ export class ComposedNode implements Node {
   }
 
   /** Shuts down gracefully; implements `RunningNode.stop`. */
-  leaveAndStop$(): Observable<never> {
-    const leaves$ = defer(() =>
+  stopGracefully$(): Observable<never> {
+    const preparation$ = defer(() =>
       this.#state === 'running'
         ? concat(
-            this.#own.services.leave$(),
+            this.#components.services.leave$(),
             defer(() =>
               merge(
-                prepareStop$(withoutThreads(this.#leading(this.#running()), this.#threads)),
-                ...(this.#threads?.asks('leave', {}) ?? []),
+                prepareStop$(withoutThreads(this.#adminContext(this.#running()), this.#threads)),
+                ...(this.#threads?.adminCalls('leave', {}) ?? []),
               ),
             ).pipe(ignoreElements()),
           )
         : EMPTY,
     );
-    return concat(leaves$.pipe(takeUntil(this.#ended$)), this.stop$());
+    return concat(preparation$.pipe(takeUntil(this.#ended$)), this.stop$());
   }
 
-  #leading(system: ActorSystem): AdminContext {
+  #adminContext(system: ActorSystem): AdminContext {
     return {
       identity: this.#identity,
       groups: this.#groups ?? [],
-      addresses: this.#own.addresses,
+      addresses: this.#components.addresses,
       system,
-      scheduler: this.#own.scheduler,
-      leaderOf: (group) => briefStatusOf(group, this.#known).leader,
+      scheduler: this.#components.scheduler,
+      leaderOf: (group) => briefStatusOf(group, this.#statusInputs).leader,
     };
   }
 
-  get #known(): GroupStatusInputs {
+  get #statusInputs(): GroupStatusInputs {
     const system = this.#system;
     const lackedBy =
-      system === undefined ? undefined : missingGroupsOf(system, this.#own.addresses.of(this.given.self, NODES, MISSING_GROUPS));
-    return { identity: this.#identity, addresses: this.#own.addresses, system, traffic: this.#own.traffic, lackedBy };
+      system === undefined
+        ? undefined
+        : missingGroupsOf(system, this.#components.addresses.of(this.configuredIdentity.self, NODES, MISSING_GROUPS));
+    return { identity: this.#identity, addresses: this.#components.addresses, system, traffic: this.#components.traffic, lackedBy };
   }
 
   // ── starting ───────────────────────────────────────────────────────────────────────────────────────────────────────
 
   #open(): Observable<Recovered> {
-    const { cluster } = this.given;
+    const { cluster } = this.configuredIdentity;
     const newGeneration = randomHex(get(this.deployment.container, RANDOM), 16);
     return from(
-      this.#own.storage.open({ node: this.id, cluster, newGeneration, isPastReturn: () => this.#clusterIdentity?.isPastReturn ?? false }),
+      this.#components.storage.open({
+        node: this.id,
+        cluster,
+        newGeneration,
+        isPastReturn: () => this.#clusterIdentity?.isPastReturn ?? false,
+      }),
     );
   }
 
-  #origin(recovered: Recovered): Observable<InitialTopology> {
+  #resolveTopology(recovered: Recovered): Observable<InitialTopology> {
     if (this.#state !== 'starting') return EMPTY;
     refuseEncrypted(this.id, recovered);
     refuseHalfRestored(this.id, recovered);
-    this.#subscriptions.add(this.#own.traffic.watch());
-    const logger = this.#own.logger;
-    const parts = { identity: this.given, transport: this.#own.transport, scheduler: this.#own.scheduler, logger };
-    return resolveInitialTopology(this.given, recovered, () => fetchTopology$(parts), logger).pipe(takeUntil(this.#ended$));
+    this.#subscriptions.add(this.#components.traffic.watch());
+    const logger = this.#components.logger;
+    const parts = {
+      identity: this.configuredIdentity,
+      transport: this.#components.transport,
+      scheduler: this.#components.scheduler,
+      logger,
+    };
+    return resolveInitialTopology(this.configuredIdentity, recovered, () => fetchTopology$(parts), logger).pipe(takeUntil(this.#ended$));
   }
 
-  #wire(origin: InitialTopology, recovered: Recovered): Observable<unknown> {
-    return finalGroups$(this.deployment, origin.identity, this.#wired).pipe(
+  #wire(initialTopology: InitialTopology, recovered: Recovered): Observable<unknown> {
+    return finalGroups$(this.deployment, initialTopology.identity, this.#wired).pipe(
       takeUntil(this.#ended$),
-      tap((groups) => this.#assemble(origin, recovered, groups)),
+      tap((groups) => this.#assemble(initialTopology, recovered, groups)),
     );
   }
 
-  #assemble(origin: InitialTopology, recovered: Recovered, groups: readonly WiredGroup[]): void {
+  #assemble(initialTopology: InitialTopology, recovered: Recovered, groups: readonly WiredGroup[]): void {
     const { scope, doubt } = this.deployment;
-    const last = origin.before?.places.find(({ node }) => node === this.id);
-    if (last !== undefined) this.#own.transport.wasAt?.(last.at);
-    if (doubt !== undefined && !isMemberOrJoining(origin.identity)) this.#own.logger.warn(doubt);
-    const { addresses, traffic, tracer, counters } = this.#own;
-    const beginnings = {
+    const lastAddress = initialTopology.before?.places.find(({ node }) => node === this.id);
+    if (lastAddress !== undefined) this.#components.transport.wasAt?.(lastAddress.at);
+    if (doubt !== undefined && !isMemberOrJoining(initialTopology.identity)) this.#components.logger.warn(doubt);
+    const { addresses, traffic, tracer, counters } = this.#components;
+    const startupContext = {
       scope,
-      identity: this.given,
+      identity: this.configuredIdentity,
       groups,
       threads: this.#threads,
       addresses,
@@ -344,64 +375,64 @@ export class ComposedNode implements Node {
       counters,
     };
     const failed = (error: Error): void => void this.#shutDown('failed', error);
-    assemble(beginnings, origin, recovered, failed, (assembly) => this.#connect(assembly));
+    assemble(startupContext, initialTopology, recovered, failed, (assembly) => this.#connect(assembly));
     this.#wired = undefined;
     if (this.#system === undefined) return;
     this.#clients?.join(this.#system);
     this.#userActors.addTo(this.#system, recovered);
   }
 
-  #connect({ identity, groups, system, codec, neighbours, clusterIdentity }: Assembly): void {
+  #connect({ identity, groups, system, codec, directoryBinding, clusterIdentity }: Assembly): void {
     this.#identity = identity;
     this.#groups = groups;
     this.#clients ??= this.#clientsOf(groups);
     this.#system = system;
-    this.#directoryBinding = neighbours;
+    this.#directoryBinding = directoryBinding;
     this.#clusterIdentity = clusterIdentity;
-    this.#subscriptions.add(this.#own.traffic.deliverTo(system, codec));
-    if (neighbours !== undefined)
-      this.#subscriptions.add(this.#own.transport.status$.subscribe((status) => neighbours.transportSays(status)));
+    this.#subscriptions.add(this.#components.traffic.deliverTo(system, codec));
+    if (directoryBinding !== undefined)
+      this.#subscriptions.add(this.#components.transport.status$.subscribe((status) => directoryBinding.onTransportStatus(status)));
     this.#subscriptions.add(
       system.notices$.subscribe(({ from: { group, role }, notice }) => {
-        this.#own.reports.notice({ group, role, ...notice }, this.#own.scheduler.now());
-        neighbours?.noticed(group, notice);
+        this.#components.eventReporter.notice({ group, role, ...notice }, this.#components.scheduler.now());
+        directoryBinding?.onNotice(group, notice);
       }),
     );
-    this.#subscriptions.add(system.deadLetters$.subscribe((envelope) => this.#isDead(envelope)));
+    this.#subscriptions.add(system.deadLetters$.subscribe((envelope) => this.#onDeadLetter(envelope)));
   }
 
   #clientsOf(groups: readonly ResolvedGroup[]): Clients {
     const node = {
       running: () => this.#running(),
       failure: () => this.#failure,
-      doubt: () => this.#clusterIdentity?.doubt,
-      clusterIdentities: () => formatClusterIds(this.#clusterIdentity?.known ?? new Map()),
-      meterOf: (group: string) => this.#own.counters.of(group),
-      obstacle: (group: ResolvedGroup) => briefStatusOf(group, this.#known).obstacle,
+      doubt: () => this.#clusterIdentity?.mismatch,
+      clusterIdentities: () => formatClusterIds(this.#clusterIdentity?.bootstrapSet ?? new Map()),
+      meterOf: (group: string) => this.#components.counters.of(group),
+      obstacle: (group: ResolvedGroup) => briefStatusOf(group, this.#statusInputs).obstacle,
       status: () => this.status(),
       identity: () => this.#identity,
-      heard: () => this.#directoryBinding?.heard,
+      directoryView: () => this.#directoryBinding?.heard,
     };
-    const own = get(this.deployment.container, MEMORY);
-    const memory: Memory = { isShort: (now) => own.isShort(now) || (this.#threads?.isShort ?? false) };
-    return new Clients(this.#identity, groups, this.#own.addresses, this.#own.scheduler, node, memory);
+    const processMemory = get(this.deployment.container, MEMORY);
+    const memory: Memory = { isShort: (now) => processMemory.isShort(now) || (this.#threads?.isShortOfMemory ?? false) };
+    return new Clients(this.#identity, groups, this.#components.addresses, this.#components.scheduler, node, memory);
   }
 
   #run(): void {
     this.#state = 'running';
-    this.#subscriptions.add(this.#healthMonitor.begin(this.#groups ?? []));
+    this.#subscriptions.add(this.#healthMonitor.start(this.#groups ?? []));
     this.#directoryBinding?.listening();
     this.#system?.start();
     this.#threads?.run();
-    this.#own.reports.tell({ event: 'started' });
+    this.#components.eventReporter.emit({ event: 'started' });
   }
 
   // ── running ────────────────────────────────────────────────────────────────────────────────────────────────────────
 
   /** Reports a dead letter: a message for an address that has no actor on this node. */
-  #isDead(envelope: Envelope): void {
-    this.#own.counters.count('messages.dead');
-    if (this.#own.tracer.messages) this.#own.tracer.drop(envelope, 'nobody is at this address');
+  #onDeadLetter(envelope: Envelope): void {
+    this.#components.counters.count('messages.dead');
+    if (this.#components.tracer.messages) this.#components.tracer.drop(envelope, 'nobody is at this address');
     this.#deadLetters$.next(envelope);
   }
 
@@ -422,22 +453,22 @@ export class ComposedNode implements Node {
     this.#failure = failure;
     this.#system?.halt();
     this.#subscriptions.unsubscribe();
-    this.#clients?.end();
+    this.#clients?.stop();
     this.#userActors.close(failure);
     if (failure !== undefined) {
-      this.#own.logger.error(`node ${this.id} failed: ${failure.message}`);
+      this.#components.logger.error(`node ${this.id} failed: ${failure.message}`);
       this.#failure$.next(failure);
     }
-    this.#own.reports.tell(failure === undefined ? { event: 'stopped' } : { event: 'failed', reason: failure.message });
+    this.#components.eventReporter.emit(failure === undefined ? { event: 'stopped' } : { event: 'failed', reason: failure.message });
     const closed$ = closeAll$(
-      () => this.#own.transport.stop(),
-      () => this.#threads?.end$(() => this.#own.storage.close()) ?? this.#own.storage.close(),
-      () => this.#own.services.stop$(),
+      () => this.#components.transport.stop(),
+      () => this.#threads?.end$(() => this.#components.storage.close()) ?? this.#components.storage.close(),
+      () => this.#components.services.stop$(),
     );
     this.deployment.scope.closeAfter$(closed$).subscribe(this.#stopped$);
     this.#ended$.next();
-    this.#own.tracer.end();
-    this.#own.reports.end();
+    this.#components.tracer.end();
+    this.#components.eventReporter.end();
     for (const subject of [this.#deadLetters$, this.#failure$]) subject.complete();
     return this.#stopped$;
   }

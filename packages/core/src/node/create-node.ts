@@ -1,12 +1,12 @@
 import type { ContainerModule } from 'inversify';
 import { ConfigurationError } from '../errors.js';
-import { isPlainName, PLAIN_NAME } from '../wiring/names.js';
-import type { Scope } from '../wiring/scope.js';
-import { type Mode, runSync, type Steps } from '../wiring/steps.js';
+import type { Scope } from '../wiring/container-scope.js';
+import { isPlainName, PLAIN_NAME } from '../wiring/name-validation.js';
+import { type Mode, runSync, type Steps } from '../wiring/setup-steps.js';
 import { type Topology, UNKNOWN_TOPOLOGY } from '../wiring/topology.js';
 import { ComposedNode } from './composed-node.js';
 import type { Node } from './node.js';
-import { deploymentOf, groupsOf, nodeScopeOf } from './startup/parts.js';
+import { deploymentOf, groupsOf, nodeScopeOf } from './startup/load-deployment.js';
 
 /** Options that identify a node and its cluster. */
 export interface NodeOptions {

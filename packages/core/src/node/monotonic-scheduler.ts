@@ -1,7 +1,7 @@
 import { type SchedulerAction, type SchedulerLike, Subscription, type Unsubscribable } from 'rxjs';
 import type { NodeScheduler } from '../actor/actor-scheduler.js';
 import { coalescedTimer, PlatformTimer } from './coalesced-timers.js';
-import { HAS_NEXT_ITERATION, inMicrotask, inNextIteration, runTimer } from './event-loop.js';
+import { HAS_NEXT_ITERATION, inMicrotask, inNextIteration, runTimer } from './event-loop-deferral.js';
 
 type Work<T> = (this: SchedulerAction<T>, state?: T) => void;
 
@@ -13,9 +13,15 @@ const throwUncaught = (error: unknown): void =>
     throw error;
   });
 
-/** A scheduler action that is several times cheaper than RxJS's own. Every turn of a node runs as one. Rescheduling reuses the action. */
+/**
+ * An RxJS scheduler action that is several times cheaper than the built-in one, which matters because a node runs one for every batch of
+ * messages that it handles. Rescheduling reuses the action.
+ */
 class Task<T> extends Subscription implements SchedulerAction<T> {
-  /** Identifies the newest `schedule` call. A queued microtask of an earlier call does nothing. */
+  /**
+   * Counts this task's `schedule` calls. A microtask cannot be cancelled, so one queued by an earlier call sees the higher count and does
+   * nothing.
+   */
   #generation = 0;
   #timer: Unsubscribable | undefined;
 

@@ -2,57 +2,13 @@ import type { ContainerModule } from 'inversify';
 import type { Observable } from 'rxjs';
 import type { Envelope } from '../actor/envelope.js';
 import type { TracedEvent } from '../actor/tracer.js';
-import type { ConnectionDiagnosis } from '../text/diagnosis.js';
 import type { Group } from '../wiring/group.js';
 import type { Partitioned } from '../wiring/partitioned.js';
-import type { GroupStatus } from '../wiring/protocol.js';
 import type { Members } from './admin/members.js';
 import type { ResyncLogTimeOptions, SkipOptions, TransferLeadershipOptions } from './admin/options.js';
-import type { KnownCertificate } from './monitoring/certificate-monitor.js';
-import type { Measures, NodeDurations } from './monitoring/metrics-registry.js';
+import type { Measures } from './monitoring/metrics-registry.js';
 import type { NodeEvent } from './node-event.js';
-
-/** The status of a node and its groups. */
-export interface NodeStatus {
-  readonly node: string;
-  /** The Synod version. Like `cluster`, it is always set by a real node, and optional so that tests can build a partial status. */
-  readonly version?: string;
-  /** The name of the cluster. */
-  readonly cluster?: string;
-  /** The cluster id, which distinguishes clusters of the same name: 16 random hex digits. Absent until all voting nodes have met once. */
-  readonly identity?: string;
-  readonly state: 'starting' | 'running' | 'stopped' | 'failed';
-  /** The kind of transport, such as "TCP"; absent if the transport does not report it. */
-  readonly transport?: string;
-  readonly groups: Readonly<Record<string, GroupStatus>>;
-  /** Number of messages that this node's actors have handled since the start. */
-  readonly handled: number;
-  /** Number of messages waiting in the node's queue. */
-  readonly queue: number;
-  /** Number of records that are not durable yet. */
-  readonly unsynced: number;
-  readonly peers: Readonly<Record<string, 'connected' | 'disconnected'>>;
-  /** A human-readable reason for each peer that is disconnected, if the transport knows it. */
-  readonly whyDisconnected?: Readonly<Record<string, string>>;
-  /** The codes of the reasons in `whyDisconnected`, where the transport gives one. */
-  readonly disconnectDiagnoses?: Readonly<Record<string, ConnectionDiagnosis>>;
-  /** The reason why the node rejected a frame, if it did so within the last ten seconds. */
-  readonly refusal?: string;
-  /** Approximate free disk space, in bytes; absent if the storage cannot report it. */
-  readonly freeBytes?: number;
-  /**
-   * Total size on disk of the newest snapshots, in bytes, which approximates the size of the groups' state. Absent if the storage cannot
-   * report it.
-   */
-  readonly stateBytes?: number;
-  /** The certificates that the node uses, if any, with their expiry times. */
-  readonly certificates?: readonly KnownCertificate[];
-  /** Event-loop lag: the time in ms by which the last status timer was late. */
-  readonly lag: number;
-  readonly counters: Readonly<Record<string, number>>;
-  /** The node's latency histograms. Always set by a real node; optional so that tests can build a partial status. */
-  readonly durations?: NodeDurations;
-}
+import type { NodeStatus } from './node-status-type.js';
 
 /** Groups of a node, parts that contain groups, such as `replicated({ … })`, or names of groups. */
 export type NamedGroups = readonly (Group<unknown> | Partitioned<unknown> | OffersClient<unknown> | string)[];
@@ -67,7 +23,10 @@ export interface OffersClient<Client> extends ContainerModule {
 /** A node of the cluster: the interface that programs and parts use. */
 export interface Node {
   readonly id: string;
-  /** Opens the storage, recovers the actors and starts the transport. Completes once the node is running. */
+  /**
+   * Starts the node: opens the storage, restores the actors from their stored data, and starts the transport. Completes once the node is
+   * running.
+   */
   start$(): Observable<never>;
   /**
    * Returns the client of a group, or the client that the part offers. Throws `ConfigurationError` if the part does not belong to this
@@ -135,11 +94,13 @@ export interface Node {
    *
    * Rejects with `RefusedError`: `NOT_LEADING`, with a message that names the leader, or `UNAVAILABLE` if no majority answers in time.
    */
+  resyncLogTime(options?: ResyncLogTimeOptions): Promise<ReadonlyMap<string, number>>;
+  /** @deprecated Use `resyncLogTime`. */
   believeClocks(options?: ResyncLogTimeOptions): Promise<ReadonlyMap<string, number>>;
   /**
-   * Skips a batch that this node has quarantined, by recording in the log that its commands have no effect (`docs/operate.md`). Rejects
-   * with `RefusedError` (`ALREADY_EXECUTED`, `NOT_QUARANTINED`, `REPLICAS_UNREACHABLE`), or with `SKIP_PENDING` if no majority records the
-   * skip in time.
+   * Cancels a batch of commands at which this node has stopped executing the log (a quarantined batch; see `docs/operate.md`), by recording
+   * in the log that they have no effect. Rejects with `RefusedError` (`ALREADY_EXECUTED`, `NOT_QUARANTINED`, `REPLICAS_UNREACHABLE`), or
+   * with `SKIP_PENDING` if no majority records the skip in time.
    */
   skip(options: SkipOptions): Promise<void>;
   /** Stops the node immediately, and completes once all resources are closed. Acknowledged commands are not lost. */

@@ -1,11 +1,11 @@
 import { ContainerModule } from 'inversify';
 import { multiPaxos } from '../consensus/multi-paxos/protocol.js';
 import { ConfigurationError } from '../errors.js';
-import type { LogClient, QueryOptions, SubmitOptions } from '../replication/client.js';
+import type { LogClient, QueryOptions, SubmitOptions } from '../replication/client-types-and-errors.js';
 import { type CommandContext, nextContext } from '../replication/command-context.js';
 import type { At } from '../replication/state-machine.js';
-import type { DeepReadonly, OwnCopy } from '../replication/values/read-only.js';
-import { checkFirst } from '../replication/versions.js';
+import type { DeepReadonly, OwnCopy } from '../replication/values/read-only-types.js';
+import { checkFirst } from '../replication/versioned-machine.js';
 import {
   type Group,
   group,
@@ -16,10 +16,10 @@ import {
   type StatePart,
   valuePart,
 } from '../wiring/group.js';
-import { type NoAsyncCommand, type NoAsyncRead, type NoPromises, noPromise, refuseAsync } from '../wiring/no-promises.js';
+import { type NoAsyncCommand, type NoAsyncRead, type NoPromises, noPromise, refuseAsync } from '../wiring/reject-async.js';
 import type { Node, OffersClient } from './node.js';
-import type { NamedCall, ValueClient } from './replicated-log.js';
 import { valueClient } from './value-client.js';
+import type { NamedCall, ValueClient } from './value-client-types.js';
 
 type Commands<State> = Readonly<Record<string, (value: State, argument: never, context: CommandContext) => unknown>>;
 type Queries<State> = Readonly<Record<string, (value: State, argument: never) => unknown>>;
@@ -39,7 +39,10 @@ interface ReplicatedFunctions<State, Changes, Asked, Reads> {
   readonly queries?: Asked & Queries<State> & IfAny<Reads, 'give "reads" instead of "queries"'>;
 }
 
-/** Applies the constraint `Then` only if `reads` is given, so that programs that do not use `reads` keep type-checking. */
+/**
+ * Resolves to the type constraint `Then` if the `reads` option of `replicated` is used, and to no constraint otherwise. Definitions written
+ * without that option thus keep compiling.
+ */
 type IfAny<Reads, Then> = [keyof Reads] extends [never] ? unknown : Then;
 
 /** Options of `replicated`: the initial value, and the functions that change and read it. */
@@ -58,9 +61,15 @@ export interface ReplicatedOptions<State, Changes, Asked, Reads = None> extends 
  */
 export interface NextReplicatedOptions<Before, State, Changes, Asked, Reads = None>
   extends ReplicatedFunctions<State, Changes, Asked, Reads> {
-  /** The version number, an integer above that of the previous version, as for `state`. (`docs/upgrade-your-application.md`) */
+  /** The version number: an integer above that of the previous version, as in the `state` function. (`docs/upgrade-your-application.md`) */
   readonly version: NextVersion<unknown, never>['version'];
   readonly before: HasVersions<Before>;
+  /**
+   * When the cluster switches to this version: as soon as every node supports it (`automatic`, the default), or once an operator calls
+   * `upgrade` (`manual`).
+   */
+  readonly activation?: NonNullable<NextVersion<unknown, never>['activation']>;
+  /** @deprecated Use `activation`. */
   readonly inForce?: NonNullable<NextVersion<unknown, never>['inForce']>;
   /**
    * Converts a copy of the old value into the value for the new commands. Must be deterministic, so that every node gets the same result.
@@ -71,7 +80,7 @@ export interface NextReplicatedOptions<Before, State, Changes, Asked, Reads = No
   readonly protocol?: ProtocolPart<ReplicatesStateMachine>;
 }
 
-/** The properties that a later version needs from the previous one. */
+/** The properties of an earlier `replicated({ … })` value that a new version of it needs, when given that value as `before`. */
 interface HasVersions<State> {
   readonly group: Group<LogClient<NamedCall, unknown, NamedCall, unknown>>;
   readonly commands: readonly string[];
@@ -99,7 +108,7 @@ export interface CommandCall<Argument, Result> {
   (...given: CallParameters<Argument, SubmitOptions>): Promise<Result>;
 }
 
-/** A read of a replicated value, as its callers see it. */
+/** The client method for one read-only function of a `replicated({ … })` value. */
 export interface ReadCall<Argument, Result> {
   /**
    * Reads the value without changing it.
@@ -146,14 +155,17 @@ export class Replicated<Client, State = unknown> extends ContainerModule impleme
 
   #clientOf(log: LogClient<NamedCall, unknown, NamedCall, unknown>): Client {
     const calls = [
-      ...this.commands.map((name) => [name, (argument?: unknown, options?: SubmitOptions) => log.submit(named(name, argument), options)]),
-      ...this.queries.map((name) => [name, (argument?: unknown, options?: QueryOptions) => log.query(named(name, argument), options)]),
+      ...this.commands.map((name) => [
+        name,
+        (argument?: unknown, options?: SubmitOptions) => log.submit(namedCall(name, argument), options),
+      ]),
+      ...this.queries.map((name) => [name, (argument?: unknown, options?: QueryOptions) => log.query(namedCall(name, argument), options)]),
     ];
     return valueClient(log, Object.fromEntries(calls)) as Client;
   }
 }
 
-const named = (name: string, argument: unknown): NamedCall => (argument === undefined ? [name] : [name, argument]);
+const namedCall = (name: string, argument: unknown): NamedCall => (argument === undefined ? [name] : [name, argument]);
 
 /**
  * Defines a replicated value whose commands and reads are called by name: `node.of(part).claim({ tenant })`. Can also define a later
@@ -186,7 +198,7 @@ export function replicated(given: object = {}, ...parts: ContainerModule[]): Rep
     protocol = before?.protocol ?? multiPaxos(),
   } = given as ReplicatedOptions<unknown, Commands<unknown>, Queries<unknown>>;
   const [kind, readers = {}] = reads === undefined ? (['queries', queries] as const) : (['reads', reads] as const);
-  check(next === undefined ? initial : {}, commands, kind, readers);
+  checkFunctions(next === undefined ? initial : {}, commands, kind, readers);
   if (reads !== undefined && queries !== undefined)
     throw new ConfigurationError(
       'BAD_STATE_MACHINE',
@@ -198,9 +210,9 @@ export function replicated(given: object = {}, ...parts: ContainerModule[]): Rep
     apply: (value: unknown, call: NamedCall, at: At) => commandOf(call[0])(value, call[1], nextContext(value as object, at)),
     query: (value: unknown, call: NamedCall) => noPromise(`replicated({ … }): ${kind}.${call[0]}`, readerOf(call[0])(value, call[1])),
     validate: (call: NamedCall) => void commandOf(call[0]),
-    nameOf: ([called]: NamedCall) => `${kind}.${called}`,
+    nameOf: ([callName]: NamedCall) => `${kind}.${callName}`,
   };
-  const isNew = ([called]: NamedCall): boolean => !next?.before.commands.includes(called);
+  const isNew = ([callName]: NamedCall): boolean => !next?.before.commands.includes(callName);
   const machine = valuePart(
     next === undefined ? { ...rules, initial } : { ...next, ...rules, before: next.before.machine, isNew },
     'replicated',
@@ -213,20 +225,20 @@ export function replicated(given: object = {}, ...parts: ContainerModule[]): Rep
  * Returns a lookup of functions by name. Using a decoded string as a property key is slow, so the last name is cached in the form that the
  * engine has interned.
  */
-const lookupIn = <Run>(functions: Readonly<Record<string, unknown>>, what: string): ((name: string) => Run) => {
+const lookupIn = <Run>(functions: Readonly<Record<string, unknown>>, kind: string): ((name: string) => Run) => {
   const keys = new Map(Object.keys(functions).map((key) => [key, key]));
   let last: string | undefined;
   return (name) => {
     if (name !== last || last === undefined) {
       if (!keys.has(name) && !Object.hasOwn(functions, name))
-        throw new TypeError(`there is no ${what} ${JSON.stringify(name)}; there are ${Object.keys(functions).join(', ')}`);
+        throw new TypeError(`there is no ${kind} ${JSON.stringify(name)}; there are ${Object.keys(functions).join(', ')}`);
       last = keys.get(name) ?? name;
     }
     return functions[last] as Run;
   };
 };
 
-/** Validates the `before` option. Throws `ConfigurationError` (`BAD_VERSION`). */
+/** Validates the `before` option, which gives the previous version of a replicated value. Throws `ConfigurationError` (`BAD_VERSION`). */
 const checkBefore = (given: object): void => {
   if (!('before' in given)) return checkFirst(given);
   const { before } = given;
@@ -242,18 +254,18 @@ const MISNAMED = { command: 'commands', apply: 'commands', read: 'reads', query:
 
 /** Throws `ConfigurationError` (`BAD_STATE_MACHINE`) for misnamed options, which would otherwise be ignored. */
 const checkNames = (given: object): void => {
-  for (const [name, right] of Object.entries(MISNAMED))
-    if (name in given && !(right in given))
+  for (const [name, correctName] of Object.entries(MISNAMED))
+    if (name in given && !(correctName in given))
       throw new ConfigurationError(
         'BAD_STATE_MACHINE',
-        `replicated({ … }) has no option "${name}". Use "${right}", an object that maps names to functions`,
+        `replicated({ … }) has no option "${name}". Use "${correctName}", an object that maps names to functions`,
       );
 };
 
 /** Validates the initial value, the commands and the reads. Throws `ConfigurationError` (`BAD_STATE_MACHINE`). */
-const check = (initial: unknown, commands: unknown, readers: 'reads' | 'queries', given: unknown): void => {
-  const refuse = (what: string): never => {
-    throw new ConfigurationError('BAD_STATE_MACHINE', `replicated({ … }): ${what}`);
+const checkFunctions = (initial: unknown, commands: unknown, readers: 'reads' | 'queries', given: unknown): void => {
+  const refuse = (problem: string): never => {
+    throw new ConfigurationError('BAD_STATE_MACHINE', `replicated({ … }): ${problem}`);
   };
   if (typeof initial !== 'object' || initial === null)
     refuse(

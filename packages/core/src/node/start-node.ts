@@ -1,11 +1,11 @@
 import type { ContainerModule } from 'inversify';
 import { concat, defer, lastValueFrom, timer } from 'rxjs';
-import { runEagerly } from '../wiring/steps.js';
+import { runEagerly } from '../wiring/setup-steps.js';
 import { compose, type JoinOptions, type NodeOptions } from './create-node.js';
 import type { RunningNode } from './node.js';
 import type { NodeEvent } from './node-event.js';
-import { unclaimReplicas } from './startup/final-groups.js';
-import { nodeScopeOf } from './startup/parts.js';
+import { nodeScopeOf } from './startup/load-deployment.js';
+import { unclaimReplicas } from './startup/resolve-groups.js';
 
 /**
  * Creates a node from its parts and starts it. Modules and bindings may be async. Rejects with `ConfigurationError` if the parts do not fit
@@ -25,15 +25,15 @@ export const startNode = async (options: NodeOptions | JoinOptions, ...parts: Co
     throw error;
   });
   // The caller cannot subscribe to events yet. Buffer them, and replay them to subscribers that attach right after this function resolves.
-  const early: NodeEvent[] = [];
+  const bufferedEvents: NodeEvent[] = [];
   const all$ = node.events$;
-  const hearing = all$.subscribe((event) => early.push(event));
+  const subscription = all$.subscribe((event) => bufferedEvents.push(event));
   // Check the cluster id with a peer before callers can read data that may belong to another cluster.
-  await node.met();
+  await node.waitForFirstContact();
   timer(0).subscribe(() => {
-    hearing.unsubscribe();
-    early.length = 0;
+    subscription.unsubscribe();
+    bufferedEvents.length = 0;
   });
-  const events$ = defer(() => concat([...early], all$));
-  return Object.assign(node, { events$, stop: (): Promise<void> => lastValueFrom(node.leaveAndStop$(), { defaultValue: undefined }) });
+  const events$ = defer(() => concat([...bufferedEvents], all$));
+  return Object.assign(node, { events$, stop: (): Promise<void> => lastValueFrom(node.stopGracefully$(), { defaultValue: undefined }) });
 };

@@ -1,12 +1,15 @@
 import { map } from 'rxjs';
-import type { Change, ChangedState, Changes } from '../replication/changes.js';
-import type { LogClient } from '../replication/client.js';
-import type { NamedCall } from './replicated-log.js';
+import type { Change, ChangedState, Changes } from '../replication/change-feed-types.js';
+import type { LogClient } from '../replication/client-types-and-errors.js';
+import type { NamedCall } from './value-client-types.js';
 
 type Log = LogClient<NamedCall, unknown, NamedCall, unknown>;
 type Item = Change<NamedCall, unknown> | ChangedState<NamedCall, unknown>;
 
-/** Converts `'total'` and `{ add: 2 }` to the form in the log. Anything else is returned as it is, for the state machine to accept or refuse. */
+/**
+ * Converts the shorthand calls `'total'` and `{ add: 2 }` to the `[name, argument]` form stored in the log. Anything else is returned as it
+ * is, for the state machine to accept or refuse.
+ */
 export const namedCall = (call: unknown, argument?: unknown): NamedCall => {
   if (typeof call === 'string') return argument === undefined ? [call] : [call, argument];
   const [only, ...others] = typeof call === 'object' && call !== null && !Array.isArray(call) ? Object.entries(call) : [];
@@ -30,8 +33,8 @@ const namedChanges = (changes: ReturnType<Log['changes']>): Changes<NamedCall, u
 });
 
 /**
- * Builds the client of a replicated value from its calls and the members of `log`. A call hides a member of the same name, and only calls
- * are enumerable.
+ * Builds the client of a replicated value: its commands and reads by name, plus the methods and properties of the log client `log`. A
+ * command or read hides a log member of the same name, and only commands and reads are enumerable.
  */
 export const valueClient = (log: Log, calls: Readonly<Record<string, unknown>>): object => {
   const members: Log = {
@@ -48,10 +51,10 @@ export const valueClient = (log: Log, calls: Readonly<Record<string, unknown>>):
     changeMembers$: (changes, options) => log.changeMembers$(changes, options),
     upgrade: (options) => log.upgrade(options),
   };
-  return Object.freeze(Object.create(hidden(members), Object.getOwnPropertyDescriptors(calls)));
+  return Object.freeze(Object.create(nonEnumerable(members), Object.getOwnPropertyDescriptors(calls)));
 };
 
-const hidden = (members: object): object => {
+const nonEnumerable = (members: object): object => {
   for (const name of Object.keys(members)) Object.defineProperty(members, name, { enumerable: false });
   return members;
 };

@@ -1,10 +1,9 @@
 import type { ActorContext } from '../actor/actor.js';
 import type { Effects } from '../actor/effect.js';
 import { SynodError } from '../errors.js';
-import { oneLine } from '../text/one-line.js';
+import { oneLine } from '../text/sanitize-line.js';
 
 import type { SkippedCommands } from './log/skipped-commands.js';
-import type { RollbackLog } from './rollback-log.js';
 
 /** A fatal error that stops the node: this replica could not execute the log as the others did. */
 export class ApplyError extends SynodError {
@@ -15,9 +14,9 @@ export class ApplyError extends SynodError {
 const MAX_THROWN_CHARACTERS = 1000;
 
 /**
- * Builds the message for a state machine that threw where the command cannot be skipped. The log retains the command, so all replicas fail
- * in the same way. Only a command that is executed before it is chosen, as in Speculative Paxos, may be gone after a restart. `where`
- * identifies the command in its protocol's terms.
+ * Builds the error message for a state machine that threw on a command that cannot be skipped. The command stays in the log, so all
+ * replicas fail in the same way, unless it was executed before being chosen, as in Speculative Paxos: then it may be gone after a restart.
+ * `where` identifies the command in its protocol's terms.
  */
 export const applyFailedMessage = (where: string, cause: unknown): string =>
   `the state machine threw at ${where}: ${formatThrown(cause)} Every replica stops at this command, and again after a restart if its log has it, until "apply" returns a result for it`;
@@ -31,20 +30,21 @@ export const noEffectMessage = (where: string): string =>
   `the state machine threw at ${where}, so this command has no effect; what it threw is in the log of each node that executed it`;
 
 /** Rolls a state machine back to before a command that threw `cause`. Throws `ApplyError`. */
-export const rollBackAfterThrow = (history: Pick<RollbackLog, 'goBack'>, where: string, cause: unknown): void => {
+export const rollBackAfterThrow = (history: { rollback(): boolean }, where: string, cause: unknown): void => {
   const threw = `the state machine threw at ${where}: ${formatThrown(cause)}`;
-  let isBack: boolean;
+  let isRolledBack: boolean;
   try {
-    isBack = history.goBack();
-  } catch (again) {
-    const other = `It also threw while replaying earlier commands for the rollback: ${formatThrown(again)}`;
+    isRolledBack = history.rollback();
+  } catch (replayError) {
+    const other = `It also threw while replaying earlier commands for the rollback: ${formatThrown(replayError)}`;
     const cause =
       'This means that "apply" depends on more than the command and the state. Keep all data in the state, and use no clock or randomness';
     throw new ApplyError('NOT_REPEATABLE', `${threw} ${other} ${cause}. This node is stopping, because its state is lost. Restart it`, {
-      cause: again,
+      cause: replayError,
     });
   }
-  if (!isBack) throw new ApplyError('APPLY_FAILED', `${applyFailedMessage(where, cause)}; its state is too large to roll back`, { cause });
+  if (!isRolledBack)
+    throw new ApplyError('APPLY_FAILED', `${applyFailedMessage(where, cause)}; its state is too large to roll back`, { cause });
 };
 
 /** Describes a command's position in the log, and the command itself if known. */
@@ -62,11 +62,11 @@ export const stateNotKeptError = (slot: number, cause: unknown): ApplyError =>
     { cause },
   );
 
-/** The reasons why one node throws where others do not, or vice versa, most common first. */
+/** Text for error messages: the possible reasons why a command throws on some replicas but not on others, most common first. */
 const DIVERGENCE_CAUSES =
   'another version of your program; input that "apply" reads from outside the state, such as a variable, a file or a setting; another version of a library or of Node; or too little memory';
 
-/** Builds the error for a throw at a command that may already have taken effect before this node started. */
+/** Builds the error for a command that throws when it is replayed after a restart, although it may already have taken effect before. */
 export const replayFailedError = (where: string, cause: unknown): ApplyError =>
   new ApplyError(
     'APPLY_FAILED',
@@ -74,7 +74,7 @@ export const replayFailedError = (where: string, cause: unknown): ApplyError =>
     { cause },
   );
 
-/** Builds the error for a throw at a command that other replicas executed successfully. */
+/** Builds the error that stops a replica whose state machine threw on a command that other replicas executed successfully. */
 export const threwAloneError = (where: string, cause: unknown): ApplyError =>
   new ApplyError(
     'THREW_ALONE',
@@ -82,19 +82,20 @@ export const threwAloneError = (where: string, cause: unknown): ApplyError =>
     { cause },
   );
 
-/** Builds the error for a node that executed commands that the other replicas skipped. `kept` is where this node holds their effect. */
-export const executedAloneError = ({ slot, commands }: SkippedCommands, kept: 'memory' | 'its data', what?: string): ApplyError =>
+/** Builds the error for a node that executed commands that the other replicas skipped. `location` is where this node holds their effect. */
+export const executedAloneError = ({ slot, commands }: SkippedCommands, location: 'memory' | 'its data', what?: string): ApplyError =>
   new ApplyError(
     'EXECUTED_ALONE',
     `this node has executed ${describeCommandPosition(slot, commands[0] as number, what)}, which threw on the other replicas and has no effect there. ${
-      kept === 'memory'
+      location === 'memory'
         ? 'This node is stopping, because its state has diverged. Restart it: it will skip that command'
         : 'The effect is already in its stored data. Replace this node with an empty one (docs/membership.md)'
     }. Check what differs on this node: ${DIVERGENCE_CAUSES}`,
   );
 
 /**
- * Builds the error for a restore from the snapshot of a node that executed commands that the others skipped, and had not yet detected it.
+ * Builds the error for restoring a diverged snapshot: its node had executed commands that the other replicas skipped, and had not yet
+ * detected that.
  */
 export const divergedSnapshotError = ({ slot, commands }: SkippedCommands, node: string): ApplyError =>
   new ApplyError(
@@ -110,14 +111,14 @@ export const reportCommandFailures = (
   { logger }: Pick<ActorContext, 'logger'>,
   effects: Effects,
   slot: number,
-  threw: readonly CommandFailure[],
+  failures: readonly CommandFailure[],
 ): void => {
   const byReason = new Map<string, { readonly first: CommandFailure; times: number }>();
-  for (const one of threw) {
+  for (const one of failures) {
     const why = formatThrown(one.cause);
-    const known = byReason.get(why);
-    if (known === undefined) byReason.set(why, { first: one, times: 1 });
-    else known.times++;
+    const entry = byReason.get(why);
+    if (entry === undefined) byReason.set(why, { first: one, times: 1 });
+    else entry.times++;
   }
   for (const [why, { first, times }] of byReason) {
     const where = `${describeCommandPosition(slot, first.command, first.what)}${times === 1 ? '' : `, and at ${times - 1} more of that batch`}`;
@@ -132,8 +133,8 @@ export const reportCommandFailures = (
 /** Formats a value thrown by user code as a one-line sentence, adding a full stop if it has none. */
 export const formatThrown = (thrown: unknown): string => {
   const text = textOf(thrown);
-  const told = oneLine(text.length > MAX_THROWN_CHARACTERS ? `${text.slice(0, MAX_THROWN_CHARACTERS)}…` : text);
-  return told.endsWith('.') ? told : `${told}.`;
+  const line = oneLine(text.length > MAX_THROWN_CHARACTERS ? `${text.slice(0, MAX_THROWN_CHARACTERS)}…` : text);
+  return line.endsWith('.') ? line : `${line}.`;
 };
 
 const textOf = (thrown: unknown): string => {

@@ -1,19 +1,19 @@
-import { oneLine } from '../text/one-line.js';
+import { oneLine } from '../text/sanitize-line.js';
 import { type CommandFailure, describeCommandPosition, noEffectMessage, rollBackAfterThrow, stateNotKeptError } from './apply-errors.js';
 import { CapturedResults } from './captured-results.js';
 import type { BatchCodec, Codec } from './codec.js';
 import { describeValue, shortened } from './divergence/first-difference.js';
 import type { ExecutionRules } from './execution-rules.js';
-import { indexesThatFit } from './indexes-that-fit.js';
-import { encodeCombinedResults, encodeSeparateResults, type Outcome } from './log/batch.js';
+import { encodeCombinedResults, encodeSeparateResults, type Outcome } from './log/batch-encoding.js';
 import { TRACKED_FORMAT } from './log/entry.js';
 import { RollbackLog } from './rollback-log.js';
+import { indexesThatFit } from './select-by-size.js';
 import type { At, StateMachine, StateMachineCodecs } from './state-machine.js';
-import { UNDECODABLE_COMMAND } from './undecodable.js';
+import { UNDECODABLE_COMMAND } from './undecodable-calls.js';
 import { isNotPlain } from './values/deep-copy.js';
 import { outcomeWithin, sizeOfOutcome } from './values/lossless-results.js';
-import { hasOwnState } from './values/wrapped-values.js';
-import { unwrapManagedState } from './versions.js';
+import { hasOwnState } from './values/wrapper-registry.js';
+import { unwrapManagedState } from './versioned-machine.js';
 
 /** The batch codecs for commands and for their results. */
 export interface CommandBatches {
@@ -23,9 +23,12 @@ export interface CommandBatches {
 
 /** The outcome of executing a batch. */
 export interface BatchOutcome {
-  /** The encoded results. */
+  /** The results of the batch's commands, encoded as they are sent to the callers. */
   readonly results: Uint8Array;
-  /** The form of the results that replicas compare to detect divergence. */
+  /**
+   * The encoded results that replicas compare to detect divergence. Before log format 7, they may include mutations by later commands of
+   * the batch.
+   */
   readonly compared: Uint8Array;
 }
 
@@ -40,7 +43,10 @@ const utf8 = new TextEncoder();
  */
 const UNDECODABLE = encodeSeparateResults([{ ok: false, bytes: utf8.encode(UNDECODABLE_COMMAND) }]);
 
-/** Replaces a result that is too large for any message. Its caller would otherwise request it again and again. */
+/**
+ * The outcome sent in place of a result that is too large for any message. Without a reply, the caller would request the result again and
+ * again.
+ */
 const WITHHELD: Outcome = { ok: false, bytes: utf8.encode('executed, but the result is too large to be told'), withheld: true };
 
 /** The commands of a batch that have no effect, by index, with the outcome to return to each caller. */
@@ -67,29 +73,29 @@ export class BatchExecutor {
   ) {
     this.history = new RollbackLog(machine, (payload, { at, passedOver, rules }) => {
       const commands = this.batches.commands.decodeAll(payload);
-      const held = rules === 'exact' ? unwrapManagedState(machine)?.legacy : undefined;
-      held?.track();
+      const managed = rules === 'exact' ? unwrapManagedState(machine)?.legacy : undefined;
+      managed?.track();
       for (let i = 0; i < commands.length; i++) if (!passedOver?.has(i)) machine.apply(commands[i], at);
-      held?.settle(at.index);
+      managed?.settle(at.index);
     });
-    this.history.follow(this.history.format);
+    this.history.setFormat(this.history.format);
   }
 
   /**
    * Executes a batch and returns its results. If the state machine threw, rolls back to before the slot and returns the commands that threw
-   * instead. `known` holds the indexes of commands to skip. Throws `ApplyError` if the state cannot be rolled back.
+   * instead. `skipped` holds the indexes of commands to skip. Throws `ApplyError` if the state cannot be rolled back.
    */
   execute(
     payload: Uint8Array,
     at: At,
-    known: ReadonlySet<number> | undefined,
+    skipped: ReadonlySet<number> | undefined,
     rules: ExecutionRules,
   ): BatchOutcome | readonly CommandFailure[] {
     if (this.isTooNew(this.codecs.command, payload)) return { results: UNDECODABLE, compared: UNDECODABLE };
     const threw: CommandFailure[] = [];
-    const without = new Map<number, Outcome>();
-    for (const command of known ?? []) without.set(command, threwOutcome(at, command));
-    let isSought = false;
+    const overrides = new Map<number, Outcome>();
+    for (const command of skipped ?? []) overrides.set(command, threwOutcome(at, command));
+    let checksEachCommand = false;
     for (;;) {
       let commands: readonly unknown[];
       try {
@@ -97,50 +103,52 @@ export class BatchExecutor {
       } catch {
         return { results: UNDECODABLE, compared: UNDECODABLE };
       }
-      const held = unwrapManagedState(this.machine);
-      const slot = held?.beginSlot();
+      const managed = unwrapManagedState(this.machine);
+      const slot = managed?.beginSlot();
       const rollBack = (threw: CommandFailure): void => {
         slot?.rollback();
-        // A wrapper may have restored the machine in the meantime, which replaces its value. The undo log does not cover a wrapper's own
-        // state.
-        if (slot === undefined || unwrapManagedState(this.machine) !== held || hasOwnState(this.machine)) this.#goBack(at, threw);
+        // Roll back from a copy of the state if undoing the slot's tracked writes is not enough: writes are not tracked, or a user's
+        // wrapper around the state machine has restored the value or has state of its own.
+        if (slot === undefined || unwrapManagedState(this.machine) !== managed || hasOwnState(this.machine)) this.#rollBack(at, threw);
       };
-      let done: BatchOutcome | BatchFailure;
+      let attempt: BatchOutcome | BatchFailure;
       try {
-        done = this.#attempt(commands, at, without, rules, isSought);
+        attempt = this.#attempt(commands, at, overrides, rules, checksEachCommand);
       } catch (error) {
         slot?.rollback();
         throw error;
       }
-      if ('results' in done) {
+      if ('results' in attempt) {
         if (threw.length === 0) {
           slot?.commit();
-          this.history.add({ payload, at, passedOver: without.size === 0 ? undefined : new Set(without.keys()), rules });
-          return done;
+          this.history.add({ payload, at, passedOver: overrides.size === 0 ? undefined : new Set(overrides.keys()), rules });
+          return attempt;
         }
-        this.history.leaveSlot();
+        this.history.discardSlot();
         rollBack(threw.at(-1) as CommandFailure);
         return threw;
       }
-      if ('threw' in done) {
-        const { command, cause } = done.threw;
+      if ('threw' in attempt) {
+        const { command, cause } = attempt.threw;
         if (this.machine.onDisk !== undefined) throw stateNotKeptError(at.index, cause);
-        const found = { ...done.threw, what: this.textOf(commands[command]) };
+        const found = { ...attempt.threw, what: this.describeCommand(commands[command]) };
         rollBack(found);
         threw.push(found);
-        without.set(command, threwOutcome(at, command));
+        overrides.set(command, threwOutcome(at, command));
         continue;
       }
-      // This failure is deterministic, so the other replicas need not be consulted.
-      rollBack({ command: done.by ?? 0, cause: done.lost, what: this.describe(payload, done.by) });
-      if (done.by !== undefined) without.set(done.by, { ok: false, bytes: utf8.encode(done.lost.message), unkept: true });
-      isSought = done.by === undefined;
+      // A command stored a value that snapshots cannot preserve. That happens on every replica alike, so refuse the command without
+      // consulting the others.
+      rollBack({ command: attempt.by ?? 0, cause: attempt.lost, what: this.describe(payload, attempt.by) });
+      if (attempt.by !== undefined) overrides.set(attempt.by, { ok: false, bytes: utf8.encode(attempt.lost.message), unkept: true });
+      checksEachCommand = attempt.by === undefined;
     }
   }
 
-  #goBack({ index }: At, { command, cause, what }: CommandFailure): void {
+  #rollBack({ index }: At, { command, cause, what }: CommandFailure): void {
     rollBackAfterThrow(this.history, describeCommandPosition(index, command, what), cause);
-    // Discard the write digest, because the replayed commands belong to earlier slots.
+    // The rollback replayed commands of earlier slots. Discard the digest of their writes, which must not be attributed to this slot when
+    // replicas are compared.
     unwrapManagedState(this.machine)?.takeWriteDigest();
   }
 
@@ -149,7 +157,10 @@ export class BatchExecutor {
     return this.history.format < TRACKED_FORMAT && olderLogs?.cannotHold(bytes) === true;
   }
 
-  /** True if results are only encoded losslessly, so that no caller gets the lossy MessagePack form. */
+  /**
+   * True if results are sent only in their lossless encoding, without the lossy MessagePack copy for older releases. This holds for
+   * replicated values from log format 8 on.
+   */
   get onlyExactResults(): boolean {
     return this.history.format >= TRACKED_FORMAT && unwrapManagedState(this.machine) !== undefined;
   }
@@ -159,16 +170,16 @@ export class BatchExecutor {
     try {
       const commands = this.batches.commands.decodeAll(payload);
       const one = commands.length === 1 ? 0 : command;
-      if (one !== undefined) return this.textOf(commands[one]);
+      if (one !== undefined) return this.describeCommand(commands[one]);
       if (this.codecs.command.describe === undefined) return describeValue(commands, MAX_DESCRIPTION_CHARACTERS);
-      return shortened(`[${commands.map((each) => this.textOf(each)).join(', ')}]`, MAX_DESCRIPTION_CHARACTERS);
+      return shortened(`[${commands.map((each) => this.describeCommand(each)).join(', ')}]`, MAX_DESCRIPTION_CHARACTERS);
     } catch {
       return `${payload.length} bytes`;
     }
   }
 
   /** Returns a truncated, human-readable description of one decoded command. */
-  textOf(command: unknown, maxCharacters = MAX_DESCRIPTION_CHARACTERS): string {
+  describeCommand(command: unknown, maxCharacters = MAX_DESCRIPTION_CHARACTERS): string {
     try {
       const text = this.codecs.command.describe?.(command);
       if (text !== undefined) return shortened(oneLine(text), maxCharacters);
@@ -179,22 +190,22 @@ export class BatchExecutor {
   }
 
   /**
-   * Makes one attempt to execute the batch. If `isSought` is true, checks the state after each command, to find the one that stores a value
+   * Makes one attempt to execute the batch. If `checksEachCommand` is true, checks the state after each command, to find the one that stores a value
    * that snapshots cannot preserve.
    */
   #attempt(
     commands: readonly unknown[],
     at: At,
-    without: OutcomeOverrides,
+    overrides: OutcomeOverrides,
     rules: ExecutionRules,
-    isSought: boolean,
+    checksEachCommand: boolean,
   ): BatchOutcome | BatchFailure {
-    const held = rules === 'exact' ? unwrapManagedState(this.machine)?.legacy : undefined;
+    const managed = rules === 'exact' ? unwrapManagedState(this.machine)?.legacy : undefined;
     const isTracked = unwrapManagedState(this.machine)?.isTracked === true;
-    held?.track();
+    managed?.track();
     const nameOf = (command: number): string => `the command ${describeValue(commands[command], MAX_DESCRIPTION_CHARACTERS)}`;
     const values = new Array<unknown>(commands.length);
-    const taken = new CapturedResults(
+    const captured = new CapturedResults(
       this.codecs.result,
       this.batches.results,
       values,
@@ -203,70 +214,72 @@ export class BatchExecutor {
     );
     const mayChange = this.machine.resultsAreOwn !== true;
     for (let command = 0; command < commands.length; command++) {
-      if (without.has(command)) continue;
+      if (overrides.has(command)) continue;
       try {
         const result = this.machine.apply(commands[command], at);
         if (rules === 'exact' && result instanceof Promise) refusePromise(result);
-        taken.take(command, result, mayChange && command < commands.length - 1);
+        captured.capture(command, result, mayChange && command < commands.length - 1);
       } catch (cause) {
         return isTracked && isNotPlain(cause) ? { lost: cause, by: command } : { threw: { command, cause } };
       }
-      const lost = isSought ? held?.lost : undefined;
+      const lost = checksEachCommand ? managed?.lost : undefined;
       if (lost !== undefined) return { lost, by: command };
     }
-    const results = this.#encode(taken, commands.length, without, rules);
+    const results = this.#encode(captured, commands.length, overrides, rules);
     if (!(results instanceof Uint8Array)) return results;
-    const lost = held?.settle(at.index);
-    // If the search found no responsible command, the unsupported value predates this batch and has now been dropped.
-    if (lost !== undefined && !isSought) return { lost };
-    const last = rules === 'exact' ? undefined : taken.now;
-    const compared = last && this.#encode(last, commands.length, without, rules);
+    const lost = managed?.settle(at.index);
+    // Fail the batch if the state holds a value that snapshots cannot preserve. The exception is a rerun that checked each command and
+    // found that none stored the value: it then predates this batch, and has now been dropped.
+    if (lost !== undefined && !checksEachCommand) return { lost };
+    const last = rules === 'exact' ? undefined : captured.now;
+    const compared = last && this.#encode(last, commands.length, overrides, rules);
     return { results, compared: compared instanceof Uint8Array ? compared : results };
   }
 
-  #encode(taken: CapturedResults, count: number, without: OutcomeOverrides, rules: ExecutionRules): Uint8Array | BatchFailure {
-    if (without.size === 0 && taken.areTogether) {
+  #encode(captured: CapturedResults, count: number, overrides: OutcomeOverrides, rules: ExecutionRules): Uint8Array | BatchFailure {
+    if (overrides.size === 0 && captured.canEncodeTogether) {
       try {
-        const bytes = taken.encodeAll();
+        const bytes = captured.encodeAll();
         if (bytes.length <= this.resultBytes) return encodeCombinedResults(bytes);
       } catch {
-        // One of the results cannot be encoded, so fall back to encoding them one by one.
+        // One of the batch's results cannot be encoded. Encode them one by one below, to find the command that returned it.
       }
     }
     const encoded: (Outcome | undefined)[] = [];
     for (let command = 0; command < count; command++) {
       try {
-        encoded.push(without.has(command) ? undefined : taken.outcome(command));
+        encoded.push(overrides.has(command) ? undefined : captured.outcome(command));
       } catch (cause) {
         return { threw: { command, cause } };
       }
     }
-    // Withhold the results that do not fit in a message.
+    // The batch's results must fit in `resultBytes` together. Each caller whose result does not fit gets an outcome that says "withheld".
     const sizes = encoded.map((outcome) => (outcome === undefined ? 0 : sizeOfOutcome(outcome)));
-    const fit = rules === 'exact' ? indexesThatFit(sizes, this.resultBytes) : fittingInOrder(sizes, this.resultBytes);
+    const fit = rules === 'exact' ? indexesThatFit(sizes, this.resultBytes) : indexesThatFitInOrder(sizes, this.resultBytes);
     let left = this.resultBytes - sizes.reduce((sum, size, i) => (fit.has(i) ? sum + size : sum), 0);
     const outcomes = encoded.map((outcome, i) => {
-      if (outcome === undefined) return without.get(i) as Outcome;
+      if (outcome === undefined) return overrides.get(i) as Outcome;
       if (fit.has(i)) return outcome;
-      // The outcome may fit without the fallback encoding for other versions.
-      const rest = outcomeWithin(left, outcome);
-      if (rest !== undefined) left -= sizeOfOutcome(rest);
-      return rest ?? WITHHELD;
+      // An oversized result may still fit without its second, lossy encoding, which is included only for callers on other Synod releases.
+      const reduced = outcomeWithin(left, outcome);
+      if (reduced !== undefined) left -= sizeOfOutcome(reduced);
+      return reduced ?? WITHHELD;
     });
     return encodeSeparateResults(outcomes);
   }
 }
 
 /**
- * Selects the results that fit in `room` bytes, in batch order, as under the `as released` rules. A large result can crowd out later ones.
+ * Selects the results that fit in `maxBytes` bytes, taking them in batch order, as releases before log format 7 did. A large result can
+ * crowd out later ones.
  */
-const fittingInOrder = (sizes: readonly number[], room: number): ReadonlySet<number> => {
+const indexesThatFitInOrder = (sizes: readonly number[], maxBytes: number): ReadonlySet<number> => {
   const fit = new Set<number>();
-  let left = room;
-  for (const [place, size] of sizes.entries()) {
+  let left = maxBytes;
+  for (const [index, size] of sizes.entries()) {
     if (size > left) continue;
     left -= size;
-    fit.add(place);
+    fit.add(index);
   }
   return fit;
 };
@@ -276,7 +289,7 @@ const fittingInOrder = (sizes: readonly number[], room: number): ReadonlySet<num
  * the caller would get no result.
  */
 const refusePromise = (promise: Promise<unknown>): never => {
-  // An unhandled rejection would terminate the process.
+  // Ignore the outcome of the command's promise, because an unhandled rejection would terminate the process.
   promise.catch(() => {});
   throw new TypeError('it returned a Promise, which is never awaited. Do asynchronous work before submitting the command');
 };

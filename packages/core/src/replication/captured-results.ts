@@ -1,5 +1,5 @@
 import type { BatchCodec, Codec } from './codec.js';
-import type { Outcome } from './log/batch.js';
+import type { Outcome } from './log/batch-encoding.js';
 import { simpleCopy } from './values/deep-copy.js';
 import { exactOutcome, isPreservedByCodec } from './values/lossless-results.js';
 
@@ -10,20 +10,23 @@ import { exactOutcome, isPreservedByCodec } from './values/lossless-results.js';
 export class CapturedResults {
   readonly #encoded: (Uint8Array | undefined)[] = [];
   readonly #copies: (object | undefined)[] = [];
-  /** Lossless outcomes of the results that the codec would alter, by command index. */
+  /** The outcomes, by command index, of results that would not survive a round trip through the codec, and so are encoded losslessly. */
   #exact: Map<number, Outcome> | undefined;
 
   constructor(
     private readonly codec: Codec<unknown>,
     private readonly batch: BatchCodec<unknown>,
     private readonly values: unknown[],
-    /** Names a command whose result is not plain data. If absent, results are encoded by the codec only, even if that alters them. */
+    /**
+     * Returns a command's name, for the error message if its result is not plain data. Without this function, results get no lossless
+     * encoding, even if the codec alters them.
+     */
     private readonly nameOf?: (command: number) => string,
     private readonly onlyExact = false,
   ) {}
 
   /** Captures a command's result. `mayChange` is true if a later command may mutate its contents. */
-  take(command: number, result: unknown, mayChange: boolean): void {
+  capture(command: number, result: unknown, mayChange: boolean): void {
     this.values[command] = result;
     // Fast path: most results are numbers.
     if (typeof result === 'number' && result !== 0) return;
@@ -42,8 +45,10 @@ export class CapturedResults {
     else this.#copies[command] = copy;
   }
 
-  /** True if the codec preserves all results, so that they can be encoded together. Otherwise each has its own outcome. */
-  get areTogether(): boolean {
+  /**
+   * True if the codec preserves every result of the batch, so that all can be encoded as one value. Otherwise they are encoded one by one.
+   */
+  get canEncodeTogether(): boolean {
     return this.#exact === undefined;
   }
 
@@ -66,7 +71,10 @@ export class CapturedResults {
     return this.batch.encodeAll(this.#copies.length === 0 ? this.values : this.values.map((_, i) => this.#value(i)));
   }
 
-  /** The results as they are at present, including later mutations. Undefined if they cannot have changed. */
+  /**
+   * The batch's results as they are now, after later commands may have mutated them. Before log format 7, replicas compared this form to
+   * detect divergence. Undefined if no result can have changed.
+   */
   get now(): CapturedResults | undefined {
     return this.#encoded.length + this.#copies.length === 0 ? undefined : new CapturedResults(this.codec, this.batch, this.values);
   }

@@ -1,44 +1,56 @@
 import { isNativeAccelerationEnabled, Packr } from 'msgpackr';
 import { native } from '../encoding/native-bytes.js';
-import { decodeCommands, encodeCommands } from './log/batch.js';
+import { decodeCommands, encodeCommands } from './log/batch-encoding.js';
 import { doubleByteOrderMarks } from './values/byte-order-marks.js';
-import { registerTypedArrays } from './values/typed-arrays.js';
+import { registerTypedArrays } from './values/typed-array-msgpack-extension.js';
 
 /** Serializes values to bytes and back. `decode` throws on bytes that `encode` did not produce, and may return views of its input. */
 export interface Codec<T> {
   /**
-   * Encodes a value. The caller rejects output larger than `most` bytes, so the codec may reject such a value early, before it is fully
+   * Encodes a value. The caller rejects output larger than `maxBytes` bytes, so the codec may reject such a value early, before it is fully
    * encoded.
    */
-  encode(value: T, most?: number): Uint8Array;
+  encode(value: T, maxBytes?: number): Uint8Array;
   decode(bytes: Uint8Array): T;
   /** Describes a command for logs and `synod why`. By default they show its fields. */
   describe?(value: T): string;
   /** Encodes many values as one, if the codec can do that faster than one by one. */
   readonly batch?: BatchCodec<T>;
-  /** Present if some encodings may only be used from log format 8 on. */
+  /** Compatibility support for logs below format 8. Present if the codec can produce encodings that such logs cannot hold. */
   readonly olderLogs?: OlderLogs;
 }
 
-/** Behaviour of a command or query codec while the log format is below 8. */
+/** How a command or query codec stays compatible with logs in formats 1 to 7, which cannot hold the codec's newer encodings. */
 export interface OlderLogs {
-  /** The codec of earlier releases, for protocols whose logs have no formats. */
+  /**
+   * The codec that earlier releases used. It stays in use with protocols that have no log format versions, and so cannot switch to a newer
+   * encoding.
+   */
   readonly codec: Codec<unknown>;
-  /** Returns true if replicas must reject this value or batch as undecodable, as earlier releases do. */
+  /**
+   * Returns true if this encoded value or batch needs log format 8. In an older log, replicas must reject it as undecodable, as earlier
+   * releases do.
+   */
   cannotHold(bytes: Uint8Array): boolean;
   /**
-   * Re-encodes a value for which `cannotHold` is true, as earlier releases encoded it. Throws `RefusedError` (`NOT_PLAIN_DATA`) if they
-   * rejected it.
+   * Converts a value that needs log format 8 (see `cannotHold`) to the encoding of earlier releases. Throws `RefusedError`
+   * (`NOT_PLAIN_DATA`) if those releases rejected such a value.
    */
   downgrade(bytes: Uint8Array): Uint8Array;
 }
 
-/** Encodes many values as one. In a batch of small values, a view and a call per value would dominate the cost. */
+/**
+ * Encodes and decodes a whole batch of values at once. For small values, a separate codec call and buffer view per value would dominate the
+ * cost.
+ */
 export interface BatchCodec<T> {
   /** Builds a batch from values that `encode` has already encoded. */
   join(encoded: readonly Uint8Array[]): Uint8Array;
   encodeAll(values: readonly T[]): Uint8Array;
-  /** True if a copy of an object's own properties has the same encoding as the object. */
+  /**
+   * True if a shallow copy of an object encodes like the object itself. A result that a later command may mutate can then be copied and
+   * encoded with the batch, instead of being encoded immediately.
+   */
   readonly takesCopies?: boolean;
   /** Decodes a batch. Throws on bytes that neither `join` nor `encodeAll` produced. */
   decodeAll(bytes: Uint8Array): readonly T[];
@@ -79,7 +91,7 @@ const pack = (value: unknown): Uint8Array => {
 const unpack = (bytes: Uint8Array): unknown => packr.unpack(native(isNativeAccelerationEnabled ? bytes : doubleByteOrderMarks(bytes)));
 
 /** Returns the MessagePack header of an array with `length` elements. */
-const headOf = (length: number): readonly number[] => {
+const arrayHeader = (length: number): readonly number[] => {
   if (length < 0x10) return [0x90 | length];
   if (length < 0x1_0000) return [0xdc, length >> 8, length & 0xff];
   return [0xdd, length >>> 24, (length >> 16) & 0xff, (length >> 8) & 0xff, length & 0xff];
@@ -89,11 +101,12 @@ const headOf = (length: number): readonly number[] => {
 const MAX_LOOP_COPY_BYTES = 16;
 
 /** Batch codec that encodes a batch as a MessagePack array of its values. */
-const arrays: BatchCodec<unknown> = {
+const msgpackBatch: BatchCodec<unknown> = {
   takesCopies: true,
-  // The output must match `encodeAll` byte for byte, because replicas compare results produced by either.
+  // `join` builds a batch from values that are already encoded. Its output must match `encodeAll` byte for byte, because replicas compare
+  // results produced by either.
   join(encoded) {
-    const head = headOf(encoded.length);
+    const head = arrayHeader(encoded.length);
     let size = head.length;
     for (const { length } of encoded) size += length;
     const bytes = new Uint8Array(size);
@@ -119,7 +132,7 @@ const arrays: BatchCodec<unknown> = {
 export const msgpack = <T>(): Codec<T> => ({
   encode: pack,
   decode: (bytes) => unpack(bytes) as T,
-  batch: arrays as BatchCodec<T>,
+  batch: msgpackBatch as BatchCodec<T>,
 });
 
 /** Returns true if the codec is the default codec or shares its `encode` function. */

@@ -1,4 +1,4 @@
-import { Sfc32 } from '../actor/sfc32.js';
+import { Sfc32 } from '../actor/seeded-random.js';
 import type { At } from './state-machine.js';
 
 /** The context that a command receives in addition to its argument. */
@@ -7,7 +7,10 @@ export interface CommandContext extends At {
   random(): number;
 }
 
-/** The last command that ran on each state value. Keyed by value because several replicas may run in one process. */
+/**
+ * For each replicated value, the slot of the last command that ran on it and that command's number within the slot, which seeds `random`.
+ * Keyed by value because several replicas may run in one process.
+ */
 const LAST_COMMAND = new WeakMap<object, { index: number; nth: number }>();
 
 /** Returns the context for the next command on `value`. Commands in the same slot get different random numbers. */
@@ -19,18 +22,21 @@ export const nextContext = (value: object, at: At): CommandContext => {
   return contextOf(at, last.nth);
 };
 
-/** Restarts the command count of `value` at 0, after its slot was rolled back. */
+/**
+ * Resets the per-slot command count of `value` after a rollback, so that the slot's commands get the same random numbers when they run
+ * again.
+ */
 export const resetContexts = (value: unknown): void => void LAST_COMMAND.delete(Object(value));
 
 /** Returns the context for the `nth` command (zero-based) of a slot. Each command has its own random sequence. */
 export const contextOf = ({ index, time }: At, nth: number): CommandContext => {
-  let chance: Sfc32 | undefined;
+  let rng: Sfc32 | undefined;
   return {
     index,
     time,
     random: () => {
-      chance ??= new Sfc32(index ^ Math.imul(nth + 1, 0x9e3779b1), Math.floor(time) ^ Math.floor(index / 0x1_0000_0000));
-      return (chance.uint32() * 0x20_0000 + (chance.uint32() >>> 11)) / 0x20_0000_0000_0000;
+      rng ??= new Sfc32(index ^ Math.imul(nth + 1, 0x9e3779b1), Math.floor(time) ^ Math.floor(index / 0x1_0000_0000));
+      return (rng.uint32() * 0x20_0000 + (rng.uint32() >>> 11)) / 0x20_0000_0000_0000;
     },
   };
 };

@@ -1,32 +1,32 @@
 import type { ObservableInput } from 'rxjs';
-import { MalformedError } from '../encoding/bytes.js';
+import { MalformedError } from '../encoding/byte-reader-writer.js';
 import { StorageError } from '../errors.js';
 import { ApplyError, type CommandFailure, formatThrown } from './apply-errors.js';
 import { BatchExecutor, type CommandBatches } from './batch-executor.js';
 import { lengthPrefixed } from './codec.js';
-import { type Digest, Digests } from './divergence/digests.js';
 import { describeValue } from './divergence/first-difference.js';
+import { type Digest, Digests } from './divergence/periodic-digests.js';
 import { RecentQueries } from './divergence/recent-queries.js';
+import type { StateRepair } from './divergence/repair-hook-interfaces.js';
 import { ResultDigestLog, type ResultDigests } from './divergence/result-digests.js';
 import { compareStates, type StateComparison } from './divergence/state-comparison.js';
-import type { StateRepair } from './divergence/state-repair.js';
-import type { Outcome } from './log/batch.js';
-import { ChangeLog } from './log/change-log.js';
+import type { Outcome } from './log/batch-encoding.js';
+import { ChangeLog } from './log/change-feed-buffer.js';
 import { type Entry, EntryType, EXACT_FORMAT, isSuperseded, TRACKED_FORMAT, versionOf } from './log/entry.js';
 import { LogState } from './log/log-state.js';
-import type { Membership } from './log/membership.js';
+import type { Membership } from './log/membership-types-and-codecs.js';
 import { DEFAULT_SESSION_LIMITS, type SessionLimits, type SessionSummary, SessionTable } from './log/sessions.js';
 import { decodeSnapshotHeader, encodeSnapshotHeader } from './log/snapshot-header.js';
 import { MAX_EAGER_COPY_BYTES } from './rollback-log.js';
 import type { Restoring, StateMachine, StateMachineCodecs, WriteTurnStatus } from './state-machine.js';
-import { UNDECODABLE_QUERY } from './undecodable.js';
+import { UNDECODABLE_QUERY } from './undecodable-calls.js';
 import { exactOutcome, isPreservedByCodec } from './values/lossless-results.js';
-import { answerVersionQuery, checkKnown, digestOf } from './versions.js';
+import { answerVersionQuery, checkKnown, digestOf } from './versioned-machine.js';
 
 /** The outcome of a slot, for the proposer that waits for it. */
 export type SlotOutcome =
   | { readonly outcome: 'opened'; readonly session: number }
-  /** `repeated` is true if the batch was already executed in an earlier slot, with these results. */
+  /** The batch was executed, with these results. `repeated` is true for a retry of a batch that an earlier slot had already executed. */
   | { readonly outcome: 'executed'; readonly results: Uint8Array; readonly repeated: boolean }
   | { readonly outcome: 'stale' | 'no session' | 'too many outstanding' }
   /**
@@ -36,8 +36,8 @@ export type SlotOutcome =
   | { readonly outcome: 'late' };
 
 /**
- * The state machine threw for these commands of a batch, and the state was rolled back. The batch must be executed again once it is decided
- * that they are skipped.
+ * The outcome of a batch in which the state machine threw for some commands; the state was rolled back. The batch must be executed again
+ * once the decision to skip these commands has been made.
  */
 export interface RolledBackBatch {
   readonly outcome: 'threw';
@@ -47,7 +47,10 @@ export interface RolledBackBatch {
 /** A replica's state other than that of its state machine. */
 export interface ReplicaMetadata {
   readonly format: number;
-  /** The ballot of the barrier in effect. */
+  /**
+   * The ballot of the current leader according to the executed log, as set by that leader's first entry (barrier). Proposals of earlier
+   * leaders have no effect.
+   */
   readonly ballot: string | undefined;
   readonly membership: Membership | undefined;
   readonly sessions: readonly SessionSummary[];
@@ -55,7 +58,7 @@ export interface ReplicaMetadata {
 
 const LATE: SlotOutcome = { outcome: 'late' };
 
-/** Delay in ms of log time before `advance` is called again for due work that it left unfinished. */
+/** Delay in ms of log time before the state machine's `advance` is called again, if it left some of its due timed work unfinished. */
 const ADVANCE_RESUME_DELAY_MS = 10;
 
 const MAX_COMMAND_CHARACTERS = 200;
@@ -69,7 +72,7 @@ const utf8 = new TextEncoder();
 export class Replica extends LogState {
   readonly #sessions: SessionTable;
   readonly #digests = new Digests(() => digestOf(this.machine));
-  readonly #recent = new ResultDigestLog();
+  readonly #resultDigests = new ResultDigestLog();
   readonly #batchExecutor: BatchExecutor;
   readonly #queries = new RecentQueries();
   /**
@@ -109,8 +112,8 @@ export class Replica extends LogState {
   }
 
   /** Returns the result digests since the previous call, for comparison with other replicas. */
-  takeAnswers(): ResultDigests {
-    return this.#recent.take(this.next, digestOf(this.machine) ?? '');
+  takeResultDigests(): ResultDigests {
+    return this.#resultDigests.take(this.next, digestOf(this.machine) ?? '');
   }
 
   /**
@@ -135,26 +138,28 @@ export class Replica extends LogState {
   /** Returns a truncated description of each command in a batch. An undecodable batch counts as one command. */
   describeEach(payload: Uint8Array): readonly string[] {
     try {
-      return this.batches.commands.decodeAll(payload).map((command) => this.#batchExecutor.textOf(command, MAX_COMMAND_CHARACTERS));
+      return this.batches.commands
+        .decodeAll(payload)
+        .map((command) => this.#batchExecutor.describeCommand(command, MAX_COMMAND_CHARACTERS));
     } catch {
       return [this.describe(payload)];
     }
   }
 
   /**
-   * Executes the next batch on a copy of the state, skipping the commands in `passedOver`, and returns the indexes of the other commands
+   * Executes the next batch on a copy of the state, leaving out the commands in `skipped`, and returns the indexes of the other commands
    * that throw. Returns undefined if the state cannot be copied. Errors during copying propagate.
    */
-  tryOnCopy(entry: Entry, passedOver: ReadonlySet<number>): readonly number[] | undefined {
+  tryOnCopy(entry: Entry, skipped: ReadonlySet<number>): readonly number[] | undefined {
     const copy = this.machine.onDisk === undefined ? this.another?.() : undefined;
     if (copy === undefined) return undefined;
     copy.restore(this.snapshot());
-    const outcome = copy.execute(entry, passedOver);
+    const outcome = copy.execute(entry, skipped);
     return outcome?.outcome === 'threw' ? outcome.threw.map(({ command }) => command) : [];
   }
 
   /** Compares this replica's state with that of a replica that has executed the same slots. */
-  likenessTo(other: Replica): StateComparison {
+  compareWith(other: Replica): StateComparison {
     return compareStates(this.machine, other.machine);
   }
 
@@ -162,26 +167,27 @@ export class Replica extends LogState {
    * Returns a function that builds a new replica by replaying the last commands on a copy of the state before them. Returns undefined if
    * there is no copy, or if no further state machine can be created.
    */
-  repeated(): (() => Replica) | undefined {
-    const { another } = this;
-    const repeat = this.#batchExecutor.history.repeated();
-    if (another === undefined || repeat === undefined) return undefined;
+  prepareReplay(): (() => Replica) | undefined {
+    const { another: createReplica } = this;
+    const replay = this.#batchExecutor.history.prepareReplay();
+    if (createReplica === undefined || replay === undefined) return undefined;
     return () => {
-      const other = another();
-      repeat(other.#batchExecutor.history);
+      const other = createReplica();
+      replay(other.#batchExecutor.history);
       return other;
     };
   }
 
-  /** The names of the most recent named queries. */
+  /** The names of the last queries that this replica ran. A divergence report lists them, because a query may have changed the state. */
   get queries(): readonly string[] {
     return this.#queries.names;
   }
 
-  /** The active version of the state machine. `newestVersion` is the newest that this program supports. */
+  /** The active version of the state machine. */
   get version(): number {
     return this.machine.versions?.inForce ?? 1;
   }
+  /** The newest version of the state machine that this program supports. */
   get newestVersion(): number {
     return this.machine.versions?.known.at(-1) ?? 1;
   }
@@ -194,18 +200,28 @@ export class Replica extends LogState {
     return this.machine.writeTurn?.();
   }
 
-  /** Present if the state machine has opted into automatic repair. */
+  get programCheck(): StateMachine['programCheck'] {
+    return this.machine.programCheck;
+  }
+
+  /**
+   * The state machine's hooks for replacing a diverged state with another node's snapshot. Undefined unless it has opted into automatic
+   * repair.
+   */
   get repair(): Omit<StateRepair, 'setAside'> | undefined {
     return this.machine.repair;
   }
 
-  /** Declares the state wrong, until a snapshot replaces it. */
+  /** Marks this replica's state as diverged from the majority's, until a snapshot from another node replaces it. */
   setAside(): void {
     this.#timesSetAside++;
     this.machine.repair?.setAside();
   }
 
-  /** Number of calls of `setAside`. A snapshot that was taken before the last one must not be served. */
+  /**
+   * Number of times that the state was marked as diverged (`setAside`). A snapshot taken before the last time must not be served to other
+   * nodes.
+   */
   get timesSetAside(): number {
     return this.#timesSetAside;
   }
@@ -223,17 +239,20 @@ export class Replica extends LogState {
   }
 
   /** The replica's bookkeeping, for diagnostics and invariant checkers. */
-  get remembered(): ReplicaMetadata {
+  get metadata(): ReplicaMetadata {
     const { format, ballot, membership } = this;
-    return { format, ballot, membership, sessions: this.#sessions.remembered };
+    return { format, ballot, membership, sessions: this.#sessions.summaries };
   }
 
   /** Returns true if replies to this session's client may include the log time. */
-  isToldTime(session: number): boolean {
-    return this.format >= 2 && this.#sessions.isMarked(session);
+  acceptsLogTime(session: number): boolean {
+    return this.format >= 2 && this.#sessions.acceptsLogTime(session);
   }
 
-  /** The log time at which the state machine needs a tick, if any. */
+  /**
+   * The log time at which the state machine next has timed work, if any. A log entry must then advance the time, even if no command
+   * arrives.
+   */
   get deadline(): number | undefined {
     const deadline = this.machine.deadline?.();
     // A deadline in the past means that `advance` did only part of the due work, to avoid blocking.
@@ -241,38 +260,40 @@ export class Replica extends LogState {
   }
 
   /**
-   * Executes slot `next` and returns its outcome, or undefined if no caller waits for one. `passedOver` holds the indexes of commands to
-   * skip. Throws `ApplyError`.
+   * Executes slot `next` and returns its outcome, or undefined if no caller waits for one. `skipped` holds the indexes of commands to skip.
+   * Throws `ApplyError`.
    */
-  execute(entry: Entry, passedOver?: ReadonlySet<number>): SlotOutcome | RolledBackBatch | undefined {
+  execute(entry: Entry, skipped?: ReadonlySet<number>): SlotOutcome | RolledBackBatch | undefined {
     const index = this.next;
-    this.#digests.before(index);
+    this.#digests.beforeSlot(index);
     const rules = this.format >= EXACT_FORMAT ? 'exact' : 'as released';
     this.#batchExecutor.history.prepare(rules);
-    const before = this.time;
-    this.#advance(index, this.format >= TRACKED_FORMAT && isSuperseded(entry, this.ballot) ? before : entry.time);
-    this.goTo(index + 1, this.time);
+    const previousTime = this.time;
+    this.#advanceTime(index, this.format >= TRACKED_FORMAT && isSuperseded(entry, this.ballot) ? previousTime : entry.time);
+    this.advanceTo(index + 1, this.time);
     switch (entry.type) {
       case EntryType.Open:
         if (this.#isLate(entry)) return LATE;
         return { outcome: 'opened', session: this.#sessions.open(nonceOf(entry.payload), index) };
       case EntryType.Batch: {
-        if (passedOver !== undefined) this.passed.add(index);
+        if (skipped !== undefined) this.passed.add(index);
         if (this.#sessions.isUnused) this.#batchExecutor.history.prepareInitial();
-        const found = this.#sessions.admit(entry.session, entry.seq, entry.floor);
-        // end: it has not happened
-        if (found.status === 'executed') return { outcome: 'executed', results: found.result, repeated: true };
-        if (found.status !== 'execute') return { outcome: found.status };
-        // execute: it is not too late
+        const admission = this.#sessions.admit(entry.session, entry.seq, entry.floor);
+        // Detect a retry before checking lateness, so that a batch that was already executed is never reported as having had no effect.
+        // Spec rule "end: it has not happened"
+        if (admission.status === 'executed') return { outcome: 'executed', results: admission.result, repeated: true };
+        if (admission.status !== 'execute') return { outcome: admission.status };
+        // A batch has no effect if its deadline has passed, or if a later leader started without it.
+        // Spec rule "execute: it is not too late"
         if (this.#isLate(entry)) return LATE;
-        const done = this.#batchExecutor.execute(entry.payload, { index, time: this.time }, passedOver, rules);
-        if (!('results' in done)) {
-          this.goTo(index, before);
-          return { outcome: 'threw', threw: done };
+        const execution = this.#batchExecutor.execute(entry.payload, { index, time: this.time }, skipped, rules);
+        if (!('results' in execution)) {
+          this.advanceTo(index, previousTime);
+          return { outcome: 'threw', threw: execution };
         }
-        const { results, compared } = done;
+        const { results, compared } = execution;
         this.#sessions.executed(entry.session, entry.seq, results);
-        this.#digests.answered(this.#recent.executed(index, compared));
+        this.#digests.addResults(this.#resultDigests.executed(index, compared));
         this.changes.add({ slot: index, time: this.time, commands: entry.payload, results });
         return { outcome: 'executed', results, repeated: false };
       }
@@ -283,8 +304,8 @@ export class Replica extends LogState {
       case EntryType.Settled:
         if (this.#isLate(entry)) return LATE;
         this.follow(entry, index);
-        this.#batchExecutor.history.follow(this.format);
-        this.#putInForce(versionOf(entry) ?? 1, index);
+        this.#batchExecutor.history.setFormat(this.format);
+        this.#activateVersion(versionOf(entry) ?? 1, index);
         return undefined;
       default:
         return undefined;
@@ -297,7 +318,7 @@ export class Replica extends LogState {
     try {
       if (this.#batchExecutor.isTooNew(this.codecs.query, bytes)) return refusal(UNDECODABLE_QUERY);
       const query = this.codecs.query.decode(bytes);
-      this.#queries.asked(query);
+      this.#queries.record(query);
       const answer = this.machine.query(query);
       if (this.format < EXACT_FORMAT || isPreservedByCodec(this.codecs.answer, answer))
         return { ok: true, bytes: this.codecs.answer.encode(answer) };
@@ -316,22 +337,22 @@ export class Replica extends LogState {
    * True if copying the state in memory costs negligible time. `isSmall` does not imply this, because an on-disk state of any size is saved
    * quickly.
    */
-  get isCopied(): boolean {
+  get isCheapToCopy(): boolean {
     return this.isSmall && (this.bytesOnDisk ?? 0) <= MAX_EAGER_COPY_BYTES;
   }
 
   /** Returns a snapshot of the state after slot `next - 1`. Later slots do not affect it. */
   snapshot(): Iterable<Uint8Array> {
     const { history } = this.#batchExecutor;
-    return this.#written(history.since, history.snapshot());
+    return this.#withHeader(history.callsSinceSnapshot, history.snapshot());
   }
 
   /**
-   * Like `snapshot`, but includes any changes made by queries. `snapshot` lacks them if it consists of an earlier copy plus commands to
-   * replay.
+   * Returns a snapshot of the state exactly as it is in memory, including any changes that queries wrongly made. `snapshot` can lack those,
+   * since it may consist of an earlier copy plus commands to replay.
    */
-  asItIs(): Iterable<Uint8Array> {
-    return this.#written(undefined, this.machine.snapshot());
+  snapshotOfLiveState(): Iterable<Uint8Array> {
+    return this.#withHeader(undefined, this.machine.snapshot());
   }
 
   /**
@@ -340,17 +361,19 @@ export class Replica extends LogState {
    */
   checkpoint(): Iterable<Uint8Array> {
     const { onDisk } = this.machine;
-    return onDisk === undefined ? this.snapshot() : this.#written(undefined, onDisk.checkpoint());
+    return onDisk === undefined ? this.snapshot() : this.#withHeader(undefined, onDisk.checkpoint());
   }
 
-  /** The sync operation that must complete before a checkpoint is written. Undefined if none is needed. */
-  get syncing(): (() => ObservableInput<unknown>) | undefined {
+  /**
+   * The function that flushes an on-disk state machine, which must complete before a checkpoint is written. Undefined if none is needed.
+   */
+  get checkpointSync(): (() => ObservableInput<unknown>) | undefined {
     const { onDisk } = this.machine;
     return onDisk?.sync?.bind(onDisk);
   }
 
   /** Notifies an on-disk state that the last checkpoint is durable. */
-  saved(): void {
+  onCheckpointDurable(): void {
     this.machine.onDisk?.saved();
   }
 
@@ -364,45 +387,52 @@ export class Replica extends LogState {
     return this.machine.onDisk?.bytes();
   }
 
-  #written(since: Uint8Array | undefined, machine: Iterable<Uint8Array>): Iterable<Uint8Array> {
-    const head = encodeSnapshotHeader({ ...this.inHead, sessions: this.#sessions.snapshot(), changes: this.changes.saved(), since });
+  #withHeader(since: Uint8Array | undefined, machineChunks: Iterable<Uint8Array>): Iterable<Uint8Array> {
+    const header = encodeSnapshotHeader({
+      ...this.headerFields,
+      sessions: this.#sessions.snapshot(),
+      changes: this.changes.encode(),
+      since,
+    });
     const isOnDisk = this.machine.onDisk !== undefined;
     return (function* () {
-      let isWanted = false;
+      let isHeaderConsumed = false;
       try {
-        yield head;
-        isWanted = true;
+        yield header;
+        isHeaderConsumed = true;
       } finally {
         // Close the unread iterator, because an on-disk state may hold resources open for it.
-        if (!isWanted && isOnDisk) machine[Symbol.iterator]().return?.();
+        if (!isHeaderConsumed && isOnDisk) machineChunks[Symbol.iterator]().return?.();
       }
-      yield* machine;
+      yield* machineChunks;
     })();
   }
 
-  /** Replaces the state with one produced by `snapshot`. Throws `MalformedError`. */
-  restore(pieces: Iterable<Uint8Array>): void {
-    const iterator = pieces[Symbol.iterator]();
+  /**
+   * Replaces the replica's whole state, including its sessions and log position, with the output of `snapshot`. Throws `MalformedError`.
+   */
+  restore(chunks: Iterable<Uint8Array>): void {
+    const iterator = chunks[Symbol.iterator]();
     const head = iterator.next();
-    if (head.done) throw new MalformedError('an empty snapshot');
-    const begin = this.#readHead(head.value);
+    if (head.done) throw new MalformedError('the snapshot is empty');
+    const applyHeader = this.#parseHeader(head.value);
     this.#batchExecutor.history.restore({ [Symbol.iterator]: () => iterator });
-    begin();
+    applyHeader();
   }
 
   /** Like `restore`, but takes the snapshot one chunk at a time. */
   restoring(): Restoring {
     const state = this.#batchExecutor.history.restoring();
-    let begin: (() => void) | undefined;
+    let applyHeader: (() => void) | undefined;
     return {
-      add: (piece) => {
-        if (begin === undefined) begin = this.#readHead(piece);
-        else state.add(piece);
+      add: (chunk) => {
+        if (applyHeader === undefined) applyHeader = this.#parseHeader(chunk);
+        else state.add(chunk);
       },
       finish: () => {
-        if (begin === undefined) throw new MalformedError('an empty snapshot');
+        if (applyHeader === undefined) throw new MalformedError('the snapshot is empty');
         state.finish();
-        begin();
+        applyHeader();
       },
     };
   }
@@ -411,28 +441,28 @@ export class Replica extends LogState {
    * Parses the snapshot header, which is the first chunk and covers everything but the state machine. Returns a function that applies the
    * header once the machine's state is restored.
    */
-  #readHead(piece: Uint8Array): () => void {
-    const head = decodeSnapshotHeader(piece);
+  #parseHeader(chunk: Uint8Array): () => void {
+    const head = decodeSnapshotHeader(chunk);
     return () => {
-      this.#batchExecutor.history.follow(head.format);
-      if (head.since !== undefined) this.#batchExecutor.history.goOn(head.since);
+      this.#batchExecutor.history.setFormat(head.format);
+      if (head.since !== undefined) this.#batchExecutor.history.replayCalls(head.since);
       this.#sessions.restore(head.sessions);
       this.changes.restore(head.next, head.changes);
-      this.#digests.restored();
+      this.#digests.reset();
       this.restoreLog(head);
     };
   }
 
   /**
-   * Returns true if the entry is too late to take effect: it was abandoned, or it is past the deadline after which its client was informed
-   * that the outcome is unknown.
+   * Returns true if the entry is too late to take effect: a later leader started without it, or it is past the deadline after which its
+   * client was informed that the outcome is unknown.
    */
   #isLate(entry: Entry): boolean {
-    return (entry.until !== undefined && this.time > entry.until) || this.isGivenUp(entry, this.#sessions.size > 0);
+    return (entry.until !== undefined && this.time > entry.until) || this.isAbandoned(entry, this.#sessions.size > 0);
   }
 
   /** Migrates the state machine to `version`. Versions never decrease, so a lower one is ignored. */
-  #putInForce(version: number, index: number): void {
+  #activateVersion(version: number, index: number): void {
     if (version <= this.version) return;
     const { machine } = this;
     checkKnown(machine, `the log from slot ${index} on`, version);
@@ -451,8 +481,8 @@ export class Replica extends LogState {
     this.#batchExecutor.history.add({ payload: undefined, at, passedOver: undefined, version });
   }
 
-  #advance(index: number, time: number): void {
-    if (time > this.time) this.goTo(index, time);
+  #advanceTime(index: number, time: number): void {
+    if (time > this.time) this.advanceTo(index, time);
     const { machine } = this;
     const deadline = machine.deadline?.();
     if (deadline === undefined || deadline > this.time) return;

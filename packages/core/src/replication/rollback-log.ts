@@ -1,51 +1,41 @@
 import type { ExecutionRules } from './execution-rules.js';
 import { decodeCalls, encodeCalls } from './legacy/call-encoding.js';
 import { TRACKED_FORMAT } from './log/entry.js';
-import type { At, Restoring, StateMachine } from './state-machine.js';
-import { checkState, unwrapManagedState } from './versions.js';
+import type { MachineCall } from './machine-call.js';
+import type { Restoring, StateMachine } from './state-machine.js';
+import { checkState, unwrapManagedState } from './versioned-machine.js';
 
 /**
- * Max size in bytes of a state that is copied whenever a copy is due. A larger state is copied only while it is written to a snapshot
- * anyway.
+ * Max size in bytes of a state that is copied periodically, so that a command that throws can be rolled back. A larger state is copied only
+ * while it is written to a snapshot anyway.
  */
 export const MAX_EAGER_COPY_BYTES = 1024 * 1024;
-/** Max size in bytes of a state of which a copy is kept. */
+/** Max size in bytes of a state of which a copy is kept for rolling back a command that throws. */
 const MAX_COPY_BYTES = 32 * 1024 * 1024;
 /**
- * A new copy is due after commands totalling `bytes` plus `times` the size of the last copy, which makes the cost of copying negligible.
+ * How often the state is copied for rollback: after commands totalling `bytes` plus `times` × the size of the last copy. This keeps the
+ * cost of copying negligible.
  */
 const COPY_INTERVAL = { bytes: 256 * 1024, times: 16 };
 /**
- * The copy interval if the state is normalized with each copy. It is shorter than `COPY_INTERVAL`, because the reader of a snapshot replays all
- * commands since the copy.
+ * How often the state is copied when snapshots consist of the last copy plus the commands since, as for large values in log format 7. It is
+ * shorter than `COPY_INTERVAL`, because restoring such a snapshot replays all those commands.
  */
 const NORMALIZED_COPY_INTERVAL = { bytes: 64 * 1024, times: 2 };
 /** Approximate memory overhead of a call in bytes, beyond its commands. */
 const CALL_OVERHEAD_BYTES = 256;
-/** Max total size in bytes of the retained calls. */
+/** Max total size in bytes of the state machine calls that are retained for replay in a rollback. */
 const MAX_RETAINED_BYTES = 128 * 1024 * 1024;
-/** Max total size in bytes of the calls that are replayed on another machine. The replay briefly blocks the node. */
+/**
+ * Max total size in bytes of the calls that `prepareReplay` replays on a second state machine, to diagnose a divergence. The replay briefly
+ * blocks the node.
+ */
 const MAX_REPLAY_BYTES = 4 * 1024 * 1024;
 /**
  * If a rollback has to replay more calls than this, a new copy is taken, because a caller that makes the machine throw once often does so
  * again.
  */
 const RECOPY_AFTER_CALLS = 16;
-
-/** One call to the state machine at a position in the log. */
-export interface MachineCall {
-  /** The encoded commands. Undefined if only the time or the version advanced. */
-  readonly payload: Uint8Array | undefined;
-  /** The state machine version that is active from this call on, if it changed. */
-  readonly version?: number;
-  readonly at: At;
-  /** The indexes of the commands that threw and are skipped. */
-  readonly passedOver: ReadonlySet<number> | undefined;
-  /** The rules under which the commands were executed. */
-  readonly rules?: ExecutionRules;
-  /** The log format at the time of the call. Absent in calls read from a snapshot. */
-  readonly format?: number;
-}
 
 /**
  * Rollback log of a state machine: an earlier copy of its state, plus the calls made since. Restoring the copy and replaying the calls
@@ -61,30 +51,38 @@ export interface MachineCall {
  */
 export class RollbackLog implements Pick<StateMachine, 'snapshot' | 'restore'> {
   #copy: readonly Uint8Array[] | undefined;
-  /** The calls since the copy. Empty while no copy exists or is being made. */
+  /**
+   * The state machine calls executed since the state was last copied, which a rollback replays. Empty unless a copy exists or is being
+   * made.
+   */
   #calls: MachineCall[] = [];
-  #isKept = false;
-  /** The running number of the first call in `#calls`, or of the next call if `#calls` is empty. */
-  #first = 0;
+  #isRecording = false;
+  /** The sequence number of the first state machine call in `#calls`, or of the next call if `#calls` is empty. */
+  #firstCallNumber = 0;
   #bytes = 0;
-  /** The total size of calls, in bytes, at which the next copy is due. */
-  #due = 0;
-  /** The running number of the first call of the current slot. */
-  #slot = 0;
-  /** True if the state was normalized when it was last copied, and not since. */
-  #isSettledThere = false;
+  /** The total size in bytes of the recorded calls at which the state is copied again. Infinite while periodic copying is off. */
+  #nextCopyAtBytes = 0;
+  /** The sequence number of the current slot's first state machine call. */
+  #slotStart = 0;
+  /**
+   * True if the state is normalized (replaced by what a snapshot would restore) only when it is copied, as for a large value in log format
+   * 7. Snapshots then consist of that copy plus the calls since.
+   */
+  #isNormalizedAtCopy = false;
 
   #format = 1;
 
-  /** `repeat` replays the commands of a call on the machine. */
+  /**
+   * `replayCommands` executes the encoded commands of a recorded call on `machine` again, after an earlier copy of the state was restored.
+   */
   constructor(
     private readonly machine: StateMachine,
-    private readonly repeat: (payload: Uint8Array, call: MachineCall) => void,
+    private readonly replayCommands: (payload: Uint8Array, call: MachineCall) => void,
   ) {}
 
-  /** True if the state was small when it was last copied. */
+  /** True if the state was small enough, when last copied, to be copied periodically (`MAX_EAGER_COPY_BYTES`). */
   get isSmall(): boolean {
-    return this.#due < Number.POSITIVE_INFINITY;
+    return this.#nextCopyAtBytes < Number.POSITIVE_INFINITY;
   }
 
   get format(): number {
@@ -92,72 +90,77 @@ export class RollbackLog implements Pick<StateMachine, 'snapshot' | 'restore'> {
   }
 
   /** Switches to the log format that applies from this point on. */
-  follow(format: number): void {
+  setFormat(format: number): void {
     const isNowTracked = this.#format < TRACKED_FORMAT && format >= TRACKED_FORMAT;
     this.#format = format;
     this.#applyFormat();
-    const held = unwrapManagedState(this.machine);
-    if (held?.isTracked !== true || (!isNowTracked && (this.isSmall || held.isWrapped))) return;
-    // Discard the copy, which is either large or was made under the earlier rules.
-    this.#replaced(new StateCopy(0));
-    if (isNowTracked) this.#due = 0;
+    const managed = unwrapManagedState(this.machine);
+    if (managed?.isTracked !== true || (!isNowTracked && (this.isSmall || managed.isWrapped))) return;
+    // The state's writes are now tracked and can be undone directly, so discard the copy kept for rollback. That copy is either large or
+    // was made under an earlier log format.
+    this.#onStateReplaced(new StateCopy(0));
+    if (isNowTracked) this.#nextCopyAtBytes = 0;
   }
 
-  /** Prepares the initial state. Call it before the first command of the log. */
+  /**
+   * Call before the log's first command. If the log format requires another copy of the initial value, installs it and takes a new copy for
+   * rollback.
+   */
   prepareInitial(): void {
     if (unwrapManagedState(this.machine)?.prepareInitial() !== true) return;
-    this.#replaced(new StateCopy(0));
-    this.#slot = this.#first;
-    this.#take();
+    this.#onStateReplaced(new StateCopy(0));
+    this.#slotStart = this.#firstCallNumber;
+    this.#takeCopy();
   }
 
   /** Takes a copy of the state if one is due. Call it before each slot, with the `rules` under which the slot will be executed. */
   prepare(rules: ExecutionRules): void {
     if (this.machine.onDisk !== undefined) return;
-    this.#slot = this.#first + this.#calls.length;
+    this.#slotStart = this.#firstCallNumber + this.#calls.length;
     this.#applyFormat();
-    const held = rules === 'exact' ? unwrapManagedState(this.machine)?.legacy : undefined;
-    const isLarger = held?.isSmall === false;
-    const isDue = isLarger === this.#isSettledThere ? this.#bytes >= this.#due : this.isSmall;
+    const managed = rules === 'exact' ? unwrapManagedState(this.machine)?.legacy : undefined;
+    const isLarger = managed?.isSmall === false;
+    const isDue = isLarger === this.#isNormalizedAtCopy ? this.#bytes >= this.#nextCopyAtBytes : this.isSmall;
     if (!isDue) return;
-    this.#isSettledThere = isLarger;
-    if (isLarger) held?.settleHere();
-    this.#take();
+    this.#isNormalizedAtCopy = isLarger;
+    if (isLarger) managed?.normalizeNow();
+    this.#takeCopy();
     if (this.isSmall) return;
-    // The state is too large for periodic copies.
-    this.#isSettledThere = false;
-    held?.settleElsewhere();
+    // The state is too large to be copied periodically, so it can no longer be normalized (replaced by what a snapshot would restore) at
+    // each copy. Let the state schedule its own normalization again.
+    this.#isNormalizedAtCopy = false;
+    managed?.resumeNormalizing();
   }
 
   /** Records a call that the machine has executed. */
   add(call: MachineCall): void {
-    if (!this.#isKept) {
-      this.#first++;
+    if (!this.#isRecording) {
+      this.#firstCallNumber++;
       return;
     }
     this.#calls.push(call.version === undefined ? call : { ...call, format: this.#format });
-    this.#bytes += weightOf(call);
-    if (this.#bytes > MAX_RETAINED_BYTES) this.#forget();
+    this.#bytes += retainedBytesOf(call);
+    if (this.#bytes > MAX_RETAINED_BYTES) this.#clear();
   }
 
   /**
-   * Drops the calls of the current slot, which will be executed again later. The next `goBack` then restores the state before that slot.
+   * Drops the calls of the current slot, which will be executed again later. The next `rollback` then restores the state before that slot.
    */
-  leaveSlot(): void {
-    this.#drop(this.#slot - this.#first, this.#calls.length);
+  discardSlot(): void {
+    this.#dropCalls(this.#slotStart - this.#firstCallNumber, this.#calls.length);
   }
 
   /** Rolls the machine back to its state after the last recorded call. Returns false if there is no copy to start from. */
-  goBack(): boolean {
+  rollback(): boolean {
     if (this.#copy === undefined) return false;
     // Pass copies, because the machine may keep views of the chunks and mutate them.
-    this.machine.restore(this.#copy.map((piece) => piece.slice()));
+    this.machine.restore(this.#copy.map((chunk) => chunk.slice()));
     this.#applyFormat();
-    const before = this.#calls.slice(0, this.#slot - this.#first);
+    const before = this.#calls.slice(0, this.#slotStart - this.#firstCallNumber);
     const since = this.#calls.slice(before.length);
-    for (const call of before) this.#repeat(call);
-    if (before.length > RECOPY_AFTER_CALLS && this.isSmall && !this.#isSettledThere) this.#take();
-    for (const call of since) this.#repeat(call);
+    for (const call of before) this.#replay(call);
+    if (before.length > RECOPY_AFTER_CALLS && this.isSmall && !this.#isNormalizedAtCopy) this.#takeCopy();
+    for (const call of since) this.#replay(call);
     return true;
   }
 
@@ -165,20 +168,20 @@ export class RollbackLog implements Pick<StateMachine, 'snapshot' | 'restore'> {
    * Returns a reusable function that restores the copy into another machine and replays the recorded calls there. Returns undefined if
    * there is no copy, or too much to replay.
    */
-  repeated(): ((other: RollbackLog) => void) | undefined {
+  prepareReplay(): ((other: RollbackLog) => void) | undefined {
     if (this.#copy === undefined || this.#bytes > MAX_REPLAY_BYTES) return undefined;
     const copy = this.#copy;
     const calls = [...this.#calls];
     const format = this.#format;
     return (other) => {
-      other.machine.restore(copy.map((piece) => piece.slice()));
-      other.follow(format);
-      for (const call of calls) other.#repeat(call);
+      other.machine.restore(copy.map((chunk) => chunk.slice()));
+      other.setFormat(format);
+      for (const call of calls) other.#replay(call);
     };
   }
 
-  #repeat(call: MachineCall): void {
-    if (call.payload !== undefined) this.repeat(call.payload, call);
+  #replay(call: MachineCall): void {
+    if (call.payload !== undefined) this.replayCommands(call.payload, call);
     else if (call.version === undefined) this.machine.advance?.(call.at.time);
     else {
       this.#applyFormat(call.format);
@@ -187,143 +190,162 @@ export class RollbackLog implements Pick<StateMachine, 'snapshot' | 'restore'> {
     }
   }
 
-  /** Sets the format on the machine's value. This is needed after every restore, because a versioned machine then replaces its value. */
+  /**
+   * Passes the log format to the replicated value inside the state machine, if it has one. This is needed after every restore, because a
+   * machine with several versions then replaces that value.
+   */
   #applyFormat(format = this.#format): void {
-    unwrapManagedState(this.machine)?.follow(format);
+    unwrapManagedState(this.machine)?.setFormat(format);
   }
 
   get #maxCopyBytes(): number {
-    const held = unwrapManagedState(this.machine);
-    return held?.isTracked === true && !held.isWrapped ? MAX_EAGER_COPY_BYTES : MAX_COPY_BYTES;
+    const managed = unwrapManagedState(this.machine);
+    return managed?.isTracked === true && !managed.isWrapped ? MAX_EAGER_COPY_BYTES : MAX_COPY_BYTES;
   }
 
-  /** The encoded calls since the state that `snapshot` returns. Undefined if that is the current state. */
-  get since(): Uint8Array | undefined {
-    return this.#isSettledThere && this.#copy !== undefined ? encodeCalls(this.#calls) : undefined;
+  /**
+   * The encoded calls to replay on top of `snapshot`, when that returns an earlier copy of the state. Undefined if it returns the current
+   * state.
+   */
+  get callsSinceSnapshot(): Uint8Array | undefined {
+    return this.#isNormalizedAtCopy && this.#copy !== undefined ? encodeCalls(this.#calls) : undefined;
   }
 
-  /** Returns the machine's current state, or its state before the calls in `since`. Reading the snapshot also stores a copy here. */
+  /**
+   * Returns a snapshot of the machine's current state, or an earlier copy if `callsSinceSnapshot` is defined. A new snapshot is also kept,
+   * as it is read, as the copy for rollbacks.
+   */
   snapshot(): Iterable<Uint8Array> {
-    if (this.#isSettledThere && this.#copy !== undefined) return this.#copy;
+    if (this.#isNormalizedAtCopy && this.#copy !== undefined) return this.#copy;
     if (this.machine.onDisk !== undefined) return this.machine.snapshot();
-    this.#isKept = true;
+    this.#isRecording = true;
     const copy = new StateCopy(this.#maxCopyBytes);
-    const end = this.#first + this.#calls.length;
-    const pieces = copy.whileRead(this.machine.snapshot());
-    const keep = (): void => this.#keep(copy, end);
+    const end = this.#firstCallNumber + this.#calls.length;
+    const chunks = copy.tee(this.machine.snapshot());
+    const storeCopy = (): void => this.#storeCopy(copy, end);
     return (function* () {
       try {
-        yield* pieces;
+        yield* chunks;
       } finally {
-        keep();
+        storeCopy();
       }
     })();
   }
 
-  /** Restores the machine's state. If the snapshot included `since`, call `goOn` next. */
-  restore(pieces: Iterable<Uint8Array>): void {
-    if (this.machine.onDisk !== undefined) return this.machine.restore(pieces);
+  /** Restores the machine's state. If the snapshot included `callsSinceSnapshot`, call `replayCalls` next. */
+  restore(chunks: Iterable<Uint8Array>): void {
+    if (this.machine.onDisk !== undefined) return this.machine.restore(chunks);
     const copy = new StateCopy(MAX_COPY_BYTES, (first) => checkState(this.machine, first));
-    const all = copy.whileRead(pieces);
-    // The machine may stop reading early, so the remaining chunks are drained for the copy.
+    const all = copy.tee(chunks);
+    // The state machine may stop reading the snapshot early. Keep it from closing the iterator, and read the remaining chunks afterwards,
+    // so that the copy kept for rollback is complete.
     this.machine.restore({ [Symbol.iterator]: () => ({ next: () => all.next() }) });
     for (const _ of all);
-    this.#replaced(copy);
+    this.#onStateReplaced(copy);
   }
 
   /** Like `restore`, but takes the snapshot one chunk at a time. */
   restoring(): Restoring {
     const { machine } = this;
-    const pieces: Uint8Array[] = [];
+    const chunks: Uint8Array[] = [];
     const state = machine.restoring?.() ?? {
-      add: (piece: Uint8Array) => pieces.push(piece),
-      finish: () => machine.restore(pieces),
+      add: (chunk: Uint8Array) => chunks.push(chunk),
+      finish: () => machine.restore(chunks),
     };
     if (machine.onDisk !== undefined) return state;
     const copy = new StateCopy(MAX_COPY_BYTES, (first) => checkState(machine, first));
     return {
-      add: (piece) => {
-        copy.add(piece);
-        state.add(piece);
+      add: (chunk) => {
+        copy.add(chunk);
+        state.add(chunk);
       },
       finish: () => {
         state.finish();
         copy.end();
-        this.#replaced(copy);
+        this.#onStateReplaced(copy);
       },
     };
   }
 
-  /** Replays the calls made since the state that was just restored. Throws `MalformedError`. */
-  goOn(since: Uint8Array): void {
-    unwrapManagedState(this.machine)?.legacy?.settleHere();
-    this.#isSettledThere = true;
-    this.#due = this.#dueAfter(this.#copy);
-    for (const call of decodeCalls(since)) {
-      this.#repeat(call);
+  /**
+   * Completes the restore of a snapshot that holds an earlier copy of the state, by replaying the state machine calls made after that copy.
+   * Throws `MalformedError`.
+   */
+  replayCalls(encodedCalls: Uint8Array): void {
+    unwrapManagedState(this.machine)?.legacy?.normalizeNow();
+    this.#isNormalizedAtCopy = true;
+    this.#nextCopyAtBytes = this.#copyIntervalBytes(this.#copy);
+    for (const call of decodeCalls(encodedCalls)) {
+      this.#replay(call);
       this.add(call);
     }
   }
 
-  #take(): void {
+  #takeCopy(): void {
     const copy = new StateCopy(this.#maxCopyBytes);
-    for (const _ of copy.whileRead(this.machine.snapshot())) if (copy.isTooLarge) break;
-    if (!copy.isWhole) this.#forget();
-    this.#keep(copy, this.#slot);
+    for (const _ of copy.tee(this.machine.snapshot())) if (copy.isTooLarge) break;
+    if (!copy.isComplete) this.#clear();
+    this.#storeCopy(copy, this.#slotStart);
   }
 
-  /** Records that the state was replaced. This counts as a call, so that a reader of the previous state cannot store a stale copy here. */
-  #replaced(copy: StateCopy): void {
-    this.#isSettledThere = false;
-    this.#forget();
-    this.#first++;
-    this.#keep(copy, this.#first);
+  /**
+   * Discards the recorded calls after the state was replaced, and keeps `copy` as the new base for rollback. The call number advances, so
+   * that a snapshot of the previous state that is still being read cannot become that base.
+   */
+  #onStateReplaced(copy: StateCopy): void {
+    this.#isNormalizedAtCopy = false;
+    this.#clear();
+    this.#firstCallNumber++;
+    this.#storeCopy(copy, this.#firstCallNumber);
   }
 
-  /** Stores `copy`, which is the state before call number `end`. */
-  #keep(copy: StateCopy, end: number): void {
-    // The copy is unusable if it is incomplete, or if some of the calls since it were dropped.
-    if (!copy.isWhole || end < this.#first) {
-      if (this.#copy === undefined) this.#forget();
+  /** Keeps `copy` as the state from which rollbacks replay, and drops the recorded calls that it includes: those numbered below `end`. */
+  #storeCopy(copy: StateCopy, end: number): void {
+    // A rollback cannot start from this copy of the state if it is incomplete, or if some of the calls made after it are no longer
+    // recorded.
+    if (!copy.isComplete || end < this.#firstCallNumber) {
+      if (this.#copy === undefined) this.#clear();
       return;
     }
-    this.#isKept = true;
-    this.#copy = copy.pieces;
-    this.#drop(0, end - this.#first);
-    this.#first = end;
-    this.#due = this.#dueAfter(copy.pieces);
+    this.#isRecording = true;
+    this.#copy = copy.chunks;
+    this.#dropCalls(0, end - this.#firstCallNumber);
+    this.#firstCallNumber = end;
+    this.#nextCopyAtBytes = this.#copyIntervalBytes(copy.chunks);
   }
 
-  #dueAfter(copy: readonly Uint8Array[] = []): number {
+  #copyIntervalBytes(copy: readonly Uint8Array[] = []): number {
     const size = copy.reduce((sum, { length }) => sum + length, 0);
-    const { bytes, times } = this.#isSettledThere ? NORMALIZED_COPY_INTERVAL : COPY_INTERVAL;
+    const { bytes, times } = this.#isNormalizedAtCopy ? NORMALIZED_COPY_INTERVAL : COPY_INTERVAL;
     return size > MAX_EAGER_COPY_BYTES ? Number.POSITIVE_INFINITY : bytes + times * size;
   }
 
-  #drop(first: number, count: number): void {
-    for (const call of this.#calls.splice(first, count)) this.#bytes -= weightOf(call);
+  #dropCalls(first: number, count: number): void {
+    for (const call of this.#calls.splice(first, count)) this.#bytes -= retainedBytesOf(call);
   }
 
-  /** Drops the copy and the calls. Rollback is impossible until the next copy. */
-  #forget(): void {
+  /**
+   * Drops the saved copy of the state and the state machine calls recorded since. Rollback is impossible until the state is copied again.
+   */
+  #clear(): void {
     this.#copy = undefined;
-    this.#first += this.#calls.length;
+    this.#firstCallNumber += this.#calls.length;
     this.#calls = [];
-    this.#isKept = false;
+    this.#isRecording = false;
     this.#bytes = 0;
-    this.#due = Number.POSITIVE_INFINITY;
+    this.#nextCopyAtBytes = Number.POSITIVE_INFINITY;
   }
 }
 
-const weightOf = ({ payload }: MachineCall): number => CALL_OVERHEAD_BYTES + (payload?.length ?? 0);
+const retainedBytesOf = ({ payload }: MachineCall): number => CALL_OVERHEAD_BYTES + (payload?.length ?? 0);
 
 /** A copy of a state, collected while its snapshot is being read. */
 class StateCopy {
-  pieces: Uint8Array[] = [];
+  chunks: Uint8Array[] = [];
   bytes = 0;
-  isWhole = false;
+  isComplete = false;
 
-  /** `check` is called with the first chunk. */
+  /** The copy is dropped if it exceeds `maxBytes`. `check` validates the snapshot's first chunk, and may throw. */
   constructor(
     private readonly maxBytes: number,
     private readonly check: (first: Uint8Array) => void = () => {},
@@ -333,23 +355,23 @@ class StateCopy {
     return this.bytes > this.maxBytes;
   }
 
-  add(piece: Uint8Array): void {
-    if (this.bytes === 0) this.check(piece);
-    this.bytes += piece.length;
-    if (this.isTooLarge) this.pieces = [];
+  add(chunk: Uint8Array): void {
+    if (this.bytes === 0) this.check(chunk);
+    this.bytes += chunk.length;
+    if (this.isTooLarge) this.chunks = [];
     // Copy the chunk, because its consumer may keep a view of it and mutate that.
-    else this.pieces.push(piece.slice());
+    else this.chunks.push(chunk.slice());
   }
 
-  /** Marks the end of the chunks. */
+  /** Records that the snapshot was read to its end. The copy is then complete, unless it exceeded its size limit. */
   end(): void {
-    this.isWhole = !this.isTooLarge;
+    this.isComplete = !this.isTooLarge;
   }
 
-  *whileRead(pieces: Iterable<Uint8Array>): Generator<Uint8Array> {
-    for (const piece of pieces) {
-      this.add(piece);
-      yield piece;
+  *tee(chunks: Iterable<Uint8Array>): Generator<Uint8Array> {
+    for (const chunk of chunks) {
+      this.add(chunk);
+      yield chunk;
     }
     this.end();
   }

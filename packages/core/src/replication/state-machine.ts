@@ -1,10 +1,14 @@
 import type { ObservableInput } from 'rxjs';
 import type { Codec } from './codec.js';
-import type { StateRepair } from './divergence/state-repair.js';
+import type { ProgramCheck } from './divergence/program-check-interface.js';
+import type { StateRepair } from './divergence/repair-hook-interfaces.js';
 
 /** The position of a command in the log. */
 export interface At {
-  /** The zero-based slot, which all commands of a batch share. Not a fencing token: after a restore, it continues from the backup. */
+  /**
+   * The zero-based log slot, which all commands of a batch share. Not a fencing token: restoring a backup sets it back to the backup's
+   * position.
+   */
   readonly index: number;
   /**
    * Log time, in ms since the Unix epoch. It is identical on every replica and never decreases. This is the only clock that a state machine
@@ -16,7 +20,7 @@ export interface At {
 /** An incremental restore, which builds a new state alongside the machine's current one. It may be abandoned at any time. */
 export interface Restoring {
   /** Adds the next snapshot chunk. Chunks arrive in order. */
-  add(piece: Uint8Array): void;
+  add(chunk: Uint8Array): void;
   /** Replaces the machine's state, after all chunks were added. Must be fast. */
   finish(): void;
 }
@@ -61,12 +65,12 @@ export interface StateOnDisk {
   close(): void;
 }
 
-/** The node that holds the exclusive right to write, in a state machine whose writers take turns. */
+/** The status of the write lock (write turn) of a state machine that lets one node write at a time: its holder and the waiting nodes. */
 export interface WriteTurnStatus {
   readonly holder: string;
-  /** Time in ms for which the holder has had the turn since its last write. */
+  /** Time in ms for which the holder has held the write lock without writing. */
   readonly heldMs: number;
-  /** The nodes that wait for the turn, in order. */
+  /** The nodes that are waiting for the write lock, in queue order. */
   readonly waiting: readonly string[];
 }
 
@@ -84,7 +88,7 @@ export interface MachineVersions {
   switchTo(version: number, at: At): void;
   /** Dry-runs the migration to the newest version: throws its error, if any, and leaves the state unchanged. */
   tryNewest(): void;
-  /** Returns the first version that supports the command. */
+  /** Returns the lowest version of the state machine that supports the command. */
   needs(command: unknown): number;
 }
 
@@ -108,10 +112,13 @@ export interface StateMachine<Command = unknown, Result = unknown, Query = unkno
   snapshot(): Iterable<Uint8Array>;
   /** Present if the state lives on disk. `snapshot` is then called only for other nodes, and a command that throws stops the node. */
   readonly onDisk?: StateOnDisk | undefined;
-  /** Present if the machine itself supports more than one version. For other machines, `stateMachine(…)` and `state(…)` provide it. */
+  /**
+   * Present if the state machine itself migrates between several versions of its state and rules. For other machines, `stateMachine(…)` and
+   * `state(…)` provide this member.
+   */
   readonly versions?: MachineVersions;
   /** Replaces the state with a snapshot. */
-  restore(pieces: Iterable<Uint8Array>): void;
+  restore(chunks: Iterable<Uint8Array>): void;
   /**
    * Starts an incremental restore, for large states. A snapshot from another node is then consumed chunk by chunk as it arrives, while the
    * current state stays in use. A single call to `restore` would block the node.
@@ -145,7 +152,15 @@ export interface StateMachine<Command = unknown, Result = unknown, Query = unkno
   digest?(): string;
   /** Present if a replica that differs from the majority should replace its state, instead of stopping its node. */
   readonly repair?: StateRepair | undefined;
-  /** Returns the current holder of the write turn, if any, for the node's status. May be called after the node has stopped. */
+  /**
+   * Present if the machine can detect that the program was changed after a crash, and so may replay the last, possibly acknowledged, slots
+   * with a different outcome.
+   */
+  readonly programCheck?: ProgramCheck | undefined;
+  /**
+   * Returns the status of the write lock while a node holds it, in a machine that lets one node write at a time. Used for the node's
+   * status, and may be called after the node has stopped.
+   */
   writeTurn?(): WriteTurnStatus | undefined;
   /** Returns a 32-bit digest of the state changes since the previous call, and resets it. */
   takeWriteDigest?(): number;

@@ -1,6 +1,6 @@
-import { wrapOnDisk } from './capabilities.js';
+import { wrapOnDisk } from './machine-forwarding.js';
 import type { StateMachine, StateOnDisk } from './state-machine.js';
-import type { Version } from './version.js';
+import type { Version } from './version-definition.js';
 
 /**
  * Manages the open machines of a versioned on-disk state. Each version has its own directory, so a migration never changes the files that
@@ -12,28 +12,32 @@ export class VersionDirectories {
    * snapshots.
    */
   readonly #open = new Map<number, StateMachine>();
-  /** The version in the last checkpoint taken. `#saved` is the version in the last durable checkpoint. */
-  #checkpointed = 1;
-  #saved = 1;
+  /** The state machine version in the newest checkpoint, which may not be durable yet. */
+  #checkpointedVersion = 1;
+  /** The state machine version in the last durable checkpoint. */
+  #durableVersion = 1;
   readonly onDisk: StateOnDisk;
 
-  /** `current` returns the active version. `marked` prepends that version to the chunks of a state. */
+  /**
+   * `chain` lists the state machine's versions, and `current` returns the number of the active one. `withVersion` prepends that number to
+   * the chunks of a checkpoint.
+   */
   constructor(
     private readonly chain: readonly Version[],
     current: () => number,
-    marked: (pieces: Iterable<Uint8Array>) => Iterable<Uint8Array>,
+    withVersion: (chunks: Iterable<Uint8Array>) => Iterable<Uint8Array>,
   ) {
     const diskOf = (version: number): StateOnDisk => this.open(version).onDisk as StateOnDisk;
     this.onDisk = wrapOnDisk(() => this.open(current()), {
       checkpoint: () => {
-        this.#checkpointed = current();
-        return marked(diskOf(current()).checkpoint());
+        this.#checkpointedVersion = current();
+        return withVersion(diskOf(current()).checkpoint());
       },
-      // Sync the checkpointed version, because the active version may have changed since the checkpoint.
-      sync: () => diskOf(this.#checkpointed).sync?.() ?? [],
+      // Flush the files of the state machine version that was checkpointed, because a migration may have activated another version since.
+      sync: () => diskOf(this.#checkpointedVersion).sync?.() ?? [],
       saved: () => {
-        this.#saved = this.#checkpointed;
-        diskOf(this.#saved).saved();
+        this.#durableVersion = this.#checkpointedVersion;
+        diskOf(this.#durableVersion).saved();
       },
       close: () => this.#close(),
     });
@@ -42,13 +46,15 @@ export class VersionDirectories {
   /** Returns the machine of `version`, opened on the current contents of its directory. */
   open(version: number): StateMachine {
     let machine = this.#open.get(version);
-    if (machine === undefined) this.#open.set(version, (machine = this.#of(version).open()));
+    if (machine === undefined) this.#open.set(version, (machine = this.#definitionOf(version).open()));
     return machine;
   }
 
-  /** Empties the directory of `version`, and migrates the state of `before` into it. */
+  /**
+   * Opens the state machine of `version` in an emptied directory, with the state migrated from `before`, the previous version's machine.
+   */
   migrate(before: StateMachine, version: number): StateMachine {
-    const { open, remove, release } = this.#of(version);
+    const { open, remove, release } = this.#definitionOf(version);
     const abandoned = this.#open.get(version);
     if (abandoned !== undefined) release(abandoned);
     remove();
@@ -59,14 +65,14 @@ export class VersionDirectories {
 
   #close(): void {
     for (const machine of this.#open.values()) machine.onDisk?.close();
-    for (const { version } of this.chain) if (version < this.#saved) this.#of(version).remove();
+    for (const { version } of this.chain) if (version < this.#durableVersion) this.#definitionOf(version).remove();
   }
 
   /**
-   * Returns a version's definition. The cast is safe: only machines from `stateMachine(…)` have `onDisk`, and their versions have all
-   * methods.
+   * Returns the functions that open, close and remove a version of the state machine. The cast is safe: only machines from
+   * `stateMachine(…)` have `onDisk`, and their versions define all these functions.
    */
-  #of(version: number): Required<Version> {
+  #definitionOf(version: number): Required<Version> {
     return this.chain.find((each) => each.version === version) as Required<Version>;
   }
 }

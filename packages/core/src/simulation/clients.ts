@@ -1,17 +1,17 @@
 import { defer, type Observable, type Subscription, switchMap, timer } from 'rxjs';
-import type { Operation } from '../consensus/observer.js';
+import type { Operation } from '../consensus/simulation-observer-types.js';
 import { digestText } from '../encoding/digest.js';
 import { errorFrom, RefusedError, StoppedError, type SynodError } from '../errors.js';
-import { UnknownOutcomeError } from '../replication/client.js';
-import { between, type Delay } from './delay.js';
+import { UnknownOutcomeError } from '../replication/client-types-and-errors.js';
+import { between, type Delay } from './delay-distributions.js';
 import type { Host } from './host.js';
-import { Layers } from './layers.js';
-import type { Invocation } from './linearizability/history.js';
-import type { Observers } from './observers.js';
+import { Layers } from './layered-value.js';
+import type { Invocation } from './linearizability/history-format.js';
+import type { Observers } from './observer-dispatcher.js';
 import type { SeededRandom } from './seeded-random.js';
-import type { Trace } from './trace.js';
+import type { Trace } from './trace-hash-recorder.js';
 import type { VirtualScheduler } from './virtual-scheduler.js';
-import type { Workload } from './workload.js';
+import type { Workload } from './workload-interface.js';
 
 /** The subset of `World` that clients use. */
 interface ClientEnvironment {
@@ -54,7 +54,7 @@ export interface Asking {
 interface ClientTiming {
   /** Timeout of an operation in ms. */
   readonly deadline: number;
-  /** Delay between a response and the next operation, regardless of the outcome. */
+  /** Delay between a response and the client's next operation, whether or not the operation succeeded. */
   readonly pace: Delay | undefined;
 }
 
@@ -73,32 +73,35 @@ const BACKOFF_MS = between(5, 50);
 export class Clients<Client = unknown> {
   readonly operations: Operation[] = [];
   readonly #random: SeededRandom;
-  readonly #patience: Layers<ClientTiming>;
-  #now: ClientTiming;
+  readonly #timingLayers: Layers<ClientTiming>;
+  #timing: ClientTiming;
   #running = true;
   #pending = 0;
-  /** The `settledIn` most recently reported to any client: the time in ms after which an unknown outcome is final. */
+  /**
+   * How long in ms a command with an unknown outcome may still take effect, according to the latest error that any client received. Used
+   * for operations whose node dies without responding.
+   */
   #settledIn: number | undefined;
 
   constructor(
     private readonly world: ClientEnvironment,
     private readonly options: ClientsOptions<Client>,
   ) {
-    this.#now = { deadline: options.deadline ?? 2000, pace: undefined };
-    this.#patience = new Layers(this.#now, (patience) => {
-      this.#now = patience;
+    this.#timing = { deadline: options.deadline ?? 2000, pace: undefined };
+    this.#timingLayers = new Layers(this.#timing, (timing) => {
+      this.#timing = timing;
     });
     world.clients.push(this as Clients);
     this.#random = world.random.split('clients');
     for (let i = 0; i < options.clients; i++) {
       const client = `client-${i}`;
-      this.#next(client, this.#random.split(client), 0, between(0, 10));
+      this.#scheduleNext(client, this.#random.split(client), 0, between(0, 10));
     }
   }
 
   /** Timeout in ms of an operation that starts at this moment. */
   get deadline(): number {
-    return this.#now.deadline;
+    return this.#timing.deadline;
   }
 
   /**
@@ -106,7 +109,7 @@ export class Clients<Client = unknown> {
    * returned function is called.
    */
   hurry(deadline: number, pace?: Delay): () => void {
-    return this.#patience.add((below) => ({ deadline: Math.min(below.deadline, deadline), pace: pace ?? below.pace }));
+    return this.#timingLayers.add((below) => ({ deadline: Math.min(below.deadline, deadline), pace: pace ?? below.pace }));
   }
 
   /** The number of operations in flight. */
@@ -125,33 +128,36 @@ export class Clients<Client = unknown> {
   }
 
   /**
-   * Starts one operation immediately on node `id`, as a separate client. The default is the workload's probe. Returns the operation's id.
+   * Starts one operation immediately on node `id`, as a separate client, and returns the operation's id. The default `invocation` is the
+   * workload's `probe`, a write that every node must be able to execute.
    */
-  ask(id: string, invocation?: Invocation, asking: Asking = {}): string {
+  ask(id: string, invocation?: Invocation, askOptions: Asking = {}): string {
     const operation = `probe-${this.operations.length}:0`;
-    this.#ask(operation, invocation ?? this.options.workload.probe(operation), this.world.host(id), asking, () => {});
+    this.#invoke(operation, invocation ?? this.options.workload.probe(operation), this.world.host(id), askOptions, () => {});
     return operation;
   }
 
-  #next(client: string, random: SeededRandom, number: number, wait: Delay): void {
+  #scheduleNext(client: string, random: SeededRandom, number: number, wait: Delay): void {
     this.world.scheduler.schedule(() => {
       if (!this.#running) return;
       const { think = between(0, 20), workload, nodes, acceptsRequests = () => true } = this.options;
       const hosts = nodes.map((id) => this.world.host(id)).filter(({ id, up, paused }) => up && !paused && acceptsRequests(id));
       if (hosts.length === 0) {
-        this.#next(client, random, number, BACKOFF_MS);
+        this.#scheduleNext(client, random, number, BACKOFF_MS);
         return;
       }
       const id = `${client}:${number}`;
       const invocation = workload.next(random, id);
       const host = random.pick(hosts);
-      this.#ask(id, invocation, host, {}, (done) => this.#next(client, random, number + 1, this.#now.pace ?? (done ? think : BACKOFF_MS)));
+      this.#invoke(id, invocation, host, {}, (done) =>
+        this.#scheduleNext(client, random, number + 1, this.#timing.pace ?? (done ? think : BACKOFF_MS)),
+      );
     }, wait(random));
   }
 
-  #ask(id: string, invocation: Invocation, host: Host, asking: Asking, ended: (done: boolean) => void): void {
+  #invoke(id: string, invocation: Invocation, host: Host, askOptions: Asking, onEnd: (done: boolean) => void): void {
     const { world } = this;
-    const patience = (): number => asking.deadline ?? this.deadline;
+    const timeoutMs = (): number => askOptions.deadline ?? this.deadline;
     const index = this.operations.length;
     const client = id.slice(0, id.indexOf(':'));
     const operation: Operation = { id, client, node: host.id, ...invocation, invokedAt: world.now(), outcome: 'pending' };
@@ -171,29 +177,32 @@ export class Clients<Client = unknown> {
       world.trace.record('answer', host.id, answered.outcome, digestText(id), answered);
       world.observers.answered(answered);
       answer?.unsubscribe();
-      ended(answered.outcome === 'done');
+      onEnd(answered.outcome === 'done');
     };
     const { readResult, settledBy } = this.options.workload;
-    /** Builds the record of an operation with an unknown outcome. `since` is the time in ms until the `settledIn` period starts. */
-    const unknown = (reason: string, settledIn: number | undefined, since = 0): Partial<Operation> => ({
+    /**
+     * Builds the record of an operation with an unknown outcome. The operation may still take effect during `settledIn` ms, which start
+     * `delayMs` from now.
+     */
+    const unknown = (reason: string, settledIn: number | undefined, delayMs = 0): Partial<Operation> => ({
       outcome: 'unknown',
       reason,
-      ...(settledBy !== undefined ? { settledIn: since, settledBy } : settledIn !== undefined && { settledIn: since + settledIn }),
+      ...(settledBy !== undefined ? { settledIn: delayMs, settledBy } : settledIn !== undefined && { settledIn: delayMs + settledIn }),
     });
-    // If the node dies, this client gets no response. The `settledIn` reported to other clients also holds for its command, counted from
-    // its deadline.
-    let deadline = patience();
+    // If the node dies, the client gets no response, so the outcome is unknown. Assume that the command may take effect until its deadline,
+    // plus the time limit that other clients last received with an unknown outcome.
+    let deadline = timeoutMs();
     const died = host.ended$.subscribe(() => settle(unknown('the node died', this.#settledIn, deadline)));
     const await$ = (answer$: Observable<unknown>): void => {
       answer = answer$.subscribe({
-        next: (told) => settle({ outcome: 'done', result: readResult === undefined ? told : readResult(told) }),
+        next: (response) => settle({ outcome: 'done', result: readResult === undefined ? response : readResult(response) }),
         complete: () => settle(unknown('no answer', undefined, deadline)),
         error: (error) => {
-          if (error instanceof UnknownOutcomeError && host.up && retries < (asking.retries ?? this.#retries(id))) {
+          if (error instanceof UnknownOutcomeError && host.up && retries < (askOptions.retries ?? this.#retryLimit(id))) {
             retries++;
-            deadline = patience();
-            const again$ = defer(() => error.retry$({ deadline }));
-            await$(asking.pause === undefined ? again$ : timer(asking.pause, world.scheduler).pipe(switchMap(() => again$)));
+            deadline = timeoutMs();
+            const retry$ = defer(() => error.retry$({ deadline }));
+            await$(askOptions.pause === undefined ? retry$ : timer(askOptions.pause, world.scheduler).pipe(switchMap(() => retry$)));
             return;
           }
           // A stopped node refuses a first attempt, but if it refuses a retry, the earlier attempt may have taken effect.
@@ -213,7 +222,7 @@ export class Clients<Client = unknown> {
   }
 
   /** Returns how many times the operation `id` retries an unknown outcome. */
-  #retries(id: string): number {
+  #retryLimit(id: string): number {
     return this.#random.split(`retries ${id}`).below(MAX_RETRIES + 1);
   }
 }

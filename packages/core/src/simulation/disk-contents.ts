@@ -1,6 +1,6 @@
-import { sameBytes } from '../encoding/bytes.js';
+import { sameBytes } from '../encoding/byte-reader-writer.js';
 import type { SeededRandom } from './seeded-random.js';
-import { SlabCopies } from './slab-copies.js';
+import { SlabCopies } from './slab-allocator.js';
 
 /** Sector size in bytes. A disk writes each sector atomically. */
 export const SECTOR_BYTES = 512;
@@ -18,7 +18,7 @@ export interface SyncPoint {
   /** The sequence number of this sync among all syncs of the file, in start order. */
   readonly number: number;
   readonly size: number;
-  /** The number of size changes that the sync covers. */
+  /** How often the file's size had changed when the sync started. The sync makes these size changes durable. */
   readonly resizes: number;
 }
 
@@ -32,22 +32,26 @@ export type Damage = 'bit rot' | 'lost write' | 'misdirected write';
  */
 export class DiskContents {
   readonly #durable: Sectors = new Map();
-  /** Sectors that are not durable, but that the kernel considers clean. */
+  /** Sectors that a failed sync left in the page cache: they are not durable, but the kernel considers them clean. */
   readonly #stale: Sectors = new Map();
   readonly #unsynced: Sectors = new Map();
   #durableSize = 0;
   /** The sizes that the file has had since its last sync, oldest first. */
   #sizes: number[] = [];
-  /** The number of size changes before the first element of `#sizes`. */
-  #settled = 0;
-  /** The most recently completed sync. `#beforeLast` is the one before it. */
-  #last: SyncPoint | undefined;
-  #beforeLast: SyncPoint | undefined;
+  /**
+   * The number of file size changes that are already durable, and so were removed from the front of the pending list `#sizes`. It converts
+   * a sync's total count of size changes to an index in that list.
+   */
+  #syncedResizes = 0;
+  /** The most recently completed sync of this file. */
+  #lastSync: SyncPoint | undefined;
+  /** The sync that completed before the most recent one. */
+  #previousSync: SyncPoint | undefined;
   #syncs = 0;
   /** For each sector, the number of the sync that made its current contents durable. */
-  readonly #settledBy = new Map<number, number>();
+  readonly #syncedBy = new Map<number, number>();
   /** The corrupt contents of sectors whose corruption has not been undone. */
-  readonly #damaged: Sectors = new Map();
+  readonly #corrupt: Sectors = new Map();
 
   get size(): number {
     return this.#sizes.at(-1) ?? this.#durableSize;
@@ -123,7 +127,7 @@ export class DiskContents {
 
   /** Captures the data that a sync starting at this moment will cover. */
   syncPoint(): SyncPoint {
-    return { sectors: new Map(this.#unsynced), number: ++this.#syncs, size: this.size, resizes: this.#settled + this.#sizes.length };
+    return { sectors: new Map(this.#unsynced), number: ++this.#syncs, size: this.size, resizes: this.#syncedResizes + this.#sizes.length };
   }
 
   /** Captures the data that a durable write of `length` bytes will cover, which excludes earlier writes to other sectors. */
@@ -137,20 +141,20 @@ export class DiskContents {
   }
 
   /** Completes a sync. Syncs may overlap and complete out of order. */
-  settle(point: SyncPoint): void {
+  completeSync(point: SyncPoint): void {
     for (const [number, sector] of point.sectors) {
-      if ((this.#settledBy.get(number) ?? 0) > point.number) continue;
-      this.#settledBy.set(number, point.number);
+      if ((this.#syncedBy.get(number) ?? 0) > point.number) continue;
+      this.#syncedBy.set(number, point.number);
       this.#durable.set(number, sector);
       if (this.#unsynced.get(number) === sector) this.#unsynced.delete(number);
     }
     if (point.sectors.size > 0) {
-      this.#beforeLast = this.#last;
-      this.#last = point;
+      this.#previousSync = this.#lastSync;
+      this.#lastSync = point;
     }
-    if (point.resizes < this.#settled) return;
-    this.#sizes = this.#sizes.slice(point.resizes - this.#settled);
-    this.#settled = point.resizes;
+    if (point.resizes < this.#syncedResizes) return;
+    this.#sizes = this.#sizes.slice(point.resizes - this.#syncedResizes);
+    this.#syncedResizes = point.resizes;
     this.#durableSize = point.size;
   }
 
@@ -158,7 +162,7 @@ export class DiskContents {
    * Fails a sync. Each sector may have reached the disk anyway, be lost, or stay in the page cache marked clean, so that no later sync
    * writes it.
    */
-  fail(point: SyncPoint, random: SeededRandom): void {
+  failSync(point: SyncPoint, random: SeededRandom): void {
     for (const [number, sector] of point.sectors) {
       if (this.#unsynced.get(number) !== sector) continue;
       this.#unsynced.delete(number);
@@ -168,24 +172,29 @@ export class DiskContents {
     }
   }
 
-  /** Evicts the clean but non-durable sectors from the page cache, except where `keep` returns true. */
+  /**
+   * Simulates page cache eviction of the sectors that a failed sync left readable but not durable. A sector stays if `keep` returns true.
+   */
   evict(keep: () => boolean): void {
     for (const number of this.#stale.keys()) if (!keep()) this.#stale.delete(number);
   }
 
-  /** Marks the file as about to be relied on as a whole, under its final name. `damage` then no longer spares its last syncs. */
+  /**
+   * Called when the file is renamed to its final name, after which the storage treats the whole file as durable. From then on, fault
+   * injection (`damage`) may also corrupt the sectors of its last two syncs, which it otherwise spares.
+   */
   publish(): void {
-    this.#last = undefined;
-    this.#beforeLast = undefined;
+    this.#lastSync = undefined;
+    this.#previousSync = undefined;
   }
 
   /**
    * Simulates a power cut: each unsynced sector survives or is lost, and the size becomes any one that the file has had since its last
    * sync.
    */
-  lose(random: SeededRandom, keep: () => boolean): void {
+  powerCut(random: SeededRandom, keep: () => boolean): void {
     this.#durableSize = random.pick([this.#durableSize, ...this.#sizes]);
-    this.#settled += this.#sizes.length;
+    this.#syncedResizes += this.#sizes.length;
     this.#sizes = [];
     for (const [number, sector] of this.#unsynced) if (keep()) this.#durable.set(number, sector);
     this.#unsynced.clear();
@@ -199,7 +208,7 @@ export class DiskContents {
       const sector = new Uint8Array(SECTOR_BYTES);
       sector.set(last.subarray(0, end));
       this.#durable.set(sectors - 1, sector);
-      if (this.#damaged.get(sectors - 1) === last) this.#damaged.set(sectors - 1, sector);
+      if (this.#corrupt.get(sectors - 1) === last) this.#corrupt.set(sectors - 1, sector);
     }
   }
 
@@ -220,20 +229,21 @@ export class DiskContents {
    * one that was never acknowledged.
    */
   damage(how: Damage, random: SeededRandom): (() => void) | undefined {
-    const spared = (number: number): boolean => this.#last?.sectors.has(number) === true || this.#beforeLast?.sectors.has(number) === true;
-    const others = [this.#unsynced, this.#stale, this.#damaged];
+    const spared = (number: number): boolean =>
+      this.#lastSync?.sectors.has(number) === true || this.#previousSync?.sectors.has(number) === true;
+    const others = [this.#unsynced, this.#stale, this.#corrupt];
     const numbers = [...this.#durable.keys()].filter((number) => !spared(number) && !others.some((other) => other.has(number)));
     const written = numbers.filter((number) => this.#durable.get(number)?.some((byte) => byte !== 0));
     if (written.length === 0) return undefined;
     const number = random.pick(how === 'lost write' ? written : numbers);
-    const sound = this.#durable.get(number) as Uint8Array;
-    const damaged = damagedSector(how, sound, this.#durable.get(random.pick(written)) as Uint8Array, random);
-    if (sameBytes(damaged, sound)) return undefined;
-    this.#durable.set(number, damaged);
-    this.#damaged.set(number, damaged);
+    const original = this.#durable.get(number) as Uint8Array;
+    const corrupt = corruptSector(how, original, this.#durable.get(random.pick(written)) as Uint8Array, random);
+    if (sameBytes(corrupt, original)) return undefined;
+    this.#durable.set(number, corrupt);
+    this.#corrupt.set(number, corrupt);
     return () => {
-      if (this.#durable.get(number) === this.#damaged.get(number)) this.#durable.set(number, sound);
-      this.#damaged.delete(number);
+      if (this.#durable.get(number) === this.#corrupt.get(number)) this.#durable.set(number, original);
+      this.#corrupt.delete(number);
     };
   }
 
@@ -252,14 +262,14 @@ export class DiskContents {
   }
 }
 
-const damagedSector = (how: Damage, sound: Uint8Array, other: Uint8Array, random: SeededRandom): Uint8Array => {
+const corruptSector = (how: Damage, original: Uint8Array, other: Uint8Array, random: SeededRandom): Uint8Array => {
   switch (how) {
     case 'lost write':
       return ZEROS;
     case 'misdirected write':
       return other;
     case 'bit rot': {
-      const sector = sound.slice();
+      const sector = original.slice();
       const position = random.below(SECTOR_BYTES);
       sector[position] = (sector[position] as number) ^ (1 << random.below(8));
       return sector;

@@ -1,11 +1,11 @@
-import type { Crash } from '../consensus/observer.js';
-import { between } from './delay.js';
+import type { Crash } from '../consensus/simulation-observer-types.js';
+import { between } from './delay-distributions.js';
 import type { Damage, DiskContents } from './disk-contents.js';
-import type { DiskFault, DiskLatency, DiskOperation, Impairment, InFlight, Medium, NameChange, Process } from './disk-medium.js';
-import { Layers } from './layers.js';
+import type { DiskFault, DiskLatency, DiskOperation, Impairment, InFlight, Medium, NameChange, Process } from './disk-operation-types.js';
+import { Layers } from './layered-value.js';
 import { MountedDisk } from './mounted-disk.js';
 import type { SeededRandom } from './seeded-random.js';
-import type { Trace } from './trace.js';
+import type { Trace } from './trace-hash-recorder.js';
 import type { ChildScheduler } from './virtual-scheduler.js';
 
 /** Approximately the latency of a good SSD. */
@@ -37,17 +37,17 @@ export class SimulatedDisk implements Medium {
   readonly names = new Map<string, DiskContents>();
   #durableNames = new Map<string, DiskContents>();
   #changes: NameChange[] = [];
-  #settled = 0;
+  #syncedChanges = 0;
   #mounted: MountedDisk | undefined;
-  #holder: Process | undefined;
-  readonly #slowness: Layers<DiskLatency>;
+  #lockHolder: Process | undefined;
+  readonly #latencyLayers: Layers<DiskLatency>;
   #latency: DiskLatency;
   #impairments: readonly Impairment[] = [];
   /** The corruptions that have not been undone. */
-  readonly #damages = new Set<object>();
-  /** True if the disk holds a restored old copy. */
-  #putBack = false;
-  /** True if the process that uses the disk was exposed to a fault. */
+  readonly #corruptions = new Set<object>();
+  /** True if the disk's contents were rolled back to an old copy by `restore`. */
+  #isOldCopy = false;
+  /** True if the process that last mounted the disk was exposed to an injected fault, which excuses a failure of that process. */
   #failed = false;
 
   constructor(
@@ -57,7 +57,7 @@ export class SimulatedDisk implements Medium {
     latency: DiskLatency = quickDisk,
   ) {
     this.#latency = latency;
-    this.#slowness = new Layers(latency, (changed) => {
+    this.#latencyLayers = new Layers(latency, (changed) => {
       this.#latency = changed;
     });
   }
@@ -68,12 +68,12 @@ export class SimulatedDisk implements Medium {
   }
 
   set latency(latency: DiskLatency) {
-    this.#slowness.set(latency);
+    this.#latencyLayers.set(latency);
   }
 
   /** Applies a latency change on top of any others. Returns a function that removes it. */
   slow(change: (latency: DiskLatency) => DiskLatency): () => void {
-    return this.#slowness.add(change);
+    return this.#latencyLayers.add(change);
   }
 
   /**
@@ -101,12 +101,12 @@ export class SimulatedDisk implements Medium {
 
   /** True if the disk may have caused its last process to fail: an operation failed, the disk is corrupt, or it holds an old copy. */
   get atFault(): boolean {
-    return this.#failed || this.#damages.size > 0 || this.#putBack;
+    return this.#failed || this.#corruptions.size > 0 || this.#isOldCopy;
   }
 
-  /** Mounts the disk for the process that `life` schedules. The mount works until that process is killed or the disk crashes. */
-  mount(life: ChildScheduler): MountedDisk {
-    const mounted = new MountedDisk(this, life);
+  /** Mounts the disk for the process that runs on `scheduler`. The mount works until that process is killed or the disk crashes. */
+  mount(scheduler: ChildScheduler): MountedDisk {
+    const mounted = new MountedDisk(this, scheduler);
     this.#mounted = mounted;
     this.#failed = false;
     return mounted;
@@ -117,9 +117,9 @@ export class SimulatedDisk implements Medium {
     const { random } = this;
     this.#mounted?.kill();
     this.#mounted = undefined;
-    this.#holder = undefined;
-    const share = random.pick([0, 100, 500, 900, 1000]);
-    const keep = (): boolean => random.chance(share);
+    this.#lockHolder = undefined;
+    const survivalPerMille = random.pick([0, 100, 500, 900, 1000]);
+    const keep = (): boolean => random.chance(survivalPerMille);
     for (const { contents, tear } of this.inFlight) tear(keep, contents);
     this.inFlight.clear();
     if (how === 'kill') {
@@ -131,9 +131,9 @@ export class SimulatedDisk implements Medium {
     for (const [name, contents] of this.#durableNames) this.names.set(name, contents);
     for (const change of changes) apply(this.names, change);
     this.#durableNames = new Map(this.names);
-    this.#settled += this.#changes.length;
+    this.#syncedChanges += this.#changes.length;
     this.#changes = [];
-    for (const contents of new Set(this.names.values())) contents.lose(random, keep);
+    for (const contents of new Set(this.names.values())) contents.powerCut(random, keep);
   }
 
   /**
@@ -161,8 +161,8 @@ export class SimulatedDisk implements Medium {
     this.names.clear();
     this.#durableNames.clear();
     this.#changes = [];
-    this.#damages.clear();
-    this.#putBack = false;
+    this.#corruptions.clear();
+    this.#isOldCopy = false;
   }
 
   /**
@@ -174,12 +174,12 @@ export class SimulatedDisk implements Medium {
     for (const name of random.shuffle([...this.names.keys()].sort())) undo ??= this.names.get(name)?.damage(how, random);
     if (undo === undefined) return undefined;
     const undoing = undo;
-    this.#damages.add(undoing);
+    this.#corruptions.add(undoing);
     this.trace?.record('damage', this.node, how, undefined, { how });
     return () => {
-      if (!this.#damages.delete(undoing)) return;
+      if (!this.#corruptions.delete(undoing)) return;
       undoing();
-      // A process may already have read the corrupt sector.
+      // The disk still counts as faulty after the repair, because its process may already have read the corrupt sector.
       this.#failed = true;
     };
   }
@@ -189,18 +189,21 @@ export class SimulatedDisk implements Medium {
     return { files: copyOf(this.names) };
   }
 
-  /** True if the disk holds a restored old copy. */
+  /** True if the disk's contents were rolled back to an old copy by `restore`. */
   get isOldCopy(): boolean {
-    return this.#putBack;
+    return this.#isOldCopy;
   }
 
   /** Replaces the contents with an old copy. Call it only while the node is down. The same copy may be restored repeatedly. */
   restore(copy: DiskCopy): void {
     this.putRight(copy);
-    this.#putBack = true;
+    this.#isOldCopy = true;
   }
 
-  /** Like `restore`, but for a copy of the newest data, so the disk does not count as faulty afterwards. */
+  /**
+   * Puts the node's up-to-date files back on the disk, undoing the rollback to an old copy that `restore` simulates. The disk then no
+   * longer counts as faulty.
+   */
   putRight({ files }: DiskCopy): void {
     this.wipe();
     for (const [name, contents] of copyOf(files)) {
@@ -218,13 +221,13 @@ export class SimulatedDisk implements Medium {
 
   /** Acquires the disk's lock. Returns false if another live process holds it. */
   lock(mounted: Process): boolean {
-    if (this.#holder?.alive === true && this.#holder !== mounted) return false;
-    this.#holder = mounted;
+    if (this.#lockHolder?.alive === true && this.#lockHolder !== mounted) return false;
+    this.#lockHolder = mounted;
     return true;
   }
 
   unlock(mounted: Process): void {
-    if (this.#holder === mounted) this.#holder = undefined;
+    if (this.#lockHolder === mounted) this.#lockHolder = undefined;
   }
 
   change(change: NameChange): void {
@@ -233,15 +236,15 @@ export class SimulatedDisk implements Medium {
     this.#changes.push(change);
   }
 
-  /** Captures the changes that a directory sync starting at this moment will cover. */
+  /** Returns the number of directory changes so far. A directory sync that starts at this moment makes that many durable. */
   directoryPoint(): number {
-    return this.#settled + this.#changes.length;
+    return this.#syncedChanges + this.#changes.length;
   }
 
   settleDirectory(point: number): void {
-    const done = this.#changes.splice(0, Math.max(0, point - this.#settled));
+    const done = this.#changes.splice(0, Math.max(0, point - this.#syncedChanges));
     for (const change of done) apply(this.#durableNames, change);
-    this.#settled += done.length;
+    this.#syncedChanges += done.length;
   }
 }
 

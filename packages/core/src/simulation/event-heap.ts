@@ -37,7 +37,7 @@ export class EventHeap<E extends Entry> {
     const hole = this.#entries.length;
     if (hole === this.#times.length) this.#grow();
     this.#entries.push(entry);
-    this.#up(hole, time, sequence, entry);
+    this.#siftUp(hole, time, sequence, entry);
   }
 
   /** Removes and returns the first entry. The heap must not be empty. */
@@ -46,7 +46,7 @@ export class EventHeap<E extends Entry> {
     const first = entries[0] as E;
     const last = entries.pop() as E;
     const size = entries.length;
-    if (size > 0) this.#down(0, this.#times[size] as number, this.#sequences[size] as number, last);
+    if (size > 0) this.#siftDown(0, this.#times[size] as number, this.#sequences[size] as number, last);
     return first;
   }
 
@@ -59,19 +59,19 @@ export class EventHeap<E extends Entry> {
       if (keep(entry, this.#sequences[i] as number)) this.#put(kept++, this.#times[i] as number, this.#sequences[i] as number, entry);
     }
     entries.length = kept;
-    this.#order();
+    this.#heapify();
   }
 
   /** Reschedules each entry to the time that `when` returns. */
   move(when: (entry: E, time: number) => number): void {
     for (const [i, entry] of this.#entries.entries()) this.#times[i] = when(entry, this.#times[i] as number);
-    this.#order();
+    this.#heapify();
   }
 
-  #order(): void {
+  #heapify(): void {
     const entries = this.#entries;
     for (let i = (entries.length >> 1) - 1; i >= 0; i--)
-      this.#down(i, this.#times[i] as number, this.#sequences[i] as number, entries[i] as E);
+      this.#siftDown(i, this.#times[i] as number, this.#sequences[i] as number, entries[i] as E);
   }
 
   #put(at: number, time: number, sequence: number, entry: E): void {
@@ -91,7 +91,7 @@ export class EventHeap<E extends Entry> {
     return other < time || (other === time && (this.#sequences[at] as number) < sequence);
   }
 
-  #up(hole: number, time: number, sequence: number, entry: E): void {
+  #siftUp(hole: number, time: number, sequence: number, entry: E): void {
     let at = hole;
     while (at > 0) {
       const parent = (at - 1) >> 1;
@@ -102,7 +102,7 @@ export class EventHeap<E extends Entry> {
     this.#put(at, time, sequence, entry);
   }
 
-  #down(hole: number, time: number, sequence: number, entry: E): void {
+  #siftDown(hole: number, time: number, sequence: number, entry: E): void {
     const size = this.#entries.length;
     let at = hole;
     for (;;) {

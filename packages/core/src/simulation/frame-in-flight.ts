@@ -1,6 +1,6 @@
 import type { TracedEvent } from '../actor/tracer.js';
 import { NOT_SCHEDULED } from './event-heap.js';
-import type { Link, SimulatedNetwork } from './network.js';
+import type { Link } from './network-link-types.js';
 import type { ChildScheduler, VirtualEvent } from './virtual-scheduler.js';
 
 /** A frame in flight between two nodes, scheduled as the event of its arrival. */
@@ -9,7 +9,7 @@ export class FrameInFlight implements VirtualEvent {
   owner: ChildScheduler | undefined = undefined;
 
   constructor(
-    private readonly network: SimulatedNetwork,
+    private readonly network: { arrive(frame: FrameInFlight): void },
     readonly link: Link,
     readonly from: string,
     readonly to: string,

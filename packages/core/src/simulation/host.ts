@@ -3,26 +3,29 @@ import type { RecoveredRole } from '../actor/actor.js';
 import type { Address } from '../actor/address.js';
 import type { Envelope } from '../actor/envelope.js';
 import { isMessageEvent, type Tracing } from '../actor/tracer.js';
-import type { Clocks, Crash, LogLevel, Observer } from '../consensus/observer.js';
+import type { Clocks, Crash, LogLevel, Observer } from '../consensus/simulation-observer-types.js';
 import { digestBytes, digestText, extendDigest } from '../encoding/digest.js';
 import { errorFrom } from '../errors.js';
 import type { Node } from '../node/node.js';
 import type { StateMachine } from '../replication/state-machine.js';
-import { unwrapManagedState } from '../replication/versions.js';
+import { unwrapManagedState } from '../replication/versioned-machine.js';
 import type { Disk } from '../storage/disk.js';
 import type { Transport } from '../transport/transport.js';
-import type { WallClock } from '../wiring/tokens.js';
-import { contentsOf } from './contents.js';
+import type { WallClock } from '../wiring/injection-tokens.js';
+import { contentsOf } from './canonical-string.js';
 import type { SimulatedDisk } from './disk.js';
 import { MachineClock, TRUE_RATE_PER_MILLE } from './machine-clock.js';
 import type { SimulatedNetwork } from './network.js';
-import type { Observers } from './observers.js';
-import type { ReplicaRecorder } from './recording-machine.js';
+import type { Observers } from './observer-dispatcher.js';
+import type { ReplicaRecorder } from './recording-list-state-machine.js';
 import type { SeededRandom } from './seeded-random.js';
-import type { Trace } from './trace.js';
+import type { Trace } from './trace-hash-recorder.js';
 import type { ChildScheduler, VirtualScheduler } from './virtual-scheduler.js';
 
-/** The parts for one incarnation of a node. Only the disk contents outlive it. */
+/**
+ * The simulated environment for one run of a node, from start to crash or stop: its scheduler, clock, network and disk. Only the disk
+ * contents outlive that run.
+ */
 export interface NodeParts {
   readonly id: string;
   /** The incarnation number, starting at 1. */
@@ -32,15 +35,21 @@ export interface NodeParts {
   readonly wallClock: WallClock;
   readonly transport: Transport;
   readonly disk: Disk;
-  /** The tracing level: `messages` if the world's trace has a listener, otherwise `rules`, which the invariants need. */
+  /**
+   * How much the node traces: every message (`messages`) if the simulation's trace has a listener, otherwise only the protocol steps that
+   * the invariants check (`rules`).
+   */
   readonly tracing: Tracing;
   /** The recorder to which the state machine reports the commands it executes. */
   readonly recorder: ReplicaRecorder;
   /** Registers a state machine, so that its state is compared with that of other replicas. Returns the machine. */
   watch<Machine extends SnapshotSource>(machine: Machine): Machine;
-  /** Returns true if this node's queue currently rejects callers. */
+  /** Returns true while the simulation makes this node reject callers, as if its queue were full. */
   isFull(): boolean;
-  /** The observer to which parts report the state that this node's actors recover, the messages they receive, and the node's log lines. */
+  /**
+   * Receives this node's reports for the invariant checkers: the state that its actors recover, the messages they receive, and its log
+   * lines.
+   */
   readonly observer: Pick<Required<Observer>, 'recovered' | 'received' | 'logged'>;
 }
 
@@ -73,16 +82,16 @@ export class Host {
   clockOffset: number;
   /** True if the node rejects callers, as if its queue were full. */
   full = false;
-  /** The state of the replica in the current incarnation. */
+  /** The number of commands that this node's replica has executed, and their digest. Reset at each restart. */
   replica = EMPTY_STATE;
   #machine: SnapshotSource | undefined;
   /** The number of messages that actors handled in previous incarnations. */
   #handled = 0;
   readonly #ended = new Subject<void>();
   readonly #clock: MachineClock;
-  /** The requested clock rates. The last one applies. */
+  /** The clock rates that active calls to `drift` have set for this machine, oldest first. The clock runs at the last one. */
   #rates: readonly { readonly rate: number }[] = [];
-  #lives = 0;
+  #bootCount = 0;
   #incarnation: Incarnation | undefined;
 
   constructor(
@@ -94,7 +103,7 @@ export class Host {
     private readonly random: SeededRandom,
     private readonly observers: Observers,
     private readonly trace: Trace,
-    private readonly failed: (error: Error) => void,
+    private readonly onFailure: (error: Error) => void,
   ) {
     this.clockOffset = random.between(-2000, 2000);
     this.#clock = new MachineClock(scheduler);
@@ -141,7 +150,7 @@ export class Host {
     if (machine === undefined) return 0;
     if (unwrapManagedState(machine) !== undefined) return digestText(contentsOf(machine));
     let digest = 0;
-    for (const piece of machine.snapshot()) digest = extendDigest(digest, digestBytes(piece));
+    for (const chunk of machine.snapshot()) digest = extendDigest(digest, digestBytes(chunk));
     return digest;
   }
 
@@ -151,24 +160,24 @@ export class Host {
   /** Starts a new incarnation of the node, unless one is running. */
   boot(): void {
     if (this.#incarnation !== undefined) return;
-    const life = ++this.#lives;
+    const incarnation = ++this.#bootCount;
     const { id, observers } = this;
-    const random = this.random.split(`life ${life}`);
+    const random = this.random.split(`life ${incarnation}`);
     const scheduler = this.scheduler.child(random.below(1_000_000), this.#clock);
-    this.trace.record('boot', id, undefined, undefined, { life });
+    this.trace.record('boot', id, undefined, undefined, { life: incarnation });
     this.replica = EMPTY_STATE;
     this.#machine = undefined;
-    observers.booted(id, life);
+    observers.booted(id, incarnation);
     const node = this.create({
       id,
-      life,
+      life: incarnation,
       scheduler,
       random,
       wallClock: { now: () => this.clocks.day },
       transport: this.network.transport(id, scheduler),
       disk: this.disk.mount(scheduler),
       tracing: this.trace.sink === undefined ? 'rules' : 'messages',
-      recorder: this.#recorder(life, scheduler),
+      recorder: this.#recorder(incarnation, scheduler),
       watch: (machine) => {
         this.#machine = machine;
         return machine;
@@ -200,9 +209,9 @@ export class Host {
   }
 
   /**
-   * Crashes the node at the `n`th upcoming crash point. Crash points are: before a frame is sent, before and after a disk operation starts,
-   * after one completes but before the node is notified, and before an effect of an `interruptible` actor. The rest of the turn has no
-   * effect. Returns a function that cancels the crash.
+   * Crashes the node at the `n`th upcoming crash point, and returns a function that cancels the crash. Crash points are: before a frame is
+   * sent, before and after a disk operation starts, after one completes but before the node is notified, and before an effect of an
+   * `interruptible` actor. Code that is still running in the node after the crash has no effect.
    */
   crashAfter(n: number, how: Crash): () => void {
     const scheduler = this.#incarnation?.scheduler;
@@ -215,11 +224,11 @@ export class Host {
    * called.
    */
   drift(rate: number): () => void {
-    const wish = { rate };
-    this.#rates = [...this.#rates, wish];
+    const request = { rate };
+    this.#rates = [...this.#rates, request];
     this.#setRate();
     return () => {
-      this.#rates = this.#rates.filter((other) => other !== wish);
+      this.#rates = this.#rates.filter((other) => other !== request);
       this.#setRate();
     };
   }
@@ -235,16 +244,16 @@ export class Host {
     this.trace.record('failure', this.id, undefined, digestText(error.message), { reason: error.message });
     this.#end();
     this.disk.crash('kill');
-    this.failed(error);
+    this.onFailure(error);
   }
 
   #end(): void {
-    const life = this.#incarnation;
+    const incarnation = this.#incarnation;
     this.#incarnation = undefined;
-    this.#handled += life?.node.status().handled ?? 0;
+    this.#handled += incarnation?.node.status().handled ?? 0;
     // Kill the scheduler first, because unsubscribing may schedule work in the dead node, which must never run.
-    life?.scheduler.kill();
-    life?.subscriptions.unsubscribe();
+    incarnation?.scheduler.kill();
+    incarnation?.subscriptions.unsubscribe();
     this.trace.died(this.id);
     this.#ended.next();
   }
@@ -257,7 +266,8 @@ export class Host {
     else this.#clock.rate = rate;
   }
 
-  // The code of a node that crashed mid-turn runs on to the end of the turn, so its reports must be ignored.
+  // Creates the observer for one incarnation of the node. It ignores reports after a crash, because the crashed node's code keeps running
+  // until the current call returns.
 
   #observer(process: ChildScheduler): NodeParts['observer'] {
     const { observers } = this;
@@ -274,20 +284,20 @@ export class Host {
     };
   }
 
-  #recorder(life: number, process: ChildScheduler): ReplicaRecorder {
+  #recorder(incarnation: number, process: ChildScheduler): ReplicaRecorder {
     const { id: node, observers, trace } = this;
     return {
       applied: ({ index: slot, time }, op, position, digest) => {
         if (!process.alive) return;
         this.replica = { count: position + 1, digest };
         trace.mix('apply', node, undefined, digest);
-        observers.applied({ node, life, slot, time, op, position, digest });
+        observers.applied({ node, life: incarnation, slot, time, op, position, digest });
       },
       restored: (ops, digest) => {
         if (!process.alive) return;
         this.replica = { count: ops.length, digest };
         trace.mix('restore', node, undefined, digest);
-        observers.restored({ node, life, ops, digest });
+        observers.restored({ node, life: incarnation, ops, digest });
       },
     };
   }

@@ -8,15 +8,14 @@ export type {
   Outcome,
   Report,
   Restored,
-} from '../consensus/observer.js';
-export { appliedTwice } from './applied-twice.js';
-export { ChangingPrograms } from './changing-programs.js';
+} from '../consensus/simulation-observer-types.js';
+export { contentsOf } from './canonical-string.js';
 export { type Asking, Clients, type ClientsOptions } from './clients.js';
-export { contentsOf } from './contents.js';
-export { always, between, type Delay, mostly } from './delay.js';
+export { always, between, type Delay, mostly } from './delay-distributions.js';
+export { appliedTwice } from './determinism-check.js';
 export { type DiskCopy, quickDisk, SimulatedDisk } from './disk.js';
 export { type Damage, SECTOR_BYTES } from './disk-contents.js';
-export type { DiskFault, DiskLatency, DiskOperation, Impairment } from './disk-medium.js';
+export type { DiskFault, DiskLatency, DiskOperation, Impairment } from './disk-operation-types.js';
 export {
   allFaults,
   bitRot,
@@ -70,33 +69,27 @@ export type {
   Memory,
   Told,
 } from './invariants/ballots/acceptor-evidence.js';
+export { BY_NAME, type Owners } from './invariants/ballots/acceptor-identity.js';
 export { AcceptorSets } from './invariants/ballots/acceptor-sets.js';
 export { agreement } from './invariants/ballots/agreement.js';
+export { ballotInvariants } from './invariants/ballots/ballot-invariants.js';
 export { ballotUnique } from './invariants/ballots/ballot-unique.js';
-export { ballotInvariants } from './invariants/ballots/ballots.js';
-export { type ChangingMembers, following, MembersInLog } from './invariants/ballots/changing-members.js';
 export { durableReply } from './invariants/ballots/durable-reply.js';
-export { describeEntry, digestOf, digestOnce, digestsOf } from './invariants/ballots/entries.js';
+export { describeEntry, digestOf, digestOnce, digestsOf } from './invariants/ballots/entry-digests.js';
 export { eventCoverage } from './invariants/ballots/event-coverage.js';
 export { learnSound } from './invariants/ballots/learn-sound.js';
+export { type ChangingMembers, following, MembersInLog } from './invariants/ballots/membership-tracker.js';
 export { oneValuePerBallot } from './invariants/ballots/one-value-per-ballot.js';
 export { oneVote } from './invariants/ballots/one-vote.js';
-export { BY_NAME, type Owners } from './invariants/ballots/owners.js';
 export { promiseMonotone } from './invariants/ballots/promise-monotone.js';
 export { quorumValid } from './invariants/ballots/quorum-valid.js';
 export { safeAt } from './invariants/ballots/safe-at.js';
 export { voteGuard } from './invariants/ballots/vote-guard.js';
 export { type Proposal, VoteHistory } from './invariants/ballots/vote-history.js';
 export { boundedQueues } from './invariants/bounded-queues.js';
-export {
-  describeProgress,
-  type ObservedHost,
-  /** @deprecated Use `ObservedHost`. */
-  type ObservedHost as Onlooked,
-} from './invariants/eventual-progress.js';
 export { exactlyOnce } from './invariants/exactly-once.js';
 export { linearizableList } from './invariants/linearizable-list.js';
-export { logTime } from './invariants/log-time.js';
+export { logTime } from './invariants/log-time-monotone.js';
 export { asSpecified, type Specified } from './invariants/multi-paxos/as-specified.js';
 export {
   logInvariants,
@@ -108,13 +101,19 @@ export {
 } from './invariants/multi-paxos/index.js';
 export { noLateEffect } from './invariants/no-late-effect.js';
 export { prefixExec } from './invariants/prefix-exec.js';
+export {
+  describeProgress,
+  type ObservedHost,
+  /** @deprecated Use `ObservedHost`. */
+  type ObservedHost as Onlooked,
+} from './invariants/progress-diagnosis.js';
 export { type RegisterInvariantsOptions, registerCoverage, registerInvariants } from './invariants/register/index.js';
 export { slotAgreement } from './invariants/slot-agreement.js';
 export {
   evidence as synodEvidence,
   /** @deprecated Use `synodEvidence`. */
   evidence as synodTestimony,
-} from './invariants/synod/evidence.js';
+} from './invariants/synod/acceptor-evidence.js';
 export { type SynodInvariantsOptions, synodCoverage, synodInvariants } from './invariants/synod/index.js';
 export { oneDecision } from './invariants/synod/one-decision.js';
 export { validity } from './invariants/synod/validity.js';
@@ -125,7 +124,7 @@ export {
   historyLines,
   type Invocation,
   parseHistory,
-} from './linearizability/history.js';
+} from './linearizability/history-format.js';
 export { type Model, type Step, unknownInvocation } from './linearizability/model.js';
 export { appendOnlyList, type ListInvocation } from './linearizability/models/append-only-list.js';
 export {
@@ -138,39 +137,34 @@ export { type RegisterInvocation, type RegisterResult, register } from './linear
 export type { Blocked, LinearizabilityVerdict, Linearization } from './linearizability/verdict.js';
 export { type ListClient, listWorkload } from './list-workload.js';
 export { Nemesis, type PlannedFault, type PlanOptions, planFaults } from './nemesis.js';
-export {
-  calm,
-  type Direction,
-  type HoldPolicy,
+export { calm, type Direction, type NetworkCounts, rough, SimulatedNetwork } from './network.js';
+export type {
+  HoldPolicy,
   /** @deprecated Use `HoldPolicy`. */
-  type HoldPolicy as Beyond,
-  type MessageFilter,
+  HoldPolicy as Beyond,
+  MessageFilter,
   /** @deprecated Use `MessageFilter`. */
-  type MessageFilter as Which,
-  type NetworkConditions,
-  type NetworkCounts,
-  rough,
-  SimulatedNetwork,
-} from './network.js';
-export { historyOf } from './operation-history.js';
+  MessageFilter as Which,
+  NetworkConditions,
+} from './network-link-types.js';
+export { historyOf } from './operations-to-history.js';
 export {
-  interruptible,
-  observeMessages,
-  /** @deprecated Use `observeMessages`. */
-  observeMessages as overhear,
-  simulated,
-  withStateChecker,
-  /** @deprecated Use `withStateChecker`. */
-  withStateChecker as watched,
-} from './parts.js';
-export { PlatformTimerError } from './platform-timers.js';
+  HISTORY_DEFAULTS,
+  type History,
+  type HistoryResult,
+  type Run,
+  type SimulationOptions,
+  type Subject,
+  type Verdict,
+} from './options-and-results.js';
 export {
   slotsIn,
   summarizeCommand,
   /** @deprecated Use `summarizeCommand`. */
   summarizeCommand as tellCommand,
-} from './playground-adapters/entries.js';
-export { logStage, multiPaxosStage, stagedLog, textLog } from './playground-adapters/log.js';
+} from './playground-adapters/entry-summaries.js';
+export { logStage, stagedLog, textLog } from './playground-adapters/log-protocol-adapter.js';
+export { multiPaxosStage } from './playground-adapters/multi-paxos.js';
 export type {
   Cell,
   FixedQuorums,
@@ -183,19 +177,12 @@ export type {
 } from './playground-adapters/protocol-adapter.js';
 export { registerStage } from './playground-adapters/register.js';
 export { synodStage } from './playground-adapters/synod.js';
-export { type Append, RecordingMachine, type ReplicaRecorder } from './recording-machine.js';
+export { PlatformTimerError } from './real-timer-detector.js';
+export { type Append, RecordingMachine, type ReplicaRecorder } from './recording-list-state-machine.js';
+export { ChangingPrograms } from './rolling-upgrade-operator.js';
 export { SeededRandom } from './seeded-random.js';
 export { type Shrunk, shrink } from './shrink.js';
-export {
-  HISTORY_DEFAULTS,
-  type History,
-  type HistoryResult,
-  type Run,
-  type SimulationOptions,
-  type Subject,
-  simulate,
-  type Verdict,
-} from './simulate.js';
+export { simulate } from './simulate.js';
 export {
   type Definition,
   simulateUpgrade,
@@ -213,8 +200,18 @@ export {
   /** @deprecated Use `SimulatedCluster`. */
   SimulatedCluster as Scene,
 } from './simulated-cluster.js';
-export { simulatedThreads } from './threads.js';
-export { type Flight, Trace } from './trace.js';
+export {
+  interruptible,
+  observeMessages,
+  /** @deprecated Use `observeMessages`. */
+  observeMessages as overhear,
+  simulated,
+  withStateChecker,
+  /** @deprecated Use `withStateChecker`. */
+  withStateChecker as watched,
+} from './simulated-node-modules.js';
+export { simulatedThreads } from './simulated-threads.js';
+export { type Flight, Trace } from './trace-hash-recorder.js';
 export { type ChildScheduler, VirtualScheduler } from './virtual-scheduler.js';
-export type { Workload } from './workload.js';
+export type { Workload } from './workload-interface.js';
 export { HistoryTooLong, InvariantViolation, World, type WorldOptions } from './world.js';

@@ -9,8 +9,9 @@ interface TrueTime {
 /** A machine's monotonic clock, by which its processes measure time. It may drift fast or slow, but never runs backwards. */
 export class MachineClock {
   #rate = TRUE_RATE_PER_MILLE;
-  /** The clock's reading at the last rate change, in units of 1/`TRUE_RATE_PER_MILLE` µs. `#since` is the true time of that change in µs. */
+  /** The clock's reading at the last rate change, in units of 1/`TRUE_RATE_PER_MILLE` µs. */
   #base = 0;
+  /** The true time of the last rate change, in µs. */
   #since = 0;
 
   constructor(private readonly trueTime: TrueTime) {}
@@ -20,17 +21,17 @@ export class MachineClock {
   }
 
   set rate(rate: number) {
-    this.#base = this.#parts;
+    this.#base = this.#scaledMicros;
     this.#since = this.trueTime.micros;
     this.#rate = rate;
   }
 
   /** The time since the simulation started, in µs by this machine's clock. */
   get micros(): number {
-    return Math.floor(this.#parts / TRUE_RATE_PER_MILLE);
+    return Math.floor(this.#scaledMicros / TRUE_RATE_PER_MILLE);
   }
 
-  get #parts(): number {
+  get #scaledMicros(): number {
     return this.#base + (this.trueTime.micros - this.#since) * this.#rate;
   }
 

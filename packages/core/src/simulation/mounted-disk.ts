@@ -1,9 +1,9 @@
 import { AsyncSubject, type Observable } from 'rxjs';
 import { digestText } from '../encoding/digest.js';
 import type { Disk, DiskFile } from '../storage/disk.js';
-import type { Delay } from './delay.js';
+import type { Delay } from './delay-distributions.js';
 import { DiskContents, type SyncPoint } from './disk-contents.js';
-import type { DiskOperation, InFlight, Medium } from './disk-medium.js';
+import type { DiskOperation, InFlight, Medium } from './disk-operation-types.js';
 import type { SeededRandom } from './seeded-random.js';
 import type { ChildScheduler } from './virtual-scheduler.js';
 
@@ -13,9 +13,9 @@ interface OperationSpec<T> {
   /** Performs the operation after its latency has elapsed. A thrown error becomes the operation's error. */
   readonly act: () => T;
   readonly tear?: InFlight['tear'];
-  /** The file that the operation writes. */
+  /** The contents of the file that this disk operation writes to, if any. */
   readonly contents?: DiskContents;
-  /** Applies the effect of a failed sync. */
+  /** Called if fault injection makes this operation's sync fail. Randomly decides which of the unsynced data is lost. */
   readonly fail?: (random: SeededRandom) => void;
 }
 
@@ -28,11 +28,11 @@ export class MountedDisk implements Disk {
 
   constructor(
     readonly disk: Medium,
-    private readonly life: ChildScheduler,
+    private readonly scheduler: ChildScheduler,
   ) {}
 
   get alive(): boolean {
-    return this.#alive && this.life.alive;
+    return this.#alive && this.scheduler.alive;
   }
 
   kill(): void {
@@ -43,7 +43,7 @@ export class MountedDisk implements Disk {
     return this.perform(
       'lock',
       '',
-      this.#onName(() => this.disk.lock(this)),
+      this.#metadataOperation(() => this.disk.lock(this)),
     );
   }
 
@@ -51,7 +51,7 @@ export class MountedDisk implements Disk {
     return this.perform(
       'unlock',
       '',
-      this.#onName(() => this.disk.unlock(this)),
+      this.#metadataOperation(() => this.disk.unlock(this)),
     );
   }
 
@@ -59,7 +59,7 @@ export class MountedDisk implements Disk {
     return this.perform(
       'list',
       '',
-      this.#onName(() => [...this.disk.names.keys()].sort()),
+      this.#metadataOperation(() => [...this.disk.names.keys()].sort()),
     );
   }
 
@@ -69,7 +69,7 @@ export class MountedDisk implements Disk {
       return this.perform(
         'open',
         name,
-        this.#onName(() => new MountedFile(this, name, this.#existing(name))),
+        this.#metadataOperation(() => new MountedFile(this, name, this.#existing(name))),
       );
     return this.#change('create', name, () => {
       if (disk.names.has(name)) throw platformError('EEXIST', `file already exists: ${name}`);
@@ -94,15 +94,15 @@ export class MountedDisk implements Disk {
 
   /** Starts an operation. The returned observable emits the result of `act`, and completes. */
   perform<T>(operation: DiskOperation, name: string, { latency, act, tear, contents, fail }: OperationSpec<T>): Observable<T> {
-    const { disk, life } = this;
+    const { disk, scheduler } = this;
     const answer = new AsyncSubject<T>();
-    life.boundary();
+    scheduler.boundary();
     if (!this.alive) return answer;
     const fault = disk.faultOf(operation, name);
     disk.trace?.record('disk', disk.node, operation, digestText(name), disk.trace.sink && { operation, file: name });
     const inFlight: InFlight | undefined = tear && !(fault instanceof Error) ? { contents, tear } : undefined;
     if (inFlight !== undefined) disk.inFlight.add(inFlight);
-    life.boundary();
+    scheduler.boundary();
     if (fault === 'hang') return answer;
     const finish = (): void => {
       if (!this.alive) return;
@@ -116,18 +116,18 @@ export class MountedDisk implements Disk {
         answer.error(error);
         return;
       }
-      life.boundary();
+      scheduler.boundary();
       if (!this.alive) return;
       answer.next(result);
       answer.complete();
     };
     const ms = latency(disk.random);
     if (ms === 0) finish();
-    else this.life.schedule(finish, ms);
+    else this.scheduler.schedule(finish, ms);
     return answer;
   }
 
-  #onName<T>(act: () => T): OperationSpec<T> {
+  #metadataOperation<T>(act: () => T): OperationSpec<T> {
     return { latency: this.disk.latency.name, act };
   }
 
@@ -187,9 +187,9 @@ class MountedFile implements DiskFile {
     return this.#perform(
       'sync',
       this.mounted.disk.latency.sync,
-      () => contents.settle(point),
+      () => contents.completeSync(point),
       undefined,
-      (random) => contents.fail(point, random),
+      (random) => contents.failSync(point, random),
     );
   }
 
@@ -207,12 +207,12 @@ class MountedFile implements DiskFile {
       (random) => write(random) + sync(random),
       () => {
         contents.write(position, bytes);
-        contents.settle(point());
+        contents.completeSync(point());
       },
       (keep, torn) => torn.write(position, bytes, keep),
       (random) => {
         contents.write(position, bytes);
-        contents.fail(point(), random);
+        contents.failSync(point(), random);
       },
     );
   }

@@ -1,16 +1,19 @@
-import { between, type Delay } from './delay.js';
+import { between, type Delay } from './delay-distributions.js';
 import type { Fault } from './faults/fault.js';
 import type { SeededRandom } from './seeded-random.js';
 import type { World } from './world.js';
 
 /** A scheduled fault. It is plain data, so that a plan can be stored, shrunk and replayed. */
 export interface PlannedFault {
-  /** The fault's id. Its details are drawn from the seed and this number, independently of the rest of the plan. */
+  /**
+   * The fault's id. Its random details, such as which node it hits, are drawn from the seed and this number, independently of the rest of
+   * the plan.
+   */
   readonly number: number;
   readonly fault: string;
   /** Start time in ms after the nemesis starts. */
   readonly at: number;
-  /** Duration in ms. */
+  /** How long the fault stays active, in ms. */
   readonly lasts: number;
 }
 
@@ -40,7 +43,7 @@ export class Nemesis {
   /** The number of times that each fault was started. */
   readonly counts: Record<string, number> = {};
   readonly #random: SeededRandom;
-  readonly #ending = new Set<() => void>();
+  readonly #activeEnds = new Set<() => void>();
   #running = true;
 
   /** `faults` must include every fault that the plan names. */
@@ -63,8 +66,8 @@ export class Nemesis {
   /** Ends all active faults, and starts no new ones. */
   stop(): void {
     this.#running = false;
-    for (const end of this.#ending) end();
-    this.#ending.clear();
+    for (const end of this.#activeEnds) end();
+    this.#activeEnds.clear();
   }
 
   #begin(fault: Fault, { number, lasts }: PlannedFault): void {
@@ -72,15 +75,15 @@ export class Nemesis {
     const end = fault.begin(this.world, this.#random.split(`fault ${number}`));
     if (end === undefined) return;
     this.counts[fault.name] = (this.counts[fault.name] ?? 0) + 1;
-    const told = { fault: fault.name, number };
-    this.world.trace.record('fault begun', '*', fault.name, number, told);
-    const ending = (): void => {
+    const detail = { fault: fault.name, number };
+    this.world.trace.record('fault begun', '*', fault.name, number, detail);
+    const endFault = (): void => {
       end();
-      this.world.trace.record('fault ended', '*', fault.name, number, told);
+      this.world.trace.record('fault ended', '*', fault.name, number, detail);
     };
-    this.#ending.add(ending);
+    this.#activeEnds.add(endFault);
     this.world.scheduler.schedule(() => {
-      if (this.#ending.delete(ending)) ending();
+      if (this.#activeEnds.delete(endFault)) endFault();
     }, lasts);
   }
 }

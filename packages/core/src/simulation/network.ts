@@ -2,27 +2,17 @@ import { type Address, EVERY_NODE } from '../actor/address.js';
 import type { Message } from '../actor/envelope.js';
 import type { TracedEvent } from '../actor/tracer.js';
 import { digestBytes } from '../encoding/digest.js';
-import { between, type Delay, mostly } from './delay.js';
-import { FrameArchive } from './frame-archive.js';
+import { between, mostly } from './delay-distributions.js';
 import { FrameInFlight } from './frame-in-flight.js';
 import type { HeldFrame } from './held-frame.js';
-import { Layers } from './layers.js';
+import { Layers } from './layered-value.js';
+import type { FrameLimit, HoldPolicy, Link, MessageFilter, NetworkConditions } from './network-link-types.js';
+import { FrameArchive } from './replay-frame-sample.js';
 import type { SeededRandom } from './seeded-random.js';
 import { SimulatedTransport } from './simulated-transport.js';
-import { SlabCopies } from './slab-copies.js';
-import type { Trace } from './trace.js';
+import { SlabCopies } from './slab-allocator.js';
+import type { Trace } from './trace-hash-recorder.js';
 import type { ChildScheduler, VirtualScheduler } from './virtual-scheduler.js';
-
-/** The delay and fault rates of the network. Probabilities are per mille. */
-export interface NetworkConditions {
-  /** The latency of a frame. Frames on a link arrive in order, unless they are reordered or duplicated. */
-  readonly delay: Delay;
-  /** The extra latency of a reordered or duplicate frame. */
-  readonly late: Delay;
-  readonly loss: number;
-  readonly duplication: number;
-  readonly reordering: number;
-}
 
 /** A network without loss, duplication or reordering. */
 export const calm: NetworkConditions = { delay: between(0.1, 0.5), late: between(1, 5), loss: 0, duplication: 0, reordering: 0 };
@@ -41,7 +31,7 @@ export interface NetworkCounts {
   sent: number;
   delivered: number;
   duplicated: number;
-  /** Frames delivered again, long after they were sent. */
+  /** The number of old frames that `replay` delivered again, long after they were sent. */
   replayed: number;
   /** Frames lost at random. */
   lost: number;
@@ -55,37 +45,6 @@ export interface NetworkCounts {
 
 /** A directed link between two nodes. */
 export type Direction = readonly [from: string, to: string];
-
-/** The state of one directed link. */
-export interface Link {
-  readonly conditions: Layers<NetworkConditions>;
-  /** The effective conditions, with all layers applied. */
-  now: NetworkConditions;
-  /** The number of active cuts on the link. */
-  cuts: number;
-  /** The number of frames in flight. */
-  queued: number;
-  /** The arrival time in µs of the last in-order frame. */
-  lastArrival: number;
-  /** The link's gates: at most one for all frames, and one per message kind and role. */
-  gates: readonly FrameLimit[];
-}
-
-/** The policy for a link's frames once the allowed number has passed: they are lost or held. */
-export type HoldPolicy = 'lost' | 'held';
-
-/** A message filter: matches messages of one kind, or messages that one role sends or receives. */
-export interface MessageFilter {
-  readonly kind?: string | undefined;
-  readonly role?: string | undefined;
-}
-
-/** Limits the frames that contain a matching message. With an empty filter, it applies to all frames. */
-interface FrameLimit extends MessageFilter {
-  /** The number of frames that may still pass. */
-  passes: number;
-  readonly beyond: HoldPolicy;
-}
 
 const MAX_QUEUED_FRAMES = 4096;
 
@@ -102,8 +61,11 @@ export class SimulatedNetwork {
   #archive: FrameArchive | undefined;
   /** The held frames, by link. */
   readonly #held = new Map<Link, FrameInFlight[]>();
-  /** The number of calls to `heal`. */
-  #healings = 0;
+  /**
+   * The number of calls to `heal`. The function that undoes a link fault does nothing if this has changed, because `heal` has already
+   * restored the links.
+   */
+  #healCount = 0;
   /** True if transports offer `broadcast`, through a broker that forwards all frames in one total order. Set it before nodes boot. */
   hasBroker = false;
 
@@ -124,13 +86,13 @@ export class SimulatedNetwork {
 
   set conditions(conditions: NetworkConditions) {
     this.#conditions = conditions;
-    for (const link of this.#all()) link.conditions.set(conditions);
+    for (const link of this.#allLinks()) link.conditions.set(conditions);
   }
 
-  /** Creates the transport for the incarnation of `node` that `life` schedules. It replaces the previous incarnation's transport. */
-  transport(node: string, life: ChildScheduler): SimulatedTransport<SimulatedNetwork> {
+  /** Creates the transport for the incarnation of `node` that runs on `scheduler`. It replaces the previous incarnation's transport. */
+  transport(node: string, scheduler: ChildScheduler): SimulatedTransport<SimulatedNetwork> {
     this.#transports.get(node)?.detach();
-    const transport = new SimulatedTransport(this, node, life);
+    const transport = new SimulatedTransport(this, node, scheduler);
     this.#transports.set(node, transport);
     return transport;
   }
@@ -140,16 +102,19 @@ export class SimulatedNetwork {
     for (const [other, transport] of this.#transports) if (other !== node) transport.lose(node);
   }
 
-  /** Degrades links beyond `conditions`, on top of earlier degradations. Returns a function that undoes it. */
-  worsen(links: readonly Direction[], worse: (than: NetworkConditions) => NetworkConditions): () => void {
-    const ends = links.map((link) => this.#changing(link, (conditions) => conditions.add(worse)));
+  /**
+   * Makes `links` worse than the network's base conditions, by applying `worse` on top of any earlier degradations. Returns a function that
+   * removes this degradation.
+   */
+  worsen(links: readonly Direction[], worse: (base: NetworkConditions) => NetworkConditions): () => void {
+    const ends = links.map((link) => this.#changeConditions(link, (conditions) => conditions.add(worse)));
     return () => {
-      for (const [i, link] of links.entries()) this.#changing(link, () => ends[i]?.());
+      for (const [i, link] of links.entries()) this.#changeConditions(link, () => ends[i]?.());
     };
   }
 
-  /** Changes a link's conditions, and traces it if the link becomes degraded or recovers. */
-  #changing<T>([from, to]: Direction, change: (conditions: Layers<NetworkConditions>) => T): T {
+  /** Applies `change` to a link's delay and fault rates. Emits a trace event if the link goes from normal to degraded, or back. */
+  #changeConditions<T>([from, to]: Direction, change: (conditions: Layers<NetworkConditions>) => T): T {
     const { conditions } = this.#link(from, to);
     const before = conditions.isChanged;
     const changed = change(conditions);
@@ -173,11 +138,11 @@ export class SimulatedNetwork {
    */
   sever(links: readonly Direction[]): () => void {
     for (const [from, to] of links) this.cut(from, to);
-    const healings = this.#healings;
-    let held = true;
+    const healCount = this.#healCount;
+    let isActive = true;
     return () => {
-      if (held && healings === this.#healings) for (const [from, to] of links) this.mend(from, to);
-      held = false;
+      if (isActive && healCount === this.#healCount) for (const [from, to] of links) this.mend(from, to);
+      isActive = false;
     };
   }
 
@@ -191,9 +156,9 @@ export class SimulatedNetwork {
   }
 
   /**
-   * Lets `frames` more frames pass on a link. Later frames are lost, or held until `release`. This replaces the earlier limits. With
-   * `messageFilter`, only frames with a matching message count, and limits with other filters stay in effect; this requires a listener on the
-   * `trace`.
+   * Lets only `frames` more frames pass on a link, replacing its earlier limits. Later frames are lost, or held until `release`. With
+   * `messageFilter`, the limit applies only to frames that contain a matching message, and limits with other filters stay in effect. A
+   * filter works only if the `trace` has a listener.
    */
   narrow([from, to]: Direction, frames: number, beyond: HoldPolicy, messageFilter: MessageFilter = {}): void {
     const { kind, role } = messageFilter;
@@ -204,23 +169,23 @@ export class SimulatedNetwork {
     this.trace.record('narrow', from, to, frames, { to, frames, beyond, kind, about: role });
   }
 
-  /** The held frames, link by link, in the order in which they were sent. */
+  /** The frames that the network is holding back because they exceeded a link's frame limit (`narrow`), link by link, in send order. */
   get held(): readonly HeldFrame[] {
     return [...this.#held.values()].flat();
   }
 
   /** Releases one of the `held` frames, which then has the normal latency. */
   letGo(frame: HeldFrame): void {
-    const found = this.#noMoreHeld(frame);
+    const found = this.#takeHeld(frame);
     if (found !== undefined) this.#depart(found, this.scheduler.micros + Math.round(found.link.now.delay(this.random) * 1000));
   }
 
   /** Drops one of the `held` frames. */
   drop(frame: HeldFrame): void {
-    if (this.#noMoreHeld(frame) !== undefined) this.counts.lost++;
+    if (this.#takeHeld(frame) !== undefined) this.counts.lost++;
   }
 
-  #noMoreHeld(frame: HeldFrame): FrameInFlight | undefined {
+  #takeHeld(frame: HeldFrame): FrameInFlight | undefined {
     for (const [link, frames] of this.#held) {
       const found = frames.find((one) => one === frame);
       if (found === undefined) continue;
@@ -233,12 +198,15 @@ export class SimulatedNetwork {
     return undefined;
   }
 
-  /** The links that have held frames. */
+  /** The links on which frames are being held back because they exceeded a frame limit (`narrow`). */
   get holding(): readonly Direction[] {
     return [...this.#held.values()].flatMap(([first]) => (first === undefined ? [] : [[first.from, first.to] as const]));
   }
 
-  /** Releases the held frames of a link. With `copies`, sends copies and keeps the originals held, so that they can arrive again. */
+  /**
+   * Sends the frames that a link's frame limit (`narrow`) has held back. With `copies`, sends copies and keeps holding the originals, so
+   * that they can arrive again.
+   */
   release([from, to]: Direction, copies = false): void {
     const link = this.#link(from, to);
     const held = this.#held.get(link) ?? [];
@@ -248,12 +216,12 @@ export class SimulatedNetwork {
 
   /** Restores all links to `conditions`, removing all cuts, limits and degradations. Held frames are delivered immediately. */
   heal(): void {
-    for (const link of this.#all()) link.gates = [];
+    for (const link of this.#allLinks()) link.gates = [];
     for (const direction of this.holding) this.release(direction);
-    this.#healings++;
+    this.#healCount++;
     for (const [from, links] of this.#links)
       for (const [to, link] of links) {
-        this.#changing([from, to], (conditions) => conditions.clear());
+        this.#changeConditions([from, to], (conditions) => conditions.clear());
         link.cuts = Math.min(link.cuts, 1);
         this.mend(from, to);
       }
@@ -299,7 +267,10 @@ export class SimulatedNetwork {
     return true;
   }
 
-  /** Applies the link's cuts, gates, loss, reordering and duplication to a frame. `due` returns its normal arrival time. */
+  /**
+   * Puts a frame on its link, applying the link's cuts, frame limits, loss, reordering and duplication. `due` returns its normal arrival
+   * time.
+   */
   #carry(frame: FrameInFlight, due: () => number): void {
     const { counts, random } = this;
     const { link, from, to, messages } = frame;
@@ -308,7 +279,7 @@ export class SimulatedNetwork {
       counts.cut++;
       return this.trace.lostAtOnce(from, to, messages, 'the link is cut');
     }
-    const gate = link.gates.find((one) => isBefore(one, messages) && --one.passes < 0);
+    const gate = link.gates.find((one) => matchesLimit(one, messages) && --one.passes < 0);
     if (gate !== undefined) {
       if (gate.beyond === 'held') return this.#hold(frame);
       counts.cut++;
@@ -338,8 +309,8 @@ export class SimulatedNetwork {
     this.trace.holds?.(frame);
   }
 
-  /** Forwards a frame from the broker to all nodes that receive broadcasts and are not cut off from its sender. */
-  #handOn({ from, bytes, digest, messages }: FrameInFlight): void {
+  /** Forwards a broadcast from the simulated broker to every subscribed node whose link from the original sender is not cut. */
+  #forwardBroadcast({ from, bytes, digest, messages }: FrameInFlight): void {
     for (const [to, { hears }] of this.#transports) {
       if (!hears) continue;
       const link = this.#link(this.isCut(from, to) ? from : EVERY_NODE, to);
@@ -360,7 +331,7 @@ export class SimulatedNetwork {
     if (frame.owner === undefined) {
       link.queued--;
       if (transport?.life.paused === true) {
-        // The kernel buffers the frame, and the paused process sees it when it resumes.
+        // The destination process is paused, so deliver the frame when it resumes, as if the kernel had buffered it.
         frame.owner = transport.life;
         this.scheduler.post(frame, 0);
         return;
@@ -370,12 +341,12 @@ export class SimulatedNetwork {
       this.counts.cut++;
       this.trace.lost(from, to, messages, 'the link is cut');
     } else if (to === EVERY_NODE) {
-      this.#handOn(frame);
+      this.#forwardBroadcast(frame);
     } else if (transport === undefined || !transport.listening) {
       this.counts.unheard++;
       this.trace.lost(from, to, messages, 'nobody listens');
     } else {
-      if (digestBytes(bytes) !== digest) throw new Error(`${from} changed a frame to ${to} after handing it to send`);
+      if (digestBytes(bytes) !== digest) throw new Error(`${from} changed a frame to ${to} after passing it to send`);
       this.counts.delivered++;
       this.trace.mix('deliver', to, from, digest);
       transport.deliver(this.#copies.copy(bytes));
@@ -390,7 +361,7 @@ export class SimulatedNetwork {
     return link;
   }
 
-  *#all(): Iterable<Link> {
+  *#allLinks(): Iterable<Link> {
     for (const links of this.#links.values()) yield* links.values();
   }
 }
@@ -403,11 +374,11 @@ const newLink = (conditions: NetworkConditions): Link => {
   return link;
 };
 
-const isBefore = ({ kind, role }: FrameLimit, messages: readonly TracedEvent[] = []): boolean => {
+const matchesLimit = ({ kind, role }: FrameLimit, messages: readonly TracedEvent[] = []): boolean => {
   if (kind === undefined && role === undefined) return true;
   return messages.some(
-    ({ message, role: speaker, to }) =>
+    ({ message, role: sender, to }) =>
       (kind === undefined || (message as Message).kind === kind) &&
-      (role === undefined || speaker === role || (to as Address).role === role),
+      (role === undefined || sender === role || (to as Address).role === role),
   );
 };

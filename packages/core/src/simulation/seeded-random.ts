@@ -1,5 +1,5 @@
 import { randomBelow } from '../actor/random.js';
-import { Sfc32 } from '../actor/sfc32.js';
+import { Sfc32 } from '../actor/seeded-random.js';
 
 /**
  * Deterministic RNG that yields the same integers for the same seed on every machine. `split` gives each concern its own stream, derived

@@ -1,18 +1,19 @@
 import { ContainerModule } from 'inversify';
 import { multiPaxos } from '../consensus/multi-paxos/protocol.js';
 import { formatThrown } from '../replication/apply-errors.js';
-import type { LogClient } from '../replication/client.js';
+import type { LogClient } from '../replication/client-types-and-errors.js';
 import type { StateMachine } from '../replication/state-machine.js';
 import { group, type StateMachinePart } from '../wiring/group.js';
-import { STATE_MACHINE } from '../wiring/tokens.js';
+import { STATE_MACHINE } from '../wiring/injection-tokens.js';
 import { colocated } from '../wiring/topology.js';
-import { ChangingPrograms } from './changing-programs.js';
 import { allFaults } from './faults/index.js';
 import type { NodeParts } from './host.js';
-import { SameAnswers } from './invariants/same-answers.js';
+import { SameAnswers } from './invariants/same-results.js';
 import { rough } from './network.js';
+import type { Subject, Verdict } from './options-and-results.js';
+import { ChangingPrograms } from './rolling-upgrade-operator.js';
 import { SeededRandom } from './seeded-random.js';
-import { type Subject, simulate, type Verdict } from './simulate.js';
+import { simulate } from './simulate.js';
 
 /** A state machine definition, as returned by `state`, `stateMachine` or `replicated`. */
 export type Definition = ContainerModule | { readonly machine: object };
@@ -24,7 +25,7 @@ export interface UpgradeSimulationOptions {
    * all its randomness from `random`.
    */
   command(random: SeededRandom): unknown;
-  /** Creates the storage for one incarnation of a node. It must use `life.disk`. */
+  /** Creates the storage for one incarnation of a node. It must use the `disk` of that incarnation's parts. */
   readonly storage: Subject<unknown>['storage'];
   /** The number of histories to run. Default: 20. */
   readonly runs?: number;
@@ -48,14 +49,14 @@ const TOPOLOGY = colocated(['a', 'b', 'c']);
  */
 export const simulateUpgrade = async (
   old: Definition,
-  now: Definition,
+  upgraded: Definition,
   upgradeSimulationOptions: UpgradeSimulationOptions,
 ): Promise<UpgradeSimulationResult> => {
   const { seed: first = 1, runs = 20, duration = 5000 } = upgradeSimulationOptions;
   let upgradeSimulationResult: UpgradeSimulationResult = { verdict: 'undecided', why: 'there was no history', seed: first };
   for (let seed = first; seed < first + runs; seed++) {
     const { verdict } = simulate({
-      ...subjectOf(old, now, upgradeSimulationOptions, seed),
+      ...subjectOf(old, upgraded, upgradeSimulationOptions, seed),
       seed,
       duration,
       faults: allFaults,
@@ -71,15 +72,25 @@ export const simulateUpgrade = async (
 
 type Client = LogClient<unknown, unknown, unknown, unknown>;
 
-const subjectOf = (old: Definition, now: Definition, { command, storage }: UpgradeSimulationOptions, seed: number): Subject<Client> => {
+const subjectOf = (
+  old: Definition,
+  upgraded: Definition,
+  { command, storage }: UpgradeSimulationOptions,
+  seed: number,
+): Subject<Client> => {
   const programs = new ChangingPrograms();
   const answers = new SameAnswers();
   return {
     topology: TOPOLOGY,
-    group: (life) => {
-      const isNew = programs.runsNext(life);
-      const program = `${life.id}, with the ${isNew ? 'new' : 'old'} program,`;
-      return group('rehearsal', multiPaxos(FAST_PROTOCOL_OPTIONS), machineOf(isNew ? now : old), heard(life, program, answers));
+    group: (nodeParts) => {
+      const isNew = programs.runsNext(nodeParts);
+      const program = `${nodeParts.id}, with the ${isNew ? 'new' : 'old'} program,`;
+      return group(
+        'rehearsal',
+        multiPaxos(FAST_PROTOCOL_OPTIONS),
+        machineOf(isNew ? upgraded : old),
+        resultReporter(nodeParts, program, answers),
+      );
     },
     storage,
     workload: {
@@ -103,20 +114,20 @@ const machineOf = (definition: Definition): StateMachinePart<unknown, unknown, u
  */
 const ALWAYS_RESTORED_NODE = 'c';
 
-/** Returns a part that reports a state machine's results and migration errors to `answers`. */
-const heard = ({ id, scheduler }: NodeParts, program: string, answers: SameAnswers): ContainerModule =>
+/** Returns a container module that reports a state machine's results and migration errors to the `SameAnswers` invariant. */
+const resultReporter = ({ id, scheduler }: NodeParts, program: string, answers: SameAnswers): ContainerModule =>
   new ContainerModule(({ onActivation }) =>
     onActivation(STATE_MACHINE, (_context, machine: StateMachine) => {
       const replica = answers.replica(program, () => scheduler.alive);
       const apply = machine.apply.bind(machine);
       const restore = machine.restore.bind(machine);
-      machine.restore = (pieces) => {
-        replica.begins();
-        restore(pieces);
+      machine.restore = (chunks) => {
+        replica.restored();
+        restore(chunks);
       };
       let slot = -1;
       machine.apply = (command, at) => {
-        if (id === ALWAYS_RESTORED_NODE && at.index !== slot) restore(Array.from(machine.snapshot(), (piece) => piece.slice()));
+        if (id === ALWAYS_RESTORED_NODE && at.index !== slot) restore(Array.from(machine.snapshot(), (chunk) => chunk.slice()));
         slot = at.index;
         try {
           const answer = apply(command, at);

@@ -1,32 +1,35 @@
 import type { TracedEvent } from '../actor/tracer.js';
-import type { Invariant, Operation } from '../consensus/observer.js';
+import type { Invariant, Operation } from '../consensus/simulation-observer-types.js';
 import { ConfigurationError } from '../errors.js';
 import { createNode } from '../node/create-node.js';
 import type { Node } from '../node/node.js';
-import type { ActorWithClient } from '../node/user-actors/actor-part.js';
+import type { ActorWithClient } from '../node/user-actors/define-actor.js';
 import type { Group } from '../wiring/group.js';
 import { groupOf } from '../wiring/group-like.js';
 import { Clients } from './clients.js';
-import { between } from './delay.js';
+import { between } from './delay-distributions.js';
 import { quickDisk } from './disk.js';
 import type { Host, NodeParts } from './host.js';
-import { describeDifferences, describeProgress } from './invariants/eventual-progress.js';
+import { describeDifferences, describeProgress } from './invariants/progress-diagnosis.js';
 import { checkLinearizability } from './linearizability/check.js';
 import type { Model } from './linearizability/model.js';
 import { calm } from './network.js';
-import { historyOf } from './operation-history.js';
-import { observeMessages, simulated, withSimulatedOverload, withStateChecker } from './parts.js';
-import { PlatformTimerError } from './platform-timers.js';
-import { RoleLayout } from './role-layout.js';
-import { HISTORY_DEFAULTS, type History, type HistoryResult, type PartSimulationOptions, type Verdict } from './simulate.js';
-import { simulatedThreads } from './threads.js';
-import type { Flight } from './trace.js';
+import { historyOf } from './operations-to-history.js';
+import { HISTORY_DEFAULTS, type History, type HistoryResult, type PartSimulationOptions, type Verdict } from './options-and-results.js';
+import { PlatformTimerError } from './real-timer-detector.js';
+import { RoleLayout } from './role-expectations.js';
+import { observeMessages, simulated, withSimulatedOverload, withStateChecker } from './simulated-node-modules.js';
+import { simulatedThreads } from './simulated-threads.js';
+import type { Flight } from './trace-hash-recorder.js';
 import { HistoryTooLong, InvariantViolation, World } from './world.js';
 
 /** Max number of events per node, client and second before a history is abandoned. This is about fifty times the normal rate. */
 const MAX_EVENTS_PER_SECOND = 10_000;
 
-/** The outcomes after which a node is probed again. `undefined` means that it has not been probed yet. */
+/**
+ * After the faults end, each node must complete a test write. The write is sent (again) while its outcome is one of these; `undefined`
+ * means that it has not been sent yet.
+ */
 const REPROBED_OUTCOMES: readonly (Operation['outcome'] | undefined)[] = [undefined, 'unknown', 'refused'];
 
 /** The client nodes that are added if no other node accepts requests. */
@@ -42,47 +45,50 @@ export class SimulatedCluster<Client> {
   /** The machines that faults hit and clients use. The world and the clients share this list. */
   readonly #nodes: string[];
 
-  /** `listen` is called with every event, down to single messages. If `listen` is given, `follow` is called with every frame sent. */
+  /** `onEvent` is called with every event, down to single messages. If `onEvent` is given, `onFrame` is called with every frame sent. */
   constructor(
     private readonly options: PartSimulationOptions<Client>,
-    listen?: (event: TracedEvent) => void,
-    follow?: (flight: Flight) => void,
+    onEvent?: (event: TracedEvent) => void,
+    onFrame?: (flight: Flight) => void,
   ) {
     const { seed, topology, newcomers = [], newcomersCome = false, clientNodes = [] } = options;
     const { network = calm, disk = quickDisk, broker = false } = options;
     const { clients, think = between(0, 50), workload, duration, recovery } = { ...HISTORY_DEFAULTS, ...options };
-    const observing = [...options.invariants, ...this.#counted()];
+    const observing = [...options.invariants, ...this.#coverageCounters()];
     const nodes = [...topology.nodes, ...(newcomersCome ? [] : newcomers), ...clientNodes];
     this.#nodes = nodes;
     this.#layout = new RoleLayout(topology, newcomers);
-    const { mayLose = (lost) => this.#layout.survivesLossOf(lost), mayFail, mostDrift, restart } = options;
+    const { mayLose = (lost) => this.#layout.survivesLossOf(lost), mayFail, mostDrift, maxDrift = mostDrift, restart } = options;
     this.world = new World({
       ...{ seed, nodes, cluster: topology, network, disk, invariants: observing, broker, mayLose },
-      create: (life) => this.#create(life, observing),
+      create: (nodeParts) => this.#create(nodeParts, observing),
       mostEvents: MAX_EVENTS_PER_SECOND * (nodes.length + clients) * ((duration + recovery) / 1000),
       ...(mayFail && { mayFail }),
       ...(restart && { restart }),
-      ...(mostDrift !== undefined && { mostDrift }),
+      ...(maxDrift !== undefined && { mostDrift: maxDrift }),
     });
-    this.world.trace.sink = listen;
-    this.world.trace.flights = follow;
+    this.world.trace.sink = onEvent;
+    this.world.trace.flights = onFrame;
     const acceptsRequests = (node: string): boolean => this.#layout.acceptsRequests(node);
     this.clients = new Clients(this.world, { workload, clients, nodes, acceptsRequests, of: this.of, think });
   }
 
-  /** Returns the client object of the node that runs on a host. */
+  /** Returns the simulated group's client API, `node.of(group)`, on the node that currently runs on the given machine. */
   readonly of = ({ node }: Pick<Host, 'node'>): Client => (node as Node).of(this.#groups.get(node as Node) as Group<Client>);
 
-  /** Boots the nodes and runs the scenario `happen`. Afterwards all nodes must converge and respond, and the history is checked. */
-  play(happen: () => void): HistoryResult {
+  /**
+   * Boots the nodes and calls `scenario`, which drives the simulation. Then checks that all nodes converge and respond, and returns the
+   * verdict on the run.
+   */
+  play(scenario: () => void): HistoryResult {
     const { world, clients, options } = this;
-    const verdict = judged(() => {
+    const verdict = verdictOf(() => {
       world.boot();
       this.#ensureEntryNodes();
-      happen();
-      this.comesBack();
+      scenario();
+      this.checkRecovery();
       world.conclude();
-      return options.model && judge(clients.operations, options.model, options);
+      return options.model && linearizabilityVerdict(clients.operations, options.model, options);
     }, world);
     return {
       seed: options.seed,
@@ -99,11 +105,11 @@ export class SimulatedCluster<Client> {
   }
 
   /**
-   * Checks EventualProgress: once the faults are over, every member that accepts requests must respond, and all must agree, within the
-   * `recovery` time. If no member accepts requests, the client nodes must respond. A probe with an unknown or refused outcome is repeated.
-   * A node that a disk fault has just stopped is probed once it has restarted.
+   * Checks EventualProgress: once the faults are over, every member that accepts requests must answer a test write, and all must agree,
+   * within the `recovery` time. If no member accepts requests, the client nodes must answer. A test write with an unknown or refused
+   * outcome is repeated, and a node that a disk fault has just stopped gets its write once it has restarted.
    */
-  comesBack(): void {
+  checkRecovery(): void {
     const { world, clients } = this;
     const { topology, newcomers = [], recovery } = { ...HISTORY_DEFAULTS, ...this.options };
     const nodes = [...topology.nodes, ...newcomers.filter((id) => world.hosts.has(id))];
@@ -112,21 +118,23 @@ export class SimulatedCluster<Client> {
     const probes = new Map<string, string>();
     const answers = (): readonly Operation[] => clients.operations.filter(({ node, id }) => probes.get(node) === id);
     const settled = world.runUntil(() => {
-      const told = new Map(answers().map(({ node, outcome }) => [node, outcome]));
-      const toAsk = probed.filter((node) => REPROBED_OUTCOMES.includes(told.get(node)));
-      for (const node of toAsk) if (world.host(node).up) probes.set(node, clients.ask(node));
-      return toAsk.length === 0 && clients.pending === 0 && world.agrees(nodes);
+      const outcomes = new Map(answers().map(({ node, outcome }) => [node, outcome]));
+      const toProbe = probed.filter((node) => REPROBED_OUTCOMES.includes(outcomes.get(node)));
+      for (const node of toProbe) if (world.host(node).up) probes.set(node, clients.ask(node));
+      return toProbe.length === 0 && clients.pending === 0 && world.agrees(nodes);
     }, recovery);
     if (settled) return;
     const progress = describeProgress(world.hosts.values());
-    const asked = answers().map(({ node, outcome, reason }) => `${node} answered: ${outcome}${reason === undefined ? '' : `, ${reason}`}`);
-    const whole = [
+    const probeLines = answers().map(
+      ({ node, outcome, reason }) => `${node} answered: ${outcome}${reason === undefined ? '' : `, ${reason}`}`,
+    );
+    const lines = [
       `no service within ${recovery} ms after the faults`,
-      ...asked,
+      ...probeLines,
       ...progress,
       ...describeDifferences(world.hosts.values()),
     ];
-    world.report('EventualProgress', whole.join('\n  '));
+    world.report('EventualProgress', lines.join('\n  '));
     world.runFor(0);
   }
 
@@ -142,7 +150,7 @@ export class SimulatedCluster<Client> {
     }
   }
 
-  #counted(): readonly Invariant[] {
+  #coverageCounters(): readonly Invariant[] {
     return (this.options.coverage ?? []).map(({ watch, ...kind }) => {
       const { name } = kind;
       this.#coverage[name] = 0;
@@ -153,31 +161,35 @@ export class SimulatedCluster<Client> {
     });
   }
 
-  #create(life: NodeParts, observing: readonly Invariant[]): Node {
+  #create(nodeParts: NodeParts, observing: readonly Invariant[]): Node {
     const { topology, group: partOf, storage, newcomers = [], faults = [], besides, threads = 0 } = this.options;
-    const part = partOf(life);
+    const part = partOf(nodeParts);
     const group =
-      'actorDefinition' in part ? part : withSimulatedOverload(life, withStateChecker(life, this.#layout.inspect(groupOf(part))));
-    const looking = [...observeMessages(life, observing), ...faults.flatMap(({ parts }) => parts?.(life) ?? [])];
+      'actorDefinition' in part ? part : withSimulatedOverload(nodeParts, withStateChecker(nodeParts, this.#layout.inspect(groupOf(part))));
+    const instrumentation = [...observeMessages(nodeParts, observing), ...faults.flatMap(({ parts }) => parts?.(nodeParts) ?? [])];
     const { wiped } = this.world;
     const node = createNode(
-      // If the membership can change, a machine that lost its disk must join, even if the topology names it.
-      { self: life.id, cluster: topology, joins: newcomers.length > 0 && (newcomers.includes(life.id) || wiped.has(life.id)) },
-      simulated(life),
-      storage(life),
-      ...looking,
+      // If the membership can change, a machine that lost its disk must join as a new member, even if the initial topology names it.
+      {
+        self: nodeParts.id,
+        cluster: topology,
+        joins: newcomers.length > 0 && (newcomers.includes(nodeParts.id) || wiped.has(nodeParts.id)),
+      },
+      simulated(nodeParts),
+      storage(nodeParts),
+      ...instrumentation,
       group,
-      ...(besides?.(life) ?? []),
-      ...(threads === 0 ? [] : [simulatedThreads(threads, group, ...looking)]),
+      ...(besides?.(nodeParts) ?? []),
+      ...(threads === 0 ? [] : [simulatedThreads(threads, group, ...instrumentation)]),
     );
     this.#groups.set(node, group);
     return node;
   }
 }
 
-const judged = (live: () => Verdict | undefined, world: World): Verdict => {
+const verdictOf = (run: () => Verdict | undefined, world: World): Verdict => {
   try {
-    return live() ?? { verdict: 'passed' };
+    return run() ?? { verdict: 'passed' };
   } catch (error) {
     if (error instanceof HistoryTooLong || error instanceof PlatformTimerError) return { verdict: 'undecided', why: error.message };
     if (!(error instanceof InvariantViolation)) throw error;
@@ -186,7 +198,7 @@ const judged = (live: () => Verdict | undefined, world: World): Verdict => {
 };
 
 /** Checks that the history is linearizable (Herlihy and Wing, 1990). */
-const judge = (operations: readonly Operation[], model: Model<unknown>, { seed, linearizability }: History): Verdict => {
+const linearizabilityVerdict = (operations: readonly Operation[], model: Model<unknown>, { seed, linearizability }: History): Verdict => {
   const found = checkLinearizability(historyOf(operations), model, linearizability);
   if (found.outcome === 'linearizable') return { verdict: 'passed' };
   const what = `Linearizable: ${found.explanation} (seed ${seed})`;

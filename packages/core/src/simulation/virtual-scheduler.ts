@@ -58,9 +58,12 @@ export class VirtualScheduler implements SchedulerLike {
     return new ChildScheduler(this, origin, clock);
   }
 
-  /** Schedules `event` after `delay` ms, like `schedule` but without a subscription. An event that is already scheduled is moved. */
+  /**
+   * Schedules `event` to run after `delay` ms, without creating an RxJS subscription. An event that is already scheduled is moved to the
+   * new time.
+   */
   post(event: VirtualEvent, delay: number): void {
-    this.postAt(event, this.#now + ticks(delay));
+    this.postAt(event, this.#now + toMicros(delay));
   }
 
   /** Schedules `event` at time `micros`, or immediately if that time has passed. */
@@ -78,7 +81,7 @@ export class VirtualScheduler implements SchedulerLike {
     if (this.#stale > 64 && this.#stale * 2 > this.#heap.size) this.#sweep();
   }
 
-  /** Drops all events of `owner`. */
+  /** Cancels all scheduled events of the simulated process whose scheduler is `owner`. */
   drop(owner: ChildScheduler): void {
     this.#sweep((event) => event.owner !== owner);
   }
@@ -111,7 +114,7 @@ export class VirtualScheduler implements SchedulerLike {
     return this.#run(Number.POSITIVE_INFINITY, limit);
   }
 
-  /** Stops the current run after the running event. */
+  /** Makes the current call to `runUntil` or `flush` return as soon as the running event has finished. */
   stop(): void {
     this.#stopped = true;
   }
@@ -162,7 +165,7 @@ export class ChildScheduler implements SchedulerLike {
   resumesAt = 0;
   #alive = true;
   /** The number of crash points until the process crashes; 0 if no crash is planned. */
-  #left = 0;
+  #crashPointsLeft = 0;
   #die = (): void => {};
 
   constructor(
@@ -193,12 +196,12 @@ export class ChildScheduler implements SchedulerLike {
   /** Converts `delay` ms on this process's clock to true ms. */
   trueDelay(delay: number): number {
     const { clock } = this;
-    return clock === undefined || clock.rate === TRUE_RATE_PER_MILLE ? delay : clock.trueMicros(ticks(delay)) / 1000;
+    return clock === undefined || clock.rate === TRUE_RATE_PER_MILLE ? delay : clock.trueMicros(toMicros(delay)) / 1000;
   }
 
   /** Pauses this process for `ms`. Events that become due in the meantime run afterwards, in order. */
   pause(ms: number): void {
-    this.resumesAt = Math.max(this.resumesAt, this.parent.micros + ticks(ms));
+    this.resumesAt = Math.max(this.resumesAt, this.parent.micros + toMicros(ms));
   }
 
   /** Changes the rate of this process's clock, and reschedules its events to fire at the same readings of that clock. */
@@ -210,22 +213,25 @@ export class ChildScheduler implements SchedulerLike {
     this.parent.stretch(this, (micros) => Math.ceil((micros * before) / rate));
   }
 
-  /** Calls `die` at the `n`th upcoming call of `boundary`. 0 cancels a planned crash. */
+  /**
+   * Plans a crash of this process: `die` is called at the `n`th crash point from now, that is, the `n`th call to `boundary`. An `n` of 0
+   * cancels a planned crash.
+   */
   dieAfter(n: number, die: () => void): void {
-    this.#left = n;
+    this.#crashPointsLeft = n;
     this.#die = die;
   }
 
   /** Marks a crash point: a moment between two external effects of this process at which it may crash. */
   boundary(): void {
-    if (this.#left > 0 && --this.#left === 0) this.#die();
+    if (this.#crashPointsLeft > 0 && --this.#crashPointsLeft === 0) this.#die();
   }
 
   /** Kills the process, so that none of its events ever runs. */
   kill(): void {
     if (!this.#alive) return;
     this.#alive = false;
-    this.#left = 0;
+    this.#crashPointsLeft = 0;
     this.parent.drop(this);
   }
 }
@@ -267,4 +273,4 @@ class VirtualAction<T> extends Subscription implements SchedulerAction<T>, Virtu
 }
 
 /** Converts ms to whole µs. A positive value yields at least 1 µs, or a loop that waits for the remainder of a deadline would never end. */
-const ticks = (ms: number): number => (ms > 0 ? Math.max(1, Math.round(ms * 1000)) : 0);
+const toMicros = (ms: number): number => (ms > 0 ? Math.max(1, Math.round(ms * 1000)) : 0);

@@ -1,16 +1,17 @@
-import type { Crash, Invariant } from '../consensus/observer.js';
+import type { Crash, Invariant } from '../consensus/simulation-observer-types.js';
 import { StorageError, SynodError } from '../errors.js';
 import { colocated, type Topology } from '../wiring/topology.js';
 import type { Clients } from './clients.js';
-import { between, type Delay } from './delay.js';
+import { between, type Delay } from './delay-distributions.js';
 import { quickDisk, SimulatedDisk } from './disk.js';
-import type { DiskLatency } from './disk-medium.js';
+import type { DiskLatency } from './disk-operation-types.js';
 import { Host, type NodeFactory } from './host.js';
-import { calm, type NetworkConditions, SimulatedNetwork } from './network.js';
-import { Observers } from './observers.js';
-import { detectPlatformTimers, type PlatformTimerError } from './platform-timers.js';
+import { calm, SimulatedNetwork } from './network.js';
+import type { NetworkConditions } from './network-link-types.js';
+import { Observers } from './observer-dispatcher.js';
+import { detectPlatformTimers, type PlatformTimerError } from './real-timer-detector.js';
 import { SeededRandom } from './seeded-random.js';
-import { Trace } from './trace.js';
+import { Trace } from './trace-hash-recorder.js';
 import { VirtualScheduler } from './virtual-scheduler.js';
 
 /** Interval in ms between samples of the nodes' status. */
@@ -110,10 +111,10 @@ export class World {
 
   /** Adds a machine, such as one that is to join the cluster. The caller must boot it. */
   add(id: string): void {
-    if (this.#hosts.has(id)) throw new Error(`there is a machine ${JSON.stringify(id)} already`);
+    if (this.#hosts.has(id)) throw new Error(`machine ${JSON.stringify(id)} already exists`);
     const random = this.random.split(`node ${id}`);
     const disk = new SimulatedDisk(id, random.split('disk'), this.trace, this.options.disk ?? quickDisk);
-    const failed = (error: Error): void => this.#failed(id, error);
+    const failed = (error: Error): void => this.#onNodeFailure(id, error);
     const { create } = this.options;
     this.#hosts.set(id, new Host(id, disk, create, this.scheduler, this.network, random, this.observers, this.trace, failed));
   }
@@ -147,7 +148,7 @@ export class World {
     return mayLose(lost);
   }
 
-  /** The machines that belong to the cluster's topology. */
+  /** The names of the machines that the cluster's topology lists as members, which excludes client-only machines. */
   get members(): readonly string[] {
     return this.cluster.nodes;
   }
@@ -209,12 +210,12 @@ export class World {
     if (this.scheduler.executed >= mostEvents) throw new HistoryTooLong(mostEvents, this.now());
   }
 
-  /** Advances time until `reached` returns true, but by at most `within` ms, polling every `every` ms. Returns false on timeout. */
-  runUntil(reached: () => boolean, within: number, every = 10): boolean {
-    const end = this.now() + within;
+  /** Advances time until `reached` returns true, but by at most `timeoutMs`, polling every `intervalMs`. Returns false on timeout. */
+  runUntil(reached: () => boolean, timeoutMs: number, intervalMs = 10): boolean {
+    const end = this.now() + timeoutMs;
     while (!reached()) {
       if (this.now() >= end) return false;
-      this.runFor(every);
+      this.runFor(intervalMs);
     }
     return true;
   }
@@ -257,7 +258,7 @@ export class World {
   }
 
   /** Handles a node failure. Stopping on a disk fault is correct behaviour, so such a node is restarted. */
-  #failed(id: string, error: Error): void {
+  #onNodeFailure(id: string, error: Error): void {
     if (this.options.mayFail?.(error)) return this.restartSoon(id);
     if (!(error instanceof StorageError) || !this.host(id).disk.atFault) {
       this.report('NoFailure', `node ${id} failed: ${error.stack ?? error.message}`);

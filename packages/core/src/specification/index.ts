@@ -3,22 +3,21 @@
  * used to validate the traces of real roles. This module also runs in a browser.
  */
 
+export { lateWorkWorld } from './calls/late-work-model.js';
 export { lateWorkSpecification } from './calls/late-work-specification.js';
-export { lateWorkWorld } from './calls/late-work-world.js';
+export { outcomeWorld } from './calls/outcome-model.js';
 export {
   outcomeSpecification,
   type State as OutcomeState,
   type Steps as OutcomeSteps,
   type Told,
 } from './calls/outcome-specification.js';
-export { outcomeWorld } from './calls/outcome-world.js';
-export { fingerprint } from './data.js';
+export { formationWorld } from './enrolment/model.js';
 export {
   formationSpecification,
   type State as FormationState,
   type Steps as FormationSteps,
 } from './enrolment/specification.js';
-export { formationWorld } from './enrolment/world.js';
 export {
   type BoundedModel,
   /** @deprecated Use `BoundedModel`. */
@@ -30,21 +29,22 @@ export {
   randomWalk,
   /** @deprecated Use `randomWalk`. */
   randomWalk as wander,
-} from './explore.js';
-export { ballotsInTurn } from './multi-paxos/ballots-in-turn.js';
+} from './model-checker.js';
+export { type LateCommandsWorld, lateCommandsWorld } from './multi-paxos/late-commands-model.js';
 export {
   lateCommandsSpecification,
   type Times as LateCommandTimes,
 } from './multi-paxos/late-commands-specification.js';
-export { type LateCommandsWorld, lateCommandsWorld } from './multi-paxos/late-commands-world.js';
+export { type LogTimeWorld, logTimeWorld } from './multi-paxos/log-time-model.js';
 export { type LogTimes, logTimeSpecification, MAX_TIME_FAULTS } from './multi-paxos/log-time-specification.js';
-export { type LogTimeWorld, logTimeWorld } from './multi-paxos/log-time-world.js';
+export { type MultiPaxosWorld, multiPaxosWorld } from './multi-paxos/models.js';
+export { ballotsInTurn } from './multi-paxos/sequential-ballots.js';
+export { type SnapshotWorld, snapshotWorld } from './multi-paxos/snapshot-model.js';
 export {
   type State as SnapshotState,
   type Steps as SnapshotSteps,
   snapshotSpecification,
 } from './multi-paxos/snapshot-specification.js';
-export { type SnapshotWorld, snapshotWorld } from './multi-paxos/snapshot-world.js';
 export {
   type Electorate,
   isProposed,
@@ -58,9 +58,8 @@ export {
   type Steps as MultiPaxosSteps,
   type Value,
 } from './multi-paxos/specification.js';
-export { type MultiPaxosWorld, multiPaxosWorld } from './multi-paxos/worlds.js';
+export { type RegisterWorld, registerWorld } from './register/models.js';
 export { registerSpecification } from './register/specification.js';
-export { type RegisterWorld, registerWorld } from './register/worlds.js';
 export {
   type Action,
   brokenRule,
@@ -72,10 +71,11 @@ export {
   type StepOf,
   without,
 } from './specification.js';
+export { fingerprint } from './state-copy-and-hash.js';
 export { subsetsOf } from './subsets.js';
 export { changingSynodSpecification } from './synod/changing-specification.js';
+export { changingSynodWorld, type SynodWorld, synodWorld } from './synod/models.js';
 export { type Majority, type State as SynodState, type Steps as SynodSteps, synodSpecification } from './synod/specification.js';
-export { changingSynodWorld, type SynodWorld, synodWorld } from './synod/worlds.js';
 export {
   describeStep,
   TraceValidator,

@@ -14,7 +14,7 @@ export interface Action<State, Step> {
 
 /**
  * A protocol as the papers state it: a state, its possible transitions, and its invariants. `explore` checks every behaviour that it allows
- * in a small model, and `Follower` validates real roles against it. It is also meant to be read.
+ * in a small model, and `TraceValidator` validates real roles against it. It is also meant to be read.
  *
  * States are plain data: objects, arrays, numbers, strings, booleans and `undefined`. Frozen objects in them never change, and are shared.
  */
@@ -23,7 +23,7 @@ export interface Specification<State, Steps extends object> {
   readonly begin: () => State;
   readonly actions: { readonly [Kind in keyof Steps]: Action<State, Steps[Kind]> };
   readonly invariants: Properties<State>;
-  /** Predicates for states that are close to a violation. Searches start from such states. */
+  /** Named predicates for states that are close to violating an invariant. Searches for bugs start from such states. */
   readonly dangers?: Properties<State>;
 }
 
@@ -52,14 +52,17 @@ export const rulesOf = <State, Steps extends object>({
     Object.keys(actions[action].when).map((rule) => [action, rule] as const),
   );
 
-/** Returns a copy of the specification without one rule. If exploring it finds no violation, the rule is unnecessary. */
+/**
+ * Returns a copy of the specification without one precondition. If model checking the copy finds no violation, that precondition is
+ * unnecessary in the model.
+ */
 export const without = <State, Steps extends object>(
   specification: Specification<State, Steps>,
   action: keyof Steps & string,
   rule: string,
 ): Specification<State, Steps> => {
   const { actions, name } = specification;
-  const { [rule]: left, ...when } = actions[action].when;
-  if (left === undefined) throw new RangeError(`${name}: ${action} has no rule ${JSON.stringify(rule)}`);
+  const { [rule]: removed, ...when } = actions[action].when;
+  if (removed === undefined) throw new RangeError(`${name}: ${action} has no rule ${JSON.stringify(rule)}`);
   return { ...specification, actions: { ...actions, [action]: { ...actions[action], when } } };
 };

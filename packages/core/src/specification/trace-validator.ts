@@ -1,7 +1,10 @@
 import { formatBallot } from '../consensus/ballot.js';
 import { brokenRule, type Specification } from './specification.js';
 
-/** Trace validator: checks the steps of real roles against a specification, and reports the rule that a step breaks. */
+/**
+ * Checks the steps that a running protocol implementation traces against its executable specification, and reports the rule that a step
+ * breaks.
+ */
 export class TraceValidator<State, Steps extends object> {
   readonly state: State;
 
@@ -9,7 +12,7 @@ export class TraceValidator<State, Steps extends object> {
     this.state = specification.begin();
   }
 
-  /** The names of the dangers that hold in the current state. */
+  /** The names of the specification's `dangers` (predicates for states that are close to a violation) that hold in the current state. */
   get dangers(): readonly string[] {
     const { dangers = {} } = this.specification;
     return Object.keys(dangers).filter((name) => dangers[name]?.(this.state));
@@ -19,7 +22,7 @@ export class TraceValidator<State, Steps extends object> {
    * Returns a description of the rule that a step would break in `state` (default: the current state), or undefined if the specification
    * allows the step.
    */
-  wrong<Kind extends keyof Steps & string>(action: Kind, step: Steps[Kind], state: State = this.state): string | undefined {
+  violationOf<Kind extends keyof Steps & string>(action: Kind, step: Steps[Kind], state: State = this.state): string | undefined {
     const { name, actions } = this.specification;
     const rule = brokenRule(actions[action], state, step);
     return rule && `the rule "${rule}" of ${name} is broken: ${describeStep(action, step)}`;
@@ -27,9 +30,9 @@ export class TraceValidator<State, Steps extends object> {
 
   /** Applies a step if the specification allows it. Otherwise returns a description of the broken rule. */
   take<Kind extends keyof Steps & string>(action: Kind, step: Steps[Kind]): string | undefined {
-    const wrong = this.wrong(action, step);
-    if (wrong === undefined) this.specification.actions[action].does(this.state, step);
-    return wrong;
+    const violation = this.violationOf(action, step);
+    if (violation === undefined) this.specification.actions[action].does(this.state, step);
+    return violation;
   }
 }
 

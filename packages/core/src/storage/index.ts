@@ -4,14 +4,14 @@
  */
 
 export type { RecoveredRole } from '../actor/actor.js';
-export { piecesOf } from '../actor/chunks.js';
+export { piecesOf } from '../actor/byte-chunks.js';
 export { crc32 } from '../encoding/crc32.js';
-export { STORAGE } from '../wiring/tokens.js';
+export { STORAGE } from '../wiring/injection-tokens.js';
+export type { Disk, DiskFile } from './disk.js';
 export type {
   DataCopy,
   PersistedData,
   /** @deprecated Use `PersistedData`. */
   PersistedData as LeftData,
-} from './data-copy.js';
-export type { Disk, DiskFile } from './disk.js';
+} from './offline-reader-interface.js';
 export type { LogRecord, Recovered, Storage, StorageCapabilities, StorageIdentity } from './storage.js';

@@ -4,7 +4,7 @@ import type { LogRecord, Recovered, Storage, StorageCapabilities, StorageIdentit
 
 interface StoredRole {
   checkpoint?: Uint8Array[];
-  /** The position below which `checkpoint` replaces records. */
+  /** The log position that `checkpoint` covers: it replaces the role's records below this position. */
   covers: number;
   records: { position: number; bytes: Uint8Array }[];
 }
@@ -45,16 +45,16 @@ export class MemoryStorage implements Storage {
   }
 
   append(records: readonly LogRecord[]): Observable<never> {
-    const obstacle = this.#obstacle();
-    if (obstacle) return throwError(() => obstacle);
-    for (const { role, bytes } of records) this.#kept(role).records.push({ position: this.#position++, bytes });
+    const writeError = this.#writeError();
+    if (writeError) return throwError(() => writeError);
+    for (const { role, bytes } of records) this.#storedRole(role).records.push({ position: this.#position++, bytes });
     return EMPTY;
   }
 
   checkpoint(role: string, covers: number, state: Iterable<Uint8Array>): Observable<never> {
     return defer(() => {
-      const obstacle = this.#obstacle();
-      if (obstacle) throw obstacle;
+      const writeError = this.#writeError();
+      if (writeError) throw writeError;
       let checkpoint: Uint8Array[];
       try {
         checkpoint = [...state];
@@ -62,10 +62,10 @@ export class MemoryStorage implements Storage {
         this.#failure = errorFrom(error);
         throw error;
       }
-      const kept = this.#kept(role);
-      kept.checkpoint = checkpoint;
-      kept.covers = covers;
-      kept.records = kept.records.filter(({ position }) => position >= covers);
+      const stored = this.#storedRole(role);
+      stored.checkpoint = checkpoint;
+      stored.covers = covers;
+      stored.records = stored.records.filter(({ position }) => position >= covers);
       return EMPTY;
     });
   }
@@ -75,14 +75,14 @@ export class MemoryStorage implements Storage {
     return EMPTY;
   }
 
-  #obstacle(): Error | undefined {
+  #writeError(): Error | undefined {
     if (!this.#open) return new StorageError('STORAGE_NOT_OPEN', 'this memory storage is not open. Wait for open to complete first');
     return this.#failure;
   }
 
-  #kept(role: string): StoredRole {
-    let kept = this.#roles.get(role);
-    if (kept === undefined) this.#roles.set(role, (kept = { covers: 0, records: [] }));
-    return kept;
+  #storedRole(role: string): StoredRole {
+    let stored = this.#roles.get(role);
+    if (stored === undefined) this.#roles.set(role, (stored = { covers: 0, records: [] }));
+    return stored;
   }
 }

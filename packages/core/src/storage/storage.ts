@@ -5,12 +5,14 @@ import type { RecoveredRole } from '../actor/actor.js';
 export interface StorageIdentity {
   readonly cluster: string;
   readonly node: string;
-  /** The generation to assign if the storage is new. Otherwise `open` returns the stored generation. */
+  /**
+   * The generation (random id of a node's data) to assign if the storage is new. An existing storage keeps its own, which `open` returns.
+   */
   readonly newGeneration: string;
   /**
-   * Returns true if a downgrade is impossible, because the cluster's log has a format that older versions of Synod do not support. The
-   * storage may then use any encoding. Until then, data in an encoding that an older version reads must stay in it. If this method is
-   * absent, no downgrade is expected.
+   * Returns true if the node can no longer be downgraded, because the cluster's log has a format that older versions of Synod do not
+   * support. The storage may then use any encoding; until then it must not convert data that an older version reads into an encoding that
+   * it cannot read. If this method is absent, no downgrade is expected.
    */
   isPastReturn?(): boolean;
 }
@@ -20,13 +22,16 @@ export interface Recovered {
   readonly generation: string;
   /** The position after the last durable record; 0 in a new storage. */
   readonly position: number;
-  /** For each role key, the newest checkpoint and the records that it does not cover, in position order. */
+  /**
+   * The recovered data of each role, keyed by `group/role`: its newest checkpoint, and the records that the checkpoint does not cover, in
+   * position order.
+   */
   readonly roles: ReadonlyMap<string, RecoveredRole>;
 }
 
 /** A record that an actor persists. Its bytes are opaque to the storage. */
 export interface LogRecord {
-  /** The actor's key, as `group/role`. */
+  /** The group and role that wrote the record, as `group/role`. */
   readonly role: string;
   /** The record's content. For a large record, `piecesOf(record)` may return the same bytes in chunks, without copying. */
   readonly bytes: Uint8Array;

@@ -1,32 +1,33 @@
 import { from, lastValueFrom } from 'rxjs';
 import { randomBelow } from '../actor/random.js';
-import { Sfc32 } from '../actor/sfc32.js';
-import type { Crash } from '../consensus/observer.js';
+import { Sfc32 } from '../actor/seeded-random.js';
+import type { Crash } from '../consensus/simulation-observer-types.js';
 import type { At, StateMachine } from '../replication/state-machine.js';
-import { check } from './check.js';
-import type { TestRunner } from './runner.js';
-import { checkCapabilities } from './state-machine-capabilities.js';
+import { check } from './assertions.js';
+import { checkCapabilities } from './check-capabilities-preserved.js';
 import type { StateMachinePlace, StateMachineUnderTest } from './state-machine-under-test.js';
+import type { TestRunner } from './test-runner-interface.js';
 
-/** Log time of the first slot in ms since 1970, and the increment per slot. */
-const [BEGINS, STEP] = [1_800_000_000_000, 137];
+/** The timestamp of the first log slot in the tests, in ms since 1970, and its increment per slot. */
+const [START_TIME_MS, SLOT_INTERVAL_MS] = [1_800_000_000_000, 137];
 /** Max number of commands per slot, so that some commands share a slot. */
 const MAX_COMMANDS_PER_SLOT = 3;
 
-/** Number of steps in the randomized test, and the kinds of step that it draws from. */
+/** Number of steps in the randomized test. */
 const RANDOM_TEST_STEPS = 60;
+/** The kinds of step that the randomized test draws from. */
 const STEP_KINDS = ['execute', 'execute', 'checkpoint', 'lost checkpoint', 'kill', 'power cut', 'install'] as const;
 
-const atSlot = (index: number): At => ({ index, time: BEGINS + index * STEP });
+const atSlot = (index: number): At => ({ index, time: START_TIME_MS + index * SLOT_INTERVAL_MS });
 
-const copied = (pieces: Iterable<Uint8Array>): readonly Uint8Array[] => Array.from(pieces, (piece) => piece.slice());
+const copyChunks = (chunks: Iterable<Uint8Array>): readonly Uint8Array[] => Array.from(chunks, (chunk) => chunk.slice());
 
 /** A simulated node: a state machine and its last durable checkpoint. */
 class Node<Command, Result, Query, Answer> {
   #machine: StateMachine<Command, Result, Query, Answer>;
   unwrapped: StateMachine<Command, Result, Query, Answer> | undefined;
   next = 0;
-  #saved: { readonly next: number; readonly pieces: readonly Uint8Array[] } | undefined;
+  #checkpoint: { readonly next: number; readonly pieces: readonly Uint8Array[] } | undefined;
   /** Command results by slot. Slots that were covered by an installed snapshot have no entry. */
   readonly results: string[] = [];
   /** The state digest after each slot, by slot. */
@@ -64,12 +65,12 @@ class Node<Command, Result, Query, Answer> {
         () => `a command that is replayed after a restart must return the same result: slot ${this.next} had ${before}, and has ${results}`,
       );
       const digest = this.#machine.digest?.() ?? '';
-      const known = this.digests[this.next] || digest;
-      this.digests[this.next] = known;
+      const expectedDigest = this.digests[this.next] || digest;
+      this.digests[this.next] = expectedDigest;
       check(
-        digest === '' || digest === known,
+        digest === '' || digest === expectedDigest,
         () =>
-          `a digest must be empty or describe the state after the last applied slot: after slot ${this.next} it was ${known}, and is ${digest}`,
+          `a digest must be empty or describe the state after the last applied slot: after slot ${this.next} it was ${expectedDigest}, and is ${digest}`,
       );
     }
   }
@@ -88,10 +89,10 @@ class Node<Command, Result, Query, Answer> {
   async checkpoint(isLost = false): Promise<void> {
     const { next } = this;
     const { onDisk } = this.#machine;
-    const pieces = copied(onDisk === undefined ? this.#machine.snapshot() : onDisk.checkpoint());
+    const chunks = copyChunks(onDisk === undefined ? this.#machine.snapshot() : onDisk.checkpoint());
     if (isLost) return;
     if (onDisk?.sync !== undefined) await lastValueFrom(from(onDisk.sync()), { defaultValue: undefined });
-    this.#saved = { next, pieces };
+    this.#checkpoint = { next, pieces: chunks };
     onDisk?.saved();
   }
 
@@ -100,8 +101,8 @@ class Node<Command, Result, Query, Answer> {
     const end = this.next;
     this.place.crash(how);
     this.#machine = this.#open();
-    this.next = this.#saved?.next ?? 0;
-    if (this.#saved !== undefined) this.#machine.restore(this.#saved.pieces);
+    this.next = this.#checkpoint?.next ?? 0;
+    if (this.#checkpoint !== undefined) this.#machine.restore(this.#checkpoint.pieces);
     if (meanwhile !== undefined) {
       this.execute(Math.floor((end - this.next) / 2));
       await meanwhile();
@@ -110,10 +111,10 @@ class Node<Command, Result, Query, Answer> {
   }
 
   /** Installs the snapshot of another node: chunk by chunk if the machine supports that, otherwise all at once. */
-  install({ next, pieces }: { readonly next: number; readonly pieces: Iterable<Uint8Array> }): void {
+  install({ next, pieces: chunks }: { readonly next: number; readonly pieces: Iterable<Uint8Array> }): void {
     const state = this.#machine.restoring?.();
-    if (state === undefined) this.#machine.restore(copied(pieces));
-    for (const piece of state === undefined ? [] : pieces) state?.add(piece.slice());
+    if (state === undefined) this.#machine.restore(copyChunks(chunks));
+    for (const chunk of state === undefined ? [] : chunks) state?.add(chunk.slice());
     state?.finish();
     this.next = next;
   }
@@ -144,7 +145,7 @@ export const stateMachineSuite = <Command, Result, Query, Answer>(
         for (const node of nodes) node.end();
       }
     });
-  const same = (one: Tested, other: Tested, when: string): void => {
+  const checkSame = (one: Tested, other: Tested, when: string): void => {
     const [first, second] = [one.answers, other.answers];
     for (const [slot, result] of one.results.entries()) {
       const another = other.results[slot] ?? result;
@@ -153,10 +154,10 @@ export const stateMachineSuite = <Command, Result, Query, Answer>(
         () => `a command must have the same result at all nodes: in slot ${slot} it had ${result} at one, and ${another} at another`,
       );
     }
-    const [digest, there] = [one, other].map((node) => node.digests.at(-1));
+    const [digest, otherDigest] = [one, other].map((node) => node.digests.at(-1));
     check(
-      !digest || !there || digest === there,
-      () => `two nodes with the same log must have the same digest ${when}: ${digest}, and ${there}`,
+      !digest || !otherDigest || digest === otherDigest,
+      () => `two nodes with the same log must have the same digest ${when}: ${digest}, and ${otherDigest}`,
     );
     check(
       first === second,
@@ -165,9 +166,9 @@ export const stateMachineSuite = <Command, Result, Query, Answer>(
   };
 
   runner.describe(`the state machine ${subject.name}`, () => {
-    rule('comes to the same by the same commands', (one, other) => {
+    rule('reaches the same state from the same commands', (one, other) => {
       for (const node of [one, other]) node.execute(60);
-      same(one, other, 'at any time');
+      checkSame(one, other, 'at any time');
     });
 
     rule('keeps its optional capabilities behind wrappers and after a restart', async (one) => {
@@ -179,30 +180,30 @@ export const stateMachineSuite = <Command, Result, Query, Answer>(
       checkCapabilities(first, one.machine as StateMachine, 'after a restart');
     });
 
-    rule('is unchanged by a crash, whenever it comes', async (one, other) => {
+    rule('is unchanged by a crash at any moment', async (one, other) => {
       for (let slots = 1; slots < 12; slots++) {
         for (const node of [one, other]) node.execute(slots);
         if (slots % 3 === 0) await one.checkpoint();
         if (slots % 4 === 0) await one.checkpoint(true);
         await one.crash(slots % 2 === 0 ? 'kill' : 'power cut', slots % 4 === 2 ? () => one.checkpoint() : undefined);
         if (slots % 5 === 0) await one.checkpoint(true);
-        // A second crash replays commands that were already replayed once.
+        // Crash again, so that the machine replays commands that it has already replayed once.
         if (slots % 2 === 1) await one.crash();
-        same(one, other, `after a crash at slot ${one.next}`);
+        checkSame(one, other, `after a crash at slot ${one.next}`);
       }
     });
 
-    rule('is unchanged by a power cut after commands that came while a checkpoint became durable', async (one, other) => {
+    rule('is unchanged by a power cut after commands that arrived while a checkpoint became durable', async (one, other) => {
       one.execute(10);
       const saving = one.checkpoint();
       one.execute(7);
       await saving;
       await one.crash('power cut');
       other.execute(17);
-      same(one, other, 'after a power cut');
+      checkSame(one, other, 'after a power cut');
     });
 
-    rule('is unchanged by a second crash, after a checkpoint among the commands that came again', async (one, other) => {
+    rule('is unchanged by a second crash, after a checkpoint among the replayed commands', async (one, other) => {
       one.execute(10);
       await one.checkpoint();
       one.execute(20);
@@ -212,7 +213,7 @@ export const stateMachineSuite = <Command, Result, Query, Answer>(
       await one.checkpoint(true);
       await one.crash();
       other.execute(31);
-      same(one, other, 'after two crashes');
+      checkSame(one, other, 'after two crashes');
     });
 
     rule('is unchanged by a start that fails before the checkpoint is read', async (one, other) => {
@@ -221,10 +222,10 @@ export const stateMachineSuite = <Command, Result, Query, Answer>(
       one.place.crash('kill');
       one.place.open().onDisk?.close();
       await one.crash();
-      same(one, other, 'after a start that failed');
+      checkSame(one, other, 'after a start that failed');
     });
 
-    rule('is unchanged by a status after its node has ended', async (one, other) => {
+    rule('is unchanged by a status request after its node has stopped', async (one, other) => {
       for (const node of [one, other]) node.execute(10);
       await one.checkpoint();
       const { machine } = one;
@@ -233,10 +234,10 @@ export const stateMachineSuite = <Command, Result, Query, Answer>(
       machine.onDisk?.close();
       check(status() === before, () => `a closed machine must keep reporting its last status: it was ${before}, and is ${status()}`);
       await one.crash();
-      same(one, other, 'after a stop');
+      checkSame(one, other, 'after a stop');
     });
 
-    rule('is unchanged by crashes, checkpoints and states of another node in any order', async (one, other) => {
+    rule('is unchanged by crashes, checkpoints and snapshots from another node in any order', async (one, other) => {
       const random = new Sfc32(1, 0);
       const step = async (depth: number): Promise<void> => {
         const [node, another] = randomBelow(random, 2) === 0 ? [one, other] : [other, one];
@@ -252,10 +253,10 @@ export const stateMachineSuite = <Command, Result, Query, Answer>(
       await steps(RANDOM_TEST_STEPS, 0);
       const end = Math.max(one.results.length, other.results.length) + 1;
       for (const node of [one, other]) node.execute(end - node.next);
-      same(one, other, 'after all that');
+      checkSame(one, other, 'after the whole sequence');
     });
 
-    rule('gives its state to another node as it was, while commands go on', async (one, other) => {
+    rule('transfers a consistent snapshot to another node while commands continue', async (one, other) => {
       one.execute(30);
       const before = one.answers;
       const state = { next: one.next, pieces: one.machine.snapshot() };
@@ -268,15 +269,15 @@ export const stateMachineSuite = <Command, Result, Query, Answer>(
         () => `a snapshot that is read later must hold the state of its slot: it was ${before}, and is ${other.answers}`,
       );
       other.execute(20);
-      same(one, other, 'if one took over the state of the other');
+      checkSame(one, other, 'after one installed a snapshot of the other');
       await one.checkpoint();
       one.execute(20);
-      await one.crash('kill', () => other.install({ next: one.next, pieces: copied(one.machine.snapshot()) }));
+      await one.crash('kill', () => other.install({ next: one.next, pieces: copyChunks(one.machine.snapshot()) }));
       other.execute(one.next - other.next);
-      same(one, other, 'if one took over the state of the other while commands came again there');
+      checkSame(one, other, 'after one installed a snapshot that the other took during replay');
     });
 
-    rule('goes back to what its own log has if it crashes after it has taken over a state, and before a checkpoint', async (one, other) => {
+    rule('reverts to its own log if it crashes between installing a snapshot and the next checkpoint', async (one, other) => {
       for (const node of [one, other]) node.execute(10);
       await other.checkpoint();
       one.execute(30);
@@ -285,11 +286,11 @@ export const stateMachineSuite = <Command, Result, Query, Answer>(
       other.next = end;
       await other.crash();
       other.execute(30);
-      same(one, other, 'whatever is done twice');
+      checkSame(one, other, 'after commands were executed again');
       other.install({ next: one.next, pieces: one.machine.snapshot() });
       await other.checkpoint();
       await other.crash();
-      same(one, other, 'after a checkpoint of a state that it took over');
+      checkSame(one, other, 'after a checkpoint of an installed snapshot');
     });
   });
 };

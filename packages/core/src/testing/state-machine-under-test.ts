@@ -1,7 +1,7 @@
-import type { Crash } from '../consensus/observer.js';
+import type { Crash } from '../consensus/simulation-observer-types.js';
 import type { StateMachine } from '../replication/state-machine.js';
 
-/** The location where one node's state machine keeps its state, such as a directory. */
+/** The location where one node's state machine keeps its state during a test, such as a directory. It outlives simulated crashes. */
 export interface StateMachinePlace<Command = never, Result = unknown, Query = never, Answer = unknown> {
   /** Creates a state machine, as a starting node would. Only one machine is open at a time. */
   open(): StateMachine<Command, Result, Query, Answer>;

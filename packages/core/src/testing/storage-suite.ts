@@ -1,10 +1,10 @@
-import type { TestRunner } from './runner.js';
 import { checkpointCases } from './storage/checkpoints.js';
 import { crashCases } from './storage/crashes.js';
 import { recordCases } from './storage/records.js';
-import { refusalCases } from './storage/refusals.js';
+import { refusalCases } from './storage/rejected-operations.js';
 import { StorageCases } from './storage/storage-fixture.js';
 import type { StorageUnderTest } from './storage-under-test.js';
+import type { TestRunner } from './test-runner-interface.js';
 
 /**
  * Conformance suite for a `Storage`. Registers a `describe` block with one test for each rule that the storage must follow. The author of a

@@ -15,12 +15,14 @@ export interface StoragePlace {
   crashes?(): Promise<readonly StoragePlace[]>;
   /** Returns the size of the data in bytes. Absent if the data does not outlive the storage object. */
   size?(): Promise<number>;
-  /** Makes all further writes fail, including writes of storages that are already open. */
+  /** Injects a disk failure: all further writes fail, including writes of storages that are already open. */
   fail?(): void | Promise<void>;
   /**
-   * Makes writes succeed again. Failed writes may have left arbitrary data. If absent, the suite does not test the storage on a disk that
-   * recovers.
+   * Ends the failure that `fail` injected, so that writes succeed again. Failed writes may have left arbitrary data. If absent, the suite
+   * does not test the storage on a disk that recovers.
    */
+  repair?(): void | Promise<void>;
+  /** @deprecated Use `repair`. */
   mend?(): void | Promise<void>;
   /** Deletes the data. The suite closes every storage first. */
   close(): Promise<void>;
@@ -31,7 +33,7 @@ export interface StorageUnderTest {
   readonly name: string;
   /** The `capabilities` of the storage. If it is `durable`, every `StoragePlace` must have `crashes` and `size`. */
   readonly capabilities: StorageCapabilities;
-  /** True if every `StoragePlace` has `fail`. */
+  /** True if the suite can inject write failures. Every `StoragePlace` must then have `fail`. */
   readonly failing?: boolean;
   /** Timeout in ms for any single wait in a test. The default of 20,000 is ample even on a busy machine. */
   readonly timeout?: number;

@@ -1,11 +1,11 @@
-import type { TestRunner } from './runner.js';
+import type { TestRunner } from './test-runner-interface.js';
 import { broadcastCases } from './transport/broadcasts.js';
 import { brokerCases } from './transport/broker.js';
 import { clientCases } from './transport/clients.js';
 import { deliveryCases } from './transport/delivery.js';
-import { deploymentCases } from './transport/deployment.js';
+import { memberCases } from './transport/dynamic-membership.js';
+import { deploymentCases } from './transport/end-to-end.js';
 import { lifecycleCases } from './transport/lifecycle.js';
-import { memberCases } from './transport/members.js';
 import { peerCases } from './transport/peers.js';
 import { TransportCases } from './transport/transport-fixture.js';
 import type { TransportUnderTest } from './transport-under-test.js';

@@ -27,8 +27,8 @@ export interface TransportNetwork {
    */
   transport(node: string, cluster?: string): Transport;
   /**
-   * Creates an unstarted transport for an incarnation of the node on a new machine, without the address of any other node. Unless addresses
-   * are node names, the transport gets an address that was never used before. Absent unless the subject sets `reaches`.
+   * Creates an unstarted transport for the node as if it ran on a new machine, without the address of any other node. Unless addresses are
+   * node names, the transport gets an address that was never used before. Absent unless `TransportUnderTest.reaches` is set.
    */
   newcomer?(node: string): Transport;
   /**
@@ -52,9 +52,12 @@ export interface TransportUnderTest {
   readonly name: string;
   /** The `capabilities` of the transport. Tests that do not apply are not registered. */
   readonly capabilities: Pick<TransportCapabilities, 'clients' | 'tellsPeers'>;
-  /** True if the transport has `reachedAt`, `reach`, `forget` and `whoIs`. The network must then have `newcomer`. */
+  /**
+   * True if the transport supports nodes that join and leave at run time, through `reachedAt`, `reach`, `forget` and `whoIs`. The test
+   * network must then have `newcomer`.
+   */
   readonly reaches?: boolean;
-  /** True if outside clients can reach a node. The network must then have `intrude`. */
+  /** True if programs outside the cluster can send data to a node. The test network must then have `intrude`, which sends invalid input. */
   readonly strangers?: boolean;
   /** True if all frames go through a server. The network must then have `broker`. */
   readonly broker?: boolean;

@@ -1,7 +1,10 @@
 import type { TracedEvent } from '../actor/tracer.js';
-import { type Fields, formatValue, type Phrasebook, phrase } from './phrases.js';
+import { type Fields, formatValue, type Phrasebook, phrase } from './message-templates.js';
 
-/** A transcript line before layout. If `right` is not empty, an arrow joins `left` and `right`. */
+/**
+ * One line of a human-readable event transcript, before it is laid out in columns. If `right` is not empty, an arrow joins `left` and
+ * `right`.
+ */
 export interface TranscriptLine {
   readonly at: number;
   readonly left: string;
@@ -19,78 +22,85 @@ interface TracedAddress {
 export const formatEvent = (event: TracedEvent, phrasebook: Phrasebook): TranscriptLine => {
   const { at, node } = event;
   const { from, to } = event as { readonly from?: TracedAddress; readonly to?: TracedAddress };
-  const alone = (what: string): TranscriptLine => ({ at, left: node, arrow: '', right: '', what });
-  const between = (arrow: string, other: string, what: string): TranscriptLine => ({ at, left: node, arrow, right: other, what });
-  const said = (): string => phrase(phrasebook.messages, (event.message as { kind: string }).kind, event.message as Fields);
+  const localLine = (what: string): TranscriptLine => ({ at, left: node, arrow: '', right: '', what });
+  const linkLine = (arrow: string, other: string, what: string): TranscriptLine => ({ at, left: node, arrow, right: other, what });
+  const describeMessage = (): string => phrase(phrasebook.messages, (event.message as { kind: string }).kind, event.message as Fields);
   switch (event.event) {
     case 'send': {
-      const what = event.awaited === undefined ? said() : `▣ ${said()}`;
-      return to?.node === node ? alone(`${event.role} → ${to.role}: ${what}`) : between('→', to?.node ?? '', what);
+      const what = event.awaited === undefined ? describeMessage() : `▣ ${describeMessage()}`;
+      return to?.node === node ? localLine(`${event.role} → ${to.role}: ${what}`) : linkLine('→', to?.node ?? '', what);
     }
     case 'deliver':
-      return from?.node === node ? alone(`${event.role} ← ${from.role}: ${said()}`) : between('←', from?.node ?? '', said());
+      return from?.node === node
+        ? localLine(`${event.role} ← ${from.role}: ${describeMessage()}`)
+        : linkLine('←', from?.node ?? '', describeMessage());
     case 'drop': {
-      const what = event.message === undefined ? `${event.reason}` : `${said()} (${event.reason})`;
-      if (to !== undefined && to.node !== node) return between('✗', to.node, what);
-      return alone(from === undefined ? `drops a frame: ${what}` : `drops what ${from.node} sent: ${what}`);
+      const what = event.message === undefined ? `${event.reason}` : `${describeMessage()} (${event.reason})`;
+      if (to !== undefined && to.node !== node) return linkLine('✗', to.node, what);
+      return localLine(from === undefined ? `drops a frame: ${what}` : `drops what ${from.node} sent: ${what}`);
     }
     case 'persist':
-      return alone(`${event.role} persists ${formatValue(event.record)} at ${event.position}`);
+      return localLine(`${event.role} persists ${formatValue(event.record)} at ${event.position}`);
     case 'durable':
-      return alone(`▣ durable below ${event.below}`);
+      return localLine(`▣ durable below ${event.below}`);
     default:
-      return event.role === undefined ? tellWorld(event) : alone(`${event.role} ${tellRule(event, phrasebook)}`);
+      return event.role === undefined ? formatWorldEvent(event) : localLine(`${event.role} ${formatRoleEvent(event, phrasebook)}`);
   }
 };
 
-const tellRule = ({ at: _at, node: _node, group: _group, role: _role, event, ...fields }: TracedEvent, { events }: Phrasebook): string =>
-  phrase(events, event, fields);
+const formatRoleEvent = (
+  { at: _at, node: _node, group: _group, role: _role, event, ...fields }: TracedEvent,
+  { events }: Phrasebook,
+): string => phrase(events, event, fields);
 
 /** Formats an event that belongs to no role: something that happens to one node or to the whole cluster. */
-const tellWorld = (event: TracedEvent): TranscriptLine => {
+const formatWorldEvent = (event: TracedEvent): TranscriptLine => {
   const { at, node } = event;
-  const told = (what: string, right = '', arrow = ''): TranscriptLine => ({ at, left: node, arrow, right, what });
+  const line = (what: string, right = '', arrow = ''): TranscriptLine => ({ at, left: node, arrow, right, what });
   switch (event.event) {
     case 'boot':
-      return told(`BOOT (life ${event.life})`);
+      return line(`BOOT (life ${event.life})`);
     case 'crash':
-      return told(`CRASH (${event.how})`);
+      return line(`CRASH (${event.how})`);
     case 'failure':
-      return told(`FAILS: ${event.reason}`);
+      return line(`FAILS: ${event.reason}`);
     case 'pause':
-      return told(`PAUSE (${event.ms} ms)`);
+      return line(`PAUSE (${event.ms} ms)`);
     case 'cut':
-      return told('CUT', `${event.to}`, '┤');
+      return line('CUT', `${event.to}`, '┤');
     case 'mend':
-      return told('MENDED', `${event.to}`, '→');
+      return line('MENDED', `${event.to}`, '→');
     case 'worsen':
-      return told('WORSE', `${event.to}`, '≈');
+      return line('WORSE', `${event.to}`, '≈');
     case 'ease':
-      return told('AS BEFORE', `${event.to}`, '→');
+      return line('AS BEFORE', `${event.to}`, '→');
     case 'narrow':
-      return told(carried(event), `${event.to}`, event.frames === Number.POSITIVE_INFINITY ? '→' : '┤');
+      return line(describeFrameLimit(event), `${event.to}`, event.frames === Number.POSITIVE_INFINITY ? '→' : '┤');
     case 'clock rate':
-      // The rate is in thousandths.
-      return told(`CLOCK runs at ${Number(event.rate) / 10} % of its speed`);
+      // The clock rate is given per mille; show it as a percentage.
+      return line(`CLOCK runs at ${Number(event.rate) / 10} % of its speed`);
     case 'step':
-      return told(`STEP${event.number === undefined ? '' : ` ${event.number}`}: ${event.does}`);
+      return line(`STEP${event.number === undefined ? '' : ` ${event.number}`}: ${event.does}`);
     case 'fault begun':
-      return told(`FAULT ${event.fault} begins`);
+      return line(`FAULT ${event.fault} begins`);
     case 'fault ended':
-      return told(`FAULT ${event.fault} is over`);
+      return line(`FAULT ${event.fault} is over`);
     case 'invoke':
-      return told(`${event.id} asks: ${request(event)}`);
+      return line(`${event.id} asks: ${request(event)}`);
     case 'answer':
-      return told(`${event.id} is told: ${answer(event)}`);
+      return line(`${event.id} is told: ${answer(event)}`);
     default: {
       const { at: _at, node: _node, event: name, ...fields } = event;
-      return told(phrase(undefined, name, fields));
+      return line(phrase(undefined, name, fields));
     }
   }
 };
 
-/** Describes which frames a link delivers from this point on, out of all frames or of the frames that contain a given message. */
-const carried = ({ frames, beyond, kind, about: role }: Fields): string => {
+/**
+ * Formats the transcript line for a simulated link's new frame limit: whether all, none or only a given number of its frames arrive from
+ * now on. The limit may apply only to frames that contain a given message.
+ */
+const describeFrameLimit = ({ frames, beyond, kind, about: role }: Fields): string => {
   const which = `frames${kind === undefined ? '' : ` with "${kind}"`}${role === undefined ? '' : ` from or to a ${role}`}`;
   if (frames === Number.POSITIVE_INFINITY) return `ALL ${which} arrive`;
   return frames === 0 ? `NO ${which} arrive: they are ${beyond}` : `ONLY ${frames} ${which} arrive: the others are ${beyond}`;

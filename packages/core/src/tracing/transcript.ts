@@ -1,6 +1,6 @@
 import { isMessageEvent, type TracedEvent } from '../actor/tracer.js';
 import { formatEvent, type TranscriptLine } from './format-event.js';
-import type { Phrasebook } from './phrases.js';
+import type { Phrasebook } from './message-templates.js';
 
 /** Options of a `Transcript`. */
 export interface TranscriptOptions {
@@ -40,9 +40,9 @@ export class Transcript {
   readonly #phrasebook: Phrasebook;
   readonly #shows: (event: TracedEvent) => boolean;
   #last: TranscriptLine | undefined;
-  /** The recipients shown in the pending line. */
-  #others: string[] = [];
-  #times = 0;
+  /** The recipients to list in the line that is being held back, in which identical messages to several nodes are merged. */
+  #recipients: string[] = [];
+  #repeats = 0;
 
   /** `write` is called with each line, without the line break. */
   constructor(
@@ -56,30 +56,30 @@ export class Transcript {
   /** Adds an event. Its line may be held back until a different event arrives, so that repeats can be merged. */
   readonly tell = (event: TracedEvent): void => {
     if (!this.#shows(event)) return;
-    const told = formatEvent(event, this.#phrasebook);
-    if (this.#last === undefined || !isLike(told, this.#last)) {
+    const line = formatEvent(event, this.#phrasebook);
+    if (this.#last === undefined || !canMerge(line, this.#last)) {
       this.end();
-      this.#last = told;
-      this.#others = [told.right];
-      this.#times = 1;
-    } else if (this.#others.at(-1) === told.right && this.#others.length === 1) {
-      this.#times++;
-    } else if (!this.#others.includes(told.right) && this.#times === 1) {
-      this.#others.push(told.right);
+      this.#last = line;
+      this.#recipients = [line.right];
+      this.#repeats = 1;
+    } else if (this.#recipients.at(-1) === line.right && this.#recipients.length === 1) {
+      this.#repeats++;
+    } else if (!this.#recipients.includes(line.right) && this.#repeats === 1) {
+      this.#recipients.push(line.right);
     } else {
       this.end();
       this.tell(event);
     }
   };
 
-  /** Flushes the pending line. */
+  /** Writes the line that was held back to merge repeated events, if there is one. */
   end(): void {
     const last = this.#last;
     if (last === undefined) return;
     this.#last = undefined;
     const { at, left, arrow, what } = last;
-    const who = arrow === '' ? left : `${left} ${arrow} ${this.#others.join(', ')}`;
-    const times = this.#times > 1 ? ` (${this.#times} times)` : '';
+    const who = arrow === '' ? left : `${left} ${arrow} ${this.#recipients.join(', ')}`;
+    const times = this.#repeats > 1 ? ` (${this.#repeats} times)` : '';
     this.write(`${at.toFixed(3).padStart(TIME_COLUMN_WIDTH)}  ${who.padEnd(NODE_COLUMN_WIDTH)}  ${what}${times}`);
   }
 }
@@ -87,7 +87,7 @@ export class Transcript {
 const TIME_COLUMN_WIDTH = 10;
 const NODE_COLUMN_WIDTH = 10;
 
-const isLike = (a: TranscriptLine, b: TranscriptLine): boolean =>
+const canMerge = (a: TranscriptLine, b: TranscriptLine): boolean =>
   a.at === b.at && a.left === b.left && a.arrow === b.arrow && a.what === b.what;
 
 /** Returns the transcript lines for the given events. */

@@ -23,5 +23,5 @@ export const noResponseError = (at: string, why: string): SynodError =>
 export const alreadyRunningError = (node: string, at: string): SynodError =>
   new SynodError(
     'DUPLICATE_NODE',
-    `node ${node} already runs at ${at}, and goes on; this one is refused. Either its machine or its disk was copied, or its volume is attached twice: two nodes of one name would undo each other's promises. To have one more node, start it under a name of its own, with an empty directory; to move this one, stop the other first`,
+    `node ${node} already runs at ${at}, and goes on; this one is refused. Either its machine or its disk was copied, or its volume is attached twice: two nodes of one name would undo each other's promises. To add a node, start it with its own name and an empty directory; to move this one, stop the other first`,
   );

@@ -1,4 +1,4 @@
-import { ByteWriter, sameBytes, sizeOfAscii } from '../encoding/bytes.js';
+import { ByteWriter, sameBytes, sizeOfAscii } from '../encoding/byte-reader-writer.js';
 import { hash32 } from '../encoding/hash32.js';
 import { FIXED_HEADER_BYTES, headerSize, writeHeader } from './frame.js';
 
@@ -23,12 +23,15 @@ export class ControlFrames {
     this.#cluster = hash32(cluster);
   }
 
-  /** Encodes a signal. `to` is a node name, or '' for any recipient. `text` is up to 180 ASCII characters. */
+  /**
+   * Encodes a control frame. `sign` is the character that marks its type, `to` is a node name or '' for any recipient, and `text` is up to
+   * 180 ASCII characters.
+   */
   write(sign: string, to: string, text = ''): Uint8Array {
     return this.#frame(`${sign}${this.#self}${text && ` ${text}`}`, to);
   }
 
-  /** Decodes a signal. Returns undefined if the frame is not a signal for this node. Cheap enough to call for every frame. */
+  /** Decodes a control frame. Returns undefined if the frame is not a control frame for this node. Cheap enough to call for every frame. */
   read(frame: Uint8Array): Signal | undefined {
     const begin = FIXED_HEADER_BYTES + 1;
     const end = begin + (frame[FIXED_HEADER_BYTES] ?? 0);

@@ -1,5 +1,5 @@
 import { asyncScheduler, type SchedulerLike, type Subscription } from 'rxjs';
-import type { ConnectionDiagnosis } from '../text/diagnosis.js';
+import type { ConnectionDiagnosis } from '../text/diagnosis-codes.js';
 import type { TransportStatus } from './transport.js';
 
 /** Min interval in ms between two reports. */
@@ -24,13 +24,13 @@ export class DropCounter {
     let reasons = this.#dropped.get(node);
     if (reasons === undefined) this.#dropped.set(node, (reasons = new Map()));
     reasons.set(reason, (reasons.get(reason) ?? 0) + count);
-    this.#wake();
+    this.#scheduleFlush();
   }
 
   /** Counts incoming data that was not a valid frame. */
   refused(reason: string, diagnosis?: ConnectionDiagnosis): void {
     this.#refused.set(reason, { count: (this.#refused.get(reason)?.count ?? 0) + 1, diagnosis });
-    this.#wake();
+    this.#scheduleFlush();
   }
 
   /** Discards the unreported counts for `node`. */
@@ -44,7 +44,7 @@ export class DropCounter {
     this.#closed = true;
   }
 
-  #wake(): void {
+  #scheduleFlush(): void {
     if (!this.#closed) this.#timer ??= this.#scheduler.schedule(() => this.#flush(), REPORT_INTERVAL_MS);
   }
 

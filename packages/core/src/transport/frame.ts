@@ -1,12 +1,12 @@
 import { type AddressBook, EVERY_NODE } from '../actor/address.js';
 import type { Envelope, Message } from '../actor/envelope.js';
-import { ByteReader, ByteWriter, sizeOfAscii } from '../encoding/bytes.js';
+import { ByteReader, ByteWriter, sizeOfAscii } from '../encoding/byte-reader-writer.js';
 import { ChunkWriter, MIN_ZERO_COPY_BYTES } from '../encoding/chunk-writer.js';
 import { hash32 } from '../encoding/hash32.js';
 import type { MessageCodec } from '../encoding/message-codec.js';
 import { errorFrom } from '../errors.js';
-import { type ClusterIdHandshake, type HandshakeMessage, type HandshakeRejection, NO_HANDSHAKE } from './cluster-id-handshake.js';
-import { type GroupNumbers, numbersOf } from './group-numbers.js';
+import { type ClusterIdHandshake, type HandshakeMessage, type HandshakeRejection, NO_HANDSHAKE } from './cluster-handshake-interface.js';
+import { type GroupNumbers, numbersOf } from './group-wire-ids.js';
 
 /**
  * Wire format. One frame carries all messages that a node sends to one peer in a turn:
@@ -26,10 +26,16 @@ const VERSION = 1;
 /** Size in bytes of the header fields before the two node names. */
 export const FIXED_HEADER_BYTES = 6;
 const MESSAGE_HEADER_BYTES = 11;
-/** Size in bytes at which a frame is closed, so that the receiver can process it while the next frame is still being written. */
+/**
+ * Target frame size in bytes, at which a new frame is started, so that the receiver can process one frame while the next is still being
+ * written.
+ */
 const TARGET_FRAME_BYTES = 64 * 1024;
 
-/** The wire description of a group. Frames identify roles and message kinds by their positions in these lists. */
+/**
+ * Describes how a group's messages are encoded: its roles, and the message kinds of each. Frames identify roles and kinds by their
+ * positions in these lists.
+ */
 export interface GroupWire {
   readonly name: string;
   /** Identifies the protocol, its version and every other setting that all nodes must agree on. */
@@ -46,11 +52,14 @@ interface RoleWire {
 
 type Kinds = readonly (readonly [kind: string, codec: MessageCodec])[];
 
-/** The reason why a frame, or a message in it, was dropped. `introduction` means that the sender does not yet know its cluster id. */
+/**
+ * The reason why an incoming frame, or a message in it, was dropped. The reason `introduction` means that the sender has not yet learned
+ * the id of its own cluster.
+ */
 export type FrameRefusal = 'malformed' | 'version' | 'cluster' | 'destination' | 'group' | 'introduction';
 
-const sizeOfOpening = (opening: HandshakeMessage | undefined): number =>
-  opening === undefined ? 0 : MESSAGE_HEADER_BYTES + opening.bytes.length;
+const sizeOfHandshake = (handshakeMessage: HandshakeMessage | undefined): number =>
+  handshakeMessage === undefined ? 0 : MESSAGE_HEADER_BYTES + handshakeMessage.bytes.length;
 
 export const headerSize = (from: string, to: string): number => FIXED_HEADER_BYTES + sizeOfAscii(from) + sizeOfAscii(to);
 
@@ -81,7 +90,9 @@ interface Target {
   readonly later: ReadonlyMap<string, KindEncoding>;
 }
 
-/** Encoding tables by role name, shared by all groups that have the same roles. */
+/**
+ * For each recipient role, by name, the wire numbers and codecs for encoding messages to it. Groups that have the same roles share one map.
+ */
 type Targets = ReadonlyMap<string, Target>;
 
 interface Receivers extends GroupNumbers {
@@ -106,20 +117,20 @@ const readMessage = (codec: MessageCodec, body: Uint8Array): Message | Error => 
   }
 };
 
-const toldOf = (kinds: Kinds): ReadonlyMap<string, KindEncoding> => new Map(kinds.map(([kind, codec], id) => [kind, { id, codec }]));
+const encodingsOf = (kinds: Kinds): ReadonlyMap<string, KindEncoding> => new Map(kinds.map(([kind, codec], id) => [kind, { id, codec }]));
 
 const targetsOf = (roles: readonly RoleWire[]): Targets =>
-  new Map(roles.map(({ name, kinds, later = [] }, role) => [name, { role, kinds: toldOf(kinds), later: toldOf(later) }]));
+  new Map(roles.map(({ name, kinds, later = [] }, role) => [name, { role, kinds: encodingsOf(kinds), later: encodingsOf(later) }]));
 
-/** Lookup tables derived from a list of roles. */
+/** The tables for encoding and decoding the messages of one list of roles. Groups with the same list share them. */
 interface RoleTables {
   readonly targets: Targets;
   readonly laterRoles: readonly RoleWire[];
-  /** The distinct `MessageCodec.since` values of the kinds added after release. */
+  /** The distinct versions (`MessageCodec.since`) in which message kinds were added after the protocol's first release. */
   readonly versions: readonly number[];
 }
 
-const madeOf = (roles: readonly RoleWire[]): RoleTables => {
+const tablesOf = (roles: readonly RoleWire[]): RoleTables => {
   const laterRoles = roles.map(({ name, later = [] }) => ({ name, kinds: later }));
   const versions = new Set(laterRoles.flatMap(({ kinds }) => kinds.map(([, { since = 1 }]) => since)));
   return { targets: targetsOf(roles), laterRoles, versions: [...versions] };
@@ -138,7 +149,7 @@ export class FrameCodec {
   readonly #receivers = new Map<string, Receivers>();
 
   /**
-   * Groups with the same `roles` list share their lookup tables. Without `introductions`, the codec sends no cluster id and accepts every
+   * Groups with the same `roles` list share their lookup tables. Without `handshake`, the codec sends no cluster id and accepts every
    * sender. Throws `ConfigurationError` (`SAME_GROUP_NUMBER`).
    */
   constructor(
@@ -146,18 +157,18 @@ export class FrameCodec {
     cluster: string,
     private readonly addresses: AddressBook,
     groups: readonly GroupWire[],
-    private readonly introductions: ClusterIdHandshake = NO_HANDSHAKE,
+    private readonly handshake: ClusterIdHandshake = NO_HANDSHAKE,
     private readonly forwardToThread?: ForwardToThread,
   ) {
     this.#cluster = hash32(cluster);
-    const made = new Map<readonly RoleWire[], RoleTables>();
-    for (const { roles } of groups) if (!made.has(roles)) made.set(roles, madeOf(roles));
-    const madeFor = ({ roles }: GroupWire): RoleTables => made.get(roles) as RoleTables;
-    const numbers = numbersOf(groups.map((group) => ({ ...group, versions: madeFor(group).versions })));
+    const tables = new Map<readonly RoleWire[], RoleTables>();
+    for (const { roles } of groups) if (!tables.has(roles)) tables.set(roles, tablesOf(roles));
+    const tablesFor = ({ roles }: GroupWire): RoleTables => tables.get(roles) as RoleTables;
+    const numbers = numbersOf(groups.map((group) => ({ ...group, versions: tablesFor(group).versions })));
     for (const group of groups) {
       const { name, roles } = group;
       const { id, later } = numbers.get(name) as GroupNumbers;
-      const { targets, laterRoles } = madeFor(group);
+      const { targets, laterRoles } = tablesFor(group);
       this.#groups.set(id, { name, roles });
       const laterGroup = { name, roles: laterRoles };
       for (const number of later.values()) this.#groups.set(number, laterGroup);
@@ -167,7 +178,7 @@ export class FrameCodec {
 
   /**
    * Packs messages for one node into frames of at most `maxBytes`, closing each frame at about 64 KiB. Calls `send` with each frame and the
-   * messages in it, and `tooLarge` with any message that exceeds `maxBytes` by itself. If `sendPieces` is given, each large message goes to
+   * messages in it, and `tooLarge` with any message that exceeds `maxBytes` by itself. If `sendChunks` is given, each large message goes to
    * it instead, in a frame of its own whose chunks are shared with other frames. Throws if a message has no codec, because the protocol did
    * not declare it.
    */
@@ -177,57 +188,63 @@ export class FrameCodec {
     maxBytes: number,
     send: (frame: Uint8Array, parts: readonly { readonly envelope: Envelope }[]) => void,
     tooLarge: (envelope: Envelope) => void,
-    sendPieces?: (pieces: readonly Uint8Array[], parts: readonly { readonly envelope: Envelope }[]) => void,
+    sendChunks?: (chunks: readonly Uint8Array[], parts: readonly { readonly envelope: Envelope }[]) => void,
   ): void {
-    const opening = this.introductions.to(to);
-    const header = headerSize(this.self, to) + sizeOfOpening(opening);
+    const handshakeMessage = this.handshake.messageFor(to);
+    const header = headerSize(this.self, to) + sizeOfHandshake(handshakeMessage);
     let parts: PreparedMessage[] = [];
     let size = header;
     for (const envelope of envelopes) {
-      const part = this.#part(envelope);
-      const whole = MESSAGE_HEADER_BYTES + part.size;
-      if (header + whole > maxBytes) {
+      const part = this.#prepare(envelope);
+      const messageBytes = MESSAGE_HEADER_BYTES + part.size;
+      if (header + messageBytes > maxBytes) {
         tooLarge(envelope);
         continue;
       }
-      if (whole > MIN_ZERO_COPY_BYTES && sendPieces !== undefined) {
-        if (parts.length > 0) send(this.#frame(to, opening, parts, size), parts);
+      if (messageBytes > MIN_ZERO_COPY_BYTES && sendChunks !== undefined) {
+        if (parts.length > 0) send(this.#frame(to, handshakeMessage, parts, size), parts);
         parts = [];
         size = header;
         const writer = new ChunkWriter();
-        this.#write(writer, to, opening, [part]);
-        sendPieces(writer.pieces, [part]);
+        this.#write(writer, to, handshakeMessage, [part]);
+        sendChunks(writer.chunks, [part]);
         continue;
       }
-      if (size + whole > maxBytes || size > TARGET_FRAME_BYTES) {
-        send(this.#frame(to, opening, parts, size), parts);
+      if (size + messageBytes > maxBytes || size > TARGET_FRAME_BYTES) {
+        send(this.#frame(to, handshakeMessage, parts, size), parts);
         parts = [];
         size = header;
       }
       parts.push(part);
-      size += whole;
+      size += messageBytes;
     }
-    if (parts.length > 0) send(this.#frame(to, opening, parts, size), parts);
+    if (parts.length > 0) send(this.#frame(to, handshakeMessage, parts, size), parts);
   }
 
   /** Builds a frame that contains only this node's cluster id header, for the peer that claims the name `to`. */
   introduction(to: string): Uint8Array {
-    const opening = this.introductions.to(to);
-    return this.#frame(to, opening, [], headerSize(this.self, to) + sizeOfOpening(opening));
+    const handshakeMessage = this.handshake.messageFor(to);
+    return this.#frame(to, handshakeMessage, [], headerSize(this.self, to) + sizeOfHandshake(handshakeMessage));
   }
 
-  /** Inserts this node's cluster id header into a frame that another thread encoded without one. */
-  introduced(to: string, frame: Uint8Array): Uint8Array {
-    const opening = this.introductions.to(to);
-    if (opening === undefined) return frame;
+  /**
+   * Returns `frame` with the message that identifies this node's cluster inserted after the header. Used for frames that another thread
+   * encoded without that message.
+   */
+  withIntroduction(to: string, frame: Uint8Array): Uint8Array {
+    const handshakeMessage = this.handshake.messageFor(to);
+    if (handshakeMessage === undefined) return frame;
     const header = headerSize(this.self, to);
-    const whole = this.#frame(to, opening, [], frame.length + sizeOfOpening(opening));
-    whole.set(frame.subarray(header), header + sizeOfOpening(opening));
+    const whole = this.#frame(to, handshakeMessage, [], frame.length + sizeOfHandshake(handshakeMessage));
+    whole.set(frame.subarray(header), header + sizeOfHandshake(handshakeMessage));
     return whole;
   }
 
-  /** Builds a frame from messages that were passed to `forwardToThread`, for the thread that runs their roles. */
-  handedOn(from: string, messages: readonly Uint8Array[]): Uint8Array {
+  /**
+   * Builds a frame from received messages whose recipient roles run in another thread (see `ForwardToThread`), so that the other thread can
+   * decode them.
+   */
+  frameOfForwarded(from: string, messages: readonly Uint8Array[]): Uint8Array {
     const header = headerSize(from, this.self);
     const writer = new ByteWriter(messages.reduce((size, { length }) => size + length, header));
     writeHeader(writer, this.#cluster, from, this.self);
@@ -239,7 +256,10 @@ export class FrameCodec {
     return writer.bytes;
   }
 
-  /** Returns true if the message can be sent in a frame. Some message kinds never leave their node. */
+  /**
+   * Returns true if the message can be sent to another node, because its recipient role has a codec for it. Some message kinds are local to
+   * a node, and have none.
+   */
   carries({ to, message }: Envelope): boolean {
     const target = this.#receivers.get(to.group)?.targets.get(to.role);
     return target !== undefined && (target.kinds.has(message.kind) || target.later.has(message.kind));
@@ -247,19 +267,19 @@ export class FrameCodec {
 
   /**
    * Decodes a frame and delivers each of its messages. Never throws: calls `refuse` for a frame or message that this node cannot accept.
-   * `unaware` is then the sender's name, if the sender should be informed of which cluster it has reached.
+   * `senderToNotify` is then the sender's name, if the sender should be informed of which cluster it has reached.
    */
   decode(
     frame: Uint8Array,
     deliver: (envelope: Envelope) => void,
-    refuse: (why: FrameRefusal, detail: string, unaware?: string) => void,
+    refuse: (why: FrameRefusal, detail: string, senderToNotify?: string) => void,
   ): void {
     try {
       // Use a plain Uint8Array: views of Node's Buffer cost several times as much, and every payload is a view.
       const reader = new ByteReader(new Uint8Array(frame.buffer, frame.byteOffset, frame.byteLength));
       if (reader.u8() !== MAGIC) return refuse('malformed', 'not a frame of this protocol');
       const version = reader.u8();
-      if (version !== VERSION) return refuse('version', `frame version ${version}, this node speaks ${VERSION}`);
+      if (version !== VERSION) return refuse('version', `frame version ${version}, this node supports ${VERSION}`);
       if (reader.u32() !== this.#cluster) return refuse('cluster', 'a frame of another cluster');
       const from = reader.ascii();
       const to = reader.ascii();
@@ -277,15 +297,16 @@ export class FrameCodec {
         const kind = reader.u8();
         const bytes = reader.blob();
         if (isFirst) {
-          const introduction = toId + fromId + kind === 0 ? this.introductions.in({ group: number, bytes }) : undefined;
-          handshakeRejection = this.introductions.heard(from, introduction);
+          const introduction = toId + fromId + kind === 0 ? this.handshake.introductionIn({ group: number, bytes }) : undefined;
+          handshakeRejection = this.handshake.checkIntroduction(from, introduction);
           if (introduction !== undefined) {
-            // Do not answer a frame that holds only an introduction, or nodes of two clusters would answer each other forever.
+            // Do not answer a frame that holds only the sender's cluster id (its introduction), or nodes of two clusters would answer each
+            // other forever.
             if (handshakeRejection !== undefined)
               refuse(handshakeRejection.why, handshakeRejection.detail, reader.remaining === 0 ? undefined : from);
             continue;
           }
-          // A node that only asks where it can join sends no introduction, and must still get an answer.
+          // A node that only asks where it can join sends no cluster id, and must still get a reply, so its request is not refused.
           if (handshakeRejection !== undefined && toRole?.kinds[kind]?.[1].forStrangers !== true)
             refuse(handshakeRejection.why, handshakeRejection.detail, from);
         }
@@ -319,18 +340,18 @@ export class FrameCodec {
     }
   }
 
-  #frame(to: string, opening: HandshakeMessage | undefined, parts: readonly PreparedMessage[], size: number): Uint8Array {
+  #frame(to: string, handshakeMessage: HandshakeMessage | undefined, parts: readonly PreparedMessage[], size: number): Uint8Array {
     const writer = new ByteWriter(size);
-    this.#write(writer, to, opening, parts);
+    this.#write(writer, to, handshakeMessage, parts);
     return writer.bytes;
   }
 
-  #write(writer: ByteWriter, to: string, opening: HandshakeMessage | undefined, parts: readonly PreparedMessage[]): void {
+  #write(writer: ByteWriter, to: string, handshakeMessage: HandshakeMessage | undefined, parts: readonly PreparedMessage[]): void {
     writeHeader(writer, this.#cluster, this.self, to);
-    if (opening !== undefined) {
-      writer.u32(opening.group);
+    if (handshakeMessage !== undefined) {
+      writer.u32(handshakeMessage.group);
       for (let i = 0; i < 3; i++) writer.u8(0);
-      writer.blob(opening.bytes);
+      writer.blob(handshakeMessage.bytes);
     }
     for (const { group, role, from, id, codec, envelope, size } of parts) {
       const { message } = envelope;
@@ -342,11 +363,11 @@ export class FrameCodec {
       const before = writer.length;
       codec.write(message, writer);
       if (writer.length !== before + size)
-        throw new Error(`the codec of ${message.kind} sized ${size} bytes and wrote ${writer.length - before}`);
+        throw new Error(`the codec of ${message.kind} computed a size of ${size} bytes but wrote ${writer.length - before}`);
     }
   }
 
-  #part(envelope: Envelope): PreparedMessage {
+  #prepare(envelope: Envelope): PreparedMessage {
     const { from, to, message } = envelope;
     const receivers = this.#receivers.get(to.group);
     const target = receivers?.targets.get(to.role);
@@ -354,12 +375,13 @@ export class FrameCodec {
     const newest = named?.codec.newest?.(message);
     const later = newest === undefined ? named : target?.later.get(newest);
     const isLater = later !== undefined && (later.codec.needed?.(message) ?? true);
-    const told = isLater ? later : target?.kinds.get(message.kind);
-    if (receivers === undefined || target === undefined || told === undefined)
-      throw new Error(`${to.role} takes no ${message.kind} from another node: its protocol has no codec for it there`);
-    const { id, codec } = told;
+    const encoding = isLater ? later : target?.kinds.get(message.kind);
+    if (receivers === undefined || target === undefined || encoding === undefined)
+      throw new Error(`${to.role} does not accept ${message.kind} from another node: its protocol has no codec for that message and role`);
+    const { id, codec } = encoding;
     const group = isLater ? (receivers.later.get(codec.since ?? 1) as number) : receivers.id;
-    // Messages to other nodes stay within one group, so the sender's role is in the recipient's table.
+    // Find the wire number of the sender's role among the roles of the recipient's group. A message between nodes always stays within one
+    // group.
     const { role = 0 } = receivers.targets.get(from.role) ?? {};
     return { group, role: target.role, from: role, id, codec, envelope, size: codec.size(message) };
   }

@@ -3,9 +3,9 @@
  * write a transport.
  */
 
-export { onNetwork } from '../wiring/client-names.js';
-export { isPlainName } from '../wiring/names.js';
-export { LIMITS, TRANSPORT } from '../wiring/tokens.js';
+export { LIMITS, TRANSPORT } from '../wiring/injection-tokens.js';
+export { isPlainName } from '../wiring/name-validation.js';
+export { onNetwork } from '../wiring/unique-client-name.js';
 export {
   alreadyRunningError,
   /** @deprecated Use `alreadyRunningError`. */
@@ -15,7 +15,7 @@ export {
   /** @deprecated Use `noResponseError`. */
   noResponseError as nobodyAnswers,
 } from './address-errors.js';
-export { certificatesOf } from './certificates.js';
+export { certificatesOf } from './certificate-validity.js';
 export {
   ControlFrames,
   /** @deprecated Use `ControlFrames`. */
@@ -23,17 +23,17 @@ export {
   type Signal,
 } from './control-frames.js';
 export {
+  describeDnsError,
+  /** @deprecated Use `describeDnsError`. */
+  describeDnsError as whyNoAddress,
+  HostNames,
+} from './dns-resolver.js';
+export {
   DropCounter,
   /** @deprecated Use `DropCounter`. */
   DropCounter as Tally,
 } from './drop-counter.js';
 export { senderOf } from './frame.js';
-export {
-  describeDnsError,
-  /** @deprecated Use `describeDnsError`. */
-  describeDnsError as whyNoAddress,
-  HostNames,
-} from './host-names.js';
 export {
   Lifecycle,
   /** @deprecated Use `Lifecycle`. */
@@ -44,7 +44,7 @@ export {
   resolveOptionAlias,
   /** @deprecated Use `resolveOptionAlias`. */
   resolveOptionAlias as underOwnName,
-} from './option-names.js';
+} from './option-aliases.js';
 export type { Certificate, Certificates, Transport, TransportCapabilities, TransportStatus } from './transport.js';
 export {
   TransportStreams,

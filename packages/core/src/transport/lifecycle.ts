@@ -8,7 +8,7 @@ export class Lifecycle {
 
   constructor(
     private readonly open: () => Promise<void>,
-    /** Called at most once, after `open` has completed or failed. */
+    /** Releases the transport's resources. Called at most once, after `open` has completed or failed. */
     private readonly close: () => Promise<void>,
   ) {}
 

@@ -5,21 +5,21 @@ type CommonLimits = 'maxFrameBytes' | 'queueBytes';
 export type LimitBounds<Name extends string> = Readonly<Record<Name | CommonLimits, readonly [least: number, most: number, unit: string]>>;
 
 /**
- * Validates a transport's limits and fills in the defaults. A queue must hold at least the largest frame. `refuse` must throw the given
- * message as a `ConfigurationError` that names the transport.
+ * Validates a transport's size options and fills in the defaults. A peer's send queue must hold at least the largest frame. An invalid
+ * option is reported by calling `refuse`, which must throw its argument as a `ConfigurationError` that names the transport.
  */
 export const checkLimits = <Name extends string>(
-  given: Readonly<Partial<Record<Name | CommonLimits, number>>>,
+  options: Readonly<Partial<Record<Name | CommonLimits, number>>>,
   defaults: Readonly<Record<Name | CommonLimits, number>>,
   bounds: LimitBounds<Name>,
   refuse: (message: string) => never,
 ): Record<Name | CommonLimits, number> => {
   const limits: Record<Name | CommonLimits, number> = { ...defaults };
   for (const name of Object.keys(bounds) as Name[]) {
-    const [least, most, unit] = bounds[name];
-    const value = given[name] ?? defaults[name];
-    if (!Number.isInteger(value) || value < least || value > most)
-      refuse(`${name} is ${JSON.stringify(value)}; allowed: a whole number from ${least} to ${most} ${unit}`);
+    const [min, max, unit] = bounds[name];
+    const value = options[name] ?? defaults[name];
+    if (!Number.isInteger(value) || value < min || value > max)
+      refuse(`${name} is ${JSON.stringify(value)}; allowed: a whole number from ${min} to ${max} ${unit}`);
     limits[name] = value;
   }
   if (limits.queueBytes < limits.maxFrameBytes)

@@ -1,5 +1,5 @@
 import type { Observable, ObservableInput } from 'rxjs';
-import type { ConnectionDiagnosis } from '../text/diagnosis.js';
+import type { ConnectionDiagnosis } from '../text/diagnosis-codes.js';
 
 /** A connection status event. It is advisory: protocols do not depend on it, but a leader whose connections are lost is replaced sooner. */
 export type TransportStatus =
@@ -14,7 +14,9 @@ export type TransportStatus =
   | { readonly status: 'disconnected'; readonly node: string; readonly reason?: string; readonly diagnosis?: ConnectionDiagnosis }
   /** Frames for `node` were dropped. `count` is the number since the last such event. */
   | { readonly status: 'dropped'; readonly node: string; readonly count: number; readonly reason: string }
-  /** Incoming data was not a valid frame and was dropped. If the event stands for several refusals, `repeated` describes them. */
+  /**
+   * Incoming data was not a valid frame and was dropped. If one event reports several such drops, `repeated` gives their reason and count.
+   */
   | {
       readonly status: 'refused';
       readonly reason: string;
@@ -24,12 +26,13 @@ export type TransportStatus =
 
 /** A certificate that this node presents to peers or uses to verify them. Times are in ms since 1970. */
 export interface Certificate {
-  /** The option that holds the certificate, such as `tls.cert`. */
+  /** The name of the configuration option through which this certificate was supplied, such as `tls.cert`. */
   readonly name: string;
   readonly from: number;
   readonly until: number;
   /**
-   * A sentence fragment that explains why a replacement certificate is unusable, so that this one stays in use. The next start would fail.
+   * Set if a replacement for this certificate was found but is unusable, as a sentence fragment that explains why. This certificate stays
+   * in use, but the node's next start would fail.
    */
   readonly notReplaced?: string;
 }
@@ -65,7 +68,10 @@ export interface Transport {
   readonly inbound$: Observable<Uint8Array>;
   readonly status$: Observable<TransportStatus>;
   readonly capabilities: TransportCapabilities;
-  /** This node's name on the network, if that differs from its configured name. `onNetwork` generates such names for clients. */
+  /**
+   * This node's name on the network, if that differs from its configured name. Clients get a random suffix from `onNetwork`, because
+   * several may have the same configured name.
+   */
   readonly self?: string;
   /**
    * Starts the transport. Completes once frames can be received, even if peers are absent. Fails with a `SynodError` after `stop`, or if a
@@ -81,7 +87,7 @@ export interface Transport {
    * Like `send`, for a large frame given as chunks. The chunks may be shared, so they must not be modified. Absent if the transport needs
    * contiguous frames; the chunks are then concatenated first.
    */
-  sendPieces?(node: string, pieces: readonly Uint8Array[]): boolean;
+  sendPieces?(node: string, chunks: readonly Uint8Array[]): boolean;
   /**
    * Stops the transport. Completes when all resources are closed, and never waits for a peer. No frame arrives afterwards. May be called at
    * any time, and repeatedly.
@@ -96,8 +102,8 @@ export interface Transport {
    */
   readonly reachedAt?: string | undefined;
   /**
-   * Called before `start` with this node's address in its previous incarnation, so that `start` also checks there for a running node of the
-   * same name. Absent if `start` detects such a duplicate at any address.
+   * Gives the transport, before `start`, the address that this node had before it restarted, so that `start` also checks there for a
+   * running node of the same name. Absent if `start` detects such a duplicate at any address.
    */
   wasAt?(at: string): void;
   /**
@@ -142,6 +148,6 @@ export interface Transport {
    * operators of a node that has a different transport.
    */
   readonly kind?: string;
-  /** Returns the underlying library's object, for features that this interface does not cover. */
+  /** Returns the object of the networking library that this transport wraps, for features that the `Transport` interface does not cover. */
   unwrap(): unknown;
 }

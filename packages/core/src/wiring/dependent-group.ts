@@ -1,24 +1,30 @@
 import type { ServiceIdentifier } from 'inversify';
 
-/** A dependent group, which inherits its members from a log, and this node's roles in that group. */
+/**
+ * A group that has no log of its own to decide membership changes, and so inherits its members from another group's log. `roles` are this
+ * node's roles in it.
+ */
 export interface DependentGroup {
   readonly name: string;
   readonly roles: readonly string[];
   readonly refuses: AcceptorChangeCheck;
   /**
-   * True if the program does not assign the group to this log. The group then inherits the members only if the log's configuration already
-   * lists it.
+   * True if the group does not name the log that it inherits its members from, and the node has several. It then inherits from a log only
+   * if that log's recorded configuration already lists the group.
    */
   readonly onlyIfListed?: boolean;
 }
 
 /**
- * Validates a group's new acceptors. Returns a human-readable reason why they are unacceptable, or undefined. The acceptors that `stay`
- * must form quorums of the new set, or nothing could be decided if the new nodes died during the reconfiguration.
+ * Validates a group's new acceptors. Returns a human-readable reason why they are unacceptable, or undefined. The `retained` acceptors must
+ * form quorums of the new set, or nothing could be decided if the new nodes died during the reconfiguration.
  */
-export type AcceptorChangeCheck = (acceptors: readonly string[], stay: readonly string[]) => string | undefined;
+export type AcceptorChangeCheck = (acceptors: readonly string[], retained: readonly string[]) => string | undefined;
 
-/** Token in a log's container: the groups without a log that inherit this log's members. */
+/**
+ * Injection token in the container of a group with a log: the groups that have no log of their own, and inherit their members from this
+ * one.
+ */
 export const DEPENDENT_GROUPS = Symbol.for('@synod/core/followers') as ServiceIdentifier<readonly DependentGroup[]>;
 
 /**

@@ -1,26 +1,26 @@
 import { ContainerModule, type ServiceIdentifier } from 'inversify';
+import { sharedByCopies } from '../duplicate-package-support.js';
 import { ConfigurationError } from '../errors.js';
-import { sharedByCopies } from '../package-copies.js';
-import type { LogClient } from '../replication/client.js';
+import type { LogClient } from '../replication/client-types-and-errors.js';
 import type { StateMachine } from '../replication/state-machine.js';
 import { type ApiStyle, checkInitialValue } from '../replication/values/initial-value.js';
-import type { OwnCopy } from '../replication/values/read-only.js';
+import type { OwnCopy } from '../replication/values/read-only-types.js';
 import { VALUE_CODECS } from '../replication/values/value-codecs.js';
 import { managedStateOf, type ValueMachine, valueMachine } from '../replication/values/value-machine.js';
-import { checkFirst, checkVersion } from '../replication/versions.js';
+import { checkFirst, checkVersion } from '../replication/versioned-machine.js';
+import type { MachineSource } from './instantiate-state-machine.js';
 import { bindMachines, type MachineChain, type MachineDefinition } from './machine-bindings.js';
-import type { MachineSource } from './machine-source.js';
-import { isPlainName, PLAIN_NAME } from './names.js';
-import { noPromise, refuseAsync } from './no-promises.js';
-import { type NextReadableValue, type ReadableValue, readerOf, type SyncFunctions } from './readable-value.js';
+import { isPlainName, PLAIN_NAME } from './name-validation.js';
+import { noPromise, refuseAsync } from './reject-async.js';
+import { type ReadableValue, type ReadOnlyFunctions, readerOf, type SyncFunctions } from './value-state-machine-types.js';
 
 declare const CLIENT: unique symbol;
 declare const MACHINE: unique symbol;
 declare const STATE: unique symbol;
 
 /**
- * A part that provides a protocol. `Client` is the type that `node.of(group)` returns. If the protocol replicates a state machine, the
- * machine determines that type.
+ * A container module that provides a group's consensus protocol, such as `multiPaxos()`. `Client` is the type that `node.of(group)`
+ * returns; if the protocol replicates a state machine, the machine determines that type.
  */
 export class ProtocolPart<Client> extends ContainerModule {
   declare readonly [CLIENT]: Client;
@@ -31,7 +31,10 @@ export interface ReplicatesStateMachine {
   readonly replicates: 'state machine';
 }
 
-/** A part that provides a state machine. */
+/**
+ * A container module that provides a group's state machine, as `state` and `stateMachine` return it. It carries the machine's types, from
+ * which the client's type is derived.
+ */
 export class StateMachinePart<Command, Result, Query, Answer> extends ContainerModule {
   declare readonly [MACHINE]: StateMachine<Command, Result, Query, Answer>;
 }
@@ -39,10 +42,10 @@ export class StateMachinePart<Command, Result, Query, Answer> extends ContainerM
 /** Logs a warning for the operator. */
 type LogWarning = (message: string) => void;
 
-/** The version chain of each part created by `state` or `stateMachine`. */
-const VERSIONS = sharedByCopies<MachineChain>('machine-chains');
+/** Maps each module created by `state` or `stateMachine` to all versions of its state machine, oldest first. */
+const MACHINE_CHAINS = sharedByCopies<MachineChain>('machine-chains');
 
-export const chainOf = (part: object): MachineChain | undefined => VERSIONS.get(part);
+export const chainOf = (part: object): MachineChain | undefined => MACHINE_CHAINS.get(part);
 
 /** Options that define a new version of a state machine on top of an earlier one. (`docs/upgrade-your-application.md`) */
 export interface NextVersion<Before, Command> {
@@ -50,9 +53,17 @@ export interface NextVersion<Before, Command> {
   readonly version: number;
   /** The previous version, which keeps executing commands until all nodes support this one. */
   readonly before: Before;
-  /** Returns true if a command requires this version. Such commands are refused while the previous version is active. */
+  /**
+   * Returns true if a command exists only in this new version of the state machine. Such commands are refused until the cluster has
+   * switched to it.
+   */
   isNew?(command: Command): boolean;
-  /** When this version becomes active. With `by call`, once an operator calls `upgrade`. By default, as soon as every node supports it. */
+  /**
+   * When this version becomes active: as soon as every node supports it (`automatic`, the default), or once an operator calls `upgrade`
+   * (`manual`).
+   */
+  readonly activation?: 'automatic' | 'manual';
+  /** @deprecated Use `activation`. `by itself` is `automatic`, and `by call` is `manual`. */
   readonly inForce?: 'by itself' | 'by call';
 }
 
@@ -97,7 +108,7 @@ export function stateMachine(
   return partOf(next, factory, '', create);
 }
 
-/** Type marker for a part whose state has the type `State`. */
+/** A compile-time marker that carries the `State` type of a state machine module. */
 export interface HasState<State> {
   readonly [STATE]: State;
 }
@@ -110,12 +121,25 @@ export class StatePart<State, Command, Result, Query, Answer>
   declare readonly [STATE]: State;
 }
 
-/** A later version of a plain-value state machine. Its initial state is migrated from the previous version. */
+/**
+ * Defines a new version of a state machine whose state is one plain-data value. `migrate` derives its initial state from the previous
+ * version's.
+ */
 export interface NextValue<Before, State, Command, Result, Query, Answer>
   extends Omit<ValueMachine<State, Command, Result, Query, Answer>, 'initial'>,
     NextVersion<HasState<Before>, Command> {
   /** Returns the new version's state, given a copy of the old state. Must be deterministic, so that every node gets the same result. */
   migrate(before: Before): State;
+}
+
+/**
+ * Defines a later version of a state machine whose state is one plain-data value with a `read` function (`ReadableValue`). Its initial
+ * state is migrated from the previous version.
+ */
+export interface NextReadableValue<Before, State, Command, Result, Query, Answer>
+  extends Omit<NextValue<Before, State, Command, Result, Query, Answer>, 'apply' | 'query'>,
+    ReadOnlyFunctions<State, Command, Result, Query, Answer> {
+  readonly initial?: never;
 }
 
 /**
@@ -135,7 +159,9 @@ export function state<State, Command, Result, Query, Answer>(
 export function state<Before, State, Command, Result, Query, Answer>(
   machine: NextValue<Before, State, Command, Result, Query, Answer>,
 ): StatePart<State, Command, Result, Query, Answer>;
-/** Overload for later versions of a state machine that pass their type arguments explicitly. */
+/**
+ * Overload of `state` for callers that define a new version of a state machine and give the type arguments explicitly, with `Before` first.
+ */
 // This overload also accepts a first version, because compilers report errors only against the last overload.
 export function state<Before, State, Command, Result, Query, Answer, Apply = unknown, Read = unknown>(
   machine: (ReadableValue<State, Command, Result, Query, Answer> | NextReadableValue<Before, State, Command, Result, Query, Answer>) &
@@ -146,8 +172,8 @@ export function state(given: object): StatePart<unknown, unknown, unknown, unkno
 }
 
 /**
- * Builds the part behind `state` and `replicated`. `maker` is the function that the user called, for messages. By default, `style` depends
- * on whether `given` has `read`.
+ * Builds the state machine module for `state` and `replicated`; `maker` names which was called, for error messages. `style` selects the
+ * current API's behavior or that of earlier releases, and defaults to the current one if the definition (`given`) has `read`.
  */
 export const valuePart = (
   given: object,
@@ -165,73 +191,71 @@ export const valuePart = (
       'BAD_STATE_MACHINE',
       'state({ … }) has "before" but no function "migrate". Add one that converts the old state to the new one',
     );
-  const [named, query] = readerOf(given);
-  const written = style ?? (named === 'read' ? 'now' : 'as released');
+  const [readerName, query] = readerOf(given);
+  const apiStyle = style ?? (readerName === 'read' ? 'now' : 'as released');
   refuseAsync('state({ … }): apply', machine.apply, 'command');
-  refuseAsync(`state({ … }): ${named}`, query, 'read');
-  const remark =
-    next === undefined && machine.stateCodec === undefined ? checkInitialValue(`${maker}({ … }): initial`, machine.initial, written) : '';
-  const codecs = { ...VALUE_CODECS[written], ...machine.codecs };
+  refuseAsync(`state({ … }): ${readerName}`, query, 'read');
+  const warning =
+    next === undefined && machine.stateCodec === undefined ? checkInitialValue(`${maker}({ … }): initial`, machine.initial, apiStyle) : '';
+  const codecs = { ...VALUE_CODECS[apiStyle], ...machine.codecs };
   const create = (logWarning: LogWarning | undefined) => (before: StateMachine | undefined) => {
-    const initial = before === undefined || next === undefined ? machine.initial : migrated(next, managedStateOf(before)?.copy());
+    const initial = before === undefined || next === undefined ? machine.initial : runMigration(next, managedStateOf(before)?.copy());
     const warn = (message: string): void => logWarning?.(`${maker}({ … }): ${message}`);
-    const made = valueMachine({ ...machine, query, initial, codecs }, warn, {
+    const instance = valueMachine({ ...machine, query, initial, codecs }, warn, {
       before: before && managedStateOf(before),
-      written,
+      written: apiStyle,
     }) as StateMachine;
-    const answer = made.query.bind(made);
-    made.query = (asked) => noPromise(`state({ … }): ${named}`, answer(asked));
-    return made;
+    const answer = instance.query.bind(instance);
+    instance.query = (request) => noPromise(`state({ … }): ${readerName}`, answer(request));
+    return instance;
   };
-  return partOf(next, create, remark);
+  return partOf(next, create, warning);
 };
 
 /**
- * Runs `migrate`. Throws `ConfigurationError` (`BAD_STATE_MACHINE`) if it returns no usable state: an upgrade is never rolled back, so all
- * data would be lost.
+ * Runs the user's `migrate` function, which converts the state to a new version. Throws `ConfigurationError` (`BAD_STATE_MACHINE`) if it
+ * returns no usable state: an upgrade is never rolled back, so all data would be lost.
  */
-const migrated = ({ migrate }: { migrate(before: unknown): unknown }, before: unknown): unknown => {
-  const now = migrate(before);
+const runMigration = ({ migrate }: { migrate(before: unknown): unknown }, before: unknown): unknown => {
+  const newState = migrate(before);
   const isObject = (value: unknown): boolean => typeof value === 'object' && value !== null;
-  if (isObject(now) ? !(now instanceof Promise) : !isObject(before)) return now;
-  const found = now instanceof Promise ? 'a Promise, which is never awaited' : String(now);
+  if (isObject(newState) ? !(newState instanceof Promise) : !isObject(before)) return newState;
+  const found = newState instanceof Promise ? 'a Promise, which is never awaited' : String(newState);
   throw new ConfigurationError(
     'BAD_STATE_MACHINE',
     `"migrate" returned ${found}. It must return the new state, even if it changed the old one in place`,
   );
 };
 
-const partWith = (chain: MachineChain, remark: string): StatePart<unknown, unknown, unknown, unknown, unknown> => {
-  const part = new StatePart<unknown, unknown, unknown, unknown, unknown>((options) => bindMachines(options, chain, remark));
-  VERSIONS.set(part, chain);
+const partWith = (chain: MachineChain, warning: string): StatePart<unknown, unknown, unknown, unknown, unknown> => {
+  const part = new StatePart<unknown, unknown, unknown, unknown, unknown>((options) => bindMachines(options, chain, warning));
+  MACHINE_CHAINS.set(part, chain);
   return part;
 };
 
 const partOf = (
   next: NextVersion<object, never> | undefined,
   factory: MachineDefinition['factory'],
-  remark = '',
+  warning = '',
   source?: MachineSource,
 ): StatePart<unknown, unknown, unknown, unknown, unknown> => {
-  if (next === undefined) return partWith([{ version: 1, factory, remark, ...(source && { source }) }], remark);
-  const { before, isNew, inForce } = next;
-  const earlier = VERSIONS.get(before);
+  if (next === undefined) return partWith([{ version: 1, factory, remark: warning, ...(source && { source }) }], warning);
+  const { before, isNew } = next;
+  const earlier = MACHINE_CHAINS.get(before);
   if (earlier === undefined)
     throw new ConfigurationError(
       'BAD_VERSION',
       'before is not a state machine. Pass the result of state({ … }) or stateMachine(…) for the previous version',
     );
   const version = checkVersion(next.version, earlier.at(-1)?.version);
-  if (inForce !== undefined && inForce !== 'by itself' && inForce !== 'by call')
-    throw new ConfigurationError('BAD_OPTION', `inForce is ${JSON.stringify(inForce)}; expected "by itself" or "by call"`);
   const definition: MachineDefinition = {
     version,
     factory,
-    waits: inForce === 'by call',
+    waits: isActivatedManually(next),
     ...(source && { source }),
     ...(isNew && { isNew: (command: unknown) => isNew(command as never) }),
   };
-  return partWith([...earlier, definition], remark);
+  return partWith([...earlier, definition], warning);
 };
 
 /**
@@ -269,3 +293,17 @@ export function group(name: string, ...parts: ContainerModule[]): Group<unknown>
   if (!isPlainName(name)) throw new ConfigurationError('BAD_GROUP_NAME', `invalid group name ${JSON.stringify(name)}. Use ${PLAIN_NAME}`);
   return new Group(name, parts);
 }
+
+/**
+ * Returns true if a new state machine version becomes active only when an operator calls `upgrade`. Throws `ConfigurationError`
+ * (`BAD_OPTION`).
+ */
+const isActivatedManually = ({ activation, inForce }: Pick<NextVersion<unknown, never>, 'activation' | 'inForce'>): boolean => {
+  if (activation !== undefined && inForce !== undefined)
+    throw new ConfigurationError('BAD_OPTION', 'inForce is the deprecated name of activation, and both are given. Remove inForce');
+  if (activation !== undefined && activation !== 'automatic' && activation !== 'manual')
+    throw new ConfigurationError('BAD_OPTION', `activation is ${JSON.stringify(activation)}; expected "automatic" or "manual"`);
+  if (inForce !== undefined && inForce !== 'by itself' && inForce !== 'by call')
+    throw new ConfigurationError('BAD_OPTION', `inForce is ${JSON.stringify(inForce)}; expected "by itself" or "by call"`);
+  return activation === 'manual' || inForce === 'by call';
+};

@@ -1,30 +1,30 @@
 import type { ContainerModule } from 'inversify';
 import { ConfigurationError, errorFrom, SynodError } from '../errors.js';
 import { formatThrown } from '../replication/apply-errors.js';
-import type { Scope } from './scope.js';
-import { type Steps, step } from './steps.js';
+import type { Scope } from './container-scope.js';
+import { type Steps, step } from './setup-steps.js';
 
 /**
  * Loads the parts of a node or a group. Throws `ConfigurationError` (`BAD_PART`), which describes any value that is not a part, such as
  * `multiPaxos` instead of `multiPaxos()`.
  */
 export function* loadParts(scope: Scope, owner: string, parts: readonly unknown[]): Steps<void> {
-  const at = (i: number): string => `part ${i + 1} of ${owner}`;
+  const partLabel = (i: number): string => `part ${i + 1} of ${owner}`;
   // Report values that are not parts before anything is created.
-  for (const [i, part] of parts.entries()) if (!isPart(part)) refuse(`${at(i)} is not a part: found ${foundInstead(part)}`);
+  for (const [i, part] of parts.entries()) if (!isPart(part)) refuse(`${partLabel(i)} is not a part: found ${describeNonPart(part)}`);
   for (const [i, part] of parts.entries())
     try {
       const loading = scope.load(part as ContainerModule);
       if (loading === undefined) continue;
       const refuseAsync = (): void => {
         loading.catch(() => {});
-        refuse(`${at(i)} is async, and createNode is synchronous; use startNode`);
+        refuse(`${partLabel(i)} is async, and createNode is synchronous; use startNode`);
       };
       yield* step(refuseAsync, () => loading);
     } catch (thrown) {
       const cause = errorFrom(thrown);
       if (cause instanceof SynodError) throw cause;
-      refuse(`${at(i)} cannot be loaded: ${formatThrown(cause)}`, cause);
+      refuse(`${partLabel(i)} cannot be loaded: ${formatThrown(cause)}`, cause);
     }
 }
 
@@ -37,7 +37,7 @@ const isPart = (part: unknown): boolean => isObject(part) && typeof part.load ==
 
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> => typeof value === 'object' && value !== null;
 
-const foundInstead = (part: unknown): string => {
+const describeNonPart = (part: unknown): string => {
   if (typeof part === 'function') return `the function ${part.name || 'without a name'}, which must be called to make one`;
   if (!isObject(part)) return String(part);
   if (Array.isArray(part)) return 'an array. Spread it, as in ...parts';

@@ -1,30 +1,30 @@
 import type { ContainerModuleLoadOptions, Newable, ResolutionContext, ServiceIdentifier } from 'inversify';
 import { ConfigurationError } from '../errors.js';
-import { wrapMachine, wrapOnDisk } from '../replication/capabilities.js';
-import { deferredMachine } from '../replication/deferred-machine.js';
+import { deferredMachine } from '../replication/lazily-opened-machine.js';
+import { wrapMachine, wrapOnDisk } from '../replication/machine-forwarding.js';
 import { SharedMachine } from '../replication/partitions/shared-machine.js';
 import type { StateMachine } from '../replication/state-machine.js';
-import { linkWrapper } from '../replication/values/wrapped-values.js';
-import type { Version } from '../replication/version.js';
-import { unwrapManagedState, VersionedMachine } from '../replication/versions.js';
+import { linkWrapper } from '../replication/values/wrapper-registry.js';
+import type { Version } from '../replication/version-definition.js';
+import { unwrapManagedState, VersionedMachine } from '../replication/versioned-machine.js';
 import type { Storage } from '../storage/storage.js';
-import { createTemporaryDirectory, removeDirectory } from './directories.js';
+import { SCOPE } from './container-scope.js';
+import { GROUP_NAME, LOGGER, STATE_MACHINE, STATE_MACHINES, STORAGE, type StateMachines } from './injection-tokens.js';
+import { isClass, type MachineSource, mayReuseInstance, resolveDependencies } from './instantiate-state-machine.js';
 import { inBackground, MachineInstances, type MachineOwner } from './machine-instances.js';
-import { isClass, type MachineSource, mayReuseInstance, resolveDependencies } from './machine-source.js';
-import { SCOPE } from './scope.js';
-import { GROUP_NAME, LOGGER, STATE_MACHINE, STATE_MACHINES, STORAGE, type StateMachines } from './tokens.js';
+import { createTemporaryDirectory, removeDirectory } from './state-directories.js';
 
-/** One version of a state machine, as `state` and `stateMachine` define it. */
+/** The definition of one version of an application's state machine, as the functions `state` and `stateMachine` produce it. */
 export interface MachineDefinition extends Pick<Version, 'version' | 'waits' | 'isNew'> {
-  /** The argument of `stateMachine`; absent for `state`. */
+  /** The factory or class that was passed to `stateMachine`. Absent for a machine defined with `state`. */
   readonly source?: MachineSource;
   /** A warning about the definition, to log when the replica is created. */
   readonly remark?: string;
   /**
-   * Returns a function that creates a machine, with the state of `before` if given. `instance` creates an empty one from `source`, or from
-   * the source of one partition of a shared log.
+   * Returns the function that creates this version's state machine, converting the previous version's state if given one. `instance`
+   * creates an empty machine from `source`, or from one partition's factory or class if partitions share a log.
    */
-  factory(warn: (message: string) => void, instance: (ofPartition?: MachineSource) => StateMachine): Version['create'];
+  factory(warn: (message: string) => void, instance: (partitionSource?: MachineSource) => StateMachine): Version['create'];
 }
 
 /** Returns the error for a state machine that cannot be one of several partitions in a log. */
@@ -45,29 +45,33 @@ export const PREPARE_MACHINE = Symbol.for('@synod/core/prepare-machine') as Serv
  */
 export const MACHINE_RESOLVED = Symbol.for('@synod/core/machine-resolved') as ServiceIdentifier<(machine: StateMachine) => void>;
 
-/** Binds a group's state machine replica and the factory for copies of it. `remark` is a warning to log when the replica is created. */
-export const bindMachines = ({ bind }: ContainerModuleLoadOptions, chain: MachineChain, remark: string): void => {
+/**
+ * Registers a group's state machine in its container: the instance that serves as the replica, and a factory for further instances that
+ * hold copies of its state. `warning` is logged when the replica is created.
+ */
+export const bindMachines = ({ bind }: ContainerModuleLoadOptions, chain: MachineChain, warning: string): void => {
   const sources = chain.flatMap(({ source }) => source ?? []);
   let first: StateMachine | undefined;
   let hasOwnFiles = false;
   bind(STATE_MACHINE)
     .toDynamicValue((context) => {
       const owner = ownerOf(context, chain);
-      if (remark !== '') owner.warn(remark);
+      if (warning !== '') owner.warn(warning);
       const instances = new MachineInstances(owner, chain.length > 1 ? { purpose: 'a version' } : {});
       first = build(chain, owner, instances);
-      if (instances.directories > 0) return replicaOnDisk(chain, owner, first, context.get(STORAGE, { optional: true }));
+      if (instances.directoryCount > 0) return replicaOnDisk(chain, owner, first, context.get(STORAGE, { optional: true }));
       hasOwnFiles = first.onDisk !== undefined;
       return first;
     })
     .inSingletonScope();
-  // Only protocols that need copies of the state machine resolve this binding.
+  // Bind the factory for extra instances that hold copies of the state. It is lazy, so only protocols that need copies build it.
   bind<StateMachines | undefined>(STATE_MACHINES)
     .toDynamicValue((context) => {
       const owner = ownerOf(context, chain);
-      // An activation handler of the replica may request copies, and must not resolve the replica again.
+      // Use the replica's instance directly if it exists. This code may run from that instance's activation handler, where resolving it
+      // again would recurse.
       const replica = first ?? context.get(STATE_MACHINE);
-      // Copies are impossible, because a second instance would open the same files.
+      // A state machine that manages its own files cannot be copied, because a second instance would open the same files.
       if (hasOwnFiles) return undefined;
       for (const source of sources.filter(mayReuseInstance)) refuseSingleton(source, owner, replica);
       return copiesOf(chain, owner, replica);
@@ -82,7 +86,8 @@ export const bindMachines = ({ bind }: ContainerModuleLoadOptions, chain: Machin
 
 const ownerOf = (context: ResolutionContext, chain: MachineChain): MachineOwner => {
   const [logger, name] = [context.get(LOGGER, { optional: true }), context.get(GROUP_NAME, { optional: true })];
-  // A scope keeps its container in memory, and factories without parameters do not need it.
+  // Only classes and factories with parameters need the group's container later. Keep no reference otherwise, so that it can be
+  // garbage-collected.
   const needsScope = chain.some(({ source }) => source !== undefined && (source.length > 0 || isClass(source)));
   return {
     name: name ?? 'replicated',
@@ -95,12 +100,12 @@ const build = (chain: MachineChain, { warn }: MachineOwner, instances: MachineIn
   const versions = chain.map(({ source, factory, ...rest }): Version => {
     const instance =
       (version?: number) =>
-      (ofPartition?: MachineSource): StateMachine => {
-        const before = instances.directories;
-        const machine = instances.create(ofPartition ?? (source as MachineSource), version, ofPartition && 'a partition');
-        if (ofPartition !== undefined && instances.directories > before) throw unshareableError('uses a directory');
-        if (ofPartition !== undefined) return machine;
-        if (chain.length > 1 && machine.onDisk !== undefined && instances.directories === before)
+      (partitionSource?: MachineSource): StateMachine => {
+        const before = instances.directoryCount;
+        const machine = instances.create(partitionSource ?? (source as MachineSource), version, partitionSource && 'a partition');
+        if (partitionSource !== undefined && instances.directoryCount > before) throw unshareableError('uses a directory');
+        if (partitionSource !== undefined) return machine;
+        if (chain.length > 1 && machine.onDisk !== undefined && instances.directoryCount === before)
           throw new ConfigurationError(
             'BAD_STATE_MACHINE',
             'a state machine with onDisk and versions needs several instances, and they would open the same files. Take the location from the factory: stateMachine(({ directory }) => new MyMachine(directory))',
@@ -120,7 +125,10 @@ const build = (chain: MachineChain, { warn }: MachineOwner, instances: MachineIn
   return versions.length > 1 ? new VersionedMachine(versions) : (versions[0].open as Version['create'])();
 };
 
-/** Creates the replica of a state machine that needs a directory. `template` is an instance on a temporary directory. */
+/**
+ * Creates the replica of a state machine that keeps files in a directory. The real instance is opened later, in the storage's state
+ * directory if there is one; `template` is an instance that was created on a temporary directory.
+ */
 const replicaOnDisk = (chain: MachineChain, owner: MachineOwner, template: StateMachine, storage: Storage | undefined): StateMachine => {
   const stateDirectory = storage?.stateDirectory;
   if (stateDirectory === undefined && storage?.capabilities.durable === true)
@@ -131,11 +139,15 @@ const replicaOnDisk = (chain: MachineChain, owner: MachineOwner, template: State
   const open = (): StateMachine => build(chain, owner, new MachineInstances(owner, { purpose: 'the replica', stateDirectory }));
   const replica = deferredMachine(template, open);
   if (stateDirectory !== undefined || template.onDisk === undefined) return replica;
-  // The temporary directory is deleted when the node stops, and the storage may outlive it. So a checkpoint must contain the whole state.
+  // The storage has no directory for state machine files, so they are temporary and are deleted when the node stops. A checkpoint may
+  // outlive them, so it must contain a full snapshot.
   return wrapMachine(() => replica, { onDisk: wrapOnDisk(() => replica, { checkpoint: () => replica.snapshot() }) });
 };
 
-/** Throws `ConfigurationError` (`BAD_STATE_MACHINE`) if a source returns the same instance twice. */
+/**
+ * Throws `ConfigurationError` (`BAD_STATE_MACHINE`) if a state machine's factory or class returns the same instance twice. Creates one
+ * extra instance to check that.
+ */
 const refuseSingleton = (source: MachineSource, owner: MachineOwner, replica: StateMachine): void => {
   const instances = new MachineInstances(owner, { purpose: 'a copy', replica });
   instances.create(source);
@@ -148,7 +160,7 @@ const refuseSingleton = (source: MachineSource, owner: MachineOwner, replica: St
  */
 const COPY_FINALIZER = new FinalizationRegistry<() => void>((close) => close());
 
-const closing = (owner: MachineOwner, instances: MachineInstances) => (): void => inBackground(owner, () => instances.close());
+const closeCallback = (owner: MachineOwner, instances: MachineInstances) => (): void => inBackground(owner, () => instances.close());
 
 const copiesOf = (chain: MachineChain, owner: MachineOwner, replica: StateMachine): StateMachines => ({
   create: () => {
@@ -156,7 +168,7 @@ const copiesOf = (chain: MachineChain, owner: MachineOwner, replica: StateMachin
     const machine = build(chain, owner, instances);
     if (!instances.needsCleanup) return machine;
     const copy = machine instanceof VersionedMachine ? machine : wrapMachine(() => machine);
-    COPY_FINALIZER.register(copy, closing(owner, instances));
+    COPY_FINALIZER.register(copy, closeCallback(owner, instances));
     return copy;
   },
 });

@@ -1,11 +1,11 @@
 import { ConfigurationError } from '../errors.js';
 import type { StateMachine } from '../replication/state-machine.js';
-import { createDurableDirectory, createTemporaryDirectory, removeDirectory } from './directories.js';
-import { claimMachine, sharedMachineError } from './exclusive-machines.js';
-import { instantiate, type MachineSource } from './machine-source.js';
-import type { Cleanup, Scope } from './scope.js';
+import type { Cleanup, Scope } from './container-scope.js';
+import { instantiate, type MachineSource } from './instantiate-state-machine.js';
+import { createDurableDirectory, createTemporaryDirectory, removeDirectory } from './state-directories.js';
+import { claimMachine, sharedMachineError } from './state-machine-reuse-check.js';
 
-/** The owner of a set of state machine instances: the group that they are created for. */
+/** The group for which state machine instances are created: its name, its dependency-injection scope, and where its warnings go. */
 export interface MachineOwner {
   readonly name: string;
   readonly scope: Scope | undefined;
@@ -14,18 +14,24 @@ export interface MachineOwner {
 
 /** The intended use of a set of state machine instances. */
 export interface MachineUse {
-  /** The purpose for which each instance is claimed. Absent for a plain replica, which its node claims if it executes commands. */
+  /**
+   * Describes what the state machine instances are for, so that `claimMachine` can reject one that is used twice. Absent for an ordinary
+   * replica, which the node itself reserves if it executes commands.
+   */
   readonly purpose?: string;
-  /** The replica's instance, which new instances must differ from. */
+  /** The state machine instance that is the node's live replica. It is an error if the user's factory returns this same object again. */
   readonly replica?: StateMachine;
-  /** The storage's state directory. If absent, all directories are temporary. */
+  /**
+   * The directory in which the node's storage lets state machines keep persistent files. If absent, every instance gets a temporary
+   * directory.
+   */
   readonly stateDirectory?: string | undefined;
 }
 
 /** The state machine instances of one replica or copy, one for each version in use. Owns their directories and their cleanup. */
 export class MachineInstances {
-  /** Number of instances whose factory or class has read `directory`. */
-  directories = 0;
+  /** Number of instances that use a directory, which is detected when their factory or class reads `directory`. */
+  directoryCount = 0;
   readonly #cleanups = new Map<StateMachine, Cleanup>();
   #unregister: (() => void) | undefined;
 
@@ -50,8 +56,8 @@ export class MachineInstances {
     const directory = (): string => {
       if (path === undefined && isCreated)
         throw new ConfigurationError('BAD_STATE_MACHINE', 'stateMachine(…): read "directory" in the factory, and pass it to the machine');
-      if (path === undefined) this.directories++;
-      return (path ??= isPersistent ? createDurableDirectory(stateDirectory, this.#nameOf(version)) : createTemporaryDirectory());
+      if (path === undefined) this.directoryCount++;
+      return (path ??= isPersistent ? createDurableDirectory(stateDirectory, this.#directoryName(version)) : createTemporaryDirectory());
     };
     const removeTemporary = (): void => {
       if (path !== undefined && !isPersistent) removeDirectory(path);
@@ -91,7 +97,7 @@ export class MachineInstances {
 
   /** Deletes the persistent directory of a version. */
   remove(version: number): void {
-    if (this.use.stateDirectory !== undefined) removeDirectory(`${this.use.stateDirectory}/${this.#nameOf(version)}`);
+    if (this.use.stateDirectory !== undefined) removeDirectory(`${this.use.stateDirectory}/${this.#directoryName(version)}`);
   }
 
   /** Closes all instances, and rejects with the first error. */
@@ -104,13 +110,14 @@ export class MachineInstances {
   }
 
   /** Returns the directory name for a version. Group names cannot contain `@`, so names never collide. */
-  #nameOf(version: number): string {
+  #directoryName(version: number): string {
     return version === 1 ? this.owner.name : `${this.owner.name}@${version}`;
   }
 }
 
 /**
- * Runs a cleanup in the background, and logs any error because there is no caller to reject. The node waits for the cleanup when it stops.
+ * Closes a state machine in the background by running `cleanup`, and logs any error because no caller awaits it. The node waits for the
+ * cleanup when it stops.
  */
 export const inBackground = ({ scope, warn }: MachineOwner, cleanup: Cleanup): void => {
   const done = (async () => cleanup())().catch((error) => warn(`a state machine could not be closed: ${String(error)}`));
@@ -118,7 +125,10 @@ export const inBackground = ({ scope, warn }: MachineOwner, cleanup: Cleanup): v
   void done.then(unregister);
 };
 
-/** Makes `onDisk.close` idempotent, because the protocol closes the replica and the cleanup closes every instance. */
+/**
+ * Makes the machine's `onDisk.close` idempotent, because it may be called twice: by the protocol, and by `MachineInstances`, which closes
+ * every instance.
+ */
 const closeOnce = ({ onDisk }: StateMachine): void => {
   if (onDisk === undefined) return;
   const close = onDisk.close.bind(onDisk);

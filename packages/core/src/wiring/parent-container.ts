@@ -1,6 +1,6 @@
 import { Container, ContainerModule } from 'inversify';
 import { ConfigurationError } from '../errors.js';
-import type { Part } from './part.js';
+import type { Part } from './node-module.js';
 
 /**
  * Makes the application's container the parent of the node's, so that parts can inject its services. The node never deactivates them. Throws
@@ -16,8 +16,8 @@ export const parentContainer = (parent: Container): Part => {
 };
 
 /**
- * The key under which a part carries the parent container. It is not a binding, because the parent is needed before the node's container
- * exists.
+ * The property key under which `parentContainer` stores the application's container on the module that it returns. A binding would not do,
+ * because the parent is needed before the node's container exists.
  */
 const PARENT = Symbol.for('@synod/core/parent');
 

@@ -1,13 +1,13 @@
 import { ContainerModule, type ServiceIdentifier } from 'inversify';
 import { defer, type Observable } from 'rxjs';
+import { brandClass } from '../duplicate-package-support.js';
 import { hash32 } from '../encoding/hash32.js';
 import { ConfigurationError, RefusedError } from '../errors.js';
-import { brandClass } from '../package-copies.js';
-import type { LogClient, QueryOptions, SubmitOptions } from '../replication/client.js';
-import { PartitionClient, type SharedLogClient } from '../replication/partitions/partition-client.js';
+import type { LogClient, QueryOptions, SubmitOptions } from '../replication/client-types-and-errors.js';
+import { PartitionClient, type SharedLogClient } from '../replication/partitions/single-partition-client.js';
 import { GROUP, type Group, group, type ProtocolPart, type ReplicatesStateMachine, type StateMachinePart } from './group.js';
-import { sharedLogPart } from './shared-log.js';
-import { PARTITION } from './tokens.js';
+import { PARTITION } from './injection-tokens.js';
+import { sharedLogPart } from './partitions-sharing-log.js';
 
 /**
  * The client that `node.of(partitioned(…))` returns. It has the calls of a group's client, each routed by a key. A key always maps to the
@@ -36,7 +36,7 @@ export class Partitioned<Client> extends ContainerModule {
 
   declare readonly [CLIENT]: Client;
 
-  /** `groups` holds one group for each log. */
+  /** `groups` holds one replication group for each log. By default, each partition has a log of its own. */
   constructor(
     readonly name: string,
     readonly groups: readonly Group<LogClient>[],
@@ -55,14 +55,14 @@ export class Partitioned<Client> extends ContainerModule {
 
   /**
    * Throws `ConfigurationError` (`CHANGED_PARTITIONS`) if the node's data has a different number of partitions or logs under this name.
-   * `kept` lists the group names in the data.
+   * `storedGroups` lists the group names in the data.
    */
-  check(kept: Iterable<string>): void {
-    const given = layoutText(this.partitions, this.groups.length);
-    for (const other of kept) {
+  check(storedGroups: Iterable<string>): void {
+    const given = formatLayout(this.partitions, this.groups.length);
+    for (const other of storedGroups) {
       const [, partitions, logs = partitions] = other.startsWith(this.name) ? (GROUP_SUFFIX.exec(other.slice(this.name.length)) ?? []) : [];
       if (partitions === undefined) continue;
-      const stored = layoutText(Number(partitions), Number(logs));
+      const stored = formatLayout(Number(partitions), Number(logs));
       if (stored === given) continue;
       throw new ConfigurationError(
         'CHANGED_PARTITIONS',
@@ -72,20 +72,23 @@ export class Partitioned<Client> extends ContainerModule {
   }
 }
 
-/** Group names record the layout: `NAME-PARTITIONS-LOG`, or `NAME-PARTITIONSonLOGS-LOG` if partitions share logs. */
+/**
+ * Matches the suffix of a partitioned group's name, which records the numbers of partitions and logs and the group's own log:
+ * `NAME-PARTITIONS-LOG`, or `NAME-PARTITIONSonLOGS-LOG` if partitions share logs.
+ */
 const GROUP_SUFFIX = /^-(\d+)(?:on(\d+))?-\d+$/;
 
-const layoutText = (partitions: number, logs: number): string =>
+const formatLayout = (partitions: number, logs: number): string =>
   partitions === logs ? String(partitions) : `{ partitions: ${partitions}, logs: ${logs} }`;
 
 /** The number of partitions, and of the logs that they share. Neither can change once there is data. */
 export interface PartitionLayout {
   readonly partitions: number;
-  /** Partition `p` is in log `p % logs`. Default: one log for each partition. */
+  /** Number of replicated logs that the partitions share. Partition `p` is in log `p % logs`. Default: one log for each partition. */
   readonly logs?: number;
 }
 
-/** Token for the partitioned state machines of a deployment. */
+/** Injection token under which each `partitioned(…)` key space of a node is registered. */
 export const PARTITIONED = Symbol.for('@synod/core/partitioned') as ServiceIdentifier<Partitioned<unknown>>;
 
 /**

@@ -5,10 +5,10 @@ import type { Notice } from '../actor/effect.js';
 import type { Message } from '../actor/envelope.js';
 import type { Meter } from '../actor/meter.js';
 import type { MessageCodec } from '../encoding/message-codec.js';
-import type { NoVoteDiagnosis, ObstacleDiagnosis } from '../text/diagnosis.js';
+import type { NoVoteDiagnosis, ObstacleDiagnosis } from '../text/diagnosis-codes.js';
 import type { AcceptorChangeCheck } from './dependent-group.js';
-import type { Purpose, Salvage } from './salvage.js';
-import type { QuarantinedBatch } from './skip.js';
+import type { QuarantinedBatch } from './quarantined-batch.js';
+import type { Purpose, Salvage } from './salvage-interfaces.js';
 import type { Topology } from './topology.js';
 
 /** The current status of one group on one node, derived from the gauges of its roles. The fields depend on the protocol. */
@@ -20,11 +20,13 @@ export interface GroupStatus {
   readonly leader?: string;
   /** The leader's ballot, in human-readable form. */
   readonly ballot?: string;
-  /** All slots below this one are chosen. */
+  /** The commit position: all log slots below this one are chosen, that is, decided by consensus. */
   readonly chosen?: number;
-  /** All slots below this one have been executed on this node. */
+  /** The execution position: this node's state machine has executed all log slots below this one. */
   readonly applied?: number;
-  /** The batch at which this node has stopped executing, because it repeatedly crashed or hung there. */
+  /**
+   * The batch of commands at which this node has stopped executing the log, because the node repeatedly crashed or hung while executing it.
+   */
   readonly quarantined?: QuarantinedBatch;
   /**
    * Human-readable description of the state or log entries that this node still lacks. Absent if the node is up to date, or the protocol
@@ -33,21 +35,26 @@ export interface GroupStatus {
   readonly catchingUp?: string | undefined;
   /** The members, as far as this node knows. Absent if the membership is fixed. */
   readonly members?: readonly string[];
-  /** Number of times that the members or their roles have changed. */
+  /** Number of times that the group's members or their roles have changed. */
   readonly membersVersion?: number;
   /** Human-readable description of what the pending reconfiguration is waiting for. Absent if there is none. */
   readonly change?: string;
-  /** Human-readable reason why the members give this node no vote, if that is the case. */
+  /** Human-readable reason why the other members do not let this node vote, such as lost data. Absent if there is no such reason. */
   readonly noVote?: string;
-  /** The code of `noVote`. Absent if the node runs an older version of Synod. */
+  /** The machine-readable form of `noVote`, the reason why this node may not vote. Absent if the node runs an older version of Synod. */
   readonly noVoteDiagnosis?: NoVoteDiagnosis;
   /** Human-readable reason why the group is unavailable (cannot decide), as far as this node knows. Absent if there is no such reason. */
   readonly obstacle?: string;
-  /** The code of `obstacle`. Absent if the node runs an older version of Synod. */
+  /**
+   * The machine-readable form of `obstacle`, the reason why the group is unavailable. Absent if the node runs an older version of Synod.
+   */
   readonly obstacleDiagnosis?: ObstacleDiagnosis;
-  /** True if the group has never served. It starts serving as soon as every voting node runs it. */
+  /** True if the group is new and has never served a request. It starts serving once every voting node runs it. */
   readonly isNew?: boolean;
-  /** While the group is unavailable: the nodes whose program does not include it, among the nodes that have answered. */
+  /**
+   * The nodes that have answered but do not run this group, because their program does not define it. Set only while the group is
+   * unavailable.
+   */
   readonly lackedBy?: readonly string[];
   readonly [detail: string]: unknown;
 }
@@ -62,7 +69,7 @@ export interface BriefStatus {
   readonly change?: string | undefined;
 }
 
-/** The gauges of each role, by role name. */
+/** The status values (gauges) that each role of a group publishes, by role name. */
 export type Gauges = Readonly<Record<string, Readonly<RoleGauges>>>;
 
 /** A role of a protocol, and the messages that it accepts. */
@@ -71,32 +78,35 @@ export interface RoleDefinition {
   /** Codecs for the messages that the role accepts from other nodes, by kind. Their order is part of the wire format. */
   readonly messages: Readonly<Record<string, MessageCodec>>;
   /**
-   * Kinds that were added after the protocol's release, or newer forms of older kinds (`MessageCodec.needed`). A node that does not know
-   * them drops only these messages. Their order is part of the wire format.
+   * Codecs for the role's message kinds that were added after the protocol's first release, and for newer encodings of older kinds
+   * (`MessageCodec.needed`). An older node drops only these messages, not their whole frame. Their order is part of the wire format.
    */
   readonly later?: Readonly<Record<string, MessageCodec>>;
   /** True if nodes outside the topology also run the role, which is how clients reach the group. */
   readonly onClients: boolean;
   /**
-   * True if the entry role passes calls to this role unserialized, including the callers' functions. The role then runs in the callers'
-   * thread, like the entry role, wherever the other roles run (`threads`).
+   * True if the role must run in the callers' thread, even if the other roles run in workers (`threads`). That is needed if the role that
+   * accepts client requests passes them on to this one unserialized, including the callers' functions.
    */
   readonly withCallers?: boolean;
-  /** True if the role accepts the local failure detector messages `NodeSilent` and `NodeLost`. */
+  /**
+   * True if the role monitors other nodes. The local failure detector then sends it `NodeSilent` when heartbeats stop, and `NodeLost` when
+   * a connection breaks.
+   */
   readonly hearsOfNodes?: boolean;
   /** True if the role can lead its group, and accepts the local leadership transfer message `TransferLeadership`. */
   readonly handsOver?: boolean;
-  /** True if the role maintains log time while it leads, and accepts the local message `ResyncLogTime`. */
+  /** True if the role assigns the timestamps of log entries (log time) while it leads, and accepts the local message `ResyncLogTime`. */
   readonly keepsLogTime?: boolean;
   /**
-   * True if the role accepts the local message `SaveState`. The node stops once the role's gauge `saving` is not true, so that gauge should
-   * be true from the start until the state is durable. The gauge `saveProgress` is a number that changes as the work advances: the node
-   * times out after 30 s without a change.
+   * True if the role accepts the local message `SaveState`, which asks it to persist its state before a graceful shutdown. It should keep
+   * its status value (gauge) `saving` true from its start until the state is durable. The node waits for that, unless the numeric gauge
+   * `saveProgress` stays unchanged for 30 s.
    */
   readonly savesState?: boolean;
   /** True if the role quarantines batches that crash or hang the node, and accepts the local message `SkipBatch`. */
   readonly quarantines?: boolean;
-  /** True if the role receives broadcast messages (`ActorContext.everywhere`). */
+  /** True if the role receives messages that are broadcast to all nodes, through the address that `ActorContext.everywhere` returns. */
   readonly hearsBroadcasts?: boolean;
   /**
    * The token of the role's actor in the group's container. The actor accepts `messages` and local messages. It is resolved only on nodes
@@ -125,9 +135,9 @@ export interface NodeLost {
 }
 
 /**
- * Local message that requests a leadership transfer. If the role is the leader, it transfers leadership to `to`, or to a node of its
- * choice, once that node has caught up. It keeps leading until then. Its gauge `whyStays`, a `TransferBlockedReason`, reports whether it has abandoned
- * the transfer. A role without that gauge transfers immediately or not at all.
+ * Local message that asks a leader to transfer leadership to `to`, or to a node of its choice, once that node has caught up; it keeps
+ * leading until then. The role's status value `whyStays` (a `TransferBlockedReason`) reports whether it has abandoned the transfer. A role
+ * without one transfers immediately or not at all.
  */
 export interface TransferLeadership {
   readonly kind: 'handOver';
@@ -135,27 +145,27 @@ export interface TransferLeadership {
   /** Max time in ms for the successor to catch up. */
   readonly within: number;
   /**
-   * The action if no successor has caught up in time: keep leading, or transfer to the most up-to-date node because this node is about to
-   * stop.
+   * What the leader does if no successor has caught up in time: `stay` keeps leading, and `leave`, for a node that is about to stop,
+   * transfers to the most up-to-date node.
    */
   readonly otherwise: 'stay' | 'leave';
 }
 
 /**
- * Returns a human-readable reason why the role keeps leading despite the `TransferLeadership`, or undefined while it waits for a successor to catch
- * up.
+ * Returns a human-readable reason why the leader has abandoned the requested leadership transfer, or undefined while it still waits for a
+ * successor to catch up.
  */
-export type TransferBlockedReason = (asked: TransferLeadership) => string | undefined;
+export type TransferBlockedReason = (request: TransferLeadership) => string | undefined;
 
 /**
- * Local message to roles that maintain log time: the wall clocks are correct. If the role is the leader and log time lags the clocks, it
- * steps log time forward to them immediately. It then emits `LogTimeResynced`.
+ * Local message stating that the wall clocks are correct. If the role is the leader and its timestamps for log entries (log time) lag the
+ * clocks, it steps them forward immediately. It then emits `LogTimeResynced`.
  */
 export interface ResyncLogTime {
   readonly kind: 'believeClocks';
 }
 
-/** Event: log time was resynchronized with the wall clocks. `by` is the step forward in ms. */
+/** Event: the timestamps of log entries (log time) were resynchronized with the wall clocks. `by` is the step forward in ms. */
 export interface LogTimeResynced extends Notice {
   readonly event: 'clocks believed';
   readonly by: number;
@@ -172,8 +182,8 @@ export interface SaveState {
 /** The interface through which a group's client reaches the protocol on this node. */
 export interface ClientPort {
   /**
-   * Sends a message to this node's entry role. Throws `StoppedError` if the node is not running, `OverloadedError` if its queue is full,
-   * and `RefusedError` (`NO_ENTRY_ROLE`) if it does not have that role.
+   * Sends a message to the role that accepts client requests on this node (`Protocol.entry`). Throws `StoppedError` if the node is not
+   * running, `OverloadedError` if its queue is full, and `RefusedError` (`NO_ENTRY_ROLE`) if it does not have that role.
    */
   send(message: Message): void;
   /**
@@ -196,16 +206,16 @@ export interface ClientPort {
    * never starts.
    */
   onStart?(work: () => void): void;
-  /** Records metrics on client calls and their outcomes. */
+  /** The meter on which the group's client records metrics about its calls and their outcomes. */
   readonly meter?: Meter;
   /** Returns the time in ms on the clock that this node's roles use. */
   now(): number;
   /**
-   * Returns names for the group that are unique even across clusters: the current name first, then former ones. Empty until the cluster id
-   * is known.
+   * Returns globally unique names for the group, each made of a cluster id and the group's name: the current one first, then any with
+   * former cluster ids. The change feed identifies the log by them. Empty until the cluster id is known.
    */
   logs?(): readonly string[];
-  /** Returns `GroupStatus.obstacle`, for error messages. */
+  /** Returns the reason why the group is unavailable (`GroupStatus.obstacle`), if any, for error messages. */
   obstacle?(): string | undefined;
   /** Returns the error that made the node fail, if any. It becomes the `cause` of the errors that callers then get. */
   failure?(): Error | undefined;
@@ -225,9 +235,9 @@ export interface Protocol<Client = unknown> {
   fingerprint(topology: Topology): string;
   client(port: ClientPort): Client;
   /**
-   * How `node.members` reconfigures the group. With `by call`, through the group's client, which is then a `ChangesMembers`. `with another
-   * group` means along with another group of the node, which reports completion only once this group is done. Absent if the initial members
-   * are fixed.
+   * How `node.members` changes the group's membership. With `by call`, it calls the group's client, which must implement `ChangesMembers`.
+   * With `with another group`, the group follows another group of the node, whose change completes only once this one is done. Absent if
+   * the membership is fixed.
    */
   readonly changesMembers?: 'by call' | 'with another group';
   /**
@@ -237,11 +247,20 @@ export interface Protocol<Client = unknown> {
   readonly follows?: { readonly group: string | undefined; readonly refuses: AcceptorChangeCheck };
   /** Derives a group's status from the gauges of its roles. */
   status(gauges: Gauges): Readonly<Record<string, unknown>>;
-  /** Returns a few status fields, if they are cheaper to compute than the full status. */
+  /**
+   * Returns the status fields that nodes poll continuously. Implement it if they are cheaper to compute than the full `status`, which is
+   * the fallback.
+   */
   brief?(gauges: Gauges): BriefStatus;
-  /** True if the group's client also implements `GivesState`. Absent if the state cannot be read while the group is serving. */
+  /**
+   * True if the group's client can stream a snapshot of the replicated state (it implements `GivesState`), as backups require. Absent if
+   * the protocol cannot read the state while the group is serving.
+   */
   readonly givesState?: boolean;
-  /** Starts a salvage, which reconstructs a group from its nodes' data. Absent if the protocol does not support that. */
+  /**
+   * Starts reconstructing a group from its nodes' stored data, for disaster recovery or inspection. Absent if the protocol does not support
+   * that.
+   */
   salvage?(purpose: Purpose): Salvage;
 }
 

@@ -1,7 +1,7 @@
 import { colocated, topology } from '@synod/core';
 import { describe, expect, test } from 'vitest';
-import { FOUNDER_GENERATION } from '../../../../packages/core/src/replication/log/membership.js';
-import { Transcript } from '../transcript.js';
+import { FOUNDER_GENERATION } from '../../../../packages/core/src/replication/log/membership-types-and-codecs.js';
+import { Transcript } from '../scripted-cluster.js';
 
 const formed = (t: Transcript, nodes = ['A', 'B', 'C']): string[] => nodes.filter((node) => t.gauges(node, 'acceptor').formed);
 

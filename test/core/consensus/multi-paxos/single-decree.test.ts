@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import { Transcript } from '../scripted-cluster.js';
 import { Synod } from '../synod.js';
-import { Transcript } from '../transcript.js';
 
 describe('S1.1: a ballot is used again', () => {
   test('the checker flags the second value of the ballot at once', () => {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { type Ballot, compareBallots } from '../../../../packages/core/src/consensus/ballot.js';
-import { baseRoundOfPhase } from '../../../../packages/core/src/consensus/membership/config-phase.js';
+import { baseRoundOfPhase } from '../../../../packages/core/src/consensus/membership/reconfiguration-phase-numbering.js';
 import {
   acceptorCheckpoint,
   eraseRecord,
@@ -9,7 +9,7 @@ import {
   registerRecord,
   storeMembers,
 } from '../../../../packages/core/src/consensus/register/acceptor/acceptor-log.js';
-import { Bench } from './bench.js';
+import { Bench } from './harness.js';
 
 const at = (round: number): Ballot => ({ round, node: 'P1' });
 const NONE = at(0);

@@ -1,6 +1,6 @@
 import { type ActorContext, AddressBook, Effects } from '@synod/core/consensus';
 import { expect, test } from 'vitest';
-import type { ConfigPhase } from '../../../../packages/core/src/consensus/membership/phase-members.js';
+import type { ConfigPhase } from '../../../../packages/core/src/consensus/membership/inherited-membership.js';
 import { ProposerLog } from '../../../../packages/core/src/consensus/register/proposer/proposer-log.js';
 import { type Sweep, TombstoneCollector } from '../../../../packages/core/src/consensus/register/proposer/tombstone-collector.js';
 
@@ -44,8 +44,8 @@ class Deletions {
 
   deletes(...keys: readonly string[]): this {
     for (const key of keys) {
-      this.deletion.expect(key);
-      this.deletion.begin();
+      this.deletion.schedule(key);
+      this.deletion.start();
     }
     return this;
   }
@@ -110,7 +110,7 @@ test('a sweep that ends late changes nothing', () => {
 
 test('a key that is deleted again while its last tombstone is erased is removed again', () => {
   const t = new Deletions().deletes('k').swept(5).forgotten('k', 5, 'P', 'Q').erased('k', 5, true, 'a');
-  t.deletion.expect('k');
+  t.deletion.schedule('k');
   expect(t.erased('k', 5, true, 'b').left).toEqual(['k']);
   t.after(1).swept(9).forgotten('k', 9, 'P', 'Q').erased('k', 9, true, 'a', 'b');
   expect([t.left, t.after(1).sweeps.length]).toEqual([[], 2]);
@@ -118,8 +118,8 @@ test('a key that is deleted again while its last tombstone is erased is removed 
 
 test('a key whose turn comes before its tombstone is chosen is removed once: the sweep waits for that', () => {
   const t = new Deletions();
-  t.deletion.expect('k');
-  t.after(1).deletion.begin();
+  t.deletion.schedule('k');
+  t.after(1).deletion.start();
   t.swept(5).forgotten('k', 5, 'P', 'Q').erased('k', 5, true, 'a', 'b');
   expect([t.left, t.after(1).sweeps.length]).toEqual([[], 1]);
 });
@@ -127,10 +127,10 @@ test('a key whose turn comes before its tombstone is chosen is removed once: the
 test('one key is deleted at a time, once it is known who the members are', () => {
   const t = new Deletions();
   t.isReady = false;
-  t.deletion.beginAnew();
+  t.deletion.restart();
   expect(t.deletes('k', 'l').sweeps).toEqual([]);
   t.isReady = true;
   expect(t.after(1000).sweeps.map(({ key }) => key)).toEqual(['k']);
-  t.deletion.beginAnew();
+  t.deletion.restart();
   expect(t.after(1000).sweeps.map(({ key }) => key)).toEqual(['k', 'l']);
 });

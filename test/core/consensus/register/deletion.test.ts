@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Prepare, Settlement } from '../../../../packages/core/src/consensus/register/messages.js';
 import { follow } from '../../node/cluster.js';
-import { Bench } from './bench.js';
+import { Bench } from './harness.js';
 import { type Count, plus, Registers } from './registers.js';
 
 const set = (value: number) => () => value;

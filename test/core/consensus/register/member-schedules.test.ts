@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Accept } from '../../../../packages/core/src/consensus/register/messages.js';
-import { Bench } from './bench.js';
+import { Bench } from './harness.js';
 
 // The schedules in which a key is lost, or comes back, if a rule of `consensus/RULES.md` §3.6 is broken.
 
@@ -40,12 +40,12 @@ describe('when the acceptors of registers change', () => {
     t.deliver('P1→*', 'survey').deliver('*→P1', 'surveyed');
     // a3 has never heard of the key.
     t.deliver('P1→a3', 'list').deliver('a3→P1', 'listed');
-    expect(t.takeOver('P1')).toBe('0 of 0 keys are taken over');
+    expect(t.takeOver('P1')).toBe('0 of 0 keys are migrated');
     t.deliver('P1→a1', 'list').deliver('a1→P1', 'listed');
     for (const kind of ['survey', 'surveyed', 'prepare', 'promise'] as const) t.deliver('*→*', kind);
     // Its state is found, and no new acceptor has voted for it.
     expect(t.wire.take('P1→*', ['accept'])).not.toEqual([]);
-    expect(t.takeOver('P1')).toBe('0 of 1 keys are taken over');
+    expect(t.takeOver('P1')).toBe('0 of 1 keys are migrated');
     expect(takenOver(t, 'P1')).toBeUndefined();
   });
 
@@ -90,8 +90,8 @@ describe('when the acceptors of registers change', () => {
     t.deliver('P1→*', 'prepare').deliver('*→P1', 'promise').lose('P1→*');
     const waiting = t.ask('P1', set(6));
     t.leave('P1');
-    expect(proposed.settlement).toMatchObject({ status: 'unknown', reason: 'P1 is no member any more' });
-    expect(waiting.settlement).toMatchObject({ status: 'refused', reason: 'P1 is no member any more' });
+    expect(proposed.settlement).toMatchObject({ status: 'unknown', reason: 'P1 is no longer a member' });
+    expect(waiting.settlement).toMatchObject({ status: 'refused', reason: 'P1 is no longer a member' });
     expect(t.read('P1').settlement).toMatchObject({ status: 'refused' });
   });
 

@@ -1,7 +1,7 @@
 import { reject } from '@synod/core';
 import { describe, expect, test } from 'vitest';
 import type { Promised } from '../../../../packages/core/src/consensus/register/messages.js';
-import { Bench, type Told } from './bench.js';
+import { Bench, type Told } from './harness.js';
 
 const set = (value: number) => () => value;
 const increment = (state: number | undefined): number => (state ?? 0) + 1;

@@ -11,11 +11,11 @@ const node = (first: Pick<Certificate, 'from' | 'until'>) => {
   let [now, certificate] = [START, { name: 'tls.cert', ...first }];
   const told: NodeEvent[] = [];
   const tell = (event: NodeEvent): void => void told.push(event);
-  const watch = new CertificateMonitor('a', [() => [certificate]], { now: () => now }, { tell, warn: tell });
+  const watch = new CertificateMonitor('a', [() => [certificate]], { now: () => now }, { emit: tell, warn: tell });
   const at = (time: number, renewed?: Pick<Certificate, 'from' | 'until'>): readonly (string | undefined)[] => {
     now = time;
     if (renewed !== undefined) certificate = { ...certificate, ...renewed };
-    watch.look(now);
+    watch.check(now);
     return told.splice(0).map(({ event, reason }) => `${event}: ${reason}`);
   };
   return { at, warning: () => watch.all[0]?.warning };
@@ -44,8 +44,8 @@ test('one that has run out is told at once, and so is one that is not valid yet'
 test('of one that was put in its place and cannot be used the status tells, and that the next start would fail', () => {
   const notReplaced = 'tls.key and tls.cert do not belong together';
   const known = { name: 'tls.cert', from: START, until: START + 90 * DAY, notReplaced };
-  const watch = new CertificateMonitor('a', [() => [known]], { now: () => START }, { tell: () => {}, warn: () => {} });
-  watch.look(START);
+  const watch = new CertificateMonitor('a', [() => [known]], { now: () => START }, { emit: () => {}, warn: () => {} });
+  watch.check(START);
   expect(watch.all[0]?.warning).toMatch(
     /^node a cannot use its new certificates: tls\.key and tls\.cert do not belong together\. .* expire on 2026-07-30 .*would fail to restart/,
   );

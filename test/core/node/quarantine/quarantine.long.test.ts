@@ -1,6 +1,6 @@
 import { multiPaxos } from '@synod/core';
 import { expect, test } from 'vitest';
-import { poisoned } from '../fragile.js';
+import { poisoned } from '../crashing-cluster.js';
 
 test('the skip is found behind more log than a learner usually keeps waiting', async () => {
   const fragile = poisoned(['a'], multiPaxos({ commandBytes: 9 << 20, queue: { bytes: 1 << 28 } }));

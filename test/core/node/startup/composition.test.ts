@@ -93,7 +93,7 @@ describe('a deployment is refused', () => {
       'with quorums that nobody could ever meet',
       [transport(), memoryStorage(), group('g', multiPaxos(), counterAt('a'), quorums(never))],
       'BAD_QUORUMS',
-      'never: all acceptors together (a, b, c) make no phase-2 quorum, so nothing could ever be decided',
+      'never: all acceptors together (a, b, c) are not a phase-2 quorum, so nothing could ever be decided',
     ],
   ])('%s', (_, parts, code, message) => {
     expect(refusal(() => createNode(options, ...parts))).toEqual({ code, message: expect.stringContaining(message) });

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { ChangeLog } from '../../../../packages/core/src/replication/log/change-log.js';
-import { decodeBatches, type ExecutedBatch, encodeBatches } from '../../../../packages/core/src/replication/log/executed-batches.js';
+import { ChangeLog } from '../../../../packages/core/src/replication/log/change-feed-buffer.js';
+import { decodeBatches, type ExecutedBatch, encodeBatches } from '../../../../packages/core/src/replication/log/executed-batch-codec.js';
 
 const batch = (slot: number, size = 10): ExecutedBatch => ({
   slot,
@@ -41,7 +41,7 @@ test('a page ends before it becomes too large', () => {
 test('who waits is called once', () => {
   const log = new ChangeLog();
   let calls = 0;
-  log.whenMore(() => calls++);
+  log.onNextBatch(() => calls++);
   log.add(batch(0));
   log.add(batch(1));
   expect(calls).toBe(1);
@@ -52,14 +52,14 @@ test('after another state was taken over, everything before it is forgotten', ()
   log.add(batch(0));
   log.restore(100);
   expect([log.first, log.last, log.from(0, 1e6)]).toEqual([100, undefined, []]);
-  expect(log.saved()).toBe(undefined);
+  expect(log.encode()).toBe(undefined);
 });
 
 test('what is kept on purpose outlives the log, as far as the next one has room', () => {
-  const log = ChangeLog.keeping(3000);
+  const log = ChangeLog.withRetention(3000);
   for (let slot = 5; slot < 15; slot++) log.add(batch(slot, 300));
-  const [whole, small] = [ChangeLog.keeping(3000), ChangeLog.keeping(1200)];
-  for (const each of [whole, small]) each.restore(17, log.saved());
+  const [whole, small] = [ChangeLog.withRetention(3000), ChangeLog.withRetention(1200)];
+  for (const each of [whole, small]) each.restore(17, log.encode());
   expect([whole.first, slots(whole.from(0, 1e6))]).toEqual([log.first, slots(log.from(0, 1e6))]);
   expect(slots(small.from(0, 1e6))).toEqual([13, 14]);
   expect(small.first).toBe(13);

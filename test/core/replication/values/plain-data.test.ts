@@ -11,7 +11,7 @@ import {
   state,
 } from '@synod/core';
 import { expect, test } from 'vitest';
-import { plainData } from '../../../../packages/core/src/replication/values/plain-data.js';
+import { plainData } from '../../../../packages/core/src/replication/values/plain-data-codec.js';
 
 const { encode, decode } = plainData('command');
 
@@ -40,7 +40,7 @@ test.each([
   [new Map([['key', [() => 1]]]), 'command.key[0] is a function'],
   [
     { seats: new Map([[{ row: 1 }, 'ada']]) },
-    'command.seats is a Map with keys that are no texts (send an array of keys and values instead)',
+    'command.seats is a Map with keys that are not strings (send an array of keys and values instead)',
   ],
   [{ tags: new Set(['vip']) }, 'command.tags is a Set (send an array instead), which cannot be sent'],
   [{ like: /a/ }, 'command.like is a RegExp (send its text instead)'],

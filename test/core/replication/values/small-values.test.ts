@@ -1,8 +1,8 @@
 import { msgpack } from '@synod/core';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { checkSendable } from '../../../../packages/core/src/replication/values/plain-data.js';
-import { encodeSmall } from '../../../../packages/core/src/replication/values/small-values.js';
+import { checkSendable } from '../../../../packages/core/src/replication/values/plain-data-codec.js';
+import { encodeSmall } from '../../../../packages/core/src/replication/values/small-value-encoder.js';
 
 const packed = (value: unknown): Uint8Array => Uint8Array.from(msgpack().encode(value));
 

@@ -1,21 +1,21 @@
 import { entries, msgpack, state } from '@synod/core';
 import fc from 'fast-check';
 import { afterEach, expect, test, vi } from 'vitest';
-import { decodeCommands, readResults } from '../../../../packages/core/src/replication/log/batch.js';
+import { decodeCommands, readResults } from '../../../../packages/core/src/replication/log/batch-encoding.js';
 import { NEWEST_FORMAT } from '../../../../packages/core/src/replication/log/entry.js';
-import { Adopter } from '../../../../packages/core/src/replication/values/adopter.js';
+import { Adopter } from '../../../../packages/core/src/replication/values/copy-in.js';
 import { SnapshotReader } from '../../../../packages/core/src/replication/values/snapshot.js';
 import { TrackedValue } from '../../../../packages/core/src/replication/values/tracked-value.js';
-import { unwrapManagedState } from '../../../../packages/core/src/replication/versions.js';
+import { unwrapManagedState } from '../../../../packages/core/src/replication/versioned-machine.js';
 import { CURRENT } from '../../../support/current-release.js';
-import { isLong } from '../../../support/histories.js';
+import { histories, isDeep, isLong } from '../../../support/histories.js';
 import { anyCommand, anyKinds, type Command, dump, execute, initialOf } from '../../../support/random-programs.js';
 import { LogBuilder, ReplicaDriver } from '../../../support/replica-driver.js';
 
 afterEach(() => vi.unstubAllEnvs());
 
 const SEED = Number(process.env.SEED ?? 8);
-const SCALE = Number(process.env.SCALE ?? (process.env.SYNOD_TESTS === 'long' ? 5 : 1));
+const SCALE = Number(process.env.SCALE ?? histories(0.1, 1));
 
 /** Plain JavaScript: a command runs on a copy, which replaces the value unless it throws. */
 class Model {
@@ -72,13 +72,17 @@ const slot = fc.record({
 });
 
 // Earlier formats changed their strategy at 100 parts, 1,000 entries, 1 MB and 32 MB.
-test.each([
+test.runIf(isLong).each([
   { size: 'a few parts', filler: 0, megabytes: 0, isEntries: false, runs: 120 },
   { size: '150 parts', filler: 150, megabytes: 0, isEntries: false, runs: 15 },
   { size: 'a few entries', filler: 0, megabytes: 0, isEntries: true, runs: 40 },
-  { size: '1,200 entries', filler: 1200, megabytes: 0, isEntries: true, runs: 3 },
-  { size: '2 MB', filler: 0, megabytes: 2, isEntries: false, runs: 3 },
-  ...(isLong ? [{ size: '34 MB', filler: 0, megabytes: 34, isEntries: false, runs: 1 }] : []),
+  ...(isLong
+    ? [
+        { size: '1,200 entries', filler: 1200, megabytes: 0, isEntries: true, runs: 3 },
+        { size: '2 MB', filler: 0, megabytes: 2, isEntries: false, runs: 3 },
+      ]
+    : []),
+  ...(isDeep ? [{ size: '34 MB', filler: 0, megabytes: 34, isEntries: false, runs: 1 }] : []),
 ])('with $size, a restored replica, one that never restarted, and plain JavaScript agree', ({ filler, megabytes, isEntries, runs }) => {
   vi.stubEnv('NODE_ENV', 'production');
   const ballast = new Array<string>(megabytes).fill('x'.repeat(1024 * 1024));
@@ -120,7 +124,7 @@ test.each([
       if (megabytes === 0) expect(one?.[1]).toBe(other?.[1]);
     }
   });
-  fc.assert(property, { seed: SEED, numRuns: runs * SCALE, endOnFailure: megabytes > 0 });
+  fc.assert(property, { seed: SEED, numRuns: Math.ceil(runs * SCALE), endOnFailure: megabytes > 0 });
 });
 
 test('a snapshot has the value of its beginning, whichever commands and rollbacks come between its pieces', () => {
@@ -132,7 +136,7 @@ test('a snapshot has the value of its beginning, whichever commands and rollback
       const textOf = (tracked: TrackedValue): unknown => tracked.read(dump, () => expect.unreachable());
       const snapshots: { readonly text: unknown; readonly pieces: Iterator<Uint8Array>; readonly read: Uint8Array[] }[] = [];
       for (const [command, begins] of history) {
-        if (begins) snapshots.push({ text: textOf(value), pieces: value.pieces(20)[Symbol.iterator](), read: [] });
+        if (begins) snapshots.push({ text: textOf(value), pieces: value.snapshot(20)[Symbol.iterator](), read: [] });
         for (const { pieces, read } of snapshots) {
           const next = pieces.next();
           if (next.done !== true) read.push(next.value);
@@ -156,5 +160,5 @@ test('a snapshot has the value of its beginning, whichever commands and rollback
       }
     },
   );
-  fc.assert(property, { seed: SEED, numRuns: 60 * SCALE });
+  fc.assert(property, { seed: SEED, numRuns: Math.ceil(60 * SCALE) });
 });

@@ -13,7 +13,7 @@ import {
 import { ContainerModule } from 'inversify';
 import { expect, test } from 'vitest';
 import { managedStateOf, valueMachine } from '../../../../packages/core/src/replication/values/value-machine.js';
-import { VersionedMachine } from '../../../../packages/core/src/replication/versions.js';
+import { VersionedMachine } from '../../../../packages/core/src/replication/versioned-machine.js';
 
 interface Total {
   total: number;

@@ -2,7 +2,7 @@ import { entries, silentLogger, state } from '@synod/core';
 import { ContainerModule } from 'inversify';
 import { afterEach, expect, test, vi } from 'vitest';
 import { NEWEST_FORMAT } from '../../../../packages/core/src/replication/log/entry.js';
-import { LOGGER } from '../../../../packages/core/src/wiring/tokens.js';
+import { LOGGER } from '../../../../packages/core/src/wiring/injection-tokens.js';
 import { CURRENT } from '../../../support/current-release.js';
 import { LogBuilder, ReplicaDriver } from '../../../support/replica-driver.js';
 

@@ -1,14 +1,14 @@
 import { availableParallelism } from 'node:os';
-import { EXIT_FAILURE, exitOnBrokenPipe, exitWithError } from '../../../../packages/redis-store/dist/program.js';
-import { ABOUT } from '../about.js';
+import { EXIT_FAILURE, exitOnBrokenPipe, exitWithError } from '../../../../packages/redis-store/dist/cli-helpers.js';
 import { INTERRUPTED } from '../interrupted.js';
+import { tell } from '../log.js';
 import { MUTANTS } from '../mutants/index.js';
 import type { Mutant } from '../mutants/mutant.js';
+import { ABOUT } from '../protocol-descriptions.js';
 import { PROTOCOLS } from '../protocols.js';
-import { tell } from '../tell.js';
 import { Explorers } from './explorers.js';
+import { storyOf } from './failure-report.js';
 import { type ExploreOptions, HELP, readExploreOptions } from './options.js';
-import { storyOf } from './story.js';
 import type { Finding, Progress } from './task.js';
 
 /** ms between two lines of progress. */

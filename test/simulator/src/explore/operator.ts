@@ -1,8 +1,8 @@
 import { majority } from '@synod/core';
 import { type DiskCopy, isFormed, isOnRecord, type Subject, type World } from '@synod/core/simulation';
 import { canDecideWithout } from '../changing-members.js';
-import type { Hearing } from './hearing.js';
-import { membersOf } from './members-now.js';
+import type { Hearing } from './connectivity.js';
+import { membersOf } from './current-members.js';
 import { type Copies, isRestorable, someOf } from './restored.js';
 import { ALL, describeStep, type Step } from './step.js';
 

@@ -1,4 +1,4 @@
-import { numberFrom, onlyOptions, UsageError, wholeNumberFrom } from '../../../../packages/redis-store/dist/program.js';
+import { numberFrom, onlyOptions, UsageError, wholeNumberFrom } from '../../../../packages/redis-store/dist/cli-helpers.js';
 import { mutantOf } from '../mutate.js';
 import { MAX_NODES } from '../options.js';
 import { PROTOCOLS } from '../protocols.js';

@@ -1,14 +1,14 @@
 import type { LogClient } from '@synod/core';
 import type { Invocation, SimulatedCluster, Subject, World } from '@synod/core/simulation';
 import type { TracedEvent } from '@synod/core/tracing';
-import type { Chronicle } from './chronicle.js';
+import { serves } from './availability.js';
 import { CONDITIONS } from './conditions.js';
-import { Hearing } from './hearing.js';
-import type { Judge } from './judge.js';
-import { LEADS, type Moments } from './moments.js';
+import { Hearing } from './connectivity.js';
+import { LEADS, type Moments } from './event-waiter.js';
+import type { Chronicle } from './executed-commands.js';
+import type { Judge } from './invariant-checker.js';
 import { Operator } from './operator.js';
 import type { Copies } from './restored.js';
-import { serves } from './served.js';
 import { ALL, type Step } from './step.js';
 
 /** ms after each step, in which messages that follow from it go to and fro: many times as long as one takes. */
@@ -177,7 +177,7 @@ export class Player {
         world.heal(CONDITIONS.network);
         // Before anybody asks for anything: a change must not need the commands of others.
         this.#operator.changesEnd();
-        this.scene.comesBack();
+        this.scene.checkRecovery();
         this.#operator.allVote();
         return true;
     }

@@ -1,7 +1,7 @@
 import { SeededRandom, type Subject } from '@synod/core/simulation';
-import { Atlas } from './atlas.js';
-import { Rarities } from './moments.js';
+import { Rarities } from './event-waiter.js';
 import type { Step } from './step.js';
+import { Atlas } from './visited-states.js';
 import { type Walked, walk } from './walk.js';
 
 /** Of 1000 walks, so many begin from the beginning: the others first go where few have been, which costs time each time. */

@@ -8,16 +8,16 @@ import {
   type Workload,
 } from '@synod/core/simulation';
 import type { TracedEvent } from '@synod/core/tracing';
-import { Chronicle } from './chronicle.js';
 import { CONDITIONS, slowDisk } from './conditions.js';
 import { walkCoverage } from './coverage.js';
 import { drawSteps, firstSteps } from './draw/draw.js';
-import { glancing, isOneList } from './glances.js';
-import { Judge } from './judge.js';
-import { Landmarks } from './landmarks.js';
-import { Moments, type Rarities } from './moments.js';
+import { Moments, type Rarities } from './event-waiter.js';
+import { Chronicle } from './executed-commands.js';
+import { Judge } from './invariant-checker.js';
 import { Player } from './player.js';
+import { glancing, isOneList } from './read-invariants.js';
 import type { Copies } from './restored.js';
+import { Landmarks } from './state-abstraction.js';
 import { describeStep, type Step } from './step.js';
 
 /** What a walk came to. */

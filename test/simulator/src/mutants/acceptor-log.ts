@@ -57,7 +57,7 @@ export const acceptorLogMutants: readonly Mutant[] = [
   },
   {
     name: 'forgets-by-leave-of-an-earlier-leader',
-    file: 'packages/core/src/consensus/multi-paxos/acceptor/voting.ts',
+    file: 'packages/core/src/consensus/multi-paxos/acceptor/voting-state.ts',
     find: 'if (sameBallot(ballot, this.promised))',
     replace: 'if (true)',
     breaks: 'an acceptor that has kept slots for its learner forgets them only while it follows the leader that let it',
@@ -65,8 +65,8 @@ export const acceptorLogMutants: readonly Mutant[] = [
   {
     name: 'repetition-by-its-first-slot',
     file: log,
-    find: 'for (let i = 0; i < entries.length; i++) {\n            const held',
-    replace: 'for (let i = 0; i < 1; i++) {\n            const held',
+    find: 'for (let i = 0; i < entries.length; i++) {\n            const existing',
+    replace: 'for (let i = 0; i < 1; i++) {\n            const existing',
     breaks: 'a repetition was voted for in whole',
   },
   {
@@ -79,8 +79,8 @@ export const acceptorLogMutants: readonly Mutant[] = [
   {
     name: 'commit-index-of-an-earlier-leader',
     file: log,
-    find: 'this.#earlier.find(({ commit }) => slot < commit)',
-    replace: 'this.#earlier.at(0)',
+    find: 'this.#earlierCommits.find(({ commit }) => slot < commit)',
+    replace: 'this.#earlierCommits.at(0)',
     breaks: 'what an earlier leader said proves votes below its commit index alone',
   },
   {

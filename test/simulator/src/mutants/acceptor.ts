@@ -11,8 +11,8 @@ import type { Mutant } from './mutant.js';
  */
 
 const file = 'packages/core/src/consensus/multi-paxos/acceptor/acceptor.ts';
-const voting = 'packages/core/src/consensus/multi-paxos/acceptor/voting.ts';
-const admission = 'packages/core/src/consensus/enrolment/admission.ts';
+const voting = 'packages/core/src/consensus/multi-paxos/acceptor/voting-state.ts';
+const admission = 'packages/core/src/consensus/enrolment/voter-admission.ts';
 
 /** The heartbeat in the frame of a leader's first Accept makes an acceptor promise, whatever the Accept does. */
 const UNPROMISED_HEARD = {
@@ -84,12 +84,9 @@ export const acceptorMutants: readonly Mutant[] = [
   {
     name: 'vote-told-before-persisted',
     file,
-    find: `if (novelty === 'new')
-            this.voting.vote(ballot, first, entries, commit);
-        this.effects.send(leader, { kind: 'accepted', ballot, first, count: entries.length });`,
-    replace: `this.effects.send(leader, { kind: 'accepted', ballot, first, count: entries.length });
-        if (novelty === 'new')
-            this.voting.vote(ballot, first, entries, commit);`,
+    find: "if (comparison === 'new')\n            this.voting.vote(ballot, first, entries, commit);\n        this.effects.send(leader, { kind: 'accepted', ballot, first, count: entries.length });",
+    replace:
+      "this.effects.send(leader, { kind: 'accepted', ballot, first, count: entries.length });\n        if (comparison === 'new')\n            this.voting.vote(ballot, first, entries, commit);",
     breaks: 'a vote is persisted before the answer, and not after it',
   },
   {
@@ -116,14 +113,14 @@ export const acceptorMutants: readonly Mutant[] = [
   {
     name: 'another-generation-recorded',
     file: admission,
-    find: 'known.generation === generation && ',
+    find: 'record.generation === generation && ',
     replace: '',
     breaks: 'the generation on record for a node is never replaced',
   },
   {
     name: 'generation-not-persisted',
     file: admission,
-    find: 'this.effects.persist(enrolledRecord(asker.node, known));',
+    find: 'this.effects.persist(enrolledRecord(sender.node, record));',
     replace: '',
     breaks: 'a generation is durable before it is confirmed',
   },
@@ -150,15 +147,14 @@ export const acceptorMutants: readonly Mutant[] = [
       },
       {
         file,
-        find: 'const novelty =',
-        replace: `const { truncatedBelow: below } = this.#log;
-        if (first < below) return this.effects.send(leader, { kind: 'truncated', ballot, below });
-        const novelty =`,
+        find: 'const comparison =',
+        replace:
+          "const { truncatedBelow: below } = this.#log;\n        if (first < below) return this.effects.send(leader, { kind: 'truncated', ballot, below });\n        const comparison =",
       },
       {
         file: 'packages/core/src/consensus/multi-paxos/leader/leader.ts',
         find: 'if (leading !== undefined && leading.commit < below)\n',
-        replace: 'for (const node of this.#known.roster.acceptors) leading?.accepted(node, 0, below);\n if (false)\n',
+        replace: 'for (const node of this.#peerTracker.roster.acceptors) leading?.accepted(node, 0, below);\n if (false)\n',
       },
     ],
     nodes: 5,

@@ -15,13 +15,13 @@ const rounds = 'packages/core/src/consensus/round-log.ts';
 
 /** A candidate hears of the rounds that others have promised before it stands: of its own former ones too. */
 const PROBED = {
-  file: 'packages/core/src/consensus/multi-paxos/leader/state.ts',
+  file: 'packages/core/src/consensus/multi-paxos/leader/leader-state.ts',
   find: 'if (this.seen(promised) && ',
   replace: 'if (',
 };
 
 /** A node looks at its quorums before it starts, and refuses those that do not meet. */
-const UNCHECKED = { file: 'packages/core/src/consensus/quorums/part.ts', find: 'if (gap !== undefined)', replace: 'if (false)' };
+const UNCHECKED = { file: 'packages/core/src/consensus/quorums/quorum-module.ts', find: 'if (gap !== undefined)', replace: 'if (false)' };
 
 export const ballotMutants: readonly Mutant[] = [
   {
@@ -65,7 +65,7 @@ export const ballotMutants: readonly Mutant[] = [
   {
     name: 'one-promise-suffices',
     file: quorum,
-    find: 'isPhase1: enough',
+    find: 'isPhase1: isMajority',
     replace: 'isPhase1: (nodes) => nodes.size > 0',
     also: UNCHECKED,
     breaks: 'every phase-1 quorum meets every phase-2 quorum',
@@ -73,7 +73,7 @@ export const ballotMutants: readonly Mutant[] = [
   {
     name: 'one-vote-chooses',
     file: quorum,
-    find: 'isPhase2: enough',
+    find: 'isPhase2: isMajority',
     replace: 'isPhase2: (nodes) => nodes.size > 0',
     also: UNCHECKED,
     breaks: 'every phase-2 quorum meets every phase-1 quorum',
@@ -81,7 +81,7 @@ export const ballotMutants: readonly Mutant[] = [
   {
     name: 'round-of-an-earlier-life',
     file: rounds,
-    find: 'Math.max(this.#used, seen) + 1',
+    find: 'Math.max(this.#highestRound, seen) + 1',
     replace: 'seen + 1',
     also: PROBED,
     breaks: 'a node uses a round once, whatever lives it has',
@@ -89,7 +89,7 @@ export const ballotMutants: readonly Mutant[] = [
   {
     name: 'round-not-persisted',
     file: rounds,
-    find: 'this.effects.persist(roundRecord(this.#used));\n        this.#kept.persisted();',
+    find: 'this.effects.persist(roundRecord(this.#highestRound));\n        this.#checkpointer.persisted();',
     replace: '',
     also: PROBED,
     breaks: 'a round is durable before a ballot of it is used',

@@ -18,7 +18,7 @@ export const clientMutants: readonly Mutant[] = [
   {
     name: 'two-leaders-to-and-fro',
     file: 'packages/core/src/consensus/multi-paxos/proposer/leader-hint.ts',
-    find: 'return ++this.#moves <= MAX_REDIRECTS_PER_WINDOW;',
+    find: 'return ++this.#redirects <= MAX_REDIRECTS_PER_WINDOW;',
     replace: 'return true;',
     breaks: 'a proposer that two nodes send to each other pauses',
   },
@@ -53,7 +53,7 @@ export const clientMutants: readonly Mutant[] = [
   {
     name: 'sent-again-under-a-new-session',
     file: session,
-    find: 'this.#inFlightBatches = this.#newOutstanding();\n        if',
+    find: 'this.#inFlightBatches = this.#newInFlightBatches();\n        if',
     replace: 'if',
     breaks: 'what was sent under an evicted session is not sent under another',
   },
@@ -67,7 +67,7 @@ export const clientMutants: readonly Mutant[] = [
   {
     name: 'asked-again-under-a-new-number',
     file: session,
-    find: 'const known = this.#inFlightBatches.resume(unknown, call);',
+    find: 'const retryResult = this.#inFlightBatches.resume(unknown, call);',
     replace: 'return this.add([call]);',
     breaks: 'who asks again asks under the same number',
   },

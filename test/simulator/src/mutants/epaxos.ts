@@ -6,7 +6,7 @@ import type { Mutant } from './mutant.js';
  *   commands would take the fast path.
  * - Patience, and who is silent: they only decide when.
  *
- * None of what histories seldom meet with either. test/epaxos shows it: random ways of the roles (wander.more.test.ts) what breaks if the fast
+ * None of what histories seldom meet with either. test/epaxos shows it: random ways of the roles (random-walk.more.test.ts) what breaks if the fast
  * path is taken after an Accept, if an Accept or a commit is forgotten, if who has changed something counts as
  * unchanged, if a node without its data votes or tells reads what it knows, and if a late refusal is believed; other tests there the order within a circle, a floor that
  * falls, a state that goes back, and decisions that are given up with a state that was taken over.
@@ -15,16 +15,16 @@ import type { Mutant } from './mutant.js';
 const protocol = 'epaxos';
 const dir = 'packages/epaxos/src';
 const acceptor = `${dir}/acceptor/acceptor.ts`;
-const attempts = `${dir}/leader/attempts.ts`;
-const pick = `${dir}/leader/pick.ts`;
+const attempts = `${dir}/leader/phase-runner.ts`;
+const pick = `${dir}/leader/recovery-value-picker.ts`;
 
 export const epaxosMutants: readonly Mutant[] = [
   {
     name: 'epaxos-timeout-told-as-refusal',
     protocol,
     file: 'packages/core/src/consensus/calls/batched-calls.ts',
-    find: "asked.call = undefined;\n        this.#settle(call, { outcome: 'unknown', number });",
-    replace: 'asked.call = undefined;\n        this.#settle(call, TOO_LATE);',
+    find: "inFlight.call = undefined;\n        this.#settle(call, { outcome: 'unknown', number });",
+    replace: 'inFlight.call = undefined;\n        this.#settle(call, TOO_LATE);',
     breaks: 'what was led may have happened',
   },
   {
@@ -80,7 +80,7 @@ export const epaxosMutants: readonly Mutant[] = [
     name: 'epaxos-answers-not-added-up',
     protocol,
     file: attempts,
-    find: 'attempt.dependencies = [...opinions.values()].map(({ dependencies }) => dependencies).reduce(union);',
+    find: 'attempt.dependencies = [...preAcceptReplies.values()].map(({ dependencies }) => dependencies).reduce(union);',
     replace: '',
     breaks: 'a command depends on all that a majority knew to interfere with it (S7.2)',
   },
@@ -96,7 +96,7 @@ export const epaxosMutants: readonly Mutant[] = [
   {
     name: 'epaxos-read-asks-too-few',
     protocol,
-    file: `${dir}/leader/reads.ts`,
+    file: `${dir}/leader/quorum-reads.ts`,
     find: 'read.told.size < majorityOf(this.placement.members.length)',
     replace: 'false',
     breaks: 'a read has heard from a majority which commands there are',

@@ -20,13 +20,13 @@ const protocol = 'fast-paxos';
 const apart = 'fast-paxos-apart';
 const members = 'fast-paxos-members';
 const log = 'packages/fast-paxos/src/log';
-const pick = 'packages/fast-paxos/src/pick.ts';
-const tally = 'packages/fast-paxos/src/tally.ts';
+const pick = 'packages/fast-paxos/src/safe-value-selection.ts';
+const tally = 'packages/fast-paxos/src/fast-vote-tally.ts';
 const phase2 = `${log}/phase-2.ts`;
 
 /** A pick that is free is the most popular value, which hides what is wrong with those that are not; the least popular is as good. */
-const leastPopular = { file: pick, find: '{ forced: false, value: most.value }', replace: '{ forced: false, value: values.at(-1).value }' };
-const leastPopularGoesOn = { file: `${log}/strategies.ts`, find: '({ votes: [most] }) => most', replace: '({ votes }) => votes.at(-1)' };
+const leastPopular = { file: pick, find: '{ forced: false, value: top.value }', replace: '{ forced: false, value: values.at(-1).value }' };
+const leastPopularGoesOn = { file: `${log}/strategies.ts`, find: '({ votes: [top] }) => top', replace: '({ votes }) => votes.at(-1)' };
 
 export const fastPaxosMutants: readonly Mutant[] = [
   {
@@ -41,7 +41,7 @@ export const fastPaxosMutants: readonly Mutant[] = [
     name: 'fast-picks-by-half-of-all',
     protocol,
     file: pick,
-    find: 'quorum.isFast(new Set([...voters, ...untold]))',
+    find: 'quorum.isFast(new Set([...voters, ...notReplied]))',
     replace: '2 * voters.size > quorum.members.length',
     also: [leastPopular, leastPopularGoesOn],
     nodes: 4,
@@ -51,8 +51,8 @@ export const fastPaxosMutants: readonly Mutant[] = [
     name: 'fast-values-compared-by-identity',
     protocol,
     file: `${log}/fast-value-picker.ts`,
-    find: 'asked.quorum, sameValue)',
-    replace: 'asked.quorum, (a, b) => a === b)',
+    find: 'eraQuorums.quorum, sameValue)',
+    replace: 'eraQuorums.quorum, (a, b) => a === b)',
     also: leastPopular,
     nodes: 4,
     breaks: 'votes for equal entries are votes for one value',
@@ -70,8 +70,8 @@ export const fastPaxosMutants: readonly Mutant[] = [
     name: 'fast-unasked-did-not-vote',
     protocol,
     file: `${log}/fast-value-picker.ts`,
-    find: 'const names = asked.among(told);',
-    replace: 'const names = new Set(asked.quorum.members);',
+    find: 'const names = eraQuorums.among(replied);',
+    replace: 'const names = new Set(eraQuorums.quorum.members);',
     also: leastPopular,
     nodes: 4,
     breaks: 'who was not asked may have voted',
@@ -80,7 +80,7 @@ export const fastPaxosMutants: readonly Mutant[] = [
     name: 'fast-second-vote-at-a-step',
     protocol,
     file: `${log}/acceptor.ts`,
-    find: 'held === undefined || compareBallots(held.ballot, ballot) < 0',
+    find: 'existing === undefined || compareBallots(existing.ballot, ballot) < 0',
     replace: 'true',
     breaks: 'an acceptor votes once at a step',
   },
@@ -147,7 +147,7 @@ export const fastPaxosMutants: readonly Mutant[] = [
     name: 'fast-slots-proposed-in-unasked',
     protocol,
     file: phase2,
-    find: 'if (this.#opening.from === undefined)\n            return this.#classic.propose(entries);',
+    find: 'if (this.#openBallot.from === undefined)\n            return this.#classic.propose(entries);',
     replace: 'return this.#classic.propose(entries);',
     breaks: 'in a slot that is open a coordinator proposes as others do',
   },
@@ -155,7 +155,7 @@ export const fastPaxosMutants: readonly Mutant[] = [
     name: 'unheard-fast-vote',
     protocol,
     file: phase2,
-    find: 'this.#keepTime();',
+    find: 'this.#advanceLogTime();',
     replace: '',
     nodes: 5,
     breaks: 'the time of an open log goes on, so that a vote of which its coordinator never heard has no late effect',
@@ -181,8 +181,8 @@ export const fastPaxosMutants: readonly Mutant[] = [
     name: 'fast-votes-counted-across-steps',
     protocol: apart,
     file: `${log}/learner.ts`,
-    find: 'this.#talliesOf(slot, voting.quorum).at(at)',
-    replace: 'this.#talliesOf(slot, voting.quorum).at({ step: 0 })',
+    find: 'this.#talliesOf(slot, voters.quorum).at(at)',
+    replace: 'this.#talliesOf(slot, voters.quorum).at({ step: 0 })',
     nodes: 4,
     breaks: 'a learner counts the votes of one step',
   },
@@ -190,7 +190,7 @@ export const fastPaxosMutants: readonly Mutant[] = [
     name: 'fast-recovers-twice',
     protocol: apart,
     file: `${log}/acceptor.ts`,
-    find: 'held !== undefined && compareSteps(held.ballot, next.at) >= 0',
+    find: 'existing !== undefined && compareSteps(existing.ballot, next.at) >= 0',
     replace: 'false',
     nodes: 5,
     breaks: 'an acceptor that recovers by itself votes once at each step',

@@ -11,21 +11,21 @@ import type { Mutant } from './mutant.js';
 
 const protocol = 'fast-synod';
 const uncoordinated = 'fast-synod-uncoordinated';
-const pick = 'packages/fast-paxos/src/pick.ts';
+const pick = 'packages/fast-paxos/src/safe-value-selection.ts';
 const acceptor = 'packages/fast-paxos/src/synod/acceptor.ts';
-const tally = 'packages/fast-paxos/src/tally.ts';
+const tally = 'packages/fast-paxos/src/fast-vote-tally.ts';
 const votes = 'packages/core/src/consensus/synod/learner/vote-tally.ts';
 
 /** A pick that is free to be anything is, for safety, as good as the most popular value; without that, what is wrong with the rest shows. */
-const anything = { file: pick, find: '{ forced: false, value: most.value }', replace: 'FREE' };
+const anything = { file: pick, find: '{ forced: false, value: top.value }', replace: 'FREE' };
 
 export const fastSynodMutants: readonly Mutant[] = [
   {
     name: 'fast-synod-majority-chooses-fast',
     protocol,
     file: votes,
-    find: 'this.quorumAt(at)?.isPhase2(support.voters, at.step)',
-    replace: 'this.quorumAt(at)?.isPhase2(support.voters)',
+    find: 'this.quorumAt(at)?.isPhase2(valueVotes.voters, at.step)',
+    replace: 'this.quorumAt(at)?.isPhase2(valueVotes.voters)',
     breaks: 'at a fast step a fast quorum chooses, not a classic one (S6.3)',
   },
   {
@@ -40,7 +40,7 @@ export const fastSynodMutants: readonly Mutant[] = [
     name: 'fast-synod-picks-by-half-of-all',
     protocol,
     file: pick,
-    find: 'quorum.isFast(new Set([...voters, ...untold]))',
+    find: 'quorum.isFast(new Set([...voters, ...notReplied]))',
     replace: '2 * voters.size > quorum.members.length',
     also: anything,
     nodes: 4,
@@ -87,15 +87,15 @@ export const fastSynodMutants: readonly Mutant[] = [
     name: 'fast-synod-any-forgets-vote',
     protocol,
     file: acceptor,
-    find: 'this.#open = ballot;',
-    replace: 'this.#open = ballot; this.#voter.state.voted = NO_BALLOT;',
+    find: 'this.#openBallot = ballot;',
+    replace: 'this.#openBallot = ballot; this.#voter.state.voted = NO_BALLOT;',
     breaks: 'who is told again that a step is open remembers that it voted there',
   },
   {
     name: 'fast-synod-votes-unasked',
     protocol,
     file: acceptor,
-    find: 'sameBallot(this.#open, NO_BALLOT) || !sameBallot(this.#open, promised)',
+    find: 'sameBallot(this.#openBallot, NO_BALLOT) || !sameBallot(this.#openBallot, promised)',
     replace: 'sameBallot(promised, NO_BALLOT)',
     breaks: 'an acceptor votes for what is proposed only where the coordinator has opened the ballot',
   },

@@ -1,27 +1,27 @@
 import { acceptorMutants } from './acceptor.js';
 import { acceptorLogMutants } from './acceptor-log.js';
 import { ballotMutants } from './ballots.js';
+import { formationMutants } from './bootstrap.js';
+import { toldMutants } from './call-outcomes.js';
 import { clientMutants } from './client.js';
+import { gateMutants } from './durability-gate.js';
 import { epaxosMutants } from './epaxos.js';
 import { fastPaxosMutants } from './fast-paxos.js';
 import { fastSynodMutants } from './fast-synod.js';
-import { formationMutants } from './formation.js';
-import { gateMutants } from './gate.js';
 import { lateCommandMutants } from './late-commands.js';
 import { leaderMutants } from './leader.js';
 import { learnerMutants } from './learner.js';
 import { leaseMutants } from './leases.js';
 import { memberMutants } from './members.js';
 import type { Mutant } from './mutant.js';
+import { restMutants } from './quiescence.js';
 import { quorumReadMutants } from './quorum-reads.js';
 import { registerMutants } from './register.js';
-import { restMutants } from './rest.js';
 import { sessionMutants } from './sessions.js';
 import { speculativePaxosMutants } from './speculative-paxos.js';
 import { stateMachineMutants } from './state-machines.js';
 import { storageMutants } from './storage.js';
 import { synodMutants } from './synod.js';
-import { toldMutants } from './told.js';
 
 export type { Mutant, Piece } from './mutant.js';
 

@@ -1,7 +1,7 @@
 import type { Mutant, Piece } from './mutant.js';
 
 const MEDIAN_OF_ALL: Piece = {
-  file: 'packages/core/src/consensus/multi-paxos/time/start-time.ts',
+  file: 'packages/core/src/consensus/multi-paxos/time/new-leader-log-time.ts',
   find: 'return Math.min(median, ',
   replace: 'return median; Math.min(',
 };
@@ -13,13 +13,13 @@ const EXPIRES_BY_LOG_TIME: Piece = {
 };
 
 /*
- * No mutants, since no invariant can tell; `test/core/consensus/multi-paxos/time/late-commands.test.ts` does:
+ * No mutants, since no invariant can tell; `test/core/consensus/multi-paxos/time/late-commands.more.test.ts` does:
  * - That an entry has no effect after its last moment in log time: only older versions rely on that, and Fast Paxos while nobody leads.
  * - That a batch which came too late is not proposed again for those who do not wait any more: they are told so a moment later anyway.
  */
 
 const reign = 'packages/core/src/replication/log/leader-fence.ts';
-const leaderAge = 'packages/core/src/consensus/multi-paxos/time/leader-age.ts';
+const leaderAge = 'packages/core/src/consensus/multi-paxos/time/leader-deadline-enforcer.ts';
 
 export const lateCommandMutants: readonly Mutant[] = [
   {
@@ -39,21 +39,21 @@ export const lateCommandMutants: readonly Mutant[] = [
   {
     name: 'request-for-another-leader',
     file: leaderAge,
-    find: 'return isMeant;',
+    find: 'return isForThisLeader;',
     replace: 'return true;',
     breaks: 'a leader proposes nothing that was meant for another ballot',
   },
   {
     name: 'proposed-after-its-last-moment',
     file: leaderAge,
-    find: 'return !isOver;',
+    find: 'return !isExpired;',
     replace: 'return true;',
     breaks: 'a leader proposes no commands after their last moment',
   },
   {
     name: 'asked-before-the-last-moment',
     file: leaderAge,
-    find: 'return isOver && this.barrier.firstBallot !== undefined;',
+    find: 'return isExpired && this.barrier.firstBallot !== undefined;',
     replace: 'return this.barrier.firstBallot !== undefined;',
     breaks: 'the question what has become of commands is proposed only after their last moment',
   },
@@ -74,8 +74,8 @@ export const lateCommandMutants: readonly Mutant[] = [
   {
     name: 'last-moment-after-the-deadline',
     file: 'packages/core/src/consensus/multi-paxos/time/proposal-deadlines.ts',
-    find: 'until: reign.time',
-    replace: 'until: reign.time + 1000',
+    find: 'until: tenure.time',
+    replace: 'until: tenure.time + 1000',
     breaks: 'a request names no later moment than the deadline of its callers',
   },
   {
@@ -94,7 +94,7 @@ export const lateCommandMutants: readonly Mutant[] = [
   },
   {
     name: 'latest-clock-counts',
-    file: 'packages/core/src/consensus/multi-paxos/time/start-time.ts',
+    file: 'packages/core/src/consensus/multi-paxos/time/new-leader-log-time.ts',
     find: 'return Math.min(median, ',
     replace: 'return Math.max(...estimates.map(({ time }) => time), ',
     breaks: 'a new leader begins at the lower median of what acceptors reckon, so that one wrong clock sets nothing ahead',

@@ -15,24 +15,24 @@ import type { Mutant } from './mutant.js';
  * - Bounds on what waits, and the steps of Truncation: they save memory. The tail saves transfers.
  */
 
-const picks = 'packages/core/src/consensus/multi-paxos/leader/phase-1/pick.ts';
+const picks = 'packages/core/src/consensus/multi-paxos/leader/phase-1/value-selection.ts';
 const scout = 'packages/core/src/consensus/multi-paxos/leader/phase-1/phase-1.ts';
 const leading = 'packages/core/src/consensus/multi-paxos/leader/active-leader.ts';
-const barrier = 'packages/core/src/consensus/multi-paxos/leader/phase-2/barrier.ts';
+const barrier = 'packages/core/src/consensus/multi-paxos/leader/phase-2/leader-first-entry.ts';
 const backlog = 'packages/core/src/consensus/multi-paxos/leader/phase-2/backlog.ts';
 const commander = 'packages/core/src/consensus/multi-paxos/leader/phase-2/commander.ts';
 
 /** A leader that does not hear from a quorum steps down about when another may stand: hardly ever are there two. */
 const NO_CHECK_QUORUM = {
   file: 'packages/core/src/consensus/multi-paxos/leader/election/check-quorum.ts',
-  find: 'if (!quorum.isPhase2(this.since(now - patience)))',
+  find: 'if (!quorum.isPhase2(this.since(now - timeoutMs)))',
   replace: 'if (false)',
 };
 
 export const leaderMutants: readonly Mutant[] = [
   {
     name: 'phase-1-from-the-commit-index',
-    file: 'packages/core/src/consensus/multi-paxos/leader/state.ts',
+    file: 'packages/core/src/consensus/multi-paxos/leader/leader-state.ts',
     find: 'const from = learners.executed;',
     replace: 'const from = learners.own.next + learners.own.behind;',
     breaks: 'phase 1 begins where the learner of the leader stands',
@@ -97,7 +97,7 @@ export const leaderMutants: readonly Mutant[] = [
   },
   {
     name: 'read-at-index-zero',
-    file: 'packages/core/src/consensus/multi-paxos/reads/linearizable-reads.ts',
+    file: 'packages/core/src/consensus/multi-paxos/reads/leader-read-confirmation.ts',
     find: 'this.#rounds.begin(reads, commit)',
     replace: 'this.#rounds.begin(reads, 0)',
     breaks: 'a read is served from the commit index of when it came, or later',
@@ -126,7 +126,7 @@ export const leaderMutants: readonly Mutant[] = [
   {
     name: 'log-without-end',
     file: leading,
-    find: ' || this.known.truncation.bytes > this.options.logBytes',
+    find: ' || this.peerTracker.truncation.bytes > this.options.logBytes',
     replace: '',
     protocol: 'multi-paxos-apart',
     breaks: 'a leader takes no more when too much of the log cannot be truncated',
@@ -177,23 +177,23 @@ export const leaderMutants: readonly Mutant[] = [
   },
   {
     name: 'one-snapshot-suffices',
-    file: 'packages/core/src/consensus/multi-paxos/snapshots/truncation.ts',
-    find: 'held[this.needed - 1]',
-    replace: 'held[0]',
+    file: 'packages/core/src/consensus/multi-paxos/snapshots/log-truncation-policy.ts',
+    find: 'snapshotSlots[this.needed - 1]',
+    replace: 'snapshotSlots[0]',
     breaks: 'what may be forgotten is in the durable snapshots of a majority',
   },
   {
     name: 'forgotten-bytes-still-counted',
-    file: 'packages/core/src/consensus/multi-paxos/snapshots/truncation.ts',
-    find: 'this.#forgotten = this.#marks.shift().bytes;',
+    file: 'packages/core/src/consensus/multi-paxos/snapshots/log-truncation-policy.ts',
+    find: 'this.#truncatedBytes = this.#marks.shift().bytes;',
     replace: 'this.#marks.shift();',
     protocol: 'multi-paxos-apart',
     breaks: 'a log that is full takes more once it may be truncated',
   },
   {
     name: 'slots-counted-again',
-    file: 'packages/core/src/consensus/multi-paxos/snapshots/truncation.ts',
-    find: 'this.#beginAgainAt(slot);',
+    file: 'packages/core/src/consensus/multi-paxos/snapshots/log-truncation-policy.ts',
+    find: 'this.#rewindTo(slot);',
     replace: '',
     protocol: 'multi-paxos-apart',
     breaks: 'a leader that leads again counts no slot twice',
@@ -207,7 +207,7 @@ export const leaderMutants: readonly Mutant[] = [
   },
   {
     name: 'promise-of-an-earlier-ballot',
-    file: 'packages/core/src/consensus/multi-paxos/leader/state.ts',
+    file: 'packages/core/src/consensus/multi-paxos/leader/leader-state.ts',
     find: 'phase1 === undefined || !sameBallot(message.ballot, phase1.ballot)',
     replace: 'phase1 === undefined',
     also: { file: scout, find: 'nonce !== this.nonce', replace: 'false' },

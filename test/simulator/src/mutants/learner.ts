@@ -16,11 +16,11 @@ import type { Mutant } from './mutant.js';
  */
 
 const learner = 'packages/core/src/consensus/multi-paxos/learner/learner.ts';
-const execution = 'packages/core/src/consensus/multi-paxos/learner/execution.ts';
+const execution = 'packages/core/src/consensus/multi-paxos/learner/apply-loop.ts';
 const catchingUp = 'packages/core/src/consensus/multi-paxos/snapshots/catch-up-client.ts';
 const fetching = 'packages/core/src/consensus/multi-paxos/snapshots/snapshot-fetcher.ts';
 const logState = 'packages/core/src/replication/log/log-state.ts';
-const transfer = 'packages/core/src/consensus/multi-paxos/snapshots/snapshot-transfer.ts';
+const transfer = 'packages/core/src/consensus/multi-paxos/snapshots/fragment-sender-receiver.ts';
 const writer = 'packages/core/src/consensus/multi-paxos/snapshots/snapshot-writer.ts';
 
 export const learnerMutants: readonly Mutant[] = [
@@ -76,7 +76,7 @@ export const learnerMutants: readonly Mutant[] = [
   },
   {
     name: 'tail-without-its-front',
-    file: 'packages/core/src/consensus/multi-paxos/snapshots/donor.ts',
+    file: 'packages/core/src/consensus/multi-paxos/snapshots/catch-up-server.ts',
     find: 'next < this.tail.first ? [] :',
     replace: '',
     breaks: 'who is behind the tail is offered a snapshot',
@@ -90,7 +90,7 @@ export const learnerMutants: readonly Mutant[] = [
   },
   {
     name: 'query-answered-at-once',
-    file: 'packages/core/src/consensus/multi-paxos/reads/queries.ts',
+    file: 'packages/core/src/consensus/multi-paxos/reads/query-executor.ts',
     find: 'index > this.replica.next',
     replace: 'false',
     breaks: 'a query waits until all below its index is executed',
@@ -98,14 +98,14 @@ export const learnerMutants: readonly Mutant[] = [
   {
     name: 'never-catches-up',
     file: catchingUp,
-    find: 'if (this.#waiting || this.behind === 0)',
+    find: 'if (this.#isTimerRunning || this.behind === 0)',
     replace: 'if (true)',
     breaks: 'who missed something asks for it',
   },
   {
     name: 'silent-donor-kept',
     file: fetching,
-    find: 'if (this.context.now() - heardAt < patience)',
+    find: 'if (this.context.now() - lastResponseAt < timeoutMs)',
     replace: 'if (true)',
     breaks: 'a donor that fell silent is given up for another',
   },
@@ -119,14 +119,14 @@ export const learnerMutants: readonly Mutant[] = [
   {
     name: 'snapshot-told-before-it-is-durable',
     file: writer,
-    find: 'this.#writing = this.replica.next;',
-    replace: 'this.#next = this.#writing = this.replica.next;',
+    find: 'this.#writingBelow = this.replica.next;',
+    replace: 'this.#next = this.#writingBelow = this.replica.next;',
     breaks: 'a snapshot counts once it is durable',
   },
   {
     name: 'two-snapshots-at-once',
     file: writer,
-    find: 'if (this.#writing !== undefined || ',
+    find: 'if (this.#writingBelow !== undefined || ',
     replace: 'if (',
     breaks: 'an actor has one checkpoint under way at a time',
   },

@@ -9,12 +9,12 @@ import type { Mutant } from './mutant.js';
  */
 
 const acceptor = 'packages/core/src/consensus/multi-paxos/acceptor/acceptor.ts';
-const lease = 'packages/core/src/consensus/multi-paxos/reads/lease.ts';
+const lease = 'packages/core/src/consensus/multi-paxos/reads/leader-lease.ts';
 
 /** Acceptors support a candidate when they have heard no leader for as long as a lease lasts, so few others stand before that. */
 const NO_PRE_VOTE = {
   file: acceptor,
-  find: 'const silent = (isLost || this.context.now() - this.#heardAt >= silence) && !this.voting.lease.bars(candidate.node);',
+  find: 'const silent = (isLost || this.context.now() - this.#lastContactAt >= silence) && !this.voting.lease.blocks(candidate.node);',
   replace: 'const silent = true;',
 };
 const protocol = 'multi-paxos-leases';
@@ -25,7 +25,7 @@ export const leaseMutants: readonly Mutant[] = [
   {
     name: 'lease-without-end',
     file: lease,
-    find: 'return this.leader.context.now() - this.#since < this.#lasts;',
+    find: 'return this.leader.context.now() - this.#since < this.#durationMs;',
     replace: 'return this.#since > 0;',
     protocol,
     breaks: 'a leader looks at its clock before it reads by its lease',
@@ -50,7 +50,7 @@ export const leaseMutants: readonly Mutant[] = [
   {
     name: 'lease-from-its-answer',
     file: lease,
-    find: 'this.#granted.set(node, asked);',
+    find: 'this.#granted.set(node, requestedAt);',
     replace: 'this.#granted.set(node, this.leader.context.now());',
     protocol,
     breaks: 'a lease counts from when the leader asked for it',
@@ -58,7 +58,7 @@ export const leaseMutants: readonly Mutant[] = [
   {
     name: 'lease-bars-nobody',
     file: acceptor,
-    find: 'if (this.voting.lease.bars(ballot.node))',
+    find: 'if (this.voting.lease.blocks(ballot.node))',
     replace: 'if (false)',
     also: NO_PRE_VOTE,
     protocol,
@@ -67,7 +67,7 @@ export const leaseMutants: readonly Mutant[] = [
   {
     name: 'lease-forgotten-at-start',
     file: 'packages/core/src/consensus/multi-paxos/reads/granted-lease.ts',
-    find: 'this.#until = context.now() + longest;',
+    find: 'this.#until = context.now() + longestMs;',
     replace: 'this.#until = 0;',
     protocol,
     faults,
@@ -75,8 +75,8 @@ export const leaseMutants: readonly Mutant[] = [
   },
   {
     name: 'lease-not-persisted',
-    file: 'packages/core/src/consensus/multi-paxos/acceptor/voting.ts',
-    find: 'this.effects.persist(leaseRecord(lasts));',
+    file: 'packages/core/src/consensus/multi-paxos/acceptor/voting-state.ts',
+    find: 'this.effects.persist(leaseRecord(durationMs));',
     replace: '',
     protocol,
     breaks: 'that an acceptor grants leases is durable before it is told',

@@ -16,20 +16,20 @@ import type { Mutant } from './mutant.js';
 const protocol = 'multi-paxos-members';
 /** Where two quorums that elect need not meet, and fewer choose than elect: by majorities these faults change nothing. */
 const flexible = 'multi-paxos-members-flexible';
-const roster = 'packages/core/src/consensus/multi-paxos/members/roster.ts';
+const roster = 'packages/core/src/consensus/multi-paxos/members/membership-view.ts';
 const electorate = 'packages/core/src/consensus/membership/joint-quorum.ts';
-const voting = 'packages/core/src/consensus/multi-paxos/acceptor/voting.ts';
+const voting = 'packages/core/src/consensus/multi-paxos/acceptor/voting-state.ts';
 const standing = 'packages/core/src/consensus/membership/voting-eligibility.ts';
 const settling = 'packages/core/src/consensus/multi-paxos/members/reconfiguration-finalizer.ts';
-const memberChanges = 'packages/core/src/consensus/multi-paxos/members/member-changes.ts';
-const state = 'packages/core/src/consensus/multi-paxos/leader/state.ts';
-const salvage = 'packages/core/src/consensus/multi-paxos/salvage.ts';
+const memberChanges = 'packages/core/src/consensus/multi-paxos/members/reconfiguration-coordinator.ts';
+const state = 'packages/core/src/consensus/multi-paxos/leader/leader-state.ts';
+const salvage = 'packages/core/src/consensus/multi-paxos/disaster-recovery.ts';
 const phase1 = 'packages/core/src/consensus/multi-paxos/leader/phase-1/phase-1.ts';
 
 /** Another guard against the same. */
 const GOES_AT_ONCE = {
   file: 'packages/core/src/consensus/multi-paxos/proposer/leader-hint.ts',
-  find: 'return ++this.#moves <= MAX_REDIRECTS_PER_WINDOW;',
+  find: 'return ++this.#redirects <= MAX_REDIRECTS_PER_WINDOW;',
   replace: 'return true;',
 };
 
@@ -53,7 +53,7 @@ export const memberMutants: readonly Mutant[] = [
   {
     name: 'quorums-of-the-program',
     protocol,
-    file: 'packages/core/src/consensus/membership/members.ts',
+    file: 'packages/core/src/consensus/membership/membership-view.ts',
     find: 'return quorums(acceptors, configuration.quorums);',
     replace: 'return quorums(acceptors);',
     breaks: 'once the log names quorums, they count whatever the program says',
@@ -70,7 +70,7 @@ export const memberMutants: readonly Mutant[] = [
     name: 'counted-by-name',
     protocol,
     file: electorate,
-    find: 'data === FOUNDER_GENERATION ? node : ',
+    find: 'generation === FOUNDER_GENERATION ? node : ',
     replace: 'true ? node : ',
     breaks: 'a node that lost its data does not count as the one that had them',
   },
@@ -102,16 +102,17 @@ export const memberMutants: readonly Mutant[] = [
     name: 'floor-where-the-ballot-began',
     protocol,
     file: memberChanges,
-    find: 'activeLeader.settling.look(activeLeader.era, activeLeader.barrier.slot,',
-    replace: 'activeLeader.settling.look(activeLeader.era, activeLeader.first,',
+    find: 'activeLeader.reconfigurationFinalizer.trySettle(activeLeader.era, activeLeader.barrier.slot,',
+    replace: 'activeLeader.reconfigurationFinalizer.trySettle(activeLeader.era, activeLeader.first,',
     breaks: 'the floor of an era is the barrier of the leader that settles it',
   },
   {
     name: 'unchosen-members-used',
     protocol,
     file: memberChanges,
-    find: 'this.#written = { by: activeLeader, slot, wish, next };',
-    replace: 'this.#written = { by: activeLeader, slot, wish, next, early: this.roster.learn({ newest: next, before, settled }) };',
+    find: 'this.#written = { by: activeLeader, slot, onChangeRequest: changeRequest, next };',
+    replace:
+      'this.#written = { by: activeLeader, slot, onChangeRequest: changeRequest, next, early: this.roster.learn({ newest: next, before, settled }) };',
     breaks: 'other members count once the log has decided on them',
   },
   {
@@ -134,8 +135,8 @@ export const memberMutants: readonly Mutant[] = [
     name: 'forgets-by-the-members-before',
     protocol,
     file: state,
-    find: 'truncation.judgeBy(placement.snapshots);',
-    replace: 'truncation.judgeBy((eraOf(ballot) > 0 ? roster.of(eraOf(ballot) - 1) : placement).snapshots);',
+    find: 'truncation.setLearners(placement.snapshots);',
+    replace: 'truncation.setLearners((eraOf(ballot) > 0 ? roster.of(eraOf(ballot) - 1) : placement).snapshots);',
     breaks: 'the log is forgotten once the members of the era hold it',
   },
   {
@@ -163,7 +164,7 @@ export const memberMutants: readonly Mutant[] = [
     name: 'own-floor',
     protocol,
     file: phase1,
-    find: 'this.#scout.beginAt(this.roster.membership.settled.floor);',
+    find: 'this.#scout.raiseFloor(this.roster.membership.settled.floor);',
     replace: '',
     breaks: 'a candidate proposes nothing below the floor that it knows, whatever acceptors know',
   },
@@ -179,23 +180,23 @@ export const memberMutants: readonly Mutant[] = [
   {
     name: 'old-machine',
     protocol,
-    file: 'packages/core/src/consensus/enrolment/admission.ts',
-    find: 'this.members.isNewcomer(asker.node, generation, known?.generation)',
-    replace: 'this.members.isNewcomer(asker.node, generation)',
+    file: 'packages/core/src/consensus/enrolment/voter-admission.ts',
+    find: 'this.members.isNewcomer(sender.node, generation, record?.generation)',
+    replace: 'this.members.isNewcomer(sender.node, generation)',
     breaks: 'the record of a member is not replaced by that of a machine that had its name before',
   },
   {
     name: 'unready-replacement',
     protocol,
     file: 'packages/core/src/consensus/multi-paxos/leader/learner-tracker.ts',
-    find: '(data === FOUNDER_GENERATION || data === (told.by ?? data))',
+    find: '(data === FOUNDER_GENERATION || data === (report.by ?? data))',
     replace: 'true',
     breaks: 'a newcomer is taken in once it has caught up, whatever another with its name had',
   },
   {
     name: 'snapshot-of-another-machine',
     protocol,
-    file: 'packages/core/src/consensus/multi-paxos/learner/reports.ts',
+    file: 'packages/core/src/consensus/multi-paxos/learner/progress-reporter.ts',
     find: 'const snapshot = this.#isAdmitted',
     replace: 'const snapshot = true',
     breaks: 'an era is settled, and the log forgotten, by what members hold, not others with their names',
@@ -213,7 +214,7 @@ export const memberMutants: readonly Mutant[] = [
     protocol: flexible,
     nodes: 4,
     file: 'packages/core/src/consensus/multi-paxos/members/reconfiguration-readiness.ts',
-    find: 'return this.#isNextReady && this.#isLastReady;',
+    find: 'return this.#isNextReady && this.#isPreviousReady;',
     replace: 'return this.#isNextReady;',
     breaks: 'a leader goes on in its era until enough acceptors of both answer to elect it in the next',
   },
@@ -221,10 +222,10 @@ export const memberMutants: readonly Mutant[] = [
     name: 'callers-sent-to-and-fro',
     protocol,
     file: 'packages/core/src/consensus/multi-paxos/leader/request-forwarder.ts',
-    find: 'if (known !== undefined)',
+    find: 'if (knownLeader !== undefined)',
     replace: 'if (true)',
     also: [
-      { file: 'packages/core/src/consensus/multi-paxos/leader/request-forwarder.ts', find: 'node: known', replace: 'node: leader' },
+      { file: 'packages/core/src/consensus/multi-paxos/leader/request-forwarder.ts', find: 'node: knownLeader', replace: 'node: leader' },
       GOES_AT_ONCE,
     ],
     breaks: 'nobody is said to lead who merely may: callers would be sent to and fro without a pause',
@@ -249,7 +250,7 @@ export const memberMutants: readonly Mutant[] = [
     name: 'restore-below-the-floor',
     protocol,
     file: salvage,
-    find: 'replica.next < forgotten ? undefined : ',
+    find: 'replica.next < compactedBelow ? undefined : ',
     replace: '',
     breaks: 'votes below what was forgotten or settled make no state: others may have been chosen there',
   },
@@ -258,7 +259,7 @@ export const memberMutants: readonly Mutant[] = [
     protocol: flexible,
     nodes: 4,
     file: salvage,
-    find: 'hasBegun || !areAsked',
+    find: 'hasBegun || !needsCopyPromise',
     replace: 'hasBegun',
     breaks: 'members may have chosen something though none of the copies has promised them anything',
   },

@@ -10,7 +10,7 @@ import type { Mutant } from './mutant.js';
  */
 
 const read = 'packages/core/src/consensus/multi-paxos/reads/quorum-read.ts';
-const queries = 'packages/core/src/consensus/multi-paxos/reads/queries.ts';
+const queries = 'packages/core/src/consensus/multi-paxos/reads/query-executor.ts';
 const protocol = 'multi-paxos-quorum-reads';
 
 export const quorumReadMutants: readonly Mutant[] = [
@@ -33,7 +33,7 @@ export const quorumReadMutants: readonly Mutant[] = [
   {
     name: 'quorum-read-before-the-barrier',
     file: queries,
-    find: '!this.#hasBegun(told.promised)',
+    find: '!this.#hasBegun(quorumRead.promised)',
     replace: 'false',
     protocol,
     breaks: 'a read by quorum waits for the barrier of the leader that its acceptors follow',

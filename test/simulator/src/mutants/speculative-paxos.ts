@@ -3,7 +3,7 @@ import type { Mutant } from './mutant.js';
 /*
  * Tests in test/speculative-paxos show what breaks if the logs of older views are counted when a view begins (pick.test.ts), and if a state is
  * taken over by who has voted for more (late-state.test.ts). The same for reports for another view (views.test.ts), for acceptors that had another log, and for
- * a view that would take back what is chosen (late-beginning.test.ts): no schedule of a few steps comes there.
+ * a view that would take back what is chosen (late-view-start.test.ts): no schedule of a few steps comes there.
  */
 
 const protocol = 'speculative-paxos';
@@ -11,8 +11,8 @@ const dir = 'packages/speculative-paxos/src';
 const acceptor = `${dir}/acceptor/acceptor.ts`;
 
 /** As it is compiled, where a leader asks for more than its view allows. */
-const refusesBelowPromise = `if (view < place.promised)
-            return this.effects.send(leader, { kind: 'outdated', promised: place.promised });
+const refusesBelowPromise = `if (view < viewState.promised)
+            return this.effects.send(leader, { kind: 'outdated', promised: viewState.promised });
         `;
 
 export const speculativePaxosMutants: readonly Mutant[] = [
@@ -36,7 +36,7 @@ export const speculativePaxosMutants: readonly Mutant[] = [
     name: 'speculative-promise-not-kept',
     protocol,
     file: acceptor,
-    find: 'place.promised === place.view && !isInstalling',
+    find: 'viewState.promised === viewState.view && !isInstalling',
     replace: '!isInstalling',
     breaks: 'who has promised a view executes nothing more in an older one (S8.4)',
   },
@@ -52,15 +52,15 @@ export const speculativePaxosMutants: readonly Mutant[] = [
     name: 'speculative-answers-below-promise',
     protocol,
     file: acceptor,
-    find: `${refusesBelowPromise}this.#change.heard();`,
-    replace: 'this.#change.heard();',
+    find: `${refusesBelowPromise}this.#viewChange.resetElectionTimer();`,
+    replace: 'this.#viewChange.resetElectionTimer();',
     breaks: 'an acceptor tells the leader of an older view nothing of its log (S8.4)',
   },
   {
     name: 'speculative-reports-below-promise',
     protocol,
     file: `${dir}/acceptor/view-change.ts`,
-    find: 'if (view < place.promised)',
+    find: 'if (view < viewState.promised)',
     replace: 'if (false)',
     breaks: 'an acceptor reports its log to no view below the one that it has promised (S8.4)',
   },
@@ -68,7 +68,7 @@ export const speculativePaxosMutants: readonly Mutant[] = [
     name: 'speculative-network-under-a-leader',
     protocol,
     file: acceptor,
-    find: "|| (place.order === 'leader' && this.#leadership === undefined)",
+    find: "|| (viewState.order === 'leader' && this.#leadership === undefined)",
     replace: '',
     breaks: 'in a view that its leader orders, nobody else executes what the network delivers (S8.7)',
   },
@@ -76,7 +76,7 @@ export const speculativePaxosMutants: readonly Mutant[] = [
     name: 'speculative-follows-any-view',
     protocol,
     file: acceptor,
-    find: 'view !== place.view || !this.#mayExecute',
+    find: 'view !== viewState.view || !this.#mayExecute',
     replace: '!this.#mayExecute',
     breaks: 'an acceptor executes what the leader of its own view has ordered (S8.7)',
   },
@@ -84,7 +84,7 @@ export const speculativePaxosMutants: readonly Mutant[] = [
     name: 'speculative-counts-any-view',
     protocol,
     file: acceptor,
-    find: 'if (view !== this.#log.place.view)',
+    find: 'if (view !== this.#log.viewState.view)',
     replace: 'if (false)',
     breaks: 'a leader counts the logs of its own view (S8.3)',
   },
@@ -100,14 +100,14 @@ export const speculativePaxosMutants: readonly Mutant[] = [
     name: 'speculative-writes-while-installing',
     protocol,
     file: acceptor,
-    find: 'place.promised === place.view && !isInstalling',
-    replace: 'place.promised === place.view',
+    find: 'viewState.promised === viewState.view && !isInstalling',
+    replace: 'viewState.promised === viewState.view',
     breaks: 'nothing is persisted before the state on which it follows',
   },
   {
     name: 'speculative-undo-wrong',
     protocol: 'speculative-paxos-undo',
-    file: 'packages/core/src/simulation/recording-machine.ts',
+    file: 'packages/core/src/simulation/recording-list-state-machine.ts',
     find: 'this.#ops = this.#ops.slice(0, length);',
     replace: 'this.#ops = this.#ops.slice(0, length + 1);',
     breaks: '`undo` brings the state back to exactly what it was',
@@ -123,7 +123,7 @@ export const speculativePaxosMutants: readonly Mutant[] = [
   {
     name: 'speculative-dropped-command-comes-back',
     protocol,
-    file: `${dir}/acceptor/pick.ts`,
+    file: `${dir}/acceptor/log-merge.ts`,
     find: 'return picked;',
     replace: 'return [...picked, ...longest.commands.slice(picked.length)];',
     breaks: 'a view begins with what may be chosen, and nothing else (S8.5)',

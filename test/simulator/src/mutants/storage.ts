@@ -17,7 +17,7 @@ import type { Mutant } from './mutant.js';
  * - Lifecycle: a node stops at the first error of its storage, and asks it for nothing more.
  */
 
-const log = 'packages/storage-file/src/log/log.ts';
+const log = 'packages/storage-file/src/log/log-writer.ts';
 const recovery = 'packages/storage-file/src/log/recovery.ts';
 const reader = 'packages/storage-file/src/log/log-reader.ts';
 const segment = 'packages/storage-file/src/log/segment.ts';
@@ -73,7 +73,7 @@ export const storageMutants: readonly Mutant[] = [
   {
     name: 'checkpoint-not-checked',
     file: checkpoint,
-    find: 'if (this.#checksum !== view.getUint32(4, true))\n                throw this.damaged(start);',
+    find: 'if (this.#checksum !== view.getUint32(4, true))\n                throw this.corruptionError(start);',
     replace: '',
     breaks: 'a checkpoint counts if it is as it was written',
   },
@@ -108,7 +108,7 @@ export const storageMutants: readonly Mutant[] = [
   {
     name: 'checkpoint-name-not-synced',
     file: checkpoints,
-    find: 'yield* room.take(() => disk.syncDirectory());',
+    find: 'yield* budget.take(() => disk.syncDirectory());',
     replace: '',
     breaks: 'a checkpoint has its name, durably, before the older one goes',
   },
@@ -122,8 +122,8 @@ export const storageMutants: readonly Mutant[] = [
   {
     name: 'records-released-before-the-checkpoint',
     file: storage,
-    find: 'yield* checkpoints.write({ role, covers }, state, log.contents);',
-    replace: 'log.release(role, covers);\n                yield* checkpoints.write({ role, covers }, state, log.contents);',
+    find: 'yield* checkpoints.write({ role, covers }, state, log.manifest);',
+    replace: 'log.release(role, covers);\n                yield* checkpoints.write({ role, covers }, state, log.manifest);',
     breaks: 'records are dropped when the checkpoint that replaces them is durable',
   },
 ];

@@ -7,8 +7,8 @@ import { logStorage } from '@synod/storage-file/log';
 import { decreeWorkload, oneDecree } from '../decree-workload.js';
 import { fastDecreeWorkload, PATIENCE } from '../fast-decree-workload.js';
 import { outlives } from '../placements.js';
-import { besideChangingLog, LOG } from './beside-log.js';
 import { OUTSIDE, SMALL_LOG, tornTail } from './common.js';
+import { besideChangingLog, LOG } from './dependent-groups.js';
 
 /** Proposers back at each other within a few round trips, and learners that lose patience before their callers do. */
 export const QUICK: SynodSettings<string> = { retry: 100, backOff: { least: 20, most: 1000 }, patience: 80 };

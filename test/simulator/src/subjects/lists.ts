@@ -18,13 +18,13 @@ import {
 import { multiPaxosPhrases } from '@synod/core/tracing';
 import { logStorage } from '@synod/storage-file/log';
 import { type Changeable, changeMembers, drawQuorums, newEra, newQuorums } from '../changing-members.js';
-import { cutOffLeaders } from '../cut-off.js';
 import { MachineDisks, MachineOnDisk } from '../machine-on-disk.js';
+import { cutOffLeaders } from '../partitioned-leaders.js';
 import { outlives } from '../placements.js';
 import { commandsOfBothFormats, replaceAndUpgrade, type Upgradable } from '../upgrade.js';
 
 import { OUTSIDE, SMALL_LOG, small, tornTail } from './common.js';
-import { gathered, lateInQuiet, spared, unheardVotes } from './seldom.js';
+import { gathered, lateInQuiet, spared, unheardVotes } from './idle-clients.js';
 
 /** A log that is soon full: where learners are apart from acceptors, commands are chosen while no learner takes snapshots. */
 export const smallLog = (placed: Topology): MultiPaxosSettings => ({

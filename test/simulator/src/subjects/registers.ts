@@ -5,8 +5,8 @@ import { logStorage } from '@synod/storage-file/log';
 import { coverageBeside, phrasesBeside } from '../changing-registers.js';
 import { outlives } from '../placements.js';
 import { MANY, registeredChanges, registerWorkload, textRegisters } from '../register-workload.js';
-import { besideChangingLog, LOG } from './beside-log.js';
 import { OUTSIDE, SMALL_LOG, tornTail } from './common.js';
+import { besideChangingLog, LOG } from './dependent-groups.js';
 
 /** Registers that hold texts, judged key by key. */
 export const registersOn = (placed: Topology, rule: Quorums = majority): Subject<RegisterClient<string>> => ({

@@ -1,17 +1,28 @@
 import type { ActorContext } from '../../actor/actor.js';
 import type { Effects } from '../../actor/effect.js';
-import { type AskAgain, type Call, type CallAnswer, type CallOutcome, type CallSettled, failedOutcome, type SubmitCall } from './call.js';
+import {
+  type AskAgain,
+  type Call,
+  type CallAnswer,
+  type CallOutcome,
+  type CallSettled,
+  failedOutcome,
+  type SubmitCall,
+} from './call-messages.js';
 
-/** Message from the entry role to itself: all calls of this turn have arrived. */
+/**
+ * Message that the role which accepts the client's calls sends to itself, to start the queued calls in batches. It waits in the mailbox
+ * behind the calls that arrived together, so they can share a batch.
+ */
 export interface FlushCalls {
   readonly kind: 'flush';
 }
-/** Message from the entry role to itself: a call's deadline has passed. */
+/** Timer message for the role that receives the client's calls: a call's deadline has passed. */
 export interface CallTooLate {
   readonly kind: 'tooLate';
 }
 
-/** Limits on pending calls and on batch size. */
+/** Limits on how many client calls (commands and queries) may be pending on a node, and on the size of a batch of them. */
 export interface CallLimits {
   /** Max number of calls that wait for an outcome. */
   readonly callers: number;
@@ -47,22 +58,22 @@ interface InFlightCall<Details> {
 }
 
 /**
- * Batches and tracks a node's calls, from their arrival until their outcomes are collected. Used by the entry role of a protocol whose
- * client is a `CallClient`.
+ * Batches and tracks a node's calls, from their arrival until their outcomes are collected. Used by the role that receives the calls of a
+ * `CallClient` (the protocol's entry role).
  *
- * The calls of one turn start together, and each is answered by its deadline. If a command has no outcome by then, its caller gets an
+ * Calls that arrive together start together, and each is answered by its deadline. If a command has no outcome by then, its caller gets an
  * unknown outcome and may ask again: late outcomes are retained, up to a limit.
  */
 export class BatchedCalls<Details = unknown, Type extends string = Call['type']> {
-  readonly #asked = new Map<number, InFlightCall<Details>>();
-  /** Late outcomes that no caller has collected yet, oldest first. */
+  readonly #inFlight = new Map<number, InFlightCall<Details>>();
+  /** Outcomes that arrived after their caller had timed out, by call number, oldest first. Kept so that a retry can collect them. */
   readonly #unclaimed = new Map<number, CallOutcome>();
-  #gathered: Call<Details>[] = [];
+  #queued: Call<Details>[] = [];
   /** True while a `flush` message is pending. */
-  #flushes = false;
-  #count = 0;
-  /** The time at which the `tooLate` timer fires. */
-  #wakesAt = Number.POSITIVE_INFINITY;
+  #isFlushPending = false;
+  #lastNumber = 0;
+  /** The call deadline for which the timeout timer (`CallTooLate`) is currently set, or infinity if it is not set. */
+  #timerDeadline = Number.POSITIVE_INFINITY;
 
   constructor(
     private readonly context: ActorContext,
@@ -73,81 +84,89 @@ export class BatchedCalls<Details = unknown, Type extends string = Call['type']>
 
   /** Number of calls without an outcome. */
   get size(): number {
-    return this.#asked.size + this.#gathered.length;
+    return this.#inFlight.size + this.#queued.length;
   }
 
-  /** The first call number of the oldest batch that still awaits an outcome. */
+  /**
+   * The lowest call number that may still need an outcome: the first of the oldest unfinished batch. Outcomes below it may be discarded.
+   */
   get floor(): number {
-    const [oldest] = this.#asked.values();
-    return oldest?.batch.first ?? this.#count + 1;
+    const [oldest] = this.#inFlight.values();
+    return oldest?.batch.first ?? this.#lastNumber + 1;
   }
 
   submit({ call }: SubmitCall<Details>): void {
     if (this.size >= this.limits.callers) return this.#settle(call, { outcome: 'overloaded' });
-    this.#gathered.push(call);
-    this.#wakeAt(call.deadline);
+    this.#queued.push(call);
+    this.#armTimer(call.deadline);
     this.flushSoon();
   }
 
-  /** Schedules a `flush` after all calls of this turn. */
+  /** Schedules a `flush` behind the messages already queued, so that calls that arrived together share a batch. */
   flushSoon(): void {
-    if (this.#flushes || this.#gathered.length === 0) return;
-    this.#flushes = true;
+    if (this.#isFlushPending || this.#queued.length === 0) return;
+    this.#isFlushPending = true;
     this.effects.send(this.context.self, { kind: 'flush' });
   }
 
-  /** Starts the collected calls in batches. Calls of a type that `mayBegin` rejects wait for the next `flush`. */
+  /** Groups the queued client calls into batches by type, and hands them to the protocol. Types that `mayBegin` rejects stay queued. */
   flush(mayBegin: (type: Type) => boolean = () => true): void {
-    this.#flushes = false;
+    this.#isFlushPending = false;
     const types = new Map<Type, Call<Details>[]>();
-    for (const call of this.#gathered) {
+    for (const call of this.#queued) {
       const type = this.taker.typeOf(call);
       const calls = types.get(type);
       if (calls === undefined) types.set(type, [call]);
       else calls.push(call);
     }
-    this.#gathered = [];
+    this.#queued = [];
     for (const [type, calls] of types) {
       if (!mayBegin(type)) {
-        this.#gathered.push(...calls);
+        this.#queued.push(...calls);
         continue;
       }
-      for (const batch of this.#batches(calls)) this.#begin(type, batch);
+      for (const batch of this.#batches(calls)) this.#startBatch(type, batch);
     }
   }
 
-  /** Handles a retry after an unknown outcome: the caller waits for the original command. */
+  /**
+   * Handles a caller's retry of a command that timed out: returns the original command's outcome or waits for it, without running it again.
+   */
   again({ call, number }: AskAgain<Details>): void {
     const outcome = this.#unclaimed.get(number);
-    const asked = this.#asked.get(number);
+    const inFlight = this.#inFlight.get(number);
     if (outcome !== undefined) {
       this.#unclaimed.delete(number);
       return this.#settle(call, outcome);
     }
-    // The outcome can no longer be determined, or another caller is already waiting for it.
-    if (asked === undefined || asked.call !== undefined) return this.#settle(call, { outcome: 'unknown', number });
-    asked.call = call;
-    this.#wakeAt(call.deadline);
+    // Answer the retry with "unknown" if the original command is no longer tracked, or if another caller is already waiting for it.
+    if (inFlight === undefined || inFlight.call !== undefined) return this.#settle(call, { outcome: 'unknown', number });
+    inFlight.call = call;
+    this.#armTimer(call.deadline);
   }
 
   tooLate(): void {
-    this.#wakesAt = Number.POSITIVE_INFINITY;
-    const waits = (call: Call<Details>): boolean => {
+    this.#timerDeadline = Number.POSITIVE_INFINITY;
+    const isWaiting = (call: Call<Details>): boolean => {
       if (call.deadline <= this.context.now()) return false;
-      this.#wakeAt(call.deadline);
+      this.#armTimer(call.deadline);
       return true;
     };
-    this.#gathered = this.#gathered.filter((call) => waits(call) || this.#settle(call, TOO_LATE));
-    for (const [number, asked] of this.#asked) if (asked.call !== undefined && !waits(asked.call)) this.#giveUp(number, asked, asked.call);
+    this.#queued = this.#queued.filter((call) => isWaiting(call) || this.#settle(call, TOO_LATE));
+    for (const [number, inFlight] of this.#inFlight)
+      if (inFlight.call !== undefined && !isWaiting(inFlight.call)) this.#timeOut(number, inFlight, inFlight.call);
   }
 
-  /** Records the outcomes of a batch's calls, or of a prefix of them. */
+  /**
+   * Delivers the outcomes of consecutive calls, numbered from `first`, to their callers. Keeps those of timed-out callers for a later
+   * retry.
+   */
   ended(first: number, outcomes: readonly CallOutcome[]): void {
     for (const [i, outcome] of outcomes.entries()) {
-      const asked = this.#asked.get(first + i);
-      if (asked === undefined) continue;
-      this.#asked.delete(first + i);
-      if (asked.call !== undefined) this.#settle(asked.call, outcome);
+      const inFlight = this.#inFlight.get(first + i);
+      if (inFlight === undefined) continue;
+      this.#inFlight.delete(first + i);
+      if (inFlight.call !== undefined) this.#settle(inFlight.call, outcome);
       else this.#unclaimed.set(first + i, outcome);
     }
     for (const number of this.#unclaimed.keys()) {
@@ -156,11 +175,11 @@ export class BatchedCalls<Details = unknown, Type extends string = Call['type']>
     }
   }
 
-  /** Ends the calls of a batch whose outcomes can no longer be determined. */
+  /** Stops tracking a batch whose outcomes can no longer be determined, and reports an unknown outcome to each waiting caller. */
   lost({ first, size }: CallBatch): void {
     for (let number = first; number < first + size; number++) {
-      const call = this.#asked.get(number)?.call;
-      this.#asked.delete(number);
+      const call = this.#inFlight.get(number)?.call;
+      this.#inFlight.delete(number);
       if (call !== undefined) this.#settle(call, { outcome: 'unknown', number });
     }
   }
@@ -174,16 +193,16 @@ export class BatchedCalls<Details = unknown, Type extends string = Call['type']>
   awaitedUntil({ first, size }: CallBatch): number {
     let last = Number.NEGATIVE_INFINITY;
     for (let number = first; number < first + size; number++)
-      last = Math.max(last, this.#asked.get(number)?.call?.deadline ?? Number.NEGATIVE_INFINITY);
+      last = Math.max(last, this.#inFlight.get(number)?.call?.deadline ?? Number.NEGATIVE_INFINITY);
     return last;
   }
 
   *#batches(calls: readonly Call<Details>[]): Iterable<readonly Call<Details>[]> {
-    const { batch: most, commandBytes } = this.limits;
+    const { batch: maxCalls, commandBytes } = this.limits;
     let batch: Call<Details>[] = [];
     let bytes = 0;
     for (const call of calls) {
-      if (batch.length === most || (batch.length > 0 && bytes + call.payload.length > commandBytes)) {
+      if (batch.length === maxCalls || (batch.length > 0 && bytes + call.payload.length > commandBytes)) {
         yield batch;
         batch = [];
         bytes = 0;
@@ -194,39 +213,41 @@ export class BatchedCalls<Details = unknown, Type extends string = Call['type']>
     yield batch;
   }
 
-  #begin(type: Type, calls: readonly Call<Details>[]): void {
-    const batch = { first: this.#count + 1, size: calls.length };
-    for (const call of calls) this.#asked.set(++this.#count, { batch, call });
+  #startBatch(type: Type, calls: readonly Call<Details>[]): void {
+    const batch = { first: this.#lastNumber + 1, size: calls.length };
+    for (const call of calls) this.#inFlight.set(++this.#lastNumber, { batch, call });
     this.taker.begin(type, batch, calls);
   }
 
-  #giveUp(number: number, asked: InFlightCall<Details>, call: Call<Details>): void {
-    // A query has no effect, so it can be refused regardless of its outcome.
+  #timeOut(number: number, inFlight: InFlightCall<Details>, call: Call<Details>): void {
+    // A timed-out query changes no state, so it is safe to report that it had no effect even if it is still executed later.
     if (call.type === 'query') return this.ended(number, [TOO_LATE]);
-    const { batch } = asked;
-    // tell: it never happens only if it was not sent, or is too late
-    if (this.taker.giveUp?.(batch)) return this.#beginAnew(batch);
-    asked.call = undefined;
+    const { batch } = inFlight;
+    // Report "no effect" to the caller only if the protocol guarantees that the batch will never execute. Otherwise the outcome is unknown.
+    // Spec rule "tell: it never happens only if it was not sent, or is too late"
+    if (this.taker.giveUp?.(batch)) return this.#requeue(batch);
+    inFlight.call = undefined;
     this.#settle(call, { outcome: 'unknown', number });
   }
 
   /** Handles a batch that will never take effect: refuses the calls that have timed out, and queues the others for a new batch. */
-  #beginAnew({ first, size }: CallBatch): void {
+  #requeue({ first, size }: CallBatch): void {
     for (let number = first; number < first + size; number++) {
-      const call = this.#asked.get(number)?.call;
-      // send: nobody was told that it never happens
+      const call = this.#inFlight.get(number)?.call;
+      // Refuse the calls that have timed out, and queue only the others again, so that a call reported as having no effect is never sent.
+      // Spec rule "send: nobody was told that it never happens"
       if (call === undefined || call.deadline <= this.context.now()) this.ended(number, [TOO_LATE]);
       else {
-        this.#asked.delete(number);
-        this.#gathered.push(call);
+        this.#inFlight.delete(number);
+        this.#queued.push(call);
       }
     }
     this.flushSoon();
   }
 
-  #wakeAt(deadline: number): void {
-    if (deadline >= this.#wakesAt) return;
-    this.#wakesAt = deadline;
+  #armTimer(deadline: number): void {
+    if (deadline >= this.#timerDeadline) return;
+    this.#timerDeadline = deadline;
     this.effects.startTimer('tooLate', Math.max(0, deadline - this.context.now()), { kind: 'tooLate' });
   }
 

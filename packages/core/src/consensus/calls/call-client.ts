@@ -1,19 +1,19 @@
 import { firstValueFrom, type Observable } from 'rxjs';
 import { errorFrom } from '../../errors.js';
-import type { QueryOptions, ReplicatedClient, SubmitOptions } from '../../replication/client.js';
+import type { QueryOptions, ReplicatedClient, SubmitOptions } from '../../replication/client-types-and-errors.js';
 import type { StateMachineCodecs } from '../../replication/state-machine.js';
 import type { ClientPort } from '../../wiring/protocol.js';
 import { withCallMetrics } from '../call-meter.js';
 import { callDeadline, consistencyOf, positionOf } from '../call-options.js';
 import { StopErrors } from '../stop-errors.js';
-import type { AskAgain, Call, CallAnswer, CallSettled, LocalRead, SubmitCall } from './call.js';
+import { encodeWithinLimit, errorOf, outcome$, resolveAs, resolveWith, type Settle } from './call-completion.js';
+import type { AskAgain, Call, CallAnswer, CallSettled, LocalRead, SubmitCall } from './call-messages.js';
 import { losslessResultOf } from './lossless-outcome.js';
-import { encodeWithinLimit, errorOf, outcome$, resolveAs, resolveWith, type Settle } from './settle.js';
 import { type InDoubtOperation, unknownOutcome } from './unknown-outcome.js';
 
 const utf8 = new TextDecoder();
 
-/** The call number used for a call whose outcome is no longer recorded anywhere. */
+/** A placeholder call number for retrying a command whose outcome the replicas no longer record. Real call numbers start at 1. */
 const EVICTED_CALL_NUMBER = 0;
 
 /** The node interface that a `CallClient` needs. */
@@ -23,13 +23,16 @@ export interface NodePort<Details> extends Pick<ClientPort, 'now' | 'soon' | 'ob
 
 /** The protocol-specific settings of a `CallClient`. */
 export interface CallRules<Details> {
-  /** Throws if the command must not be sent. */
+  /** Checks a command before the client sends it to the group, and throws if the command is not acceptable. */
   validate(command: unknown): void;
   /** Max size in bytes of an encoded command or query. */
   readonly commandBytes: number;
-  /** Returns the protocol-specific metadata of a command or query. */
+  /** Computes extra data that the protocol attaches to a command or query, such as the keys that it touches in EPaxos. */
   details(type: Call['type'], value: unknown): Details;
-  /** True if this node's state contains only decided commands. Non-linearizable queries then read it directly, with a `LocalRead` message. */
+  /**
+   * Enables local reads: non-linearizable queries read this node's state directly (`LocalRead`). Set it only if that state contains nothing
+   * but decided commands.
+   */
   readonly mayLook: boolean;
 }
 
@@ -37,12 +40,15 @@ export interface CallRules<Details> {
 type CallContent<Details> = Pick<Call<Details>, 'type' | 'details' | 'payload'>;
 type Message<Details> = SubmitCall<Details> | AskAgain<Details> | LocalRead<Details>;
 
-/** A client that passes each call individually to the entry role, and turns the answers into results and typed errors. */
+/**
+ * A client that passes each call individually to the protocol's entry role (the local actor that accepts calls), and turns the answers into
+ * results and typed errors.
+ */
 export class CallClient<Details = undefined> implements ReplicatedClient {
   readonly #waiting = new Set<Call<Details>>();
 
   constructor(
-    private readonly door: NodePort<Details>,
+    private readonly port: NodePort<Details>,
     private readonly codecs: StateMachineCodecs,
     private readonly rules: CallRules<Details>,
   ) {}
@@ -58,17 +64,20 @@ export class CallClient<Details = undefined> implements ReplicatedClient {
   submit$(command: unknown, options?: SubmitOptions): Observable<unknown> {
     return outcome$((settle) => {
       this.rules.validate(command);
-      return this.#ask(this.#asked('command', command), settle, options, (call) => ({ kind: 'submit', call }));
+      return this.#startCall(this.#encodeCall('command', command), settle, options, (call) => ({ kind: 'submit', call }));
     });
   }
 
   query$(query: unknown, options: QueryOptions = {}): Observable<unknown> {
     return outcome$((settle) => {
       const { consistency = 'linearizable', atLeast } = options;
-      // Everything acknowledged to this node's callers has been executed here, or the entry role ensures it, so `sequential` can be served
-      // like `local`. That does not hold for a position (`atLeast`) from another node's caller.
-      const looks = this.rules.mayLook && consistencyOf(consistency) !== 'linearizable' && positionOf(atLeast) === 0;
-      return this.#ask(this.#asked('query', query), settle, options, (call) => ({ kind: looks ? 'look' : 'submit', call }));
+      // Serve a non-linearizable read from this node's state, which the protocol keeps up to date with every command acknowledged to this
+      // node's callers. The exception is a read with a min log position (`atLeast`), since this node may not have reached that position.
+      const isLocalRead = this.rules.mayLook && consistencyOf(consistency) !== 'linearizable' && positionOf(atLeast) === 0;
+      return this.#startCall(this.#encodeCall('query', query), settle, options, (call) => ({
+        kind: isLocalRead ? 'look' : 'submit',
+        call,
+      }));
     });
   }
 
@@ -83,20 +92,20 @@ export class CallClient<Details = undefined> implements ReplicatedClient {
     for (const call of calls) call.stopped();
   }
 
-  #asked(type: Call['type'], value: unknown): CallContent<Details> {
+  #encodeCall(type: Call['type'], value: unknown): CallContent<Details> {
     const bytes = encodeWithinLimit(this.codecs[type], value, this.rules.commandBytes, type);
     // Copy the bytes, because the caller could modify them before the call is executed.
     return { type, details: this.rules.details(type, value), payload: bytes.slice() };
   }
 
-  #ask(
+  #startCall(
     callContent: CallContent<Details>,
     waiting: Settle,
     { deadline }: SubmitOptions = {},
     message: (call: Call<Details>) => Message<Details>,
   ): () => void {
-    const settle = withCallMetrics(waiting, this.door, callContent.type === 'query' ? 'read' : 'command');
-    return this.#send(callContent, settle, callDeadline(this.door.now(), deadline), message);
+    const settle = withCallMetrics(waiting, this.port, callContent.type === 'query' ? 'read' : 'command');
+    return this.#send(callContent, settle, callDeadline(this.port.now(), deadline), message);
   }
 
   #send(
@@ -110,31 +119,35 @@ export class CallClient<Details = undefined> implements ReplicatedClient {
       ...callContent,
       deadline,
       settle: (answer) => {
-        if (this.#isTooNew(callContent, answer)) this.#sendAsReleased(callContent, settle, deadline);
+        if (this.#isTooNew(callContent, answer)) this.#resendInLegacyEncoding(callContent, settle, deadline);
         else this.#settle(callContent, answer, settle);
       },
       stopped: () => {
-        const errors = new StopErrors(this.door);
+        const errors = new StopErrors(this.port);
         settle.reject(
           isQuery ? errors.stopped('before it could answer') : errors.unknown('before the outcome was known; it may have happened'),
         );
       },
     };
-    this.door.send(message(call));
+    this.port.send(message(call));
     this.#waiting.add(call);
     // Unsubscribing discards the outcome, but does not cancel the command.
     return () => this.#waiting.delete(call);
   }
 
   /**
-   * Returns true if the replicas could not decode the argument, because their value is not in format 8 yet. The call then had no effect.
+   * Returns true if the replicas could not decode the call's argument, because it needs the lossless encoding of data format 8 and their
+   * state machine is not upgraded to that format yet. The call then had no effect.
    */
   #isTooNew({ type, payload }: CallContent<Details>, { outcome }: CallAnswer): boolean {
     return outcome === (type === 'query' ? 'failed' : 'invalid') && this.codecs[type].olderLogs?.cannotHold(payload) === true;
   }
 
-  /** Resends the argument in the encoding of earlier releases, or rejects it as they did. */
-  #sendAsReleased(callContent: CallContent<Details>, settle: Settle, deadline: number): void {
+  /**
+   * Resends a call with its argument in the encoding used before data format 8, for replicas that are not upgraded yet. Rejects the call if
+   * that encoding cannot hold the argument.
+   */
+  #resendInLegacyEncoding(callContent: CallContent<Details>, settle: Settle, deadline: number): void {
     const codec = this.codecs[callContent.type];
     try {
       const bytes = encodeWithinLimit(
@@ -150,24 +163,25 @@ export class CallClient<Details = undefined> implements ReplicatedClient {
   }
 
   #settle(callContent: CallContent<Details>, answer: CallAnswer, settle: Settle): void {
-    if (answer.outcome === 'overloaded') return settle.reject(errorOf('overloaded', 'too many calls are pending on this node', this.door));
-    if (answer.outcome === 'unknown') return settle.reject(this.#unknown(callContent, answer.number));
+    if (answer.outcome === 'overloaded') return settle.reject(errorOf('overloaded', 'too many calls are pending on this node', this.port));
+    if (answer.outcome === 'unknown') return settle.reject(this.#unknownOutcomeError(callContent, answer.number));
     const { outcome, value } = answer;
     // Only a command can be in doubt: a query has no effect either way.
     if (outcome === 'lost' && callContent.type === 'command')
-      return settle.reject(this.#unknown(callContent, EVICTED_CALL_NUMBER, utf8.decode(value)));
-    // tell: it is done only if it happened
+      return settle.reject(this.#unknownOutcomeError(callContent, EVICTED_CALL_NUMBER, utf8.decode(value)));
+    // Resolve the call only with a result that a replica got by executing it.
+    // Spec rule "tell: it is done only if it happened"
     if (outcome === 'done') return resolveWith(settle, callContent.type === 'query' ? this.codecs.answer : this.codecs.result, value);
     if (outcome === 'exact') return resolveAs(settle, () => losslessResultOf(value));
     const why = outcome === 'lost' ? 'refused' : outcome === 'threw' && callContent.type === 'query' ? 'failed' : outcome;
-    settle.reject(errorOf(why, utf8.decode(value), this.door));
+    settle.reject(errorOf(why, utf8.decode(value), this.port));
   }
 
-  #unknown(callContent: CallContent<Details>, number: number, reason = 'no outcome in time'): Error {
+  #unknownOutcomeError(callContent: CallContent<Details>, number: number, reason = 'no outcome in time'): Error {
     const operation: InDoubtOperation<unknown> = {
       mayBe: 'it may have happened, or may still happen',
-      ask: (settle, options) => this.#ask(callContent, settle, options, (call) => ({ kind: 'again', call, number })),
+      ask: (settle, options) => this.#startCall(callContent, settle, options, (call) => ({ kind: 'again', call, number })),
     };
-    return unknownOutcome(reason, operation, this.door);
+    return unknownOutcome(reason, operation, this.port);
   }
 }

@@ -1,17 +1,21 @@
-import { type ByteReader, ByteWriter } from '../../encoding/bytes.js';
-import * as fields from '../../encoding/fields.js';
-import { type CallOutcome, failedOutcome, outcomesField } from './call.js';
+import { type ByteReader, ByteWriter } from '../../encoding/byte-reader-writer.js';
+import * as fields from '../../encoding/field-codecs.js';
+import { type CallOutcome, failedOutcome, outcomesField } from './call-messages.js';
 
 /** A batch of calls as stored in a log. */
 export interface LoggedCalls {
   /** Whether the batch holds commands, or queries, which change nothing. */
   readonly type: 'command' | 'query';
-  /** `life` is the random id of the sending proposer's incarnation, and `number` is the batch's number within it (`CallBatch.first`). */
+  /** A random id that the proposer draws at each start. Together with `number`, it identifies the batch. */
   readonly life: number;
+  /** The number of the batch's first call (`CallBatch.first`). */
   readonly number: number;
-  /** The proposer knows the outcomes of all its batches below this number (`BatchedCalls.floor`). */
+  /** The proposer has received the outcomes of all its batches below this number (`BatchedCalls.floor`), so replicas may discard them. */
   readonly floor: number;
-  /** A lower bound on the log's length when the proposer's incarnation started. */
+  /**
+   * A lower bound on the log's length when the proposer's process started. If replicas have no deduplication session for the proposer, this
+   * shows whether it is new or its session may have been evicted.
+   */
   readonly since: number;
   /** Timestamp from the proposer's clock, in ms since 1970. */
   readonly time: number;
@@ -21,16 +25,19 @@ export interface LoggedCalls {
 
 type NumberedBatch = Omit<LoggedCalls, 'type'>;
 
-/** Max number of proposer incarnations with a session. Beyond it, the least recently used session is evicted. */
+/** Max number of deduplication sessions, one per run of a proposer. Beyond it, the least recently used session is evicted. */
 const MAX_SESSIONS = 10_000;
 
-/** The session of one proposer incarnation. Immutable, so that a snapshot taken by `freeze` can share it. */
+/**
+ * The deduplication record for one run of a proposer: the outcomes of its recent batches. Immutable, so that a snapshot taken by `freeze`
+ * can share it.
+ */
 interface Session {
-  /** The slot of the session's last command. */
+  /** The log slot of this proposer's most recently executed batch, by which the least recently used session is identified. */
   readonly used: number;
-  /** The proposer no longer asks for the outcomes of commands below this number. */
+  /** The proposer no longer asks for the outcomes of batches whose first call number is below this one, so they can be discarded. */
   readonly floor: number;
-  /** The outcomes that the proposer may still ask for, by command number. */
+  /** The stored outcomes of executed batches, by the number of each batch's first call, kept to answer the proposer's retries. */
   readonly outcomes: ReadonlyMap<number, readonly CallOutcome[]>;
 }
 
@@ -44,48 +51,54 @@ const LOST: readonly CallOutcome[] = [
  * once, however often it was sent.
  */
 export class CallSessions {
-  /** Sessions by incarnation, least recently used first. */
+  /** One deduplication session for each process run of a proposer, keyed by the run's random id, least recently used first. */
   #sessions = new Map<number, Session>();
-  /** All evicted sessions had their last command below this slot. */
-  #forgotten = 0;
+  /**
+   * A log slot above the last command of every evicted deduplication session. A proposer that started at or after this slot is known to be
+   * new, rather than evicted, if it has no session.
+   */
+  #evictedBelow = 0;
 
   outcomesOf({ life, number }: Pick<LoggedCalls, 'life' | 'number'>): readonly CallOutcome[] | undefined {
     return this.#sessions.get(life)?.outcomes.get(number);
   }
 
-  /** Returns the reply to the proposer of an executed command, or undefined if the proposer no longer asks for it. */
+  /** Returns the outcomes to send to the proposer of an executed command, or undefined if the proposer no longer asks for them. */
   answerTo(command: NumberedBatch): readonly CallOutcome[] | undefined {
     return this.outcomesOf(command) ?? (this.#isLost(command) ? LOST : undefined);
   }
 
-  /** Returns true if the command is a late duplicate that its proposer no longer waits for. */
+  /** Returns true if this batch is a delayed duplicate: its proposer has already reported that it no longer needs the batch's outcome. */
   isStale({ life, number }: NumberedBatch): boolean {
     return number < (this.#sessions.get(life)?.floor ?? 0);
   }
 
-  /** Returns the outcomes of the command in `slot`. Executes it unless it was executed before, or that can no longer be determined. */
+  /**
+   * Executes the command in `slot` at most once, and returns its outcomes. A duplicate gets the stored outcomes. If the proposer's session
+   * was evicted, duplicates cannot be detected, so the command is not executed.
+   */
   run(command: NumberedBatch, slot: number, execute: () => readonly CallOutcome[]): readonly CallOutcome[] {
     const { life, number, floor } = command;
     const before = this.#sessions.get(life);
     if (number < (before?.floor ?? 0)) return NO_OUTCOMES;
     if (this.#isLost(command)) return LOST;
     const outcomes = before?.outcomes.get(number) ?? execute();
-    const least = Math.max(before?.floor ?? 0, floor);
-    const known = new Map([...(before?.outcomes ?? [])].filter(([other]) => other >= least)).set(number, outcomes);
+    const newFloor = Math.max(before?.floor ?? 0, floor);
+    const retained = new Map([...(before?.outcomes ?? [])].filter(([other]) => other >= newFloor)).set(number, outcomes);
     this.#sessions.delete(life);
-    this.#sessions.set(life, { used: slot, floor: least, outcomes: known });
-    if (this.#sessions.size > MAX_SESSIONS) this.#forgetOldest();
+    this.#sessions.set(life, { used: slot, floor: newFloor, outcomes: retained });
+    if (this.#sessions.size > MAX_SESSIONS) this.#evictOldest();
     return outcomes;
   }
 
   /**
-   * Returns a function that rolls back the `run` of this command. Call `undo` before `run`. Roll back in reverse order, and then call
-   * `order`.
+   * Call before `run` executes a batch speculatively. Returns a function that rolls back the batch's changes to the session table. Roll
+   * batches back in reverse order, and then call `order` to re-sort the sessions by last use.
    */
   undo({ life }: NumberedBatch): () => void {
-    const [forgotten, before, [oldest]] = [this.#forgotten, this.#sessions.get(life), this.#sessions];
+    const [forgotten, before, [oldest]] = [this.#evictedBelow, this.#sessions.get(life), this.#sessions];
     return () => {
-      this.#forgotten = forgotten;
+      this.#evictedBelow = forgotten;
       if (oldest !== undefined) this.#sessions.set(...oldest);
       if (before === undefined) this.#sessions.delete(life);
       else this.#sessions.set(life, before);
@@ -98,40 +111,40 @@ export class CallSessions {
 
   /** Captures the current sessions, and returns a function that encodes them. Encoding is deferred because it is slow for many sessions. */
   freeze(): () => Uint8Array {
-    const [forgotten, sessions] = [this.#forgotten, new Map(this.#sessions)];
+    const [forgotten, sessions] = [this.#evictedBelow, new Map(this.#sessions)];
     return () => {
-      const plain = plainOf(forgotten, sessions);
+      const plain = toStoredTable(forgotten, sessions);
       const writer = new ByteWriter(sessionsField.size(plain));
       sessionsField.write(plain, writer);
       return writer.bytes;
     };
   }
 
-  /** Replaces all sessions with the encoded ones. */
+  /** Restores the deduplication sessions from a snapshot, replacing all current ones. */
   read(reader: ByteReader): void {
     const { forgotten, lives } = sessionsField.read(reader);
-    this.#forgotten = forgotten;
+    this.#evictedBelow = forgotten;
     this.#sessions = new Map(
       lives.map(({ life, used, floor, known }) => [
         life,
-        { used, floor, outcomes: new Map(known.map(({ number, outcomes }) => [number, outcomes.map(ownBytes)])) },
+        { used, floor, outcomes: new Map(known.map(({ number, outcomes }) => [number, outcomes.map(copyOutcome)])) },
       ]),
     );
   }
 
-  /** Returns true if the proposer's session was evicted, so that it is unknown whether the command was executed before. */
+  /** Returns true if the proposer's deduplication session may have been evicted, so that this batch could be an undetectable duplicate. */
   #isLost({ life, since }: NumberedBatch): boolean {
-    return !this.#sessions.has(life) && since < this.#forgotten;
+    return !this.#sessions.has(life) && since < this.#evictedBelow;
   }
 
-  #forgetOldest(): void {
+  #evictOldest(): void {
     const [[life, { used }]] = this.#sessions as unknown as [[number, Session]];
     this.#sessions.delete(life);
-    this.#forgotten = Math.max(this.#forgotten, used + 1);
+    this.#evictedBelow = Math.max(this.#evictedBelow, used + 1);
   }
 }
 
-const plainOf = (forgotten: number, sessions: ReadonlyMap<number, Session>): StoredSessionTable => ({
+const toStoredTable = (forgotten: number, sessions: ReadonlyMap<number, Session>): StoredSessionTable => ({
   forgotten,
   lives: Array.from(sessions, ([life, { used, floor, outcomes }]) => ({
     life,
@@ -141,7 +154,7 @@ const plainOf = (forgotten: number, sessions: ReadonlyMap<number, Session>): Sto
   })),
 });
 
-const ownBytes = ({ outcome, value }: CallOutcome): CallOutcome => ({ outcome, value: value.slice() });
+const copyOutcome = ({ outcome, value }: CallOutcome): CallOutcome => ({ outcome, value: value.slice() });
 
 interface StoredOutcomes {
   readonly number: number;

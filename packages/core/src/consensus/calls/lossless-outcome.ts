@@ -1,12 +1,12 @@
 import type { Codec } from '../../replication/codec.js';
-import { decodeCommands, encodeCommands } from '../../replication/log/batch.js';
-import { decodeData } from '../../replication/values/data-chunks.js';
+import { decodeCommands, encodeCommands } from '../../replication/log/batch-encoding.js';
+import { decodeData } from '../../replication/values/compatible-data-encoding.js';
 import { exactOutcome, isPreservedByCodec } from '../../replication/values/lossless-results.js';
-import type { CallOutcome } from './call.js';
+import type { CallOutcome } from './call-messages.js';
 
 /**
- * Builds the outcome that returns this result to the caller losslessly, as format 8 requires. A result that is not data is refused, with
- * the path of the offending value.
+ * Encodes the result of a command or query so that the caller decodes exactly the same value, as the log's data format guarantees from
+ * version 8 on. A result that is not plain data yields an error with the path of the offending value.
  */
 export const losslessCallOutcome = (type: 'command' | 'query', codec: Codec<unknown>, result: unknown): CallOutcome => {
   if (isPreservedByCodec(codec, result)) return { outcome: 'done', value: codec.encode(result).slice() };
@@ -16,5 +16,5 @@ export const losslessCallOutcome = (type: 'command' | 'query', codec: Codec<unkn
   return { outcome: ok ? 'done' : type === 'command' ? 'withheld' : 'threw', value: bytes.slice() };
 };
 
-/** Decodes the value of an `exact` outcome. */
+/** Decodes a call's result that was sent in the lossless encoding (outcome `exact`), because plain MessagePack would have altered it. */
 export const losslessResultOf = (value: Uint8Array): unknown => decodeData(decodeCommands(value));

@@ -1,15 +1,18 @@
 import type { Observable } from 'rxjs';
 import { errorFrom, RefusedError, StoppedError } from '../../errors.js';
-import { type SubmitOptions, UnknownOutcomeError } from '../../replication/client.js';
+import { type SubmitOptions, UnknownOutcomeError } from '../../replication/client-types-and-errors.js';
 import type { ClientPort } from '../../wiring/protocol.js';
 import { StopErrors, withUnavailableReason } from '../stop-errors.js';
-import { outcome$, type Settle } from './settle.js';
+import { outcome$, type Settle } from './call-completion.js';
 
 /** An in-doubt operation: one that may have taken effect. */
 export interface InDoubtOperation<Result> {
   /** Human-readable description of the possible outcomes. */
   readonly mayBe: string;
-  /** See `UnknownOutcomeError`. */
+  /**
+   * Time in ms after which the operation has either taken effect or never will, if such a bound is known. See
+   * `UnknownOutcomeError.settledIn`.
+   */
   readonly settledIn?: number | undefined;
   /** Asks for the operation's outcome, in a way that cannot execute it twice. Throws if the request is not accepted. */
   ask(settle: Settle<Result>, options?: SubmitOptions): unknown;
@@ -18,10 +21,10 @@ export interface InDoubtOperation<Result> {
 type ResolverPort = Pick<ClientPort, 'soon' | 'obstacle' | 'failure'>;
 
 /**
- * Maps an `UnknownOutcomeError` to its operation. A further retry goes through the latest attempt, because earlier ones may have been
- * evicted.
+ * The in-doubt operation behind each `UnknownOutcomeError`. If a retry also ends as unknown, the next retry asks about the operation of the
+ * newer error, because the node may no longer track the original one.
  */
-const doubts = new WeakMap<Error, InDoubtOperation<never>>();
+const operationsByError = new WeakMap<Error, InDoubtOperation<never>>();
 
 /** Builds the retryable error for the caller of an operation whose outcome is unknown. */
 export const unknownOutcome = <Result>(
@@ -35,10 +38,10 @@ export const unknownOutcome = <Result>(
  * example because of a full queue, reveals nothing about the operation. (`../../specification/calls/outcome-specification.ts`)
  */
 class OutcomeResolver<Result> {
-  /** Settles a caller with the final outcome. Set once that is known. */
-  #known: ((settle: Settle<Result>) => void) | undefined;
-  /** The callers that wait for the request in flight. */
-  readonly #asking: Settle<Result>[] = [];
+  /** Resolves or rejects a caller with the operation's final outcome. Undefined while the outcome is unknown. */
+  #settleFinal: ((settle: Settle<Result>) => void) | undefined;
+  /** The callers of `retry()` that are waiting to learn the operation's outcome. They all share one request to the node. */
+  readonly #waiters: Settle<Result>[] = [];
 
   constructor(
     private operation: InDoubtOperation<Result>,
@@ -48,7 +51,7 @@ class OutcomeResolver<Result> {
   unknown(reason: string, cause?: Error): UnknownOutcomeError<Result> {
     const { mayBe, settledIn } = this.operation;
     const error = this.#errorOf({ message: `${withUnavailableReason(reason, this.resolverPort)}; ${mayBe}`, settledIn, cause });
-    doubts.set(error, this.operation);
+    operationsByError.set(error, this.operation);
     return error;
   }
 
@@ -56,44 +59,49 @@ class OutcomeResolver<Result> {
     return new UnknownOutcomeError(message, this.#retry$, { settledIn, ...(cause !== undefined && { cause }) });
   }
 
-  /** Asks for the outcome. The request continues if its caller unsubscribes, and later callers get the same answer. */
+  /**
+   * Implements `retry$` of an `UnknownOutcomeError`: asks whether the operation took effect. The request continues if its caller
+   * unsubscribes, and later callers get the same answer.
+   */
   readonly #retry$ = (options?: SubmitOptions): Observable<Result> =>
     outcome$((settle) => {
-      if (this.#known !== undefined) return this.#known(settle);
-      this.#asking.push(settle);
-      if (this.#asking.length === 1) this.#ask(options);
+      if (this.#settleFinal !== undefined) return this.#settleFinal(settle);
+      this.#waiters.push(settle);
+      if (this.#waiters.length === 1) this.#requestOutcome(options);
     });
 
-  #ask(options: SubmitOptions | undefined): void {
+  #requestOutcome(options: SubmitOptions | undefined): void {
     try {
       this.operation.ask(
-        { resolve: (value) => this.#end((settle) => settle.resolve(value)), reject: (error) => this.#failed(error) },
+        { resolve: (value) => this.#finish((settle) => settle.resolve(value)), reject: (error) => this.#failed(error) },
         options,
       );
     } catch (error) {
       if (error instanceof RefusedError)
-        // Reject asynchronously: a caller that retries immediately must not starve the node, or the queue would stay full.
+        // The retry was refused, for example by a full queue. Report that asynchronously, or a caller that retries in a loop would keep the
+        // node from ever draining its queue.
         return this.resolverPort.soon(() =>
-          this.#tell((settle) => settle.reject(this.unknown('no node could be queried for the outcome', error))),
+          this.#settleWaiters((settle) => settle.reject(this.unknown('no node could be queried for the outcome', error))),
         );
-      const why = error instanceof StoppedError ? new StopErrors(this.resolverPort).gone() : errorFrom(error);
-      this.#tell((settle) => settle.reject(why));
+      const failure = error instanceof StoppedError ? new StopErrors(this.resolverPort).unresolvable() : errorFrom(error);
+      this.#settleWaiters((settle) => settle.reject(failure));
     }
   }
 
   #failed(error: Error): void {
-    if (!(error instanceof UnknownOutcomeError)) return this.#end((settle) => settle.reject(error));
-    this.operation = doubts.get(error) ?? this.operation;
-    this.#tell((settle) => settle.reject(this.#errorOf(error)));
+    if (!(error instanceof UnknownOutcomeError)) return this.#finish((settle) => settle.reject(error));
+    this.operation = operationsByError.get(error) ?? this.operation;
+    this.#settleWaiters((settle) => settle.reject(this.#errorOf(error)));
   }
 
-  #end(known: (settle: Settle<Result>) => void): void {
-    // tell: what was known is known
-    this.#known = known;
-    this.#tell(known);
+  #finish(settleFinal: (settle: Settle<Result>) => void): void {
+    // Store the final outcome, so that every later retry gets the same answer.
+    // Spec rule "tell: what was known is known"
+    this.#settleFinal = settleFinal;
+    this.#settleWaiters(settleFinal);
   }
 
-  #tell(tell: (settle: Settle<Result>) => void): void {
-    for (const settle of this.#asking.splice(0)) tell(settle);
+  #settleWaiters(settleOne: (settle: Settle<Result>) => void): void {
+    for (const settle of this.#waiters.splice(0)) settleOne(settle);
   }
 }

@@ -8,9 +8,11 @@ export interface TimeoutPolicy {
   jittered(): number;
   /** Reports that a quorum takes `ms` to reply. From now on `time` must be longer than that. */
   answersTake(ms: number): void;
-  /** Reports that the timeout was too short: a candidate was preempted, or too few nodes replied in time. */
+  /**
+   * Notifies the policy that the election timeout was too short: a higher ballot overtook a candidate, or too few nodes replied in time.
+   */
   preempted(): void;
-  /** Reports a period in which something was chosen. */
+  /** Reports that a value was chosen in the last period, so the timeout may shrink. */
   progressed(): void;
 }
 
@@ -22,13 +24,13 @@ export interface TimeoutPolicy {
 export class ElectionTimeout implements TimeoutPolicy {
   #time: number;
 
-  /** `least` and `most` are the min and max timeout in ms. */
+  /** The election timeout starts at `minMs`, and adapts between `minMs` and `maxMs`. */
   constructor(
-    private readonly least: number,
-    private readonly most: number,
+    private readonly minMs: number,
+    private readonly maxMs: number,
     private readonly random: Random,
   ) {
-    this.#time = least;
+    this.#time = minMs;
   }
 
   /** The current timeout in ms, without jitter. */
@@ -43,15 +45,15 @@ export class ElectionTimeout implements TimeoutPolicy {
 
   /** Raises the timeout to at least twice the reply time `ms`, up to the max. */
   answersTake(ms: number): void {
-    this.#time = Math.min(Math.max(this.#time, 2 * ms), this.most);
+    this.#time = Math.min(Math.max(this.#time, 2 * ms), this.maxMs);
   }
 
   preempted(): void {
-    this.#time = Math.min(this.#time * 1.5, this.most);
+    this.#time = Math.min(this.#time * 1.5, this.maxMs);
   }
 
   /** Decreases the timeout slightly after a period in which something was chosen. */
   progressed(): void {
-    this.#time = Math.max(this.#time - this.least / 20, this.least);
+    this.#time = Math.max(this.#time - this.minMs / 20, this.minMs);
   }
 }

@@ -1,9 +1,12 @@
-import type { ByteReader, ByteWriter } from '../../encoding/bytes.js';
-import { ascii, type Field, flag, list, structure, text, u32 } from '../../encoding/fields.js';
-import { recordOf } from '../record.js';
+import type { ByteReader, ByteWriter } from '../../encoding/byte-reader-writer.js';
+import { ascii, type Field, flag, list, structure, text, u32 } from '../../encoding/field-codecs.js';
+import { recordOf } from '../storage-records.js';
 import { appendEpoch, type DataEpoch, type DataEpochs, epochField, epochsField, NO_EPOCHS, trimEpochs } from './data-epochs.js';
 
-/** The generation of a node's data, and the last epoch of its acceptor. */
+/**
+ * What an acceptor records about a node, to detect a lost or rolled-back disk: the random id of the node's data directory (generation), and
+ * the latest period of its data's history (epoch).
+ */
 export interface NodeRecord {
   readonly generation: string;
   readonly epoch: DataEpoch;
@@ -11,20 +14,31 @@ export interface NodeRecord {
 
 /** The state that an acceptor persists to decide which nodes may vote, including itself. */
 export interface AdmissionState {
-  /** This acceptor's own epochs, including the current one. */
+  /**
+   * The periods (epochs) that this acceptor's data has gone through, including the current one. Other acceptors record them to detect a
+   * rolled-back disk.
+   */
   epochs: DataEpochs;
   /** This acceptor's records of the nodes that may vote or lead. */
   readonly enrolled: Map<string, NodeRecord>;
-  /** True once every acceptor has recorded this node's generation. */
+  /**
+   * True once this node has been accepted as a voter for the first time: enough acceptors (all, at bootstrap) have recorded the id of its
+   * data directory.
+   */
   formed: boolean;
-  /** The `QuorumSystem.fingerprint` of the quorums under which this acceptor was formed, or '' until then. */
+  /**
+   * Identifies the quorum system (`QuorumSystem.fingerprint`) under which this acceptor first became a voter; '' until then. It is stored
+   * so that a restart with different quorums can be refused.
+   */
   quorums: string;
 }
 
 /** Returns the state of an acceptor that has never started. */
 export const noAdmission = (): AdmissionState => ({ epochs: NO_EPOCHS, enrolled: new Map(), formed: false, quorums: '' });
 
-/** The first byte of each admission record. An acceptor's own records use other values. */
+/**
+ * The first byte of each persisted record that changes the `AdmissionState`. An acceptor's other records, such as votes, use other values.
+ */
 const Kind = { Enrolled: 3, Formed: 4, Epoch: 7, OnlyLast: 8 } as const;
 
 interface NamedNode extends NodeRecord {
@@ -34,21 +48,29 @@ interface NamedNode extends NodeRecord {
 const namedNode = structure<NamedNode>({ node: ascii, generation: ascii, epoch: epochField });
 const nodeOf = ({ node, generation, epoch }: NamedNode): [string, NodeRecord] => [node, { generation, epoch }];
 
-/** Encodes a record of a node's generation and last epoch. */
-export const enrolledRecord = (node: string, known: NodeRecord): Uint8Array => recordOf(Kind.Enrolled, namedNode, { node, ...known });
+/**
+ * Encodes the record of which data another node, or this one, runs on: the id of its data directory (generation) and its latest
+ * `DataEpoch`.
+ */
+export const enrolledRecord = (node: string, record: NodeRecord): Uint8Array => recordOf(Kind.Enrolled, namedNode, { node, ...record });
 
-/** Encodes a record that this acceptor has started a new epoch. */
+/**
+ * Encodes the record that this acceptor has started a new epoch, a period of its data's history that is used to detect a rolled-back disk.
+ */
 export const epochRecord = (nonce: number): Uint8Array => recordOf(Kind.Epoch, u32, nonce);
 
-/** Encodes a record that this acceptor's epochs before the last may be dropped. */
+/**
+ * Encodes the record that all acceptors know this acceptor's latest epoch (a period of its data's history), so earlier epochs are dropped.
+ */
 export const trimEpochsRecord = (): Uint8Array => Uint8Array.of(Kind.OnlyLast);
 
-/** Encodes a record that this acceptor was formed under the quorums with this fingerprint. */
+/** Encodes the record that this acceptor has gained the right to vote for the first time, under the quorums with this fingerprint. */
 export const formedRecord = (quorums: string): Uint8Array => recordOf(Kind.Formed, text, quorums);
 
 /**
- * Applies a record to `state` and returns true if it is an admission record. Its first byte, `kind`, has already been read. Admission
- * records have the kinds 3, 4, 7 and 8, so an acceptor's own records must start with other bytes. Throws `MalformedError`.
+ * Applies a storage record to `state`, and returns true, if it is one of the records about which nodes may vote. Its first byte, `kind`,
+ * has already been read. These records have the kinds 3, 4, 7 and 8, so an acceptor's own records must start with other bytes. Throws
+ * `MalformedError`.
  */
 export const replayAdmission = (state: AdmissionState, kind: number, reader: ByteReader): boolean => {
   switch (kind) {
@@ -71,16 +93,17 @@ export const replayAdmission = (state: AdmissionState, kind: number, reader: Byt
 };
 
 const namedNodes = list(namedNode, 2);
-const named = (enrolled: ReadonlyMap<string, NodeRecord>): NamedNode[] => Array.from(enrolled, ([node, known]) => ({ node, ...known }));
+const toNamedNodes = (enrolled: ReadonlyMap<string, NodeRecord>): NamedNode[] =>
+  Array.from(enrolled, ([node, record]) => ({ node, ...record }));
 
-/** Codec for the whole admission state within an acceptor's checkpoint, which replaces the records. */
+/** Codec for an acceptor's knowledge of which nodes may vote (`AdmissionState`), as stored in a checkpoint in place of the log records. */
 export const admissionField: Field<AdmissionState> = structure<AdmissionState>({
   formed: flag,
   quorums: text,
   epochs: epochsField,
   enrolled: {
-    size: (enrolled) => namedNodes.size(named(enrolled)),
-    write: (enrolled, writer) => namedNodes.write(named(enrolled), writer),
+    size: (enrolled) => namedNodes.size(toNamedNodes(enrolled)),
+    write: (enrolled, writer) => namedNodes.write(toNamedNodes(enrolled), writer),
     read: (reader) => new Map(namedNodes.read(reader).map(nodeOf)),
   },
 });
@@ -88,7 +111,7 @@ export const admissionField: Field<AdmissionState> = structure<AdmissionState>({
 /** Returns the number of bytes that `writeAdmission` writes. */
 export const sizeOfAdmission = (state: AdmissionState): number => admissionField.size(state);
 
-/** Writes the admission state into an acceptor's checkpoint. */
+/** Writes an acceptor's knowledge of which nodes may vote (`AdmissionState`) into its checkpoint. */
 export const writeAdmission = (state: AdmissionState, writer: ByteWriter): void => admissionField.write(state, writer);
 
 /** Fills a fresh `state` from the output of `writeAdmission`. Throws `MalformedError`. */

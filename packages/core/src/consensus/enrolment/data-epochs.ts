@@ -1,4 +1,4 @@
-import { index, list, structure, u32 } from '../../encoding/fields.js';
+import { index, list, structure, u32 } from '../../encoding/field-codecs.js';
 
 /**
  * A period in an acceptor's history, used to detect a rolled-back disk. A new epoch starts at each restart, and some time after a promise
@@ -21,10 +21,15 @@ export const NO_EPOCHS: DataEpochs = { first: 1, nonces: [] };
 
 const NO_EPOCH: DataEpoch = { epoch: 0, nonce: 0 };
 
-/** Max number of stored epochs. More than one is needed only while some acceptor is unreachable and has not recorded the last one. */
+/**
+ * Max number of `DataEpoch`s that an acceptor stores. More than one is needed only while some acceptor is unreachable and has not recorded
+ * the last one.
+ */
 const MAX_EPOCHS = 1024;
 
-/** Returns true if another epoch would evict the oldest. */
+/**
+ * Returns true if an acceptor's stored history of its data (epochs) is at its max length, so that adding an epoch would drop the oldest.
+ */
 export const isFull = ({ nonces }: DataEpochs): boolean => nonces.length >= MAX_EPOCHS;
 
 /** Returns the current epoch, or epoch 0 if there is none. */
@@ -39,19 +44,23 @@ export const appendEpoch = ({ first, nonces }: DataEpochs, nonce: number): DataE
   return { first: first + dropped, nonces: [...nonces.slice(dropped), nonce] };
 };
 
-/** Drops all epochs but the last. This is safe once every acceptor has recorded the last, because none will ask about an earlier one. */
+/**
+ * Trims an acceptor's data history to its latest epoch. Safe once every acceptor has recorded that epoch, since none will check an earlier
+ * one.
+ */
 export const trimEpochs = ({ first, nonces }: DataEpochs): DataEpochs => ({
   first: first + Math.max(0, nonces.length - 1),
   nonces: nonces.slice(-1),
 });
 
 /**
- * Returns true if the data with these epochs went through the given epoch. A dropped epoch counts, because the opposite cannot be proved.
+ * Returns true if an acceptor's data history contains the epoch that a peer recorded for it; false indicates a rolled-back disk. An epoch
+ * older than the stored history counts as contained, because it can no longer be checked.
  */
 export const includesEpoch = ({ first, nonces }: DataEpochs, { epoch, nonce }: DataEpoch): boolean =>
   epoch < first || nonces[epoch - first] === nonce;
 
-// Codecs for use in messages and records.
+// Codecs for one epoch and for a list of epochs, as used in network messages and storage records.
 
 export const epochField = structure<DataEpoch>({ epoch: index, nonce: u32 });
 export const epochsField = structure<DataEpochs>({ first: index, nonces: list(u32, 4) });

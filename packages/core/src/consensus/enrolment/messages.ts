@@ -1,12 +1,15 @@
-import { ascii, flag, index, message, newForm, orNone } from '../../encoding/fields.js';
+import { ascii, flag, index, message, newForm, orNone } from '../../encoding/field-codecs.js';
 import type { WireMessages } from '../../encoding/message-codec.js';
 import { type DataEpoch, type DataEpochs, epochField, epochsField } from './data-epochs.js';
 
-/** The messages that decide which nodes may vote and lead. They are shared by all protocols whose acceptors have the role `acceptor`. */
+/**
+ * The messages by which nodes register their data directories with the acceptors before they vote or lead. All protocols that have a role
+ * named `acceptor` share them.
+ */
 
 /**
- * Asks an acceptor to record the sender's generation and, if the sender is an acceptor, its last epoch. Sent by acceptors and by roles that
- * own ballots.
+ * Asks an acceptor to record which data the sender runs on: its data directory id (generation) and, if the sender is an acceptor, its last
+ * `DataEpoch`. Acceptors and roles that own ballots send it, so that a lost or rolled-back disk is detected.
  */
 export interface Enrol {
   readonly kind: 'enrol';
@@ -15,20 +18,31 @@ export interface Enrol {
 }
 
 /**
- * Reply to `Enrol`: the acceptor's record for the requesting node. It holds the requester's generation and last epoch, or different ones
- * that the request may not overwrite.
+ * Reply to `Enrol`: the data directory id (generation) and `DataEpoch` that the acceptor has on record for the requester. If they conflict
+ * with the requester's own, its data was lost or is a stale copy.
  */
 export interface Enrolled {
   readonly kind: 'enrolled';
   readonly generation: string;
   readonly recorded: DataEpoch;
-  /** True if the sender's current data was formed, so it may have records that others lack. */
+  /**
+   * True if the replying acceptor is an established voter with its current data directory, so it may hold registrations that others lack.
+   */
   readonly formed: boolean;
-  /** True if the sender may vote. Its data is then not a stale copy, whose records would be lost when it is replaced. */
+  /**
+   * True if the replying acceptor may vote in its current run. It then does not run on a stale backup, so its record of the requester will
+   * last.
+   */
   readonly admitted: boolean;
-  /** The slot below which everything is chosen and truncated, if there is one. Sent only to a node that may be new. */
+  /**
+   * The slot below which the replying acceptor has truncated its log, if it has. Sent only to a node that may be new, which starts its log
+   * there.
+   */
   readonly settled?: number | undefined;
-  /** The sender's generation, if it joined after the cluster was formed. */
+  /**
+   * The id of the sender's data directory (its generation), if it joined after bootstrap. It distinguishes the sender from an earlier node
+   * of the same name.
+   */
   readonly by?: string | undefined;
   /** The number of membership changes that the sender knows of. Undefined if there were none. */
   readonly changes?: number | undefined;
@@ -39,15 +53,17 @@ export interface EnrolTimer {
   readonly kind: 'enrolTimer';
 }
 
-/** Local timer: start a new epoch, because the current one has promises or votes. */
+/**
+ * Local timer: start a new epoch (a period of the data's history), so that a backup without the recent promises and votes can be detected.
+ */
 export interface EpochTimer {
   readonly kind: 'epochTimer';
 }
 
-/** The enrolment messages that an acceptor handles. */
+/** The messages and timers by which an acceptor determines which nodes may vote, including itself. */
 export type AdmissionMessage = Enrol | Enrolled | EnrolTimer | EpochTimer;
 
-/** The codecs of the messages by which a node enrols. */
+/** Codecs of the messages by which a node registers its data directory with the acceptors, to get the right to vote or lead. */
 export const enrolWire: WireMessages<Enrol | Enrolled> = {
   enrol: message<Enrol>('enrol', { generation: ascii, epochs: epochsField }),
   enrolled: message<Omit<Enrolled, 'settled' | 'by' | 'changes'>>('enrolled', {
@@ -59,7 +75,7 @@ export const enrolWire: WireMessages<Enrol | Enrolled> = {
 };
 
 /**
- * Codec for the newer form of `Enrolled`, sent by an acceptor whose log does not start at slot 0, or whose cluster has been reconfigured.
+ * Codec for the extended registration reply (`Enrolled`), which an acceptor sends once its log is truncated or the membership has changed.
  */
 export const settledWire = {
   enrolled: newForm(

@@ -1,10 +1,10 @@
 import type { ActorContext } from '../../actor/actor.js';
 import type { Effects } from '../../actor/effect.js';
 import { errorFrom } from '../../errors.js';
-import type { Configuration, Member, Membership } from '../../replication/log/membership.js';
+import type { Configuration, Member, Membership } from '../../replication/log/membership-types-and-codecs.js';
 import type { DependentGroup } from '../../wiring/dependent-group.js';
 import type { Quorums } from '../quorum.js';
-import { membersWithRole } from './configuration.js';
+import { membersWithRole } from './configuration-helpers.js';
 import { voterKey } from './joint-quorum.js';
 
 /**
@@ -15,7 +15,7 @@ export const acceptorChangeRefusal = (quorumsOf: Quorums, acceptors: readonly st
     const quorum = quorumsOf(acceptors);
     const staying = new Set(stay);
     if (quorum.isPhase1(staying) && quorum.isPhase2(staying)) return undefined;
-    return `the nodes that stay (${stay.join(', ') || 'none'}) would be no quorum of the new ones. Change fewer at a time`;
+    return `the nodes that stay (${stay.join(', ') || 'none'}) would not be a quorum of the new members. Change fewer nodes at a time`;
   } catch (error) {
     return errorFrom(error).message;
   }
@@ -23,15 +23,18 @@ export const acceptorChangeRefusal = (quorumsOf: Quorums, acceptors: readonly st
 
 const namesOf = (members: readonly Member[]): readonly string[] => members.map(({ node }) => node);
 
-/** Notifies a role, of the log or of a dependent group, of the membership that the log has decided. */
+/**
+ * Notifies a role of the membership that a group's log has decided. It goes to that group's own roles, and to those of the groups that
+ * inherit its membership.
+ */
 export interface MembershipUpdate {
   readonly kind: 'members';
   readonly membership: Membership;
 }
 
 /**
- * Local message from the log's leader to the proposer of a dependent group: the newest members are voting, so migrate the state from the
- * previous ones. It is sent repeatedly, and answered each time.
+ * Local message from the leader of the group that decides the membership to the proposer of a group that inherits it: the new members are
+ * voting, so migrate the state from the previous ones. It is sent repeatedly, and answered each time.
  */
 export interface MigrateStateRequest {
   readonly kind: 'takeStates';
@@ -39,7 +42,8 @@ export interface MigrateStateRequest {
 }
 
 /**
- * Reply to `MigrateStateRequest`. `waitsFor` describes the remaining work, and is undefined once the acceptors before `era` are no longer needed.
+ * A group's report on copying its state to the acceptors of configuration number `era`, in reply to `MigrateStateRequest`. `waitsFor`
+ * describes what remains, and is undefined once the previous acceptors are no longer needed.
  */
 export interface MigrateStateResponse {
   readonly kind: 'statesTaken';
@@ -54,7 +58,7 @@ export interface MigrateStateResponse {
  * (`RULES.md` §3.6)
  */
 export class DependentGroups {
-  readonly #taken = new Map<string, MigrateStateResponse>();
+  readonly #migrationReplies = new Map<string, MigrateStateResponse>();
 
   constructor(
     private readonly context: Pick<ActorContext, 'self' | 'address'>,
@@ -62,76 +66,88 @@ export class DependentGroups {
     private readonly groups: readonly DependentGroup[],
   ) {}
 
-  /** Forwards the membership to the dependent groups. Each role gets it from a log role that runs on the same nodes. */
-  tell(membership: Membership): void {
+  /** Forwards the membership to the groups that inherit it. Each of their roles gets it from a role of this group on the same node. */
+  forwardMembership(membership: Membership): void {
     const { self, address } = this.context;
-    const told = self.role === 'acceptor' ? ['acceptor'] : self.role === 'proposer' ? ['proposer', 'caller', 'learner'] : [];
-    for (const { name, roles } of this.#in(membership.newest))
-      for (const role of told) if (roles.includes(role)) this.effects.send(address(role, self.node, name), { kind: 'members', membership });
-  }
-
-  /** True once every dependent group has migrated its state off the old acceptors. Sends `takeStates` to the groups that have not. */
-  haveTakenStates(membership: Membership): boolean {
-    const { self, address } = this.context;
-    const left = this.#in(membership.newest).filter(({ name }) => !this.#isDone(name, membership));
-    for (const { name } of left) this.effects.send(address('proposer', self.node, name), { kind: 'takeStates', membership });
-    return left.length === 0;
+    const targetRoles = self.role === 'acceptor' ? ['acceptor'] : self.role === 'proposer' ? ['proposer', 'caller', 'learner'] : [];
+    for (const { name, roles } of this.#groupsIn(membership.newest))
+      for (const role of targetRoles)
+        if (roles.includes(role)) this.effects.send(address(role, self.node, name), { kind: 'members', membership });
   }
 
   /**
-   * Returns the groups that follow from `newest` into the next configuration. A group that missed one migration lacks that state for good,
-   * and stays excluded.
+   * Returns true once every group that inherits this log's membership has copied its state from the old acceptors to the new ones. Asks the
+   * groups that have not finished to continue.
    */
-  after(newest: Configuration): readonly string[] {
-    return (newest.version === 0 ? this.groups.filter(({ onlyIfListed }) => !onlyIfListed) : this.#in(newest)).map(({ name }) => name);
+  haveMigrated(membership: Membership): boolean {
+    const { self, address } = this.context;
+    const pending = this.#groupsIn(membership.newest).filter(({ name }) => !this.#hasMigrated(name, membership));
+    for (const { name } of pending) this.effects.send(address('proposer', self.node, name), { kind: 'takeStates', membership });
+    return pending.length === 0;
   }
 
-  /** Returns true if the change needs a new era because it changes the proposers. Registers have a fixed set of proposers within an era. */
+  /**
+   * Returns the names of the groups that will follow this log through the membership change after configuration `newest`. A group that
+   * missed an earlier change never copied its state to the new acceptors, so it stays excluded.
+   */
+  groupsAfter(newest: Configuration): readonly string[] {
+    return (newest.version === 0 ? this.groups.filter(({ onlyIfListed }) => !onlyIfListed) : this.#groupsIn(newest)).map(
+      ({ name }) => name,
+    );
+  }
+
+  /**
+   * Returns true if a membership change alters the proposers while some group inherits this log's membership. The change then needs a full
+   * reconfiguration (a new era), as for new acceptors, because registers require a fixed set of proposers between reconfigurations.
+   */
   needNewEra(newest: Configuration, next: Pick<Configuration, 'members'>): boolean {
     const proposers = (of: Pick<Configuration, 'members'>): string =>
       membersWithRole(of, 'proposer')
         .map(({ node, data }) => voterKey(node, data))
         .toSorted()
         .join();
-    return this.after(newest).length > 0 && proposers(newest) !== proposers(next);
+    return this.groupsAfter(newest).length > 0 && proposers(newest) !== proposers(next);
   }
 
   /**
-   * Returns why a dependent group cannot move to the next configuration, or undefined if all can. `stay` lists the next configuration's
-   * acceptors that are acceptors already.
+   * Checks a proposed membership change against the groups that inherit this log's membership. Returns why one of them cannot adopt `next`,
+   * or undefined if all can. `stay` lists the acceptors of `next` that are acceptors already.
    */
-  refuse(newest: Configuration, next: Configuration, stay: readonly Member[]): string | undefined {
+  refusalReason(newest: Configuration, next: Configuration, stay: readonly Member[]): string | undefined {
     const proposers = membersWithRole(next, 'proposer');
-    const idle = namesOf(membersWithRole(next, 'leader').filter((member) => !proposers.includes(member)));
-    for (const name of this.after(newest)) {
+    const nonProposers = namesOf(membersWithRole(next, 'leader').filter((member) => !proposers.includes(member)));
+    for (const name of this.groupsAfter(newest)) {
       const reason =
-        idle.length > 0
-          ? `${idle.join(', ')} could lead, and needs the role proposer for that`
+        nonProposers.length > 0
+          ? `${nonProposers.join(', ')} could lead, and needs the role proposer for that`
           : this.groups.find((group) => group.name === name)?.refuses(namesOf(membersWithRole(next, 'acceptor')), namesOf(stay));
       if (reason !== undefined) return `group ${name}, which has the same members: ${reason}`;
     }
     return undefined;
   }
 
-  answered(answer: MigrateStateResponse): void {
-    this.#taken.set(answer.group, answer);
+  onMigrationReply(answer: MigrateStateResponse): void {
+    this.#migrationReplies.set(answer.group, answer);
   }
 
-  /** Describes the migration that a dependent group is still waiting for, or returns undefined if there is none. */
+  /**
+   * Describes, for status output, which group that inherits this log's membership is still copying its state to the new acceptors, and what
+   * it waits for. Undefined if none has reported unfinished work.
+   */
   waitsFor({ newest }: Membership): string | undefined {
-    for (const { name } of this.#in(newest)) {
-      const { era, waitsFor = '' } = this.#taken.get(name) ?? {};
+    for (const { name } of this.#groupsIn(newest)) {
+      const { era, waitsFor = '' } = this.#migrationReplies.get(name) ?? {};
       if (era === newest.era && waitsFor !== '') return `group ${name}: ${waitsFor}`;
     }
     return undefined;
   }
 
-  #in({ followers = [] }: Configuration): readonly DependentGroup[] {
+  #groupsIn({ followers = [] }: Configuration): readonly DependentGroup[] {
     return this.groups.filter(({ name }) => followers.includes(name));
   }
 
-  #isDone(group: string, { newest }: Membership): boolean {
-    const known = this.#taken.get(group);
-    return known?.era === newest.era && known.waitsFor === undefined;
+  #hasMigrated(group: string, { newest }: Membership): boolean {
+    const reply = this.#migrationReplies.get(group);
+    return reply?.era === newest.era && reply.waitsFor === undefined;
   }
 }

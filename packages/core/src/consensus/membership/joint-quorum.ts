@@ -1,12 +1,18 @@
-import { type Configuration, FOUNDER_GENERATION } from '../../replication/log/membership.js';
+import { type Configuration, FOUNDER_GENERATION } from '../../replication/log/membership-types-and-codecs.js';
 import { meetsEveryPhase1, type QuorumSystem } from '../quorum.js';
-import { membersWithRole } from './configuration.js';
+import { membersWithRole } from './configuration-helpers.js';
 
-/** Returns the key under which an acceptor is counted: its name and generation, or only its name for a founding member. */
-export const voterKey = (node: string, data: string = FOUNDER_GENERATION): string =>
-  data === FOUNDER_GENERATION ? node : `${node} ${data}`;
+/**
+ * Returns the key under which an acceptor counts in a quorum: its name and data directory id (generation), or only its name for a founding
+ * member. A replaced node thus differs from its replacement.
+ */
+export const voterKey = (node: string, generation: string = FOUNDER_GENERATION): string =>
+  generation === FOUNDER_GENERATION ? node : `${node} ${generation}`;
 
-/** The acceptors of one configuration, and their quorums. The sets passed in contain `voterKey`s. */
+/**
+ * The acceptors of one configuration, and their quorums. Methods take sets of voter keys, which identify an acceptor by its name and data
+ * directory id (`voterKey`).
+ */
 export class Voters {
   readonly #keys: ReadonlyMap<string, string>;
   readonly era: number;
@@ -48,15 +54,18 @@ export class Voters {
     return nodes;
   }
 
-  /** Returns the `voterKey` of the acceptor of this name. */
+  /**
+   * Returns the key under which the named acceptor counts in a quorum: its name and, unless it is a founding member, its data directory id.
+   */
   keyOf(node: string): string {
     return this.#keys.get(node) ?? node;
   }
 }
 
 /**
- * Joint quorum for phase 1 during a reconfiguration. A ballot needs promises from a phase-1 quorum of its era's acceptors and, until that
- * era is settled, also from a phase-1 quorum of the previous era's acceptors, which the same promises bind. (`RULES.md` §4.5, P1)
+ * Joint quorum for phase 1 during a reconfiguration. A ballot needs promises from a phase-1 quorum of its own configuration and, until the
+ * change to that configuration is complete, also from a phase-1 quorum of the previous one, whose acceptors the same promises bind.
+ * (`RULES.md` §4.5, P1)
  */
 export class JointQuorum {
   readonly nodes: readonly string[];
@@ -65,17 +74,21 @@ export class JointQuorum {
     this.nodes = [...new Set(all.flatMap(({ nodes }) => nodes))];
   }
 
-  /** Returns the acceptors of an era, if their promises are needed. */
+  /** Returns the acceptors of configuration number `era`, or undefined if their promises are not needed. */
   of(era: number): Voters | undefined {
     return this.all.find((voters) => voters.era === era);
   }
 
-  /** Returns the `voterKey` of this name in each configuration. */
+  /**
+   * Returns the named acceptor's key (name and data directory id) in each configuration. The keys differ while a node is being replaced.
+   */
   keysOf(node: string): readonly string[] {
     return this.all.map((voters) => voters.keyOf(node));
   }
 
-  /** Returns true if every acceptor of this name has replied. There may be two, with different generations. */
+  /**
+   * Returns true if every acceptor of this name has replied. While a node is being replaced there are two: the old one and its replacement.
+   */
   hasAnswered(node: string, counted: ReadonlySet<string>): boolean {
     return this.all.every((voters) => voters.hasAnswered(node, counted));
   }

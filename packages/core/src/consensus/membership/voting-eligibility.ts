@@ -1,9 +1,12 @@
 import type { ActorContext } from '../../actor/actor.js';
-import { type Configuration, FOUNDER_GENERATION, type Member, type Membership } from '../../replication/log/membership.js';
-import type { Admission, KnownMembers } from '../enrolment/admission.js';
-import { configurationOf, membersWithRole } from './configuration.js';
+import { type Configuration, FOUNDER_GENERATION, type Member, type Membership } from '../../replication/log/membership-types-and-codecs.js';
+import type { Admission, KnownMembers } from '../enrolment/voter-admission.js';
+import { configurationOf, membersWithRole } from './configuration-helpers.js';
 
-/** An acceptor's eligibility at the ballots of an era. 'may promise' applies to an acceptor that belongs only to the previous era. */
+/**
+ * Whether an acceptor may answer at the ballots of an era (one configuration of acceptors), and if not, why. 'may promise' applies to an
+ * acceptor that belongs only to the previous configuration.
+ */
 export type EraEligibility =
   | 'may vote'
   | 'may promise'
@@ -23,27 +26,30 @@ export interface KnownEras {
 }
 
 /**
- * An acceptor's voting eligibility across reconfigurations. It answers at a ballot only if it is admitted in every configuration that lists
- * it with its own generation and may count the answer. (`RULES.md` §4.5, A1 to A3)
+ * Decides at which ballots an acceptor may promise or vote while the membership changes. Each configuration that lists the acceptor and
+ * could count its answer must first have confirmed that its disk is neither lost nor stale. (`RULES.md` §4.5, A1 to A3)
  */
 export class VotingEligibility implements KnownMembers {
-  readonly #countedIn = new Map<number, readonly number[]>();
-  /** Cache of an era in which this acceptor may vote. Cleared when the membership changes. */
-  #votesIn: number | undefined;
+  readonly #countingEras = new Map<number, readonly number[]>();
+  /**
+   * The number (era) of the configuration in which this acceptor was last found to be allowed to vote. A cache, cleared when the membership
+   * changes.
+   */
+  #cachedVotingEra: number | undefined;
 
   constructor(
     protected readonly context: ActorContext,
-    private readonly known: KnownEras,
+    private readonly knownEras: KnownEras,
     private readonly admission: () => Admission,
     private readonly isFormed: () => boolean,
   ) {}
 
   get membership(): Membership {
-    return this.known.membership;
+    return this.knownEras.membership;
   }
 
   get joins(): boolean {
-    return this.known.joins;
+    return this.knownEras.joins;
   }
 
   get changes(): number {
@@ -51,17 +57,18 @@ export class VotingEligibility implements KnownMembers {
   }
 
   isNewcomer(node: string, generation: string, after = ''): boolean {
-    return this.#lastIn(node, generation) > this.#lastIn(node, after);
+    return this.#lastListedVersion(node, generation) > this.#lastListedVersion(node, after);
   }
 
   /**
-   * Returns the version of the latest configuration, newest or previous, that lists `node` as an acceptor with this generation, or 0 if
-   * neither does.
+   * Returns the version of the latest configuration, newest or previous, that lists `node` as an acceptor with the data directory id
+   * `generation`, or 0 if neither does.
    */
-  #lastIn(node: string, data: string): number {
+  #lastListedVersion(node: string, generation: string): number {
     const { newest, before } = this.membership;
-    const lists = (each: Configuration): boolean => membersWithRole(each, 'acceptor').some((one) => one.node === node && one.data === data);
-    return data === FOUNDER_GENERATION ? 0 : ([newest, before].find((each) => each !== undefined && lists(each))?.version ?? 0);
+    const lists = (each: Configuration): boolean =>
+      membersWithRole(each, 'acceptor').some((one) => one.node === node && one.data === generation);
+    return generation === FOUNDER_GENERATION ? 0 : ([newest, before].find((each) => each !== undefined && lists(each))?.version ?? 0);
   }
 
   isFirst(changes: number): boolean {
@@ -73,21 +80,24 @@ export class VotingEligibility implements KnownMembers {
 
   refused(): void {}
 
-  /** Recomputes eligibility once this acceptor is formed. Until then, it could not know that a founding member of its name meant itself. */
+  /**
+   * Called when this acceptor is confirmed as a founding member of the cluster. Recomputes the configurations in which it may vote, since
+   * until now a founder of the same name could have been an earlier node.
+   */
   formed(): void {
-    this.#countedIn.clear();
-    this.#votesIn = undefined;
+    this.#countingEras.clear();
+    this.#cachedVotingEra = undefined;
     this.enter();
   }
 
   /** Adopts `membership` and returns true if it is new. The caller must persist it before the next reply. */
   learn(membership: Membership): boolean {
-    if (!this.known.learn(membership)) return false;
+    if (!this.knownEras.learn(membership)) return false;
     this.formed();
     return true;
   }
 
-  /** Enrols this acceptor with the acceptors of each configuration that lists it. */
+  /** Registers this acceptor's data directory with the acceptors of each configuration that lists it, to get the right to vote there. */
   enter(): void {
     const { newest, before, settled } = this.membership;
     for (const configuration of [newest, before]) {
@@ -105,20 +115,23 @@ export class VotingEligibility implements KnownMembers {
   }
 
   at(era: number): EraEligibility {
-    if (era === this.#votesIn) return 'may vote';
+    if (era === this.#cachedVotingEra) return 'may vote';
     const { settled } = this.membership;
     if (era < settled.era) return 'past';
-    if (!this.known.knows(era)) return 'a ballot of an era that is not known here';
-    let eras = this.#countedIn.get(era);
-    if (eras === undefined) this.#countedIn.set(era, (eras = this.#erasOf(era)));
+    if (!this.knownEras.knows(era)) return 'a ballot of an era that is not known here';
+    let eras = this.#countingEras.get(era);
+    if (eras === undefined) this.#countingEras.set(era, (eras = this.#erasOf(era)));
     if (eras.length === 0) return 'not a member';
     for (const each of eras) if (!this.admission().mayVoteIn(each)) return 'not admitted';
     if (!eras.includes(era)) return 'may promise';
-    this.#votesIn = era;
+    this.#cachedVotingEra = era;
     return 'may vote';
   }
 
-  /** Returns the eras whose configurations list this acceptor and may count its answer at a ballot of `era`. */
+  /**
+   * Returns the numbers of the membership configurations in which this acceptor's answer to a ballot of configuration `era` would count:
+   * `era` and, while the change to it is in progress, the previous one, each only if it lists this acceptor.
+   */
   #erasOf(era: number): readonly number[] {
     return (this.membership.settled.era < era ? [era, era - 1] : [era]).filter((each) => {
       const configuration = configurationOf(this.membership, each);
@@ -126,7 +139,10 @@ export class VotingEligibility implements KnownMembers {
     });
   }
 
-  /** This acceptor's generation, if it joined after formation. Its name is then not enough to identify its answers. */
+  /**
+   * The id of this acceptor's data directory (its generation), if it joined after bootstrap. Its replies carry it, because an earlier node
+   * may have had the same name.
+   */
   get by(): string | undefined {
     const { self, generation } = this.context;
     return this.isNewcomer(self.node, generation) ? generation : undefined;
@@ -136,10 +152,11 @@ export class VotingEligibility implements KnownMembers {
     return this.isAmong(membersWithRole(configuration, 'acceptor'));
   }
 
-  /** Returns true if one of these members is this node, with its current generation. */
+  /** Returns true if one of these members is this node with its current data, rather than an earlier node of the same name. */
   protected isAmong(members: readonly Member[]): boolean {
     const { self, generation } = this.context;
-    // While a cluster is being formed, every listed node counts as a founding member.
+    // The membership lists founders by name only, without a data directory id. Such an entry refers to this node if the node is a confirmed
+    // founder, or if the membership has never changed and the node is not joining an existing cluster.
     const isFormed = (this.changes === 0 && !this.joins) || this.isFormed();
     return members.some(({ node, data }) => node === self.node && (data === FOUNDER_GENERATION ? isFormed : data === generation));
   }

@@ -1,19 +1,25 @@
 import { catchError, concatMap, ignoreElements, lastValueFrom, type Observable, of } from 'rxjs';
-import type { Change, ChangedState, Changes, ChangesOptions } from '../../replication/changes.js';
-import { type LogClient, type MemberChanges, QueryError, type QueryOptions, type SubmitOptions } from '../../replication/client.js';
+import type { Change, ChangedState, Changes, ChangesOptions } from '../../replication/change-feed-types.js';
+import {
+  type LogClient,
+  type MemberChanges,
+  QueryError,
+  type QueryOptions,
+  type SubmitOptions,
+} from '../../replication/client-types-and-errors.js';
 import { type BatchCodec, lengthPrefixed } from '../../replication/codec.js';
 import type { Replica } from '../../replication/replica.js';
 import type { StateMachineCodecs } from '../../replication/state-machine.js';
-import { VERSION_CODEC, VERSION_QUERY } from '../../replication/versions.js';
-import type { GivesState, StateFragment } from '../../wiring/gives-state.js';
+import { VERSION_CODEC, VERSION_QUERY } from '../../replication/versioned-machine.js';
 import type { ClientPort } from '../../wiring/protocol.js';
-import { outcome$, type Settle } from '../calls/settle.js';
+import type { GivesState, StateFragment } from '../../wiring/snapshot-stream-interface.js';
+import { outcome$, type Settle } from '../calls/call-completion.js';
 import { StopErrors } from '../stop-errors.js';
-import { LogCalls } from './client/log-calls.js';
+import { LogCalls } from './client/call-dispatcher.js';
 import { ChangeFeedClient } from './features/change-feed/change-feed-client.js';
 import { awaitReadBarrier, StateStreamClient } from './features/change-feed/state-stream-client.js';
 import { toObservable } from './features/change-feed/to-observable.js';
-import { MemberCalls } from './members/member-calls.js';
+import { MemberCalls } from './members/member-change-client.js';
 import type {
   Ask,
   ChangesRead,
@@ -28,12 +34,12 @@ import type {
   Upgrade,
   Upgraded,
 } from './messages.js';
-import { UpgradeCalls } from './versions/upgrade-calls.js';
+import { UpgradeCalls } from './versions/format-upgrade-client.js';
 import { VersionGate } from './versions/version-gate.js';
 
 const EMPTY_BYTES = new Uint8Array(0);
 
-/** The node interface that the client needs. */
+/** The services that the client needs from its node, such as a clock and a way to send requests to the local proposer. */
 export interface MultiPaxosClientPort extends Pick<ClientPort, 'now' | 'soon' | 'logs' | 'obstacle' | 'failure' | 'meter'> {
   send(message: Submit | Retry | Ask | Upgrade | MembersWish | ReadOn | ReadChanges): void;
 }
@@ -64,9 +70,9 @@ export class MultiPaxosClient implements LogClient, GivesState {
     commands: BatchCodec<unknown> = lengthPrefixed(codecs.command),
     newReplica?: () => Replica,
     /** Returns the state machine version that a command requires. Absent if there is only one version. */
-    needs?: (command: unknown) => number,
+    requiredVersion?: (command: unknown) => number,
   ) {
-    if (needs !== undefined) this.#versions = new VersionGate(needs, (options) => this.#versionInForce(options));
+    if (requiredVersion !== undefined) this.#versions = new VersionGate(requiredVersion, (options) => this.#activeVersion(options));
     this.#calls = new LogCalls(multiPaxosClientPort, codecs, validate, commandBytes, results);
     this.#upgrades = new UpgradeCalls(multiPaxosClientPort);
     this.#members = new MemberCalls(multiPaxosClientPort);
@@ -75,9 +81,9 @@ export class MultiPaxosClient implements LogClient, GivesState {
       multiPaxosClientPort,
       { codecs, batches: { commands, results }, newReplica },
       {
-        end: () => this.#reaches(0).then(() => this.position),
+        end: () => this.#awaitSlot(0).then(() => this.position),
         state: (atLeast) => this.state(atLeast),
-        reaches: (slot) => this.#reaches(slot),
+        reaches: (slot) => this.#awaitSlot(slot),
       },
     );
   }
@@ -87,7 +93,7 @@ export class MultiPaxosClient implements LogClient, GivesState {
   }
 
   submit(command: unknown, options?: SubmitOptions): Promise<unknown> {
-    if (this.#versions?.holds(command))
+    if (this.#versions?.blocks(command))
       return lastValueFrom(this.#versions.open$(command, options)).then(() => this.submit(command, options));
     return new Promise((resolve, reject) => {
       this.#calls.submit(command, options, { resolve, reject });
@@ -102,7 +108,7 @@ export class MultiPaxosClient implements LogClient, GivesState {
 
   submit$(command: unknown, options?: SubmitOptions): Observable<unknown> {
     const versions = this.#versions;
-    if (versions?.holds(command)) return versions.open$(command, options).pipe(concatMap(() => this.submit$(command, options)));
+    if (versions?.blocks(command)) return versions.open$(command, options).pipe(concatMap(() => this.submit$(command, options)));
     return this.#observable((settle) => this.#calls.submit(command, options, settle));
   }
 
@@ -111,7 +117,7 @@ export class MultiPaxosClient implements LogClient, GivesState {
   }
 
   upgrade(options?: SubmitOptions): Promise<number> {
-    return this.#upgrades.begin(options);
+    return this.#upgrades.start(options);
   }
 
   changeMembers(changes: MemberChanges, options?: SubmitOptions): Promise<void> {
@@ -131,19 +137,19 @@ export class MultiPaxosClient implements LogClient, GivesState {
   }
 
   reached(deadline: number): Promise<number> {
-    return this.#reaches(0, deadline).then(() => this.position);
+    return this.#awaitSlot(0, deadline).then(() => this.position);
   }
 
   state(atLeast: number): AsyncIterable<StateFragment> {
     return this.#states.read(atLeast);
   }
 
-  told(message: ProposerResponse): void {
+  onResponse(message: ProposerResponse): void {
     if (message.kind === 'settled') this.#calls.settled(message);
-    else if (message.kind === 'readSoFar') this.#states.told(message);
-    else if (message.kind === 'changesRead') this.#changes.told(message);
-    else if (message.kind === 'upgraded') this.#upgrades.told(message);
-    else this.#members.told(message);
+    else if (message.kind === 'readSoFar') this.#states.onResponse(message);
+    else if (message.kind === 'changesRead') this.#changes.onResponse(message);
+    else if (message.kind === 'upgraded') this.#upgrades.onResponse(message);
+    else this.#members.onResponse(message);
   }
 
   /** Fails all pending calls, because the node is stopping or has failed. */
@@ -157,15 +163,17 @@ export class MultiPaxosClient implements LogClient, GivesState {
   }
 
   /** Resolves once a linearizable read has seen all slots below `slot`. */
-  #reaches(slot: number, deadline?: number): Promise<void> {
+  #awaitSlot(slot: number, deadline?: number): Promise<void> {
     return awaitReadBarrier((settle) => this.#calls.read(EMPTY_BYTES, deadline, slot, settle));
   }
 
-  #versionInForce({ deadline }: SubmitOptions = {}): Observable<number> {
-    const asked$ = this.#observable((settle) => this.#calls.read(VERSION_QUERY, deadline, 0, settle, VERSION_CODEC)) as Observable<number>;
-    return asked$.pipe(
+  #activeVersion({ deadline }: SubmitOptions = {}): Observable<number> {
+    const version$ = this.#observable((settle) =>
+      this.#calls.read(VERSION_QUERY, deadline, 0, settle, VERSION_CODEC),
+    ) as Observable<number>;
+    return version$.pipe(
       catchError((error) => {
-        // The query fails on a Synod release without state machine versions, which implies version 1.
+        // Older Synod releases do not know state machine versions and reject the version query. Their active version is always 1.
         if (error instanceof QueryError) return of(1);
         throw error;
       }),

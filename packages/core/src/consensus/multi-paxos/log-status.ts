@@ -1,20 +1,20 @@
-import type { ObstacleDiagnosis } from '../../text/diagnosis.js';
+import type { ObstacleDiagnosis } from '../../text/diagnosis-codes.js';
 import type { BriefStatus, Gauges } from '../../wiring/protocol.js';
 import type { LeaderStrategies } from './leader/strategies.js';
 
 /**
- * Builds the full status of a log group from the gauges of its roles on this node. `leaderlessReason` is the message to report if there is no
- * leader.
+ * Builds the full status of a log group from the current values (gauges) that its roles on this node expose. `leaderlessReason` is the
+ * message to report if there is no leader.
  */
 export const logStatus = (gauges: Gauges, leaderlessReason: string): Readonly<Record<string, unknown>> => {
   const { learner: { saving: __, saveProgress: ____, ...learner } = {}, acceptor = {}, proposer = {} } = gauges;
   const { whyStays: ___, ...leader } = gauges.leader ?? {};
-  const { underWay: _, ...rest } = proposer;
+  const { underWay: _, ...proposerGauges } = proposer;
   const digests = (learner.digests as (() => unknown) | undefined)?.();
   return {
     ...acceptor,
     ...learner,
-    ...rest,
+    ...proposerGauges,
     ...leader,
     ...(leader.executed !== undefined && { executed: executedBy(leader.executed as Progress) }),
     ...briefLogStatus(gauges, leaderlessReason),
@@ -26,25 +26,26 @@ export const logStatus = (gauges: Gauges, leaderlessReason: string): Readonly<Re
 
 type Progress = ReadonlyMap<string, { readonly applied: number }>;
 
-const executedBy = (told: Progress): Readonly<Record<string, number>> =>
-  Object.fromEntries([...told].map(([node, { applied }]) => [node, applied]));
+const executedBy = (progress: Progress): Readonly<Record<string, number>> =>
+  Object.fromEntries([...progress].map(([node, { applied }]) => [node, applied]));
 
 /** Builds the subset of the status that is polled frequently. */
 export const briefLogStatus = ({ leader = {}, acceptor = {}, proposer = {} }: Gauges, leaderlessReason: string): BriefStatus => {
   const { members, membersVersion, unknownQuorums, underWay, change = underWay } = proposer;
-  const hears = hearsLeaders(leader);
-  const nobodyLeads = hears ? [leaderlessReason, underWay].filter(Boolean).join('; ') : undefined;
-  // An acceptor that is not a voter is not waiting for admission, and its node is served by the voters.
+  const detectsLeader = canDetectLeader(leader);
+  const noLeaderText = detectsLeader ? [leaderlessReason, underWay].filter(Boolean).join('; ') : undefined;
+  // Report why this node's acceptor cannot vote yet only if it is meant to be a voter. A non-voting node is served by the voters
+  // regardless.
   const waiting = acceptor.noVote === undefined && acceptor.obstacle !== undefined ? acceptor : leader;
   const [obstacle, obstacleDiagnosis]: readonly [unknown, ObstacleDiagnosis | undefined] =
     unknownQuorums !== undefined
       ? [unknownQuorums, { code: 'UNKNOWN_QUORUMS' }]
       : waiting.obstacle !== undefined
         ? [waiting.obstacle, waiting.obstacleDiagnosis]
-        : [nobodyLeads, hears ? { code: 'NO_LEADER' } : undefined];
+        : [noLeaderText, detectsLeader ? { code: 'NO_LEADER' } : undefined];
   return {
-    // A proposer with nothing to send does not notice that its leader is gone.
-    leader: hears ? leader.leader : proposer.leader,
+    // Prefer the leader role's view of who leads, because a proposer with nothing to send does not notice that its leader is gone.
+    leader: detectsLeader ? leader.leader : proposer.leader,
     obstacle,
     obstacleDiagnosis,
     change: leader.change ?? change,
@@ -56,9 +57,12 @@ export const briefLogStatus = ({ leader = {}, acceptor = {}, proposer = {} }: Ga
  * True if this node can detect that there is no leader, which only members with the `leader` role can. Other nodes notice only when they
  * send requests.
  */
-const hearsLeaders = (leader: Readonly<Record<string, unknown>>): boolean => 'phase' in leader && leader.mayLead !== false;
+const canDetectLeader = (leader: Readonly<Record<string, unknown>>): boolean => 'phase' in leader && leader.mayLead !== false;
 
-/** Returns the status message for a group without a leader. `election` is the group's custom election rule, which may name no live node. */
+/**
+ * Returns the status message for a group without a leader. If the group has a custom rule for which nodes may lead (`election`), the
+ * message adds that one of those nodes must be up.
+ */
 export const leaderlessReason = (election: LeaderStrategies['election']): string =>
   `no node leads: a quorum of the voting nodes must be up and connected${election === undefined ? '' : ', and election(…) must name one that is up'}`;
 
@@ -66,7 +70,7 @@ export const leaderlessReason = (election: LeaderStrategies['election']): string
  * Returns the highest of the given numbers. Each role learns the commit index separately and all values are valid, so the highest is the
  * most recent.
  */
-const highest = (...known: readonly unknown[]): number | undefined => {
-  const numbers = known.filter((value) => typeof value === 'number');
+const highest = (...values: readonly unknown[]): number | undefined => {
+  const numbers = values.filter((value) => typeof value === 'number');
   return numbers.length > 0 ? Math.max(...numbers) : undefined;
 };

@@ -1,8 +1,8 @@
 import { NEWEST_FORMAT } from '../../replication/log/entry.js';
 import { DEFAULT_SESSION_LIMITS, type SessionLimits } from '../../replication/log/sessions.js';
 import type { SettingsOf } from '../option-aliases.js';
-import { SettingsCheck } from '../settings.js';
-import { ENVELOPE_BYTES } from './sizes.js';
+import { SettingsCheck } from '../settings-check.js';
+import { ENVELOPE_BYTES } from './message-size-limits.js';
 
 /** Multi-Paxos options. Times are in ms and sizes in bytes. The defaults suit a local network. */
 export interface MultiPaxosOptions {
@@ -32,11 +32,14 @@ export interface MultiPaxosOptions {
    * Must be the same on every node.
    */
   readonly resultBytes: number;
-  /** Size in bytes at which a batch is closed. */
+  /** Size in bytes at which a proposer stops adding commands to a batch, which shares one slot of the log. */
   readonly batchBytes: number;
   /** A learner takes a snapshot after this many slots or bytes of log, whichever comes first. */
   readonly snapshot: { readonly slots: number; readonly bytes: number };
-  /** Number of slots retained below the last common snapshot, so that a slightly lagging learner can catch up without a snapshot. */
+  /**
+   * Number of slots that acceptors keep below the point up to which snapshots would let them truncate the log, so that a slightly lagging
+   * learner can catch up without a snapshot.
+   */
   readonly tail: number;
   /**
    * Bytes of executed batches to retain for change feed readers (`changes`), in memory and in snapshots, so that they survive restarts. Max
@@ -113,28 +116,28 @@ const check = new SettingsCheck('multiPaxos', FRACTIONAL_OPTIONS, [], ['keep'], 
   reads: ['index', 'lease', 'quorum'],
   changedReplay: ['refuse', 'accept'],
 });
-const refuse = (what: string): never => check.refuse(what);
+const refuse = (problem: string): never => check.refuse(problem);
 
 const MAX_KEEP_BYTES = 256 * 1024 * 1024;
 
 /** Merges the settings with the defaults and validates them. Throws `ConfigurationError` (`BAD_OPTION`), naming the option. */
 export const withDefaults = (given: MultiPaxosSettings): MultiPaxosOptions => {
-  const whole = check.merged(given, DEFAULTS);
-  if (whole.election.least < 3 * whole.heartbeat)
-    refuse(`election.min is ${whole.election.least} ms; it must be at least three heartbeats, ${3 * whole.heartbeat} ms`);
-  if (whole.logBytes < 4 * whole.snapshot.bytes)
+  const merged = check.merged(given, DEFAULTS);
+  if (merged.election.least < 3 * merged.heartbeat)
+    refuse(`election.min is ${merged.election.least} ms; it must be at least three heartbeats, ${3 * merged.heartbeat} ms`);
+  if (merged.logBytes < 4 * merged.snapshot.bytes)
     refuse(
-      `logBytes is ${whole.logBytes}; it must be at least four times snapshot.bytes, ${4 * whole.snapshot.bytes}, or the log fills up before a snapshot lets it be truncated`,
+      `logBytes is ${merged.logBytes}; it must be at least four times snapshot.bytes, ${4 * merged.snapshot.bytes}, or the log fills up before a snapshot lets it be truncated`,
     );
-  if (whole.format > NEWEST_FORMAT) refuse(`format is ${whole.format}; this version of Synod supports formats 1 to ${NEWEST_FORMAT}`);
-  if (whole.keep > MAX_KEEP_BYTES)
-    refuse(`keep is ${whole.keep}; at most ${MAX_KEEP_BYTES} bytes are allowed, since each snapshot holds them`);
-  check.ordered(whole.election, 'election');
-  if (whole.reads === 'lease' && !(leaseTime(whole) > whole.heartbeat))
+  if (merged.format > NEWEST_FORMAT) refuse(`format is ${merged.format}; this version of Synod supports formats 1 to ${NEWEST_FORMAT}`);
+  if (merged.keep > MAX_KEEP_BYTES)
+    refuse(`keep is ${merged.keep}; at most ${MAX_KEEP_BYTES} bytes are allowed, since each snapshot holds them`);
+  check.ordered(merged.election, 'election');
+  if (merged.reads === 'lease' && !(leaseTime(merged) > merged.heartbeat))
     refuse(
-      `clockDrift is ${whole.clockDrift}; it must be far enough below 1 that a lease, which ends after ${whole.election.least} ms by any clock, outlasts a heartbeat, ${whole.heartbeat} ms`,
+      `clockDrift is ${merged.clockDrift}; it must be far enough below 1 that a lease, which ends after ${merged.election.least} ms by any clock, outlasts a heartbeat, ${merged.heartbeat} ms`,
     );
-  return whole;
+  return merged;
 };
 
 /**
@@ -144,7 +147,10 @@ export const withDefaults = (given: MultiPaxosSettings): MultiPaxosOptions => {
 export const leaseTime = ({ election, clockDrift }: Pick<MultiPaxosOptions, 'election' | 'clockDrift'>): number =>
   (election.least * (1 - clockDrift)) / (1 + clockDrift);
 
-/** Min size in bytes that `fitToFrameSize` reduces a limit to. Failing to start is better than starting and refusing every command. */
+/**
+ * Min size in bytes to which `fitToFrameSize` lowers the limits on commands and results. If the transport cannot carry even that, the node
+ * fails to start, rather than starting and refusing every command.
+ */
 const MIN_FITTED_BYTES = 1024;
 
 /**
@@ -152,11 +158,11 @@ const MIN_FITTED_BYTES = 1024;
  * `ConfigurationError` (`BAD_OPTION`) if an explicit size does not fit.
  */
 export const fitToFrameSize = (options: MultiPaxosOptions, settings: MultiPaxosSettings, maxFrameBytes: number): MultiPaxosOptions => {
-  const room = maxFrameBytes - ENVELOPE_BYTES;
+  const payloadBytes = maxFrameBytes - ENVELOPE_BYTES;
   const {
     batchBytes,
-    commandBytes = Math.min(options.commandBytes, Math.max(MIN_FITTED_BYTES, room - batchBytes)),
-    resultBytes = Math.min(options.resultBytes, Math.max(MIN_FITTED_BYTES, room)),
+    commandBytes = Math.min(options.commandBytes, Math.max(MIN_FITTED_BYTES, payloadBytes - batchBytes)),
+    resultBytes = Math.min(options.resultBytes, Math.max(MIN_FITTED_BYTES, payloadBytes)),
   } = { batchBytes: options.batchBytes, ...settings };
   const largest = Math.max(commandBytes + batchBytes, resultBytes) + ENVELOPE_BYTES;
   if (largest > maxFrameBytes)

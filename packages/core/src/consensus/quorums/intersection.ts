@@ -20,16 +20,16 @@ export const findDisjointQuorums = ({ members, isPhase1, isPhase2 }: QuorumSyste
     const outside = members.filter((_, i) => (set & (1 << i)) === 0);
     // The complement of a phase-1 quorum must not be a phase-2 quorum.
     if (isPhase1(new Set(inside)) && isPhase2(new Set(outside)))
-      return { phase1: least(inside, isPhase1), phase2: least(outside, isPhase2) };
+      return { phase1: minimalQuorum(inside, isPhase1), phase2: minimalQuorum(outside, isPhase2) };
   }
   return undefined;
 };
 
-const least = (nodes: readonly string[], isQuorum: (nodes: ReadonlySet<string>) => boolean): readonly string[] => {
-  let kept = nodes;
+const minimalQuorum = (nodes: readonly string[], isQuorum: (nodes: ReadonlySet<string>) => boolean): readonly string[] => {
+  let quorum = nodes;
   for (const node of nodes) {
-    const without = kept.filter((other) => other !== node);
-    if (isQuorum(new Set(without))) kept = without;
+    const without = quorum.filter((other) => other !== node);
+    if (isQuorum(new Set(without))) quorum = without;
   }
-  return kept;
+  return quorum;
 };

@@ -1,7 +1,7 @@
 import type { QuorumSystem, Quorums } from '../quorum.js';
 import { findDisjointQuorums, MAX_ENUMERATED_ACCEPTORS } from './intersection.js';
-import { namedRule } from './named.js';
-import { describeGap, onlyMembers, refuse, wholeNumber } from './refuse.js';
+import { namedRule } from './rule-serialization.js';
+import { describeGap, onlyMembers, refuse, wholeNumber } from './validation-helpers.js';
 
 /** The weight of each acceptor, and the weight that a quorum needs. */
 export interface Weights {
@@ -22,23 +22,28 @@ const MAX_WEIGHT = 1_000_000;
 export const weighted = ({ weights, phase1, phase2 }: Weights): Quorums =>
   namedRule('weighted', { weights, phase1, phase2 }, (members) => {
     onlyMembers('weighted: weights', Object.keys(weights), members);
-    const own = new Map(members.map((member) => [member, wholeNumber(`weighted: weights.${member}`, weights[member], MAX_WEIGHT)]));
-    const whole = [...own.values()].reduce((sum, weight) => sum + weight, 0);
-    const half = Math.floor(whole / 2) + 1;
-    const needs = [wholeNumber('weighted: phase1', phase1 ?? half, whole), wholeNumber('weighted: phase2', phase2 ?? half, whole)] as const;
-    const weighs = (least: number) => (nodes: ReadonlySet<string>) => {
+    const memberWeights = new Map(
+      members.map((member) => [member, wholeNumber(`weighted: weights.${member}`, weights[member], MAX_WEIGHT)]),
+    );
+    const totalWeight = [...memberWeights.values()].reduce((sum, weight) => sum + weight, 0);
+    const majorityWeight = Math.floor(totalWeight / 2) + 1;
+    const thresholds = [
+      wholeNumber('weighted: phase1', phase1 ?? majorityWeight, totalWeight),
+      wholeNumber('weighted: phase2', phase2 ?? majorityWeight, totalWeight),
+    ] as const;
+    const reaches = (threshold: number) => (nodes: ReadonlySet<string>) => {
       let sum = 0;
-      for (const [member, weight] of own) if (nodes.has(member)) sum += weight;
-      return sum >= least;
+      for (const [member, weight] of memberWeights) if (nodes.has(member)) sum += weight;
+      return sum >= threshold;
     };
-    const said = [...own].map(([node, weight]) => `${node}=${weight}`).sort();
+    const entries = [...memberWeights].map(([node, weight]) => `${node}=${weight}`).sort();
     const system: QuorumSystem = {
       members,
-      isPhase1: weighs(needs[0]),
-      isPhase2: weighs(needs[1]),
-      fingerprint: `weighted(${needs};${said.join(',')})`,
+      isPhase1: reaches(thresholds[0]),
+      isPhase2: reaches(thresholds[1]),
+      fingerprint: `weighted(${thresholds};${entries.join(',')})`,
     };
-    if (needs[0] + needs[1] <= whole) check(system, needs, whole);
+    if (thresholds[0] + thresholds[1] <= totalWeight) checkIntersection(system, thresholds, totalWeight);
     return system;
   });
 
@@ -46,10 +51,10 @@ export const weighted = ({ weights, phase1, phase2 }: Weights): Quorums =>
  * Checks intersection on the actual sets. Quorums may intersect even if the sum of the thresholds does not exceed the total weight: with
  * three acceptors of weight 3, thresholds of 4 and 5 both need two acceptors.
  */
-const check = (system: QuorumSystem, [phase1, phase2]: readonly [number, number], whole: number): void => {
+const checkIntersection = (system: QuorumSystem, [phase1, phase2]: readonly [number, number], totalWeight: number): void => {
   const gap = findDisjointQuorums(system);
-  const advice = `phase1 ${phase1} and phase2 ${phase2} should together be more than ${whole}, which all weigh`;
+  const advice = `phase1 ${phase1} and phase2 ${phase2} should together be more than ${totalWeight}, the total weight`;
   if (gap !== undefined) refuse(`weighted: ${describeGap(gap)}; ${advice}`);
   if (system.members.length > MAX_ENUMERATED_ACCEPTORS)
-    refuse(`weighted: quorums may not meet, and there are too many to look at; ${advice}`);
+    refuse(`weighted: quorums might not intersect, and there are too many to check; ${advice}`);
 };

@@ -23,22 +23,25 @@ export interface VoteEvent extends KeyEvent {
   readonly state: Uint8Array;
 }
 
-/** An acceptor erases a key that held the tombstone of `ballot`. `ages` are the min ages that it accepts from proposers from now on. */
+/**
+ * An acceptor garbage-collects a key that held the tombstone of `ballot`. `ages` are the min fencing counters that proposers' messages must
+ * carry from now on.
+ */
 export interface EraseEvent extends KeyEvent {
   readonly event: 'erase';
   readonly ages: readonly ProposerAge[];
 }
 
-/** An acceptor stops responding in all terms before `term`, for all keys. */
+/** An acceptor stops responding to the ballots of all terms (reconfiguration phases) before `term`, for all keys. */
 export interface EndEvent extends TraceEvent {
   readonly event: 'end';
   readonly term: number;
 }
 
 /**
- * A proposer starts phase 2 with the promises of the acceptors `by`, which are identified by name, and also by generation if they joined
- * later. `from` is the version of the state that it found. Voters also promise `next` if that is set. `term` is the proposer's current
- * term.
+ * Trace event: a proposer starts phase 2 for a key. `by` lists the acceptors that promised (with their data directory ids if they joined
+ * later), and `from` is the state version that phase 1 found. `next`, if set, is a ballot that voters also promise. `term` numbers the
+ * proposer's reconfiguration phase.
  */
 export interface ProposeEvent extends KeyEvent {
   readonly event: 'propose';
@@ -55,7 +58,10 @@ export interface ChooseEvent extends KeyEvent {
   readonly state: Uint8Array;
 }
 
-/** A proposer forgets its state for a key that was deleted at `ballot`. Its age is now `age`, and it uses only rounds above that ballot. */
+/**
+ * Trace event: a proposer drops its cached state for a key that was deleted at `ballot`, and uses only higher rounds from now on. `age` is
+ * its new count of such deletions, by which acceptors reject its earlier messages.
+ */
 export interface FenceEvent extends KeyEvent {
   readonly event: 'fence';
   readonly age: number;

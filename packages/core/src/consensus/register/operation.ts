@@ -1,4 +1,4 @@
-import { sameBytes } from '../../encoding/bytes.js';
+import { sameBytes } from '../../encoding/byte-reader-writer.js';
 import type { Codec } from '../../replication/codec.js';
 import type { RegisterState, VersionAllocator } from './state.js';
 
@@ -7,7 +7,7 @@ export class Rejected {
   constructor(readonly reason: string) {}
 }
 
-/** Creates the value that a change returns to refuse the update, with a reason. */
+/** Return `reject(reason)` from a register's change function to leave the value as it is and fail the call with that reason. */
 export const reject = (reason: string): Rejected => new Rejected(reason);
 
 /** The value that a change returns if it has nothing to change. The state stays as it is, regardless of how it was encoded. */
@@ -29,7 +29,7 @@ export type Outcome =
   /** The operation changed nothing, and never will. */
   | { readonly status: 'rejected'; readonly reason: string };
 
-/** The state to propose, and the outcome for the caller once it is chosen. */
+/** The result of applying an operation to a register: the state to propose, and what to report to the caller once that state is chosen. */
 export interface Decision {
   readonly state: RegisterState;
   readonly outcome: Outcome;
@@ -44,8 +44,8 @@ export class Operation {
   /** The outcome of each attempt, keyed by the version that it created, in ascending order. */
   readonly #attempts = new Map<number, Outcome>();
   /**
-   * The proposer's age when the operation was first proposed. If that age has risen since, a key was deleted, and this change may have been
-   * lost with it.
+   * The proposer's count of garbage-collected keys (`ProposerAge`) when this operation was first proposed. If the count has risen since, a
+   * deletion may have erased the evidence of whether this change was applied.
    */
   age: number | undefined;
 
@@ -54,7 +54,7 @@ export class Operation {
     private readonly codec: Codec<unknown>,
   ) {}
 
-  /** True if an attempt that changes the state was proposed, so the operation may have taken effect. */
+  /** True once any attempt of this operation has proposed a changed state to the acceptors, so that the operation may have taken effect. */
   get proposed(): boolean {
     return this.#attempts.size > 0;
   }
@@ -64,9 +64,9 @@ export class Operation {
    * attempts. Returns undefined if it cannot be determined whether the change was already applied.
    */
   decide(found: RegisterState, version: number, versionAllocator: VersionAllocator): Decision | undefined {
-    const made = versionAllocator.find(found, [...this.#attempts.keys()]);
-    if (made === 'unknown') return undefined;
-    if (made !== undefined) return { state: found, outcome: this.#attempts.get(made) as Outcome };
+    const appliedVersion = versionAllocator.find(found, [...this.#attempts.keys()]);
+    if (appliedVersion === 'unknown') return undefined;
+    if (appliedVersion !== undefined) return { state: found, outcome: this.#attempts.get(appliedVersion) as Outcome };
     try {
       return this.#attempt(found, version, versionAllocator);
     } catch (error) {
@@ -87,7 +87,8 @@ export class Operation {
 
   #isSame(value: Uint8Array | undefined, found: RegisterState): boolean {
     if (value === undefined || found.value === undefined) return value === found.value;
-    // The stored value may have been encoded differently, for example with its keys in another order, so also compare after re-encoding it.
+    // Equal values can have different bytes, for example with object keys in another order, so also compare with the stored value
+    // re-encoded.
     return sameBytes(value, found.value) || sameBytes(value, this.codec.encode(this.#valueOf(found)));
   }
 

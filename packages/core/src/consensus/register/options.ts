@@ -1,5 +1,5 @@
 import type { SettingsOf } from '../option-aliases.js';
-import { SettingsCheck } from '../settings.js';
+import { SettingsCheck } from '../settings-check.js';
 
 /** Register options. Times are in ms and sizes in bytes. The defaults suit a local network. */
 export interface RegisterOptions {
@@ -38,13 +38,16 @@ export const ENVELOPE_BYTES = 16 * 1024;
 
 const check = new SettingsCheck('register', ['retry', 'backoff.least', 'backoff.most'], [], ['cachedKeys']);
 
-/** Merges the settings with the defaults and validates them. Throws `ConfigurationError` (`BAD_OPTION`), naming the option. */
+/**
+ * Returns a register group's options: the user's settings, validated, with defaults for the rest. Throws `ConfigurationError`
+ * (`BAD_OPTION`).
+ */
 export const withDefaults = (settings: RegisterSettings): RegisterOptions => {
   // Unknown keys in `backoff` are ignored rather than rejected, for backward compatibility.
   const backoff = Object.entries(settings.backoff ?? {}).filter(([name]) => ['min', 'max', 'least', 'most'].includes(name));
-  const whole = check.merged({ ...settings, backoff: Object.fromEntries(backoff) }, DEFAULTS);
-  check.ordered(whole.backoff, 'backoff');
-  return whole;
+  const merged = check.merged({ ...settings, backoff: Object.fromEntries(backoff) }, DEFAULTS);
+  check.ordered(merged.backoff, 'backoff');
+  return merged;
 };
 
 /**
@@ -52,11 +55,11 @@ export const withDefaults = (settings: RegisterSettings): RegisterOptions => {
  * does not fit.
  */
 export const fitToFrameSize = (options: RegisterOptions, settings: RegisterSettings, maxFrameBytes: number): RegisterOptions => {
-  const room = maxFrameBytes - ENVELOPE_BYTES;
-  if (options.valueBytes <= room) return options;
-  if (settings.valueBytes !== undefined || room < 1)
+  const maxValueBytes = maxFrameBytes - ENVELOPE_BYTES;
+  if (options.valueBytes <= maxValueBytes) return options;
+  if (settings.valueBytes !== undefined || maxValueBytes < 1)
     check.refuse(
       `valueBytes ${options.valueBytes} allows messages of up to ${options.valueBytes + ENVELOPE_BYTES} bytes, but the transport carries at most ${maxFrameBytes}. Lower it, or give the transport a larger maxFrameBytes`,
     );
-  return { ...options, valueBytes: room };
+  return { ...options, valueBytes: maxValueBytes };
 };

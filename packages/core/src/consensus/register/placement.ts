@@ -1,12 +1,15 @@
 import type { Topology } from '../../wiring/topology.js';
-import type { InitialMembers } from '../membership/phase-members.js';
+import type { InitialMembers } from '../membership/inherited-membership.js';
 import type { QuorumSystem, Quorums } from '../quorum.js';
-import { quorumsOf } from '../quorums/part.js';
+import { quorumsOf } from '../quorums/quorum-module.js';
 
 /** The initial assignment of roles to nodes in a register group. Identical on every node. */
 export interface Placement extends InitialMembers {
   readonly acceptors: readonly string[];
-  /** The proposers, sorted by name. All must be listed, since a key is erased only once every proposer has forgotten it. */
+  /**
+   * All nodes that run a proposer, sorted by name. The list must be complete: a deleted key is erased only after each has dropped its
+   * cached state.
+   */
   readonly proposers: readonly string[];
 }
 

@@ -1,14 +1,14 @@
 import { ConfigurationError } from '../../errors.js';
 import { type Codec, msgpack } from '../../replication/codec.js';
-import { plainData } from '../../replication/values/plain-data.js';
+import { plainData } from '../../replication/values/plain-data-codec.js';
 import type { ProtocolPart } from '../../wiring/group.js';
 import type { ClientPort, Gauges } from '../../wiring/protocol.js';
-import { admitted } from '../enrolment/admission.js';
+import { admitted } from '../enrolment/voter-admission.js';
 import { acceptorChangeRefusal } from '../membership/dependent-groups.js';
-import { needRoles, protocolPart } from '../protocol-part.js';
+import { needRoles, protocolPart } from '../protocol-part-builder.js';
 import { Acceptor } from './acceptor/acceptor.js';
-import { Caller } from './client/caller.js';
 import { RegisterCalls, type RegisterClient } from './client/client.js';
+import { Caller } from './client/request-router.js';
 import type { AcceptorMessage, Settled } from './messages.js';
 import { BUILT_IN, BUILT_IN_CHANGES, type NamedChange, type NamedQuery, versionedValue } from './named-changes.js';
 import { fitToFrameSize, type RegisterOptions, type RegisterSettings, withDefaults } from './options.js';
@@ -43,17 +43,17 @@ export const register = <State>(parts: RegisterParts<State> = {}): ProtocolPart<
         'BAD_OPTION',
         `register: invalid name ${JSON.stringify(name)}. Names of changes and queries must not be empty or start with ${BUILT_IN}`,
       );
-  const lookUp = lookUpIn({ changes, queries } as never);
+  const lookUp = createLookup({ changes, queries } as never);
   return protocolPart({
     scope: '@synod/core/register',
     placement: placementOf,
     following: (placement) => ({ ...placement, follows: true }),
     options: (maxFrameBytes: number) => fitToFrameSize(options, settings, maxFrameBytes),
     roles: {
-      caller: (...given) => new Caller(...given),
+      caller: (...args) => new Caller(...args),
       proposer: (context, effects, placement, options) =>
-        new Proposer(context, effects, placement, options, limited(codec as Codec<unknown>, options), lookUp),
-      acceptor: (...given) => admitted<AcceptorMessage>(new Acceptor(...given)),
+        new Proposer(context, effects, placement, options, withSizeLimit(codec as Codec<unknown>, options), lookUp),
+      acceptor: (...args) => admitted<AcceptorMessage>(new Acceptor(...args)),
     },
     protocol: ({ quorum, proposers, quorumsOf }, options, actors) => ({
       name: 'register/1',
@@ -80,7 +80,7 @@ export const register = <State>(parts: RegisterParts<State> = {}): ProtocolPart<
 };
 
 /** Wraps a codec so that a change is rejected if its result is too large for a message. */
-const limited = ({ encode, decode }: Codec<unknown>, { valueBytes }: RegisterOptions): Codec<unknown> => ({
+const withSizeLimit = ({ encode, decode }: Codec<unknown>, { valueBytes }: RegisterOptions): Codec<unknown> => ({
   decode,
   encode(value) {
     const bytes = encode(value);
@@ -91,15 +91,15 @@ const limited = ({ encode, decode }: Codec<unknown>, { valueBytes }: RegisterOpt
 
 type FunctionRegistry = Readonly<Record<string, (value: unknown, argument: never, version: number) => unknown>>;
 
-const answerVersionedValue: FunctionRegistry[string] = (value, _argument, version) => versionedValue(value, version);
+const defaultQuery: FunctionRegistry[string] = (value, _argument, version) => versionedValue(value, version);
 
-const lookUpIn = ({ changes, queries }: { readonly changes: FunctionRegistry; readonly queries: FunctionRegistry }): Lookup => {
+const createLookup = ({ changes, queries }: { readonly changes: FunctionRegistry; readonly queries: FunctionRegistry }): Lookup => {
   const argumentCodec = msgpack<never>();
-  const of = (functionRegistry: FunctionRegistry, name: string): FunctionRegistry[string] | undefined =>
+  const findIn = (functionRegistry: FunctionRegistry, name: string): FunctionRegistry[string] | undefined =>
     Object.hasOwn(functionRegistry, name) ? functionRegistry[name] : undefined;
   return ({ change: changeName, query: queryName, argument: bytes }) => {
-    const change = of(BUILT_IN_CHANGES, changeName) ?? of(changes, changeName);
-    const query = queryName === '' ? answerVersionedValue : of(queries, queryName);
+    const change = findIn(BUILT_IN_CHANGES, changeName) ?? findIn(changes, changeName);
+    const query = queryName === '' ? defaultQuery : findIn(queries, queryName);
     if (change === undefined || query === undefined) return undefined;
     // Decode a fresh copy each time, because a change may mutate its argument and then run again.
     const argument = (): never => argumentCodec.decode(bytes.slice());

@@ -1,7 +1,7 @@
-import { ByteReader, ByteWriter, sizeOfBlob } from '../../encoding/bytes.js';
+import { ByteReader, ByteWriter, sizeOfBlob } from '../../encoding/byte-reader-writer.js';
 import type { Ballot } from '../ballot.js';
-import { baseRoundOfPhase } from '../membership/config-phase.js';
-import type { ConfigPhase, PhaseMembers } from '../membership/phase-members.js';
+import type { ConfigPhase, PhaseMembers } from '../membership/inherited-membership.js';
+import { baseRoundOfPhase } from '../membership/reconfiguration-phase-numbering.js';
 
 /**
  * The state that acceptors vote for: a value, with the versions of the changes that led to it. The proposer encodes it, and acceptors never
@@ -15,7 +15,9 @@ export interface RegisterState {
   readonly version: number;
   /** The encoded value; undefined if the register is empty, as in a tombstone. */
   readonly value: Uint8Array | undefined;
-  /** Versions of the changes that led to this state, in ascending order: the last `RECENT_CHANGES_PER_PROPOSER` of each proposer. */
+  /**
+   * The versions of each proposer's last few changes to this register, ascending. A retry looks here to see whether it was already applied.
+   */
   readonly applied: readonly number[];
 }
 
@@ -23,18 +25,23 @@ export interface RegisterState {
 export const NO_STATE: RegisterState = Object.freeze({ version: 0, value: undefined, applied: Object.freeze([]) });
 
 /**
- * Number of changes per proposer that a state remembers. A proposer makes one change at a time, so it needs only one itself. The others
- * serve callers that retry after an unknown outcome.
+ * Number of recent changes per proposer whose versions a register's state keeps, to detect that a retried change was already applied. A
+ * proposer makes one change at a time, so it needs only one itself. The others serve callers that retry after an unknown outcome.
  */
 export const RECENT_CHANGES_PER_PROPOSER = 4;
 
-/** The information about terms that is needed to compute versions. */
+/** What is needed to turn a ballot into a register version: the reconfiguration phase (term) of the ballot, and that phase's proposers. */
 export type PhaseInfo = Pick<PhaseMembers, 'termOf'> & { in(term: number): Pick<ConfigPhase, 'proposers'> | undefined };
 
-/** Number of terms before its own for which a state remembers changes. This covers all terms of one reconfiguration. */
+/**
+ * Number of earlier terms (reconfiguration phases) whose changes a register's state still lists, to detect retries. This covers all terms
+ * of one reconfiguration.
+ */
 const RETAINED_PHASES = 2;
 
-/** Assigns version numbers to changes, identically on every node. */
+/**
+ * Derives the version of a register change from its ballot, identically on every node, and finds out whether a retried change was applied.
+ */
 export class VersionAllocator {
   constructor(private readonly phaseInfo: PhaseInfo) {}
 
@@ -45,24 +52,27 @@ export class VersionAllocator {
     return baseRoundOfPhase(term) + (ballot.round - baseRoundOfPhase(term)) * proposers.length + proposers.indexOf(ballot.node);
   }
 
-  /** Returns the state after one more change. `version` must be higher than all earlier versions. */
+  /**
+   * Returns the register state that holds `value` at `version`, with its list of recent changes updated. `version` must exceed all earlier
+   * ones.
+   */
   changed({ applied }: RegisterState, value: Uint8Array | undefined, version: number): RegisterState {
-    const own = this.#sameProposer(applied, version) ?? [];
+    const own = this.#versionsBySameProposer(applied, version) ?? [];
     const oldest = own.length < RECENT_CHANGES_PER_PROPOSER ? undefined : own[0];
-    const kept = applied.filter((other) => other !== oldest && !this.#isForgotten(other, version));
-    return { version, value, applied: [...kept, version] };
+    const retained = applied.filter((other) => other !== oldest && !this.#isForgotten(other, version));
+    return { version, value, applied: [...retained, version] };
   }
 
   /**
-   * Returns the version in `attempts` that led to the state, if any. `attempts` are one proposer's tries at the same change, in ascending
-   * order, so at most one succeeded. Returns 'unknown' if the state may have forgotten it, because of too many later changes by that
-   * proposer or too many reconfigurations.
+   * Checks whether a retried change was already applied, and if so returns the version of the attempt that succeeded. `attempts` are the
+   * versions of one proposer's tries at the change, in ascending order; at most one succeeded. Returns 'unknown' if the state may no longer
+   * list that version, because of too many later changes by that proposer or too many reconfigurations.
    */
   find({ version, applied }: RegisterState, attempts: readonly number[]): number | 'unknown' | undefined {
     const found = attempts.find((attempt) => applied.includes(attempt));
     if (found !== undefined) return found;
     const mayBeForgotten = (attempt: number): boolean => {
-      const own = this.#sameProposer(applied, attempt);
+      const own = this.#versionsBySameProposer(applied, attempt);
       return (
         own === undefined ||
         this.#isForgotten(attempt, version) ||
@@ -77,15 +87,17 @@ export class VersionAllocator {
   }
 
   /**
-   * Returns the versions in `applied` that have the same term and proposer as `version`, or undefined if the proposers of that term are no
-   * longer known.
+   * Returns the versions in `applied` that were created by the same proposer in the same term (reconfiguration phase) as `version`.
+   * Undefined if the proposers of that term are no longer known.
    */
-  #sameProposer(applied: readonly number[], version: number): readonly number[] | undefined {
+  #versionsBySameProposer(applied: readonly number[], version: number): readonly number[] | undefined {
     const term = this.phaseInfo.termOf({ round: version });
     const count = this.phaseInfo.in(term)?.proposers.length;
     if (count === undefined) return undefined;
-    const placeOf = (other: number): number => (other - baseRoundOfPhase(term)) % count;
-    return applied.filter((other) => this.phaseInfo.termOf({ round: other }) === term && placeOf(other) === placeOf(version));
+    const proposerIndexOf = (other: number): number => (other - baseRoundOfPhase(term)) % count;
+    return applied.filter(
+      (other) => this.phaseInfo.termOf({ round: other }) === term && proposerIndexOf(other) === proposerIndexOf(version),
+    );
   }
 }
 

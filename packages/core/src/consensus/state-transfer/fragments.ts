@@ -7,15 +7,15 @@ export interface Fragment {
   readonly ends: boolean;
 }
 
-/** Splits snapshot chunks into fragments of at most `most` bytes. Chunks are consumed lazily. */
-export function* fragmentsOf(pieces: Iterable<Uint8Array>, most: number): Generator<Fragment, undefined> {
-  for (const piece of pieces) {
+/** Splits snapshot chunks into fragments of at most `maxBytes` bytes. Chunks are consumed lazily. */
+export function* fragmentsOf(chunks: Iterable<Uint8Array>, maxBytes: number): Generator<Fragment, undefined> {
+  for (const chunk of chunks) {
     let at = 0;
     do {
-      const bytes = piece.subarray(at, at + most);
-      at += most;
-      yield { bytes, ends: at >= piece.length };
-    } while (at < piece.length);
+      const bytes = chunk.subarray(at, at + maxBytes);
+      at += maxBytes;
+      yield { bytes, ends: at >= chunk.length };
+    } while (at < chunk.length);
   }
   return undefined;
 }
@@ -28,8 +28,8 @@ export class ChunkAssembler {
   add({ bytes, ends }: Fragment): Uint8Array | undefined {
     this.#fragments.push(bytes);
     if (!ends) return undefined;
-    const piece = concatBytes(this.#fragments);
+    const chunk = concatBytes(this.#fragments);
     this.#fragments = [];
-    return piece;
+    return chunk;
   }
 }

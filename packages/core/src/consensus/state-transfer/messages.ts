@@ -1,4 +1,4 @@
-import * as fields from '../../encoding/fields.js';
+import * as fields from '../../encoding/field-codecs.js';
 import type { WireMessages } from '../../encoding/message-codec.js';
 
 /** One part of a snapshot in transfer. Parts are numbered from 0, and `snapshot` is the snapshot's id. */
@@ -11,7 +11,10 @@ export interface StatePart {
   readonly ends: 'nothing' | 'piece' | 'snapshot';
 }
 
-/** Requests the next part of a snapshot. `part` is 0 if the receiver does not know the snapshot, so the transfer must start over. */
+/**
+ * The receiver's request for the next part of a snapshot. It sends `part` 0 if it has no record of that snapshot, which ends the transfer
+ * so that it can start over.
+ */
 export interface NextStatePart {
   readonly kind: 'nextPart';
   readonly snapshot: number;

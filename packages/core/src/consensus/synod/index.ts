@@ -7,6 +7,7 @@ export {
   recoverAcceptor,
   voteRecord,
 } from './acceptor/acceptor-log.js';
+export { Voter } from './acceptor/durable-voter.js';
 export {
   type AcceptorHooks,
   /** @deprecated Use `AcceptorHooks`. */
@@ -14,18 +15,16 @@ export {
   AcceptorRules,
   type Triple,
 } from './acceptor/rules.js';
-export { Voter } from './acceptor/voter.js';
-export { type Agent, acceptor, decisions, learner, proposer, shownValue } from './agents.js';
-export { finishing, ProposerBelief } from './client/belief.js';
+export { Call } from './client/call-type.js';
+export { decreeClient } from './client/client.js';
 export {
   Callers,
   type DecisionSource,
   /** @deprecated Use `DecisionSource`. */
   type DecisionSource as Recourse,
-} from './client/callers.js';
-export { Call } from './client/calls.js';
-export { decreeClient } from './client/client.js';
-export { Inquiry } from './learner/inquiry.js';
+} from './client/pending-calls.js';
+export { finishing, ProposerBelief } from './client/proposer-selector.js';
+export { Inquiry } from './learner/decision-poller.js';
 export type {
   Accept,
   Ask,
@@ -49,14 +48,15 @@ export type {
   Watch,
 } from './messages.js';
 export { checkedCodec, fitted, TIMES, withDefaults } from './options.js';
+export { type BallotMessage, OwnBallots, type OwningBallots, owningBallots } from './proposer/ballot-allocator.js';
+export { Requests } from './proposer/pending-requests.js';
+export { FirstBallot } from './proposer/startup-ballot-delay.js';
+export { type Agent, acceptor, decisions, learner, proposer, shownValue } from './standalone-roles.js';
+export { entryOf, proposalEvents, SLOT } from './trace-helpers.js';
 export {
   describeTraceValue,
   /** @deprecated Use `describeTraceValue`. */
   describeTraceValue as tellValue,
   synodPhrasesWith,
-} from './phrases.js';
-export { FirstBallot } from './proposer/first-ballot.js';
-export { type BallotMessage, OwnBallots, type OwningBallots, owningBallots } from './proposer/own-ballots.js';
-export { Requests } from './proposer/requests.js';
-export { entryOf, proposalEvents, SLOT } from './value-entry.js';
+} from './transcript-templates.js';
 export { acceptorWire, learnerWire, proposerWire } from './wire.js';

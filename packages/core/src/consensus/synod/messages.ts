@@ -2,7 +2,7 @@ import type { Ballot } from '../ballot.js';
 import type { Checkpointed } from '../eager-checkpointer.js';
 import type { AdmissionMessage, Enrolled, EnrolTimer } from '../enrolment/messages.js';
 import type { MembershipUpdate, MigrateStateRequest, MigrateStateResponse } from '../membership/dependent-groups.js';
-import type { Call } from './client/calls.js';
+import type { Call } from './client/call-type.js';
 
 /**
  * Messages between the roles of the single-decree Synod; see `RULES.md` §2. Messages marked local never leave a node. Values are opaque
@@ -37,7 +37,10 @@ export interface Ask {
 export interface Probe {
   readonly kind: 'probe';
   readonly nonce: number;
-  /** Only acceptors that are eligible in this term reply. Undefined means the first term. */
+  /**
+   * The number of the proposer's reconfiguration phase, or undefined for the initial one. Only acceptors that are eligible in that phase
+   * reply.
+   */
   readonly term?: number | undefined;
 }
 
@@ -50,9 +53,9 @@ export interface Promise1b {
   /** The nonce of the Prepare that this promise answers. */
   readonly nonce: number;
   readonly voted: Ballot;
-  /** The value of the last vote; empty if there is no vote. */
+  /** The value that the promising acceptor last voted for; empty if it has never voted. */
   readonly value: Uint8Array;
-  /** The sender's generation, if it became a member after the cluster was formed. */
+  /** The id of the sender's data directory (its generation), if it became a member after the cluster was formed. */
   readonly by?: string | undefined;
 }
 
@@ -70,18 +73,18 @@ export interface Nack {
   readonly promised: Ballot;
 }
 
-/** The answer to `Probe`. */
+/** An acceptor's answer to `Probe`, with the highest ballot that it has promised. */
 export interface Probed {
   readonly kind: 'probed';
   readonly nonce: number;
   readonly promised: Ballot;
-  /** The sender's generation, if it became a member after the cluster was formed. */
+  /** The acceptor's data directory id, which distinguishes it from an earlier node of the same name. Undefined for a founding member. */
   readonly by?: string | undefined;
 }
 
 /**
- * Asks a proposer to get a value decided, and to notify the learner of node `origin`. If `proposes` is true, the proposer proposes `value`
- * unless phase 1 finds a vote. Otherwise it only completes a value that an acceptor has already voted for.
+ * Asks a proposer to get a value decided, and to notify the learner of node `origin`. If phase 1 finds a vote, the proposer continues with
+ * that vote's value. If not, it proposes `value` when `proposes` is true, and otherwise proposes nothing.
  */
 export interface Request {
   readonly kind: 'request';
@@ -98,7 +101,7 @@ export interface RetryTimer {
 export interface BackOffTimer {
   readonly kind: 'backOffTimer';
 }
-/** A local timer: probe the acceptors again. */
+/** A local timer: a starting proposer asks the acceptors again for their promises (`Probe`). */
 export interface ProbeTimer {
   readonly kind: 'probeTimer';
 }

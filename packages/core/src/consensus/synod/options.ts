@@ -1,7 +1,7 @@
 import type { Codec } from '../../replication/codec.js';
-import { plainData } from '../../replication/values/plain-data.js';
+import { plainData } from '../../replication/values/plain-data-codec.js';
 import type { DurationRange, SettingsOf } from '../option-aliases.js';
-import { SettingsCheck, shown } from '../settings.js';
+import { SettingsCheck, shown } from '../settings-check.js';
 
 /**
  * How learners learn the decision (Paxos Made Simple §2.3).
@@ -19,7 +19,10 @@ export interface SynodOptions {
   readonly retry: number;
   /** Backoff in ms before a preempted proposer takes a higher ballot. It is randomized, and doubles each time, up to `most`. */
   readonly backOff: { readonly least: number; readonly most: number };
-  /** Time in ms for which `learn` only queries the acceptors, before it falls back to its `lastResort`. */
+  /**
+   * Time in ms for which `learn` only queries the acceptors. After that it follows its `lastResort` option, which by default asks a
+   * proposer to run a ballot.
+   */
   readonly patience: number;
   /** Max size of an encoded value, in bytes. Defaults to 1 MiB, or to the transport's limit if that is lower. */
   readonly valueBytes: number;
@@ -42,7 +45,10 @@ export type SynodSettings<Value = unknown> = {
   readonly codec?: Codec<Value>;
   /** Backoff in ms before a preempted proposer takes a higher ballot. It is randomized, and doubles each time, up to `max`. */
   readonly backoff?: DurationRange;
-  /** Time in ms for which `learn` only queries the acceptors, before it falls back to its `lastResort`. */
+  /**
+   * Time in ms for which `learn` only queries the acceptors. After that it follows its `lastResort` option, which by default asks a
+   * proposer to run a ballot.
+   */
   readonly timeout?: number;
   /** @deprecated Use `backoff`. */
   readonly backOff?: DurationRange;
@@ -56,13 +62,13 @@ export const TIMES = ['retry', 'backOff.least', 'backOff.most', 'patience'] as c
 const check = new SettingsCheck('synod', TIMES, ['learning', 'codec']);
 
 /**
- * Validates the settings and fills in defaults. `by` is the validator of the protocol that errors should name. Throws `ConfigurationError`
+ * Validates the settings and fills in defaults. `validator` determines which protocol the error messages name. Throws `ConfigurationError`
  * (`BAD_OPTION`), naming the option.
  */
-export const withDefaults = (settings: Omit<SynodSettings, 'codec' | 'learning'>, by = check): SynodOptions => {
-  const whole = by.merged(settings, DEFAULTS);
-  by.ordered(whole.backOff, 'backoff');
-  return whole;
+export const withDefaults = (settings: Omit<SynodSettings, 'codec' | 'learning'>, validator = check): SynodOptions => {
+  const merged = validator.merged(settings, DEFAULTS);
+  validator.ordered(merged.backOff, 'backoff');
+  return merged;
 };
 
 /** Validates the `learning` option. Throws `ConfigurationError` (`BAD_OPTION`). */
@@ -77,17 +83,17 @@ export const checkedLearning = (given: unknown = 'all'): Learning => {
 };
 
 /** Validates the `codec` option. Throws `ConfigurationError` (`BAD_OPTION`). */
-export const checkedCodec = <Value>(given: Codec<Value> = plainData('value'), by = check): Codec<Value> => {
+export const checkedCodec = <Value>(given: Codec<Value> = plainData('value'), validator = check): Codec<Value> => {
   if (typeof given?.encode === 'function' && typeof given.decode === 'function') return given;
-  return by.refuse(`codec is ${shown(given)}; it must have encode and decode`);
+  return validator.refuse(`codec is ${shown(given)}; it must have encode and decode`);
 };
 
-/** Max overhead in bytes of a message in addition to its value: headers, names and ballots. */
+/** Bytes reserved in each network frame for everything except the proposed value: headers, node names and ballots. */
 const ENVELOPE_BYTES = 4096;
 
 /**
- * Min size in bytes to which the default `valueBytes` is lowered. A node that starts and then refuses every value is worse than one that
- * fails to start.
+ * Lower bound in bytes when the default `valueBytes` is reduced to fit the transport's frames. Below it the node fails to start, which is
+ * better than starting and then refusing every value.
  */
 const MIN_DEFAULT_VALUE_BYTES = 1024;
 
@@ -99,12 +105,12 @@ export const fitted = <Options extends Pick<SynodOptions, 'valueBytes'>>(
   options: Options,
   { valueBytes }: Pick<SynodSettings, 'valueBytes'>,
   maxFrameBytes: number,
-  by = check,
+  validator = check,
 ): Options => {
-  const largest = valueBytes ?? Math.min(options.valueBytes, Math.max(MIN_DEFAULT_VALUE_BYTES, maxFrameBytes - ENVELOPE_BYTES));
-  if (largest + ENVELOPE_BYTES > maxFrameBytes)
-    by.refuse(
-      `valueBytes ${largest} allows messages of up to ${largest + ENVELOPE_BYTES} bytes, but the transport carries at most ${maxFrameBytes}. Lower it, or give the transport a larger maxFrameBytes`,
+  const maxValueBytes = valueBytes ?? Math.min(options.valueBytes, Math.max(MIN_DEFAULT_VALUE_BYTES, maxFrameBytes - ENVELOPE_BYTES));
+  if (maxValueBytes + ENVELOPE_BYTES > maxFrameBytes)
+    validator.refuse(
+      `valueBytes ${maxValueBytes} allows messages of up to ${maxValueBytes + ENVELOPE_BYTES} bytes, but the transport carries at most ${maxFrameBytes}. Lower it, or give the transport a larger maxFrameBytes`,
     );
-  return { ...options, valueBytes: largest };
+  return { ...options, valueBytes: maxValueBytes };
 };

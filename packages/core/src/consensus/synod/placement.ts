@@ -1,9 +1,9 @@
 import { ConfigurationError } from '../../errors.js';
 import type { Topology } from '../../wiring/topology.js';
-import type { InitialMembers } from '../membership/phase-members.js';
-import { needRoles } from '../protocol-part.js';
+import type { InitialMembers } from '../membership/inherited-membership.js';
+import { needRoles } from '../protocol-part-builder.js';
 import type { Quorums } from '../quorum.js';
-import { quorumsOf } from '../quorums/part.js';
+import { quorumsOf } from '../quorums/quorum-module.js';
 import type { Learning } from './options.js';
 
 /** The nodes that have each role in this group. Identical on every node. */
@@ -11,7 +11,10 @@ export interface Placement extends InitialMembers {
   readonly proposers: readonly string[];
   readonly acceptors: readonly string[];
   readonly learners: readonly string[];
-  /** The learners to which acceptors send their votes. */
+  /**
+   * The learners that receive the acceptors' votes directly: all of them, or only the distinguished ones, depending on the `learning`
+   * option.
+   */
   readonly told: readonly string[];
   /** True if votes go to all learners, including any added by a reconfiguration. */
   readonly tellsAll: boolean;

@@ -1,9 +1,9 @@
 import type { ProtocolPart } from '../../wiring/group.js';
 import type { Gauges } from '../../wiring/protocol.js';
 import type { Topology } from '../../wiring/topology.js';
-import { admitted } from '../enrolment/admission.js';
+import { admitted } from '../enrolment/voter-admission.js';
 import { acceptorChangeRefusal } from '../membership/dependent-groups.js';
-import { protocolPart } from '../protocol-part.js';
+import { protocolPart } from '../protocol-part-builder.js';
 import type { Quorums } from '../quorum.js';
 import { Acceptor } from './acceptor/acceptor.js';
 import { decreeClient, type SynodClient } from './client/client.js';
@@ -11,7 +11,7 @@ import { Learner } from './learner/learner.js';
 import type { AcceptorMessage } from './messages.js';
 import { checkedCodec, checkedLearning, fitted, type SynodSettings, withDefaults } from './options.js';
 import { checkRoles, placementOf } from './placement.js';
-import { enrolledProposer } from './proposer/enrolled-proposer.js';
+import { enrolledProposer } from './proposer/durable-proposer.js';
 import { acceptorWire, laterWire, learnerWire, proposerWire } from './wire.js';
 
 /** Options of `synod()`. */
@@ -29,7 +29,7 @@ export type SynodParts<Value> = SynodSettings<Value> & {
  */
 export const synod = <Value>(parts: SynodParts<Value> = {}): ProtocolPart<SynodClient<Value>> => {
   const { membersOf, ...rest } = parts ?? {};
-  // Pass on a falsy `parts`, such as null, so that the validation below rejects it.
+  // If an untyped caller passes null or another falsy value as the settings, keep it, so that validation rejects it instead of seeing `{}`.
   const settings = parts && rest;
   const options = withDefaults(settings);
   const codec = checkedCodec(settings.codec);
@@ -41,13 +41,12 @@ export const synod = <Value>(parts: SynodParts<Value> = {}): ProtocolPart<SynodC
     options: (maxFrameBytes: number) => fitted(options, settings, maxFrameBytes),
     roles: {
       proposer: enrolledProposer,
-      acceptor: (...given) => admitted<AcceptorMessage>(new Acceptor(...given)),
-      learner: (...given) => new Learner(...given),
+      acceptor: (...args) => admitted<AcceptorMessage>(new Acceptor(...args)),
+      learner: (...args) => new Learner(...args),
     },
     protocol: ({ quorum, quorumsOf }, options, actors) => ({
       name: 'synod/2',
-      // The learner is the entry point, because a caller that proposes also wants the decision, and a node outside the topology owns no
-      // ballots.
+      // Client calls go to the learner, not the proposer: every caller wants to learn the decision, and client-only nodes run no proposer.
       entry: 'learner',
       roles: [
         { name: 'proposer', messages: proposerWire, later: laterWire.proposer, onClients: false, actor: actors.proposer },

@@ -1,6 +1,6 @@
-import { ascii, blob, flag, index, message, newForm, orNone, u32 } from '../../encoding/fields.js';
+import { ascii, blob, flag, index, message, newForm, orNone, u32 } from '../../encoding/field-codecs.js';
 import type { WireMessages } from '../../encoding/message-codec.js';
-import { membershipField } from '../../replication/log/membership.js';
+import { membershipField } from '../../replication/log/membership-types-and-codecs.js';
 import { ballotField as ballot } from '../ballot.js';
 import { type Enrol, type Enrolled, enrolWire, settledWire } from '../enrolment/messages.js';
 import type { MembershipUpdate } from '../membership/dependent-groups.js';
@@ -38,7 +38,7 @@ export const learnerWire: WireMessages<M.Accepted | M.Chosen | M.LeaderIs> = {
   leaderIs: message<M.LeaderIs>('leaderIs', { node: ascii }),
 };
 
-/** Codecs of messages added after the first release, by role. They are sent only after a reconfiguration. */
+/** Codecs, by receiving role, of the Synod messages added after the first release. Nodes send them only once the membership has changed. */
 export const laterWire = {
   acceptor: {
     ...settledWire,

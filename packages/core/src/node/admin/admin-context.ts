@@ -2,12 +2,12 @@ import type { SchedulerLike } from 'rxjs';
 import type { Address, AddressBook } from '../../actor/address.js';
 import type { ActorSystem } from '../../actor/system.js';
 import { ConfigurationError } from '../../errors.js';
-import { oneLine } from '../../text/one-line.js';
+import { oneLine } from '../../text/sanitize-line.js';
+import type { NodeIdentity } from '../../wiring/injection-tokens.js';
 import type { RoleDefinition } from '../../wiring/protocol.js';
-import type { NodeIdentity } from '../../wiring/tokens.js';
-import { nameOf, type ResolvedGroup, rolesOn } from '../startup/parts.js';
+import { nameOf, type ResolvedGroup, rolesOn } from '../startup/resolved-group.js';
 
-/** The context that admin calls need to send requests to a node's leader roles. */
+/** The components of a node that operator calls, such as a leadership transfer, need to reach the roles that lead its groups. */
 export interface AdminContext {
   readonly identity: NodeIdentity;
   readonly groups: readonly ResolvedGroup[];
@@ -20,10 +20,10 @@ export interface AdminContext {
 /**
  * Rejects unknown options, because a misspelled one would make the call do more than intended. Throws `ConfigurationError` (`BAD_OPTION`).
  */
-export const checkOptions = (options: object, known: readonly string[]): void => {
-  const unknown = Object.keys(options).find((name) => !known.includes(name));
+export const checkOptions = (options: object, allowed: readonly string[]): void => {
+  const unknown = Object.keys(options).find((name) => !allowed.includes(name));
   if (unknown !== undefined)
-    throw new ConfigurationError('BAD_OPTION', `there is no option ${oneLine(unknown)}; there are ${known.join(', ')}`);
+    throw new ConfigurationError('BAD_OPTION', `there is no option ${oneLine(unknown)}; there are ${allowed.join(', ')}`);
 };
 
 /** Returns the groups with these names, or all groups if `names` is undefined. Throws `ConfigurationError` (`UNKNOWN_GROUP`). */
@@ -34,14 +34,14 @@ export const groupsNamed = ({ identity, groups }: AdminContext, names: readonly 
   return groups.filter(({ group }) => names?.includes(group.name) ?? true);
 };
 
-/** Returns the addresses of the group's roles on this node that match `isMeant`. */
+/** Returns the addresses of the group's roles on this node that match `matches`. */
 export const matchingRoles = (
   { identity, addresses }: AdminContext,
   { group, protocol }: ResolvedGroup,
-  isMeant: (role: RoleDefinition) => boolean | undefined,
+  matches: (role: RoleDefinition) => boolean | undefined,
 ): readonly Address[] =>
   rolesOn(identity, protocol)
-    .filter(isMeant)
+    .filter(matches)
     .map(({ name }) => addresses.of(identity.self, group.name, name));
 
 /** Formats group names for a message, or only their count if there are more than three. */

@@ -1,19 +1,19 @@
 import { defer, ignoreElements, lastValueFrom, type Observable, type SchedulerLike } from 'rxjs';
 import { callDeadline } from '../../consensus/call-options.js';
 import { RefusedError } from '../../errors.js';
-import type { ChangesMembers, MemberChanges, SubmitOptions } from '../../replication/client.js';
-import type { NodeIdentity } from '../../wiring/tokens.js';
+import type { ChangesMembers, MemberChanges, SubmitOptions } from '../../replication/client-types-and-errors.js';
+import type { NodeIdentity } from '../../wiring/injection-tokens.js';
 import { ALL_ROLES } from '../../wiring/topology.js';
-import { type ChangeProgress, fixedMembers, GroupRefusedError } from '../catalog/change-result.js';
+import { type ChangeProgress, fixedMembers, GroupRefusedError } from '../catalog/change-progress-and-errors.js';
 import type { CatalogChannel } from '../catalog/channel.js';
-import { type ChangeContext, ClusterChange } from '../catalog/cluster-change.js';
+import { type ChangeContext, ClusterChange } from '../catalog/cluster-membership-change.js';
+import { RemoteChanges } from '../catalog/delegated-membership-changes.js';
+import { FIXED_PROTOCOL } from '../catalog/membership-change-planner.js';
 import type { Catalog, CatalogEntry, PlainChanges } from '../catalog/messages.js';
-import { fromPlainChanges, toPlainChanges } from '../catalog/plain-changes.js';
-import { FIXED_PROTOCOL } from '../catalog/plan.js';
-import { RemoteChanges } from '../catalog/remote-changes.js';
+import { fromPlainChanges, toPlainChanges } from '../catalog/serializable-changes.js';
 import type { DirectoryView } from '../directory/messages.js';
-import type { NodeStatus } from '../node.js';
-import { isMemberOrJoining, nameOf, type ResolvedGroup, rolesOn } from '../startup/parts.js';
+import type { NodeStatus } from '../node-status-type.js';
+import { isMemberOrJoining, nameOf, type ResolvedGroup, rolesOn } from '../startup/resolved-group.js';
 
 export { type ChangeProgress, GroupRefusedError };
 
@@ -55,23 +55,27 @@ export interface Members {
   change$(changes: MemberChanges, options?: SubmitOptions): Observable<ChangeProgress>;
 }
 
-/** The local node's state from which membership queries are answered. */
+/** The view of the local node that `node.members` needs to answer membership queries. */
 export interface MembersContext {
   status(): Pick<NodeStatus, 'node' | 'groups' | 'peers'>;
-  /** Returns the node's identity, including the cluster's initial topology. */
+  /** Returns this node's name, its cluster's name, and the cluster's initial nodes and roles (topology). */
   identity(): NodeIdentity;
-  /** Returns the directory's view of other nodes; undefined if the transport can reach only the nodes that it was configured with. */
-  heard(): DirectoryView | undefined;
+  /**
+   * Returns what gossip has revealed about other nodes, such as their addresses and which do not respond. Undefined if the transport can
+   * reach only the nodes that it was configured with.
+   */
+  directoryView(): DirectoryView | undefined;
 }
 
 const EMPTY_DIRECTORY_VIEW: DirectoryView = { places: [], groups: [], silent: [], foreignGroups: [], legacyNodes: [] };
 
-/** Implements `node.members`, and serves this node's catalog of groups to other nodes. */
+/** Implements `node.members`, and answers other nodes' requests for the list of groups that this node runs or knows of. */
 export class DeploymentMembers implements Members {
   /**
-   * Every node that was a member when a change was requested here. A caller that retries a change still names nodes that have since left.
+   * Every node that was a member when a membership change was requested on this node. They still count as known names, because a caller
+   * that retries a change names nodes that may have left since.
    */
-  readonly #seen = new Set<string>();
+  readonly #pastMembers = new Set<string>();
   readonly #context: ChangeContext;
 
   constructor(
@@ -87,8 +91,8 @@ export class DeploymentMembers implements Members {
       catalog: () => this.#catalog(),
       members: () => this.list(),
       legacyNodes: () => {
-        const heard = node.heard();
-        return heard?.legacyNodes.filter((name) => !heard.silent.includes(name));
+        const directory = node.directoryView();
+        return directory?.legacyNodes.filter((name) => !directory.silent.includes(name));
       },
     };
     this.#context = { channel, scheduler, view, changeLocally, remote: new RemoteChanges(channel, scheduler, changeLocally) };
@@ -97,23 +101,23 @@ export class DeploymentMembers implements Members {
       .subscribe(({ node, message: { life, id } }) => channel.respond(node, { kind: 'groupList', life, id, ...this.#catalog() }));
   }
 
-  /** Cancels delegated changes, because the node has stopped or failed. */
-  end(): void {
+  /** Cancels the membership changes that other nodes delegated to this one, because this node has stopped or failed. */
+  stop(): void {
     this.#context.remote.stop();
   }
 
   list(): readonly Member[] {
     const { node: self, groups, peers } = this.node.status();
     const { topology } = this.node.identity();
-    const { places, groups: changed, silent } = this.node.heard() ?? EMPTY_DIRECTORY_VIEW;
+    const { places, groups: changed, silent } = this.node.directoryView() ?? EMPTY_DIRECTORY_VIEW;
     const members = new Map<string, Set<string>>();
     for (const { group, protocol, topology: first } of this.groups) {
       const newest = changed.find((each) => each.group === group.name)?.membership.newest.members;
       for (const node of groups[group.name]?.members ?? first.nodes) {
-        const began = topology.nodes.includes(node) ? topology.roles(node) : [ALL_ROLES];
-        const given = newest?.find((member) => member.node === node)?.roles ?? began;
+        const initialRoles = topology.nodes.includes(node) ? topology.roles(node) : [ALL_ROLES];
+        const assignedRoles = newest?.find((member) => member.node === node)?.roles ?? initialRoles;
         const roles = members.get(node) ?? new Set();
-        for (const { name } of protocol.roles) if (given.includes(ALL_ROLES) || given.includes(name)) roles.add(name);
+        for (const { name } of protocol.roles) if (assignedRoles.includes(ALL_ROLES) || assignedRoles.includes(name)) roles.add(name);
         members.set(node, roles);
       }
     }
@@ -125,17 +129,17 @@ export class DeploymentMembers implements Members {
   }
 
   leaving(): readonly string[] {
-    const { groups } = this.node.heard() ?? EMPTY_DIRECTORY_VIEW;
+    const { groups } = this.node.directoryView() ?? EMPTY_DIRECTORY_VIEW;
     const leaving = groups.flatMap(({ membership: { newest, before, settled } }) => {
-      const stay = newest.members.map(({ node }) => node);
-      return settled.era < newest.era ? (before?.members ?? []).filter(({ node }) => !stay.includes(node)) : [];
+      const remaining = newest.members.map(({ node }) => node);
+      return settled.era < newest.era ? (before?.members ?? []).filter(({ node }) => !remaining.includes(node)) : [];
     });
     return [...new Set(leaving.map(({ node }) => node))];
   }
 
   knows(node: string): boolean {
-    if (this.#seen.has(node) || this.node.identity().topology.nodes.includes(node)) return true;
-    const { places, groups } = this.node.heard() ?? EMPTY_DIRECTORY_VIEW;
+    if (this.#pastMembers.has(node) || this.node.identity().topology.nodes.includes(node)) return true;
+    const { places, groups } = this.node.directoryView() ?? EMPTY_DIRECTORY_VIEW;
     const before = groups.flatMap(({ membership }) => membership.before?.members ?? []);
     return [...this.list(), ...places, ...before].some((known) => known.node === node);
   }
@@ -147,14 +151,15 @@ export class DeploymentMembers implements Members {
   change$(changes: MemberChanges, { deadline }: SubmitOptions = {}): Observable<ChangeProgress> {
     return defer(() => {
       const members = this.list().map(({ node }) => node);
-      // A fixed group that runs on all members blocks any change, so refuse without a survey.
+      // A group that cannot be reconfigured and runs on all members blocks any change, so refuse without asking the other nodes.
       for (const group of this.groups)
         if (typeOf(group) === 'fixed' && members.every((node) => group.topology.nodes.includes(node)))
           throw fixedMembers(group.group.name, FIXED_PROTOCOL);
-      for (const node of members) this.#seen.add(node);
-      const checked = this.#checked(changes);
+      for (const node of members) this.#pastMembers.add(node);
+      const checked = this.#validate(changes);
       const identity = this.node.identity();
-      if (!isMemberOrJoining(identity) && [...checked.add, ...checked.replace].includes(nameOf(identity))) throw isClient(identity);
+      if (!isMemberOrJoining(identity) && [...checked.add, ...checked.replace].includes(nameOf(identity)))
+        throw clientCannotJoinError(identity);
       return new ClusterChange(
         this.#context,
         checked,
@@ -163,7 +168,7 @@ export class DeploymentMembers implements Members {
     });
   }
 
-  #checked(changes: MemberChanges): PlainChanges {
+  #validate(changes: MemberChanges): PlainChanges {
     try {
       return toPlainChanges(changes);
     } catch (error) {
@@ -180,10 +185,10 @@ export class DeploymentMembers implements Members {
 
   #catalog(): Catalog {
     const identity = this.node.identity();
-    const heard = this.node.heard();
-    const { groups: changed, foreignGroups } = heard ?? EMPTY_DIRECTORY_VIEW;
-    // The status is expensive, and needed only without a directory.
-    const status = heard === undefined ? this.node.status().groups : {};
+    const directory = this.node.directoryView();
+    const { groups: changed, foreignGroups } = directory ?? EMPTY_DIRECTORY_VIEW;
+    // Building the node's status is expensive, so use it as the source of memberships only if there is no peer discovery (`Directory`).
+    const status = directory === undefined ? this.node.status().groups : {};
     const configurations = new Map(changed.map(({ group, membership }) => [group, membership.newest]));
     for (const {
       membership: { newest },
@@ -210,7 +215,7 @@ const typeOf = ({ protocol }: ResolvedGroup): CatalogEntry['type'] => {
   return protocol.follows === undefined && protocol.changesMembers === undefined ? 'fixed' : 'follower';
 };
 
-const isClient = ({ self, called = self }: NodeIdentity): RefusedError =>
+const clientCannotJoinError = ({ self, called = self }: NodeIdentity): RefusedError =>
   new RefusedError(
     'BAD_CHANGE',
     `node ${called} is a client and stores no data. To make it a member, start it with a storage and "join" or "joins: true". Nothing was sent`,

@@ -1,15 +1,18 @@
-/** Options of `node.believeClocks`. */
+/** Options of `node.resyncLogTime`. */
 export interface ResyncLogTimeOptions {
-  /** Names of the groups, all of which this node must lead. Defaults to all groups that it leads. */
+  /**
+   * Names of the groups whose log timestamps to step forward to the wall clocks. This node must lead all of them. Defaults to all groups
+   * that it leads.
+   */
   readonly groups?: readonly string[];
-  /** Max time in ms to wait for a majority to answer. Defaults to 5,000. */
+  /** Max time in ms to wait for a majority of a group's nodes to answer the clock resynchronization. Defaults to 5,000. */
   readonly deadline?: number;
 }
 
-/** Options of `node.skip`. */
+/** Options of `node.skip`, which cancels a logged batch of commands that crashes or hangs the node. */
 export interface SkipOptions {
   readonly group: string;
-  /** The slot of the batch, as shown in `quarantined` in the group's status. */
+  /** The log slot of the batch to skip. The group's status shows it as `quarantined` after the batch has hung or crashed the node. */
   readonly slot: number;
   /**
    * Zero-based positions in the batch of the commands to cancel; the others take effect. The node first tries the remaining commands on a

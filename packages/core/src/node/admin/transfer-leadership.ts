@@ -17,21 +17,21 @@ import {
 import type { Address } from '../../actor/address.js';
 import { callDeadline } from '../../consensus/call-options.js';
 import { RefusedError } from '../../errors.js';
-import { oneLine } from '../../text/one-line.js';
+import { oneLine } from '../../text/sanitize-line.js';
 import type { SaveState, TransferBlockedReason, TransferLeadership } from '../../wiring/protocol.js';
-import type { ResolvedGroup } from '../startup/parts.js';
+import type { ResolvedGroup } from '../startup/resolved-group.js';
 import { type AdminContext, checkOptions, formatGroupNames, groupsNamed, matchingRoles } from './admin-context.js';
 import type { TransferLeadershipOptions } from './options.js';
 
 const OPTION_NAMES: readonly string[] = ['to', 'groups', 'deadline'] satisfies readonly (keyof TransferLeadershipOptions)[];
 
-/** Interval in ms at which the groups' leaders are polled. */
+/** Interval in ms at which a node polls for the progress of a leadership transfer, or of its final snapshots when it stops. */
 const LEADER_POLL_INTERVAL_MS = 5;
-/** Time in ms allowed for the message to the next leader to be sent. */
+/** Time in ms that a stopping node waits after it steps down, so that its handover message to the next leader can be sent. */
 const SEND_GRACE_MS = 5;
-/** Time in ms of the deadline that is reserved for the election. */
+/** The part of a leadership transfer's deadline, in ms, that is reserved for the successor's election. */
 const ELECTION_RESERVE_MS = 1000;
-/** Max time in ms for a stopping node to find a successor. */
+/** Max time in ms that a stopping node waits for another node to catch up enough to take over as leader. */
 const FIND_SUCCESSOR_TIMEOUT_MS = 200;
 /** Max number of reasons listed in a `NO_SUCCESSOR` error. */
 const MAX_LISTED_REASONS = 3;
@@ -39,7 +39,8 @@ const MAX_LISTED_REASONS = 3;
 const SAVE_STALL_TIMEOUT_MS = 30_000;
 
 /**
- * Leadership transfer: hands the groups over to other nodes, and completes once these lead. Emits a map from each group to its new leader.
+ * Leadership transfer: hands the groups over to other nodes, and completes once those nodes have become leaders. Emits a map from each
+ * group to its new leader.
  */
 export const transferLeadership$ = (node: AdminContext, options: TransferLeadershipOptions): Observable<ReadonlyMap<string, string>> =>
   defer(() => {
@@ -52,16 +53,16 @@ export const transferLeadership$ = (node: AdminContext, options: TransferLeaders
     const led = ledBy(node, named);
     if (led.length === 0) return of(new Map<string, string>());
     const within = Math.max(deadline / 2, deadline - ELECTION_RESERVE_MS);
-    const asked: TransferLeadership = { kind: 'handOver', to, within, otherwise: 'stay' };
-    ask(node, led, asked);
+    const request: TransferLeadership = { kind: 'handOver', to, within, otherwise: 'stay' };
+    requestTransfer(node, led, request);
     return timer(LEADER_POLL_INTERVAL_MS, LEADER_POLL_INTERVAL_MS, node.scheduler).pipe(
       // This node keeps leading while it waits for a successor, so that the successor can catch up.
-      filter(() => !led.some((each) => awaitsSuccessor(node, each, asked))),
-      map((_, looks) => {
+      filter(() => !led.some((each) => awaitsSuccessor(node, each, request))),
+      map((_, polls) => {
         const leaders = new Map(led.map((each) => [each.group.name, node.leaderOf(each)]));
-        const kept = led.filter(({ group }) => leaders.get(group.name) === self);
-        // In every group that found a successor, this node has stepped down by now.
-        if (looks === 0 && kept.length > 0) throw noSuccessor(node, kept, asked);
+        const stillLed = led.filter(({ group }) => leaders.get(group.name) === self);
+        // The wait for successors is over, so a group that this node still leads at the first poll has found none.
+        if (polls === 0 && stillLed.length > 0) throw noSuccessorError(node, stillLed, request);
         return leaders;
       }),
       filter((leaders) => [...leaders.values()].every((leader) => leader !== undefined && leader !== self)),
@@ -94,39 +95,40 @@ export const transferLeadership$ = (node: AdminContext, options: TransferLeaders
  * Prepares a graceful stop: transfers leadership without waiting for the new leaders, and then writes a snapshot of every group. Completes
  * when the snapshots are durable, or stop making progress.
  */
-export const prepareStop$ = (node: AdminContext): Observable<never> => concat(sayFarewell$(node), save$(node));
+export const prepareStop$ = (node: AdminContext): Observable<never> => concat(stepDown$(node), saveSnapshots$(node));
 
-const sayFarewell$ = (node: AdminContext): Observable<never> =>
+const stepDown$ = (node: AdminContext): Observable<never> =>
   defer(() => {
     const led = ledBy(node, node.groups);
     if (led.length === 0) return EMPTY;
-    const asked: TransferLeadership = { kind: 'handOver', to: undefined, within: FIND_SUCCESSOR_TIMEOUT_MS, otherwise: 'leave' };
-    ask(node, led, asked);
+    const request: TransferLeadership = { kind: 'handOver', to: undefined, within: FIND_SUCCESSOR_TIMEOUT_MS, otherwise: 'leave' };
+    requestTransfer(node, led, request);
     return concat(
       timer(LEADER_POLL_INTERVAL_MS, LEADER_POLL_INTERVAL_MS, node.scheduler).pipe(
         takeWhile(
-          (looks) =>
-            looks < (2 * FIND_SUCCESSOR_TIMEOUT_MS) / LEADER_POLL_INTERVAL_MS && led.some((each) => awaitsSuccessor(node, each, asked)),
+          (polls) =>
+            polls < (2 * FIND_SUCCESSOR_TIMEOUT_MS) / LEADER_POLL_INTERVAL_MS && led.some((each) => awaitsSuccessor(node, each, request)),
         ),
       ),
       timer(SEND_GRACE_MS, node.scheduler),
     ).pipe(ignoreElements());
   });
 
-const save$ = (node: AdminContext): Observable<never> =>
+const saveSnapshots$ = (node: AdminContext): Observable<never> =>
   defer(() => {
     const { system, scheduler } = node;
     const saving = node.groups.flatMap((group) => matchingRoles(node, group, ({ savesState }) => savesState));
     const message: SaveState = { kind: 'saveState' };
-    // Use `take` because `deliver` drops the message if the queue is full.
-    for (const role of saving) system.take({ from: role, to: role, message });
+    // Use `deliverLocal` because `deliver` drops the message if the queue is full.
+    for (const role of saving) system.deliverLocal({ from: role, to: role, message });
     let last = { progress: 0, poll: 0 };
     return timer(0, LEADER_POLL_INTERVAL_MS, scheduler).pipe(
       takeWhile((poll) => {
         const gauges = saving.map((role) => system.gauges(role));
         const progress = gauges.reduce((sum, { saving, saveProgress = 0 }) => sum + Number(saveProgress) + (saving ? 0 : 1), 0);
         if (progress !== last.progress) last = { progress, poll };
-        // Count polls instead of time, so that a pause of the process is not mistaken for a stall.
+        // Measure the time without snapshot progress in polls, not on the clock, so that a pause of the whole process does not look like a
+        // hung disk.
         return gauges.some(({ saving }) => saving === true) && poll - last.poll < SAVE_STALL_TIMEOUT_MS / LEADER_POLL_INTERVAL_MS;
       }),
       ignoreElements(),
@@ -136,29 +138,29 @@ const save$ = (node: AdminContext): Observable<never> =>
 const ledBy = (node: AdminContext, groups: readonly ResolvedGroup[]): readonly ResolvedGroup[] =>
   groups.filter((each) => rolesThatLead(node, each).length > 0 && node.leaderOf(each) === node.identity.self);
 
-const whyStays = (node: AdminContext, group: ResolvedGroup, asked: TransferLeadership): readonly (string | undefined)[] =>
+const blockedReasons = (node: AdminContext, group: ResolvedGroup, request: TransferLeadership): readonly (string | undefined)[] =>
   rolesThatLead(node, group).map((role) => {
-    const tells = node.system.gauges(role).whyStays as TransferBlockedReason | undefined;
-    // Roles of other protocols need not expose this gauge. They step down immediately or not at all.
-    return tells === undefined ? 'no other eligible node responds' : tells(asked);
+    const blockedReason = node.system.gauges(role).whyStays as TransferBlockedReason | undefined;
+    // Some protocols' leaders do not report why a transfer is blocked; they step down immediately or not at all. Use a default reason.
+    return blockedReason === undefined ? 'no other eligible node responds' : blockedReason(request);
   });
 
-/** True if this node still leads the group only because it is waiting for a successor. */
-const awaitsSuccessor = (node: AdminContext, group: ResolvedGroup, asked: TransferLeadership): boolean =>
-  node.leaderOf(group) === node.identity.self && whyStays(node, group, asked).includes(undefined);
+/** True if a leadership transfer is still pending: this node leads the group, and is waiting for the next leader to catch up. */
+const awaitsSuccessor = (node: AdminContext, group: ResolvedGroup, request: TransferLeadership): boolean =>
+  node.leaderOf(group) === node.identity.self && blockedReasons(node, group, request).includes(undefined);
 
-const ask = (node: AdminContext, led: readonly ResolvedGroup[], message: TransferLeadership): void => {
+const requestTransfer = (node: AdminContext, led: readonly ResolvedGroup[], message: TransferLeadership): void => {
   for (const each of led) for (const role of rolesThatLead(node, each)) node.system.deliver({ from: role, to: role, message });
 };
 
 const rolesThatLead = (node: AdminContext, group: ResolvedGroup): readonly Address[] =>
   matchingRoles(node, group, ({ handsOver }) => handsOver);
 
-/** Returns the `NO_SUCCESSOR` error. `kept` are the groups that this node continues to lead. */
-const noSuccessor = (node: AdminContext, kept: readonly ResolvedGroup[], asked: TransferLeadership): RefusedError => {
-  const why = new Set(kept.flatMap((each) => whyStays(node, each, asked)));
+/** Returns the `NO_SUCCESSOR` error. `stillLed` are the groups that this node continues to lead. */
+const noSuccessorError = (node: AdminContext, stillLed: readonly ResolvedGroup[], request: TransferLeadership): RefusedError => {
+  const reasons = new Set(stillLed.flatMap((each) => blockedReasons(node, each, request)));
   return new RefusedError(
     'NO_SUCCESSOR',
-    `node ${node.identity.self} remains the leader of ${formatGroupNames(kept.map(({ group }) => group.name))}: ${[...why].slice(0, MAX_LISTED_REASONS).join('; ')}`,
+    `node ${node.identity.self} remains the leader of ${formatGroupNames(stillLed.map(({ group }) => group.name))}: ${[...reasons].slice(0, MAX_LISTED_REASONS).join('; ')}`,
   );
 };

@@ -1,7 +1,7 @@
-import { ByteReader, ByteWriter } from '../../encoding/bytes.js';
+import { ByteReader, ByteWriter } from '../../encoding/byte-reader-writer.js';
 import { concatBytes } from '../../encoding/concat-bytes.js';
 import { crc32 } from '../../encoding/crc32.js';
-import { type Field, index, list, structure, text } from '../../encoding/fields.js';
+import { type Field, index, list, structure, text } from '../../encoding/field-codecs.js';
 
 /**
  * Version of the backup format. A backup is a header followed by parts:
@@ -27,9 +27,9 @@ export type Kind = (typeof KINDS)[number];
 /** The metadata at the start of a backup. */
 export interface BackupMetadata {
   readonly cluster: string;
-  /** The node that made the backup. */
+  /** The name of the node that made the backup. */
   readonly node: string;
-  /** Start time of the backup on that node's clock, in ms since 1970. */
+  /** Start time of the backup, in ms since 1970, on the clock of the node that made it. */
   readonly time: number;
   /** The names of all groups in the backup. */
   readonly groups: readonly string[];
@@ -40,11 +40,11 @@ export interface GroupState {
   readonly name: string;
   /** The protocol's name and version. */
   readonly protocol: string;
-  /** The role for which the state is a checkpoint. */
+  /** The role that loads this state as its checkpoint when the backup is restored. */
   readonly role: string;
   /** The state includes all slots up to `next - 1`. */
   readonly next: number;
-  /** The log time of the state, in ms since 1970. */
+  /** The timestamp that the group's replicated log had reached when the state was captured, in ms since 1970. */
   readonly logTime: number;
 }
 
@@ -62,13 +62,13 @@ const EMPTY_BYTES = new Uint8Array(0);
 export class BackupWriter {
   #checksum = 0;
 
-  about(about: BackupMetadata): Uint8Array {
+  header(metadata: BackupMetadata): Uint8Array {
     const writer = new ByteWriter(FILE_HEADER_BYTES, true);
     for (const byte of MAGIC) writer.u8(byte);
     writer.u32(VERSION);
     this.#checksum = crc32(writer.bytes, 0, 0, writer.length);
     writer.u32(this.#checksum);
-    return concatBytes([writer.bytes, this.#part('about', encoded(metadataField, about))]);
+    return concatBytes([writer.bytes, this.#part('about', encoded(metadataField, metadata))]);
   }
 
   group(state: GroupState): Uint8Array {
@@ -80,7 +80,10 @@ export class BackupWriter {
     return this.#part(ends ? 'piece' : 'fragment', bytes);
   }
 
-  /** Encodes the final part. `founding` is the encoded founding set; omit it if the cluster has no identity yet. */
+  /**
+   * Encodes the final part of a backup. `founding` is the encoded set of founding nodes, which identifies the cluster; omit it if the
+   * cluster has no id yet.
+   */
   end(founding: Uint8Array = EMPTY_BYTES): Uint8Array {
     return this.#part('end', founding);
   }

@@ -2,19 +2,20 @@ import type { ContainerModule } from 'inversify';
 import { from, lastValueFrom } from 'rxjs';
 import type { RecoveredRole } from '../../actor/actor.js';
 import { ConfigurationError, StorageError } from '../../errors.js';
-import type { DataCopy, PersistedData } from '../../storage/data-copy.js';
 import { MemoryStorage } from '../../storage/memory-storage.js';
-import { claimMachine, unclaimMachine } from '../../wiring/exclusive-machines.js';
+import type { DataCopy, PersistedData } from '../../storage/offline-reader-interface.js';
+import type { Scope } from '../../wiring/container-scope.js';
+import { LIMITS, NODE_IDENTITY, type NodeIdentity, STATE_MACHINES, STORAGE } from '../../wiring/injection-tokens.js';
 import { loadParts } from '../../wiring/load-parts.js';
-import type { Purpose, Salvage, Salvaged } from '../../wiring/salvage.js';
-import type { Scope } from '../../wiring/scope.js';
-import { runAsync } from '../../wiring/steps.js';
-import { LIMITS, NODE_IDENTITY, type NodeIdentity, STATE_MACHINES, STORAGE } from '../../wiring/tokens.js';
+import type { Purpose, Salvage, Salvaged } from '../../wiring/salvage-interfaces.js';
+import { runAsync } from '../../wiring/setup-steps.js';
+import { claimMachine, unclaimMachine } from '../../wiring/state-machine-reuse-check.js';
 import { NODES } from '../directory/messages.js';
-import { type BootstrapSet, formatClusterId, isSameCluster } from '../identity/bootstrap-set.js';
+import { type BootstrapSet, formatClusterId, isSameCluster } from '../identity/founding-nodes.js';
 import { storedBootstrapSet } from '../identity/stored-identity.js';
-import { refuseEncrypted } from '../startup/encrypted-data.js';
-import { groupsOf, type WiredGroup } from '../startup/parts.js';
+import { groupsOf } from '../startup/load-deployment.js';
+import { refuseEncrypted } from '../startup/refuse-encrypted-data.js';
+import type { WiredGroup } from '../startup/resolved-group.js';
 import { ACTORS } from '../user-actors/messages.js';
 import { refuseHalfRestored } from './restore-mark.js';
 
@@ -23,7 +24,7 @@ export interface SourceCluster {
   readonly cluster: string;
   /** The cluster id, as in `NodeStatus.identity`; absent if the data predates cluster ids. */
   readonly identity?: string;
-  /** The node of each copy, in the order of the copies. */
+  /** The name of the node that each data copy came from, in the order of the copies. */
   readonly nodes: readonly string[];
 }
 
@@ -44,16 +45,16 @@ export const recoverFromCopies = async (
   identityOf: (first: PersistedData, label: string) => NodeIdentity,
   groups: readonly ContainerModule[],
   purpose: Purpose,
-  reading: (label: string) => void,
+  onReading: (label: string) => void,
 ): Promise<RecoveredGroups> => {
   let salvages: ReadonlyMap<string, Salvage> | undefined;
   let cluster: string | undefined;
   const nodes: string[] = [];
-  let known: { readonly founding: BootstrapSet; readonly label: string } | undefined;
+  let firstIdentified: { readonly founding: BootstrapSet; readonly label: string } | undefined;
   const waiting: LabelledCopy[] = [];
   for (const copy of copies) {
     const { label } = copy;
-    reading(label);
+    onReading(label);
     const data = await lastValueFrom(from(copy.read()));
     refuseEncrypted(data.node, data);
     refuseHalfRestored(data.node, data);
@@ -64,18 +65,19 @@ export const recoverFromCopies = async (
         `${copies[0]?.label} holds data of cluster "${cluster}", and ${label} of cluster "${data.cluster}". Use copies from a single cluster`,
       );
     const founding = storedBootstrapSet(data);
-    if (known !== undefined && founding !== undefined && !isSameCluster(known.founding, founding))
-      throw twoClusters(cluster, known.label, label);
-    if (founding !== undefined) known ??= { founding, label };
+    if (firstIdentified !== undefined && founding !== undefined && !isSameCluster(firstIdentified.founding, founding))
+      throw differentClustersError(cluster, firstIdentified.label, label);
+    if (founding !== undefined) firstIdentified ??= { founding, label };
     nodes.push(data.node);
     waiting.push({ label, data });
-    // A backup does not record the initial topology, but a data directory given with it may, so wait for one.
+    // Hold this backup back until a node's data directory is read or no copies remain: only a data directory may record the cluster's
+    // initial topology.
     if (salvages === undefined && data.isBackup && nodes.length < copies.length) continue;
     salvages ??= await salvagesOf(scope, identityOf(data, label), groups, purpose);
     for (const each of waiting.splice(0)) addTo(salvages, each);
   }
   if (salvages === undefined || cluster === undefined) throw new ConfigurationError('MISSING_PART', 'no backup or data copy was given');
-  const identity = known && formatClusterId(known.founding);
+  const identity = firstIdentified && formatClusterId(firstIdentified.founding);
   return {
     cluster,
     ...(identity !== undefined && { identity }),
@@ -84,7 +86,7 @@ export const recoverFromCopies = async (
   };
 };
 
-const twoClusters = (cluster: string, one: string, another: string): StorageError =>
+const differentClustersError = (cluster: string, one: string, another: string): StorageError =>
   new StorageError(
     'FOREIGN_STORAGE',
     `${one} and ${another} hold data of different clusters, though both are named "${cluster}". Use copies from a single cluster`,
@@ -117,10 +119,11 @@ const salvagesOf = async (
 ): Promise<ReadonlyMap<string, Salvage>> => {
   const { container } = scope;
   container.bind(NODE_IDENTITY).toConstantValue(identity);
-  // No frames are sent, so there is no size limit.
+  // Recovery from copies sends no network frames, so their size needs no limit.
   container.bind(LIMITS).toConstantValue({ maxFrameBytes: Number.POSITIVE_INFINITY });
   await runAsync(loadParts(scope, 'the groups', parts));
-  // State machines must not get the directory of a node whose storage is bound in the parent container.
+  // Shadow any storage in the parent container, so that the recovered state machines do not get the directory of the node that owns that
+  // storage.
   if (!container.isCurrentBound(STORAGE)) container.bind(STORAGE).toConstantValue(new MemoryStorage());
   const groups = await runAsync(groupsOf(scope, identity));
   if (purpose === 'read') refuseOwnFiles(groups);
@@ -141,8 +144,9 @@ const salvagesOf = async (
 };
 
 /**
- * Reading a copy restores and replays into the machine, so a machine with its own path must be empty: its files may belong to a live node.
- * A restore is exempt, because its machine belongs to the node that is being replaced.
+ * Throws `ConfigurationError` (`BAD_STATE_MACHINE`) if an on-disk state machine chooses its own path and already has data there. Reading a
+ * data copy would overwrite these files, which may belong to a live node. A restore is exempt, because its state machine belongs to the
+ * node that is being replaced.
  */
 const refuseOwnFiles = (groups: readonly WiredGroup[]): void => {
   const refused = groups.filter(
@@ -157,17 +161,17 @@ const refuseOwnFiles = (groups: readonly WiredGroup[]): void => {
 };
 
 /**
- * Splits stored data by group, using the key format `group/role`. Data under other keys belongs to no group, and the old nodes' addresses
- * are of no use to new ones.
+ * Splits a node's stored data by group, using the key format `group/role`. Data under other keys is dropped: it belongs to no group, and
+ * includes the old nodes' addresses, which are of no use to new ones.
  */
 const byGroup = ({ roles }: PersistedData): ReadonlyMap<string, ReadonlyMap<string, RecoveredRole>> => {
   const groups = new Map<string, Map<string, RecoveredRole>>();
   for (const [key, recovered] of roles) {
     const [group = '', role] = key.split('/');
     if (role === undefined || group === NODES || group === ACTORS) continue;
-    const known = groups.get(group);
-    if (known === undefined) groups.set(group, new Map([[role, recovered]]));
-    else known.set(role, recovered);
+    const groupRoles = groups.get(group);
+    if (groupRoles === undefined) groups.set(group, new Map([[role, recovered]]));
+    else groupRoles.set(role, recovered);
   }
   return groups;
 };

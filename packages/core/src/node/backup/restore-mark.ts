@@ -7,7 +7,7 @@ import type { Recovered } from '../../storage/storage.js';
  */
 export const RESTORE_ROLE = 'restored';
 
-/** The restore marker's value while the restore is in progress. */
+/** The record that a restore writes first, to mark the node's data as incomplete until it writes `DONE`. */
 export const IN_PROGRESS = Uint8Array.of(0);
 export const DONE = Uint8Array.of(1);
 

@@ -2,32 +2,34 @@ import type { ContainerModule } from 'inversify';
 import { from, lastValueFrom, type ObservableInput } from 'rxjs';
 import { randomHex, systemRandom } from '../../actor/random.js';
 import { ConfigurationError, StorageError } from '../../errors.js';
-import type { DataCopy, PersistedData } from '../../storage/data-copy.js';
+import type { DataCopy, PersistedData } from '../../storage/offline-reader-interface.js';
 import type { Recovered, Storage } from '../../storage/storage.js';
+import { Scope } from '../../wiring/container-scope.js';
+import { STORAGE } from '../../wiring/injection-tokens.js';
 import { loadParts } from '../../wiring/load-parts.js';
+import type { Part } from '../../wiring/node-module.js';
 import { parentAmong } from '../../wiring/parent-container.js';
-import type { Part } from '../../wiring/part.js';
-import type { Salvaged, SalvageReport } from '../../wiring/salvage.js';
-import { Scope } from '../../wiring/scope.js';
-import { runAsync } from '../../wiring/steps.js';
-import { STORAGE } from '../../wiring/tokens.js';
+import type { Salvaged, SalvageReport } from '../../wiring/salvage-interfaces.js';
+import { runAsync } from '../../wiring/setup-steps.js';
 import type { NodeOptions } from '../create-node.js';
 import { withStoredTopology } from '../directory/initial-topology.js';
-import { resolve } from '../startup/resolve.js';
+import { resolve } from '../startup/resolve-dependencies.js';
 import { recoverFromCopies, type SourceCluster } from './recover-from-copies.js';
 import { DONE, IN_PROGRESS, isHalfRestored, RESTORE_ROLE } from './restore-mark.js';
 
 /** Options of `restoreNode`. */
 export interface RestoreOptions extends NodeOptions {
-  /** The name of the new cluster. It must differ from the cluster name in the copies. */
+  /** The name of the new cluster. It must differ from the name of the cluster whose data is being restored. */
   readonly name: string;
   /** Progress callback, called before each copy is read and before each group is written. */
+  readonly onProgress?: (progress: { readonly reading: string } | { readonly writing: string }) => void;
+  /** @deprecated Use `onProgress`. */
   readonly tell?: (progress: { readonly reading: string } | { readonly writing: string }) => void;
   /**
    * Called with the recovered state's summary before anything is written, so that an operator can decide whether it is sufficient. If it
    * returns false, `restoreNode` rejects with `ConfigurationError` (`NOT_CONFIRMED`).
    */
-  readonly confirm?: (found: Restored) => boolean | Promise<boolean>;
+  readonly confirm?: (summary: Restored) => boolean | Promise<boolean>;
 }
 
 /** A summary of the restored data. */
@@ -55,48 +57,48 @@ export const restoreNode = async (
   ...parts: readonly Part[]
 ): Promise<Restored> => {
   const scope = new Scope(parentAmong(parts));
-  const found = await restore(scope, options, copies, storagePart, parts).catch(async (error) => {
+  const summary = await restore(scope, options, copies, storagePart, parts).catch(async (error) => {
     await scope.abort();
     throw error;
   });
   await scope.close();
-  return found;
+  return summary;
 };
 
 const restore = async (
   scope: Scope,
-  { self, name, cluster, tell = () => {}, confirm = () => true }: RestoreOptions,
+  { self, name, cluster, tell = () => {}, onProgress = tell, confirm = () => true }: RestoreOptions,
   copies: readonly DataCopy[],
   storagePart: ContainerModule,
   groups: readonly Part[],
 ): Promise<Restored> => {
   const identity = { self, cluster: name, topology: cluster };
   const identityFor = (first: PersistedData, label: string) => {
-    if (first.cluster === name) throw sameName(name, label);
+    if (first.cluster === name) throw sameNameError(name, label);
     return withStoredTopology(identity, first);
   };
-  const gathered = await recoverFromCopies(scope, copies, identityFor, groups, 'restore', (reading) => tell({ reading }));
-  const checkpoints = checkpointsOf(gathered.groups, (role) => cluster.plays(self, role), self);
-  const { groups: _, ...origin } = gathered;
-  const found: Restored = {
+  const recovered = await recoverFromCopies(scope, copies, identityFor, groups, 'restore', (reading) => onProgress({ reading }));
+  const checkpoints = checkpointsOf(recovered.groups, (role) => cluster.plays(self, role), self);
+  const { groups: _, ...origin } = recovered;
+  const summary: Restored = {
     ...origin,
-    groups: new Map([...gathered.groups].map(([group, salvaged]) => [group, extractOf(salvaged)])),
+    groups: new Map([...recovered.groups].map(([group, salvaged]) => [group, extractOf(salvaged)])),
   };
-  if (!(await confirm(found))) throw new ConfigurationError('NOT_CONFIRMED', 'the restore was not confirmed. Nothing was written');
+  if (!(await confirm(summary))) throw new ConfigurationError('NOT_CONFIRMED', 'the restore was not confirmed. Nothing was written');
   const target = new Scope(scope);
   await runAsync(loadParts(target, 'the storage', [storagePart]));
   const storage = await runAsync(resolve(target.container, STORAGE));
-  await write(storage, { node: self, cluster: name }, checkpoints, (writing) => tell({ writing }));
-  return found;
+  await write(storage, { node: self, cluster: name }, checkpoints, (writing) => onProgress({ writing }));
+  return summary;
 };
 
 type Checkpoints = ReadonlyMap<string, Iterable<Uint8Array>>;
 
-const checkpointsOf = (groups: ReadonlyMap<string, Salvaged>, plays: (role: string) => boolean, self: string): Checkpoints => {
+const checkpointsOf = (groups: ReadonlyMap<string, Salvaged>, hasRole: (role: string) => boolean, self: string): Checkpoints => {
   const checkpoints = new Map<string, Iterable<Uint8Array>>();
   for (const [group, salvaged] of groups)
     for (const [role, state] of salvaged.beginnings()) {
-      if (!plays(role))
+      if (!hasRole(role))
         throw new ConfigurationError(
           'MISSING_ROLE',
           `node ${self} does not have the role ${role}, for which group ${group} has data. Restore a node that has this role`,
@@ -110,25 +112,25 @@ const write = async (
   storage: Storage,
   { node, cluster }: { readonly node: string; readonly cluster: string },
   checkpoints: Checkpoints,
-  writing: (role: string) => void,
+  onWriting: (role: string) => void,
 ): Promise<void> => {
   try {
-    const recovered = await done(storage.open({ node, cluster, newGeneration: randomHex(systemRandom(), 16) }));
+    const recovered = await awaitLast(storage.open({ node, cluster, newGeneration: randomHex(systemRandom(), 16) }));
     if (recovered === undefined) throw new StorageError('STORAGE_FAILED', 'the storage opened without returning its recovered data');
     refuseOtherData(recovered, node, checkpoints);
     // Write the marker first, so that no node starts on this data until the restore is marked as complete.
-    await done(storage.append([{ role: RESTORE_ROLE, bytes: IN_PROGRESS }]));
+    await awaitLast(storage.append([{ role: RESTORE_ROLE, bytes: IN_PROGRESS }]));
     for (const [role, state] of checkpoints) {
-      writing(role);
-      await done(storage.checkpoint(role, 0, state));
+      onWriting(role);
+      await awaitLast(storage.checkpoint(role, 0, state));
     }
-    await done(storage.checkpoint(RESTORE_ROLE, recovered.position + 1, [DONE]));
+    await awaitLast(storage.checkpoint(RESTORE_ROLE, recovered.position + 1, [DONE]));
   } finally {
-    await done(storage.close());
+    await awaitLast(storage.close());
   }
 };
 
-const done = <T>(work: ObservableInput<T>): Promise<T | undefined> => lastValueFrom(from(work), { defaultValue: undefined });
+const awaitLast = <T>(work: ObservableInput<T>): Promise<T | undefined> => lastValueFrom(from(work), { defaultValue: undefined });
 
 const refuseOtherData = (recovered: Recovered, node: string, checkpoints: Checkpoints): void => {
   const { position, roles } = recovered;
@@ -138,7 +140,7 @@ const refuseOtherData = (recovered: Recovered, node: string, checkpoints: Checkp
     throw new StorageError('NOT_EMPTY', `the storage already contains data of node ${node}. Restore into an empty storage`);
 };
 
-const sameName = (name: string, label: string): ConfigurationError =>
+const sameNameError = (name: string, label: string): ConfigurationError =>
   new ConfigurationError(
     'SAME_CLUSTER',
     `${label} holds data of cluster "${name}", which is also the name of the new cluster. To keep nodes with old data from connecting to it, give the new one another name`,

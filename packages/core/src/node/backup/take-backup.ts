@@ -1,8 +1,8 @@
 import { ConfigurationError, RefusedError } from '../../errors.js';
-import type { GivesState } from '../../wiring/gives-state.js';
 import type { Protocol } from '../../wiring/protocol.js';
+import type { GivesState } from '../../wiring/snapshot-stream-interface.js';
 import { GroupRefusedError } from '../admin/members.js';
-import { type BootstrapSet, bootstrapSetField, encodeField } from '../identity/bootstrap-set.js';
+import { type BootstrapSet, bootstrapSetField, encodeField } from '../identity/founding-nodes.js';
 import { type BackupMetadata, BackupWriter } from './format.js';
 
 /** Max time in ms to wait for the cluster to report a group's current log position. */
@@ -17,42 +17,42 @@ export interface BackupSource {
 
 /** Streams a backup of these groups, producing the bytes on demand. See `Node.backup`. */
 export async function* takeBackup(
-  of: Omit<BackupMetadata, 'groups'>,
+  metadata: Omit<BackupMetadata, 'groups'>,
   bootstrapSet: BootstrapSet | undefined,
   groups: readonly BackupSource[],
 ): AsyncGenerator<Uint8Array, void, undefined> {
-  const fixed = groups.filter(({ protocol }) => protocol.givesState !== true);
-  if (fixed.length > 0) throw noBackup(fixed, groups);
+  const unsupported = groups.filter(({ protocol }) => protocol.givesState !== true);
+  if (unsupported.length > 0) throw noBackupError(unsupported, groups);
   const sources = groups.map(({ name, protocol, client }) => ({ name, protocol: protocol.name, source: client as GivesState }));
   // Get every group's position before the first byte, so that an unavailable group fails the call early, and the backup of each group
   // includes all commands acknowledged so far.
-  const reached = await Promise.all(
-    sources.map(({ name, source }) => source.reached(LOG_POSITION_TIMEOUT_MS).catch((error) => refuse(name, error))),
+  const positions = await Promise.all(
+    sources.map(({ name, source }) => source.reached(LOG_POSITION_TIMEOUT_MS).catch((error) => rethrowForGroup(name, error))),
   );
   const writer = new BackupWriter();
-  yield writer.about({ ...of, groups: sources.map(({ name }) => name) });
+  yield writer.header({ ...metadata, groups: sources.map(({ name }) => name) });
   for (const [i, { name, protocol, source }] of sources.entries()) {
-    let hasBegun = false;
+    let hasWrittenHeader = false;
     try {
-      for await (const { next, logTime, bytes, ends } of source.state(reached[i] as number)) {
-        if (!hasBegun) yield writer.group({ name, protocol, role: source.stateOf, next, logTime });
-        hasBegun = true;
+      for await (const { next, logTime, bytes, ends } of source.state(positions[i] as number)) {
+        if (!hasWrittenHeader) yield writer.group({ name, protocol, role: source.stateOf, next, logTime });
+        hasWrittenHeader = true;
         yield writer.state(bytes, ends);
       }
     } catch (error) {
-      refuse(name, error);
+      rethrowForGroup(name, error);
     }
   }
   yield writer.end(bootstrapSet && encodeField(bootstrapSetField, bootstrapSet));
 }
 
-const refuse = (group: string, error: unknown): never => {
+const rethrowForGroup = (group: string, error: unknown): never => {
   throw error instanceof RefusedError ? new GroupRefusedError(group, error) : error;
 };
 
-const noBackup = (fixed: readonly BackupSource[], all: readonly BackupSource[]): ConfigurationError => {
-  const others = all.filter((group) => !fixed.includes(group)).map(({ name }) => name);
-  const named = fixed.map(({ name, protocol }) => `${name} (${protocol.name})`).join(', ');
+const noBackupError = (unsupported: readonly BackupSource[], all: readonly BackupSource[]): ConfigurationError => {
+  const others = all.filter((group) => !unsupported.includes(group)).map(({ name }) => name);
+  const named = unsupported.map(({ name, protocol }) => `${name} (${protocol.name})`).join(', ');
   return new ConfigurationError(
     'NO_BACKUP_OF_GROUP',
     `cannot back up ${named} while the node is running: only replicated logs support online backups. ${others.length > 0 ? `Back up the other groups by name (${others.join(', ')}). For the rest, stop` : 'Stop'} all nodes, and copy their directories`,

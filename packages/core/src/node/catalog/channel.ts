@@ -2,7 +2,7 @@ import { filter, type Observable, Subject } from 'rxjs';
 import type { ActorContext } from '../../actor/actor.js';
 import type { Address, AddressBook } from '../../actor/address.js';
 import type { Effects } from '../../actor/effect.js';
-import { type Role, react } from '../../actor/react.js';
+import { type Role, react } from '../../actor/role-to-actor.js';
 import type { ActorSystem } from '../../actor/system.js';
 import { NODES } from '../directory/messages.js';
 import {
@@ -15,24 +15,27 @@ import {
   type ListGroups,
 } from './messages.js';
 
-/** The local address at which the channel receives messages. */
+/** The role name in the local address at which `CatalogChannel` receives other nodes' requests and responses. */
 const CHANNEL = 'catalog-channel';
 
-/** Local: a request for another node. The relay adds `life`. */
+/**
+ * A node-local message that asks the relay actor to send a catalog request to another node. The relay adds `life`, a random number that
+ * identifies this run of the node.
+ */
 interface OutboundRequest {
   readonly kind: 'request';
   readonly node: string;
   readonly message: Omit<ListGroups, 'life'> | Omit<ChangeGroup, 'life'>;
 }
 
-/** Local: a response for another node. */
+/** A node-local message that asks the relay actor to send a catalog response to another node. */
 interface OutboundResponse {
   readonly kind: 'respond';
   readonly node: string;
   readonly message: CatalogResponse;
 }
 
-/** Local: a message from another node. */
+/** A node-local message in which the relay actor hands the channel a request or response received from another node. */
 export interface InboundMessage<M = CatalogRequest | CatalogResponse> {
   readonly kind: 'received';
   readonly node: string;
@@ -42,11 +45,11 @@ export interface InboundMessage<M = CatalogRequest | CatalogResponse> {
 type RelayMessage = OutboundRequest | OutboundResponse | CatalogRequest | CatalogResponse;
 
 /**
- * The actor that sends and receives for the channel, since only actors can exchange messages with other nodes. It drops responses meant for
- * an earlier incarnation.
+ * The actor that sends and receives messages for `CatalogChannel`, since only actors can exchange messages with other nodes. It drops
+ * responses to requests that were sent before this node restarted.
  */
 class Relay implements Role<RelayMessage> {
-  #life: number | undefined;
+  #incarnation: number | undefined;
 
   constructor(
     private readonly context: ActorContext,
@@ -56,8 +59,8 @@ class Relay implements Role<RelayMessage> {
   start(): void {}
 
   request({ node, message }: OutboundRequest): void {
-    this.#life ??= this.context.random.uint32();
-    this.effects.send(this.context.address(CATALOG, node), { ...message, life: this.#life });
+    this.#incarnation ??= this.context.random.uint32();
+    this.effects.send(this.context.address(CATALOG, node), { ...message, life: this.#incarnation });
   }
 
   respond({ node, message }: OutboundResponse): void {
@@ -65,45 +68,48 @@ class Relay implements Role<RelayMessage> {
   }
 
   listGroups(message: ListGroups, from: Address): void {
-    this.#pass(message, from);
+    this.#forward(message, from);
   }
 
   changeGroup(message: ChangeGroup, from: Address): void {
-    this.#pass(message, from);
+    this.#forward(message, from);
   }
 
   groupList(message: GroupList, from: Address): void {
-    if (message.life === this.#life) this.#pass(message, from);
+    if (message.life === this.#incarnation) this.#forward(message, from);
   }
 
   groupChange(message: GroupChange, from: Address): void {
-    if (message.life === this.#life) this.#pass(message, from);
+    if (message.life === this.#incarnation) this.#forward(message, from);
   }
 
-  #pass(message: InboundMessage['message'], { node }: Address): void {
+  #forward(message: InboundMessage['message'], { node }: Address): void {
     this.effects.send(this.context.address(CHANNEL), { kind: 'received', node, message });
   }
 }
 
-/** Carries catalog requests and responses between nodes. Any of them may be lost, so requesters retry. */
+/**
+ * Carries the requests that list another node's groups (its catalog) or change their members, and the responses. Any message may be lost,
+ * so requesters retry.
+ */
 export class CatalogChannel {
   readonly #received$ = new Subject<InboundMessage>();
   readonly #relay: Address;
-  readonly #own: Address;
+  readonly #address: Address;
   #lastId = 0;
 
-  /** `running` returns the actor system, or throws `StoppedError` if the node is not running. */
+  /** `runningSystem` returns the actor system, or throws `StoppedError` if the node is not running. */
   constructor(
     addresses: AddressBook,
     self: string,
-    private readonly running: () => ActorSystem,
+    private readonly runningSystem: () => ActorSystem,
   ) {
     this.#relay = addresses.of(self, NODES, CATALOG);
-    this.#own = addresses.of(self, NODES, CHANNEL);
+    this.#address = addresses.of(self, NODES, CHANNEL);
   }
 
   join(system: ActorSystem): void {
-    system.addCaller(this.#own, (message) => this.#received$.next(message as InboundMessage));
+    system.addCaller(this.#address, (message) => this.#received$.next(message as InboundMessage));
     const actor = react<RelayMessage>((context, effects) => new Relay(context, effects));
     system.add(this.#relay, actor as Parameters<ActorSystem['add']>[1]);
   }
@@ -125,12 +131,12 @@ export class CatalogChannel {
     this.#send({ kind: 'request', node, message });
   }
 
-  /** Sends a response to `node`. Call this only while handling a request. */
+  /** Answers a request from `node` to list this node's groups or change their members. Call this only while handling such a request. */
   respond(node: string, message: CatalogResponse): void {
     this.#send({ kind: 'respond', node, message });
   }
 
   #send(message: OutboundRequest | OutboundResponse): void {
-    this.running().deliver({ from: this.#own, to: this.#relay, message });
+    this.runningSystem().deliver({ from: this.#address, to: this.#relay, message });
   }
 }

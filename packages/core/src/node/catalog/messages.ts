@@ -1,8 +1,11 @@
-import { ascii, flag, index, list, message, oneOf, orNone, since, structure, text } from '../../encoding/fields.js';
+import { ascii, flag, index, list, message, oneOf, orNone, since, structure, text } from '../../encoding/field-codecs.js';
 import type { MessageCodec } from '../../encoding/message-codec.js';
-import { type QuorumRule, ruleField } from '../../replication/log/membership.js';
+import { type QuorumRule, ruleField } from '../../replication/log/membership-types-and-codecs.js';
 
-/** Name of the role that lists a node's groups and runs membership changes for other nodes. It is in the same group as the directory. */
+/**
+ * Name of the role that lists a node's groups and runs membership changes for other nodes. It belongs to the built-in group `@nodes`, like
+ * the peer-discovery role (`Directory`).
+ */
 export const CATALOG = 'catalog';
 
 export interface GroupPlacement {
@@ -12,13 +15,22 @@ export interface GroupPlacement {
 
 /** A group in a node's program, as that node sees it. */
 export interface CatalogEntry extends GroupPlacement {
-  /** The group's kind: a `log` decides its own membership, a `follower` can inherit a log's, and a `fixed` group never changes members. */
+  /**
+   * How the group's membership changes: a `log` group decides changes in its own replicated log, a `follower` group can inherit the members
+   * of a `log` group, and a `fixed` group never changes.
+   */
   readonly type: 'log' | 'follower' | 'fixed';
-  /** True if the node accepts calls for this group. */
+  /** True if the reporting node has the role that takes client requests for this group, and so can run the group's membership change. */
   readonly acceptsCalls: boolean;
-  /** For a follower: the log that the program assigns to it, if any. */
+  /**
+   * For a group that inherits its members (type `follower`): the name of the group that this node is configured to inherit them from, if
+   * any.
+   */
   readonly log: string | undefined;
-  /** The newest configuration of the log, or of the log that lists this follower. Undefined before the first change. */
+  /**
+   * The newest membership configuration of this group's log or, for a group without a log, of the log whose membership it inherits.
+   * Undefined before the first membership change.
+   */
   readonly configuration: LogConfiguration | undefined;
 }
 
@@ -27,7 +39,7 @@ export interface LogConfiguration {
   readonly followers: readonly string[];
 }
 
-/** The groups that a node runs, and the others that it knows of. */
+/** A node's list of groups, from which membership changes are planned: those that it runs, and those that it knows other nodes run. */
 export interface Catalog {
   readonly groups: readonly CatalogEntry[];
   /** Groups that do not include this node, as last advertised by other members. */
@@ -46,7 +58,7 @@ export interface PlainChanges {
 
 /** Fields that match a response to its request: the response echoes both. */
 export interface CorrelationFields {
-  /** The requester's incarnation: a random number that changes with each restart. */
+  /** A random number that the requesting node draws at each start, so that it can drop responses to requests from before a restart. */
   readonly life: number;
   readonly id: number;
 }
@@ -67,9 +79,12 @@ export interface ChangeGroup extends CorrelationFields, PlainChanges {
 }
 
 export interface ChangeState {
-  /** Status of the delegated change. `failed` means that this node cannot run it, but another node may. */
+  /**
+   * Status of a membership change that this node runs for another node. `failed` means that this node cannot run it, but a different node
+   * may.
+   */
   readonly status: 'waiting' | 'done' | 'refused' | 'failed';
-  /** The code of the `RefusedError`, if refused. */
+  /** The code of the `RefusedError` if the group refused the membership change (status `refused`). */
   readonly code: string;
   readonly reason: string;
 }
@@ -95,7 +110,7 @@ const entry = structure<CatalogEntry>({
   configuration: orNone(structure<LogConfiguration>({ version: index, followers: names })),
 });
 
-/** Codecs of the catalog messages. Nodes of earlier releases drop these messages. */
+/** Codecs of the messages that list a node's groups or ask it to change their members. Nodes of earlier releases drop these messages. */
 export const catalogWire: Readonly<Record<(CatalogRequest | CatalogResponse)['kind'], MessageCodec>> = {
   listGroups: since(4, message<ListGroups>('listGroups', correlated)),
   groupList: since(4, message<GroupList>('groupList', { ...correlated, groups: list(entry, 9), elsewhere: placementsField })),

@@ -1,12 +1,12 @@
 import type { ActorContext } from '../../actor/actor.js';
 import type { Address } from '../../actor/address.js';
 import type { Effects } from '../../actor/effect.js';
-import type { Role } from '../../actor/react.js';
+import type { Role } from '../../actor/role-to-actor.js';
 import { EagerCheckpointer } from '../../consensus/eager-checkpointer.js';
 import type { Topology } from '../../wiring/topology.js';
 import { type DirectoryRecord, encodeDirectoryRecord } from './directory-record.js';
 import { advertisement, ForeignGroups } from './foreign-groups.js';
-import { GroupNames } from './group-names.js';
+import { GroupNames } from './group-members.js';
 import {
   DIRECTORY,
   type DirectoryMessage,
@@ -30,12 +30,12 @@ import { Seeds } from './seeds.js';
 const POLL_INTERVAL_MS = 30_000;
 /** Initial delay in ms before an unanswered poll is retried. It doubles each time, up to `POLL_INTERVAL_MS`. */
 const INITIAL_RETRY_DELAY_MS = 1_000;
-/** Time in ms for which updates are batched before they are passed on. */
+/** Time in ms for which address and membership updates are batched before they are gossiped. */
 const UPDATE_BATCH_DELAY_MS = 50;
-/** Number of unanswered polls (about eight minutes) after which a non-member is evicted. */
+/** Number of unanswered gossip requests (about eight minutes) after which peer discovery forgets a node that is not a member. */
 const MAX_UNANSWERED_POLLS = 20;
 
-/** The facts about its node that the directory needs. */
+/** The local node's configuration, as far as peer discovery (`Directory`) needs it. */
 export interface DirectoryContext {
   /** The cluster's initial topology. */
   readonly topology: Topology;
@@ -45,13 +45,16 @@ export interface DirectoryContext {
   readonly groups: ReadonlyMap<string, readonly string[]>;
   /** True if this node is a member or may become one. Other nodes must then be able to reach it, and it persists the initial topology. */
   readonly takesPart: boolean;
-  /** True if the program does not specify the initial topology, so the node persists it even before any membership change. */
+  /**
+   * True if the node was started with join addresses instead of the cluster's initial topology. It then persists the topology that it
+   * fetched, even before any membership change.
+   */
   readonly joined: boolean;
 }
 
 interface PollState {
   unanswered: number;
-  /** Time of the next poll. */
+  /** Time at which the next gossip request to this peer is due. */
   due: number;
 }
 
@@ -61,23 +64,23 @@ interface PollState {
  */
 export class Directory implements Role<DirectoryMessage> {
   readonly #groups: GroupNames;
-  readonly #foreign: ForeignGroups;
+  readonly #foreignGroups: ForeignGroups;
   readonly #peerAddresses: PeerAddresses;
   readonly #seeds: Seeds;
-  readonly #asked = new Map<string, PollState>();
-  /** The time of each client's last request. */
+  readonly #polls = new Map<string, PollState>();
+  /** The time of the last gossip request from each client node. Recently active clients are sent address and membership updates. */
   readonly #clients = new Map<string, number>();
-  readonly #state: EagerCheckpointer;
+  readonly #checkpointer: EagerCheckpointer;
   readonly #self: string;
-  readonly #isKept: boolean;
+  readonly #hasStoredTopology: boolean;
   #isListening = false;
-  #at: string | undefined;
+  #ownAddress: string | undefined;
   /** True if this node was a member with its current data directory, and has been removed. */
   #hasLeft: boolean;
 
   /**
-   * `before` is the persisted state, or the state received from the node that this one joined through. `seeds` are the addresses in the
-   * `join` option.
+   * `before` holds the addresses and memberships to start from: persisted earlier, or received when this node joined. `seeds` are the
+   * addresses in the `join` option.
    */
   constructor(
     private readonly context: ActorContext,
@@ -88,134 +91,136 @@ export class Directory implements Role<DirectoryMessage> {
   ) {
     this.#self = context.self.node;
     this.#hasLeft = before.hasLeft ?? false;
-    this.#isKept = before.founders !== undefined;
+    this.#hasStoredTopology = before.founders !== undefined;
     this.#groups = new GroupNames(directoryContext.topology.nodes, directoryContext.groups);
     for (const each of before.groups) this.#groups.learn(each);
-    this.#foreign = new ForeignGroups(before.advertised?.filter(({ node }) => this.#groups.has(node)));
+    this.#foreignGroups = new ForeignGroups(before.advertised?.filter(({ node }) => this.#groups.has(node)));
     this.#peerAddresses = new PeerAddresses(context, effects, this.#groups, directoryContext.given, before.places);
     this.#seeds = new Seeds(context, effects, seeds);
-    this.#state = new EagerCheckpointer(effects, () => encodeDirectoryRecord(this.#kept));
+    this.#checkpointer = new EagerCheckpointer(effects, () => encodeDirectoryRecord(this.#record));
   }
 
   start(): void {
-    for (const each of this.#groups.changed) this.#tellGroup(each);
+    for (const each of this.#groups.changed) this.#notifyMembership(each);
     this.#peerAddresses.start();
-    if (this.directoryContext.joined && !this.#isKept) this.#keep();
-    this.#show();
+    if (this.directoryContext.joined && !this.#hasStoredTopology) this.#persist();
+    this.#updateGauges();
   }
 
   listening({ at }: TransportStarted): void {
-    this.#at = at;
+    this.#ownAddress = at;
     this.#isListening = true;
-    this.#appear();
-    this.#ask();
+    this.#advertiseSelf();
+    this.#pollDue();
   }
 
   checkpointed(): void {
-    this.#state.checkpointed();
+    this.#checkpointer.checkpointed();
   }
 
   // ── other nodes ────────────────────────────────────────────────────────────────────────────────────────────────────
 
   tell({ ask, places, groups }: Gossip, from: Address): void {
     const { node } = from;
-    if (ask === 'nothing') this.#asked.set(node, { unanswered: 0, due: this.context.now() + POLL_INTERVAL_MS });
+    if (ask === 'nothing') this.#polls.set(node, { unanswered: 0, due: this.context.now() + POLL_INTERVAL_MS });
     const learned = this.#learn({ places, groups }, node);
-    if ((this.#groups.has(node) || this.#peerAddresses.has(node)) && this.#foreign.learn(node, places)) this.#keep();
-    if (ask === 'again') this.#peerAddresses.follow(node);
+    if ((this.#groups.has(node) || this.#peerAddresses.has(node)) && this.#foreignGroups.learn(node, places)) this.#persist();
+    if (ask === 'again') this.#peerAddresses.probeAdvertised(node);
     if (ask !== 'nothing') this.#send(node, 'nothing');
     if (ask !== 'nothing' && !this.#peerAddresses.has(node)) this.#clients.set(node, this.context.now());
-    if (learned) this.#passOn(ask === 'nothing' ? undefined : node);
-    else this.#show();
+    if (learned) this.#propagate(ask === 'nothing' ? undefined : node);
+    else this.#updateGauges();
   }
 
   askCluster(_: TopologyRequest, from: Address): void {
-    this.effects.send(from, { kind: 'cluster', founders: foundersOf(this.directoryContext.topology), ...this.#news });
+    this.effects.send(from, { kind: 'cluster', founders: foundersOf(this.directoryContext.topology), ...this.#gossipState });
   }
 
   /** Ignores a late reply to a join request; this node already has the information. */
   cluster(_: TopologyResponse): void {}
 
   membersTold({ group, membership }: MembershipUpdate): void {
-    if (this.#learn({ places: [], groups: [{ group, membership }] }, this.#self)) this.#passOn();
+    if (this.#learn({ places: [], groups: [{ group, membership }] }, this.#self)) this.#propagate();
   }
 
   reaches({ node, reaches }: Reachability): void {
-    this.#peerAddresses.reaches(node, reaches);
+    this.#peerAddresses.setReachable(node, reaches);
   }
 
   probed(result: ProbeResult): void {
     const isIsolated = !this.#otherMembers.some((node) => this.#isResponsive(node));
     this.#seeds.probed(result, isIsolated);
-    if (!('node' in result) || !this.#peerAddresses.found(result.node, result.at, this.#isResponsive(result.node))) return;
-    this.#asked.set(result.node, { unanswered: 0, due: this.context.now() });
-    this.#ask();
+    if (!('node' in result) || !this.#peerAddresses.onProbeSuccess(result.node, result.at, this.#isResponsive(result.node))) return;
+    this.#polls.set(result.node, { unanswered: 0, due: this.context.now() });
+    this.#pollDue();
   }
 
   askTimer(): void {
-    this.#ask();
+    this.#pollDue();
   }
 
-  /** Polls the nodes that are due, and sets the timer for the next poll. */
-  #ask(): void {
+  /** Sends a gossip request to each peer whose turn has come, and sets the timer for the next request. */
+  #pollDue(): void {
     const now = this.context.now();
     for (const [node, since] of this.#clients)
       if (now - since > 2 * POLL_INTERVAL_MS || this.#peerAddresses.has(node)) this.#clients.delete(node);
     let next = now + POLL_INTERVAL_MS;
-    for (const node of this.#others()) {
-      let asked = this.#asked.get(node);
-      if (asked === undefined) this.#asked.set(node, (asked = { unanswered: 0, due: now }));
-      if (asked.due <= now) {
-        if (asked.unanswered >= MAX_UNANSWERED_POLLS && !this.#groups.has(node)) {
+    for (const node of this.#peers()) {
+      let poll = this.#polls.get(node);
+      if (poll === undefined) this.#polls.set(node, (poll = { unanswered: 0, due: now }));
+      if (poll.due <= now) {
+        if (poll.unanswered >= MAX_UNANSWERED_POLLS && !this.#groups.has(node)) {
           this.#forget(node);
           continue;
         }
-        if (asked.unanswered > 0 || this.#peerAddresses.isUnreached(node)) this.#peerAddresses.follow(node);
-        const ask = asked.unanswered > 0 ? 'again' : 'answer';
+        if (poll.unanswered > 0 || this.#peerAddresses.isUnreachable(node)) this.#peerAddresses.probeAdvertised(node);
+        const ask = poll.unanswered > 0 ? 'again' : 'answer';
         this.#send(node, ask);
-        asked.due = now + Math.min(POLL_INTERVAL_MS, INITIAL_RETRY_DELAY_MS * 2 ** asked.unanswered++);
+        poll.due = now + Math.min(POLL_INTERVAL_MS, INITIAL_RETRY_DELAY_MS * 2 ** poll.unanswered++);
       }
-      next = Math.min(next, asked.due);
+      next = Math.min(next, poll.due);
     }
     const isResponsive = (node: string): boolean => this.#isResponsive(node);
     if (!this.#otherMembers.every(isResponsive)) next = Math.min(next, this.#seeds.probe(isResponsive));
-    this.#show();
+    this.#updateGauges();
     this.effects.startTimer('ask', Math.max(UPDATE_BATCH_DELAY_MS, next - now), { kind: 'askTimer' });
   }
 
   /**
-   * Sends this node's directory state to `node`. Only members advertise their groups to each other; a client requests the catalog when it
-   * needs it.
+   * Gossips the known addresses and memberships to `node`. Between members, the message also lists this node's groups that do not include
+   * `node`; a client asks for the groups when it needs them.
    */
   #send(node: string, ask: Gossip['ask']): void {
-    const { places, groups } = this.#news;
+    const { places, groups } = this.#gossipState;
     const own = this.#groups.has(this.#self) && this.#groups.has(node) ? this.#groups.without(node) : [];
     this.effects.send(this.context.address(DIRECTORY, node), { kind: 'tell', ask, places: [...places, advertisement(own)], groups });
   }
 
-  /** True if this node polls `node`, and no request to it has gone unanswered long enough to be retried. */
+  /** True if `node` answers this node's periodic gossip requests: it is being polled, and at most the latest request is unanswered. */
   #isResponsive(node: string): boolean {
-    const asked = this.#asked.get(node);
-    return asked !== undefined && asked.unanswered <= 1;
+    const poll = this.#polls.get(node);
+    return poll !== undefined && poll.unanswered <= 1;
   }
 
   get #otherMembers(): readonly string[] {
     return [...this.#groups.members].filter((node) => node !== this.#self);
   }
 
-  #others(): Iterable<string> {
+  #peers(): Iterable<string> {
     const others = new Set([...this.#groups.members, ...this.#peerAddresses.nodes]);
     others.delete(this.#self);
     return others;
   }
 
-  /** Persists an update and gossips it to all nodes except `told`, which already has it. */
-  #passOn(told?: string): void {
-    this.#keep();
-    this.#show();
+  /**
+   * Persists the known addresses and memberships after a change, and gossips them to all nodes but `except`, which already has the change.
+   */
+  #propagate(except?: string): void {
+    this.#persist();
+    this.#updateGauges();
     const now = this.context.now();
-    for (const [node, asked] of this.#asked) if (node !== told) asked.due = now;
-    for (const node of this.#clients.keys()) if (node !== told) this.#send(node, 'nothing');
+    for (const [node, poll] of this.#polls) if (node !== except) poll.due = now;
+    for (const node of this.#clients.keys()) if (node !== except) this.#send(node, 'nothing');
     this.effects.startTimer('ask', UPDATE_BATCH_DELAY_MS, { kind: 'askTimer' });
   }
 
@@ -228,65 +233,65 @@ export class Directory implements Role<DirectoryMessage> {
     for (const each of groups) {
       if (!this.#groups.learn(each)) continue;
       isNew = true;
-      this.#tellGroup(each);
+      this.#notifyMembership(each);
     }
     if (isNew) {
       const isMember = this.#groups.has(this.#self);
       this.#hasLeft = !isMember && (this.#hasLeft || before.has(this.#self));
       for (const node of before) if (!this.#groups.has(node) && node !== this.#self) this.#forget(node);
-      this.#appear();
+      this.#advertiseSelf();
     }
-    for (const place of places) isNew = this.#peerAddresses.learn(place, from) || isNew;
+    for (const address of places) isNew = this.#peerAddresses.learn(address, from) || isNew;
     return isNew;
   }
 
   /**
-   * Passes a group's membership to the local node. Not every node executes the log, and one that lost its data would not know which nodes
-   * to fetch the log from.
+   * Passes a group's membership, learned by gossip, to that group's roles on this node. They may have no other source: not every node
+   * executes the log, and a node that lost its data would not know where to fetch the log.
    */
-  #tellGroup(members: GroupMembers): void {
+  #notifyMembership(members: GroupMembers): void {
     this.effects.send(this.context.address('node'), { kind: 'members', ...members });
   }
 
-  /** Records the address that the transport reports for this node, and publishes it unless the node is a client or was removed. */
-  #appear(): void {
+  /** Updates this node's own address in the gossip to the one that the transport reports. A client or a removed node advertises none. */
+  #advertiseSelf(): void {
     if (!this.#isListening) return;
-    const isTold = this.directoryContext.takesPart && !this.#hasLeft;
-    if (this.#peerAddresses.appear(isTold ? this.#at : undefined)) this.#keep();
+    const isAdvertised = this.directoryContext.takesPart && !this.#hasLeft;
+    if (this.#peerAddresses.advertiseSelf(isAdvertised ? this.#ownAddress : undefined)) this.#persist();
   }
 
   #forget(node: string): void {
-    this.#asked.delete(node);
+    this.#polls.delete(node);
     this.#peerAddresses.forget(node);
-    this.#foreign.forget(node);
+    this.#foreignGroups.forget(node);
   }
 
-  #show(): void {
-    const silent = [...this.#asked.keys()].filter((node) => !this.#isResponsive(node));
-    const { groups: foreignGroups, legacyNodes } = this.#foreign;
-    this.context.gauges.heard = { ...this.#news, silent, foreignGroups, legacyNodes } satisfies DirectoryView;
+  #updateGauges(): void {
+    const silent = [...this.#polls.keys()].filter((node) => !this.#isResponsive(node));
+    const { groups: foreignGroups, legacyNodes } = this.#foreignGroups;
+    this.context.gauges.heard = { ...this.#gossipState, silent, foreignGroups, legacyNodes } satisfies DirectoryView;
   }
 
   // ── persistence ────────────────────────────────────────────────────────────────────────────────────────────────────
 
-  get #news(): GossipState {
-    return { places: this.#peerAddresses.told, groups: this.#groups.changed };
+  get #gossipState(): GossipState {
+    return { places: this.#peerAddresses.gossiped, groups: this.#groups.changed };
   }
 
-  get #kept(): DirectoryRecord {
+  get #record(): DirectoryRecord {
     const { joined, takesPart, topology } = this.directoryContext;
     const isNeeded = takesPart && (joined || this.#groups.changed.length > 0);
     return {
-      ...this.#news,
+      ...this.#gossipState,
       founders: isNeeded ? foundersOf(topology) : undefined,
       hasLeft: this.#hasLeft,
-      advertised: this.#foreign.stored,
+      advertised: this.#foreignGroups.stored,
     };
   }
 
   /** Persists the directory's state. Later messages wait until it is durable. */
-  #keep(): void {
-    this.effects.persist(encodeDirectoryRecord(this.#kept));
-    this.#state.persisted();
+  #persist(): void {
+    this.effects.persist(encodeDirectoryRecord(this.#record));
+    this.#checkpointer.persisted();
   }
 }

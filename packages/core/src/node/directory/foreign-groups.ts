@@ -1,14 +1,18 @@
-import { isPlainName } from '../../wiring/names.js';
+import { isPlainName } from '../../wiring/name-validation.js';
 import type { GroupPlacement } from '../catalog/messages.js';
 import type { AdvertisedGroups, PeerAddress } from './messages.js';
 
 /**
- * Pseudo node name under which groups are advertised as an address. Every earlier release ignores the address of a node that cannot exist,
- * whereas some lose the rest of the frame after a new field, and all warn about a new message.
+ * A pseudo node name: gossip carries the sender's list of groups as this pseudo node's "address". That is backward compatible, because
+ * earlier releases ignore the address of an impossible node. With a new field, some would lose the rest of the frame, and with a new
+ * message, all would log warnings.
  */
 const GROUPS = '@groups';
 
-/** Returns the `PeerAddress` that advertises these groups. Even without groups, it shows that the sender has a catalog. */
+/**
+ * Encodes a list of groups as the address of a pseudo node, so that it fits into address gossip. Sending even an empty list shows peers
+ * that this node's release can answer requests for its groups.
+ */
 export const advertisement = (groups: readonly GroupPlacement[]): PeerAddress => ({
   node: GROUPS,
   at: groups.map(({ name, members }) => [name, ...members].join(' ')).join('\n'),
@@ -26,7 +30,7 @@ const parse = (advertised: string): readonly GroupPlacement[] =>
  * The groups that other members run and that do not include this node. They are persisted, so they stay known while these members are down.
  */
 export class ForeignGroups {
-  /** Each node's last advertisement, unless it was empty. */
+  /** The encoded list of groups that each node last gossiped, unless it was empty. */
   readonly #advertised: Map<string, string>;
   readonly #legacy = new Set<string>();
 
@@ -42,14 +46,17 @@ export class ForeignGroups {
     return [...new Set(this.#advertised.values())].flatMap(parse);
   }
 
-  /** The nodes that run a release without a catalog. */
+  /** The nodes whose release is too old to list its groups on request. */
   get legacyNodes(): readonly string[] {
     return [...this.#legacy];
   }
 
-  /** Records the advertisement among the places that `node` sent. Returns true if `stored` has changed. */
-  learn(node: string, places: readonly PeerAddress[]): boolean {
-    const advertised = places.find((place) => place.node === GROUPS)?.at;
+  /**
+   * Records the list of groups that `node` gossiped, which is encoded as one of its `addresses`. Returns true if the list has changed, and
+   * so must be persisted.
+   */
+  learn(node: string, addresses: readonly PeerAddress[]): boolean {
+    const advertised = addresses.find((address) => address.node === GROUPS)?.at;
     if (advertised === undefined) this.#legacy.add(node);
     else this.#legacy.delete(node);
     if (advertised === undefined || advertised === (this.#advertised.get(node) ?? '')) return false;

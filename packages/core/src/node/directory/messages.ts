@@ -1,10 +1,10 @@
 import type { Checkpointed } from '../../consensus/eager-checkpointer.js';
-import { ascii, index, list, message, oneOf, structure, text } from '../../encoding/fields.js';
+import { ascii, index, list, message, oneOf, structure, text } from '../../encoding/field-codecs.js';
 import { hash32 } from '../../encoding/hash32.js';
 import type { WireMessages } from '../../encoding/message-codec.js';
-import { type Membership, membershipField } from '../../replication/log/membership.js';
+import { type Membership, membershipField } from '../../replication/log/membership-types-and-codecs.js';
 import type { GroupWire } from '../../transport/frame.js';
-import { isPlainName } from '../../wiring/names.js';
+import { isPlainName } from '../../wiring/name-validation.js';
 import type { Topology } from '../../wiring/topology.js';
 import { CATALOG, catalogWire, type GroupPlacement } from '../catalog/messages.js';
 import { ANNOUNCER, announcerWire } from '../identity/messages.js';
@@ -18,13 +18,13 @@ export const DIRECTORY = 'directory';
 /** The address that a node advertises for itself. */
 export interface PeerAddress {
   readonly node: string;
-  /** The address, in the form that `Transport.reach` takes. */
+  /** The node's network address, in the transport's own format (as passed to `Transport.reach`). */
   readonly at: string;
   /** Number of times that the node has changed its address. The newest advertisement has the highest count. */
   readonly moves: number;
 }
 
-/** The membership of a group that has been reconfigured. */
+/** A group's name and its latest membership. Gossiped only for groups that have been reconfigured. */
 export interface GroupMembers {
   readonly group: string;
   readonly membership: Membership;
@@ -42,17 +42,17 @@ export interface GossipState {
   readonly groups: readonly GroupMembers[];
 }
 
-/** The directory's view of the cluster, exposed to its own node as a gauge. */
+/** What peer discovery (`Directory`) knows about the cluster. It publishes this as a status value, for the other components of its node. */
 export interface DirectoryView extends GossipState {
-  /** The nodes that do not respond. */
+  /** The nodes that do not answer this node's gossip requests. */
   readonly silent: readonly string[];
-  /** The groups of other members that do not include this node. */
+  /** The groups that other members report running, and in which this node is not a member. */
   readonly foreignGroups: readonly GroupPlacement[];
-  /** The nodes that run a release without a catalog. */
+  /** The nodes whose release is too old to list its groups on request. */
   readonly legacyNodes: readonly string[];
 }
 
-/** The groups that a node has advertised, in the form in which it sent them. */
+/** The list of groups that one node gossiped, still encoded as the string that it sent. */
 export interface AdvertisedGroups {
   readonly node: string;
   readonly groups: string;
@@ -62,8 +62,8 @@ export interface AdvertisedGroups {
 export interface Gossip extends GossipState {
   readonly kind: 'tell';
   /**
-   * Whether a reply is requested. `again` means that the last request went unanswered, so the reply may have gone to the sender's old
-   * address.
+   * Whether the recipient should reply with its own gossip. `again` requests a reply after the previous request went unanswered, possibly
+   * because the reply went to the sender's old address.
    */
   readonly ask: 'nothing' | 'answer' | 'again';
 }
@@ -85,7 +85,7 @@ export interface TransportStarted {
   readonly at: string | undefined;
 }
 
-/** Local: a group's log has reported a membership change. */
+/** A node-local message to the directory: a group's log has reported a membership change. */
 export interface MembershipUpdate extends GroupMembers {
   readonly kind: 'membersTold';
 }

@@ -1,7 +1,10 @@
-import { ascii, list, message, since } from '../../encoding/fields.js';
+import { ascii, list, message, since } from '../../encoding/field-codecs.js';
 import type { MessageCodec } from '../../encoding/message-codec.js';
 
-/** Name of the role that reports which groups a node lacks. It is in the same group as the directory. */
+/**
+ * Name of the role that reports which groups a node lacks. It belongs to the built-in group `@nodes`, like the peer-discovery role
+ * (`Directory`).
+ */
 export const MISSING_GROUPS = 'lacking';
 
 /** Asks another node which of these groups it does not run. */
@@ -16,7 +19,7 @@ export interface MissingGroupsResponse {
   readonly groups: readonly string[];
 }
 
-/** Local: these groups are unavailable, so ask these nodes whether they run them. */
+/** A node-local message that reports `groups` as unavailable, so that this node asks `nodes` whether they run these groups at all. */
 export interface GroupsUnavailable {
   readonly kind: 'obstructed';
   readonly groups: readonly string[];

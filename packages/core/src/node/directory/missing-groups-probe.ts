@@ -1,7 +1,7 @@
 import type { ActorContext } from '../../actor/actor.js';
 import type { Address } from '../../actor/address.js';
 import type { Effects } from '../../actor/effect.js';
-import { type Role, react } from '../../actor/react.js';
+import { type Role, react } from '../../actor/role-to-actor.js';
 import type { ActorSystem } from '../../actor/system.js';
 import {
   type GroupsUnavailable,
@@ -19,47 +19,47 @@ export type MissingGroups = ReadonlyMap<string, readonly string[]>;
  * group may lack a majority only because some nodes do not have it. (`docs/upgrade-your-application.md`)
  */
 class MissingGroupsProbe implements Role<MissingGroupsMessage> {
-  #obstructed: readonly string[] = [];
-  /** The missing groups that each node last reported. */
-  readonly #said = new Map<string, readonly string[]>();
+  #unavailable: readonly string[] = [];
+  /** For each peer, the groups that it last reported not running, among those that this node asked about. */
+  readonly #missingByNode = new Map<string, readonly string[]>();
 
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MissingGroupsMessage>,
-    private readonly own: ReadonlySet<string>,
+    private readonly localGroups: ReadonlySet<string>,
   ) {}
 
   start(): void {}
 
   obstructed({ groups, nodes }: GroupsUnavailable): void {
-    this.#obstructed = groups;
-    for (const node of this.#said.keys()) if (!nodes.includes(node)) this.#said.delete(node);
+    this.#unavailable = groups;
+    for (const node of this.#missingByNode.keys()) if (!nodes.includes(node)) this.#missingByNode.delete(node);
     if (groups.length > 0)
       for (const node of nodes) this.effects.send(this.context.address(MISSING_GROUPS, node), { kind: 'askLacking', groups });
-    this.#show();
+    this.#updateGauges();
   }
 
   askLacking({ groups }: MissingGroupsRequest, from: Address): void {
-    this.effects.send(from, { kind: 'lacks', groups: groups.filter((group) => !this.own.has(group)) });
+    this.effects.send(from, { kind: 'lacks', groups: groups.filter((group) => !this.localGroups.has(group)) });
   }
 
   lacks({ groups }: MissingGroupsResponse, { node }: Address): void {
-    this.#said.set(node, groups);
-    this.#show();
+    this.#missingByNode.set(node, groups);
+    this.#updateGauges();
   }
 
-  #show(): void {
-    const heard = this.#obstructed.map((group): [string, readonly string[]] => [
+  #updateGauges(): void {
+    const missingByGroup = this.#unavailable.map((group): [string, readonly string[]] => [
       group,
-      [...this.#said].flatMap(([node, lacks]) => (lacks.includes(group) ? [node] : [])).sort(),
+      [...this.#missingByNode].flatMap(([node, missing]) => (missing.includes(group) ? [node] : [])).sort(),
     ]);
-    this.context.gauges.heard = new Map(heard.filter(([, nodes]) => nodes.length > 0)) satisfies MissingGroups;
+    this.context.gauges.heard = new Map(missingByGroup.filter(([, nodes]) => nodes.length > 0)) satisfies MissingGroups;
   }
 }
 
-/** Adds the missing-groups probe to a node. `own` are the groups that the node runs. */
-export const addMissingGroupsProbe = (system: ActorSystem, address: Address, own: readonly string[]): void => {
-  const actor = react<MissingGroupsMessage>((context, effects) => new MissingGroupsProbe(context, effects, new Set(own)));
+/** Adds the missing-groups probe to a node. `localGroups` are the groups that the node runs. */
+export const addMissingGroupsProbe = (system: ActorSystem, address: Address, localGroups: readonly string[]): void => {
+  const actor = react<MissingGroupsMessage>((context, effects) => new MissingGroupsProbe(context, effects, new Set(localGroups)));
   system.add(address, actor as Parameters<ActorSystem['add']>[1]);
 };
 

@@ -1,10 +1,13 @@
-import { message, text } from '../../encoding/fields.js';
+import { message, text } from '../../encoding/field-codecs.js';
 import type { MessageCodec } from '../../encoding/message-codec.js';
 
-/** Name of the role that publishes this node's metadata (`remark`) to other nodes. It is in the same group as the directory. */
+/**
+ * Name of the role that publishes this node's metadata (the `remark` option) to other nodes. It belongs to the built-in group `@nodes`,
+ * like the peer-discovery role (`Directory`).
+ */
 export const NODE_METADATA = 'remarks';
 
-/** Requests another node's remark. */
+/** Requests another node's metadata: the string in its `remark` option. */
 export interface MetadataRequest {
   readonly kind: 'askRemark';
 }
@@ -15,7 +18,7 @@ export interface MetadataResponse {
   readonly text: string;
 }
 
-/** Local: request the remarks of these nodes. */
+/** A node-local message that makes the metadata role ask these nodes for their metadata (`remark`) again. */
 export interface RefreshMetadata {
   readonly kind: 'askNodes';
   readonly nodes: readonly string[];
@@ -23,7 +26,9 @@ export interface RefreshMetadata {
 
 export type MetadataMessage = MetadataRequest | MetadataResponse | RefreshMetadata;
 
-/** Codecs of the remark messages. Older nodes that do not know these messages drop them. */
+/**
+ * Codecs of the request and reply that fetch a node's metadata string (its `remark` option). Nodes of older releases drop these messages.
+ */
 export const metadataWire: Readonly<Record<'askRemark' | 'remark', MessageCodec>> = {
   askRemark: { ...message<MetadataRequest>('askRemark', {}), since: 2 },
   remark: { ...message<MetadataResponse>('remark', { text }), since: 2 },

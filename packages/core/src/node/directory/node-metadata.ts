@@ -1,7 +1,7 @@
 import type { ActorContext } from '../../actor/actor.js';
 import type { Address } from '../../actor/address.js';
 import type { Effects } from '../../actor/effect.js';
-import { type Role, react } from '../../actor/react.js';
+import { type Role, react } from '../../actor/role-to-actor.js';
 import type { ActorSystem } from '../../actor/system.js';
 import {
   type MetadataMessage,
@@ -11,7 +11,7 @@ import {
   type RefreshMetadata,
 } from './node-metadata-messages.js';
 
-/** The last remark received from each node. */
+/** The last metadata string (the `remark` option) received from each node. */
 export type MetadataByNode = ReadonlyMap<string, string>;
 
 const NONE: MetadataByNode = new Map();
@@ -21,7 +21,7 @@ class NodeMetadata implements Role<MetadataMessage> {
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MetadataMessage>,
-    private readonly own: string,
+    private readonly ownRemark: string,
   ) {}
 
   start(): void {}
@@ -31,25 +31,31 @@ class NodeMetadata implements Role<MetadataMessage> {
   }
 
   askRemark(_: MetadataRequest, from: Address): void {
-    this.effects.send(from, { kind: 'remark', text: this.own });
+    this.effects.send(from, { kind: 'remark', text: this.ownRemark });
   }
 
   remark({ text }: MetadataResponse, { node }: Address): void {
-    this.context.gauges.heard = new Map([...heardOf(this.context.gauges), [node, text]]);
+    this.context.gauges.heard = new Map([...metadataIn(this.context.gauges), [node, text]]);
   }
 }
 
-const heardOf = (gauges: Readonly<Record<string, unknown>>): MetadataByNode => (gauges.heard as MetadataByNode | undefined) ?? NONE;
+const metadataIn = (gauges: Readonly<Record<string, unknown>>): MetadataByNode => (gauges.heard as MetadataByNode | undefined) ?? NONE;
 
-/** Adds the metadata role to a node. `own` is the node's remark. */
-export const addNodeMetadata = (system: ActorSystem, address: Address, own: string): void => {
-  const actor = react<MetadataMessage>((context, effects) => new NodeMetadata(context, effects, own));
+/**
+ * Adds the actor that exchanges metadata strings with other nodes. `ownRemark` is the string that this node publishes (its `remark`
+ * option).
+ */
+export const addNodeMetadata = (system: ActorSystem, address: Address, ownRemark: string): void => {
+  const actor = react<MetadataMessage>((context, effects) => new NodeMetadata(context, effects, ownRemark));
   system.add(address, actor as Parameters<ActorSystem['add']>[1]);
 };
 
-/** Returns the remarks received so far, and requests them again from `nodes`. */
+/**
+ * Returns the metadata string (the `remark` option) last received from each node, and asks `nodes` for theirs again. The replies show in
+ * later calls.
+ */
 export const pollNodeMetadata = (system: ActorSystem, address: Address, nodes: readonly string[]): MetadataByNode => {
   const message: RefreshMetadata = { kind: 'askNodes', nodes: nodes.filter((node) => node !== address.node) };
   system.deliver({ from: address, to: address, message });
-  return heardOf(system.gauges(address));
+  return metadataIn(system.gauges(address));
 };

@@ -13,7 +13,7 @@ export class Seeds {
   /** The node that last answered at each address. */
   readonly #nodes = new Map<string, string>();
   readonly #warned = new Set<string>();
-  #nextProbe = Number.NEGATIVE_INFINITY;
+  #nextProbeAt = Number.NEGATIVE_INFINITY;
 
   constructor(
     private readonly context: ActorContext,
@@ -29,11 +29,11 @@ export class Seeds {
     });
     if (unresolved.length === 0) return Number.POSITIVE_INFINITY;
     const now = this.context.now();
-    if (now >= this.#nextProbe) {
-      this.#nextProbe = now + SEED_PROBE_INTERVAL_MS;
+    if (now >= this.#nextProbeAt) {
+      this.#nextProbeAt = now + SEED_PROBE_INTERVAL_MS;
       for (const at of unresolved) this.effects.send(this.context.address('node'), { kind: 'probe', at });
     }
-    return this.#nextProbe;
+    return this.#nextProbeAt;
   }
 
   /** Records the result of a probe. `isIsolated` is true if no other member answers, in which case a failure is logged as a warning. */

@@ -1,4 +1,4 @@
-import { message, oneOf, u32 } from '../../encoding/fields.js';
+import { message, oneOf, u32 } from '../../encoding/field-codecs.js';
 import type { GroupWire } from '../../transport/frame.js';
 
 /** Name of the built-in group of the nodes' failure detectors. No program's group can have this name. */

@@ -1,74 +1,80 @@
 import type { ActorContext } from '../../actor/actor.js';
 import type { Address } from '../../actor/address.js';
 import type { Effects } from '../../actor/effect.js';
-import { type Role, react } from '../../actor/react.js';
+import { type Role, react } from '../../actor/role-to-actor.js';
 import type { ActorSystem } from '../../actor/system.js';
 import { EagerCheckpointer } from '../../consensus/eager-checkpointer.js';
-import { type BootstrapSet, bootstrapSetField, encodeField } from './bootstrap-set.js';
-import type { ClusterIdentity } from './cluster-identity.js';
+import type { ClusterIdentity } from './cluster-id-handshake.js';
+import { type BootstrapSet, bootstrapSetField, encodeField } from './founding-nodes.js';
 import { ANNOUNCER, type AnnouncerMessage } from './messages.js';
 
-/** Initial time in ms to wait for other nodes to answer a new node. Each later wait doubles, up to `MAX_REPLY_TIMEOUT_MS`. */
+/**
+ * Initial time in ms that a node without a cluster id waits for other nodes to report theirs. Each later wait doubles, up to
+ * `MAX_REPLY_TIMEOUT_MS`.
+ */
 const INITIAL_REPLY_TIMEOUT_MS = 500;
 const MAX_REPLY_TIMEOUT_MS = 30_000;
 
 /**
- * Persists the cluster id and announces changes of it to other nodes. Every frame introduces its sender, so an announcement only needs to
- * cause a frame, and any other traffic serves as well.
+ * Persists the cluster id and announces changes of it to other nodes. Every frame has a header with its sender's cluster id, so an
+ * announcement is an empty message that only causes a frame to be sent; any other traffic serves as well.
  */
 export class ClusterIdAnnouncer implements Role<AnnouncerMessage> {
-  readonly #state: EagerCheckpointer;
-  #kept: BootstrapSet | undefined;
-  #pause = INITIAL_REPLY_TIMEOUT_MS;
+  readonly #checkpointer: EagerCheckpointer;
+  #persisted: BootstrapSet | undefined;
+  #timeoutMs = INITIAL_REPLY_TIMEOUT_MS;
 
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<AnnouncerMessage>,
     private readonly identity: ClusterIdentity,
   ) {
-    this.#kept = identity.known;
-    this.#state = new EagerCheckpointer(effects, () => encodeField(bootstrapSetField, identity.known ?? new Map()));
+    this.#persisted = identity.bootstrapSet;
+    this.#checkpointer = new EagerCheckpointer(effects, () => encodeField(bootstrapSetField, identity.bootstrapSet ?? new Map()));
   }
 
   start(): void {
-    this.identity.look();
-    this.#wait();
+    this.identity.tryBootstrap();
+    this.#startReplyTimer();
   }
 
-  /** Does nothing: the frame's introduction carried the information. */
+  /**
+   * Handles another node's announcement by doing nothing: the information was in the frame's cluster-id header, which has already been
+   * processed.
+   */
   introduced(): void {}
 
   identityNews(): void {
-    const { known } = this.identity;
-    if (known !== undefined && known !== this.#kept) {
-      this.#kept = known;
-      this.effects.persist(encodeField(bootstrapSetField, known));
-      this.#state.persisted();
+    const { bootstrapSet } = this.identity;
+    if (bootstrapSet !== undefined && bootstrapSet !== this.#persisted) {
+      this.#persisted = bootstrapSet;
+      this.effects.persist(encodeField(bootstrapSetField, bootstrapSet));
+      this.#checkpointer.persisted();
     }
     const { self } = this.context;
-    for (const node of this.identity.takeWaiting())
+    for (const node of this.identity.takeDueUpdate())
       if (node !== self.node) this.effects.send(this.context.address(ANNOUNCER, node), { kind: 'introduced' });
   }
 
   patienceTimer(): void {
-    this.identity.believe();
-    this.#wait();
+    this.identity.adoptIfUnanimous();
+    this.#startReplyTimer();
   }
 
   checkpointed(): void {
-    this.#state.checkpointed();
+    this.#checkpointer.checkpointed();
   }
 
-  #wait(): void {
-    if (this.identity.known !== undefined) return;
-    this.effects.startTimer('patience', this.#pause, { kind: 'patienceTimer' });
-    this.#pause = Math.min(2 * this.#pause, MAX_REPLY_TIMEOUT_MS);
+  #startReplyTimer(): void {
+    if (this.identity.bootstrapSet !== undefined) return;
+    this.effects.startTimer('patience', this.#timeoutMs, { kind: 'patienceTimer' });
+    this.#timeoutMs = Math.min(2 * this.#timeoutMs, MAX_REPLY_TIMEOUT_MS);
   }
 }
 
-/** Adds the introducer to a node. */
+/** Adds the cluster-id announcer to a node. */
 export const addClusterIdAnnouncer = (system: ActorSystem, address: Address, identity: ClusterIdentity): void => {
-  identity.changed = () => void system.deliver({ from: address, to: address, message: { kind: 'identityNews' } });
+  identity.onChange = () => void system.deliver({ from: address, to: address, message: { kind: 'identityNews' } });
   const actor = react<AnnouncerMessage>((context, effects) => new ClusterIdAnnouncer(context, effects, identity));
   system.add(address, actor as Parameters<ActorSystem['add']>[1]);
 };

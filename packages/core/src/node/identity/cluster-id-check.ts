@@ -3,39 +3,42 @@
  * that. So until one member confirms the id, a single member with a different id is reason enough to refuse calls.
  */
 export class ClusterIdCheck {
-  #isAgreed = false;
+  #isConfirmed = false;
   /** A description of the id mismatch, for each member that has one. */
-  readonly #strangers = new Map<string, string>();
+  readonly #mismatches = new Map<string, string>();
   readonly #waiting: (() => void)[] = [];
 
   /** `isMember` returns true if another node is a member, as far as this node knows. */
   constructor(private readonly isMember: (node: string) => boolean) {}
 
-  /** A description of the first id mismatch, unless some member has confirmed this node's id. */
-  get doubt(): string | undefined {
-    const [first] = this.#strangers.values();
-    return this.#isAgreed ? undefined : first;
+  /**
+   * A description of the first member found to have a different cluster id. Undefined if there is none, or once any member has confirmed
+   * this node's id.
+   */
+  get mismatch(): string | undefined {
+    const [first] = this.#mismatches.values();
+    return this.#isConfirmed ? undefined : first;
   }
 
-  agrees(node: string): void {
-    if (this.#isAgreed || !this.isMember(node)) return;
-    this.#isAgreed = true;
-    this.#tell();
+  confirm(node: string): void {
+    if (this.#isConfirmed || !this.isMember(node)) return;
+    this.#isConfirmed = true;
+    this.#notifyWaiting();
   }
 
-  isStranger(node: string, detail: string): void {
-    if (this.#isAgreed || !this.isMember(node)) return;
-    this.#strangers.set(node, detail);
-    this.#tell();
+  recordMismatch(node: string, detail: string): void {
+    if (this.#isConfirmed || !this.isMember(node)) return;
+    this.#mismatches.set(node, detail);
+    this.#notifyWaiting();
   }
 
   /** Calls `done` once a member has confirmed or contradicted the id; immediately if one already has. */
-  met(done: () => void): void {
-    if (this.#isAgreed || this.#strangers.size > 0) done();
+  onFirstContact(done: () => void): void {
+    if (this.#isConfirmed || this.#mismatches.size > 0) done();
     else this.#waiting.push(done);
   }
 
-  #tell(): void {
+  #notifyWaiting(): void {
     for (const done of this.#waiting.splice(0)) done();
   }
 }

@@ -1,9 +1,9 @@
-import { ascii, type Field, flag, structure } from '../../encoding/fields.js';
-import { type BootstrapSet, bootstrapSetField, decodeField, encodeField } from './bootstrap-set.js';
+import { ascii, type Field, flag, structure } from '../../encoding/field-codecs.js';
+import { type BootstrapSet, bootstrapSetField, decodeField, encodeField } from './founding-nodes.js';
 
 /**
- * The cluster-id header of a frame. Nodes that know the id need only `identity`; others are also sent `more`. While the sender has no id,
- * `founding` holds the voting nodes that it has met so far.
+ * The frame header that identifies the sender's cluster. Nodes that know the cluster id are sent only the id (`identity`); others also get
+ * the details needed to create or adopt it (`more`).
  */
 export interface ClusterIdHeader {
   readonly identity: string;
@@ -11,27 +11,29 @@ export interface ClusterIdHeader {
 }
 
 interface HeaderDetails {
-  /** The generation of the sender's data directory. */
+  /** The random id of the sender's data directory, which changes if the node loses its data. */
   readonly generation: string;
+  /** True if the sender knows the cluster id. */
   readonly isKnown: boolean;
+  /** The nodes that had met when the cluster got its id or, while the sender has no id, the voting nodes that it has met so far. */
   readonly founding: BootstrapSet;
 }
 
-const moreField = structure<HeaderDetails>({ generation: ascii, isKnown: flag, founding: bootstrapSetField });
+const detailsField = structure<HeaderDetails>({ generation: ascii, isKnown: flag, founding: bootstrapSetField });
 
 const field: Field<ClusterIdHeader> = {
-  size: ({ identity, more }) => ascii.size(identity) + (more === undefined ? 0 : moreField.size(more)),
+  size: ({ identity, more }) => ascii.size(identity) + (more === undefined ? 0 : detailsField.size(more)),
   write({ identity, more }, writer) {
     ascii.write(identity, writer);
-    if (more !== undefined) moreField.write(more, writer);
+    if (more !== undefined) detailsField.write(more, writer);
   },
   read(reader) {
     const identity = ascii.read(reader);
-    return reader.remaining === 0 ? { identity } : { identity, more: moreField.read(reader) };
+    return reader.remaining === 0 ? { identity } : { identity, more: detailsField.read(reader) };
   },
 };
 
 export const encodeClusterIdHeader = (clusterIdHeader: ClusterIdHeader): Uint8Array => encodeField(field, clusterIdHeader);
 
-/** Decodes an introduction. Throws `MalformedError` on invalid input. */
+/** Decodes a cluster-id header. Throws `MalformedError` on invalid input. */
 export const decodeClusterIdHeader = (bytes: Uint8Array): ClusterIdHeader => decodeField(field, bytes);

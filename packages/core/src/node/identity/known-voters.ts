@@ -1,30 +1,30 @@
 import { GIVEN_UP_FORMAT } from '../../replication/log/entry.js';
 import { ALL_ROLES, type Topology } from '../../wiring/topology.js';
 import type { DirectoryView } from '../directory/messages.js';
-import type { MembershipView } from './cluster-identity.js';
+import type { MembershipView } from './cluster-id-handshake.js';
 
 /** Name of the voting role in all protocols. */
 const VOTER = 'acceptor';
 
 /** The cluster's voting nodes as far as this node knows: the initial ones, or the ones that its logs have named since. */
 export class KnownVoters implements MembershipView {
-  /** Caches `areNew`, which never reverts to false. */
+  /** True once some group's log uses a format too recent for releases without cluster ids. Cached, because formats are never downgraded. */
   #areNew = false;
 
-  /** `formats` returns the format of each log, as far as this node has executed it. */
+  /** `formats` returns the format version that each group's replicated log is in, at the point up to which this node has executed it. */
   constructor(
     private readonly topology: Topology,
-    private readonly heard: () => DirectoryView | undefined,
+    private readonly directoryView: () => DirectoryView | undefined,
     private readonly formats: () => Iterable<unknown>,
   ) {}
 
   voters(): readonly string[] {
-    const changed = this.heard()?.groups ?? [];
-    const now = changed.flatMap(({ membership }) => membership.newest.members);
-    const voting = now.filter(({ roles }) => roles.includes(VOTER) || roles.includes(ALL_ROLES)).map(({ node }) => node);
+    const changed = this.directoryView()?.groups ?? [];
+    const members = changed.flatMap(({ membership }) => membership.newest.members);
+    const voting = members.filter(({ roles }) => roles.includes(VOTER) || roles.includes(ALL_ROLES)).map(({ node }) => node);
     if (voting.length > 0) return [...new Set(voting)];
-    const began = this.topology.playing(VOTER);
-    return began.length > 0 ? began : this.topology.nodes;
+    const initialVoters = this.topology.playing(VOTER);
+    return initialVoters.length > 0 ? initialVoters : this.topology.nodes;
   }
 
   isNew(node: string): boolean {

@@ -1,10 +1,10 @@
 import type { Envelope } from '../../actor/envelope.js';
-import type { Outbox } from '../../actor/system-parts.js';
-import type { ClusterIdentity } from './cluster-identity.js';
+import type { Outbox } from '../../actor/system-dependencies.js';
+import type { ClusterIdentity } from './cluster-id-handshake.js';
 
 /**
- * Max number of messages buffered. A node that sends more without receiving the cluster id has evidently found peers that do not know it
- * either.
+ * Max number of messages kept for resending once the cluster id is known. If a node sends more without learning the id, its peers evidently
+ * do not know the id either.
  */
 const MAX_BUFFERED_MESSAGES = 100;
 
@@ -13,19 +13,22 @@ const MAX_BUFFERED_MESSAGES = 100;
  * or a joining node one round trip instead of a retry timeout. A node that did accept them gets duplicates, as it may from any network.
  */
 export class ResendBuffer<Sent> {
-  /** The buffered messages; undefined once it is certain that they are not needed. */
+  /**
+   * The messages sent so far without a cluster id, kept for resending. Undefined once buffering has stopped, because the id is known or
+   * there were too many.
+   */
   #sent: Sent[] | undefined = [];
 
-  constructor(private readonly identity: Pick<ClusterIdentity, 'known'>) {}
+  constructor(private readonly identity: Pick<ClusterIdentity, 'bootstrapSet'>) {}
 
-  note(sent: Sent): void {
+  record(sent: Sent): void {
     if (this.#sent === undefined) return;
     this.#sent.push(sent);
-    if (this.identity.known !== undefined || this.#sent.length > MAX_BUFFERED_MESSAGES) this.#sent = undefined;
+    if (this.identity.bootstrapSet !== undefined || this.#sent.length > MAX_BUFFERED_MESSAGES) this.#sent = undefined;
   }
 
   /** Returns the messages to resend, and stops buffering. Call this when the node has adopted the cluster id. */
-  taken(): readonly Sent[] {
+  drain(): readonly Sent[] {
     const sent = this.#sent ?? [];
     this.#sent = undefined;
     return sent;
@@ -34,18 +37,18 @@ export class ResendBuffer<Sent> {
 
 /** An outbox that can resend the messages sent before the cluster id was known. */
 export class ResendingOutbox implements Outbox {
-  readonly #first: ResendBuffer<Envelope>;
+  readonly #buffer: ResendBuffer<Envelope>;
 
   constructor(
     private readonly outbox: Outbox,
-    identity: Pick<ClusterIdentity, 'known'>,
+    identity: Pick<ClusterIdentity, 'bootstrapSet'>,
   ) {
-    this.#first = new ResendBuffer(identity);
+    this.#buffer = new ResendBuffer(identity);
   }
 
   push(envelope: Envelope): void {
     this.outbox.push(envelope);
-    this.#first.note(envelope);
+    this.#buffer.record(envelope);
   }
 
   flush(): void {
@@ -53,7 +56,7 @@ export class ResendingOutbox implements Outbox {
   }
 
   sendAgain(): void {
-    for (const envelope of this.#first.taken()) this.outbox.push(envelope);
+    for (const envelope of this.#buffer.drain()) this.outbox.push(envelope);
     this.outbox.flush();
   }
 }

@@ -2,14 +2,17 @@ import { type Observable, Subject } from 'rxjs';
 import type { Logger } from '../../actor/logger.js';
 import type { NodeEvent } from '../node-event.js';
 
-/** Max number of distinct reasons that are reported. The counters still include all occurrences. */
+/**
+ * Max number of distinct reasons that a node reports among its once-only warnings. Further ones are not reported, but metrics still count
+ * every occurrence.
+ */
 const MAX_REPORTED_REASONS = 100;
 /** Time in ms for which a group must be unavailable before that is reported. Elections take less. */
 const OUTAGE_REPORT_DELAY_MS = 3_000;
 /** Time in ms between the first and the second report of an outage. Each later interval doubles, up to `MAX_REPORT_INTERVAL_MS`. */
 const INITIAL_REPORT_INTERVAL_MS = 30_000;
 const MAX_REPORT_INTERVAL_MS = 600_000;
-/** Max number of log lines about outages per check. */
+/** Max number of log lines about unavailable groups that one periodic health check writes. */
 const MAX_LINES_PER_CHECK = 5;
 
 interface Outage {
@@ -24,17 +27,17 @@ interface Outage {
 /** Reports to a node's operator: emits events for programs, and writes rate-limited log lines for people. */
 export class EventReporter {
   readonly #events$ = new Subject<NodeEvent>();
-  readonly #told = new Set<string>();
+  readonly #reportedReasons = new Set<string>();
   readonly #outages = new Map<string, Outage>();
   readonly #lines: string[] = [];
   /** Earliest time for the next log line about an unresponsive leader. */
-  #tellAgain = Number.NEGATIVE_INFINITY;
+  #nextWarningAt = Number.NEGATIVE_INFINITY;
 
   readonly events$: Observable<NodeEvent> = this.#events$;
 
   constructor(private readonly logger: Logger) {}
 
-  tell(event: NodeEvent): void {
+  emit(event: NodeEvent): void {
     this.#events$.next(event);
   }
 
@@ -44,8 +47,8 @@ export class EventReporter {
     this.logger.warn(event.reason);
   }
 
-  /** Reports a condition that may persist for a long time, once per distinct reason. */
-  once(event: string, reason: string): void {
+  /** Emits an operator event and logs a warning, but only once per distinct `reason`, so that a lasting problem does not flood the log. */
+  warnOnce(event: string, reason: string): void {
     if (!this.#isNew(reason)) return;
     this.#events$.next({ event, reason });
     this.logger.warn(`${event}: ${reason}`);
@@ -57,14 +60,14 @@ export class EventReporter {
     const { reason } = event;
     if (typeof reason !== 'string') return;
     if (event.event === 'generation refused' && this.#isNew(reason)) this.logger.error(reason);
-    if (event.event !== 'served through another' || now < this.#tellAgain) return;
-    this.#tellAgain = now + INITIAL_REPORT_INTERVAL_MS;
+    if (event.event !== 'served through another' || now < this.#nextWarningAt) return;
+    this.#nextWarningAt = now + INITIAL_REPORT_INTERVAL_MS;
     this.logger.warn(reason);
   }
 
   #isNew(reason: string): boolean {
-    if (this.#told.size >= MAX_REPORTED_REASONS || this.#told.has(reason)) return false;
-    this.#told.add(reason);
+    if (this.#reportedReasons.size >= MAX_REPORTED_REASONS || this.#reportedReasons.has(reason)) return false;
+    this.#reportedReasons.add(reason);
     return true;
   }
 
@@ -72,11 +75,11 @@ export class EventReporter {
    * Tracks a group's availability; called periodically for each group. `obstacle` is the reason why the group is unavailable, if it is. An
    * outage is reported after a few seconds, again when its reason changes, at growing intervals while it lasts, and when it ends.
    */
-  look(group: string, obstacle: string | undefined, now: number): void {
+  trackAvailability(group: string, obstacle: string | undefined, now: number): void {
     const outage = this.#outages.get(group);
     if (obstacle === undefined) {
       this.#outages.delete(group);
-      if (outage?.told) this.#say({ event: 'available', group, seconds: secondsOf(now - outage.since) });
+      if (outage?.told) this.#reportOutage({ event: 'available', group, seconds: secondsOf(now - outage.since) });
     } else if (outage === undefined) {
       this.#outages.set(group, {
         since: now,
@@ -92,12 +95,12 @@ export class EventReporter {
       outage.told = true;
       outage.next = now + outage.pause;
       outage.pause = Math.min(2 * outage.pause, MAX_REPORT_INTERVAL_MS);
-      this.#say({ event: 'unavailable', group, reason: obstacle, seconds: secondsOf(now - outage.since) });
+      this.#reportOutage({ event: 'unavailable', group, reason: obstacle, seconds: secondsOf(now - outage.since) });
     }
   }
 
-  /** Flushes the log lines after a round of `look` calls. Of many simultaneous outages, it logs a few and the number of the rest. */
-  looked(): void {
+  /** Flushes the log lines after a round of `trackAvailability` calls. Of many simultaneous outages, it logs a few and the number of the rest. */
+  flushLog(): void {
     const lines = this.#lines.splice(0);
     for (const line of lines.slice(0, MAX_LINES_PER_CHECK)) this.logger.warn(line);
     if (lines.length > MAX_LINES_PER_CHECK) this.logger.warn(`the same applies to ${lines.length - MAX_LINES_PER_CHECK} other groups`);
@@ -107,7 +110,7 @@ export class EventReporter {
     this.#events$.complete();
   }
 
-  #say(event: NodeEvent & { readonly seconds: number }): void {
+  #reportOutage(event: NodeEvent & { readonly seconds: number }): void {
     const { group, seconds, reason } = event;
     this.#events$.next(event);
     this.#lines.push(

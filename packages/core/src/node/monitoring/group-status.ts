@@ -1,11 +1,11 @@
 import type { AddressBook } from '../../actor/address.js';
 import type { ActorSystem } from '../../actor/system.js';
-import type { ObstacleDiagnosis } from '../../text/diagnosis.js';
+import type { ObstacleDiagnosis } from '../../text/diagnosis-codes.js';
+import type { NodeIdentity } from '../../wiring/injection-tokens.js';
 import type { BriefStatus, Gauges, GroupStatus } from '../../wiring/protocol.js';
-import type { NodeIdentity } from '../../wiring/tokens.js';
 import type { MissingGroups } from '../directory/missing-groups-probe.js';
 import type { FrameRouter } from '../network/frame-router.js';
-import { type ResolvedGroup, rolesOn } from '../startup/parts.js';
+import { type ResolvedGroup, rolesOn } from '../startup/resolved-group.js';
 import { unavailableReason } from './unavailable-reason.js';
 
 /** The node state from which a group's status is built. */
@@ -34,8 +34,8 @@ export const statusOf = (resolved: ResolvedGroup, groupStatusInputs: GroupStatus
 };
 
 /**
- * True if the group has not been formed yet. A local acceptor knows this directly. Other roles know only that they have seen no formed
- * acceptor, which counts only while they are connected to one.
+ * True if the group has never served, because its acceptors have not finished their initial bootstrap. A local acceptor knows this
+ * directly. Other roles know only that they have seen no bootstrapped acceptor, which counts only while this node is connected to one.
  */
 const isNew = ({ acceptor, ...others }: Gauges, { identity: { self, topology }, traffic: { peers } }: GroupStatusInputs): boolean => {
   if (acceptor !== undefined) return acceptor.unformed === true;
@@ -43,7 +43,7 @@ const isNew = ({ acceptor, ...others }: Gauges, { identity: { self, topology }, 
   return isConnected && Object.values(others).some(({ unformed }) => unformed === true);
 };
 
-/** Returns a brief status of a group, with only a few fields. */
+/** Returns the few fields of a group's status that the node polls continuously, including why the group is unavailable, if it is. */
 export const briefStatusOf = (resolved: ResolvedGroup, groupStatusInputs: GroupStatusInputs): BriefStatus => {
   const { protocol } = resolved;
   const gauges = gaugesOf(resolved, groupStatusInputs);
@@ -56,7 +56,10 @@ const gaugesOf = ({ group, protocol }: ResolvedGroup, { identity, addresses, sys
   return gauges;
 };
 
-/** Returns the `stalled` gauge, if any role has it. It is set for the roles of a blocked worker thread, whose other gauges are stale. */
+/**
+ * Returns the description of a blocked worker thread, if one runs any of the group's roles. The other status values of these roles are then
+ * stale.
+ */
 const stallIn = (gauges: Gauges): string | undefined =>
   Object.values(gauges).find(({ stalled }) => stalled !== undefined)?.stalled as string | undefined;
 
@@ -72,4 +75,10 @@ const obstacleIn = (
   { identity, traffic, lackedBy }: GroupStatusInputs,
 ): string | undefined =>
   stallIn(gauges) ??
-  unavailableReason(identity, (protocol.brief ?? protocol.status)(gauges), traffic, traffic.unheard, lackedBy?.get(group.name));
+  unavailableReason(
+    identity,
+    (protocol.brief ?? protocol.status)(gauges),
+    traffic,
+    traffic.refusalOrHandshakeFailure,
+    lackedBy?.get(group.name),
+  );

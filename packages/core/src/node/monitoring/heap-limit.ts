@@ -14,14 +14,14 @@ const BYTES_PER_MB = 1024 * 1024;
 const YOUNG_GENERATION_SPACES = 3;
 
 /**
- * Returns the max bytes of live objects in V8's heap (the old-space limit). V8 reports only the sum with the young generation, whose share
- * depends on the version, the flags and the machine's memory: up to 48 MB until Node 23, and 192 MB since Node 24.
+ * Returns the max bytes of live objects in V8's heap (the old-space limit). V8 reports only the total limit, so the young generation is
+ * subtracted. Its size depends on the version, flags and machine memory: up to 48 MB until Node 23, and 192 MB since Node 24.
  */
 export const oldSpaceLimit = ({ limit, version, flags }: V8Setup): number => {
-  const old = megabytesIn(flags, 'max-old-space-size');
-  if (old > 0) return Math.min(limit, old * BYTES_PER_MB);
-  const part = megabytesIn(flags, 'max-semi-space-size');
-  if (part > 0) return Math.max(limit / 2, limit - YOUNG_GENERATION_SPACES * 2 ** Math.ceil(Math.log2(part)) * BYTES_PER_MB);
+  const oldSpaceMb = megabytesIn(flags, 'max-old-space-size');
+  if (oldSpaceMb > 0) return Math.min(limit, oldSpaceMb * BYTES_PER_MB);
+  const semiSpaceMb = megabytesIn(flags, 'max-semi-space-size');
+  if (semiSpaceMb > 0) return Math.max(limit / 2, limit - YOUNG_GENERATION_SPACES * 2 ** Math.ceil(Math.log2(semiSpaceMb)) * BYTES_PER_MB);
   const [largest, share] = Number.parseInt(version, 10) >= 13 ? [64, 1 / 32] : [16, 1 / 128];
   return Math.max(limit - YOUNG_GENERATION_SPACES * largest * BYTES_PER_MB, limit / (1 + YOUNG_GENERATION_SPACES * share));
 };
@@ -29,8 +29,8 @@ export const oldSpaceLimit = ({ limit, version, flags }: V8Setup): number => {
 /** Returns the value of a size flag in MB, or 0 if it is not set. V8 accepts `_` for `-` in flag names. */
 const megabytesIn = (flags: readonly string[], name: string): number => {
   const values = flags.flatMap((flag) => {
-    const [said, value] = flag.split('=');
-    return said!.replace(/^--?/, '').replaceAll('_', '-') === name ? [Number(value)] : [];
+    const [flagName, value] = flag.split('=');
+    return flagName!.replace(/^--?/, '').replaceAll('_', '-') === name ? [Number(value)] : [];
   });
   return values.at(-1) || 0;
 };

@@ -1,11 +1,11 @@
 import type { Meter } from '../../actor/meter.js';
+import type { Metrics } from '../../wiring/injection-tokens.js';
 import type { BriefStatus } from '../../wiring/protocol.js';
-import type { Metrics } from '../../wiring/tokens.js';
-import { type Durations, Histogram } from './durations.js';
+import { type Durations, Histogram } from './duration-histogram.js';
 
 /** The latency histograms of a node. */
 export interface NodeDurations {
-  /** Duration of a turn: from when the node starts handling messages until it yields to the event loop, which is blocked meanwhile. */
+  /** Duration of one round of message handling, from its start until the node yields to the event loop, which is blocked meanwhile. */
   readonly turn: Durations;
   /** Time from handing records to the storage until they are durable. */
   readonly sync: Durations;
@@ -43,23 +43,23 @@ class MetricSet implements Meter {
 
   constructor(
     readonly group: string | undefined,
-    private readonly next: Metrics | undefined,
+    private readonly downstream: Metrics | undefined,
   ) {}
 
   count(name: string, by = 1): void {
     this.counts.set(name, (this.counts.get(name) ?? 0) + by);
-    this.next?.count(name, by, this.group);
+    this.downstream?.count(name, by, this.group);
   }
 
   duration(name: string, ms: number): void {
     if (this.#lastDuration?.name !== name) this.#lastDuration = { name, histogram: histogramOf(this.durations, name) };
     this.#lastDuration.histogram.add(ms);
-    this.next?.duration?.(name, ms, this.group);
+    this.downstream?.duration?.(name, ms, this.group);
   }
 
   size(name: string, size: number): void {
     histogramOf(this.sizes, name).add(size);
-    this.next?.size?.(name, size, this.group);
+    this.downstream?.size?.(name, size, this.group);
   }
 }
 
@@ -70,16 +70,16 @@ const histogramOf = (histograms: Map<string, Histogram>, name: string): Histogra
 };
 
 /**
- * A node's metrics registry. Records counters and histograms, and forwards them to the deployment's own metrics, together with membership
- * gauges taken from the status.
+ * A node's metrics registry. Records counters and histograms, and forwards them to the application's `Metrics` sink, if any, together with
+ * membership gauges taken from the status.
  */
 export class MetricsRegistry {
   readonly #node: MetricSet;
   readonly #groups = new Map<string, MetricSet>();
   readonly #gauges = new Map<string, number>();
 
-  constructor(private readonly next: Metrics | undefined) {
-    this.#node = new MetricSet(undefined, next);
+  constructor(private readonly downstream: Metrics | undefined) {
+    this.#node = new MetricSet(undefined, downstream);
   }
 
   /** The meter for node-wide metrics. */
@@ -89,9 +89,9 @@ export class MetricsRegistry {
 
   /** Returns the meter for a group's components. */
   of(group: string): Meter {
-    let tally = this.#groups.get(group);
-    if (tally === undefined) this.#groups.set(group, (tally = new MetricSet(group, this.next)));
-    return tally;
+    let metricSet = this.#groups.get(group);
+    if (metricSet === undefined) this.#groups.set(group, (metricSet = new MetricSet(group, this.downstream)));
+    return metricSet;
   }
 
   count(name: string, by = 1): void {
@@ -103,13 +103,13 @@ export class MetricsRegistry {
   }
 
   /** Forwards a group's membership gauges if they have changed. Called periodically for each group. */
-  look(group: string, { members, membersVersion, change }: BriefStatus): void {
+  updateMembershipGauges(group: string, { members, membersVersion, change }: BriefStatus): void {
     if (members === undefined) return;
     const gauge = (name: string, value: number): void => {
       const key = `${group} ${name}`;
       if (this.#gauges.get(key) === value) return;
       this.#gauges.set(key, value);
-      this.next?.gauge?.(name, value, group);
+      this.downstream?.gauge?.(name, value, group);
     };
     gauge('members', members.length);
     gauge('members.version', membersVersion ?? 0);
@@ -127,16 +127,16 @@ export class MetricsRegistry {
   }
 
   get measures(): Measures {
-    const tallies = [this.#node, ...this.#groups.values()];
+    const metricSets = [this.#node, ...this.#groups.values()];
     const labelled = <Value extends object>({ group }: MetricSet, name: string, value: Value) => ({
       name,
       ...(group !== undefined && { group }),
       ...value,
     });
     return {
-      counts: tallies.flatMap((tally) => [...tally.counts].map(([name, value]) => labelled(tally, name, { value }))),
-      durations: tallies.flatMap((tally) => [...tally.durations].map(([name, each]) => labelled(tally, name, each.copy()))),
-      sizes: tallies.flatMap((tally) => [...tally.sizes].map(([name, each]) => labelled(tally, name, each.copy()))),
+      counts: metricSets.flatMap((metricSet) => [...metricSet.counts].map(([name, value]) => labelled(metricSet, name, { value }))),
+      durations: metricSets.flatMap((metricSet) => [...metricSet.durations].map(([name, each]) => labelled(metricSet, name, each.copy()))),
+      sizes: metricSets.flatMap((metricSet) => [...metricSet.sizes].map(([name, each]) => labelled(metricSet, name, each.copy()))),
     };
   }
 }

@@ -1,7 +1,7 @@
 import { VERSION } from '../../version.js';
-import type { NodeStatus } from '../node.js';
+import type { NodeStatus } from '../node-status-type.js';
 import type { NodeComponents } from '../startup/node-components.js';
-import type { ResolvedGroup } from '../startup/parts.js';
+import type { ResolvedGroup } from '../startup/resolved-group.js';
 import { type GroupStatusInputs, statusOf } from './group-status.js';
 
 interface NodeStatusInputs extends Pick<NodeStatus, 'node' | 'state' | 'lag'> {
@@ -12,11 +12,11 @@ interface NodeStatusInputs extends Pick<NodeStatus, 'node' | 'state' | 'lag'> {
 
 /** Builds the status of a node and its groups. */
 export const nodeStatus = (
-  own: NodeComponents,
+  components: NodeComponents,
   groupStatusInputs: GroupStatusInputs,
   { node, state, lag, identity, groups }: NodeStatusInputs,
 ): NodeStatus => {
-  const { transport, storage, traffic, counters, certificates } = own;
+  const { transport, storage, traffic, counters, certificates } = components;
   const { refusal } = traffic;
   const freeBytes = state === 'running' ? storage.freeBytes?.() : undefined;
   const stateBytes = state === 'running' ? storage.stateBytes?.() : undefined;

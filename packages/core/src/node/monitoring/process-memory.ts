@@ -1,4 +1,4 @@
-import type { Memory } from '../../wiring/tokens.js';
+import type { Memory } from '../../wiring/injection-tokens.js';
 import { oldSpaceLimit } from './heap-limit.js';
 
 /**
@@ -40,10 +40,10 @@ const MAJOR_GC_KIND = 4;
  * never counts as short.
  */
 class ProcessMemory implements Memory {
-  #short = false;
+  #isShortAfterGc = false;
   readonly #v8: V8 | undefined;
   #heapLimit = Number.POSITIVE_INFINITY;
-  #lookedAt = Number.NEGATIVE_INFINITY;
+  #measuredAt = Number.NEGATIVE_INFINITY;
   #full = false;
 
   constructor() {
@@ -56,29 +56,29 @@ class ProcessMemory implements Memory {
     const heapLimit = oldSpaceLimit({ limit: v8.getHeapStatistics().heap_size_limit, version: versions.v8 ?? '', flags });
     this.#heapLimit = heapLimit;
     // If the system sets no limit, this returns 0 or more than any machine has.
-    const granted = process.constrainedMemory?.() || Number.POSITIVE_INFINITY;
+    const systemLimit = process.constrainedMemory?.() || Number.POSITIVE_INFINITY;
     new PerformanceObserver((list) => {
       if (!list.getEntries().some((entry: GcEntry) => entry.detail?.kind === MAJOR_GC_KIND)) return;
       const { used_heap_size: heap, external_memory: external } = v8.getHeapStatistics();
-      this.#short = heap > MAX_LIVE_FRACTION * heapLimit || heap + external > MAX_LIVE_FRACTION * granted;
+      this.#isShortAfterGc = heap > MAX_LIVE_FRACTION * heapLimit || heap + external > MAX_LIVE_FRACTION * systemLimit;
     }).observe({ entryTypes: ['gc'] });
   }
 
   isShort(now: number): boolean {
     // Nodes of one process may have different clocks, so `now` can go backward.
-    if (Math.abs(now - this.#lookedAt) >= MEASUREMENT_TTL_MS) {
-      this.#lookedAt = now;
+    if (Math.abs(now - this.#measuredAt) >= MEASUREMENT_TTL_MS) {
+      this.#measuredAt = now;
       this.#full = this.#isFull();
     }
-    return this.#short || this.#full;
+    return this.#isShortAfterGc || this.#full;
   }
 
   #isFull(): boolean {
-    const most = MAX_USED_HEAP_FRACTION * this.#heapLimit;
-    if (this.#v8 === undefined || this.#v8.getHeapStatistics().used_heap_size <= most) return false;
+    const maxBytes = MAX_USED_HEAP_FRACTION * this.#heapLimit;
+    if (this.#v8 === undefined || this.#v8.getHeapStatistics().used_heap_size <= maxBytes) return false;
     // Exclude the young generation, which has its own capacity.
     const spaces = this.#v8.getHeapSpaceStatistics().filter(({ space_name }) => space_name !== 'new_space');
-    return spaces.reduce((sum, { space_used_size }) => sum + space_used_size, 0) > most;
+    return spaces.reduce((sum, { space_used_size }) => sum + space_used_size, 0) > maxBytes;
   }
 }
 

@@ -1,6 +1,6 @@
+import type { NodeIdentity } from '../../wiring/injection-tokens.js';
 import type { BriefStatus } from '../../wiring/protocol.js';
-import type { NodeIdentity } from '../../wiring/tokens.js';
-import type { NodeStatus } from '../node.js';
+import type { NodeStatus } from '../node-status-type.js';
 
 /**
  * Returns a human-readable reason why a group is unavailable: the reason that its roles report, the disconnected nodes, and why this node
@@ -14,16 +14,18 @@ export const unavailableReason = (
   lackedBy: readonly string[] = [],
 ): string | undefined => {
   if (leader !== undefined) return undefined;
-  const away = members.filter((node) => node !== self && peers[node] === 'disconnected');
-  // The roles of a client report no obstacle, but a client must reach some node.
-  const isCutOff = !members.includes(self) && away.length > 0 && !Object.values(peers).includes('connected');
+  const disconnected = members.filter((node) => node !== self && peers[node] === 'disconnected');
+  // A client's roles never report why a group is unavailable, so detect here that a client is connected to no node.
+  const isCutOff = !members.includes(self) && disconnected.length > 0 && !Object.values(peers).includes('connected');
   if (obstacle === undefined && !isCutOff) return undefined;
   return [
     ...(obstacle !== undefined ? [obstacle] : []),
-    ...(away.length > 0 ? [`not connected to ${away.map((node) => node + because(whyDisconnected[node])).join(', ')}`] : []),
+    ...(disconnected.length > 0
+      ? [`not connected to ${disconnected.map((node) => node + reasonSuffix(whyDisconnected[node])).join(', ')}`]
+      : []),
     ...(lackedBy.length > 0 ? [`this group is missing from the program of ${lackedBy.join(', ')}`] : []),
     ...(refusal !== undefined ? [`this node refuses frames: ${refusal}`] : []),
   ].join('; ');
 };
 
-const because = (reason: string | undefined): string => (reason === undefined ? '' : ` (${reason})`);
+const reasonSuffix = (reason: string | undefined): string => (reason === undefined ? '' : ` (${reason})`);

@@ -1,26 +1,28 @@
 import { EVERY_NODE } from '../../actor/address.js';
 import type { Envelope } from '../../actor/envelope.js';
-import type { Outbox } from '../../actor/system-parts.js';
+import type { Outbox } from '../../actor/system-dependencies.js';
 import type { FrameCodec } from '../../transport/frame.js';
 import type { Transport } from '../../transport/transport.js';
 
 type FrameParts = readonly { readonly envelope: Envelope }[];
 
-/** Collects a turn's outgoing messages and passes them to the transport, as one frame per peer. */
+/**
+ * Collects the messages that actors send while the node handles one batch of input, and passes them to the transport as one frame per peer.
+ */
 export class FrameOutbox implements Outbox {
   readonly #peers = new Map<string, Envelope[]>();
   /** The peer whose frames are being sent. It is a field so that a flush creates no closures. */
   #to = '';
 
   /**
-   * `dropped` is called with the messages of a frame that the transport rejected. `tooLarge` is called with a message that exceeds the max
+   * `onDropped` is called with the messages of a frame that the transport rejected. `onTooLarge` is called with a message that exceeds the max
    * frame size.
    */
   constructor(
     private readonly transport: Pick<Transport, 'capabilities' | 'send' | 'sendPieces' | 'broadcast'>,
     private readonly codec: FrameCodec,
-    private readonly dropped: (frameParts: FrameParts) => void,
-    private readonly tooLarge: (envelope: Envelope) => void,
+    private readonly onDropped: (frameParts: FrameParts) => void,
+    private readonly onTooLarge: (envelope: Envelope) => void,
   ) {}
 
   push(envelope: Envelope): void {
@@ -38,16 +40,16 @@ export class FrameOutbox implements Outbox {
   readonly #flushPeer = (envelopes: readonly Envelope[], node: string): void => {
     this.#to = node;
     const { maxFrameBytes } = this.transport.capabilities;
-    const takesPieces = node !== EVERY_NODE && this.transport.sendPieces !== undefined;
-    this.codec.encode(node, envelopes, maxFrameBytes, this.#send, this.tooLarge, takesPieces ? this.#sendPieces : undefined);
+    const acceptsChunks = node !== EVERY_NODE && this.transport.sendPieces !== undefined;
+    this.codec.encode(node, envelopes, maxFrameBytes, this.#send, this.onTooLarge, acceptsChunks ? this.#sendChunks : undefined);
   };
 
   readonly #send = (frame: Uint8Array, frameParts: FrameParts): void => {
-    const taken = this.#to === EVERY_NODE ? this.transport.broadcast?.(frame) : this.transport.send(this.#to, frame);
-    if (!taken) this.dropped(frameParts);
+    const accepted = this.#to === EVERY_NODE ? this.transport.broadcast?.(frame) : this.transport.send(this.#to, frame);
+    if (!accepted) this.onDropped(frameParts);
   };
 
-  readonly #sendPieces = (pieces: readonly Uint8Array[], frameParts: FrameParts): void => {
-    if (!this.transport.sendPieces?.(this.#to, pieces)) this.dropped(frameParts);
+  readonly #sendChunks = (chunks: readonly Uint8Array[], frameParts: FrameParts): void => {
+    if (!this.transport.sendPieces?.(this.#to, chunks)) this.onDropped(frameParts);
   };
 }

@@ -2,22 +2,22 @@ import type { SchedulerLike, Subscription } from 'rxjs';
 import type { AddressBook } from '../../actor/address.js';
 import type { Envelope } from '../../actor/envelope.js';
 import type { ActorSystem } from '../../actor/system.js';
-import type { Outbox } from '../../actor/system-parts.js';
+import type { Outbox } from '../../actor/system-dependencies.js';
 import type { Tracer } from '../../actor/tracer.js';
-import type { ConnectionDiagnosis } from '../../text/diagnosis.js';
-import type { ClusterIdHandshake } from '../../transport/cluster-id-handshake.js';
+import type { ConnectionDiagnosis } from '../../text/diagnosis-codes.js';
+import type { ClusterIdHandshake } from '../../transport/cluster-handshake-interface.js';
 import { type ForwardToThread, FrameCodec, type FrameRefusal, type GroupWire } from '../../transport/frame.js';
 import type { Transport, TransportStatus } from '../../transport/transport.js';
+import type { NodeIdentity } from '../../wiring/injection-tokens.js';
 import type { RoleDefinition } from '../../wiring/protocol.js';
-import type { NodeIdentity } from '../../wiring/tokens.js';
 import type { EventReporter } from '../monitoring/event-reporter.js';
 import type { MetricsRegistry } from '../monitoring/metrics-registry.js';
-import type { ResolvedGroup } from '../startup/parts.js';
+import type { ResolvedGroup } from '../startup/resolved-group.js';
 import { FrameOutbox } from './frame-outbox.js';
 
 /** Time in ms for which a rejected frame is reported as a possible cause of unavailability. */
 const REFUSAL_TTL_MS = 10_000;
-/** Min interval in ms between replies to senders that have reached the wrong node. */
+/** Min interval in ms between the replies that send this node's cluster id to the senders of rejected frames. */
 const MIN_REPLY_INTERVAL_MS = 100;
 
 interface Refusal {
@@ -26,18 +26,18 @@ interface Refusal {
 }
 
 /**
- * Routes frames between this node's actors and the transport, in both directions. Tracks which peers are connected, and which frames were
- * dropped and why.
+ * The node's message bus: routes frames between this node's actors and the transport, in both directions. Tracks which peers are connected,
+ * and which frames were dropped and why.
  */
 export class FrameRouter {
   readonly peers: Record<string, 'connected' | 'disconnected'> = {};
   readonly whyDisconnected: Record<string, string> = {};
   readonly disconnectDiagnoses: Record<string, ConnectionDiagnosis> = {};
   readonly #lostAt = new Map<string, number>();
-  #tellLost: (node: string) => void = () => {};
-  #answersAgain = Number.NEGATIVE_INFINITY;
+  #onLost: (node: string) => void = () => {};
+  #nextReplyAt = Number.NEGATIVE_INFINITY;
   #lastRefusal: Refusal | undefined;
-  #lastUnknown: Refusal | undefined;
+  #lastHandshakeRefusal: Refusal | undefined;
 
   constructor(
     private readonly transport: Transport,
@@ -52,28 +52,31 @@ export class FrameRouter {
     return new FrameOutbox(
       this.transport,
       codec,
-      (parts) => this.#notSent(parts),
-      (envelope) => this.#tooLarge(envelope),
+      (parts) => this.#onNotSent(parts),
+      (envelope) => this.#onTooLarge(envelope),
     );
   }
 
   /** The reason why this node recently rejected a frame, if that rejection indicates a real problem. */
   get refusal(): string | undefined {
-    return this.#lately(this.#lastRefusal);
+    return this.#ifRecent(this.#lastRefusal);
   }
 
-  /** `refusal`, or else the reason for a recently failed introduction, which is briefly normal for new nodes and clients. */
-  get unheard(): string | undefined {
-    return this.refusal ?? this.#lately(this.#lastUnknown);
+  /**
+   * The reason why this node recently rejected a frame. Unlike `refusal`, it falls back to a failed cluster-id handshake, which is briefly
+   * normal for new nodes and clients.
+   */
+  get refusalOrHandshakeFailure(): string | undefined {
+    return this.refusal ?? this.#ifRecent(this.#lastHandshakeRefusal);
   }
 
-  #lately({ at, detail }: Refusal = { at: Number.NEGATIVE_INFINITY, detail: '' }): string | undefined {
+  #ifRecent({ at, detail }: Refusal = { at: Number.NEGATIVE_INFINITY, detail: '' }): string | undefined {
     return this.scheduler.now() - at < REFUSAL_TTL_MS ? detail : undefined;
   }
 
   /** Starts tracking the transport's connection status. */
   watch(): Subscription {
-    return this.transport.status$.subscribe((status) => this.#changed(status));
+    return this.transport.status$.subscribe((status) => this.#onStatus(status));
   }
 
   /** Returns the time when the connection to `node` was last lost; implements `ActorContext.lostAt`. */
@@ -81,9 +84,9 @@ export class FrameRouter {
     return this.#lostAt.get(node);
   }
 
-  /** Registers `told` to be called when the connection to a node is lost. */
-  tellLost(told: (node: string) => void): void {
-    this.#tellLost = told;
+  /** Registers `listener` to be called when the connection to a node is lost. */
+  onConnectionLost(listener: (node: string) => void): void {
+    this.#onLost = listener;
   }
 
   /** Drops the connection state of a node that the transport has forgotten. */
@@ -101,25 +104,25 @@ export class FrameRouter {
       this.metricsRegistry.count('messages.dropped');
       if (this.tracer.messages) this.tracer.drop(envelope, 'the queue is full');
     };
-    const refuse = (why: FrameRefusal, detail: string, unaware?: string): void => {
-      this.#refused(why, detail);
-      if (unaware !== undefined) this.#answer(unaware, codec);
+    const refuse = (why: FrameRefusal, detail: string, replyTo?: string): void => {
+      this.#onRefused(why, detail);
+      if (replyTo !== undefined) this.#replyWithHeader(replyTo, codec);
     };
     return this.transport.inbound$.subscribe((frame) => codec.decode(frame, deliver, refuse));
   }
 
   /**
-   * Replies with this node's introduction over the connection that the frame came from. That is the only way to reach a node of another
-   * cluster, because frames sent to its name go to this cluster's node of that name.
+   * Replies with this node's cluster-id header over the connection that a rejected frame came from. That is the only way to reach a node of
+   * another cluster, because frames sent to its name go to this cluster's node of that name.
    */
-  #answer(node: string, codec: FrameCodec): void {
+  #replyWithHeader(node: string, codec: FrameCodec): void {
     const now = this.scheduler.now();
-    if (now < this.#answersAgain) return;
-    this.#answersAgain = now + MIN_REPLY_INTERVAL_MS;
+    if (now < this.#nextReplyAt) return;
+    this.#nextReplyAt = now + MIN_REPLY_INTERVAL_MS;
     this.transport.answer?.(codec.introduction(node));
   }
 
-  #changed(status: TransportStatus): void {
+  #onStatus(status: TransportStatus): void {
     if (status.status === 'connected' || status.status === 'disconnected') {
       const wasConnected = this.peers[status.node] === 'connected';
       this.peers[status.node] = status.status;
@@ -129,37 +132,38 @@ export class FrameRouter {
       if (status.status === 'disconnected' && status.reason !== undefined) this.whyDisconnected[status.node] = status.reason;
       if (status.status === 'disconnected' && wasConnected) {
         this.#lostAt.set(status.node, this.scheduler.now());
-        this.#tellLost(status.node);
+        this.#onLost(status.node);
       }
     }
-    // With dynamic addresses this drop is transient: the node is no longer a member, or has not advertised its address yet.
+    // Do not report a frame to an unknown node if addresses are discovered dynamically. The condition is then transient: the node is no
+    // longer a member, or has not advertised its address yet.
     if (status.status === 'dropped' && status.reason === 'unknown node' && this.transport.reach !== undefined) return;
-    this.eventReporter.tell({ event: 'transport', ...status });
+    this.eventReporter.emit({ event: 'transport', ...status });
   }
 
-  #refused(why: FrameRefusal, detail: string): void {
+  #onRefused(why: FrameRefusal, detail: string): void {
     this.metricsRegistry.count(`frames.refused.${why}`);
     if (this.tracer.messages) this.tracer.dropFrame(`${why}: ${detail}`);
     const refusal = { at: this.scheduler.now(), detail };
     if (why === 'introduction') {
-      this.#lastUnknown = refusal;
+      this.#lastHandshakeRefusal = refusal;
       return;
     }
     this.#lastRefusal = refusal;
-    this.eventReporter.once('frame refused', `${why}: ${detail}`);
+    this.eventReporter.warnOnce('frame refused', `${why}: ${detail}`);
   }
 
-  #notSent(parts: readonly { readonly envelope: Envelope }[]): void {
+  #onNotSent(parts: readonly { readonly envelope: Envelope }[]): void {
     this.metricsRegistry.count('frames.dropped');
     if (this.tracer.messages) for (const { envelope } of parts) this.tracer.drop(envelope, 'the transport did not take it');
   }
 
-  #tooLarge(envelope: Envelope): void {
+  #onTooLarge(envelope: Envelope): void {
     const { to, message } = envelope;
     if (this.tracer.messages) this.tracer.drop(envelope, 'too large');
     this.metricsRegistry.count('messages.too-large');
     const { maxFrameBytes } = this.transport.capabilities;
-    this.eventReporter.once('message too large', `a ${message.kind} to ${to.node} exceeds ${maxFrameBytes} bytes`);
+    this.eventReporter.warnOnce('message too large', `a ${message.kind} to ${to.node} exceeds ${maxFrameBytes} bytes`);
   }
 }
 
@@ -173,16 +177,16 @@ export const codecOf = (
   forwardToThread?: ForwardToThread,
 ): FrameCodec => {
   // Thousands of groups may use the same protocol, so they share one list of its roles' messages.
-  const known: { readonly definitions: readonly RoleDefinition[]; readonly roles: GroupWire['roles'] }[] = [];
+  const cache: { readonly definitions: readonly RoleDefinition[]; readonly roles: GroupWire['roles'] }[] = [];
   const rolesOf = (definitions: readonly RoleDefinition[]): GroupWire['roles'] => {
-    const before = known.find((each) => takeTheSame(each.definitions, definitions));
-    if (before !== undefined) return before.roles;
+    const cached = cache.find((each) => acceptSameMessages(each.definitions, definitions));
+    if (cached !== undefined) return cached.roles;
     const roles = definitions.map(({ name, messages, later = {} }) => ({
       name,
       kinds: Object.entries(messages),
       later: Object.entries(later),
     }));
-    known.push({ definitions, roles });
+    cache.push({ definitions, roles });
     return roles;
   };
   const wires = groups.map(({ group, protocol, topology }) => ({
@@ -193,7 +197,7 @@ export const codecOf = (
   return new FrameCodec(self, cluster, addresses, [...builtIn, ...wires], clusterIdHandshake, forwardToThread);
 };
 
-const takeTheSame = (some: readonly RoleDefinition[], others: readonly RoleDefinition[]): boolean =>
+const acceptSameMessages = (some: readonly RoleDefinition[], others: readonly RoleDefinition[]): boolean =>
   some.length === others.length &&
   some.every(({ name, messages, later }, i) => {
     const other = others[i];

@@ -1,14 +1,14 @@
 import { ConfigurationError } from '../../errors.js';
 import { DEPENDENT_GROUPS, type DependentGroup, MEMBERSHIP_SOURCES } from '../../wiring/dependent-group.js';
-import type { NodeIdentity } from '../../wiring/tokens.js';
-import { rolesOn, type WiredGroup } from './parts.js';
+import type { NodeIdentity } from '../../wiring/injection-tokens.js';
+import { rolesOn, type WiredGroup } from './resolved-group.js';
 
 /**
- * Links each group without a log to the log whose membership it inherits. Throws `ConfigurationError` (`CANNOT_FOLLOW`) if it names a group
- * that cannot decide its membership.
+ * Links each group without a log to the group with a log whose membership it inherits. Throws `ConfigurationError` (`CANNOT_FOLLOW`) if
+ * `membersOf` names a group that cannot decide its membership.
  *
- * The program's choice matters only until the log's first membership change, which records the followers in the log. So a group that names
- * none of several logs is offered to all of them, and keeps following the one that lists it.
+ * The program's choice matters only until the log's first membership change, which records the inheriting groups in the log. So a group
+ * without `membersOf`, on a node with several logs, is linked to all of them, and inherits from the one that has recorded it.
  */
 export const inheritMembership = (groups: readonly WiredGroup[], identity: NodeIdentity): readonly WiredGroup[] => {
   const logs = groups.filter(({ protocol }) => protocol.changesMembers === 'by call');
@@ -16,7 +16,7 @@ export const inheritMembership = (groups: readonly WiredGroup[], identity: NodeI
   const linked = groups.map((group): WiredGroup => {
     const { follows } = group.protocol;
     if (follows === undefined) return group;
-    const candidates = follows.group === undefined ? eligible(logs, identity) : [named(follows.group, group, groups, identity)];
+    const candidates = follows.group === undefined ? eligibleLogs(logs, identity) : [logByName(follows.group, group, groups, identity)];
     const [first] = candidates;
     if (first === undefined) return group;
     const roles = rolesOn(identity, group.protocol).map(({ name }) => name);
@@ -30,28 +30,31 @@ export const inheritMembership = (groups: readonly WiredGroup[], identity: NodeI
       protocol: { ...group.protocol, changesMembers: 'with another group', follows: { ...follows, group: first.group.name } },
     };
   });
-  for (const [{ container }, those] of followers) container.bind(DEPENDENT_GROUPS).toConstantValue(those);
+  for (const [{ container }, dependents] of followers) container.bind(DEPENDENT_GROUPS).toConstantValue(dependents);
   return linked;
 };
 
-const eligible = (logs: readonly WiredGroup[], identity: NodeIdentity): readonly WiredGroup[] =>
-  missing(identity).length === 0 ? logs : [];
+const eligibleLogs = (logs: readonly WiredGroup[], identity: NodeIdentity): readonly WiredGroup[] =>
+  leadersWithoutProposer(identity).length === 0 ? logs : [];
 
-/** Returns the nodes that may lead the log but have no proposer role, and so could not migrate a dependent group's state. */
-const missing = ({ topology }: NodeIdentity): readonly string[] =>
+/**
+ * Returns the nodes that may become leader but have no proposer role. In a membership change, they could not migrate the state of a group
+ * that inherits the log's members.
+ */
+const leadersWithoutProposer = ({ topology }: NodeIdentity): readonly string[] =>
   topology.playing('leader').filter((node) => !topology.plays(node, 'proposer'));
 
-const named = (name: string, { group }: WiredGroup, groups: readonly WiredGroup[], identity: NodeIdentity): WiredGroup => {
+const logByName = (name: string, { group }: WiredGroup, groups: readonly WiredGroup[], identity: NodeIdentity): WiredGroup => {
   const refuse = (why: string): never => {
     throw new ConfigurationError('CANNOT_FOLLOW', `group ${group.name} has membersOf: ${JSON.stringify(name)}, ${why}`);
   };
   const log = groups.find((other) => other.group.name === name);
   if (log === undefined) return refuse(`but this node has no such group; it has ${groups.map((other) => other.group.name).join(', ')}`);
   if (log.protocol.changesMembers !== 'by call') return refuse('which does not manage its own membership. Name a multiPaxos() group');
-  const apart = missing(identity);
-  if (apart.length > 0)
+  const withoutProposer = leadersWithoutProposer(identity);
+  if (withoutProposer.length > 0)
     return refuse(
-      `but ${apart.join(', ')} can lead that group and ${apart.length === 1 ? 'has' : 'have'} no proposer role. Add the role "proposer"`,
+      `but ${withoutProposer.join(', ')} can lead that group and ${withoutProposer.length === 1 ? 'has' : 'have'} no proposer role. Add the role "proposer"`,
     );
   return log;
 };

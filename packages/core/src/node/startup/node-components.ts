@@ -5,15 +5,24 @@ import { Tracer } from '../../actor/tracer.js';
 import { ConfigurationError } from '../../errors.js';
 import type { Storage } from '../../storage/storage.js';
 import type { Transport } from '../../transport/transport.js';
-import { ACTOR_DECORATOR } from '../../wiring/decorate.js';
-import { CERTIFICATES, LOGGER, METRICS, type NodeIdentity, SCHEDULER, STORAGE, TRANSPORT, WALL_CLOCK } from '../../wiring/tokens.js';
+import { ACTOR_DECORATOR } from '../../wiring/decorate-actors.js';
+import {
+  CERTIFICATES,
+  LOGGER,
+  METRICS,
+  type NodeIdentity,
+  SCHEDULER,
+  STORAGE,
+  TRANSPORT,
+  WALL_CLOCK,
+} from '../../wiring/injection-tokens.js';
+import { SERVICE, Services } from '../background-services.js';
 import { CertificateMonitor } from '../monitoring/certificate-monitor.js';
 import { EventReporter } from '../monitoring/event-reporter.js';
 import { MetricsRegistry } from '../monitoring/metrics-registry.js';
 import { FrameRouter } from '../network/frame-router.js';
-import { SERVICE, Services } from '../service.js';
 import { THREADS, type Threads } from '../threads/port.js';
-import { type Deployment, get, optional, tracingOf } from './parts.js';
+import { type Deployment, get, optional, tracingOf } from './load-deployment.js';
 
 /**
  * The components that a node has for its whole lifetime, even before it knows its cluster: transport, storage, scheduler, logger and
@@ -26,7 +35,7 @@ export class NodeComponents {
   readonly logger: Logger;
   readonly addresses: AddressBook;
   readonly counters: MetricsRegistry;
-  readonly reports: EventReporter;
+  readonly eventReporter: EventReporter;
   readonly tracer: Tracer;
   readonly traffic: FrameRouter;
   readonly services: Services;
@@ -40,17 +49,17 @@ export class NodeComponents {
     this.storage = get(container, STORAGE);
     this.scheduler = scheduler;
     this.logger = get(container, LOGGER);
-    this.reports = new EventReporter(this.logger);
+    this.eventReporter = new EventReporter(this.logger);
     this.tracer = new Tracer(self, tracingOf(container), () => scheduler.now());
     this.counters = new MetricsRegistry(optional(container, METRICS));
     this.addresses = new AddressBook([...topology.nodes, self]);
-    this.traffic = new FrameRouter(this.transport, scheduler, this.counters, this.reports, this.tracer);
+    this.traffic = new FrameRouter(this.transport, scheduler, this.counters, this.eventReporter, this.tracer);
     this.services = new Services(container.isBound(SERVICE) ? container.getAll(SERVICE) : []);
     const certificates = [
       ...(this.transport.certificates === undefined ? [] : [this.transport.certificates]),
       ...(container.isBound(CERTIFICATES) ? container.getAll(CERTIFICATES) : []),
     ];
-    this.certificates = new CertificateMonitor(self, certificates, get(container, WALL_CLOCK), this.reports);
+    this.certificates = new CertificateMonitor(self, certificates, get(container, WALL_CLOCK), this.eventReporter);
     const threads = optional(container, THREADS);
     if (threads !== undefined && threads.decorates !== true && container.isBound(ACTOR_DECORATOR))
       throw new ConfigurationError(

@@ -2,14 +2,14 @@ import type { RecoveredRole, RoleGauges } from '../../actor/actor.js';
 import type { Logger } from '../../actor/logger.js';
 import type { Tracing } from '../../actor/tracer.js';
 import type { TransportCapabilities } from '../../transport/transport.js';
-import type { PackedBuffers } from './packed.js';
+import type { PackedBuffers } from './packed-buffers.js';
 
 // Messages between a node's main thread (sockets, disk, callers) and its worker threads (groups). All of them are structured-cloneable.
 
 /** An address in cloneable form: node, group, role. */
 export type PlainAddress = readonly [node: string, group: string, role: string];
 
-/** A message that never leaves its node, and so has no codec. */
+/** A message between actors in different threads of one node. It has no wire codec, so it is passed by structured clone. */
 export interface LocalMessage {
   readonly from: PlainAddress;
   readonly to: PlainAddress;
@@ -26,7 +26,7 @@ export interface PlainIdentity {
   readonly changed?: readonly string[] | undefined;
 }
 
-/** A service identifier that is a string or a registered symbol. */
+/** A dependency-injection token in a form that can be sent to another thread: a string, or the key of a `Symbol.for` symbol. */
 export interface PlainToken {
   readonly key: string;
   readonly isSymbol: boolean;
@@ -35,13 +35,22 @@ export interface PlainToken {
 /** Everything that a worker needs to create its actors. */
 export interface WorkerInit {
   readonly identity: PlainIdentity;
-  /** The groups whose actors the worker runs, each with its `signatureOf` in the main thread. */
+  /**
+   * The names of the groups that the worker must run, each with the main thread's summary of its configuration (`signatureOf`), which the
+   * worker's must match.
+   */
   readonly groups: ReadonlyMap<string, string>;
-  /** True if the node has more than one group, across all threads. */
+  /** True if the node has more than one group in total. A worker cannot determine this, since it may load only some of them. */
   readonly hasSeveralGroups: boolean;
-  /** The names of the exports to load. If undefined, all exports that contain groups are loaded. */
+  /**
+   * The names of the exports that the worker must load from the application module given to `threads(…)`. If undefined, it loads all
+   * exports that contain groups.
+   */
   readonly exports: readonly string[] | undefined;
-  /** Tokens that only the main thread has a binding for. */
+  /**
+   * Dependency-injection tokens that only the main thread has a binding for. The worker fails if a group needs one, instead of silently
+   * using a default.
+   */
   readonly withheld: readonly PlainToken[];
   /** True if a watchdog monitors the worker. */
   readonly isMonitored: boolean;
@@ -60,49 +69,56 @@ export interface WorkerInit {
  * The main thread's view of other nodes and of its own health, from the failure detector and the transport. Times are on the node's clock.
  */
 export interface LivenessView {
-  /** Each node's last heartbeat: its incarnation (`life`), its arrival time, and its extra validity in ms. */
+  /**
+   * Each node's last heartbeat: the random id of its current run (`life`), the arrival time, and the extra ms for which it stays valid
+   * because the node is idle.
+   */
   readonly pulses: ReadonlyMap<string, readonly [life: number, at: number, stands: number]>;
-  /** Time since which some node has been busy; undefined if all are idle. */
+  /**
+   * Time since which some node of the cluster has had work, so that heartbeats are expected at the fast rate. Undefined if all are idle.
+   */
   readonly busySince: number | undefined;
   readonly lostAt: ReadonlyMap<string, number | undefined>;
   readonly lag: number;
   readonly freeBytes: number;
 }
 
-/** An admin call to the groups of a worker. */
+/** An operator's call, such as a leadership transfer, that the main thread forwards to a worker to apply to the worker's groups. */
 export interface AdminRequest {
   readonly id: number;
   readonly what: 'handOver' | 'believeClocks' | 'skip' | 'leave';
   readonly options: object;
-  /** Expiry time on the node's clock. After it, the caller has already received an error. */
+  /**
+   * The time, on the node's clock, after which the worker must not run this call, because the caller has already received a timeout error.
+   */
   readonly expiresAt?: number | undefined;
 }
 
 /** One batch of messages from the main thread to a worker. */
 export interface ToThread {
   /**
-   * True if the node is stopping: the worker must unsubscribe from the actors, close the containers, and reply with `isClosed`. Sent only
-   * after `needsClose`.
+   * True if the node is stopping: the worker must unsubscribe from its actors, close its dependency-injection containers, and reply with
+   * `isClosed`. Sent only to a worker that has asked for an orderly shutdown (`needsClose`).
    */
   readonly close?: boolean;
   readonly begin?: WorkerInit;
-  /** True once all parts of the node are ready, so the worker may start its actors. */
+  /** True once the rest of the node has started up, which signals the worker to start its actors. */
   readonly run?: boolean;
   readonly frames?: PackedBuffers;
   readonly local?: readonly LocalMessage[];
   /** Number of the worker's appends that have become durable since the last batch. */
   readonly durable?: number;
-  /** The roles whose checkpoints have become durable. */
+  /** Acknowledges the worker's checkpoint writes: the roles whose checkpoints the main thread has made durable. */
   readonly saved?: readonly string[];
   readonly surroundings?: LivenessView;
   readonly questions?: readonly AdminRequest[];
-  /** Actors whose function gauges are requested. */
+  /** The actors for which the worker should evaluate the gauges that are functions. These may be expensive, so they run only on request. */
   readonly compute?: readonly PlainAddress[];
   /** Offset in ms of the node's wall clock ahead of `Date.now()`. Absent if it is 0. */
   readonly clockOffset?: number;
 }
 
-/** An error in cloneable form, whether a `SynodError` or any other. */
+/** Any error, including a `SynodError`, as plain data that can be posted to another thread. */
 export interface PlainError {
   readonly name: string;
   readonly code?: string | undefined;
@@ -118,7 +134,7 @@ export interface AdminResponse {
   readonly error?: PlainError;
 }
 
-/** The records of one append. */
+/** The log records that a worker asks the main thread to append in one write. */
 export interface Records {
   readonly roles: readonly string[];
   /** For each record, the index of its role in `roles`. */
@@ -129,7 +145,7 @@ export interface Records {
 /** Some chunks of a checkpoint. The checkpoint is written once all its chunks have arrived. */
 export interface CheckpointChunks {
   readonly role: string;
-  /** The id, from `places`, of the log position that the checkpoint covers. */
+  /** Identifies the log position that the checkpoint covers, by the id that the worker announced in `FromThread.places`. */
   readonly place: number;
   readonly bytes: PackedBuffers;
   readonly isLast: boolean;
@@ -153,11 +169,14 @@ export interface MetricSamples {
 export interface ActorGauges {
   readonly actor: PlainAddress;
   readonly gauges: RoleGauges;
-  /** The names of the gauges that are functions without parameters. */
+  /**
+   * The names of the actor's status values (gauges) that are parameterless functions. The worker evaluates these only on the main thread's
+   * request.
+   */
   readonly functions: readonly string[];
 }
 
-/** The results of an actor's function gauges. */
+/** The values that a worker has computed, on request, for those gauges of an actor that are functions. */
 export interface ComputedGauges {
   readonly actor: PlainAddress;
   readonly results: Readonly<Record<string, unknown>>;
@@ -168,7 +187,7 @@ export interface ThreadLoad {
   /** Number of messages that the worker has handled; see `ActorSystem.handled`. */
   readonly handled: number;
   readonly queued: number;
-  /** True if the worker is short of memory. */
+  /** True if the worker thread is so low on memory that its groups' state should not grow. */
   readonly isShort: boolean;
 }
 
@@ -176,11 +195,14 @@ export interface ThreadLoad {
 export interface FromThread {
   /** True if the worker has actors to unsubscribe from or services to deactivate, so it must receive `close` before it is terminated. */
   readonly needsClose?: boolean;
-  /** True once the worker has finished closing. `failure` is also set if a deactivation handler threw. */
+  /**
+   * True once the worker has shut down its actors and services, as `close` requested. `failure` is also set if a service's cleanup handler
+   * threw.
+   */
   readonly isClosed?: boolean;
   /** The names of the groups that the worker could run. Sent once it has loaded the program. */
   readonly groups?: readonly string[];
-  /** True once the worker's actors have recovered their data. */
+  /** True once the worker's actors have loaded their persisted data, and are ready to be started. */
   readonly isReady?: boolean;
   /** Acknowledgment: the number of batches received from the main thread since the worker's last batch. */
   readonly heard?: number;
@@ -188,18 +210,21 @@ export interface FromThread {
   readonly local?: readonly LocalMessage[];
   readonly records?: readonly Records[];
   /**
-   * For each checkpoint, an id and the worker's position that it covers. The main thread stores the matching position in the shared log
-   * under that id (`Journal.placeOf`).
+   * The log position that each new checkpoint covers, in the worker's own numbering, with an id. The main thread translates it to a
+   * position in the node's shared log, and keeps that under the id until the checkpoint arrives (`Journal.sharedPositionOf`).
    */
   readonly places?: readonly (readonly [place: number, covers: number])[];
   readonly pieces?: readonly CheckpointChunks[];
   readonly told?: readonly RelayedEvent[];
   readonly gauges?: readonly ActorGauges[];
   readonly computed?: readonly ComputedGauges[];
-  /** True when a snapshot, restore or migration starts, and false when it ends. Sent in a message of its own. */
+  /**
+   * True when the worker starts a long blocking call (a state machine's snapshot, restore or version upgrade), and false when it ends. The
+   * watchdog allows more time meanwhile. Posted alone, outside any batch.
+   */
   readonly isInBulkWork?: boolean;
   readonly measured?: readonly MetricSamples[];
-  /** The nodes whose heartbeats the worker subscribes to. */
+  /** The nodes whose liveness the worker's roles monitor, so that the main thread forwards these nodes' heartbeats. */
   readonly watched?: readonly string[];
   /** True if the worker has work, so that node failures must be detected quickly (`ActorContext.watchNodes`). */
   readonly isBusy?: boolean;

@@ -1,17 +1,31 @@
 import { Container, type ContainerModule, type ServiceIdentifier } from 'inversify';
+import type { Scope } from '../../wiring/container-scope.js';
 import { GROUP, type Group } from '../../wiring/group.js';
 import { groupsIn } from '../../wiring/group-like.js';
+import {
+  CERTIFICATES,
+  LOGGER,
+  MEMORY,
+  METRICS,
+  RANDOM,
+  SCHEDULER,
+  STORAGE,
+  TRACING,
+  TRANSPORT,
+  WALL_CLOCK,
+} from '../../wiring/injection-tokens.js';
 import { parentAmong } from '../../wiring/parent-container.js';
 import { PARTITIONED } from '../../wiring/partitioned.js';
-import type { Scope } from '../../wiring/scope.js';
-import { CERTIFICATES, LOGGER, MEMORY, METRICS, RANDOM, SCHEDULER, STORAGE, TRACING, TRANSPORT, WALL_CLOCK } from '../../wiring/tokens.js';
-import { SERVICE } from '../service.js';
-import type { ResolvedGroup } from '../startup/parts.js';
-import { USER_ACTOR } from '../user-actors/actor-part.js';
+import { SERVICE } from '../background-services.js';
+import type { ResolvedGroup } from '../startup/resolved-group.js';
+import { USER_ACTOR } from '../user-actors/define-actor.js';
 import type { PlainToken } from './messages.js';
 import { type ModuleExports, THREADS } from './port.js';
 
-/** A part without groups that binds one of these belongs to the main thread, even if the module exports it. */
+/**
+ * Tokens of components that exist only in the main thread. Workers do not load an exported part that binds one of them, unless it also
+ * contains groups.
+ */
 const MAIN_THREAD_ONLY: readonly ServiceIdentifier[] = [
   TRANSPORT,
   STORAGE,
@@ -23,24 +37,27 @@ const MAIN_THREAD_ONLY: readonly ServiceIdentifier[] = [
   METRICS,
   USER_ACTOR,
 ];
-/** Tokens for which a worker has its own equivalent, or relays to the main thread. */
+/**
+ * Dependency-injection tokens that are always available in a worker thread, which binds each to its own instance or to a proxy for the main
+ * thread's.
+ */
 const PROVIDED_IN_WORKERS: readonly ServiceIdentifier[] = [...MAIN_THREAD_ONLY, TRACING, WALL_CLOCK, RANDOM, MEMORY, GROUP, PARTITIONED];
 
-export const isPart = (found: unknown): found is ContainerModule =>
-  typeof (found as Partial<ContainerModule> | null | undefined)?.load === 'function' && !(found instanceof Container);
+export const isPart = (value: unknown): value is ContainerModule =>
+  typeof (value as Partial<ContainerModule> | null | undefined)?.load === 'function' && !(value instanceof Container);
 
-/** The exports that workers load. */
+/** The exports of the module given to `threads(…)` that workers must load. */
 export interface Selection {
   readonly exports: readonly string[];
-  /** The names of the groups in the selected exports. */
+  /** The names of the groups that workers get by loading the selected module exports. */
   readonly groups: ReadonlySet<string>;
-  /** Tokens that are bound by parts of the node which workers do not load. */
+  /** Dependency-injection tokens that are bound only in the main thread, by modules that workers do not load. */
   readonly withheld: readonly PlainToken[];
 }
 
 /**
- * Selects the exports that are parts of this node. They are compared by identity, since a name does not identify a group: the module may export several
- * versions of it, and the program may have built its own with other arguments.
+ * Selects the exports of the workers' module that this node was given as parts. They are matched by object identity, since a name does not
+ * identify a group: the module may export several versions of it, and the program may have built its own with other arguments.
  */
 const selectExports = (exported: ModuleExports, scope: Scope, groups: readonly ResolvedGroup[]): Selection => {
   const unmatched = new Set<Group<unknown>>(groups.map(({ group }) => group));
@@ -61,7 +78,7 @@ const selectExports = (exported: ModuleExports, scope: Scope, groups: readonly R
     }
   };
   const parts = [...exported].filter((entry): entry is [string, ContainerModule] => isPart(entry[1]));
-  // The node's own parts come first, and in its order: other exports may contain the same groups.
+  // Several exports may contain the same group. Prefer the exports that were themselves passed to this node, in the order passed.
   const nameOf = new Map(parts.map(([name, part]) => [part, name]));
   for (const part of scope.modules.keys()) if (nameOf.has(part)) select(nameOf.get(part) as string, part);
   for (const [name, part] of parts) if (!scope.modules.has(part)) select(name, part);
@@ -81,15 +98,15 @@ const plainToken = (token: ServiceIdentifier): PlainToken[] => {
 };
 
 /**
- * Returns the groups that can run in workers. A log and the groups that follow its membership are wired together, so workers must load all
- * of them or run none.
+ * Returns the groups that can run in workers, given the names of those that workers load. A group with a log and the groups that inherit
+ * its membership depend on each other, so they stay in the main thread unless workers load all of them.
  */
 const movableGroups = (groups: readonly ResolvedGroup[], loaded: ReadonlySet<string>): readonly ResolvedGroup[] => {
   const isLoaded = ({ group }: ResolvedGroup): boolean => loaded.has(group.name);
   const logs = groups.filter(({ protocol }) => protocol.changesMembers === 'by call');
   const followers = groups.filter(({ protocol }) => protocol.changesMembers === 'with another group');
-  // These groups name no log, so any log's configuration may list them. A log that is wired without its follower would reconfigure without
-  // it.
+  // These groups inherit their members from another group's log without naming which, so it could be any log. They must share a thread with
+  // all logs, or a log would change its membership without them.
   const unattached = groups.filter(({ protocol }) => protocol.follows !== undefined && protocol.changesMembers === undefined);
   if (unattached.length > 0) {
     const linked = new Set([...logs, ...followers, ...unattached]);
@@ -105,17 +122,18 @@ const movableGroups = (groups: readonly ResolvedGroup[], loaded: ReadonlySet<str
 };
 
 /**
- * Decides which groups move to workers, and which exports the workers load. Without `exported`, groups are matched by the names in `known`.
+ * Decides which groups move to worker threads, and which exports of the `threads(…)` module the workers load. `exported` holds that
+ * module's exports as the main thread imported them; if undefined, groups are matched by name against `exportedNames`.
  */
 export const planPlacement = (
   exported: ModuleExports | undefined,
-  known: ReadonlySet<string>,
+  exportedNames: ReadonlySet<string>,
   scope: Scope,
   groups: readonly ResolvedGroup[],
 ): { readonly movable: readonly ResolvedGroup[]; readonly selection?: Selection } => {
-  if (exported === undefined) return { movable: movableGroups(groups, known) };
-  // An export that contains a group of the main thread is not loaded, which can keep further groups there. Iterate until the result is
-  // stable.
+  if (exported === undefined) return { movable: movableGroups(groups, exportedNames) };
+  // If one group of a module export must stay in the main thread, workers do not load that export, so its other groups must stay too.
+  // Repeat until the set of movable groups is stable.
   for (let candidates = groups; ; ) {
     const selection = selectExports(exported, scope, candidates);
     const movable = movableGroups(groups, selection.groups);

@@ -4,32 +4,32 @@ import type { ThreadPort } from './port.js';
 type Lists<Message> = { -readonly [Field in keyof Message]?: Message[Field] };
 
 /**
- * Batches the messages for another thread into one post per turn. If the other side acknowledges posts, the next one waits for the
- * acknowledgment, so a busy thread gets a few large batches, which cost it less.
+ * Collects the messages for another thread, and posts them together after the current work. If the other side acknowledges posts, the next
+ * one waits for the acknowledgment, so a busy thread gets a few large batches, which cost it less.
  */
 export class PortBatcher<Message extends object> {
   #next: Lists<Message> = {};
-  #owned: ArrayBufferLike[] = [];
-  #isDue = false;
-  #isUnheard = false;
+  #transferList: ArrayBufferLike[] = [];
+  #isScheduled = false;
+  #awaitsAck = false;
   #hasMore = false;
 
   /**
-   * `delay` is the `SCHEDULER` delay before a batch is posted. `sealed` may add to a batch just before it is posted. `isAnswered` is true
-   * if `heard` will be called for each batch.
+   * `delay` is the time in ms before a batch is posted. `beforePost` may add to a batch just before it is posted. `isAcknowledged` is true
+   * if `onAck` will be called for each batch.
    */
   constructor(
     private readonly port: Pick<ThreadPort, 'post'>,
     private readonly scheduler: SchedulerLike,
     private readonly delay: number,
-    private readonly sealed: (next: Lists<Message>, owned: ArrayBufferLike[]) => void = () => {},
-    private readonly isAnswered = false,
+    private readonly beforePost: (next: Lists<Message>, transferList: ArrayBufferLike[]) => void = () => {},
+    private readonly isAcknowledged = false,
   ) {}
 
   /** The pending batch, for the caller to add to. Reading this property schedules the post. */
   get next(): Lists<Message> {
     this.#hasMore = true;
-    this.#send();
+    this.#schedulePost();
     return this.#next;
   }
 
@@ -41,32 +41,32 @@ export class PortBatcher<Message extends object> {
     list.push(value);
   }
 
-  own(buffer: ArrayBufferLike): void {
-    this.#owned.push(buffer);
+  transfer(buffer: ArrayBufferLike): void {
+    this.#transferList.push(buffer);
   }
 
-  /** Records that the other side has acknowledged the last batch. */
-  heard(): void {
-    this.#isUnheard = false;
-    if (this.#hasMore) this.#send();
+  /** Records that the other thread has acknowledged the last batch of messages, which allows the next batch to be posted. */
+  onAck(): void {
+    this.#awaitsAck = false;
+    if (this.#hasMore) this.#schedulePost();
   }
 
-  /** Posts the pending batch now, if a post is scheduled. */
+  /** Posts the collected messages to the other thread now, instead of at their scheduled time. Does nothing if no post is scheduled. */
   flush(): void {
-    if (!this.#isDue) return;
-    this.#isDue = false;
+    if (!this.#isScheduled) return;
+    this.#isScheduled = false;
     this.#hasMore = false;
-    this.#isUnheard = this.isAnswered;
-    const [next, owned] = [this.#next, this.#owned];
+    this.#awaitsAck = this.isAcknowledged;
+    const [next, transferList] = [this.#next, this.#transferList];
     this.#next = {};
-    this.#owned = [];
-    this.sealed(next, owned);
-    this.port.post(next, owned);
+    this.#transferList = [];
+    this.beforePost(next, transferList);
+    this.port.post(next, transferList);
   }
 
-  #send(): void {
-    if (this.#isDue || this.#isUnheard) return;
-    this.#isDue = true;
+  #schedulePost(): void {
+    if (this.#isScheduled || this.#awaitsAck) return;
+    this.#isScheduled = true;
     this.scheduler.schedule(() => this.flush(), this.delay);
   }
 }

@@ -4,8 +4,8 @@ import { errorFrom } from '../../errors.js';
 
 /** A channel to another thread. Messages are cloned, arrive in order, and are never lost. */
 export interface ThreadPort {
-  /** Posts a message. `owned` are buffers in it that the sender no longer needs, and that may be transferred. */
-  post(message: object, owned: readonly ArrayBufferLike[]): void;
+  /** Posts a message. `transferList` are buffers in it that the sender no longer needs, and that may be transferred. */
+  post(message: object, transferList: readonly ArrayBufferLike[]): void;
   /** The messages that the other thread posts. Emits an error if that thread exits unexpectedly. */
   readonly messages$: Observable<object>;
   /** Terminates the other thread. */
@@ -13,21 +13,21 @@ export interface ThreadPort {
 }
 
 /**
- * Wraps a port so that a failure to post is reported to `failed`. The node must then stop, because the message is lost and the worker would
+ * Wraps a port so that a failure to post is reported to `onFailure`. The node must then stop, because the message is lost and the worker would
  * never acknowledge it.
  */
-export const reportingErrors = (port: ThreadPort, failed: (error: Error) => void): Pick<ThreadPort, 'post'> => ({
-  post: (message, owned) => {
+export const reportingErrors = (port: ThreadPort, onFailure: (error: Error) => void): Pick<ThreadPort, 'post'> => ({
+  post: (message, transferList) => {
     try {
-      port.post(message, owned);
+      port.post(message, transferList);
     } catch (cause) {
       const remedy = 'Messages between the roles of a node with threads must be plain data';
-      failed(new Error(`could not pass a message to a worker thread: ${errorFrom(cause).message}. ${remedy}`, { cause }));
+      onFailure(new Error(`could not pass a message to a worker thread: ${errorFrom(cause).message}. ${remedy}`, { cause }));
     }
   },
 });
 
-/** The exports of the module that workers import, by name. */
+/** The exports, by name, of the application module that defines the groups for worker threads. */
 export type ModuleExports = ReadonlyMap<string, unknown>;
 
 /** The worker threads in which a node runs its groups. */
@@ -35,9 +35,12 @@ export interface Threads {
   readonly count: number;
   /** True if the node's actor decorators also apply in the worker threads. */
   readonly decorates?: boolean;
-  /** Max time in ms that a worker may be blocked before it fails the node. If absent, workers are not monitored. */
+  /** Max time in ms that a worker's event loop may be blocked; beyond it, the whole node fails. If absent, workers are not monitored. */
   readonly timeout?: number;
-  /** Returns the exports that the workers pass to `runGroups`, as this thread sees them. If absent, groups are matched by name. */
+  /**
+   * Imports, in the main thread, the module whose exports the workers pass to `runGroups`, so that groups can be matched by object
+   * identity. If absent, groups are matched by name.
+   */
   exports?(): ObservableInput<ModuleExports>;
   /** Starts a worker thread, which must call `runGroups`. */
   open(index: number): ThreadPort;

@@ -2,7 +2,7 @@ import type { Address, AddressBook } from '../../actor/address.js';
 import type { Envelope, Message } from '../../actor/envelope.js';
 import { ConfigurationError, RefusedError, StorageError, SynodError } from '../../errors.js';
 import { ApplyError } from '../../replication/apply-errors.js';
-import type { NodeIdentity } from '../../wiring/tokens.js';
+import type { NodeIdentity } from '../../wiring/injection-tokens.js';
 import { topologyOf, UNKNOWN_TOPOLOGY } from '../../wiring/topology.js';
 import type { LocalMessage, PlainAddress, PlainError, PlainIdentity } from './messages.js';
 
@@ -58,12 +58,12 @@ const cloneOrText = (value: unknown): unknown => {
 /** Max depth of an error's `cause` chain that is passed between threads. */
 const MAX_CAUSE_DEPTH = 5;
 
-export const plainError = (error: Error, causes = MAX_CAUSE_DEPTH): PlainError => ({
+export const plainError = (error: Error, depthLeft = MAX_CAUSE_DEPTH): PlainError => ({
   name: error.name,
   code: error instanceof SynodError ? error.code : undefined,
   message: error.message,
   stack: error.stack,
-  cause: error.cause instanceof Error && causes > 0 ? plainError(error.cause, causes - 1) : undefined,
+  cause: error.cause instanceof Error && depthLeft > 0 ? plainError(error.cause, depthLeft - 1) : undefined,
 });
 
 const ERROR_CLASSES = [ConfigurationError, RefusedError, StorageError, ApplyError];
@@ -71,8 +71,8 @@ const ERROR_CLASSES = [ConfigurationError, RefusedError, StorageError, ApplyErro
 /** Rebuilds an error from its cloneable form, with its original class if that is one of the classes that a node fails with. */
 export const errorOf = ({ name, code, message, stack, cause }: PlainError): Error => {
   const options = cause && { cause: errorOf(cause) };
-  const Known = ERROR_CLASSES.find((each) => each.name === name) ?? SynodError;
-  const error = code === undefined ? new Error(message, options) : new Known(code, message, options);
+  const ErrorClass = ERROR_CLASSES.find((each) => each.name === name) ?? SynodError;
+  const error = code === undefined ? new Error(message, options) : new ErrorClass(code, message, options);
   if (error.name !== name) Object.defineProperty(error, 'name', { value: name });
   if (stack !== undefined) error.stack = stack;
   return error;

@@ -4,26 +4,33 @@ import type { Journal, JournalRecord } from '../../actor/durability-gate.js';
 /** One of several writers to a shared log. Each numbers its records with its own positions. */
 export interface JournalWriter {
   append(records: readonly JournalRecord[]): Observable<never>;
-  /** Translates one of this writer's positions to a position in the shared log; see `Journal.placeOf`. */
+  /**
+   * Translates a log position in this thread's own numbering to the position in the log that all threads share; see
+   * `Journal.sharedPositionOf`.
+   */
   placeOf(covers: number): number;
 }
 
-/** Maps a run of a writer's records, starting at its position `own`, to the shared log, starting at `shared`. */
+/**
+ * A run of one thread's consecutive records in the shared log. It starts at position `own` in the thread's numbering, and at `shared` in
+ * the log's.
+ */
 interface PositionRange {
   readonly own: number;
   readonly shared: number;
 }
 
 /**
- * Number of stretches kept per writer. A checkpoint covers the newest batch that was durable when it started, or an earlier batch after
- * which its role has written nothing. Older stretches are therefore not needed.
+ * Number of recent appends per thread whose positions in the shared log are remembered, to translate the position up to which a checkpoint
+ * replaces records. A few suffice: that position is in the newest append that was durable when the checkpoint started, or its role has
+ * written nothing since.
  */
 const MAX_RANGES_PER_WRITER = 4;
 
 interface Append {
   readonly records: readonly JournalRecord[];
-  /** Called with the position of the first record in the shared log. */
-  begins(at: number): void;
+  /** Called when the write starts, with the position that the first of these records gets in the shared log. */
+  onStart(at: number): void;
   done(): void;
   failed(error: unknown): void;
 }
@@ -37,7 +44,7 @@ export class SharedJournal {
   #isWriting = false;
   #end: number;
 
-  /** `position` is the position of the next record in the log. */
+  /** `position` is the position that the next record will get in the node's write-ahead log (`journal`). */
   constructor(
     private readonly journal: Journal,
     private readonly position: number,
@@ -45,30 +52,30 @@ export class SharedJournal {
     this.#end = position;
   }
 
-  /** Creates a writer, whose positions start at the log's initial position. */
+  /** Creates the writer for one thread. It numbers its own records from the position that the shared log had at startup. */
   writer(): JournalWriter {
     const { position } = this;
-    const stretches: PositionRange[] = [{ own: position, shared: position }];
+    const ranges: PositionRange[] = [{ own: position, shared: position }];
     let own = position;
     const append = (records: readonly JournalRecord[]): Observable<never> =>
       new Observable((subscriber) => {
-        const begins = (shared: number): void => {
-          stretches.push({ own, shared });
-          if (stretches.length > MAX_RANGES_PER_WRITER) stretches.shift();
+        const onStart = (shared: number): void => {
+          ranges.push({ own, shared });
+          if (ranges.length > MAX_RANGES_PER_WRITER) ranges.shift();
           own += records.length;
         };
-        this.#append({ records, begins, done: () => subscriber.complete(), failed: (error) => subscriber.error(error) });
+        this.#append({ records, onStart, done: () => subscriber.complete(), failed: (error) => subscriber.error(error) });
       });
     const placeOf = (covers: number): number => {
-      const last = stretches.findLast((stretch) => stretch.own < covers);
-      return last === undefined ? (stretches[0] as PositionRange).shared : last.shared + covers - last.own;
+      const last = ranges.findLast((range) => range.own < covers);
+      return last === undefined ? (ranges[0] as PositionRange).shared : last.shared + covers - last.own;
     };
     return { append, placeOf };
   }
 
-  /** Writes a checkpoint; see `Journal.checkpoint`. */
-  checkpoint(role: string, place: number, state: Iterable<Uint8Array>): ObservableInput<unknown> {
-    return this.journal.checkpoint(role, place, state);
+  /** Writes a role's checkpoint, which replaces its records below `sharedPosition` in the log that all threads share. */
+  checkpoint(role: string, sharedPosition: number, state: Iterable<Uint8Array>): ObservableInput<unknown> {
+    return this.journal.checkpoint(role, sharedPosition, state);
   }
 
   /** The storage's free space in bytes; see `ActorContext.freeBytes`. */
@@ -77,13 +84,13 @@ export class SharedJournal {
   }
 
   /** Creates the journal for the actors of the main thread. */
-  own(): Journal {
+  mainThreadJournal(): Journal {
     const { append, placeOf } = this.writer();
     const { journal } = this;
     return {
       append,
-      placeOf,
-      checkpoint: (role, place, state) => journal.checkpoint(role, place, state),
+      sharedPositionOf: placeOf,
+      checkpoint: (role, sharedPosition, state) => journal.checkpoint(role, sharedPosition, state),
       ...(journal.freeBytes !== undefined && { freeBytes: () => journal.freeBytes!() }),
     };
   }
@@ -97,13 +104,13 @@ export class SharedJournal {
     const appends = this.#waiting;
     this.#waiting = [];
     this.#isWriting = true;
-    for (const { records, begins } of appends) {
-      begins(this.#end);
+    for (const { records, onStart } of appends) {
+      onStart(this.#end);
       this.#end += records.length;
     }
     let isSynchronous = true;
     from(this.journal.append(appends.flatMap(({ records }) => records))).subscribe({
-      // Nothing more is written after an error, and the writers that receive it stop the node.
+      // After a failed append, no further append is started. Each writer is passed the error, and stops the node.
       error: (error) => {
         for (const { failed } of appends) failed(error);
       },

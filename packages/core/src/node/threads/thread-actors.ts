@@ -2,29 +2,33 @@ import type { Actor } from '../../actor/actor.js';
 import { type Address, AddressBook, EVERY_NODE } from '../../actor/address.js';
 import type { Envelope } from '../../actor/envelope.js';
 import { ActorSystem, recoveredOf } from '../../actor/system.js';
-import type { SystemParts } from '../../actor/system-parts.js';
-import type { WorkerActors } from '../../actor/worker-actors.js';
-import { NO_HANDSHAKE } from '../../transport/cluster-id-handshake.js';
+import type { SystemParts } from '../../actor/system-dependencies.js';
+import type { WorkerActors } from '../../actor/worker-actors-interface.js';
+import { NO_HANDSHAKE } from '../../transport/cluster-handshake-interface.js';
 import type { FrameCodec } from '../../transport/frame.js';
-import type { NodeIdentity } from '../../wiring/tokens.js';
+import type { NodeIdentity } from '../../wiring/injection-tokens.js';
 import type { AdminContext } from '../admin/admin-context.js';
 import { NODES_WIRE } from '../directory/messages.js';
 import { HEARTBEAT_WIRE } from '../failure-detector/messages.js';
 import { FrameOutbox } from '../network/frame-outbox.js';
 import { codecOf } from '../network/frame-router.js';
-import { decorated, get, offloadableRoles, rolesOn, type WiredGroup, withoutContainers } from '../startup/parts.js';
+import { decorated, get } from '../startup/load-deployment.js';
+import { offloadableRoles, rolesOn, type WiredGroup, withoutContainers } from '../startup/resolved-group.js';
 import type { WorkerInit } from './messages.js';
 
-/** Bytes of each frame that are reserved for the node's introduction (cluster-id header). */
+/** Bytes of each frame that are reserved for the cluster-id header, which the main thread adds. */
 const CLUSTER_ID_HEADER_BYTES = 1024;
 
-/** The outputs for a worker's messages that are not addressed to its own actors. */
+/** The callbacks through which a worker thread sends messages to actors outside it: on other nodes, or in other threads of this node. */
 export interface WorkerOutputs {
   /** Sends a frame to node `to`, which is this node itself if the recipient role runs in another thread. */
   frame(to: string, frame: Uint8Array): void;
-  /** Requests that `flush` be called soon. */
+  /** Schedules a call of `ThreadActors.flush`, which sends the queued messages for roles in the main thread. */
   soon(): void;
-  /** Sends a local message that has no codec, and so cannot travel in a frame. */
+  /**
+   * Posts a message to another thread of this node as a plain object. Used for messages that have no wire codec, and so cannot be put in a
+   * frame.
+   */
   local(envelope: Envelope): void;
 }
 
@@ -37,21 +41,21 @@ type FromNode = Omit<SystemParts, 'node' | 'generation' | 'position' | 'addresse
 export class ThreadActors {
   readonly addresses: AddressBook;
   readonly actors = new Set<Address>();
-  readonly leading: AdminContext;
+  readonly adminContext: AdminContext;
   readonly system: ActorSystem;
   readonly #codec: FrameCodec;
   readonly #self: string;
   /** The outbox for this node's roles in the main thread. */
-  readonly #home: FrameOutbox;
+  readonly #mainThreadOutbox: FrameOutbox;
 
-  /** `all` are all loaded groups; `beginning` names the ones to run. */
+  /** `all` lists every group that the worker has loaded. It runs only those named in `WorkerInit.groups`. */
   constructor(
     identity: NodeIdentity,
     all: readonly WiredGroup[],
     { generation, position, broadcasts, capabilities, groups, roles }: WorkerInit,
-    given: FromNode,
+    systemParts: FromNode,
     private readonly out: WorkerOutputs,
-    failed: (error: Error) => void,
+    onFailure: (error: Error) => void,
   ) {
     const { self, topology } = identity;
     this.#self = self;
@@ -74,18 +78,18 @@ export class ThreadActors {
         },
         codec,
         () => {},
-        ({ to, message }) => given.logger.warn(`message too large: a ${message.kind} to ${to.node} exceeds ${maxFrameBytes} bytes`),
+        ({ to, message }) => systemParts.logger.warn(`message too large: a ${message.kind} to ${to.node} exceeds ${maxFrameBytes} bytes`),
       );
-    this.#home = outboxOf(Number.POSITIVE_INFINITY);
-    const parts = { ...given, node: self, generation, position, addresses, broadcasts, elsewhere: this.#elsewhere() };
-    const system = new ActorSystem({ ...parts, outbox: outboxOf(capabilities.maxFrameBytes - CLUSTER_ID_HEADER_BYTES) }, failed);
+    this.#mainThreadOutbox = outboxOf(Number.POSITIVE_INFINITY);
+    const parts = { ...systemParts, node: self, generation, position, addresses, broadcasts, elsewhere: this.#mainThreadActors() };
+    const system = new ActorSystem({ ...parts, outbox: outboxOf(capabilities.maxFrameBytes - CLUSTER_ID_HEADER_BYTES) }, onFailure);
     this.system = system;
     const wired = all.filter(({ group }) => groups.has(group.name));
     const leaderOf: AdminContext['leaderOf'] = ({ group, protocol }) => {
       const gauges = rolesOn(identity, protocol).map(({ name }) => [name, system.gauges(addresses.of(self, group.name, name))]);
       return (protocol.brief ?? protocol.status)(Object.fromEntries(gauges)).leader as string | undefined;
     };
-    this.leading = { identity, groups: withoutContainers(wired), addresses, system, scheduler: given.scheduler, leaderOf };
+    this.adminContext = { identity, groups: withoutContainers(wired), addresses, system, scheduler: systemParts.scheduler, leaderOf };
     for (const { group, protocol, container } of wired)
       for (const role of offloadableRoles(identity, protocol)) {
         const address = addresses.of(self, group.name, role.name);
@@ -97,20 +101,20 @@ export class ThreadActors {
   }
 
   /** Decodes and delivers a frame from another node, or from one of this node's roles in the main thread. */
-  read(frame: Uint8Array, refused: (detail: string) => void): void {
+  deliverFrame(frame: Uint8Array, onDropped: (detail: string) => void): void {
     const deliver = (envelope: Envelope): void => {
-      if (envelope.from.node === this.#self) this.system.take(envelope);
-      else if (!this.system.deliver(envelope)) refused('the queue is full');
+      if (envelope.from.node === this.#self) this.system.deliverLocal(envelope);
+      else if (!this.system.deliver(envelope)) onDropped('the queue is full');
     };
-    this.#codec.decode(frame, deliver, (_, detail) => refused(detail));
+    this.#codec.decode(frame, deliver, (_, detail) => onDropped(detail));
   }
 
   /** Sends the queued messages for this node's roles in the main thread. */
   flush(): void {
-    this.#home.flush();
+    this.#mainThreadOutbox.flush();
   }
 
-  #elsewhere(): WorkerActors {
+  #mainThreadActors(): WorkerActors {
     return {
       handled: 0,
       queued: 0,
@@ -119,7 +123,7 @@ export class ThreadActors {
       isFull: () => false,
       send: (envelope) => {
         if (!this.#codec.carries(envelope)) return this.out.local(envelope);
-        this.#home.push(envelope);
+        this.#mainThreadOutbox.push(envelope);
         this.out.soon();
       },
     };

@@ -2,19 +2,21 @@ import type { SchedulerLike, Subscription } from 'rxjs';
 
 const TICK_MS = 1000;
 /**
- * Number of silent ticks after which a worker counts as stalled. The first silent tick sends a ping, so the second means that the ping went
- * unanswered.
+ * Number of one-second checks without a message after which a worker counts as stalled. The first sends a ping, so the second means that
+ * the ping went unanswered.
  */
 const STALLED_AFTER_TICKS = 2;
-/** Factor by which the timeout is extended during a snapshot, restore or migration. */
+/**
+ * Factor by which a worker's hang timeout is extended while its state machine takes a snapshot, restores one, or upgrades to a new version.
+ */
 const BULK_WORK_FACTOR = 20;
 
 /** The callbacks through which a watchdog acts on its worker. */
 export interface WatchdogActions {
   ping(): void;
-  /** Called at each tick at which the worker is stalled. */
+  /** Called at each periodic check that finds the worker unresponsive, until its timeout expires. */
   stalled(): void;
-  /** Called once, when the worker exceeds its timeout. */
+  /** Called once, when the worker has been blocked for longer than its timeout. `silentMs` is for how long. */
   expired(silentMs: number): void;
 }
 
@@ -48,8 +50,8 @@ export class Watchdog {
   }
 
   /**
-   * Resets the silence count, because a message has arrived from the worker. `isInBulkWork` is true if it announces a snapshot, restore or
-   * migration.
+   * Restarts the hang timeout, because a message has arrived from the worker. `isInBulkWork` is true if the message announces a long call,
+   * such as a state machine snapshot, for which the timeout is extended.
    */
   reset(isInBulkWork: boolean): void {
     this.#silentTicks = 0;
@@ -60,12 +62,15 @@ export class Watchdog {
     return this.#silentTicks >= STALLED_AFTER_TICKS;
   }
 
-  /** True if the worker has been blocked for `ms` by anything other than bulk work, or has exceeded its timeout. */
+  /** True if the worker has exceeded its timeout, or has been blocked for `ms` by anything other than a snapshot, restore or migration. */
   isHungFor(ms: number): boolean {
     return this.#hasExpired || (!this.#isInBulkWork && this.#silentMs >= ms);
   }
 
-  /** A lower bound on the time in ms for which the worker has been blocked; it may have been idle until the first ping. */
+  /**
+   * A lower bound on how long the worker has been blocked, in ms. The time before the first unanswered ping is excluded, since the worker
+   * may just have been idle.
+   */
   get #silentMs(): number {
     return (this.#silentTicks - 1) * TICK_MS;
   }

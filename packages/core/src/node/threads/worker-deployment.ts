@@ -4,22 +4,35 @@ import type { Logger } from '../../actor/logger.js';
 import { ConfigurationError } from '../../errors.js';
 import type { Storage } from '../../storage/storage.js';
 import type { Transport } from '../../transport/transport.js';
-import type { Scope } from '../../wiring/scope.js';
-import type { Mode, Steps } from '../../wiring/steps.js';
-import { LOGGER, type NodeIdentity, ONE_OF_MANY, SCHEDULER, STORAGE, TRANSPORT, WALL_CLOCK, type WallClock } from '../../wiring/tokens.js';
-import { claimReplicas } from '../startup/final-groups.js';
-import { deploymentOf, groupsOf, offloadableRoles, type WiredGroup } from '../startup/parts.js';
-import { preload } from '../startup/resolve.js';
+import type { Scope } from '../../wiring/container-scope.js';
+import {
+  LOGGER,
+  type NodeIdentity,
+  ONE_OF_MANY,
+  SCHEDULER,
+  STORAGE,
+  TRANSPORT,
+  WALL_CLOCK,
+  type WallClock,
+} from '../../wiring/injection-tokens.js';
+import type { Mode, Steps } from '../../wiring/setup-steps.js';
+import { deploymentOf, groupsOf } from '../startup/load-deployment.js';
+import { preload } from '../startup/resolve-dependencies.js';
+import { claimReplicas } from '../startup/resolve-groups.js';
+import { offloadableRoles, type WiredGroup } from '../startup/resolved-group.js';
 import type { WorkerInit } from './messages.js';
 
-/** Stand-ins for parts that stay in the main thread. */
+/** A worker's substitutes for the scheduler, logger and wall clock of the node, which stay in the main thread. */
 export interface RelayedParts {
   readonly scheduler: SchedulerLike;
   readonly logger: Logger;
   readonly wallClock: WallClock;
 }
 
-/** Returns a summary of a group that the main thread and a worker can compare, since functions cannot be compared. */
+/**
+ * Summarizes a group's protocol, kind of membership change and state machine versions as a string. The main thread and a worker compare it
+ * to check that they built the same group, since functions cannot be compared.
+ */
 export const signatureOf = ({ protocol, topology, machine }: WiredGroup): string =>
   [
     `protocol ${protocol.name} ${protocol.fingerprint(topology)}`,
@@ -28,8 +41,8 @@ export const signatureOf = ({ protocol, topology, machine }: WiredGroup): string
   ].join('; ');
 
 /**
- * Wires the groups in a worker, and returns all groups that it has loaded. Throws `ConfigurationError` if the result differs from the main
- * thread's.
+ * Builds the groups and their dependencies inside a worker thread, and returns all groups that it has loaded. Throws `ConfigurationError`
+ * if a group that it must run is configured differently than in the main thread.
  */
 export function* wireWorker(
   scope: Scope,
@@ -41,7 +54,7 @@ export function* wireWorker(
 ): Steps<readonly WiredGroup[]> {
   try {
     const { container } = yield* deploymentOf(scope, mode, identity, [...parts, standIns(workerInit, relayed)]);
-    // Bind withheld tokens to an error. Otherwise an optional dependency would silently take its default.
+    // Make dependencies that only the main thread has throw when resolved here. Otherwise an optional one would silently take its default.
     for (const { key, isSymbol } of workerInit.withheld) {
       const token = isSymbol ? Symbol.for(key) : key;
       if (!container.isCurrentBound(token)) container.bind(token).toDynamicValue(() => refuseWithheld(key));
@@ -49,9 +62,9 @@ export function* wireWorker(
     if (workerInit.groups.size === 0) return [];
     const groups = yield* groupsOf(scope, identity);
     const byName = new Map(groups.map((each) => [each.group.name, each]));
-    const own = [...workerInit.groups].map(([name, signature]) => matching(name, signature, byName.get(name)));
-    claimReplicas(scope, identity, own);
-    for (const { container, protocol } of own) {
+    const assigned = [...workerInit.groups].map(([name, signature]) => requireSameGroup(name, signature, byName.get(name)));
+    claimReplicas(scope, identity, assigned);
+    for (const { container, protocol } of assigned) {
       container.rebind(ONE_OF_MANY).toConstantValue(workerInit.hasSeveralGroups);
       yield* preload(
         container,
@@ -73,7 +86,7 @@ const refuseWithheld = (key: string): never => {
   throw new ConfigurationError('MISSING_PART', `a group needs ${key}, which a part of the node binds`);
 };
 
-const matching = (name: string, expected: string, found: WiredGroup | undefined): WiredGroup => {
+const requireSameGroup = (name: string, expected: string, found: WiredGroup | undefined): WiredGroup => {
   const actual = found && signatureOf(found);
   if (found !== undefined && actual === expected) return found;
   throw new ConfigurationError(
@@ -84,7 +97,8 @@ const matching = (name: string, expected: string, found: WiredGroup | undefined)
 
 const standIns = ({ capabilities, stateDirectory }: WorkerInit, { scheduler, logger, wallClock }: RelayedParts): ContainerModule => {
   const transport: Partial<Transport> = { capabilities, inbound$: NEVER, status$: NEVER };
-  // The main thread has already refused a durable storage without a directory, if a state machine needs one.
+  // The worker's stand-in storage claims to be durable only if it has a directory for state machine files. That is safe: the main thread
+  // has already rejected a durable storage that lacks a directory which a state machine needs.
   const storage: Partial<Storage> = { stateDirectory, capabilities: { durable: stateDirectory !== undefined } };
   return new ContainerModule(({ bind, isBound }) => {
     bind(TRANSPORT).toConstantValue(transport as Transport);

@@ -2,10 +2,11 @@ import type { Envelope } from '../../actor/envelope.js';
 import type { FrameCodec } from '../../transport/frame.js';
 
 /**
- * Max number of messages from other nodes that may be queued for one worker; `MAX_QUEUED_BYTES` bounds their total size. The count also applies,
- * separately, to this node's own messages.
+ * Max number of messages queued for one worker thread. The limit applies separately to messages from other nodes and to those from this
+ * node.
  */
 const MAX_QUEUED_MESSAGES = 65_536;
+/** Max total size in bytes of the messages from other nodes that are queued for one worker. */
 const MAX_QUEUED_BYTES = 32 * 1024 * 1024;
 
 /** Queues messages in the main thread until the worker has acknowledged the previous batch. */
@@ -41,9 +42,9 @@ export class WorkerInbox {
     return this.#localCount >= MAX_QUEUED_MESSAGES;
   }
 
-  /** Removes all messages, and returns them as frames. */
+  /** Empties the queue, and returns its messages encoded as frames to post to the worker. */
   drain(self: string, codec: FrameCodec): Uint8Array[] {
-    const frames = this.#remote.splice(0).map(({ from, messages }) => codec.handedOn(from, messages));
+    const frames = this.#remote.splice(0).map(({ from, messages }) => codec.frameOfForwarded(from, messages));
     const local = this.#local.splice(0);
     this.#remoteCount = this.#remoteBytes = this.#localCount = 0;
     if (local.length > 0)

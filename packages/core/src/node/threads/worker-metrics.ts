@@ -6,7 +6,7 @@ import { plainAddress } from './serialize.js';
 
 /** Buffers a worker's metrics until they are sent to the main thread. */
 export class MetricsBuffer {
-  #measured = new Map<
+  #samples = new Map<
     string,
     { readonly group: string | undefined; readonly kind: MetricSamples['kind']; readonly name: string; values: number[] }
   >();
@@ -23,33 +23,33 @@ export class MetricsBuffer {
     };
   }
 
-  taken(): readonly MetricSamples[] {
-    const measured = [...this.#measured.values()];
-    this.#measured = new Map();
-    return measured;
+  drain(): readonly MetricSamples[] {
+    const samples = [...this.#samples.values()];
+    this.#samples = new Map();
+    return samples;
   }
 
   #values(group: string | undefined, kind: MetricSamples['kind'], name: string): number[] {
     const key = `${kind} ${name} ${group ?? ''}`;
-    let found = this.#measured.get(key);
-    if (found === undefined) this.#measured.set(key, (found = { group, kind, name, values: [] }));
+    let found = this.#samples.get(key);
+    if (found === undefined) this.#samples.set(key, (found = { group, kind, name, values: [] }));
     return found.values;
   }
 }
 
 /** Tracks the gauges of a worker's actors in cloneable form, so that only changes are sent. */
 export class GaugeDiffer {
-  readonly #shown = new Map<Address, ActorGauges>();
+  readonly #lastSent = new Map<Address, ActorGauges>();
 
   /** Returns the gauges of the actors whose gauges have changed since the last call. */
   changed(actors: Iterable<Address>, gaugesOf: (actor: Address) => Readonly<RoleGauges>): readonly ActorGauges[] {
     const changed: ActorGauges[] = [];
     for (const actor of actors) {
-      const now = shownBy(actor, gaugesOf(actor));
-      const before = this.#shown.get(actor);
-      if (before !== undefined && isSame(before.gauges, now.gauges) && before.functions.join() === now.functions.join()) continue;
-      this.#shown.set(actor, now);
-      changed.push(now);
+      const current = cloneableGauges(actor, gaugesOf(actor));
+      const before = this.#lastSent.get(actor);
+      if (before !== undefined && isSame(before.gauges, current.gauges) && before.functions.join() === current.functions.join()) continue;
+      this.#lastSent.set(actor, current);
+      changed.push(current);
     }
     return changed;
   }
@@ -59,7 +59,7 @@ export class GaugeDiffer {
  * Converts an actor's gauges to cloneable form. Function gauges are not called here, since they may be expensive. A function with
  * parameters is omitted, because it can be called only in this thread.
  */
-const shownBy = (actor: Address, all: Readonly<RoleGauges>): ActorGauges => {
+const cloneableGauges = (actor: Address, all: Readonly<RoleGauges>): ActorGauges => {
   const gauges: RoleGauges = {};
   const functions: string[] = [];
   for (const [name, value] of Object.entries(all)) {
@@ -69,7 +69,7 @@ const shownBy = (actor: Address, all: Readonly<RoleGauges>): ActorGauges => {
   return { actor: plainAddress(actor), gauges, functions };
 };
 
-/** Calls the gauges that are functions without parameters. */
+/** Evaluates an actor's computed gauges (those that are functions without parameters), for the main thread. */
 export const computeGauges = (actor: Address, all: Readonly<RoleGauges>): ComputedGauges => {
   const results: Record<string, unknown> = {};
   for (const [name, value] of Object.entries(all)) if (typeof value === 'function' && value.length === 0) results[name] = value();

@@ -1,12 +1,12 @@
 import { firstValueFrom, Observable, type SchedulerLike, type Subscriber } from 'rxjs';
 import type { Message } from '../../actor/envelope.js';
 import { callDeadline } from '../../consensus/call-options.js';
+import { brandClass } from '../../duplicate-package-support.js';
 import { ConfigurationError, OverloadedError, RefusedError, SynodError } from '../../errors.js';
-import { brandClass } from '../../package-copies.js';
-import { isPlainName } from '../../wiring/names.js';
+import { isPlainName } from '../../wiring/name-validation.js';
 import { contentOf, type Delivery, deliveryOf, REPLY_PREFIX, type Rejection, type RouterMessage } from './messages.js';
 
-/** Selects the instance of an actor. */
+/** Options that select which node's instance of a user actor receives a message. */
 export interface SendOptions {
   /** The node whose instance receives the message. Default: this node. */
   readonly node?: string;
@@ -40,7 +40,7 @@ export class AskError extends SynodError {
   override readonly name = 'AskError';
 }
 
-/** The connection from `Asker` to its node. */
+/** The facilities of the node that `Asker` needs to send application messages to user actors. */
 export interface AskerPort {
   readonly self: string;
   /** A value that differs at each start of the node, so that a late reply cannot match a request of a later start. */
@@ -53,7 +53,7 @@ export interface AskerPort {
 
 interface PendingAsk {
   readonly subscriber: Subscriber<Message>;
-  /** The actor and its node, for error messages. */
+  /** A description of the actor and node that the request was sent to, for error messages. */
   readonly target: string;
 }
 

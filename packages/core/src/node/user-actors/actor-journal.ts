@@ -3,18 +3,21 @@ import type { Effects } from '../../actor/effect.js';
 import type { Message } from '../../actor/envelope.js';
 import { RecordHistory } from './record-history.js';
 
-/** The timer that starts a compaction has fired. */
+/** Timer message that starts a compaction, which moves a user actor's records from the node's log to a storage checkpoint. */
 export interface Compact {
   readonly kind: 'compact';
 }
 
-/** The storage checkpoint of a compaction is durable. */
+/** Message that ends a compaction: the storage checkpoint that now holds a user actor's records is durable. */
 export interface Compacted {
   readonly kind: 'compacted';
 }
 
 const MIN_COMPACTION_DELAY_MS = 10_000;
-/** Max average rate of compaction writes, in bytes per ms. Bounds the disk bandwidth used to rewrite a long history. */
+/**
+ * Max average rate, in bytes per ms, at which a user actor's records are rewritten into checkpoints (compaction). Bounds the disk bandwidth
+ * that a long history uses.
+ */
 const COMPACTION_BYTES_PER_MS = 1000;
 
 /**
@@ -23,9 +26,12 @@ const COMPACTION_BYTES_PER_MS = 1000;
  */
 export class ActorJournal {
   readonly #history: RecordHistory;
-  /** True if the log has entries that no started compaction covers. */
+  /**
+   * True if the user actor has records in the node's log that are newer than its last storage checkpoint, so that another checkpoint is
+   * needed.
+   */
   #dirty = false;
-  /** True if a compaction is scheduled or running. */
+  /** True if a storage checkpoint of the user actor's records (a compaction) is scheduled or being written. */
   #compacting = false;
 
   constructor(
@@ -41,15 +47,21 @@ export class ActorJournal {
     return this.#history.recovered();
   }
 
-  /** Persists a record. The supervisor receives `then` once the record is durable. */
+  /**
+   * Appends a user actor's record to the node's write-ahead log. Once it is durable, `then` is delivered to the `Supervisor` that runs the
+   * actor.
+   */
   persist(record: Uint8Array, then: Message | undefined): void {
     this.effects.persist(this.#history.addRecord(record), then);
     this.#scheduleCompaction();
   }
 
-  /** Writes the checkpoint to the log like a record, so later messages wait for it and checkpoints can follow each other at any rate. */
-  checkpoint(pieces: readonly Uint8Array[], then: Message | undefined): void {
-    this.effects.persist(this.#history.addCheckpoint(pieces), then);
+  /**
+   * Writes a user actor's checkpoint as an ordinary log record, not as a storage checkpoint. The actor's later messages thus wait until it
+   * is durable, and the actor may emit checkpoints at any rate.
+   */
+  checkpoint(chunks: readonly Uint8Array[], then: Message | undefined): void {
+    this.effects.persist(this.#history.addCheckpoint(chunks), then);
     this.#scheduleCompaction();
   }
 

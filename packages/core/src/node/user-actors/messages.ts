@@ -1,6 +1,6 @@
 import type { Address } from '../../actor/address.js';
 import type { Message } from '../../actor/envelope.js';
-import { blob, message, oneOf, text } from '../../encoding/fields.js';
+import { blob, message, oneOf, text } from '../../encoding/field-codecs.js';
 import { RefusedError } from '../../errors.js';
 import { argumentCodec } from '../../replication/values/value-codecs.js';
 import type { GroupWire } from '../../transport/frame.js';
@@ -9,9 +9,9 @@ import type { GroupWire } from '../../transport/frame.js';
 export const ACTORS = '@actors';
 /** The role that forwards deliveries to the user actors of its node. */
 export const ROUTER = '@router';
-/** The role under which the node receives the replies to `ask`. */
+/** The role name in the local address that receives user actors' replies to the application's `ask` requests. */
 export const ASKER = '@asker';
-/** The prefix of the one-time role to which an actor sends its reply to `ask`. */
+/** Prefix of the one-time reply address (role name) that each `ask` request gets, to which the actor sends its reply. */
 export const REPLY_PREFIX = '@reply-';
 
 /** An encoded message between two user actors, or between application code and a user actor. */
@@ -23,7 +23,7 @@ export interface Delivery {
   readonly body: Uint8Array;
 }
 
-/** Ends an `ask` that will get no reply. */
+/** Fails a pending `ask` request to a user actor, because no reply will come. */
 export interface Rejection {
   readonly kind: 'rejection';
   readonly toRole: string;
@@ -31,7 +31,7 @@ export interface Rejection {
   readonly detail: string;
 }
 
-/** Local: a delivery from application code, for the router of `node`. */
+/** A node-local message that asks the router to send application code's message to a user actor on `node`. */
 export interface Forward {
   readonly kind: 'forward';
   readonly node: string;
@@ -40,7 +40,9 @@ export interface Forward {
 
 export type RouterMessage = Delivery | Rejection;
 
-/** All user actors share one role on the wire, so nodes with different sets of actors still understand each other. */
+/**
+ * The wire protocol of user actors. All of them share one role in it, so nodes with different sets of actors still understand each other.
+ */
 export const ACTORS_WIRE: GroupWire = {
   name: ACTORS,
   fingerprint: 'actors/1',
@@ -55,7 +57,10 @@ export const ACTORS_WIRE: GroupWire = {
   ],
 };
 
-/** The part of a frame that is reserved for its header, the sender's introduction and the addresses of a delivery. */
+/**
+ * Bytes of a frame that a user actor's message cannot use: they are reserved for the frame header, the cluster-id header, and the addresses
+ * of sender and recipient.
+ */
 const FRAME_OVERHEAD_BYTES = 2048;
 const MAX_DETAIL_CHARACTERS = 256;
 
@@ -77,7 +82,10 @@ export const deliveryOf = (from: Pick<Address, 'node' | 'role'>, toRole: string,
 
 export const contentOf = ({ body }: Delivery): Message => codec.decode(body) as Message;
 
-/** Returns the rejection for a delivery that came from `ask`, and undefined for any other delivery. */
+/**
+ * Returns the message that fails the `ask` request that sent `delivery`. Returns undefined if it did not come from `ask`, so no caller is
+ * waiting.
+ */
 export const rejectionOf = ({ fromRole }: Delivery, reason: Rejection['reason'], detail = ''): Rejection | undefined =>
   fromRole.startsWith(REPLY_PREFIX)
     ? { kind: 'rejection', toRole: fromRole, reason, detail: detail.slice(0, MAX_DETAIL_CHARACTERS) }

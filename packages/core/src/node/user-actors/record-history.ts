@@ -1,7 +1,7 @@
 import type { RecoveredRole } from '../../actor/actor.js';
-import { encodeCommands as joinPieces, decodeCommands as splitPieces } from '../../replication/log/batch.js';
+import { encodeCommands as joinPieces, decodeCommands as splitPieces } from '../../replication/log/batch-encoding.js';
 
-/** The first byte of a stored entry. */
+/** The first byte of each stored entry of a user actor, which marks the entry as a record or as a checkpoint. */
 const RECORD = 0;
 const CHECKPOINT = 1;
 
@@ -28,17 +28,19 @@ export class RecordHistory {
     return this.#bytes;
   }
 
-  /** Appends a record to the history. Returns the entry to persist. */
+  /** Adds a user actor's record to the in-memory history. Returns the bytes to write to the log: a type byte, then the record. */
   addRecord(record: Uint8Array): Uint8Array {
     return this.#add(entryOf(RECORD, record));
   }
 
   /** Replaces the history with a checkpoint. Returns the entry to persist. */
-  addCheckpoint(pieces: readonly Uint8Array[]): Uint8Array {
-    return this.#add(entryOf(CHECKPOINT, joinPieces(pieces)));
+  addCheckpoint(chunks: readonly Uint8Array[]): Uint8Array {
+    return this.#add(entryOf(CHECKPOINT, joinPieces(chunks)));
   }
 
-  /** Returns all entries, as the chunks of a storage checkpoint. */
+  /**
+   * Returns the user actor's last checkpoint and later records in their stored form, to be written as the chunks of one storage checkpoint.
+   */
   entries(): readonly Uint8Array[] {
     return [...this.#entries];
   }

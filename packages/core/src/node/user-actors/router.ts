@@ -1,5 +1,5 @@
 import type { Actor } from '../../actor/actor.js';
-import { react } from '../../actor/react.js';
+import { react } from '../../actor/role-to-actor.js';
 import { ASKER, type Forward, REPLY_PREFIX, ROUTER, type RouterMessage, rejectionOf } from './messages.js';
 
 /**
@@ -13,7 +13,7 @@ export const router = (names: ReadonlySet<string>): Actor =>
       const { toRole, fromNode } = delivery;
       if (toRole.startsWith(REPLY_PREFIX)) return effects.send(address(ASKER), delivery);
       const rejection = names.has(toRole) ? undefined : rejectionOf(delivery, 'no such actor');
-      // Any other delivery to an unknown actor becomes a dead letter.
+      // An `ask` to an unknown actor is rejected. Any other message is passed on, and becomes a dead letter if its actor does not exist.
       if (rejection === undefined) effects.send(address(toRole), delivery);
       else effects.send(address(ROUTER, fromNode), rejection);
     },

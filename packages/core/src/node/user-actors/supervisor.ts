@@ -4,13 +4,13 @@ import { ActorRun } from '../../actor/actor-run.js';
 import type { Address } from '../../actor/address.js';
 import type { Effect, Effects } from '../../actor/effect.js';
 import type { Message } from '../../actor/envelope.js';
-import { type Role, react } from '../../actor/react.js';
+import { type Role, react } from '../../actor/role-to-actor.js';
 import { Timers } from '../../actor/timers.js';
 import { BackOff } from '../../consensus/back-off.js';
 import { ConfigurationError } from '../../errors.js';
-import { isPlainName } from '../../wiring/names.js';
+import { isPlainName } from '../../wiring/name-validation.js';
 import { ActorJournal, type Compact, type Compacted } from './actor-journal.js';
-import type { ActorDefinition } from './actor-part.js';
+import type { ActorDefinition } from './define-actor.js';
 import { ACTORS, contentOf, type Delivery, deliveryOf, REPLY_PREFIX, type Rejection, ROUTER, rejectionOf } from './messages.js';
 
 /** Timer message: the restart backoff has elapsed. */
@@ -18,7 +18,10 @@ interface Restart {
   readonly kind: 'restart';
 }
 
-/** A record is durable. `message` is the `then` of the effect, for the run that emitted it. */
+/**
+ * Notifies the supervisor that a user actor's record is durable. `message` is the completion message that the actor asked for, and `run`
+ * identifies the start of the actor that wrote the record.
+ */
 interface Durable {
   readonly kind: 'durable';
   readonly run: ActorRun;
@@ -48,9 +51,9 @@ class Supervisor implements Role<SupervisorMessage> {
   readonly #journal: ActorJournal;
   readonly #backOff: BackOff;
   readonly #waiting: Delivery[] = [];
-  /** The actor's current run; undefined during the restart backoff. */
+  /** The running instance of the user actor, which each restart replaces. Undefined during the restart backoff. */
   #run: ActorRun | undefined;
-  /** The delivery that the actor is handling synchronously. */
+  /** The message that the user actor is handling right now, so that its sender's `ask` can be rejected if the actor fails on it. */
   #handling: Delivery | undefined;
   #startedAt = 0;
   #restarts = 0;
@@ -69,16 +72,16 @@ class Supervisor implements Role<SupervisorMessage> {
 
   start(): void {
     const { context } = this;
-    const run = new ActorRun(context.self, context.scheduler, context.logger, (error) => this.#ended(error));
+    const run = new ActorRun(context.self, context.scheduler, context.logger, (error) => this.#onRunEnded(error));
     const timers = new Timers(run.scheduler, (message) => run.deliver({ from: context.self, to: context.self, message }));
-    const own = Object.defineProperties({} as ActorContext, {
+    const runContext = Object.defineProperties({} as ActorContext, {
       ...Object.getOwnPropertyDescriptors(context),
       scheduler: { value: run.scheduler, enumerable: true },
       recovered: { value: this.#journal.recovered(), enumerable: true },
     });
     this.#run = run;
     this.#startedAt = context.now();
-    run.start(this.definition.behavior, own, (effect) => this.#perform(effect, run, timers));
+    run.start(this.definition.behavior, runContext, (effect) => this.#perform(effect, run, timers));
   }
 
   stop(): void {
@@ -99,7 +102,8 @@ class Supervisor implements Role<SupervisorMessage> {
 
   restart(): void {
     this.start();
-    // If the actor fails again, the remaining deliveries return to the queue in their order.
+    // Deliver the messages that arrived during the restart delay. If the actor fails again, the remaining ones return to the queue in
+    // order.
     for (const delivery of this.#waiting.splice(0)) this.delivery(delivery);
   }
 
@@ -116,7 +120,7 @@ class Supervisor implements Role<SupervisorMessage> {
     this.#journal.compacted();
   }
 
-  #ended(error: Error): void {
+  #onRunEnded(error: Error): void {
     const { context, definition, effects } = this;
     this.#run = undefined;
     if (definition.supervision === 'fail') return this.output.error(error);
@@ -133,7 +137,9 @@ class Supervisor implements Role<SupervisorMessage> {
     if (rejection !== undefined) this.effects.send(this.context.address(ROUTER, delivery.fromNode), rejection);
   }
 
-  /** Validates and performs an effect. An invalid effect throws here, where it fails only this actor. */
+  /**
+   * Validates and performs an action (effect) that the user actor emitted. An invalid one throws here, so that it fails only this actor.
+   */
   #perform(effect: Effect, run: ActorRun, timers: Timers): void {
     const durable = (message: Message | undefined): Durable | undefined => message && { kind: 'durable', run, message };
     switch (effect?.effect) {

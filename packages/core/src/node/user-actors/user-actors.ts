@@ -6,11 +6,11 @@ import { randomHex } from '../../actor/random.js';
 import { type ActorSystem, recoveredOf } from '../../actor/system.js';
 import { ConfigurationError, OverloadedError } from '../../errors.js';
 import type { Recovered } from '../../storage/storage.js';
-import { LIMITS, RANDOM, SCHEDULER } from '../../wiring/tokens.js';
-import { decorated } from '../startup/parts.js';
-import { get } from '../startup/resolve.js';
+import { LIMITS, RANDOM, SCHEDULER } from '../../wiring/injection-tokens.js';
+import { decorated } from '../startup/load-deployment.js';
+import { get } from '../startup/resolve-dependencies.js';
 import { type ActorClient, Asker } from './actor-client.js';
-import { type ActorDefinition, actorsIn } from './actor-part.js';
+import { type ActorDefinition, actorsIn } from './define-actor.js';
 import { ACTORS, ASKER, type Delivery, type Forward, ROUTER, type RouterMessage } from './messages.js';
 import { router } from './router.js';
 import { supervised } from './supervisor.js';
@@ -22,7 +22,10 @@ export class UserActors {
   /** Matches replies to requests; undefined if the node has no user actors. */
   readonly #asker: Asker | undefined;
 
-  /** `running` returns the actor system, or throws `StoppedError` if the node is not running. */
+  /**
+   * `running` returns the node's actor system, through which messages reach user actors. It throws `StoppedError` if the node is not
+   * running.
+   */
   constructor(
     private readonly container: Container,
     private readonly self: string,
@@ -66,7 +69,7 @@ export class UserActors {
     );
   }
 
-  /** Rejects the pending requests. `failure` is the node's failure, if it failed. */
+  /** Rejects all `ask` requests that still await a reply, because the node has stopped. `failure` is the error that stopped it, if any. */
   close(failure: Error | undefined): void {
     this.#asker?.close(failure);
   }

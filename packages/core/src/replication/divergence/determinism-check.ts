@@ -1,7 +1,7 @@
 import type { Replica } from '../replica.js';
 import type { Difference } from './first-difference.js';
 
-/** The cause of a replica's state, as far as replaying its last commands can determine it. */
+/** The likely reason why a replica's state differs from the others', as found by replaying its last commands. */
 export interface DivergenceCause {
   /**
    * The verdict of the replay:
@@ -16,37 +16,40 @@ export interface DivergenceCause {
 
 /** Determinism check: replays a replica's last commands twice on separate replicas, to find out whether they account for its state. */
 export class DeterminismCheck {
-  readonly #once: Replica | undefined;
+  readonly #firstReplay: Replica | undefined;
 
-  /** `state` is a copy of the replica. For `repeat`, see `Replica.repeated`. */
+  /**
+   * `state` is a copy of the replica that is suspected of having diverged. `replay` builds a new replica by running that replica's last
+   * commands again on the state before them (`Replica.prepareReplay`).
+   */
   constructor(
     private readonly state: Replica,
-    private readonly repeat: () => Replica,
+    private readonly replay: () => Replica,
   ) {
-    this.#once = this.#repeated();
+    this.#firstReplay = this.#tryReplay();
   }
 
   /**
-   * Runs the second replay and returns the cause, or undefined if the check is inconclusive. Read it a few ms after construction, so that
-   * clocks have advanced.
+   * Replays the commands a second time, and returns the likely cause of the divergence, or undefined if the check is inconclusive. Read it
+   * a few ms after construction, so that commands that read a clock get a different time than in the first replay.
    */
   get cause(): DivergenceCause | undefined {
-    const again = this.#repeated();
-    if (this.#once === undefined || again === undefined) return undefined;
-    const { is, first } = this.#once.likenessTo(again);
+    const secondReplay = this.#tryReplay();
+    if (this.#firstReplay === undefined || secondReplay === undefined) return undefined;
+    const { is, first } = this.#firstReplay.compareWith(secondReplay);
     if (is === 'other') return { by: 'apply', first };
-    const found = this.state.likenessTo(again);
+    const found = this.state.compareWith(secondReplay);
     if (is === 'unknown' || found.is === 'unknown') return undefined;
     return found.is === 'same' ? { by: 'commands' } : { by: 'other code', first: found.first };
   }
 
   /**
-   * Replays the commands. Returns undefined if the state machine throws, which can happen if it depends on data outside its state that has
-   * since changed.
+   * Builds a new replica by replaying the diverged replica's last commands. Returns undefined if the state machine throws, which can happen
+   * if it depends on data outside its state that has since changed.
    */
-  #repeated(): Replica | undefined {
+  #tryReplay(): Replica | undefined {
     try {
-      return this.repeat();
+      return this.replay();
     } catch {
       return undefined;
     }

@@ -1,4 +1,4 @@
-import { oneLine } from '../../text/one-line.js';
+import { oneLine } from '../../text/sanitize-line.js';
 import { childrenOf, hasKeys, type PathStep, stepToKey } from '../values/property-paths.js';
 
 /** The first difference between two values: its path, and a human-readable description of each value there. */
@@ -11,12 +11,12 @@ export interface Difference {
 
 /** Default max length in characters of a value's description. */
 const MAX_DESCRIPTION_CHARACTERS = 80;
-/** Max number of characters taken from one string. */
+/** Max number of characters of a string that are shown when a value is described in a message. */
 const MAX_STRING_CHARACTERS = 300;
 /** Max number of nested values included in a description. */
 const MAX_DESCRIBED_VALUES = 40;
 
-/** Placeholder for a part that exists only in the other value. */
+/** Placeholder for a property or element that one of the two compared values lacks. */
 const ABSENT = Symbol('nothing');
 
 /**
@@ -28,52 +28,52 @@ export const firstDifference = (one: unknown, other: unknown): Difference | unde
 
 class Comparison {
   /** The pairs that have been or are being compared. Tracked because a value may be cyclic. */
-  readonly #met = new Map<object, Set<object>>();
+  readonly #visited = new Map<object, Set<object>>();
 
-  constructor(private readonly keys: 'in any order' | 'in this order') {}
+  constructor(private readonly keyOrder: 'in any order' | 'in this order') {}
 
   of(one: unknown, other: unknown, path: string): Difference | undefined {
     if (Object.is(one, other)) return undefined;
-    if (!isObject(one) || !isObject(other) || kindOf(one) !== kindOf(other)) return differ(path, one, other);
-    if (one instanceof Date) return Object.is(one.getTime(), (other as Date).getTime()) ? undefined : differ(path, one, other);
-    if (this.#hasMet(one, other)) return undefined;
-    if (ArrayBuffer.isView(one) || one instanceof ArrayBuffer) return this.#parts(itemsOf(one), itemsOf(other), path);
-    if (one instanceof Set) return this.#sets(one, other as ReadonlySet<unknown>, path);
-    return this.#parts(namedParts(one), namedParts(other), path);
+    if (!isObject(one) || !isObject(other) || kindOf(one) !== kindOf(other)) return differenceAt(path, one, other);
+    if (one instanceof Date) return Object.is(one.getTime(), (other as Date).getTime()) ? undefined : differenceAt(path, one, other);
+    if (this.#checkAndMarkVisited(one, other)) return undefined;
+    if (ArrayBuffer.isView(one) || one instanceof ArrayBuffer) return this.#compareParts(itemsOf(one), itemsOf(other), path);
+    if (one instanceof Set) return this.#compareSets(one, other as ReadonlySet<unknown>, path);
+    return this.#compareParts(namedParts(one), namedParts(other), path);
   }
 
-  #hasMet(one: object, other: object): boolean {
-    let others = this.#met.get(one);
-    if (others === undefined) this.#met.set(one, (others = new Set()));
+  #checkAndMarkVisited(one: object, other: object): boolean {
+    let others = this.#visited.get(one);
+    if (others === undefined) this.#visited.set(one, (others = new Set()));
     if (others.has(other)) return true;
     others.add(other);
     return false;
   }
 
-  #parts(one: ReadonlyMap<unknown, Part>, other: ReadonlyMap<unknown, Part>, path: string): Difference | undefined {
+  #compareParts(one: ReadonlyMap<unknown, Part>, other: ReadonlyMap<unknown, Part>, path: string): Difference | undefined {
     for (const [key, { step, part }] of one) {
-      const there = other.get(key);
-      const found = there === undefined ? differ(path + step, part, ABSENT) : this.of(part, there.part, path + step);
+      const counterpart = other.get(key);
+      const found = counterpart === undefined ? differenceAt(path + step, part, ABSENT) : this.of(part, counterpart.part, path + step);
       if (found !== undefined) return found;
     }
-    for (const [key, { step, part }] of other) if (!one.has(key)) return differ(path + step, ABSENT, part);
-    return this.#order(namesOf(one), namesOf(other), path);
+    for (const [key, { step, part }] of other) if (!one.has(key)) return differenceAt(path + step, ABSENT, part);
+    return this.#compareOrder(namesOf(one), namesOf(other), path);
   }
 
   /** Compares two sets. Objects in a set have no keys, so they are compared by position. */
-  #sets(one: ReadonlySet<unknown>, other: ReadonlySet<unknown>, path: string): Difference | undefined {
-    for (const part of one) if (!isObject(part) && !other.has(part)) return differ(`${path}[…]`, part, ABSENT);
-    for (const part of other) if (!isObject(part) && !one.has(part)) return differ(`${path}[…]`, ABSENT, part);
+  #compareSets(one: ReadonlySet<unknown>, other: ReadonlySet<unknown>, path: string): Difference | undefined {
+    for (const part of one) if (!isObject(part) && !other.has(part)) return differenceAt(`${path}[…]`, part, ABSENT);
+    for (const part of other) if (!isObject(part) && !one.has(part)) return differenceAt(`${path}[…]`, ABSENT, part);
     const [objects, others] = [one, other].map((set) => [...set].filter(isObject)) as [object[], object[]];
     for (let i = 0; i < Math.max(objects.length, others.length); i++) {
       const found = this.of(i in objects ? objects[i] : ABSENT, i in others ? others[i] : ABSENT, `${path}[…]`);
       if (found !== undefined) return found;
     }
-    return this.#order(textsOf(one), textsOf(other), path);
+    return this.#compareOrder(textsOf(one), textsOf(other), path);
   }
 
-  #order(one: readonly string[], other: readonly string[], path: string): Difference | undefined {
-    if (this.keys === 'in any order') return undefined;
+  #compareOrder(one: readonly string[], other: readonly string[], path: string): Difference | undefined {
+    if (this.keyOrder === 'in any order') return undefined;
     const at = one.findIndex((name, i) => name !== other[i]);
     if (at < 0) return undefined;
     const text = (names: readonly string[]): string => shortened(`in the order ${names.slice(at, at + MAX_DESCRIBED_VALUES).join(', ')}`);
@@ -87,8 +87,8 @@ interface Part {
 }
 
 /**
- * Returns the parts of a value, indexed by something that is equal in both compared values: the key, or its position if the key is an
- * object. An object key is also compared as a part itself.
+ * Returns a value's children, keyed so that they can be matched with those of the value it is compared with. A map entry whose key is an
+ * object is matched by position, and that key is compared as a child too.
  */
 const namedParts = (value: object): ReadonlyMap<unknown, Part> => {
   const parts = new Map<unknown, Part>();
@@ -118,16 +118,20 @@ const isObject = (value: unknown): value is object => typeof value === 'object' 
 
 const kindOf = (value: object): string => Object.prototype.toString.call(value);
 
-const differ = (path: string, one: unknown, other: unknown): Difference => ({ path, one: describeValue(one), other: describeValue(other) });
+const differenceAt = (path: string, one: unknown, other: unknown): Difference => ({
+  path,
+  one: describeValue(one),
+  other: describeValue(other),
+});
 
-/** Formats data as one human-readable line, truncated to `most` characters. */
-export const describeValue = (part: unknown, most = MAX_DESCRIPTION_CHARACTERS): string =>
-  shortened(oneLine(textOf(part, { left: MAX_DESCRIBED_VALUES })), most);
+/** Formats data as one human-readable line, truncated to `maxCharacters` characters. */
+export const describeValue = (part: unknown, maxCharacters = MAX_DESCRIPTION_CHARACTERS): string =>
+  shortened(oneLine(textOf(part, { left: MAX_DESCRIBED_VALUES })), maxCharacters);
 
-export const shortened = (text: string, most = MAX_DESCRIPTION_CHARACTERS): string =>
-  text.length > most ? `${text.slice(0, most)}…` : text;
+export const shortened = (text: string, maxCharacters = MAX_DESCRIPTION_CHARACTERS): string =>
+  text.length > maxCharacters ? `${text.slice(0, maxCharacters)}…` : text;
 
-/** Formats a value. `budget` counts how many more nested values may be included. */
+/** Formats a value as text for a diagnostic message. `budget.left` counts how many more nested values may be included. */
 const textOf = (part: unknown, budget: { left: number }): string => {
   if (part === ABSENT) return 'nothing';
   if (typeof part === 'string') return JSON.stringify(part.slice(0, MAX_STRING_CHARACTERS));

@@ -11,7 +11,7 @@ export class RecentQueries {
   readonly #names = new Set<string>();
   #last: string | undefined;
 
-  asked(query: unknown): void {
+  record(query: unknown): void {
     const name = nameOf(query);
     if (name === this.#last || name === undefined || name.length > MAX_NAME_CHARACTERS) return;
     this.#last = name;
@@ -20,7 +20,7 @@ export class RecentQueries {
     if (this.#names.size > MAX_QUERY_NAMES) for (const oldest of this.#names) return void this.#names.delete(oldest);
   }
 
-  /** The names, most recent first. */
+  /** The distinct names of the last queries that this replica ran, most recent first. */
   get names(): readonly string[] {
     return [...this.#names].reverse();
   }

@@ -8,7 +8,10 @@ export interface ResultDigests {
   readonly first: number;
   /** The digest of each slot's results, starting at slot `first`; 0 where nothing was executed. */
   readonly digests: readonly number[];
-  /** Digest of the state after the last slot, if the state is small or provides its own digests; otherwise ''. */
+  /**
+   * Digest of the replica's state after the last slot in `digests`. It is '' unless the state is small or the state machine provides
+   * digests.
+   */
   readonly state: string;
 }
 
@@ -19,8 +22,8 @@ export class ResultDigestLog {
 
   /** Records the results of an executed slot. Returns their digest. */
   executed(slot: number, results: Uint8Array): number {
-    if (this.#digests.length >= 2 * MAX_REPORTED_SLOTS) this.#forget(MAX_REPORTED_SLOTS);
-    this.#goTo(slot);
+    if (this.#digests.length >= 2 * MAX_REPORTED_SLOTS) this.#dropOldest(MAX_REPORTED_SLOTS);
+    this.#advanceTo(slot);
     const digest = digestBytes(results) || 1;
     this.#digests.push(digest);
     return digest;
@@ -28,8 +31,8 @@ export class ResultDigestLog {
 
   /** Returns and clears the digests of the slots below `next` that were recorded since the last call. */
   take(next: number, state: string): ResultDigests {
-    this.#goTo(next);
-    this.#forget(this.#digests.length - MAX_REPORTED_SLOTS);
+    this.#advanceTo(next);
+    this.#dropOldest(this.#digests.length - MAX_REPORTED_SLOTS);
     const taken = { first: this.#first, digests: this.#digests, state };
     this.#first = next;
     this.#digests = [];
@@ -37,10 +40,10 @@ export class ResultDigestLog {
   }
 
   /**
-   * Advances to `slot`, across slots in which this replica executed nothing. A short gap is filled with zeros; any other jump resets the
-   * buffer.
+   * Moves the end of the digest buffer to `slot`. A short run of slots in which this replica executed nothing gets zero digests; any other
+   * jump empties the buffer.
    */
-  #goTo(slot: number): void {
+  #advanceTo(slot: number): void {
     const missing = slot - this.#first - this.#digests.length;
     if (missing >= 0 && missing <= MAX_REPORTED_SLOTS) for (let i = 0; i < missing; i++) this.#digests.push(0);
     else {
@@ -49,7 +52,7 @@ export class ResultDigestLog {
     }
   }
 
-  #forget(slots: number): void {
+  #dropOldest(slots: number): void {
     if (slots <= 0) return;
     this.#digests = this.#digests.slice(slots);
     this.#first += slots;

@@ -1,6 +1,6 @@
-import { ByteReader, ByteWriter } from '../../encoding/bytes.js';
-import { blob, flag, index, list, orNone, structure, u32 } from '../../encoding/fields.js';
-import type { MachineCall } from '../rollback-log.js';
+import { ByteReader, ByteWriter } from '../../encoding/byte-reader-writer.js';
+import { blob, flag, index, list, orNone, structure, u32 } from '../../encoding/field-codecs.js';
+import type { MachineCall } from '../machine-call.js';
 
 interface EncodedCall {
   readonly payload: Uint8Array | undefined;
@@ -23,7 +23,7 @@ const field = list(
   22,
 );
 
-/** Encodes, for a snapshot, the calls that a state machine executed since the state with which the snapshot starts. */
+/** Encodes state machine calls for a snapshot that consists of an earlier copy of the state plus the calls executed since. */
 export const encodeCalls = (calls: readonly MachineCall[]): Uint8Array => {
   const written = calls.map(
     ({ payload, version, at, passedOver, rules }): EncodedCall => ({

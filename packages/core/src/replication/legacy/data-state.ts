@@ -1,6 +1,6 @@
 import { digestBytes, extendDigest } from '../../encoding/digest.js';
 import { msgpack } from '../codec.js';
-import { decodeData, encodeData } from '../values/data-chunks.js';
+import { decodeData, encodeData } from '../values/compatible-data-encoding.js';
 import { type CopyResult, deepCopy, droppedValueMessage, NotPlainError, type SharingPolicy } from '../values/deep-copy.js';
 import { isOrdinary, treeOf } from '../values/lossless-encoding.js';
 import type { WarnOnce } from '../values/managed-state.js';
@@ -10,40 +10,46 @@ import { QueryRunner } from './query-runner.js';
 import type { ReadonlyProxy } from './readonly-proxy.js';
 
 /**
- * Max size, as measured by `deepCopy`, of a state that is normalized after every slot. A larger state is normalized rarely enough that the
- * average cost is no higher, or by `settleHere`.
+ * Max size, as measured by `deepCopy`, of a state that is normalized (replaced by what a snapshot would restore) after every slot. A larger
+ * state is normalized rarely enough that the average cost is no higher, or by `normalizeNow`.
  */
 const MAX_SMALL_STATE_SIZE = 100;
 
 /** Max encoded size in bytes of a state for which digests are computed. */
 const MAX_DIGESTED_BYTES = 65_536;
 
-/** The size assumed for a value that is nested too deeply to be measured. */
+/** The size, in the units of `deepCopy`, that is assumed for a state nested too deeply to be copied. Such a state counts as large. */
 const UNMEASURABLE_STATE_SIZE = 1_000_000;
 
-/** The encoding from which digests are computed. It gives the same bytes in versions that preserve only the MessagePack form. */
+/**
+ * The codec from whose output state digests are computed. It is plain MessagePack, so that digests match those of older releases, which
+ * preserve only that form.
+ */
 const codec = msgpack<unknown>();
 
-/** The legacy state (formats 1 to 7) for a single plain data value. */
+/** Holds a replicated value that is a single piece of plain data, as opposed to `entries()`, under the rules of log formats 1 to 7. */
 export class DataState<State> implements LegacyState<State> {
   #value: State;
-  /** True if the state was normalized after the last slot. Any unsupported value must then have been stored since. */
+  /**
+   * True if the state is small enough to be normalized (copied as by a snapshot) after every slot. Any value found that snapshots cannot
+   * preserve must then come from the current slot.
+   */
   #isSmall: boolean;
-  /** The slot at which the next normalization of a large state is due. */
-  #due = 0;
-  #isSettledElsewhere = false;
+  /** The slot at which a large state is next normalized, that is, replaced by what a snapshot of it would restore. */
+  #dueSlot = 0;
+  #isNormalizedExternally = false;
   #hasDigest = true;
   readonly #queryRunner: QueryRunner;
 
   constructor(
     initial: State,
     sharingPolicy: SharingPolicy,
-    private readonly toOperator: WarnOnce,
+    private readonly warnOnce: WarnOnce,
   ) {
     const { copy, size } = deepCopy(initial, sharingPolicy);
     this.#value = copy;
     this.#isSmall = size <= MAX_SMALL_STATE_SIZE;
-    this.#queryRunner = new QueryRunner(toOperator);
+    this.#queryRunner = new QueryRunner(warnOnce);
   }
 
   get value(): State {
@@ -53,7 +59,7 @@ export class DataState<State> implements LegacyState<State> {
   track(): void {}
 
   get lost(): NotPlainError | undefined {
-    return this.#isSmall ? copiedIfPossible(this.#value).lost : undefined;
+    return this.#isSmall ? tryDeepCopy(this.#value).lost : undefined;
   }
 
   get isSmall(): boolean {
@@ -62,52 +68,53 @@ export class DataState<State> implements LegacyState<State> {
 
   settle(slot: number): NotPlainError | undefined {
     const wasSmall = this.#isSmall;
-    if (!wasSmall && (this.#isSettledElsewhere || slot < this.#due)) return undefined;
-    const { size, lost } = this.#settle();
-    this.#due = slot + 1 + Math.floor(size / MAX_SMALL_STATE_SIZE);
+    if (!wasSmall && (this.#isNormalizedExternally || slot < this.#dueSlot)) return undefined;
+    const { size, lost } = this.#normalize();
+    this.#dueSlot = slot + 1 + Math.floor(size / MAX_SMALL_STATE_SIZE);
     if (wasSmall) return lost;
-    if (lost !== undefined) this.tell(lost);
+    if (lost !== undefined) this.warnLost(lost);
     return undefined;
   }
 
-  settleHere(): void {
-    this.#isSettledElsewhere = true;
-    const { lost } = this.#settle();
-    if (lost !== undefined) this.tell(lost);
+  normalizeNow(): void {
+    this.#isNormalizedExternally = true;
+    const { lost } = this.#normalize();
+    if (lost !== undefined) this.warnLost(lost);
   }
 
-  settleElsewhere(): void {
-    this.#isSettledElsewhere = false;
+  resumeNormalizing(): void {
+    this.#isNormalizedExternally = false;
   }
 
-  #settle(): { readonly size: number; readonly lost: NotPlainError | undefined } {
-    const { copy, lost, instance, size: before } = copiedIfPossible(this.#value);
-    if (instance !== undefined) this.#tellOf(instance);
+  #normalize(): { readonly size: number; readonly lost: NotPlainError | undefined } {
+    const { copy, lost, instance, size: before } = tryDeepCopy(this.#value);
+    if (instance !== undefined) this.#warnOfInstance(instance);
     this.#value = copy;
-    // Measure the size that a reader of a snapshot would see.
-    const size = lost === undefined && instance === undefined ? before : copiedIfPossible(copy).size;
+    // If copying dropped or converted parts of the state, measure the copy instead, so that this replica gets the same size as one that was
+    // restored from a snapshot.
+    const size = lost === undefined && instance === undefined ? before : tryDeepCopy(copy).size;
     this.#isSmall = size <= MAX_SMALL_STATE_SIZE;
     return { size, lost };
   }
 
-  tell(lost: NotPlainError): void {
-    this.toOperator('lost', droppedValueMessage(lost));
+  warnLost(lost: NotPlainError): void {
+    this.warnOnce('lost', droppedValueMessage(lost));
   }
 
-  ask<Answer>(query: (state: State) => Answer, name: () => string): Answer {
+  runQuery<Answer>(query: (state: State) => Answer, name: () => string): Answer {
     const value = this.#value;
     const shown = (view: ReadonlyProxy): State => view.of(value);
-    return this.#queryRunner.ask(query, name, { shown, copy: () => deepCopy(value).copy });
+    return this.#queryRunner.run(query, name, { readonlyView: shown, copy: () => deepCopy(value).copy });
   }
 
-  pieces(): Iterable<Uint8Array> {
+  snapshot(): Iterable<Uint8Array> {
     return encodeData(this.#value);
   }
 
-  restore([every, exact]: Iterable<Uint8Array>): void {
-    this.#value = decodeData(exact === undefined ? [every as Uint8Array] : [every as Uint8Array, exact]) as State;
-    this.#due = 0;
-    this.#isSmall = copiedIfPossible(this.#value).size <= MAX_SMALL_STATE_SIZE;
+  restore([portable, exact]: Iterable<Uint8Array>): void {
+    this.#value = decodeData(exact === undefined ? [portable as Uint8Array] : [portable as Uint8Array, exact]) as State;
+    this.#dueSlot = 0;
+    this.#isSmall = tryDeepCopy(this.#value).size <= MAX_SMALL_STATE_SIZE;
   }
 
   copy(): State {
@@ -116,32 +123,33 @@ export class DataState<State> implements LegacyState<State> {
 
   digest(): string | undefined {
     if (!this.#hasDigest) return undefined;
-    const bytes = this.#bytes();
+    const bytes = this.#encodeForDigest();
     this.#hasDigest = bytes !== undefined && bytes.length <= MAX_DIGESTED_BYTES;
     return this.#hasDigest ? extendDigest(0, digestBytes(bytes as Uint8Array)).toString(16) : undefined;
   }
 
   /**
-   * Encodes the value as a snapshot of any version would restore it. For example, such a round trip replaces a lone surrogate left by
-   * `slice`.
+   * Encodes the value for its digest, in the form that restoring a snapshot would give in any release, so that restored replicas get the
+   * same digest. For example, that round trip replaces a lone surrogate left by `slice`.
    */
-  #bytes(): Uint8Array | undefined {
+  #encodeForDigest(): Uint8Array | undefined {
     if (isOrdinary(this.#value)) return codec.encode(this.#value);
     const { root, expanded } = treeOf(this.#value);
     if (expanded > MAX_DIGESTED_BYTES) return undefined;
     try {
       return codec.encode(codec.decode(codec.encode(this.#value)));
     } catch {
-      // Other versions cannot store this value at all.
+      // MessagePack cannot round-trip the state, so older releases cannot store it and have no digest to match. Digest its lossless
+      // encoding instead.
       return codec.encode(root);
     }
   }
 
-  #tellOf(instance: object): void {
+  #warnOfInstance(instance: object): void {
     const { name } = instance.constructor;
     const methods = Object.getOwnPropertyNames(Object.getPrototypeOf(instance)).filter((method) => method !== 'constructor');
     if (methods.length === 0) return;
-    this.toOperator(
+    this.warnOnce(
       name,
       `a command has put an instance of ${name} into the value, at value${pathTo(this.#value, instance) ?? ''}. It is kept as plain data, without ${methods.slice(0, 3).join(', ')}, as it would be after a restart. Turn its methods into functions that take the data`,
     );
@@ -149,7 +157,7 @@ export class DataState<State> implements LegacyState<State> {
 }
 
 /** Like `deepCopy`, but returns the value itself if it is nested too deeply. */
-const copiedIfPossible = <Value>(value: Value): CopyResult<Value> => {
+const tryDeepCopy = <Value>(value: Value): CopyResult<Value> => {
   try {
     return deepCopy(value);
   } catch (error) {

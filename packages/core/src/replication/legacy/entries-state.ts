@@ -7,8 +7,8 @@ import { NormalizedEntries } from './normalized-entries.js';
 import { QueryRunner } from './query-runner.js';
 
 /**
- * The legacy state (formats 1 to 7) for `entries()`. Only the values that commands accessed are normalized, so this is done after every
- * slot.
+ * Holds an `entries()` map under the rules of log formats 1 to 7. After every slot it normalizes (copies as a snapshot would) only the
+ * values that commands accessed, which is cheap.
  */
 export class EntriesState<Value> implements LegacyState<Entries<Value>> {
   #value: Entries<Value>;
@@ -17,10 +17,10 @@ export class EntriesState<Value> implements LegacyState<Entries<Value>> {
 
   constructor(
     initial: Entries<Value>,
-    private readonly toOperator: WarnOnce,
+    private readonly warnOnce: WarnOnce,
   ) {
     this.#value = read(initial.pieces());
-    this.#queryRunner = new QueryRunner(toOperator);
+    this.#queryRunner = new QueryRunner(warnOnce);
   }
 
   get value(): Entries<Value> {
@@ -32,12 +32,15 @@ export class EntriesState<Value> implements LegacyState<Entries<Value>> {
     this.#value.track();
   }
 
-  /** Always true, because only the values that a command accessed are normalized. */
+  /**
+   * An `entries()` map always counts as small enough to normalize (copy as a snapshot would) after every slot, because only the values that
+   * commands accessed are copied.
+   */
   readonly isSmall = true;
 
-  settleHere(): void {}
+  normalizeNow(): void {}
 
-  settleElsewhere(): void {}
+  resumeNormalizing(): void {}
 
   get lost(): NotPlainError | undefined {
     return this.#value.lost;
@@ -47,24 +50,24 @@ export class EntriesState<Value> implements LegacyState<Entries<Value>> {
     return this.#value.settle();
   }
 
-  tell(lost: NotPlainError): void {
-    this.toOperator('lost', droppedValueMessage(lost));
+  warnLost(lost: NotPlainError): void {
+    this.warnOnce('lost', droppedValueMessage(lost));
   }
 
-  ask<Answer>(query: (state: Entries<Value>) => Answer, name: () => string): Answer {
+  runQuery<Answer>(query: (state: Entries<Value>) => Answer, name: () => string): Answer {
     const all = this.#value;
-    return this.#queryRunner.ask(query, name, {
-      shown: (view) => new EntriesView(all, (value) => view.of(value)),
+    return this.#queryRunner.run(query, name, {
+      readonlyView: (view) => new EntriesView(all, (value) => view.of(value)),
       copy: () => new EntriesView(all, (value) => deepCopy(value).copy),
     });
   }
 
-  pieces(): Iterable<Uint8Array> {
+  snapshot(): Iterable<Uint8Array> {
     return this.#value.pieces();
   }
 
-  restore(pieces: Iterable<Uint8Array>): void {
-    this.#value = read(pieces);
+  restore(chunks: Iterable<Uint8Array>): void {
+    this.#value = read(chunks);
     if (this.#isTracked) this.#value.track();
   }
 
@@ -72,12 +75,12 @@ export class EntriesState<Value> implements LegacyState<Entries<Value>> {
     return read(this.#value.pieces());
   }
 
-  /** Returns no digest, because there are too many entries. */
+  /** An `entries()` map has no digest for comparing replicas, because it may have too many entries to hash. */
   digest(): undefined {}
 }
 
-const read = <Value>(pieces: Iterable<Uint8Array>): Entries<Value> => {
+const read = <Value>(chunks: Iterable<Uint8Array>): Entries<Value> => {
   const entries = new NormalizedEntries<Value>();
-  for (const piece of pieces) entries.add(piece);
+  for (const chunk of chunks) entries.add(chunk);
   return entries;
 };

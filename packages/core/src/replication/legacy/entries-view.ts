@@ -1,34 +1,34 @@
 import { Entries } from '../values/entries.js';
 
-/** A read-only `Entries` for queries, which passes each value through `show`. */
+/** A read-only `Entries` for queries, which passes each value through `wrap`. */
 export class EntriesView<Value> extends Entries<Value> {
   /** The values already handed to the query, so that it gets the same object on every access. */
-  readonly #given = new Map<string, Value>();
+  readonly #wrapped = new Map<string, Value>();
 
   constructor(
-    private readonly all: Entries<Value>,
-    private readonly show: (value: Value) => Value,
+    private readonly source: Entries<Value>,
+    private readonly wrap: (value: Value) => Value,
   ) {
     super();
   }
 
   override get size(): number {
-    return this.all.size;
+    return this.source.size;
   }
 
   override has(key: string): boolean {
-    return this.all.has(key);
+    return this.source.has(key);
   }
 
   override get(key: string): Value | undefined {
-    const value = this.all.peek(key);
+    const value = this.source.peek(key);
     if (typeof value !== 'object' || value === null) return value;
-    let given = this.#given.get(key);
-    if (given === undefined) {
-      given = this.show(value);
-      this.#given.set(key, given);
+    let wrapped = this.#wrapped.get(key);
+    if (wrapped === undefined) {
+      wrapped = this.wrap(value);
+      this.#wrapped.set(key, wrapped);
     }
-    return given;
+    return wrapped;
   }
 
   override set(): never {
@@ -40,14 +40,14 @@ export class EntriesView<Value> extends Entries<Value> {
   }
 
   override keys(): IterableIterator<string> {
-    return this.all.keys();
+    return this.source.keys();
   }
 
   override *[Symbol.iterator](): Generator<readonly [key: string, value: Value], void, undefined> {
-    for (const key of this.all.keys()) yield [key, this.get(key) as Value];
+    for (const key of this.source.keys()) yield [key, this.get(key) as Value];
   }
 
   override pieces(): Iterable<Uint8Array> {
-    return this.all.pieces();
+    return this.source.pieces();
   }
 }

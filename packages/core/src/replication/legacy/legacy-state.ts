@@ -6,28 +6,37 @@ import type { NotPlainError } from '../values/deep-copy.js';
  * it with the result of a snapshot round trip.
  */
 export interface LegacyState<State> {
-  /** The value that commands change. */
+  /** The application's state, which commands mutate in place. */
   readonly value: State;
-  /** Announces that `settle` will be called after every slot from this point on. */
-  track(): void;
-  /** True if the value is small enough to be normalized after every slot. */
-  readonly isSmall: boolean;
-  /** Normalizes a large value immediately, and stops `settle` from doing so. Must be called at the same slots on every replica. */
-  settleHere(): void;
-  /** Makes `settle` responsible for normalizing a large value again. */
-  settleElsewhere(): void;
   /**
-   * Normalizes the value after the commands of a slot. If data was lost that this slot must have stored, returns the error, and the caller
-   * rolls the slot back.
+   * Starts tracking which parts of the value commands may change, so that `settle` can normalize them. From then on, `settle` must be
+   * called after every slot.
+   */
+  track(): void;
+  /** True if the value is small enough to be normalized (replaced by what a snapshot would restore) after every slot. */
+  readonly isSmall: boolean;
+  /**
+   * Replaces a large value now by what a snapshot would restore, and turns off the periodic normalization in `settle` until
+   * `resumeNormalizing`. Must be called at the same slots on every replica.
+   */
+  normalizeNow(): void;
+  /** Lets `settle` again replace a large value periodically by what a snapshot would restore. `normalizeNow` turns that off. */
+  resumeNormalizing(): void;
+  /**
+   * Normalizes the value after the commands of a slot: replaces it by what a snapshot would restore. Returns an error if this slot stored
+   * data that snapshots cannot preserve; the caller then rolls the slot back.
    */
   settle(slot: number): NotPlainError | undefined;
-  /** Warns about an error returned by `settle`, if the slot is not rolled back. */
-  tell(lost: NotPlainError): void;
-  /** The error that `settle` would return. */
+  /**
+   * Warns the operator that data was dropped because snapshots cannot preserve it. Called with the error from `settle` if the slot is not
+   * rolled back.
+   */
+  warnLost(lost: NotPlainError): void;
+  /** An error that describes data in the value that snapshots cannot preserve, as `settle` would return it. Reading it changes nothing. */
   readonly lost: NotPlainError | undefined;
   /** Runs a read. `name` identifies the read in the report if it tries to write. */
-  ask<Answer>(query: (state: State) => Answer, name: () => string): Answer;
-  pieces(): Iterable<Uint8Array>;
+  runQuery<Answer>(query: (state: State) => Answer, name: () => string): Answer;
+  snapshot(): Iterable<Uint8Array>;
   restore(pieces: Iterable<Uint8Array>): void;
   copy(): State;
   /** Returns a digest of the state, or undefined if the state is large. */

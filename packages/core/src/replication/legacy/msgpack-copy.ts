@@ -7,8 +7,9 @@ import { childrenOf } from '../values/property-paths.js';
 const codec = msgpack<unknown>();
 
 /**
- * Copies a value through MessagePack, as the releases with formats 1 to 6 copied `initial` and migrated values. Holes become `undefined`, a
- * `Map` becomes an object, a `Set` an array, and binary data a `Buffer`. Throws if these releases could not copy the value either.
+ * Copies a value through MessagePack, to reproduce how releases with log formats 1 to 6 copied initial and migrated values. Array holes
+ * become `undefined`, a `Map` becomes an object, a `Set` an array, and binary data a `Buffer`. Throws if those releases could not copy the
+ * value either.
  */
 export const msgpackCopy = <Value>(value: Value): Value => {
   if (value instanceof Entries)
@@ -16,7 +17,10 @@ export const msgpackCopy = <Value>(value: Value): Value => {
   return codec.decode(codec.encode(withoutViews(value))) as Value;
 };
 
-/** Converts typed arrays as the releases with formats 1 to 6 wrote them: `byteLength` bytes, starting with the low byte of each element. */
+/**
+ * Replaces each multi-byte typed array in `value` by the lossy form that releases with log formats 1 to 6 wrote: `byteLength` bytes,
+ * starting with the low byte of each element.
+ */
 const withoutViews = (value: unknown): unknown => {
   if (!contains(value, isWideView)) return value;
   if (isWideView(value as object)) {

@@ -1,9 +1,12 @@
-import { type EncodedData, encodeData } from '../values/data-chunks.js';
+import { type EncodedData, encodeData } from '../values/compatible-data-encoding.js';
 import { deepCopy, isSimple, NotPlainError, simpleCopy } from '../values/deep-copy.js';
 import { Entries } from '../values/entries.js';
 import { pagesOf } from '../values/entry-pages.js';
 
-/** Max number of values that one iteration marks for copying. Copying more would take several times as long as the iteration itself. */
+/**
+ * Max number of values that one iteration over the entries marks as accessed, so that they are copied after the slot. Copying more would
+ * take several times as long as the iteration itself.
+ */
 const MAX_COPIES_PER_ITERATION = 1000;
 
 interface AccessedEntry<Value> {
@@ -19,9 +22,11 @@ interface AccessedEntry<Value> {
 export class NormalizedEntries<Value> extends Entries<Value> {
   readonly #map: Map<string, Value>;
   /** The snapshots being read. Held weakly, because a snapshot that is not read to the end is never closed. */
-  #views: readonly WeakRef<EntriesSnapshot>[] = [];
-  /** The values that commands accessed since the last `settle`, in order. Undefined until `track` is called. */
-  #accessedEntry: AccessedEntry<Value>[] | undefined;
+  #snapshots: readonly WeakRef<EntriesSnapshot>[] = [];
+  /**
+   * The values that commands accessed in the current slot, in order, which `settle` copies afterwards. Undefined until `track` is called.
+   */
+  #accessed: AccessedEntry<Value>[] | undefined;
 
   constructor() {
     const map = new Map<string, Value>();
@@ -30,31 +35,31 @@ export class NormalizedEntries<Value> extends Entries<Value> {
   }
 
   override get(key: string): Value | undefined {
-    this.#keep(key);
+    this.#preserveForSnapshots(key);
     const value = this.#map.get(key);
-    if (typeof value === 'object') this.#accessedEntry?.push({ key, value, isNew: false });
+    if (typeof value === 'object') this.#accessed?.push({ key, value, isNew: false });
     return value;
   }
 
   /** Stores a value and returns it, so that a command can use it as its result. */
   override set(key: string, value: Value): Value {
-    this.#keep(key);
+    this.#preserveForSnapshots(key);
     this.#map.set(key, value);
-    if (!isPrimitive(value)) this.#accessedEntry?.push({ key, value, isNew: true });
+    if (!isPrimitive(value)) this.#accessed?.push({ key, value, isNew: true });
     return value;
   }
 
   /** Deletes a key. Returns true if it existed. */
   override delete(key: string): boolean {
-    this.#keep(key);
+    this.#preserveForSnapshots(key);
     return this.#map.delete(key);
   }
 
   override *[Symbol.iterator](): Generator<readonly [key: string, value: Value], void, undefined> {
     let deepCopy = 0;
     for (const [key, value] of this.#map) {
-      this.#keep(key);
-      if (deepCopy++ < MAX_COPIES_PER_ITERATION && typeof value === 'object') this.#accessedEntry?.push({ key, value, isNew: false });
+      this.#preserveForSnapshots(key);
+      if (deepCopy++ < MAX_COPIES_PER_ITERATION && typeof value === 'object') this.#accessed?.push({ key, value, isNew: false });
       yield [key, value];
     }
   }
@@ -62,38 +67,45 @@ export class NormalizedEntries<Value> extends Entries<Value> {
   /** Returns a point-in-time snapshot of the entries, however late it is read. The returned iterable can be read only once. */
   override pieces(): Iterable<Uint8Array> {
     const entriesSnapshot = new EntriesSnapshot([...this.#map.keys()]);
-    this.#views = [...this.#views.filter((each) => each.deref() !== undefined), new WeakRef(entriesSnapshot)];
+    this.#snapshots = [...this.#snapshots.filter((each) => each.deref() !== undefined), new WeakRef(entriesSnapshot)];
     return this.#read(entriesSnapshot);
   }
 
-  /** Starts tracking accesses. `settle` must then be called after every slot. */
+  /**
+   * Starts recording which values commands access. `settle` must then be called after every slot, to copy those values and clear the
+   * record.
+   */
   override track(): void {
-    this.#accessedEntry ??= [];
+    this.#accessed ??= [];
   }
 
-  /** The first value that commands stored since the last `settle` and that snapshots cannot preserve. */
+  /** An error for the first value accessed in the current slot that contains data which snapshots cannot preserve, if there is one. */
   override get lost(): NotPlainError | undefined {
-    for (const { key } of this.#accessedEntry ?? []) {
+    for (const { key } of this.#accessed ?? []) {
       const { lost } = deepCopy(this.#map.get(key));
       if (lost !== undefined) return new NotPlainError(`.get(${JSON.stringify(key)})${lost.found}`);
     }
     return undefined;
   }
 
-  /** Gives each accessed key its own copy of its value, as a snapshot round trip would. Returns the same error as `lost`. */
+  /**
+   * Replaces each value accessed in this slot with a copy, as restoring a snapshot would, so that no two keys share an object. Returns an
+   * error if one contains data that snapshots cannot preserve.
+   */
   override settle(): NotPlainError | undefined {
-    if (this.#accessedEntry === undefined || this.#accessedEntry.length === 0) return undefined;
+    if (this.#accessed === undefined || this.#accessed.length === 0) return undefined;
     let lost: NotPlainError | undefined;
-    for (const { key, value: touched, isNew } of this.#accessedEntry) {
-      // The value is still the copy that was made here, and contains no other object.
+    for (const { key, value: touched, isNew } of this.#accessed) {
+      // Skip copying a value that has no nested objects and that no command stored in this slot. It is still this map's private copy, and
+      // cannot share an object with another key.
       if (!isNew && isSimple(touched)) continue;
       const value = this.#map.get(key) as Value;
       const simple = simpleCopy(value);
-      const own = simple === undefined && value !== undefined ? deepCopy(value) : { copy: simple, lost: undefined };
-      if (own.lost !== undefined) lost ??= this.lost;
-      if (own.copy !== undefined || own.lost !== undefined) this.#map.set(key, own.copy as Value);
+      const copied = simple === undefined && value !== undefined ? deepCopy(value) : { copy: simple, lost: undefined };
+      if (copied.lost !== undefined) lost ??= this.lost;
+      if (copied.copy !== undefined || copied.lost !== undefined) this.#map.set(key, copied.copy as Value);
     }
-    this.#accessedEntry = [];
+    this.#accessed = [];
     return lost;
   }
 
@@ -101,20 +113,20 @@ export class NormalizedEntries<Value> extends Entries<Value> {
     try {
       yield* pagesOf(this.#encoded(entriesSnapshot));
     } finally {
-      this.#views = this.#views.filter((each) => each.deref() !== entriesSnapshot);
+      this.#snapshots = this.#snapshots.filter((each) => each.deref() !== entriesSnapshot);
     }
   }
 
-  *#encoded({ keys, kept }: EntriesSnapshot): Generator<readonly [string, EncodedData], void, undefined> {
-    for (const key of keys) yield [key, kept.get(key) ?? encodeData(this.#map.get(key))];
+  *#encoded({ keys, originals }: EntriesSnapshot): Generator<readonly [string, EncodedData], void, undefined> {
+    for (const key of keys) yield [key, originals.get(key) ?? encodeData(this.#map.get(key))];
   }
 
   /** Saves the value of `key` for all open snapshots, because it may be about to change. */
-  #keep(key: string): void {
-    if (this.#views.length === 0 || !this.#map.has(key)) return;
-    for (const each of this.#views) {
-      const kept = each.deref()?.kept;
-      if (kept !== undefined && !kept.has(key)) kept.set(key, ownOf(encodeData(this.#map.get(key))));
+  #preserveForSnapshots(key: string): void {
+    if (this.#snapshots.length === 0 || !this.#map.has(key)) return;
+    for (const each of this.#snapshots) {
+      const originals = each.deref()?.originals;
+      if (originals !== undefined && !originals.has(key)) originals.set(key, copyOf(encodeData(this.#map.get(key))));
     }
   }
 }
@@ -123,11 +135,11 @@ const isPrimitive = (value: unknown): boolean =>
   typeof value === 'object' ? value === null : typeof value !== 'function' && typeof value !== 'symbol';
 
 /** Copies encoded bytes. The encoder returns views of large buffers, which would otherwise all stay in memory. */
-const ownOf = (encodedData: EncodedData): EncodedData => encodedData.map((bytes) => bytes.slice()) as unknown as EncodedData;
+const copyOf = (encodedData: EncodedData): EncodedData => encodedData.map((bytes) => bytes.slice()) as unknown as EncodedData;
 
 /** A point-in-time snapshot of the entries: the keys, and the original values of keys that were accessed since. */
 class EntriesSnapshot {
-  readonly kept = new Map<string, EncodedData>();
+  readonly originals = new Map<string, EncodedData>();
 
   constructor(readonly keys: readonly string[]) {}
 }

@@ -12,20 +12,20 @@ export class QueryRunner {
 
   constructor(private readonly warnOnce: WarnOnce) {}
 
-  ask<State, Answer>(query: (state: State) => Answer, name: () => string, state: StateViews<State>): Answer {
+  run<State, Answer>(query: (state: State) => Answer, name: () => string, state: StateViews<State>): Answer {
     const view = this.#view;
     view.begin();
     try {
-      const answer = view.originalOf(withCloneOf(view, () => query(state.shown(view))));
+      const answer = view.originalOf(withProxyAwareClone(view, () => query(state.readonlyView(view))));
       if (!view.wasRefused) return answer;
     } catch (error) {
-      if (!view.wasRefused && !needsNoView(error)) throw error;
+      if (!view.wasRefused && !isProxyLimitation(error)) throw error;
     }
     const answer = query(state.copy());
     if (!view.wasRefused) return answer;
-    const found = `the query ${name()} changes the value that it reads. Only this replica would have the change, and differ from the others. Let it change copies: value.list.toSorted(…) or [...value.list].sort(…), and not value.list.sort(…)`;
-    if (isDevelopment()) throw new TypeError(found);
-    this.warnOnce(`query ${name()}`, `${found}. It was given a copy, so nothing has happened`);
+    const problem = `the query ${name()} changes the value that it reads. Only this replica would have the change, and would diverge from the others. Change a copy instead: value.list.toSorted(…) or [...value.list].sort(…), and not value.list.sort(…)`;
+    if (isDevelopment()) throw new TypeError(problem);
+    this.warnOnce(`query ${name()}`, `${problem}. It was given a copy, so nothing has happened`);
     return answer;
   }
 }
@@ -36,13 +36,13 @@ const globals = globalThis as unknown as { structuredClone: (value: unknown, opt
  * Lets `structuredClone` accept read-only proxies while `run` executes. Otherwise a query that clones one entry would copy the whole state
  * each time.
  */
-const withCloneOf = <Answer>(view: ReadonlyProxy, run: () => Answer): Answer => {
+const withProxyAwareClone = <Answer>(view: ReadonlyProxy, run: () => Answer): Answer => {
   const outer = globals.structuredClone;
   globals.structuredClone = (value, options) => {
     try {
       return outer(view.originalOf(value), options);
     } catch (error) {
-      // The proxies are nested in an object that the query created.
+      // `structuredClone` rejects proxies, which may be nested in an object that the query created. Retry with a deep copy that has none.
       const { copy, lost, instance } = deepCopy(value);
       if (lost !== undefined || instance !== undefined) throw error;
       return outer(copy, options);
@@ -59,13 +59,13 @@ const withCloneOf = <Answer>(view: ReadonlyProxy, run: () => Answer): Answer => 
  * Returns true if the query failed on an operation that proxies do not support, such as `Map.prototype.get.call`. Any other error, most
  * often from looking up a missing item, is the query's own and would only recur on a copy of the whole state.
  */
-const needsNoView = (error: unknown): boolean =>
+const isProxyLimitation = (error: unknown): boolean =>
   error instanceof Error && (error.name === 'DataCloneError' || error.message.includes('incompatible receiver'));
 
-/** The two forms in which a query can receive the state. */
+/** The two ways to give a query the state without letting it change the replica: a read-only proxy, or a copy. */
 export interface StateViews<State> {
   /** Returns a read-only proxy of the state. */
-  shown(view: ReadonlyProxy): State;
+  readonlyView(view: ReadonlyProxy): State;
   /** Returns a copy of the state that the query may mutate. */
   copy(): State;
 }

@@ -1,4 +1,4 @@
-import { sameBytes } from '../../encoding/bytes.js';
+import { sameBytes } from '../../encoding/byte-reader-writer.js';
 import { deepCopy, kindOf } from '../values/deep-copy.js';
 
 /** The mutating methods of `Map` and `Set`. */
@@ -16,20 +16,23 @@ interface Given {
 export class ReadonlyProxy {
   readonly #views = new WeakMap<object, object>();
   readonly #originals = new WeakMap<object, object>();
-  /** The copies handed out since `begin`. */
-  #given: Given[] = [];
+  /** The copies that the current read was given in place of values that cannot be proxied, such as dates and binary data. */
+  #copies: Given[] = [];
   #wasRefused = false;
 
-  /** Starts a new read. Discards earlier copies, because the data may have changed. */
+  /**
+   * Call before each query. Clears the record of attempted writes, and discards the copies given to earlier queries, because the state may
+   * have changed since.
+   */
   begin(): void {
-    for (const { original } of this.#given) this.#views.delete(original);
-    this.#given = [];
+    for (const { original } of this.#copies) this.#views.delete(original);
+    this.#copies = [];
     this.#wasRefused = false;
   }
 
-  /** True if a write was attempted since `begin`. */
+  /** True if the current query, which started at `begin`, tried to write through a proxy or changed a copy that it was given. */
   get wasRefused(): boolean {
-    return this.#wasRefused || this.#given.some(({ original, copy }) => !isSame(original, copy));
+    return this.#wasRefused || this.#copies.some(({ original, copy }) => !isSame(original, copy));
   }
 
   of<Data>(data: Data): Data {
@@ -51,18 +54,18 @@ export class ReadonlyProxy {
   #viewOf(data: object): object {
     // A proxy of a frozen object must return its real properties, so use a copy instead.
     if (!Object.isExtensible(data)) return this.#copyOf(data);
-    if (Object.getPrototypeOf(data) === Object.prototype || Array.isArray(data)) return new Proxy(data, this.#parts);
+    if (Object.getPrototypeOf(data) === Object.prototype || Array.isArray(data)) return new Proxy(data, this.#objectHandler);
     const kind = kindOf(data);
-    if (kind === 'Object') return new Proxy(data, this.#parts);
-    if (kind === 'Map' || kind === 'Set') return new Proxy(data, this.#collection(kind));
+    if (kind === 'Object') return new Proxy(data, this.#objectHandler);
+    if (kind === 'Map' || kind === 'Set') return new Proxy(data, this.#collectionHandler(kind));
     return this.#copyOf(data);
   }
 
   #copyOf(data: object): object {
     const { copy, lost, instance } = deepCopy(data);
-    // A value that is not normalized may hold objects that copying would corrupt.
+    // Give the query the original object if a copy would differ from it, as with class instances or values that are not plain data.
     if (lost !== undefined || instance !== undefined) return data;
-    this.#given.push({ original: data, copy });
+    this.#copies.push({ original: data, copy });
     return copy;
   }
 
@@ -71,7 +74,7 @@ export class ReadonlyProxy {
     throw new TypeError('it is only to be read');
   };
 
-  readonly #changes: ProxyHandler<object> = {
+  readonly #writeTraps: ProxyHandler<object> = {
     set: this.#refuse,
     defineProperty: this.#refuse,
     deleteProperty: this.#refuse,
@@ -79,8 +82,8 @@ export class ReadonlyProxy {
     setPrototypeOf: this.#refuse,
   };
 
-  readonly #parts: ProxyHandler<object> = {
-    ...this.#changes,
+  readonly #objectHandler: ProxyHandler<object> = {
+    ...this.#writeTraps,
     get: (data, key) => {
       const part = (data as Readonly<Record<PropertyKey, unknown>>)[key];
       return typeof part === 'object' ? this.of(part) : part;
@@ -91,35 +94,41 @@ export class ReadonlyProxy {
     },
   };
 
-  #collection(kind: 'Map' | 'Set'): ProxyHandler<object> {
+  #collectionHandler(kind: 'Map' | 'Set'): ProxyHandler<object> {
     return {
-      ...this.#changes,
+      ...this.#writeTraps,
       get: (data, key) => {
-        const all = data as Map<unknown, unknown> & Set<unknown>;
-        if (key === 'size') return all.size;
+        const collection = data as Map<unknown, unknown> & Set<unknown>;
+        if (key === 'size') return collection.size;
         if (MUTATING_METHODS[kind]?.includes(String(key))) return this.#refuse;
-        if (key === 'has') return (one: unknown) => all.has(this.originalOf(one));
-        if (key === 'get' && kind === 'Map') return (one: unknown) => this.of(all.get(this.originalOf(one)));
-        if (key === 'keys') return () => this.#each(all.keys());
-        if (key === 'values') return () => this.#each(all.values());
-        if (key === 'entries') return () => this.#pairs(all);
-        if (key === Symbol.iterator) return () => (kind === 'Map' ? this.#pairs(all) : this.#each(all.values()));
+        if (key === 'has') return (one: unknown) => collection.has(this.originalOf(one));
+        if (key === 'get' && kind === 'Map') return (one: unknown) => this.of(collection.get(this.originalOf(one)));
+        if (key === 'keys') return () => this.#proxiedValues(collection.keys());
+        if (key === 'values') return () => this.#proxiedValues(collection.values());
+        if (key === 'entries') return () => this.#proxiedEntries(collection);
+        if (key === Symbol.iterator)
+          return () => (kind === 'Map' ? this.#proxiedEntries(collection) : this.#proxiedValues(collection.values()));
         const found: unknown = Reflect.get(data, key, data);
         if (typeof found !== 'function' || key === 'constructor') return found;
-        // The remaining methods read the whole collection.
+        // The remaining `Map` and `Set` methods, such as `forEach`, read the whole collection. Run them on a temporary collection of
+        // read-only proxies, so that they expose no mutable element.
         return (...args: unknown[]) =>
-          Reflect.apply(found, kind === 'Map' ? new Map(this.#pairs(all)) : new Set(this.#each(all.values())), args);
+          Reflect.apply(
+            found,
+            kind === 'Map' ? new Map(this.#proxiedEntries(collection)) : new Set(this.#proxiedValues(collection.values())),
+            args,
+          );
       },
     };
   }
 
-  *#each(parts: Iterable<unknown>): Generator<unknown, undefined> {
+  *#proxiedValues(parts: Iterable<unknown>): Generator<unknown, undefined> {
     for (const part of parts) yield this.of(part);
     return undefined;
   }
 
-  *#pairs(all: Map<unknown, unknown> | Set<unknown>): Generator<[unknown, unknown], undefined> {
-    for (const [key, part] of all.entries()) yield [this.of(key), this.of(part)];
+  *#proxiedEntries(collection: Map<unknown, unknown> | Set<unknown>): Generator<[unknown, unknown], undefined> {
+    for (const [key, part] of collection.entries()) yield [this.of(key), this.of(part)];
     return undefined;
   }
 }

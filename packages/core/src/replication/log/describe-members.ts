@@ -1,19 +1,21 @@
 import { type Entry, EntryType } from './entry.js';
-import { decodeMembership, type Member } from './membership.js';
+import { decodeMembership, type Member } from './membership-types-and-codecs.js';
 
 /** Summarizes a membership entry in a few words, such as `d joins` or `b replaced`. */
 export const describeMembers = ({ type, payload }: Pick<Entry, 'type' | 'payload'>): string => {
   if (type === EntryType.Settled) return 'members are settled';
   const { newest, before } = decodeMembership(payload);
-  // A change that does not affect voting does not record the preceding configuration.
+  // `before` is the configuration from before the acceptors last changed. Unless it directly precedes `newest`, this membership change
+  // affected only non-voting roles.
   if (before?.version !== newest.version - 1) return 'other roles';
-  const dataOf = (members: readonly Member[], node: string): string | undefined => members.find((member) => member.node === node)?.data;
+  const generationOf = (members: readonly Member[], node: string): string | undefined =>
+    members.find((member) => member.node === node)?.data;
   const changes = [
     ...newest.members.flatMap(({ node, data }) => {
-      const former = dataOf(before.members, node);
+      const former = generationOf(before.members, node);
       return former === undefined ? `${node} joins` : former === data ? [] : `${node} replaced`;
     }),
-    ...before.members.flatMap(({ node }) => (dataOf(newest.members, node) === undefined ? `${node} leaves` : [])),
+    ...before.members.flatMap(({ node }) => (generationOf(newest.members, node) === undefined ? `${node} leaves` : [])),
   ];
   return changes.join(', ') || 'other votes';
 };

@@ -1,15 +1,18 @@
-import { type ByteReader, type ByteWriter, MalformedError, sizeOfAscii, sizeOfBlob } from '../../encoding/bytes.js';
-import type { Field } from '../../encoding/fields.js';
+import { type ByteReader, type ByteWriter, MalformedError, sizeOfAscii, sizeOfBlob } from '../../encoding/byte-reader-writer.js';
+import type { Field } from '../../encoding/field-codecs.js';
 import { StorageError } from '../../errors.js';
-import { type Configuration, decodeMembership } from './membership.js';
+import { type Configuration, decodeMembership } from './membership-types-and-codecs.js';
 
 /** The types of log entries. Each slot holds one entry. */
 export const EntryType = {
   /** A no-op, which fills a gap or marks the start of a leader's entries. */
   Noop: 0,
-  /** Carries only its log time, because a deadline of the state machine was reached. */
+  /**
+   * An entry without commands that advances the replicated clock (log time), so that the state machine can run work whose deadline has
+   * passed.
+   */
   Tick: 1,
-  /** Opens a session; the payload is its nonce. */
+  /** Opens a client session, within which retried batches are deduplicated. The payload is the client's random nonce. */
   Open: 2,
   /** A batch of commands that belongs to a session. */
   Batch: 3,
@@ -41,11 +44,17 @@ export interface Entry {
   readonly session: number;
   /** Sequence number of the batch within its session, starting at 1. */
   readonly seq: number;
-  /** The client knows the outcome of every batch with a lower sequence number, and will not request it again. */
+  /**
+   * The client's acknowledgment: it knows the outcome of every batch of its session with a lower sequence number, and will not request it
+   * again.
+   */
   readonly floor: number;
   /** The node whose proposer waits for the outcome. */
   readonly origin: string;
-  /** The node whose learner sends the outcome, if the leader's node has no learner; '' if every leader's node has one. */
+  /**
+   * The node whose learner sends the batch's outcome to the proposer, in case the leader's node runs no learner. '' if every node that can
+   * lead runs one.
+   */
   readonly learner: string;
   /** The entry's content, which is opaque to leaders and acceptors. */
   readonly payload: Uint8Array;
@@ -74,7 +83,10 @@ export const emptyEntry = (type: typeof EntryType.Noop | typeof EntryType.Tick, 
   until: undefined,
 });
 
-/** Creates a barrier entry. `version` is given only if the barrier activates another state machine version. */
+/**
+ * Creates a barrier: the first entry of a new leader, after which earlier leaders' proposals have no effect. `version` is given only if the
+ * entry also activates another state machine version.
+ */
 export const barrierEntry = (time: number, firstBallot: string, format: number, version?: number): Entry => {
   const payload = new Uint8Array(version === undefined ? 1 : 5);
   payload[0] = format;
@@ -82,7 +94,7 @@ export const barrierEntry = (time: number, firstBallot: string, format: number, 
   return { ...emptyEntry(EntryType.Noop, time), type: EntryType.Barrier, payload, firstBallot };
 };
 
-/** Returns the state machine version that a barrier activates, if any. */
+/** Returns the state machine version that the entry activates, if any. Only a barrier (a leader's first entry) can activate one. */
 export const versionOf = ({ type, payload }: Entry): number | undefined =>
   type === EntryType.Barrier && payload.length >= 5 ? new DataView(payload.buffer, payload.byteOffset).getUint32(1) : undefined;
 
@@ -96,11 +108,12 @@ export const memberEntry = (
 
 /** The first log format that supports membership changes. */
 export const MEMBERS_FORMAT = 3;
-/** The first log format in which a membership change can specify the quorums. */
+/** The first log format in which a membership change can also set the group's quorum rule, such as majority or weighted voting. */
 export const QUORUMS_FORMAT = 4;
 
 /**
- * The first log format in which abandoned entries stay abandoned: a barrier has no effect in a slot after the barrier of a later leader.
+ * The first log format in which a deposed leader's entries of every type have no effect after a later leader's first entry (barrier). That
+ * includes the deposed leader's own barrier, which could otherwise revive its entries.
  */
 export const GIVEN_UP_FORMAT = 5;
 
@@ -108,8 +121,8 @@ export const GIVEN_UP_FORMAT = 5;
 export const VERSIONS_FORMAT = 6;
 
 /**
- * The first log format in which the state is normalized after each command, as by a snapshot round trip, and values that snapshots cannot
- * preserve are refused.
+ * The first log format in which the state after each command is made equal to what a snapshot of it would restore, and values that
+ * snapshots cannot preserve are refused.
  */
 export const EXACT_FORMAT = 7;
 
@@ -134,12 +147,12 @@ export const formatOf = ({ type, firstBallot, payload }: Entry): number | undefi
  * | format | first written by | contents |
  * |---|---|---|
  * | 1 | 524464f | logs, checkpoints and snapshots of the first release |
- * | 2 | 765c4fc | the ballot at which an entry was first proposed, and until when it may have an effect; barriers, the last of which snapshots name |
- * | 3 | a4436a4 | entries that change the members, and snapshots with the members |
- * | 4 | 9a5b643 | both also with the rule of the quorums |
- * | 5 | 4678282 | the same, executed otherwise: an entry that was given up has no effect, whatever its kind. Learners say which data they have |
- * | 6 | db7e722e | barriers that put a version of the state machine in force, and states that say which version they have |
- * | 7 | 209a3f0 | the same, executed otherwise: after a command the state is what a snapshot makes of it, and what none keeps is refused |
+ * | 2 | 765c4fc | entries carry their first ballot and a deadline; each leader starts with a barrier entry; snapshots record the last barrier |
+ * | 3 | a4436a4 | membership-change entries; snapshots include the membership |
+ * | 4 | 9a5b643 | membership entries and snapshots also include the quorum rule |
+ * | 5 | 4678282 | same encoding; a deposed leader's entries of every type have no effect. Learners report which data they have |
+ * | 6 | db7e722e | barriers can activate a state machine version; snapshots record their version |
+ * | 7 | 209a3f0 | same encoding; after a command, the state equals what a snapshot would restore; values that snapshots cannot preserve are refused |
  * | 8 | 055e6179 | the same entries, executed as transactions with an undo log; snapshots of values are streamed and hold no commands; superseded entries do not advance log time |
  *
  * Every version can open the data of all earlier versions. The last barrier determines the log's format, so all replicas switch at the same
@@ -157,15 +170,19 @@ export const isLowerBallot = (a: string, b: string): boolean => {
 };
 
 /**
- * True if a deposed leader proposed the entry, which follows a barrier of `ballot` in the log. The successor began without that entry, possibly at an
- * earlier log time, so the entry must not advance log time. No-ops that fill gaps name no ballot, and never advance it after a barrier.
+ * True if the entry comes from a deposed leader: it was first proposed in a ballot below `ballot`, that of the leader in effect at its
+ * slot. Such an entry must not advance log time, because the newer leader began without it, possibly at an earlier time. Once any leader is
+ * in effect, also true for gap-filling no-ops, which have no ballot.
  */
 export const isSuperseded = ({ type, firstBallot }: Entry, ballot: string | undefined): boolean => {
   if (ballot === undefined || firstBallot === ballot) return false;
   return firstBallot === undefined ? type === EntryType.Noop : isLowerBallot(firstBallot, ballot);
 };
 
-/** Whether two entries are the same proposal. Only a batch, which has a number in its session, can be proposed twice. */
+/**
+ * True if two log entries are the same proposal. Payload lengths are compared instead of payloads: only a batch of commands can be proposed
+ * twice, and its session and sequence number identify it.
+ */
 export const sameEntry = (a: Entry, b: Entry): boolean =>
   a === b ||
   (a.type === b.type &&
@@ -177,9 +194,9 @@ export const sameEntry = (a: Entry, b: Entry): boolean =>
     a.until === b.until &&
     a.payload.length === b.payload.length);
 
-/** Added to the type byte of an entry that has a first ballot. The ballot and the deadline then follow. */
+/** Flag in an encoded entry's type byte: the entry includes the ballot in which it was first proposed, and its deadline. */
 const HAS_BALLOT = 0x10;
-/** The encoding of "no deadline". */
+/** The value written in an encoded entry's deadline field (`until`) if the entry has no deadline. */
 const NO_DEADLINE = Number.POSITIVE_INFINITY;
 
 /** Returns the number of bytes that `writeEntry` writes. */

@@ -2,13 +2,13 @@ import { ApplyError } from '../apply-errors.js';
 import { type Entry, EntryType, formatOf, GIVEN_UP_FORMAT, isLowerBallot, MEMBERS_FORMAT, NEWEST_FORMAT } from './entry.js';
 import { LeaderFence } from './leader-fence.js';
 import { membershipAfter } from './member-entries.js';
-import type { Membership } from './membership.js';
+import type { Membership } from './membership-types-and-codecs.js';
 import { LookAhead, SkipHistory, type SkippedCommands, skippedCommandsIn } from './skipped-commands.js';
 import { newerFormatMessage, type SnapshotHeader } from './snapshot-header.js';
 
 /**
- * The replica state that follows from the executed log only, regardless of how the state machine handles the commands. After a given slot
- * it is identical on all learners. Only the replica that executes the log writes it; everything else reads it.
+ * The part of a replica's state that depends only on the log's entries and not on the state machine, such as position, time, format and
+ * membership. After a given slot it is identical on all learners. Only the replica that executes the log writes it.
  */
 export abstract class LogState {
   #next = 0;
@@ -38,55 +38,64 @@ export abstract class LogState {
     return this.#membership;
   }
 
-  /** The ballot of the highest barrier, as a string. Undefined before format 5, where barriers do not reveal it. */
+  /**
+   * The highest ballot of any leader whose first entry (barrier) has been executed, as a string. Undefined before log format 5, which
+   * tracks only the last barrier.
+   */
   get barrier(): string | undefined {
     return this.format < GIVEN_UP_FORMAT ? undefined : (this.ballot ?? '0.');
   }
 
   /**
-   * Returns true if the barrier of `ballot` or of a higher ballot has been executed. After it, no proposal of an earlier leader takes
-   * effect.
+   * Returns true if the first entry (barrier) of the leader with `ballot`, or of a later leader, has been executed. From then on, no
+   * proposal of an earlier leader takes effect.
    */
-  hasBegun(ballot: string): boolean {
+  hasExecutedBarrier(ballot: string): boolean {
     return this.ballot !== undefined && !isLowerBallot(this.ballot, ballot);
   }
 
-  /** Returns a `LookAhead`, which finds the skipped commands that later entries record for the batch in slot `next`. */
+  /** Returns a scanner that searches later log entries for a record of which commands to skip in the batch of slot `next`. */
   lookAhead(): LookAhead {
     return new LookAhead(this.#next, this.#leaderFence.copy());
   }
 
-  /** Returns the skipped commands that an entry for slot `next` records for an earlier slot, unless the entry was abandoned. */
-  passedOverBy(entry: Entry): SkippedCommands | undefined {
-    return this.isGivenUp(entry, true) ? undefined : skippedCommandsIn(entry);
+  /**
+   * If `entry`, in slot `next`, records that commands of an earlier batch are skipped, returns them. Returns undefined for any other entry,
+   * and for one from a deposed leader.
+   */
+  skippedBy(entry: Entry): SkippedCommands | undefined {
+    return this.isAbandoned(entry, true) ? undefined : skippedCommandsIn(entry);
   }
 
   // ── for the owning replica ──
 
-  /** The ballot of the barrier in effect. */
+  /** The ballot of the leader whose proposals currently take effect, as set by that leader's first log entry (barrier). */
   protected get ballot(): string | undefined {
     return this.#leaderFence.ballot;
   }
 
   /**
-   * Returns true if an entry for slot `next` has no effect, because a later leader started without it. `isUsed` is true if the log has been
-   * used.
+   * Returns true if an entry for slot `next` has no effect, because a later leader started without it. `isUsed` is true if a client has
+   * opened a session in the log.
    */
-  protected isGivenUp(entry: Entry, isUsed: boolean): boolean {
-    return this.#leaderFence.isOver(entry, isUsed);
+  protected isAbandoned(entry: Entry, isUsed: boolean): boolean {
+    return this.#leaderFence.isAbandoned(entry, isUsed);
   }
 
   /** Records that all slots below `next` are executed, and that log time is `time`. */
-  protected goTo(next: number, time: number): void {
+  protected advanceTo(next: number, time: number): void {
     this.#next = next;
     this.#time = time;
   }
 
-  /** Applies a leader's barrier or a membership entry in `slot`. Throws `ApplyError` (`NEWER_FORMAT`). */
+  /**
+   * Executes a control entry in `slot`: a new leader's first entry (barrier), or a step of a membership change. Throws `ApplyError`
+   * (`NEWER_FORMAT`).
+   */
   protected follow(entry: Entry, slot: number): void {
     const isBarrier = entry.type === EntryType.Barrier;
-    // The barrier that set the format required by membership changes may have lost its slot, and a snapshot in an older format could not
-    // hold the full membership.
+    // A membership entry raises the log format itself, because the leader's entry that should have raised it (barrier) may not have been
+    // chosen. A snapshot in an older format could not hold the full membership.
     const format = formatOf(entry) ?? (isBarrier ? 0 : MEMBERS_FORMAT);
     if (format > NEWEST_FORMAT) throw new ApplyError('NEWER_FORMAT', `slot ${slot}: ${newerFormatMessage('the log from here on', format)}`);
     this.#leaderFence.format = Math.max(this.format, format);
@@ -98,21 +107,21 @@ export abstract class LogState {
    * Clears the membership and the ballot, for a new cluster that continues from this state. That cluster has its own initial members, and
    * its ballots start over.
    */
-  forgetMembers(): void {
+  clearMembership(): void {
     this.#membership = undefined;
     this.#leaderFence.ballot = undefined;
   }
 
-  /** The fields of this state that are stored in a snapshot header. */
-  protected get inHead(): Pick<SnapshotHeader, 'format' | 'next' | 'time' | 'ballot' | 'membership' | 'passed'> {
+  /** The replica's log position, time, format, leader ballot, membership and record of skipped commands, for a snapshot header. */
+  protected get headerFields(): Pick<SnapshotHeader, 'format' | 'next' | 'time' | 'ballot' | 'membership' | 'passed'> {
     const { format, next, time, ballot, membership } = this;
-    return { format, next, time, ballot, membership, passed: this.passed.saved() };
+    return { format, next, time, ballot, membership, passed: this.passed.encode() };
   }
 
   /** Restores this state from a snapshot header. */
   protected restoreLog({ format, next, time, ballot, membership, passed }: SnapshotHeader): void {
     this.passed.restore(next, passed);
-    this.goTo(next, time);
+    this.advanceTo(next, time);
     this.#leaderFence.format = format;
     this.#leaderFence.ballot = ballot;
     this.#membership = membership;

@@ -1,4 +1,4 @@
-import { ByteReader, ByteWriter, sizeOfAscii, sizeOfBlob } from '../../encoding/bytes.js';
+import { ByteReader, ByteWriter, sizeOfAscii, sizeOfBlob } from '../../encoding/byte-reader-writer.js';
 
 /** Limits on the size of the session table. */
 export interface SessionLimits {
@@ -19,14 +19,17 @@ interface Session {
   readonly nonce: string;
   floor: number;
   bytes: number;
-  /** Results by sequence number. A number at or above the floor that is missing here was never executed. */
+  /**
+   * The cached results of the session's batches, by sequence number. A batch that is missing here, and that the client has not
+   * acknowledged, was never executed.
+   */
   readonly results: Map<number, Uint8Array>;
 }
 
 /** A summary of a session's stored state. */
 export interface SessionSummary {
   readonly id: number;
-  /** The client knows the outcome of all batches with a lower sequence number. */
+  /** The client's acknowledgment: it knows the outcome of every batch of this session with a sequence number below this one. */
   readonly floor: number;
   /** The sequence numbers whose results are cached. */
   readonly results: readonly number[];
@@ -37,7 +40,7 @@ export type BatchStatus =
   | { readonly status: 'execute' }
   /** The batch was already executed, with this result. */
   | { readonly status: 'executed'; readonly result: Uint8Array }
-  /** A late duplicate: the batch is below the floor, so the client has already acknowledged its outcome. */
+  /** A late duplicate: the client has already acknowledged the outcome of this sequence number. */
   | { readonly status: 'stale' }
   /** The session was never opened, or was evicted. The batch is not executed, and it is unknown whether it was executed earlier. */
   | { readonly status: 'no session' }
@@ -66,17 +69,20 @@ export class SessionTable {
     return this.#sessions.size;
   }
 
-  /** True if no session has had a batch executed. */
+  /** True if no client session in this table has had a batch of commands executed yet. */
   get isUnused(): boolean {
     for (const { floor, results } of this.#sessions.values()) if (floor > 1 || results.size > 0) return false;
     return true;
   }
 
-  get remembered(): readonly SessionSummary[] {
+  get summaries(): readonly SessionSummary[] {
     return Array.from(this.#sessions, ([id, { floor, results }]) => ({ id, floor, results: [...results.keys()] }));
   }
 
-  /** Opens a session with id `index` and returns the id. For a nonce seen before, returns the session that it opened then. */
+  /**
+   * Opens a client session and returns its id, which is `index`, the slot of the opening entry. A retry with the same `nonce` returns the
+   * existing session instead.
+   */
   open(nonce: string, index: number): number {
     const existing = this.#byNonce.get(nonce);
     if (existing !== undefined) return existing;
@@ -87,9 +93,10 @@ export class SessionTable {
   }
 
   /**
-   * Returns true if the client's nonce has one byte more than the usual 16, which signals that it understands replies with the log time.
+   * Returns true if the session's client understands replies that include the log time. A client signals that by opening the session with a
+   * nonce one byte longer than the usual 16.
    */
-  isMarked(id: number): boolean {
+  acceptsLogTime(id: number): boolean {
     return (this.#sessions.get(id)?.nonce.length ?? 0) > 2 * NONCE_BYTES;
   }
 
@@ -102,10 +109,12 @@ export class SessionTable {
     if (session === undefined) return NO_SESSION;
     this.#sessions.delete(id);
     this.#sessions.set(id, session);
-    if (floor > session.floor) this.#raise(session, floor);
-    // execute: its number is not forgotten
+    if (floor > session.floor) this.#raiseFloor(session, floor);
+    // Never execute a batch whose outcome the client has acknowledged: its result was discarded, so it could not be recognized as a retry.
+    // Spec rule "execute: its number is not forgotten"
     if (seq < session.floor) return STALE;
-    // execute: its number is not known to have happened
+    // Answer a retry of an executed batch with the cached result, instead of executing it again.
+    // Spec rule "execute: its number is not known to have happened"
     const result = session.results.get(seq);
     if (result !== undefined) return { status: 'executed', result };
     return session.results.size >= this.limits.outstanding ? TOO_MANY : EXECUTE;
@@ -122,7 +131,7 @@ export class SessionTable {
     this.#evict();
   }
 
-  #raise(session: Session, floor: number): void {
+  #raiseFloor(session: Session, floor: number): void {
     session.floor = floor;
     for (const [seq, result] of session.results)
       if (seq < floor) {

@@ -1,5 +1,5 @@
-import { ByteReader, ByteWriter } from '../../encoding/bytes.js';
-import { type Field, index, list, structure, u32 } from '../../encoding/fields.js';
+import { ByteReader, ByteWriter } from '../../encoding/byte-reader-writer.js';
+import { type Field, index, list, structure, u32 } from '../../encoding/field-codecs.js';
 import { type Entry, EntryType, emptyEntry } from './entry.js';
 import type { LeaderFence } from './leader-fence.js';
 
@@ -13,12 +13,12 @@ export interface SkippedCommands {
 export const skippedCommandsField: Field<SkippedCommands> = structure<SkippedCommands>({ slot: index, commands: list(u32, 4) });
 
 /**
- * Creates the entry that records skipped commands, in a slot after their batch. It is a tick with a payload. Versions that do not know this
- * payload would ignore it, and never reach the entry because they stop at the batch.
+ * Creates the log entry that records which commands of an earlier batch are skipped, encoded as a `Tick` entry with a payload. Older
+ * releases would ignore the payload, but never reach the entry, because they stop at the batch that threw.
  */
-export const skippedCommandsEntry = (time: number, firstBallot: string | undefined, passed: SkippedCommands): Entry => {
-  const writer = new ByteWriter(skippedCommandsField.size(passed));
-  skippedCommandsField.write(passed, writer);
+export const skippedCommandsEntry = (time: number, firstBallot: string | undefined, skipped: SkippedCommands): Entry => {
+  const writer = new ByteWriter(skippedCommandsField.size(skipped));
+  skippedCommandsField.write(skipped, writer);
   return { ...emptyEntry(EntryType.Tick, time), firstBallot, payload: writer.bytes };
 };
 
@@ -28,10 +28,13 @@ export const skippedCommandsIn = ({ type, payload }: Entry): SkippedCommands | u
 
 /** Scans later log slots for a record of the commands to skip in a batch, before that batch is executed. */
 export class LookAhead {
-  /** The next slot to scan. */
+  /** The next log slot to search for an entry that lists the batch's commands to skip. */
   next: number;
 
-  /** `leaderFence` is the leader fence as of the batch's slot. The scan mutates it. */
+  /**
+   * `slot` holds the batch. `leaderFence` identifies the leader in effect at that slot, so that deposed leaders' entries are ignored; the
+   * scan mutates it.
+   */
   constructor(
     private readonly slot: number,
     private readonly leaderFence: LeaderFence,
@@ -40,23 +43,26 @@ export class LookAhead {
   }
 
   /**
-   * Scans the chosen entries that follow the batch for its skip mark. Returns the indexes of the commands to skip, or undefined if no mark
-   * is chosen yet.
+   * Scans the chosen entries after the batch for one that records which of its commands to skip. Returns their indexes, or undefined if no
+   * such entry is chosen yet.
    */
-  look(entryAt: (slot: number) => Entry | undefined): readonly number[] | undefined {
+  scan(entryAt: (slot: number) => Entry | undefined): readonly number[] | undefined {
     for (let entry = entryAt(this.next); entry !== undefined; entry = entryAt(++this.next)) {
       this.leaderFence.follow(entry);
-      const passed = skippedCommandsIn(entry);
-      if (passed?.slot === this.slot && !this.leaderFence.isOver(entry, true)) return passed.commands;
+      const skipped = skippedCommandsIn(entry);
+      if (skipped?.slot === this.slot && !this.leaderFence.isAbandoned(entry, true)) return skipped.commands;
     }
     return undefined;
   }
 }
 
-/** Max number of batches to remember. The log records skipped commands soon after their batch. */
+/**
+ * Max number of batches that `SkipHistory` remembers as having skipped commands. A bound is safe, because the log entry that records a skip
+ * follows soon after its batch.
+ */
 const MAX_REMEMBERED_BATCHES = 10_000;
 
-const rememberedField = structure<{ readonly since: number; readonly slots: readonly number[] }>({ since: index, slots: list(index, 8) });
+const historyField = structure<{ readonly since: number; readonly slots: readonly number[] }>({ since: index, slots: list(index, 8) });
 
 /**
  * The most recent batches in which commands were skipped. They are stored in snapshots, because a node that installs a snapshot may still
@@ -64,7 +70,10 @@ const rememberedField = structure<{ readonly since: number; readonly slots: read
  */
 export class SkipHistory {
   #slots = new Set<number>();
-  /** Nothing is known about batches below this slot, because an older version wrote the snapshot. */
+  /**
+   * The slot from which this history is valid. Skips in earlier batches are unknown, because the state came from a snapshot of an older
+   * release, which did not record them.
+   */
   #since = 0;
 
   add(slot: number): void {
@@ -77,19 +86,19 @@ export class SkipHistory {
     return slot < this.#since || this.#slots.has(slot);
   }
 
-  saved(): Uint8Array {
-    const remembered = { since: this.#since, slots: [...this.#slots] };
-    const writer = new ByteWriter(rememberedField.size(remembered));
-    rememberedField.write(remembered, writer);
+  encode(): Uint8Array {
+    const history = { since: this.#since, slots: [...this.#slots] };
+    const writer = new ByteWriter(historyField.size(history));
+    historyField.write(history, writer);
     return writer.bytes;
   }
 
   /**
-   * Resets the set after the state was replaced by a snapshot of all slots below `next`. `saved` is the set stored in that snapshot. Throws
-   * `MalformedError`.
+   * Restores the record of which batches had skipped commands, from a snapshot of all slots below `next`. `saved` is the encoded record in
+   * that snapshot, if any. Throws `MalformedError`.
    */
   restore(next: number, saved: Uint8Array | undefined): void {
-    const { since, slots } = saved === undefined ? { since: next, slots: [] } : rememberedField.read(new ByteReader(saved));
+    const { since, slots } = saved === undefined ? { since: next, slots: [] } : historyField.read(new ByteReader(saved));
     this.#since = since;
     this.#slots = new Set(slots);
   }

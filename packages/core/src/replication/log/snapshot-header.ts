@@ -1,30 +1,33 @@
-import { ByteReader, ByteWriter, sizeOfAscii, sizeOfBlob } from '../../encoding/bytes.js';
+import { ByteReader, ByteWriter, sizeOfAscii, sizeOfBlob } from '../../encoding/byte-reader-writer.js';
 import { StorageError } from '../../errors.js';
 import { MEMBERS_FORMAT, NEWEST_FORMAT } from './entry.js';
-import { decodeMembership, encodeMembership, type Membership } from './membership.js';
+import { decodeMembership, encodeMembership, type Membership } from './membership-types-and-codecs.js';
 
 /** The snapshot header, which precedes the state machine's state. */
 export interface SnapshotHeader {
-  /** The log format, which also determines the snapshot format. */
+  /** The log's format version when the snapshot was taken, which also determines how the snapshot is encoded. */
   readonly format: number;
   /** The snapshot covers all slots below this one. */
   readonly next: number;
   readonly time: number;
-  /** The ballot of the barrier in effect. */
+  /** The ballot of the leader whose proposals take effect at this point of the log, as set by that leader's first entry (barrier). */
   readonly ballot: string | undefined;
   readonly membership: Membership | undefined;
   readonly sessions: Uint8Array;
   /** The encoded change log of recently executed batches, if it is retained. */
   readonly changes: Uint8Array | undefined;
-  /** The encoded set of batches with skipped commands. Absent if an older version wrote the snapshot. */
+  /**
+   * The encoded `SkipHistory`: the slots of batches in which commands threw and were skipped. Absent if an older release wrote the
+   * snapshot.
+   */
   readonly passed?: Uint8Array | undefined;
-  /** The encoded calls that the state machine executed after the state that follows this header. */
+  /** Encoded state machine calls to replay after restoring the state that follows this header. Present if that state is an earlier copy. */
   readonly since?: Uint8Array | undefined;
 }
 
 const EMPTY_BYTES = new Uint8Array(0);
 
-/** Returns the encoding of an empty change log, for snapshots without configured retention. */
+/** Encodes an empty change feed buffer that starts at slot `next`, for snapshots that retain no executed batches. */
 const noChanges = (next: number): Uint8Array => {
   const writer = new ByteWriter(12);
   writer.f64(next);
@@ -33,12 +36,15 @@ const noChanges = (next: number): Uint8Array => {
 };
 
 /** Encodes a snapshot header. */
-export const encodeSnapshotHeader = (head: SnapshotHeader): Uint8Array => {
-  const { format, next, time, ballot = '', membership, sessions, passed, since, changes = passed && noChanges(next) } = head;
+export const encodeSnapshotHeader = (header: SnapshotHeader): Uint8Array => {
+  const { format, next, time, ballot = '', membership, sessions, passed, since, changes = passed && noChanges(next) } = header;
   const members = membership === undefined ? EMPTY_BYTES : encodeMembership(membership);
-  const later = (format > 1 ? sizeOfAscii(ballot) : 0) + (format >= MEMBERS_FORMAT ? sizeOfBlob(members) : 0);
+  const formatFieldBytes = (format > 1 ? sizeOfAscii(ballot) : 0) + (format >= MEMBERS_FORMAT ? sizeOfBlob(members) : 0);
   const writer = new ByteWriter(
-    21 + sessions.length + later + [changes, passed, since].reduce((size, blob) => size + (blob === undefined ? 0 : sizeOfBlob(blob)), 0),
+    21 +
+      sessions.length +
+      formatFieldBytes +
+      [changes, passed, since].reduce((size, blob) => size + (blob === undefined ? 0 : sizeOfBlob(blob)), 0),
   );
   writer.u8(format);
   writer.f64(next);
@@ -46,7 +52,7 @@ export const encodeSnapshotHeader = (head: SnapshotHeader): Uint8Array => {
   if (format > 1) writer.ascii(ballot);
   if (format >= MEMBERS_FORMAT) writer.blob(members);
   writer.blob(sessions);
-  // These fields come last, because older versions do not read them.
+  // The optional fields come last, because older releases stop reading before them.
   if (changes !== undefined) writer.blob(changes);
   if (passed !== undefined) writer.blob(passed);
   if (since !== undefined) writer.blob(since);
@@ -54,8 +60,8 @@ export const encodeSnapshotHeader = (head: SnapshotHeader): Uint8Array => {
 };
 
 /** Decodes a snapshot header. Throws `MalformedError` or `StorageError` (`SNAPSHOT_VERSION`). */
-export const decodeSnapshotHeader = (piece: Uint8Array): SnapshotHeader => {
-  const reader = new ByteReader(piece);
+export const decodeSnapshotHeader = (chunk: Uint8Array): SnapshotHeader => {
+  const reader = new ByteReader(chunk);
   const format = reader.u8();
   if (format < 1 || format > NEWEST_FORMAT) throw new StorageError('SNAPSHOT_VERSION', newerFormatMessage('a snapshot', format));
   const next = reader.index();
@@ -70,7 +76,9 @@ export const decodeSnapshotHeader = (piece: Uint8Array): SnapshotHeader => {
   return { format, next, time, ballot: ballot || undefined, membership, sessions, changes, passed, since };
 };
 
-/** Reads a snapshot's next slot and log time from its first bytes. */
+/**
+ * Reads from the start of a snapshot's header the first slot that the snapshot does not cover (`next`), and the log's time at that point.
+ */
 export const snapshotPositionOf = (snapshot: Uint8Array): { readonly next: number; readonly time: number } => {
   const reader = new ByteReader(snapshot);
   reader.u8();

@@ -1,4 +1,4 @@
-import { MalformedError } from '../../encoding/bytes.js';
+import { MalformedError } from '../../encoding/byte-reader-writer.js';
 import { batchOf, type Codec } from '../codec.js';
 
 /** A command or query in a log that several partitions share. */
@@ -8,8 +8,8 @@ export interface PartitionCall<Call = unknown> {
 }
 
 /*
- * This format is persisted in logs on disk. A call or a batch is encoded by the state machine's own codec, followed by a trailer: the
- * partition of each call (u16), and then the number of calls (u32), all little-endian.
+ * Size in bytes of a partition number in the trailer of a call or batch. The state machine's own encoding is followed by the partition of
+ * each call (u16), and then the number of calls (u32), all little-endian. This format is persisted in logs on disk.
  */
 const PARTITION_BYTES = 2;
 const COUNT_BYTES = 4;
@@ -20,7 +20,10 @@ const MAX_ON_HEAP_BYTES = 64;
 
 const u16 = (bytes: Uint8Array, at: number): number => (bytes[at] as number) | ((bytes[at + 1] as number) << 8);
 
-/** Copies `payload` into a buffer that has a trailer for `count` calls. The caller fills in the partitions. */
+/**
+ * Copies `payload` into a buffer that ends with room for the partition numbers of `count` calls, and then `count` itself. The caller fills
+ * in the partition numbers.
+ */
 const withTrailer = (payload: Uint8Array, count: number): Uint8Array => {
   const end = payload.length + count * PARTITION_BYTES;
   const bytes = new Uint8Array(end + COUNT_BYTES);
@@ -39,13 +42,13 @@ const writePartition = (bytes: Uint8Array, at: number, partition: number): void 
   bytes[at + 1] = partition >>> 8;
 };
 
-/** Returns the offset of the trailer, or a negative number if the bytes have none, as is the case for internal queries. */
+/** Returns the offset of the partition numbers that trail an encoded call or batch. Negative if there are none, as in internal queries. */
 const findTrailer = (bytes: Uint8Array): number => {
   const end = bytes.length - COUNT_BYTES;
   return end < 0 ? end : end - (u16(bytes, end) + u16(bytes, end + 2) * 0x1_0000) * PARTITION_BYTES;
 };
 
-/** Returns the offset of the trailer. Throws `MalformedError`. */
+/** Returns the offset of the partition numbers that trail an encoded call or batch. Throws `MalformedError` if there are none. */
 const trailerOffset = (bytes: Uint8Array): number => {
   const offset = findTrailer(bytes);
   if (offset < 0) throw new MalformedError('a call to a shared log does not name its partition');
@@ -72,7 +75,7 @@ const encodeSingle = (payload: Uint8Array, partition: number): Uint8Array => {
 export const partitionCodec = (inner: Codec<unknown>): Codec<PartitionCall> => {
   const innerBatch = batchOf(inner);
   const { olderLogs } = inner;
-  const encode: Codec<PartitionCall>['encode'] = ({ partition, call }, most) => encodeSingle(inner.encode(call, most), partition);
+  const encode: Codec<PartitionCall>['encode'] = ({ partition, call }, maxBytes) => encodeSingle(inner.encode(call, maxBytes), partition);
   const join = (encoded: readonly Uint8Array[]): Uint8Array => {
     const payload = innerBatch.join(encoded.map(payloadOf));
     const bytes = withTrailer(payload, encoded.length);

@@ -1,13 +1,16 @@
-import { MalformedError } from '../../encoding/bytes.js';
+import { MalformedError } from '../../encoding/byte-reader-writer.js';
 import type { Codec } from '../codec.js';
 import type { At, Restoring, StateMachine, StateMachineCodecs } from '../state-machine.js';
-import { plainData } from '../values/plain-data.js';
+import { plainData } from '../values/plain-data-codec.js';
 import { managedStateOf, setManagedState } from '../values/value-machine.js';
-import { valueSnapshot } from '../values/wrapped-values.js';
+import { valueSnapshot } from '../values/wrapper-registry.js';
 import { type PartitionCall, partitionCodec } from './codecs.js';
-import { combinedDigest, SharedValues } from './shared-values.js';
+import { combinedDigest, SharedValues } from './combined-partition-state.js';
 
-/** Each snapshot chunk starts with the index of its machine, as a little-endian u16. This format is persisted. */
+/**
+ * Size in bytes of the prefix of each snapshot chunk: the index of the partition's state machine that wrote the chunk, as a little-endian
+ * u16. This format is persisted.
+ */
 const INDEX_BYTES = 2;
 
 /**
@@ -21,10 +24,14 @@ export class SharedMachine implements StateMachine<PartitionCall, unknown, Parti
   readonly digest?: () => string;
   readonly takeWriteDigest?: () => number;
   readonly deadline?: () => number | undefined;
-  /** Defined if all partitions are replicated values. */
+  /**
+   * The partitions' values combined into one state, so that a slot can be rolled back across them. Undefined unless all partitions are
+   * replicated values.
+   */
   readonly #values: SharedValues | undefined;
-  /** The indexes of the machines that may have changed since the last write digest, and a flag for each machine that is among them. */
+  /** The indexes of the partitions' machines that may have changed since `takeWriteDigest` was last called. */
   readonly #touched: number[] = [];
+  /** For each partition's machine, true if its index is in `#touched`. */
   readonly #isTouched: boolean[];
 
   constructor(
@@ -33,8 +40,8 @@ export class SharedMachine implements StateMachine<PartitionCall, unknown, Parti
     private readonly logs: number,
   ) {
     const { codecs, engine } = machines[0] as StateMachine;
-    const extended = (kind: 'command' | 'query'): Codec<PartitionCall> => partitionCodec(codecs?.[kind] ?? plainData(kind));
-    this.codecs = { ...codecs, command: extended('command'), query: extended('query') };
+    const codecWithPartition = (kind: 'command' | 'query'): Codec<PartitionCall> => partitionCodec(codecs?.[kind] ?? plainData(kind));
+    this.codecs = { ...codecs, command: codecWithPartition('command'), query: codecWithPartition('query') };
     this.resultsAreOwn = machines.every(({ resultsAreOwn }) => resultsAreOwn === true);
     this.#isTouched = machines.map(() => false);
     if (engine !== undefined) this.engine = engine;
@@ -109,7 +116,10 @@ export class SharedMachine implements StateMachine<PartitionCall, unknown, Parti
     return this.machines[Math.floor(partition / this.logs)] as StateMachine;
   }
 
-  /** Returns the machine at `index`, which the caller is about to modify. */
+  /**
+   * Returns the state machine of the partition at `index`, for a caller that is about to modify it. Includes that partition in the slot's
+   * transaction and in the next digest of writes.
+   */
   #touch(index: number): StateMachine {
     if (this.#isTouched[index] === false) {
       this.#isTouched[index] = true;
@@ -123,7 +133,10 @@ export class SharedMachine implements StateMachine<PartitionCall, unknown, Parti
     for (const index of this.machines.keys()) this.#touch(index);
   }
 
-  /** A machine without writes adds nothing, so the result does not depend on which machines a replica has restored or rolled back. */
+  /**
+   * Returns a digest of all partitions' writes since the last call, for detecting divergence. A partition without writes adds nothing, so
+   * the result does not depend on which partitions a replica has restored or rolled back.
+   */
   #takeWriteDigest(): number {
     let digest = 0;
     for (let index = this.#touched.pop(); index !== undefined; index = this.#touched.pop()) {
@@ -154,7 +167,7 @@ function* indexedChunks(snapshots: readonly Iterable<Uint8Array>[]): Generator<U
         yield indexed;
       }
   } finally {
-    // If the reader stopped early, release the snapshots that it has not reached.
+    // If the combined snapshot was not read to its end, close the snapshots of the remaining partitions to free their resources.
     for (const snapshot of snapshots.slice(index + 1)) snapshot[Symbol.iterator]().return?.();
   }
 }

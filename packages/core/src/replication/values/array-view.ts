@@ -1,9 +1,9 @@
 import { NotPlainError } from './deep-copy.js';
-import { ValueIterator } from './iterator.js';
-import { expose, isForeign, Owned, rawOf } from './ownership.js';
+import { ValueIterator } from './iterator-base-class.js';
+import { ABSENT } from './mutation-digest.js';
 import { INSPECT, ProxyView } from './proxy-view.js';
+import { expose, isForeign, Owned, rawOf } from './tracked-object-marker.js';
 import { type Adopt, beginWrite, type Container } from './transaction.js';
-import { ABSENT } from './write-digest.js';
 
 class Placeholder extends Array<unknown> {
   [INSPECT](): object {
@@ -11,7 +11,10 @@ class Placeholder extends Array<unknown> {
   }
 }
 
-/** Sentinel key for stored values whose indexes have shifted. It causes the whole array to be searched. */
+/**
+ * Stands in for the index of an outside object that a command stored in the array, once the object has moved, as after a splice. The whole
+ * array is then searched for objects to replace with tracked copies.
+ */
 const ANYWHERE = -1;
 /** Max number of items to spread as arguments. More could overflow the stack. */
 const MAX_SPREAD_ITEMS = 1000;

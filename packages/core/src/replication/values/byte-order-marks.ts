@@ -20,22 +20,22 @@ export const doubleByteOrderMarks = (bytes: Uint8Array): Uint8Array => {
   if (bytes.length <= MAX_SHORT_STRING_BYTES || !hasMark(bytes)) return bytes;
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const parts: Uint8Array[] = [];
-  let copied = 0;
+  let copiedUpTo = 0;
   // A flat scan visits every value at any depth, because the header of an array or map holds only an element count.
   for (let at = 0; at < bytes.length; ) {
-    const first = bytes[at] as number;
-    const counted = PREFIX_BYTES_BY_TYPE[first] ?? 0;
-    const from = at + 1 + (first >= 0xc0 && first < 0xe0 ? (FIXED_BYTES_BY_TYPE[first - 0xc0] as number) : 0);
-    // The input is truncated, which the decoder will report.
+    const typeByte = bytes[at] as number;
+    const prefixBytes = PREFIX_BYTES_BY_TYPE[typeByte] ?? 0;
+    const from = at + 1 + (typeByte >= 0xc0 && typeByte < 0xe0 ? (FIXED_BYTES_BY_TYPE[typeByte - 0xc0] as number) : 0);
+    // Stop scanning if the MessagePack data ends inside this value. The decoder will report the truncation.
     if (from > bytes.length) break;
-    const length = first >= 0xa0 && first < 0xc0 ? first & 0x1f : countAt(view, at + 1, counted);
-    if (first >= 0xd9 && first <= 0xdb && length > MAX_SHORT_STRING_BYTES && isMark(bytes, from)) {
-      parts.push(bytes.subarray(copied, at), stringHead(length + BOM.length));
-      copied = from;
+    const length = typeByte >= 0xa0 && typeByte < 0xc0 ? typeByte & 0x1f : readLength(view, at + 1, prefixBytes);
+    if (typeByte >= 0xd9 && typeByte <= 0xdb && length > MAX_SHORT_STRING_BYTES && isMark(bytes, from)) {
+      parts.push(bytes.subarray(copiedUpTo, at), stringHeader(length + BOM.length));
+      copiedUpTo = from;
     }
     at = from + length;
   }
-  return parts.length === 0 ? bytes : concatBytes([...parts, bytes.subarray(copied)]);
+  return parts.length === 0 ? bytes : concatBytes([...parts, bytes.subarray(copiedUpTo)]);
 };
 
 const hasMark = (bytes: Uint8Array): boolean => {
@@ -45,13 +45,13 @@ const hasMark = (bytes: Uint8Array): boolean => {
 
 const isMark = (bytes: Uint8Array, at: number): boolean => BOM.every((byte, i) => bytes[at + i] === byte);
 
-const countAt = (view: DataView, at: number, size: number): number => {
+const readLength = (view: DataView, at: number, size: number): number => {
   if (size === 0) return 0;
   return size === 1 ? view.getUint8(at) : size === 2 ? view.getUint16(at) : view.getUint32(at);
 };
 
 /** Returns the MessagePack header of a string of `length` bytes, followed by a byte order mark. */
-const stringHead = (length: number): Uint8Array => {
+const stringHeader = (length: number): Uint8Array => {
   const head = new Uint8Array(5 + BOM.length);
   head[0] = 0xdb;
   new DataView(head.buffer).setUint32(1, length);

@@ -1,14 +1,15 @@
-import { ValueIterator } from './iterator.js';
-import { expose, Owned, rawOf, type Tracker } from './ownership.js';
+import { ValueIterator } from './iterator-base-class.js';
+import { MAP, SET } from './native-container-operations.js';
 import { INSPECT } from './proxy-view.js';
-import { MAP, SET } from './storage.js';
-import { CollectionTable } from './table.js';
+import { expose, Owned, rawOf, type Tracker } from './tracked-object-marker.js';
+import { CollectionTable } from './transactional-container.js';
 
 type Pair = [key: unknown, value: unknown];
 type Callback = (value: unknown, key: unknown, collection: object) => void;
 
 /**
- * Iterates over the raw collection and then over the uncommitted additions. Like a native iterator, it sees changes made during iteration.
+ * Iterates over a tracked `Map` or `Set`: first over the underlying collection, then over the additions that are not committed yet. Like a
+ * native iterator, it sees changes made during iteration.
  */
 class TableIterator extends ValueIterator {
   #pairs: Iterator<Pair>;
@@ -41,7 +42,7 @@ const tableOf = (collection: object): CollectionTable => Owned.table(collection)
 const pickKey = (pair: Pair): unknown => expose(pair[0]);
 const pickValue = (pair: Pair): unknown => expose(pair[1]);
 const pickBoth = (pair: Pair): Pair => [expose(pair[0]), expose(pair[1])];
-/** Returns the raw key, with -0 normalized to 0 as `Map` and `Set` do. */
+/** Returns a key as the collection stores it: without its tracking proxy, and with -0 normalized to 0 as `Map` and `Set` do. */
 const keyOf = (key: unknown): unknown => (key === 0 ? 0 : rawOf(key));
 
 const COMMON = {

@@ -1,20 +1,21 @@
-import { classify, contentsOf } from './contents.js';
-import { encodeData } from './data-chunks.js';
+import { encodeData } from './compatible-data-encoding.js';
+import { classify, contentsOf } from './container-contents.js';
+import { detach } from './copy-out.js';
 import { NotPlainError } from './deep-copy.js';
-import { detach } from './detach.js';
 import { writePages } from './entry-pages.js';
-import { isObject, Owned } from './ownership.js';
+import { isObject, Owned } from './tracked-object-marker.js';
 
 /**
- * Returns a snapshot in the encoding of earlier releases, for protocols whose logs have no formats: there a node cannot know that all its
- * peers read the streamed encoding. The snapshot is encoded eagerly. Returns undefined if that encoding cannot represent the value exactly.
+ * Returns a snapshot in the encoding of earlier releases, or undefined if that encoding cannot represent the value exactly. It serves
+ * protocols whose logs have no format version, where a node cannot know that all its peers can read the newer, streamed encoding. The
+ * snapshot is encoded eagerly.
  */
 export const compatibleSnapshot = (root: unknown, isEntries: boolean): Iterable<Uint8Array> | undefined => {
   try {
     if (!isEntries) return encodeData(detach(root));
     return areIndependent(root as object) ? writePages(detach(root) as Map<string, unknown>) : undefined;
   } catch (error) {
-    // The value is nested too deeply.
+    // `NotPlainError` here means that the value is nested too deeply for the encoding of earlier releases.
     if (error instanceof NotPlainError) return undefined;
     throw error;
   }

@@ -13,10 +13,13 @@ export interface CopyResult<Value> {
   readonly instance: object | undefined;
 }
 
-/** How to copy an object that is referenced more than once. With `own`, each reference gets a separate copy. */
+/**
+ * How to copy an object that is referenced more than once: `as it is` preserves the sharing, and `own` gives each reference a separate
+ * copy.
+ */
 export type SharingPolicy = 'as it is' | 'own';
 
-/** How to treat functions in an object that also has data properties. */
+/** Whether the functions in an object that also has data properties are refused as non-data, or omitted from the copy like methods. */
 export type MethodPolicy = 'refused' | 'left out';
 
 /** Reports a value that snapshots cannot preserve, and its path. */
@@ -36,9 +39,12 @@ export class NotPlainError extends RefusedError {
 export const isNotPlain = (error: unknown): error is NotPlainError =>
   error instanceof RefusedError && error.code === 'NOT_PLAIN_DATA' && 'found' in error;
 
-/** Builds the operator message for an unsupported value that was dropped because the command could not be refused. */
+/**
+ * Builds the operator's warning that a value which snapshots cannot preserve was dropped from the state, because the command that stored it
+ * could not be refused.
+ */
 export const droppedValueMessage = ({ message }: NotPlainError): string =>
-  `${message}. A command has put it there lately, and it is gone now, as it would be after a restart`;
+  `${message}. A recent command stored it, and it has been dropped, as it would be after a restart`;
 
 /**
  * Deep-copies any JavaScript data. A class instance is copied as its data properties, or as the result of its `toJSON`; a getter as its
@@ -96,118 +102,122 @@ class Copier {
 
   copy(value: unknown): unknown {
     this.size++;
-    if (typeof value === 'object') return value === null ? null : this.#object(value);
-    return typeof value === 'function' || typeof value === 'symbol' ? this.#lose(value, `a ${typeof value}`) : value;
+    if (typeof value === 'object') return value === null ? null : this.#copyObject(value);
+    return typeof value === 'function' || typeof value === 'symbol' ? this.#recordLoss(value, `a ${typeof value}`) : value;
   }
 
-  #lose(part: unknown, what: string): undefined {
+  #recordLoss(part: unknown, what: string): undefined {
     this.lost ??= { part, what };
   }
 
-  #object(value: object): unknown {
-    const known = this.#copies.get(value);
-    if (known !== undefined) return known;
+  #copyObject(value: object): unknown {
+    const existing = this.#copies.get(value);
+    if (existing !== undefined) return existing;
     if (++this.#depth > MAX_NESTING_DEPTH) throw new RangeError('nested too deep');
-    const copy = Object.getPrototypeOf(value) === Object.prototype ? this.#plain(value, {}) : this.#other(value);
-    // The entry is removed only after the object was copied, so cycles are preserved.
+    const copy = Object.getPrototypeOf(value) === Object.prototype ? this.#copyPlain(value, {}) : this.#copyByType(value);
+    // Forget the copy, so that the next reference to this object gets its own. Doing so only after copying its contents preserves cycles.
     if (this.sharingPolicy === 'own') this.#copies.delete(value);
     this.#depth--;
     return copy;
   }
 
-  #met<Copy>(value: object, copy: Copy): Copy {
+  #register<Copy>(value: object, copy: Copy): Copy {
     this.#copies.set(value, copy);
     return copy;
   }
 
-  #plain(value: object, copy: object): unknown {
-    this.#met(value, copy);
-    const method = this.#parts(value, copy as Record<string, unknown>);
-    // The object holds only functions, so they must have been meant as its content.
-    if (method !== undefined && Object.keys(copy).length === 0) this.#lose(method, 'a function');
+  #copyPlain(value: object, copy: object): unknown {
+    this.#register(value, copy);
+    const method = this.#copyProperties(value, copy as Record<string, unknown>);
+    // Functions next to data are omitted like methods. In an object with nothing but functions, they must be its content, so report them as
+    // lost data.
+    if (method !== undefined && Object.keys(copy).length === 0) this.#recordLoss(method, 'a function');
     return copy;
   }
 
   /** Copies the properties of `value` into `copy`. Returns the first function that was omitted, if any. */
-  #parts(value: object, copy: Record<string, unknown>): unknown {
+  #copyProperties(value: object, copy: Record<string, unknown>): unknown {
     let method: unknown;
     for (const key in value) {
       const part = (value as Readonly<Record<string, unknown>>)[key];
-      const isPlace = key !== '__proto__';
-      if (isPlace && typeof part !== 'object' && typeof part !== 'function' && typeof part !== 'symbol') {
+      const isAssignable = key !== '__proto__';
+      if (isAssignable && typeof part !== 'object' && typeof part !== 'function' && typeof part !== 'symbol') {
         this.size++;
         copy[key] = part;
       } else if (typeof part === 'function' && this.methodPolicy === 'left out') method ??= part;
       else if (Object.hasOwn(value, key)) {
-        const own = this.copy(part);
-        if (isPlace) copy[key] = own;
-        else Object.defineProperty(copy, key, { value: own, writable: true, enumerable: true, configurable: true });
+        const partCopy = this.copy(part);
+        if (isAssignable) copy[key] = partCopy;
+        else Object.defineProperty(copy, key, { value: partCopy, writable: true, enumerable: true, configurable: true });
       }
     }
     return method;
   }
 
-  #other(value: object): unknown {
-    if (Array.isArray(value)) return this.#array(value);
+  #copyByType(value: object): unknown {
+    if (Array.isArray(value)) return this.#copyArray(value);
     const kind = kindOf(value);
     switch (kind) {
       case 'Object':
-        return this.#instance(value);
+        return this.#copyInstance(value);
       case 'Date':
-        return this.#met(value, new Date((value as Date).getTime()));
+        return this.#register(value, new Date((value as Date).getTime()));
       case 'Map': {
-        const copy = this.#met(value, new Map());
+        const copy = this.#register(value, new Map());
         for (const [key, part] of value as ReadonlyMap<unknown, unknown>) copy.set(this.copy(key), this.copy(part));
         return copy;
       }
       case 'Set': {
-        const copy = this.#met(value, new Set());
+        const copy = this.#register(value, new Set());
         for (const part of value as ReadonlySet<unknown>) copy.add(this.copy(part));
         return copy;
       }
       case 'ArrayBuffer':
         this.size += Math.floor((value as ArrayBuffer).byteLength / BYTES_PER_SIZE_UNIT);
-        return this.#met(value, (value as ArrayBuffer).slice(0));
+        return this.#register(value, (value as ArrayBuffer).slice(0));
       default:
-        if (!ArrayBuffer.isView(value)) return this.#foreign(value, kind);
-        return this.#met(value, areNative(value) ? native(this.#view(value, kind) as Uint8Array) : this.#view(value, kind));
+        if (!ArrayBuffer.isView(value)) return this.#copyOpaque(value, kind);
+        return this.#register(value, areNative(value) ? native(this.#copyView(value, kind) as Uint8Array) : this.#copyView(value, kind));
     }
   }
 
-  #array(items: readonly unknown[]): unknown {
+  #copyArray(items: readonly unknown[]): unknown {
     // `concat` on a plain array preserves holes, and does not create an instance of an Array subclass.
-    const copy = this.#met(items, Array.prototype.concat.call([], items));
+    const copy = this.#register(items, Array.prototype.concat.call([], items));
     for (let i = 0; i < copy.length; i++) {
       const part = copy[i];
       if (typeof part === 'object' || typeof part === 'function' || typeof part === 'symbol') copy[i] = this.copy(part);
       else this.size++;
     }
-    // The result of `match` has `index` and other properties that are not elements.
+    // Also copy the named properties of an array returned by `String.prototype.match`, such as `index`.
     if (Object.hasOwn(items, 'index'))
       for (const key of Object.keys(items)) if (!(key in copy)) Object.assign(copy, { [key]: this.copy((items as never)[key]) });
     return copy;
   }
 
-  #instance(value: object): unknown {
+  #copyInstance(value: object): unknown {
     const prototype: unknown = Object.getPrototypeOf(value);
-    if (prototype === null) return this.#plain(value, Object.create(null));
-    // This is a plain object from another realm, such as the `vm` context in which a test runs.
-    if (Object.getPrototypeOf(prototype) === null) return this.#plain(value, {});
+    if (prototype === null) return this.#copyPlain(value, Object.create(null));
+    // An object whose prototype has no prototype is a plain object from another realm, such as the `vm` context in which a test runs.
+    if (Object.getPrototypeOf(prototype) === null) return this.#copyPlain(value, {});
     this.instance ??= value;
-    if (hasOwnForm(value)) return this.copy(value.toJSON());
-    const copy = this.#met(value, {});
-    this.#parts(Object.fromEntries(Object.entries(value)), copy);
+    if (hasToJSON(value)) return this.copy(value.toJSON());
+    const copy = this.#register(value, {});
+    this.#copyProperties(Object.fromEntries(Object.entries(value)), copy);
     return copy;
   }
 
-  /** Copies an object with inaccessible internal state, such as a Promise, WeakMap or error. It is lost unless it has `toJSON`. */
-  #foreign(value: object, kind: string): unknown {
-    if (!hasOwnForm(value)) return this.#lose(value, `${/^[AEIO]/.test(kind) ? 'an' : 'a'} ${kind}`);
+  /**
+   * Copies an object with inaccessible internal state, such as a Promise, WeakMap or error, by calling its `toJSON`. Without that method,
+   * the object is reported as lost.
+   */
+  #copyOpaque(value: object, kind: string): unknown {
+    if (!hasToJSON(value)) return this.#recordLoss(value, `${/^[AEIO]/.test(kind) ? 'an' : 'a'} ${kind}`);
     this.instance ??= value;
     return this.copy(value.toJSON());
   }
 
-  #view({ buffer, byteOffset, byteLength }: ArrayBufferView, kind: string): ArrayBufferView {
+  #copyView({ buffer, byteOffset, byteLength }: ArrayBufferView, kind: string): ArrayBufferView {
     this.size += Math.floor(byteLength / BYTES_PER_SIZE_UNIT);
     const bytes = buffer.slice(byteOffset, byteOffset + byteLength);
     return new (globalThis as unknown as Readonly<Record<string, new (bytes: ArrayBufferLike) => ArrayBufferView>>)[kind]!(bytes);
@@ -217,4 +227,4 @@ class Copier {
 /** Returns the type tag that `Object.prototype.toString` reports, which also works for objects from another realm. */
 export const kindOf = (value: object): string => Object.prototype.toString.call(value).slice('[object '.length, -1);
 
-const hasOwnForm = (value: object): value is { toJSON(): unknown } => 'toJSON' in value && typeof value.toJSON === 'function';
+const hasToJSON = (value: object): value is { toJSON(): unknown } => 'toJSON' in value && typeof value.toJSON === 'function';

@@ -1,4 +1,4 @@
-import { brandClass } from '../../package-copies.js';
+import { brandClass } from '../../duplicate-package-support.js';
 import type { NotPlainError } from './deep-copy.js';
 import { readPage, writePages } from './entry-pages.js';
 
@@ -58,9 +58,9 @@ export class Entries<Value> {
     return writePages(this);
   }
 
-  /** Adds the entries of one chunk produced by `pieces`. */
-  add(piece: Uint8Array): void {
-    for (const [key, value] of readPage(piece)) this.#map.set(key, value as Value);
+  /** Restores into this map the entries of one snapshot chunk that `pieces` produced. */
+  add(chunk: Uint8Array): void {
+    for (const [key, value] of readPage(chunk)) this.#map.set(key, value as Value);
   }
 
   /** @deprecated Does nothing. */
@@ -78,5 +78,5 @@ export class Entries<Value> {
 }
 
 /** Creates a map of values by string keys, for use as the initial value of a replicated state. */
-export const entries = <Value>(beginning: Readonly<Record<string, Value>> = {}): Entries<Value> =>
-  new Entries(new Map(Object.entries(beginning)));
+export const entries = <Value>(initial: Readonly<Record<string, Value>> = {}): Entries<Value> =>
+  new Entries(new Map(Object.entries(initial)));

@@ -1,5 +1,5 @@
 import { msgpack } from '../codec.js';
-import { decodeData, type EncodedData, encodeData } from './data-chunks.js';
+import { decodeData, type EncodedData, encodeData } from './compatible-data-encoding.js';
 
 const PAGE_BYTES = 65_536;
 
@@ -26,5 +26,5 @@ export const writePages = (entries: Iterable<readonly [string, unknown]>): Uint8
   ...pagesOf(Array.from(entries, ([key, value]) => [key, encodeData(value)] as const)),
 ];
 
-export const readPage = (piece: Uint8Array): (readonly [string, unknown])[] =>
-  codec.decode(piece).map(([key, ...value]) => [key, decodeData(value)]);
+export const readPage = (chunk: Uint8Array): (readonly [string, unknown])[] =>
+  codec.decode(chunk).map(([key, ...value]) => [key, decodeData(value)]);

@@ -1,8 +1,8 @@
 import { ConfigurationError } from '../../errors.js';
-import { Adopter } from './adopter.js';
+import { Adopter } from './copy-in.js';
 import { deepCopy, isNotPlain } from './deep-copy.js';
 import { Entries } from './entries.js';
-import { locate } from './locate.js';
+import { locate } from './find-path.js';
 import { pathTo } from './property-paths.js';
 import { lostMethodsOf } from './warnings.js';
 
@@ -17,38 +17,38 @@ const REMEDY = 'Keep data in the value, and functions in the program';
 
 /**
  * Validates an initial value. Returns a warning for the operator if it contains non-data, or a class instance whose methods commands will
- * not see; otherwise ''. `place` names the value as in the user's source, such as `replicated({ … }): initial`. Throws `ConfigurationError`
+ * not see; otherwise ''. `label` names the value as in the user's source, such as `replicated({ … }): initial`. Throws `ConfigurationError`
  * (`BAD_STATE_MACHINE`) if the value is refused.
  */
-export const checkInitialValue = (place: string, initial: unknown, apiStyle: ApiStyle): string => {
-  if (initial instanceof Entries) return remarkOnRefused(place, new Map(initial));
+export const checkInitialValue = (label: string, initial: unknown, apiStyle: ApiStyle): string => {
+  if (initial instanceof Entries) return unstorableWarning(label, new Map(initial));
   const { lost, instance } = deepCopy(initial);
   if (lost !== undefined) {
-    const found = `${place}${lost.found}, which would be lost before any command runs. ${REMEDY}`;
-    if (apiStyle === 'now') throw new ConfigurationError('BAD_STATE_MACHINE', found);
-    return found;
+    const message = `${label}${lost.found}, which would be lost before any command runs. ${REMEDY}`;
+    if (apiStyle === 'now') throw new ConfigurationError('BAD_STATE_MACHINE', message);
+    return message;
   }
-  return (instance && remarkOnInstance(`${place}${pathTo(initial, instance) ?? ''}`, instance)) || remarkOnRefused(place, initial);
+  return (instance && instanceWarning(`${label}${pathTo(initial, instance) ?? ''}`, instance)) || unstorableWarning(label, initial);
 };
 
-const remarkOnInstance = (place: string, instance: object): string => {
+const instanceWarning = (label: string, instance: object): string => {
   const { name } = instance.constructor;
-  if ('toJSON' in instance) return `${place} is an instance of ${name}; commands see the result of its toJSON instead`;
-  const without = lostMethodsOf(instance);
-  if (without === '') return '';
-  return `${place} is an instance of ${name}; commands see only its data, without ${without}. Turn its methods into functions that take the data`;
+  if ('toJSON' in instance) return `${label} is an instance of ${name}; commands see the result of its toJSON instead`;
+  const lostMethods = lostMethodsOf(instance);
+  if (lostMethods === '') return '';
+  return `${label} is an instance of ${name}; commands see only its data, without ${lostMethods}. Turn its methods into functions that take the data`;
 };
 
 /**
- * Returns a warning about a part that a command could not store, such as a getter. Earlier releases accepted such parts in `initial`, so
- * they are not refused.
+ * Returns a warning if the initial value has a part that commands may not store, such as a getter; otherwise ''. Earlier releases accepted
+ * such parts in `initial`, so they are not refused.
  */
-const remarkOnRefused = (place: string, initial: unknown): string => {
+const unstorableWarning = (label: string, initial: unknown): string => {
   try {
     new Adopter({ locate: (part) => locate(initial, part) }).adopt(initial);
     return '';
   } catch (error) {
     if (!isNotPlain(error)) throw error;
-    return `${place}${error.found}, so commands see only a fixed copy of its data. ${REMEDY}`;
+    return `${label}${error.found}, so commands see only a fixed copy of its data. ${REMEDY}`;
   }
 };

@@ -13,20 +13,24 @@ export interface Tree {
    * `Uint8Array`s, which are all decoded as `Buffer`, and the data contains no actual `Buffer`.
    */
   readonly isPlain: boolean | 'but for bytes';
-  /**
-   * The number of nodes in the tree. `expanded` is the number if every shared object were repeated for each reference, and is infinite for
-   * cyclic data.
-   */
+  /** The number of values (nodes) in the encoded tree, in which the contents of a shared object appear only once. */
   readonly size: number;
+  /**
+   * The number of values that the data would have if each shared object were written out once per reference, as plain MessagePack does.
+   * Infinite for cyclic data.
+   */
   readonly expanded: number;
 }
 
-/** Marks a special node. No human-written string starts with this character. */
+/**
+ * The first item of an array that encodes a value which MessagePack would alter (a special node). No human-written string starts with this
+ * character.
+ */
 const SPECIAL = '\u0000';
 
-/** The kinds of special nodes. The numbers are persisted in snapshots. */
+/** The type tags of special nodes, the arrays that encode values which MessagePack would alter. The numbers are persisted in snapshots. */
 const Kind = {
-  /** An array whose first item is `SPECIAL`. */
+  /** Escapes an ordinary array whose first item happens to be the marker `SPECIAL`, so that it is not decoded as another kind of value. */
   Array: 0,
   /** A reference to an earlier object, given by its zero-based index in traversal order. */
   Again: 1,
@@ -34,35 +38,38 @@ const Kind = {
   Set: 3,
   /** An array with holes or non-index keys, such as the result of `match`. Encoded as its length, then each key and value. */
   Sparse: 4,
-  /** An object with keys that MessagePack does not preserve. Encoded as each key and value. */
+  /** An object with a key that MessagePack would alter. It is encoded as a list of alternating keys and values. */
   Object: 5,
   /** An object without a prototype. */
   Bare: 6,
   /** A `Uint8Array`, which MessagePack would decode as a `Buffer`. */
   Bytes: 7,
   ArrayBuffer: 8,
-  /** A string with a lone surrogate, encoded as its UTF-16 code units. */
+  /** A string with a lone surrogate, which UTF-8 cannot represent. It is encoded as its UTF-16 code units. */
   Text: 9,
   BigInt: 10,
   NegativeZero: 11,
 } as const;
 type Kind = (typeof Kind)[keyof typeof Kind];
 
-/** Max nesting depth of the fast check. Deeper data takes the slow path, which can report that it is nested too deeply. */
+/**
+ * Max nesting depth that `isOrdinary`, the fast check for data that MessagePack preserves, examines. Deeper data takes the slow path, which
+ * can report that it is nested too deeply.
+ */
 const MAX_FAST_CHECK_DEPTH = 100;
 
 /** Returns true if plain MessagePack preserves the data without any preprocessing. This is a fast check, and most data passes it. */
 export const isOrdinary = (data: unknown): boolean =>
-  typeof data === 'object' && data !== null ? isOrdinaryObject(data, new VisitedSet(), 1) : isOrdinaryPart(data);
+  typeof data === 'object' && data !== null ? isOrdinaryObject(data, new VisitedSet(), 1) : isOrdinaryPrimitive(data);
 
-const isOrdinaryPart = (data: unknown): boolean => {
+const isOrdinaryPrimitive = (data: unknown): boolean => {
   switch (typeof data) {
     case 'string':
       return data.isWellFormed();
     case 'number':
       return data !== 0 || !Object.is(data, -0);
     case 'bigint':
-      return isShort(data);
+      return fitsIn64Bits(data);
     default:
       return data === undefined || data === null || typeof data === 'boolean';
   }
@@ -70,44 +77,48 @@ const isOrdinaryPart = (data: unknown): boolean => {
 
 /** A set of visited objects. Most data has only a few objects, for which an array is faster than a `Set`. */
 class VisitedSet {
-  readonly #few: object[] = [];
-  #all: Set<object> | undefined;
+  readonly #list: object[] = [];
+  #set: Set<object> | undefined;
 
   /** Adds an object. Returns true if it had not been visited before. */
   add(data: object): boolean {
-    if (this.#all === undefined) {
-      if (this.#few.includes(data)) return false;
-      if (this.#few.push(data) >= MAX_LINEAR_SCAN_OBJECTS) this.#all = new Set(this.#few);
+    if (this.#set === undefined) {
+      if (this.#list.includes(data)) return false;
+      if (this.#list.push(data) >= MAX_LINEAR_SCAN_OBJECTS) this.#set = new Set(this.#list);
       return true;
     }
-    if (this.#all.has(data)) return false;
-    this.#all.add(data);
+    if (this.#set.has(data)) return false;
+    this.#set.add(data);
     return true;
   }
 }
 const MAX_LINEAR_SCAN_OBJECTS = 10;
 
-const isOrdinaryObject = (data: object, met: VisitedSet, depth: number): boolean => {
-  if (!met.add(data) || depth > MAX_FAST_CHECK_DEPTH) return false;
+const isOrdinaryObject = (data: object, visited: VisitedSet, depth: number): boolean => {
+  if (!visited.add(data) || depth > MAX_FAST_CHECK_DEPTH) return false;
   if (Array.isArray(data)) {
     if (data[0] === SPECIAL || Object.hasOwn(data, 'index') || hasHole(data)) return false;
     for (const item of data)
-      if (!(typeof item === 'object' && item !== null ? isOrdinaryObject(item, met, depth + 1) : isOrdinaryPart(item))) return false;
+      if (!(typeof item === 'object' && item !== null ? isOrdinaryObject(item, visited, depth + 1) : isOrdinaryPrimitive(item)))
+        return false;
     return true;
   }
   const prototype: unknown = Object.getPrototypeOf(data);
   if (prototype !== Object.prototype) return prototype === Date.prototype || (ArrayBuffer.isView(data) && areNative(data));
   for (const key in data) {
     const part = (data as Readonly<Record<string, unknown>>)[key];
-    if (isOdd(key) || !(typeof part === 'object' && part !== null ? isOrdinaryObject(part, met, depth + 1) : isOrdinaryPart(part)))
+    if (
+      isUnsafeKey(key) ||
+      !(typeof part === 'object' && part !== null ? isOrdinaryObject(part, visited, depth + 1) : isOrdinaryPrimitive(part))
+    )
       return false;
   }
   return true;
 };
 
-const isShort = (number: bigint): boolean => BigInt.asIntN(64, number) === number || BigInt.asUintN(64, number) === number;
+const fitsIn64Bits = (number: bigint): boolean => BigInt.asIntN(64, number) === number || BigInt.asUintN(64, number) === number;
 
-/** Builds the lossless tree of `data`, which must be a copy made by `copied`. */
+/** Builds the lossless tree of `data`, which must be a copy made by `deepCopy`. */
 export const treeOf = (data: unknown): Tree => {
   const treeBuilder = new TreeBuilder();
   const root = treeBuilder.tree(data);
@@ -131,8 +142,11 @@ export const dataOf = (root: unknown): unknown => new TreeReader().value(root);
 class TreeBuilder {
   size = 0;
   expanded = 0;
-  readonly #numbers = new Map<object, number>();
-  /** Each object's contribution to `expanded`, by object index. Infinite while the object is still being traversed. */
+  readonly #indexes = new Map<object, number>();
+  /**
+   * For each object, by index, its number of nodes if shared objects were repeated for each reference. Infinite while the object is still
+   * being traversed, because a reference to it is then a cycle.
+   */
   readonly #expanded: number[] = [];
   #specials = 0;
   #plainBytes = 0;
@@ -154,7 +168,7 @@ class TreeBuilder {
       case 'number':
         return data === 0 && Object.is(data, -0) ? this.#special(Kind.NegativeZero) : data;
       case 'bigint':
-        return isShort(data) ? data : this.#special(Kind.BigInt, [String(data)]);
+        return fitsIn64Bits(data) ? data : this.#special(Kind.BigInt, [String(data)]);
       default:
         return data;
     }
@@ -166,14 +180,14 @@ class TreeBuilder {
   }
 
   #object(data: object): unknown {
-    const met = this.#numbers.get(data);
-    if (met !== undefined) {
-      this.expanded += this.#expanded[met] as number;
-      return this.#special(Kind.Again, [met]);
+    const earlierIndex = this.#indexes.get(data);
+    if (earlierIndex !== undefined) {
+      this.expanded += this.#expanded[earlierIndex] as number;
+      return this.#special(Kind.Again, [earlierIndex]);
     }
     const before = this.expanded;
     const number = this.#expanded.push(Number.POSITIVE_INFINITY) - 1;
-    this.#numbers.set(data, number);
+    this.#indexes.set(data, number);
     const tree = Array.isArray(data) ? this.#array(data) : this.#contents(data);
     this.#expanded[number] = this.expanded - before;
     return tree;
@@ -202,7 +216,7 @@ class TreeBuilder {
   }
 
   #array(items: readonly unknown[]): unknown {
-    // The result of `match` has `index` and other properties that are not elements.
+    // A plain MessagePack array would lose holes, and named properties such as the `index` of a `String.prototype.match` result.
     if (Object.hasOwn(items, 'index') || hasHole(items)) return this.#special(Kind.Sparse, [items.length, ...this.#entries(items)]);
     const trees = this.#trees(items);
     return items[0] === SPECIAL ? this.#special(Kind.Array, trees) : trees;
@@ -217,20 +231,22 @@ class TreeBuilder {
   #plain(data: object): unknown {
     if (Object.getPrototypeOf(data) === null) return this.#special(Kind.Bare, this.#entries(data));
     const keys = Object.keys(data);
-    if (keys.some(isOdd)) return this.#special(Kind.Object, this.#entries(data));
+    if (keys.some(isUnsafeKey)) return this.#special(Kind.Object, this.#entries(data));
     const tree: Record<string, unknown> = {};
     for (const key of keys) tree[key] = this.tree((data as Readonly<Record<string, unknown>>)[key]);
     return tree;
   }
 
-  /** Returns the trees of an object's keys and values, alternating. */
+  /** Encodes an object's keys and values losslessly, as a flat list in which they alternate. */
   #entries(data: object): unknown[] {
     return Object.entries(data).flatMap(([key, part]) => [this.tree(key), this.tree(part)]);
   }
 }
 
 class TreeReader {
-  /** The objects read so far, in the order in which `TreeBuilder` visited them. */
+  /**
+   * The objects decoded so far, in the order in which the encoder visited them. A repeated reference is encoded as an index into this list.
+   */
   readonly #objects: unknown[] = [];
 
   value(tree: unknown): unknown {
@@ -262,9 +278,9 @@ class TreeReader {
       case Kind.Text:
         return decodeUtf16(parts[0] as Uint8Array);
       case Kind.Bytes:
-        return this.#met(new Uint8Array(parts[0] as Uint8Array));
+        return this.#register(new Uint8Array(parts[0] as Uint8Array));
       case Kind.ArrayBuffer:
-        return this.#met(bufferOf(parts[0] as Uint8Array));
+        return this.#register(bufferOf(parts[0] as Uint8Array));
       default:
         return this.#collection(kind as Kind, parts);
     }
@@ -274,28 +290,28 @@ class TreeReader {
   #collection(kind: Kind, parts: readonly unknown[]): unknown {
     switch (kind) {
       case Kind.Array: {
-        const items = this.#met<unknown[]>([]);
+        const items = this.#register<unknown[]>([]);
         for (const part of parts) items.push(this.value(part));
         return items;
       }
       case Kind.Set: {
-        const set = this.#met(new Set());
+        const set = this.#register(new Set());
         for (const part of parts) set.add(this.value(part));
         return set;
       }
       case Kind.Map: {
-        const map = this.#met(new Map());
+        const map = this.#register(new Map());
         this.#pairs(parts, (key, value) => map.set(key, value));
         return map;
       }
       case Kind.Sparse: {
-        const items = this.#met(new Array<unknown>(parts[0] as number));
+        const items = this.#register(new Array<unknown>(parts[0] as number));
         this.#pairs(parts.slice(1), (key, value) => define(items, key as string, value));
         return items;
       }
       case Kind.Object:
       case Kind.Bare: {
-        const object = this.#met<object>(kind === Kind.Bare ? Object.create(null) : {});
+        const object = this.#register<object>(kind === Kind.Bare ? Object.create(null) : {});
         this.#pairs(parts, (key, value) => define(object, key as string, value));
         return object;
       }
@@ -304,15 +320,15 @@ class TreeReader {
     }
   }
 
-  #met<VisitedSet>(object: VisitedSet): VisitedSet {
+  #register<T>(object: T): T {
     this.#objects.push(object);
     return object;
   }
 
-  #pairs(parts: readonly unknown[], take: (key: unknown, value: unknown) => void): void {
+  #pairs(parts: readonly unknown[], onPair: (key: unknown, value: unknown) => void): void {
     for (let i = 0; i < parts.length; i += 2) {
       const key = this.value(parts[i]);
-      take(key, this.value(parts[i + 1]));
+      onPair(key, this.value(parts[i + 1]));
     }
   }
 }
@@ -322,7 +338,7 @@ const define = (object: object, key: string, value: unknown): void => {
   Object.defineProperty(object, key, { value, writable: true, enumerable: true, configurable: true });
 };
 
-const isOdd = (key: string): boolean => key === '__proto__' || !key.isWellFormed();
+const isUnsafeKey = (key: string): boolean => key === '__proto__' || !key.isWellFormed();
 
 const hasHole = (items: readonly unknown[]): boolean => {
   for (let i = 0; i < items.length; i++) if (items[i] === undefined && !(i in items)) return true;

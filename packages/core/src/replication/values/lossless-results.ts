@@ -1,6 +1,6 @@
 import { type Codec, isMsgpack } from '../codec.js';
-import type { Outcome } from '../log/batch.js';
-import { compatibleEncoding, decodeData, encodeCopy, PLAIN_BYTES } from './data-chunks.js';
+import type { Outcome } from '../log/batch-encoding.js';
+import { compatibleEncoding, decodeData, encodeCopy, PLAIN_BYTES } from './compatible-data-encoding.js';
 import { deepCopy, type NotPlainError } from './deep-copy.js';
 import { isOrdinary, treeOf } from './lossless-encoding.js';
 import { EXACT } from './value-codecs.js';
@@ -8,17 +8,20 @@ import { EXACT } from './value-codecs.js';
 const utf8 = new TextEncoder();
 const EMPTY_BYTES = new Uint8Array(0);
 
-/** Max number of parts in a result that is not plain data, for which other versions still get a lossy encoding of its remaining data. */
+/**
+ * Max number of nested values in a result that contains non-data, such as a function, for callers on other Synod releases to still get a
+ * lossy encoding of the result's remaining data.
+ */
 const MAX_FALLBACK_PARTS = 10_000;
 
-/** The part of the error message that lists the allowed result types. */
+/** Lists the types that a result may contain, for the error message about a result that is not plain data. */
 const ALLOWED_TYPES_HINT =
   'Allowed are all data: numbers, texts, dates, bigints, Map, Set, typed arrays, and arrays and objects of these. Answer what says the same, such as the message of an error';
 
-const notDataMessage = (whose: string, { found }: NotPlainError, then: string): string =>
-  `${whose} has an answer that is no data: answer${found}. ${ALLOWED_TYPES_HINT}. ${then}`;
+const notDataMessage = (source: string, { found }: NotPlainError, consequence: string): string =>
+  `${source} has an answer that is no data: answer${found}. ${ALLOWED_TYPES_HINT}. ${consequence}`;
 
-/** The outcome seen by versions that cannot decode the result at all. */
+/** The outcome that a caller on an older release sees if the result has only a lossless encoding, which that release cannot decode. */
 const NEWER_ONLY: Outcome = {
   ok: false,
   bytes: utf8.encode('executed, but only newer versions of Synod can read the result'),
@@ -29,16 +32,19 @@ const NEWER_ONLY: Outcome = {
 export const isPreservedByCodec = (codec: Codec<unknown>, result: unknown): boolean => !isMsgpack(codec) || isOrdinary(result);
 
 /**
- * Encodes a result losslessly where MessagePack would alter it. Other versions, and programs that may rely on the altered form, read the
- * MessagePack encoding. Functions next to data properties are omitted, like methods. If the result is not plain data, the error message
- * names its source with `whose` and the consequence with `then`. With `onlyExact`, as for values in format 8, no caller gets the altered
- * result.
+ * Builds a call's outcome from its result, adding a lossless encoding where MessagePack would alter the result. Other releases, and
+ * programs that may rely on the altered form, read the MessagePack encoding; with `onlyExact`, as for values in log format 8, no caller
+ * gets the altered result.
+ *
+ * Functions next to data properties are omitted, like methods. If the result is not plain data, the error message says where it came from
+ * (`source`) and what follows from that (`consequence`).
  */
-export const exactOutcome = (result: unknown, whose: () => string, then: string, onlyExact = false): Outcome => {
+export const exactOutcome = (result: unknown, source: () => string, consequence: string, onlyExact = false): Outcome => {
   const { copy, lost } = deepCopy(result, 'as it is', 'left out');
   if (lost !== undefined) {
-    const noData = utf8.encode(notDataMessage(whose(), lost, then));
-    // Encoding a value with very many references to the same object would take too long.
+    const noData = utf8.encode(notDataMessage(source(), lost, consequence));
+    // Produce the lossy MessagePack fallback only for a result of bounded size. MessagePack repeats a shared object for each reference,
+    // which could take too long.
     const bytes = !onlyExact && treeOf(copy).expanded <= MAX_FALLBACK_PARTS ? compatibleEncoding(result) : EMPTY_BYTES;
     return bytes.length === 0 ? withheld(noData) : { ok: true, bytes, noData };
   }
@@ -50,20 +56,23 @@ export const exactOutcome = (result: unknown, whose: () => string, then: string,
 const withheld = (reason: Uint8Array): Outcome => ({ ok: false, bytes: reason, withheld: true });
 
 /**
- * Fits the outcome into `most` bytes, dropping the fallback encoding for other versions if necessary. Returns undefined if it is still too
+ * Fits the outcome into `maxBytes` bytes, dropping the fallback encoding for other versions if necessary. Returns undefined if it is still too
  * large.
  */
-export const outcomeWithin = (most: number, outcome: Outcome): Outcome | undefined => {
-  if (sizeOfOutcome(outcome) <= most) return outcome;
+export const outcomeWithin = (maxBytes: number, outcome: Outcome): Outcome | undefined => {
+  if (sizeOfOutcome(outcome) <= maxBytes) return outcome;
   const { exact, noData } = outcome;
-  const rest =
+  const reduced =
     noData !== undefined ? withheld(noData) : exact !== undefined && exact !== PLAIN_BYTES ? { ...NEWER_ONLY, exact } : undefined;
-  return rest !== undefined && sizeOfOutcome(rest) <= most ? rest : undefined;
+  return reduced !== undefined && sizeOfOutcome(reduced) <= maxBytes ? reduced : undefined;
 };
 
 export const sizeOfOutcome = ({ bytes, exact, noData }: Outcome): number => bytes.length + ((exact ?? noData)?.length ?? 0);
 
-/** Returns the outcome as seen by a caller that decodes results with `codec`. */
+/**
+ * Adapts a call's outcome to the caller's result codec. Only a caller that uses `EXACT` gets the lossless encoding, or the error for a
+ * result that is not plain data.
+ */
 export const outcomeFor = (codec: Codec<unknown>, outcome: Outcome): Outcome => {
   const { ok, bytes, exact, noData } = outcome;
   if (exact === undefined && noData === undefined) return outcome;
@@ -71,7 +80,7 @@ export const outcomeFor = (codec: Codec<unknown>, outcome: Outcome): Outcome => 
   return noData === undefined ? outcome : withheld(noData);
 };
 
-/** Returns true if the outcome contains a result. */
+/** Returns true if a call's outcome carries a result, in the ordinary encoding or only in the lossless one (`exact`). */
 export const hasResult = ({ ok, exact }: Outcome): boolean => ok || exact !== undefined;
 
 /** Decodes the result in an outcome. Throws if the bytes were not produced by `codec`. */

@@ -8,34 +8,47 @@ export interface SlotTransaction {
   rollback(): void;
 }
 
-/** The state of a machine created by `state` or `replicated`, as a replica controls it. */
+/**
+ * The state of a machine created by `state` or `replicated`, with the operations that a replica needs to manage it: transactions, log
+ * format changes and digests.
+ */
 export interface ManagedState<State> {
-  /** The state, for reading only. It may be a copy. */
+  /** The application's current state, or a copy of it. Callers must not mutate it. */
   readonly value: State;
-  /** The format of the log whose commands are executed. Undefined if no protocol has set it, as in a copy of the machine. */
+  /**
+   * The format version of the log whose commands are executed, which selects the execution rules. Undefined if no protocol has set it, as
+   * in a copy of the machine.
+   */
   readonly format: number | undefined;
-  /** The state under the legacy rules. Defined while the log format is below 8. */
+  /** The state with the operations that log formats 1 to 7 need, in which writes are not tracked. Undefined from format 8 on. */
   readonly legacy: LegacyState<State> | undefined;
-  /** True if a command's writes are tracked, and rolled back if it throws. */
+  /** True if the state records each command's writes in an undo log, and rolls them back if the command throws. */
   readonly isTracked: boolean;
   /**
-   * True if the replica's machine is a user's wrapper around the machine that owns this state. Earlier releases never normalized such a
-   * value, so `legacy` is undefined for it.
+   * True if a user's wrapper surrounds the state machine that owns this state. `legacy` is then undefined, because earlier releases never
+   * normalized a wrapped machine's value (replaced it by what a snapshot would restore).
    */
   isWrapped: boolean;
   /**
-   * Describes a non-data value that a migration stored in the state, such as `value.users is a Map Iterator`. Undefined after a restore.
+   * Describes a non-data value that the user's `migrate` function returned and that was dropped, such as `value.users is a Map Iterator`.
+   * Undefined after a restore.
    */
   readonly migrationLoss: string | undefined;
-  /** Switches to the rules of this format. Call it whenever the format changes, and after a restore. */
-  follow(format: number): void;
-  /** Keeps the rules of format 7 until `upgrade`, for a protocol whose log has no formats. */
+  /** Switches to the execution rules of the given log format. Call it whenever the log's format changes, and after a restore. */
+  setFormat(format: number): void;
+  /**
+   * Executes commands without tracking their writes, as in log format 7, until `upgrade` is called. Used by protocols whose log has no
+   * format version.
+   */
   useLegacyRules(): void;
-  /** Switches to format 8. Returns a function that reinstates the previous value, whose objects are not modified by the switch. */
+  /**
+   * Converts the state to log format 8, in which writes are tracked. Returns a function that undoes the conversion by reinstating the
+   * previous value, whose objects the conversion does not modify.
+   */
   upgrade(): () => void;
   /**
-   * Prepares the initial value; call it before the first command of a log. Returns true if it replaced the state, because the log's format
-   * copies `initial` differently.
+   * Call before a log's first command. Each log format copies the user's `initial` value in its own way; returns true if the state had to
+   * be replaced by the copy that this log's format requires.
    */
   prepareInitial(): boolean;
   /**
@@ -53,15 +66,18 @@ export interface ManagedState<State> {
   takeWriteDigest(): number;
 }
 
-/** A managed state as its own machine uses it. */
+/**
+ * Extends `ManagedState` with the operations that the state machine itself calls: running commands and reads, and taking and restoring
+ * snapshots.
+ */
 export interface SingleValue<State> extends ManagedState<State> {
-  /** Runs a command. */
-  change<Result>(command: (state: State) => Result): Result;
+  /** Calls `command` with the state, which it may mutate, and returns its result. */
+  runCommand<Result>(command: (state: State) => Result): Result;
   /** Runs a read, which leaves the state unchanged. `name` identifies the read in the report if it tries to write. */
-  ask<Answer>(query: (state: State) => Answer, name: () => string): Answer;
+  runQuery<Answer>(query: (state: State) => Answer, name: () => string): Answer;
   /** True if any command is known to have written to the state. */
   readonly hasChanged: boolean;
-  pieces(): Iterable<Uint8Array>;
+  snapshot(): Iterable<Uint8Array>;
   restoring(): Restoring;
 }
 
@@ -89,7 +105,7 @@ export class CustomCodecState<State> implements SingleValue<State> {
     return this.#value;
   }
 
-  follow(format: number): void {
+  setFormat(format: number): void {
     this.format = format;
   }
 
@@ -105,23 +121,23 @@ export class CustomCodecState<State> implements SingleValue<State> {
 
   beginSlot(): undefined {}
 
-  change<Result>(command: (state: State) => Result): Result {
+  runCommand<Result>(command: (state: State) => Result): Result {
     return command(this.#value);
   }
 
-  ask<Answer>(query: (state: State) => Answer): Answer {
+  runQuery<Answer>(query: (state: State) => Answer): Answer {
     return query(this.#value);
   }
 
-  pieces(): Iterable<Uint8Array> {
+  snapshot(): Iterable<Uint8Array> {
     return [this.codec.encode(this.#value)];
   }
 
   restoring(): Restoring {
     let first: Uint8Array | undefined;
     return {
-      add: (piece) => {
-        first ??= piece;
+      add: (chunk) => {
+        first ??= chunk;
       },
       finish: () => {
         this.#value = this.codec.decode(first as Uint8Array);

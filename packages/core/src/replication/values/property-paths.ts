@@ -22,14 +22,14 @@ export function* childrenOf(value: unknown): Generator<readonly [step: PathStep,
 export const hasKeys = (value: object): value is Iterable<readonly [unknown, unknown]> =>
   'get' in value && 'keys' in value && Symbol.iterator in value && typeof value.keys === 'function';
 
-/** Returns the path from `value` to `sought`, which is matched by identity, or undefined if `value` does not contain it. */
-export const pathTo = (value: unknown, sought: unknown, met = new Set<unknown>()): string | undefined => {
-  if (value === sought) return '';
-  if (typeof value !== 'object' || value === null || met.has(value)) return undefined;
-  met.add(value);
+/** Returns the path from `value` to `target`, which is matched by identity, or undefined if `value` does not contain it. */
+export const pathTo = (value: unknown, target: unknown, visited = new Set<unknown>()): string | undefined => {
+  if (value === target) return '';
+  if (typeof value !== 'object' || value === null || visited.has(value)) return undefined;
+  visited.add(value);
   for (const [step, part] of childrenOf(value)) {
-    const rest = pathTo(part, sought, met);
-    if (rest !== undefined) return `${step}${rest}`;
+    const subpath = pathTo(part, target, visited);
+    if (subpath !== undefined) return `${step}${subpath}`;
   }
   return undefined;
 };

@@ -1,5 +1,5 @@
 import { NotPlainError } from './deep-copy.js';
-import { RAW, rawOf, type Tracker } from './ownership.js';
+import { RAW, rawOf, type Tracker } from './tracked-object-marker.js';
 import { activeTransaction } from './transaction.js';
 
 /** Node's custom inspection hook. `console.log` inspects a proxy's target, and calls this method on it with the proxy as `this`. */
@@ -13,17 +13,24 @@ export const INSPECT = Symbol.for('nodejs.util.inspect.custom');
  * raw object. When the command ends, the object gets a new proxy, so it is mutable again, as it would be after a restart.
  */
 export abstract class ProxyView<Raw extends object> implements ProxyHandler<object>, Tracker {
-  /** The current proxy's empty target. A trap that receives any other target is working on a mirror. */
+  /**
+   * The empty object that is the current proxy's target. A trap that receives any other target is working on a real copy of the object
+   * (mirror), made by freezing, sealing or `defineProperty`.
+   */
   #placeholder: object | undefined;
   #proxy: object;
 
   constructor(readonly raw: Raw) {
+    // V8 looks up a trap on every access, without an inline cache. Own properties make a tracked write a fifth faster than inherited ones.
+    const { get, set } = this;
+    this.get = get;
+    this.set = set;
     this.#placeholder = this.createPlaceholder();
     this.#proxy = new Proxy(this.#placeholder, this);
   }
 
   protected abstract createPlaceholder(): object;
-  /** Returns the view of an own or inherited property. */
+  /** Returns the value of an own or inherited property as commands see it, with its writes tracked. */
   protected abstract read(key: string | symbol): unknown;
   protected abstract write(key: string, raw: unknown): void;
   protected abstract remove(key: string): void;
@@ -44,7 +51,8 @@ export abstract class ProxyView<Raw extends object> implements ProxyHandler<obje
     if (target !== this.#placeholder) {
       if (!Reflect.set(target, key, value)) return false;
     } else if (receiver !== this.#proxy)
-      // The assignment is to an object that inherits from this one.
+      // The assignment is to an object that has this proxy as a prototype. Define the property on that object, and leave the replicated
+      // value unchanged.
       return Reflect.defineProperty(receiver, key, { value, writable: true, enumerable: true, configurable: true });
     this.write(key, rawOf(value));
     return true;
@@ -92,7 +100,8 @@ export abstract class ProxyView<Raw extends object> implements ProxyHandler<obje
     if (!Reflect.defineProperty(this.#mirror(target), key, descriptor)) return false;
     if (typeof key === 'symbol' || !('value' in descriptor || 'enumerable' in descriptor)) return true;
     const { value, enumerable } = Reflect.getOwnPropertyDescriptor(target, key) as PropertyDescriptor;
-    // The state holds only enumerable properties.
+    // The replicated state holds only enumerable properties and array lengths, so making a property non-enumerable removes it from the
+    // state.
     if (enumerable || this.#isLength(key)) this.write(key, rawOf(value));
     else this.remove(key);
     return true;

@@ -1,7 +1,7 @@
-import { expose } from './ownership.js';
+import { RECORD } from './native-container-operations.js';
 import { INSPECT, ProxyView } from './proxy-view.js';
-import { RECORD } from './storage.js';
-import { Table } from './table.js';
+import { expose, type TableReader } from './tracked-object-marker.js';
+import { Table } from './transactional-container.js';
 
 class Placeholder {
   [INSPECT](): object {
@@ -11,7 +11,7 @@ class Placeholder {
 
 /** Proxy handler that tracks the writes to a plain object in a replicated value. */
 export class RecordView extends ProxyView<Record<string | symbol, unknown>> {
-  /** Transactional access to the object. Created on the first write. */
+  /** Performs the writes to the tracked object so that they can be rolled back. Created on the first write. */
   table: Table | undefined;
 
   protected createPlaceholder(): object {
@@ -42,9 +42,9 @@ export class RecordView extends ProxyView<Record<string | symbol, unknown>> {
 }
 
 /** Returns the keys of a record in the order of `Object.keys`, including uncommitted changes. */
-export const recordKeys = (raw: object, table: Table | undefined): string[] => {
+export const recordKeys = (raw: object, table: TableReader | undefined): string[] => {
   if (table?.overlay === undefined) return Object.keys(raw);
-  // Insert the keys into an object, so that the JavaScript engine orders integer keys first.
+  // `Object.keys` lists integer keys first. Reproduce that order by inserting the keys into a temporary object.
   const ordered: Record<string, null> = Object.create(null);
   for (const key of table.keys()) ordered[key as string] = null;
   return Object.keys(ordered);

@@ -1,4 +1,4 @@
-import { sameBytes } from '../../encoding/bytes.js';
+import { sameBytes } from '../../encoding/byte-reader-writer.js';
 import { msgpack } from '../codec.js';
 
 const codec = msgpack<unknown>();
@@ -12,39 +12,45 @@ const WARNING =
  */
 export class ReducerWarning {
   readonly #initial: Uint8Array | undefined;
-  #isOver: boolean;
+  #isDone: boolean;
 
   constructor(
     initial: unknown,
     private readonly warn: (message: string) => void,
   ) {
-    this.#initial = encoded(initial);
-    this.#isOver = this.#initial === undefined;
+    this.#initial = tryEncode(initial);
+    this.#isDone = this.#initial === undefined;
   }
 
-  /** Checks a command's result; call it after each command. Cheap once a command has changed the state. */
+  /**
+   * Call after each command. Warns if `apply` returned what looks like the next state and left the state unchanged. Cheap once a command
+   * has changed the state.
+   */
   check(state: unknown, command: unknown, result: unknown): void {
-    if (this.#isOver || !isLike(state, command, result)) return;
-    if (!this.#isInitial(state)) this.#isOver = true;
+    if (this.#isDone || !looksLikeNextState(state, command, result)) return;
+    if (!this.#isInitial(state)) this.#isDone = true;
     else if (!this.#isInitial(result)) {
-      this.#isOver = true;
+      this.#isDone = true;
       this.warn(WARNING);
     }
   }
 
-  /** Stops checking, because the initial state was replaced. */
+  /**
+   * Stops checking whether `apply` is a reducer. Call it when the initial state is replaced, because the check compares the state with the
+   * initial one.
+   */
   end(): void {
-    this.#isOver = true;
+    this.#isDone = true;
   }
 
   #isInitial(value: unknown): boolean {
-    const bytes = encoded(value);
+    const bytes = tryEncode(value);
     return bytes !== undefined && this.#initial !== undefined && sameBytes(bytes, this.#initial);
   }
 }
 
 /** Encodes a value, or returns undefined if only a custom codec can encode it. */
-const encoded = (value: unknown): Uint8Array | undefined => {
+const tryEncode = (value: unknown): Uint8Array | undefined => {
   try {
     return codec.encode(value);
   } catch {
@@ -53,10 +59,10 @@ const encoded = (value: unknown): Uint8Array | undefined => {
 };
 
 /**
- * Returns true if a command's result looks like the next state. While the state is empty, that means that the result has a key that the
- * command names.
+ * Returns true if a command's result has the shape of the state, which suggests that `apply` is written as a reducer. An empty state has no
+ * shape, so the result must then have a key that the command names.
  */
-const isLike = (state: unknown, command: unknown, result: unknown): boolean => {
+const looksLikeNextState = (state: unknown, command: unknown, result: unknown): boolean => {
   if (!isObject(state) || !isObject(result) || result === state || Array.isArray(state) !== Array.isArray(result)) return false;
   if (Array.isArray(state)) return true;
   const keys = Object.keys(state);

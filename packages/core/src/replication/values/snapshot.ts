@@ -1,9 +1,9 @@
-import { MalformedError, sameBytes } from '../../encoding/bytes.js';
+import { MalformedError, sameBytes } from '../../encoding/byte-reader-writer.js';
 import { msgpack } from '../codec.js';
-import { append, type Contents, classify, contentsOf, ownedEmptyOf, ownedLeaf, Shape } from './contents.js';
-import { type Image, imageOf, type Leaf, leafOf, typeOfLeaf } from './leaves.js';
+import { append, type Contents, classify, contentsOf, ownedEmptyOf, ownedLeaf, Shape } from './container-contents.js';
+import { type Image, imageOf, type Leaf, leafOf, typeOfLeaf } from './date-and-binary-view.js';
 import { decodeUtf16, encodeUtf16 } from './lossless-encoding.js';
-import { isObject, Owned } from './ownership.js';
+import { isObject, Owned } from './tracked-object-marker.js';
 import type { OpenSnapshot } from './transaction.js';
 
 /*
@@ -19,9 +19,9 @@ const Tag = {
   /** A primitive that MessagePack preserves. Operand: the value. */
   Primitive: 0,
   Close: 1,
-  /** A reference to an earlier object. Operand: that object's number. */
+  /** Token for an object that appeared earlier in the snapshot. Its operand is that object's number, in order of appearance. */
   Reference: 2,
-  /** A date or binary value. Operands: its type name and its `Image`. */
+  /** Token for a date or binary value. Its operands are the type name and the contents: a timestamp or bytes. */
   Leaf: 3,
   NegativeZero: 4,
   /** A bigint. Operand: its decimal digits. */
@@ -36,16 +36,19 @@ const CHUNK_BYTES = 65_536;
 /** Estimated size of a token in bytes, excluding any string or binary content. */
 const TOKEN_BYTES = 6;
 
-/** Min number of items for a container to be remembered as already reached. Copying a smaller one again costs less. */
+/**
+ * Min number of items for the snapshot writer to remember that it has reached a container, so that a later write need not copy it. For a
+ * smaller container, the extra copy costs less than remembering it.
+ */
 const MIN_REMEMBERED_ITEMS = 256;
 
 const codec = msgpack<readonly [tags: Uint8Array, operands: readonly unknown[]]>();
 
-export const isSnapshotHeader = (piece: Uint8Array): boolean => sameBytes(piece, HEADER);
+export const isSnapshotHeader = (chunk: Uint8Array): boolean => sameBytes(chunk, HEADER);
 
 interface Frame {
   readonly contents: Contents;
-  /** Position in the container, counting both keys and values. */
+  /** Index of the container's next item to write to the snapshot. Keys and values count as separate items. */
   position: number;
 }
 
@@ -56,7 +59,9 @@ interface Frame {
 export class SnapshotWriter implements OpenSnapshot {
   isOpen = true;
   readonly #preserved = new Map<object, Contents | Image>();
-  /** The numbers of written objects. Only objects that may appear twice are recorded. */
+  /**
+   * The sequence number of each object already written, by which later references name it. Only objects that may appear twice are recorded.
+   */
   readonly #numbers = new Map<object, number>();
   /** Large containers that the writer has already reached, so that a later write need not copy them. */
   readonly #reached = new Set<object>();
@@ -68,7 +73,7 @@ export class SnapshotWriter implements OpenSnapshot {
 
   constructor(
     private readonly root: unknown,
-    private readonly pieceBytes = CHUNK_BYTES,
+    private readonly chunkBytes = CHUNK_BYTES,
   ) {}
 
   preserve(raw: object): void {
@@ -76,11 +81,11 @@ export class SnapshotWriter implements OpenSnapshot {
   }
 
   /** Yields the snapshot's chunks. Can be read only once. */
-  *pieces(): Generator<Uint8Array, void, undefined> {
+  *chunks(): Generator<Uint8Array, void, undefined> {
     try {
       yield HEADER.slice();
       this.#write(this.root);
-      do yield this.#nextPiece();
+      do yield this.#nextChunk();
       while (this.#stack.length > 0);
     } finally {
       this.isOpen = false;
@@ -90,8 +95,8 @@ export class SnapshotWriter implements OpenSnapshot {
     }
   }
 
-  #nextPiece(): Uint8Array {
-    for (let frame = this.#stack.at(-1); frame !== undefined && this.#bytes < this.pieceBytes; frame = this.#stack.at(-1)) {
+  #nextChunk(): Uint8Array {
+    for (let frame = this.#stack.at(-1); frame !== undefined && this.#bytes < this.chunkBytes; frame = this.#stack.at(-1)) {
       const { keys, values } = frame.contents;
       const position = frame.position++;
       const index = keys === undefined ? position : position >>> 1;
@@ -101,9 +106,9 @@ export class SnapshotWriter implements OpenSnapshot {
         this.#tags.push(Tag.Close);
       }
     }
-    const piece = codec.encode([Uint8Array.from(this.#tags), this.#operands]);
+    const chunk = codec.encode([Uint8Array.from(this.#tags), this.#operands]);
     [this.#tags, this.#operands, this.#bytes] = [[], [], 0];
-    return piece;
+    return chunk;
   }
 
   #token(tag: number, operand: unknown): void {
@@ -162,18 +167,18 @@ export class SnapshotReader {
   readonly #stack: PartialContainer[] = [];
   #root: { readonly value: unknown } | undefined;
 
-  add(piece: Uint8Array): void {
-    const [tags, operands] = codec.decode(piece);
+  add(chunk: Uint8Array): void {
+    const [tags, operands] = codec.decode(chunk);
     let next = 0;
     for (const tag of tags) {
-      if (tag === Tag.Primitive) this.#place(operands[next++]);
+      if (tag === Tag.Primitive) this.#attach(operands[next++]);
       else if (tag === Tag.Close) this.#stack.pop();
       else if (tag >= Tag.Open && tag <= Tag.Open + Shape.Set) this.#open((tag - Tag.Open) as Shape);
-      else if (tag === Tag.Reference) this.#place(this.#earlier(operands[next++] as number));
-      else if (tag === Tag.Leaf) this.#place(this.#leaf(operands[next++] as string, operands[next++] as Image));
-      else if (tag === Tag.NegativeZero) this.#place(-0);
-      else if (tag === Tag.BigInt) this.#place(BigInt(operands[next++] as string));
-      else if (tag === Tag.IllFormedString) this.#place(decodeUtf16(operands[next++] as Uint8Array));
+      else if (tag === Tag.Reference) this.#attach(this.#resolveReference(operands[next++] as number));
+      else if (tag === Tag.Leaf) this.#attach(this.#leaf(operands[next++] as string, operands[next++] as Image));
+      else if (tag === Tag.NegativeZero) this.#attach(-0);
+      else if (tag === Tag.BigInt) this.#attach(BigInt(operands[next++] as string));
+      else if (tag === Tag.IllFormedString) this.#attach(decodeUtf16(operands[next++] as Uint8Array));
       else throw new MalformedError(`the snapshot of a value has the unknown tag ${tag}`);
     }
   }
@@ -186,7 +191,7 @@ export class SnapshotReader {
   #open(shape: Shape): void {
     const raw = ownedEmptyOf(shape);
     this.#objects.push(raw);
-    this.#place(raw);
+    this.#attach(raw);
     this.#stack.push({ raw, shape, hasKey: false, key: undefined });
   }
 
@@ -196,14 +201,14 @@ export class SnapshotReader {
     return leaf;
   }
 
-  #earlier(number: number): object {
+  #resolveReference(number: number): object {
     const object = this.#objects[number];
     if (object === undefined) throw new MalformedError(`the snapshot of a value refers to the unknown object ${number}`);
     Owned.share(object);
     return object;
   }
 
-  #place(value: unknown): void {
+  #attach(value: unknown): void {
     const parent = this.#stack.at(-1);
     if (parent === undefined) this.#root = { value };
     else if (parent.hasKey || parent.shape === Shape.Array || parent.shape === Shape.Set) {

@@ -1,7 +1,7 @@
-import { Adopter, type AdoptionPolicy } from './adopter.js';
-import { detach } from './detach.js';
-import { expose } from './ownership.js';
+import { Adopter, type AdoptionPolicy } from './copy-in.js';
+import { detach } from './copy-out.js';
 import { SnapshotWriter } from './snapshot.js';
+import { expose } from './tracked-object-marker.js';
 import { Transaction } from './transaction.js';
 
 const NO_SNAPSHOTS: readonly SnapshotWriter[] = [];
@@ -22,7 +22,7 @@ const wrapClone = (): Clone => {
   return before;
 };
 
-/** A transactional value with write tracking and an undo log. This is the mechanism of log format 8. */
+/** A replicated value whose writes are tracked in an undo log, so that commands can be rolled back. Used from log format 8 on. */
 export class TrackedValue {
   #hasChanged = false;
   #root: unknown;
@@ -32,7 +32,7 @@ export class TrackedValue {
   #writeDigest = 0;
   #outerClone = nativeClone;
 
-  /** `root` must consist of owned objects. `policy` applies to the values that commands store. */
+  /** All objects in `root` must already be marked as `Owned`. `policy` decides how the values that commands store are validated. */
   constructor(
     root: unknown,
     private readonly policy: AdoptionPolicy,
@@ -40,7 +40,7 @@ export class TrackedValue {
     this.#root = root;
   }
 
-  /** The raw root of the value. Callers must not mutate it. */
+  /** The root of the value, without a tracking proxy. Callers must not mutate it. */
   get root(): unknown {
     return this.#root;
   }
@@ -54,7 +54,7 @@ export class TrackedValue {
     return this.#slot !== undefined;
   }
 
-  /** Installs a restored value. Snapshots that are being read keep the previous one. */
+  /** Replaces the whole value with one restored from a snapshot. Snapshots that are still being read continue with the previous value. */
   replace(root: unknown): void {
     const previous = this.#root;
     this.#slot?.onRollback(() => {
@@ -100,7 +100,8 @@ export class TrackedValue {
       if (slot.hasStored()) this.#adopt(slot, this.policy);
       return detach(result);
     } catch (error) {
-      // Adopt the stored values anyway, because a wrapper around the machine may catch the error and let the slot commit.
+      // Replace the outside objects that the command stored with tracked copies, even though it threw. A user's wrapper around the state
+      // machine may catch the error and let the slot commit.
       if (slot.hasStored()) this.#adopt(slot, {});
       throw error;
     } finally {
@@ -137,12 +138,12 @@ export class TrackedValue {
   }
 
   /** Returns a point-in-time snapshot of the value, however late its chunks are read. */
-  pieces(pieceBytes?: number): Iterable<Uint8Array> {
-    const writer = new SnapshotWriter(this.#root, pieceBytes);
+  snapshot(chunkBytes?: number): Iterable<Uint8Array> {
+    const writer = new SnapshotWriter(this.#root, chunkBytes);
     this.#snapshots.push(new WeakRef(writer));
     const open = this.#openSnapshots();
     if (this.#slot !== undefined) this.#slot.snapshots = open;
-    return writer.pieces();
+    return writer.chunks();
   }
 
   #openSnapshots(): readonly SnapshotWriter[] {

@@ -1,24 +1,27 @@
-import { isForeign, isObject, Owned } from './ownership.js';
-import { digestOfWrite } from './write-digest.js';
+import { digestOfWrite } from './mutation-digest.js';
+import { isForeign, isObject, Owned } from './tracked-object-marker.js';
 
-/** Validates a stored value and returns its owned copy. */
+/** Validates a value that a command stored, and returns a copy whose objects belong to the replicated value. */
 export type Adopt = (value: unknown) => unknown;
 
-/** A record, array, `Map` or `Set` in which a command can store foreign values. */
+/**
+ * A record, array, `Map` or `Set` of a replicated value. Outside objects that a command stores in it are replaced by tracked copies when
+ * the command ends.
+ */
 export interface Container {
-  /** Replaces the foreign values under these keys with owned copies. */
+  /** Replaces the outside objects that a command stored under these keys with the tracked copies that `adopt` returns. */
   adopt(keys: readonly unknown[], adopt: Adopt): void;
 }
 
-/** A snapshot that is still being read. */
+/** A snapshot of the replicated value that is still being read, and so must be notified before commands change an object. */
 export interface OpenSnapshot {
-  /** Called before every write to an object. */
+  /** Called before every write to an object, so that the snapshot can save the object's old contents (copy-on-write). */
   preserve(raw: object): void;
 }
 
 /** The before-image of a `Date` or binary value: its contents when it was handed to a command. */
 export interface BeforeImage {
-  /** Returns the digest of the change since the image was taken, or undefined if there is none. */
+  /** Returns a digest of how the date or binary value has changed since it was handed to the command, or undefined if it is unchanged. */
   changeDigest(): number | undefined;
 }
 
@@ -27,7 +30,10 @@ let active: Transaction | undefined;
 /** Returns the transaction of the running command or read. A single variable suffices, because both are synchronous. */
 export const activeTransaction = (): Transaction | undefined => active;
 
-/** Registers a write to an owned object; call it before the write. Throws if no command or read is running. */
+/**
+ * Registers a write to an object of a replicated value, and returns the active transaction; call it before the write. Throws if no command
+ * or read is running.
+ */
 export const beginWrite = (raw: object): Transaction => {
   if (active === undefined)
     throw new TypeError(
@@ -41,27 +47,32 @@ export const beginWrite = (raw: object): Transaction => {
 /** The undo log of one slot or one read. Writes happen in place, and `rollback` reverts them. */
 export class Transaction {
   hasWritten = false;
-  /** The sum of the digests of all writes. */
+  /** The sum of the digests of this transaction's writes, which replicas compare to detect divergence. */
   digest = 0;
   readonly #undoLog: (() => void)[] = [];
   #onCommit: (() => void)[] | undefined;
   #images: BeforeImage[] | undefined;
   #afterCommand: (() => void)[] | undefined;
-  /** The containers and keys under which the running command has stored values that are not yet owned. */
+  /**
+   * The containers and keys under which the running command has stored outside values. These are validated and copied when the command
+   * ends.
+   */
   #stored: Map<Container, unknown[]> | undefined;
   #lastLoggedIn: object | undefined;
   #lastLoggedKey: unknown;
 
   constructor(public snapshots: readonly OpenSnapshot[]) {}
 
-  /** Makes this the active transaction. Returns the previous one, for `leave`. */
+  /** Makes this the transaction that records all writes. Returns the previously active transaction, which must be passed to `leave`. */
   enter(): Transaction | undefined {
     const outer = active;
     active = this;
     return outer;
   }
 
-  /** Ends the running command or read. */
+  /**
+   * Ends a command or query: reactivates `outer`, the transaction that `enter` returned, and runs the actions deferred until this point.
+   */
   leave(outer: Transaction | undefined): void {
     active = outer;
     this.#stored = undefined;
@@ -103,12 +114,15 @@ export class Transaction {
     (this.#images ??= []).push(image);
   }
 
-  /** Adds a write to the digest. */
+  /** Adds a write to the transaction's digest, which replicas compare to detect divergence. */
   record(key: unknown, old: unknown, value: unknown): void {
     this.digest = (this.digest + digestOfWrite(key, old, value)) | 0;
   }
 
-  /** Records that `value` was stored in `container`, either as `key` or under it. */
+  /**
+   * Records that a command stored `value` in `container`, as `key` or under it. A value from outside the state is validated and copied when
+   * the command ends.
+   */
   store(container: Container, key: unknown, value: unknown): void {
     if (!isForeign(value)) {
       if (isObject(value)) Owned.share(value);
@@ -119,7 +133,10 @@ export class Transaction {
     else keys.push(key);
   }
 
-  /** Returns true if the running command has stored values that are not yet owned: in `container` if given, otherwise anywhere. */
+  /**
+   * Returns true if the running command has stored outside values, which must still be validated and copied: in `container` if given,
+   * otherwise anywhere.
+   */
   hasStored(container?: Container): boolean {
     return this.#stored !== undefined && (container === undefined || this.#stored.has(container));
   }
@@ -128,7 +145,7 @@ export class Transaction {
     for (const [container, keys] of this.#stored ?? []) container.adopt(keys, adopt);
   }
 
-  /** True if anything was written, including dates and binary data. */
+  /** True if this transaction changed the state, either by a tracked write or by mutating a date or binary value in place. */
   get hasChanges(): boolean {
     return this.hasWritten || this.#images?.some((image) => image.changeDigest() !== undefined) === true;
   }

@@ -1,11 +1,11 @@
 import { type BatchCodec, type Codec, msgpack } from '../codec.js';
-import { decodeCommands, encodeCommands } from '../log/batch.js';
+import { decodeCommands, encodeCommands } from '../log/batch-encoding.js';
 import type { StateMachineCodecs } from '../state-machine.js';
 import { deepCopy } from './deep-copy.js';
 import type { ApiStyle } from './initial-value.js';
 import { dataOf, treeOf } from './lossless-encoding.js';
-import { checkSendable, plainData } from './plain-data.js';
-import { encodeSmall } from './small-values.js';
+import { checkSendable, plainData } from './plain-data-codec.js';
+import { encodeSmall } from './small-value-encoder.js';
 
 /*
  * The default codecs of `replicated` and `state`. Data without a `Map`, `Set` or lone surrogate is plain MessagePack, which every release
@@ -20,25 +20,25 @@ const plainBatch = plain.batch as BatchCodec<unknown>;
 
 const isMarked = (bytes: Uint8Array): boolean => bytes[0] === TREE_MARK;
 
-const marked = (bytes: Uint8Array): Uint8Array => {
+const withTreeMark = (bytes: Uint8Array): Uint8Array => {
   const result = new Uint8Array(1 + bytes.length);
   result[0] = TREE_MARK;
   result.set(bytes, 1);
   return result;
 };
 
-/** Encodes data losslessly, in the form that this file's codecs decode. */
-const encodeTree = (data: unknown): Uint8Array => marked(plain.encode(treeOf(deepCopy(data, 'as it is', 'left out').copy).root));
+/** Encodes data that plain MessagePack would alter, such as a `Map`: the byte `TREE_MARK`, followed by the data's lossless tree. */
+const encodeTree = (data: unknown): Uint8Array => withTreeMark(plain.encode(treeOf(deepCopy(data, 'as it is', 'left out').copy).root));
 
 const decode = (bytes: Uint8Array): unknown => (isMarked(bytes) ? dataOf(plain.decode(bytes.subarray(1))) : plain.decode(bytes));
 
 const join = (encoded: readonly Uint8Array[]): Uint8Array =>
-  encoded.some(isMarked) ? marked(encodeCommands(encoded)) : plainBatch.join(encoded);
+  encoded.some(isMarked) ? withTreeMark(encodeCommands(encoded)) : plainBatch.join(encoded);
 
-/** Returns a codec for commands or queries that refuses data it would alter. `what` names the value in error messages. */
-export const argumentCodec = (what: string, apiStyle: ApiStyle): Codec<unknown> => {
-  const encode = (value: unknown, most?: number): Uint8Array =>
-    encodeSmall(value) ?? (checkSendable(value, what, most, 'exact') ? encodeTree(value) : plain.encode(value));
+/** Returns a codec for commands or queries that refuses data it would alter. `subject` names the value in error messages. */
+export const argumentCodec = (subject: string, apiStyle: ApiStyle): Codec<unknown> => {
+  const encode = (value: unknown, maxBytes?: number): Uint8Array =>
+    encodeSmall(value) ?? (checkSendable(value, subject, maxBytes, 'exact') ? encodeTree(value) : plain.encode(value));
   return {
     encode,
     decode,
@@ -48,19 +48,23 @@ export const argumentCodec = (what: string, apiStyle: ApiStyle): Codec<unknown> 
       decodeAll: (bytes) => (isMarked(bytes) ? decodeCommands(bytes.subarray(1)).map(decode) : plainBatch.decodeAll(bytes)),
     },
     olderLogs: {
-      codec: plainData(what, apiStyle === 'now' ? 'refused' : 'as objects'),
+      codec: plainData(subject, apiStyle === 'now' ? 'refused' : 'as objects'),
       cannotHold: isMarked,
       downgrade(bytes) {
         const value = decode(bytes);
-        // Programs without `reads` could always send a `Map`, which arrived as an object.
-        checkSendable(value, what, undefined, apiStyle === 'now' ? 'after upgrade' : 'maps as objects');
+        // A log below format 8 cannot hold a `Map`. Programs that use the older `queries` API may still send one, which arrives as an
+        // object; programs that use `reads` must upgrade the log first.
+        checkSendable(value, subject, undefined, apiStyle === 'now' ? 'after upgrade' : 'maps as objects');
         return plain.encode(value);
       },
     },
   };
 };
 
-/** The result codec for programs with `reads`, whose callers get lossless results under format 7 too. (`lossless-results.ts`) */
+/**
+ * The result codec for programs that use the current API, in which queries are declared under `reads`. Their callers get lossless results
+ * even in log format 7, whose own encoding is lossy. (`lossless-results.ts`)
+ */
 export const EXACT: Codec<unknown> = { ...plain, decode };
 
 const RESULTS: Codec<unknown> = { ...plain, decode };
@@ -72,7 +76,10 @@ const codecsFor = (apiStyle: ApiStyle, results: Codec<unknown>): StateMachineCod
   answer: results,
 });
 
-/** The default codecs of `replicated` and `state`, by API style. */
+/**
+ * The default codecs of `replicated` and `state`, by API style: `now` for programs that declare their queries under `reads` or `read`, and
+ * `as released` for all others.
+ */
 export const VALUE_CODECS: Readonly<Record<ApiStyle, StateMachineCodecs>> = {
   now: codecsFor('now', EXACT),
   'as released': codecsFor('as released', RESULTS),

@@ -1,5 +1,5 @@
-import { sharedByCopies } from '../../package-copies.js';
-import { oneLine } from '../../text/one-line.js';
+import { sharedByCopies } from '../../duplicate-package-support.js';
+import { oneLine } from '../../text/sanitize-line.js';
 import { formatThrown } from '../apply-errors.js';
 import type { Codec } from '../codec.js';
 import { describeValue } from '../divergence/first-difference.js';
@@ -8,7 +8,7 @@ import { Entries } from './entries.js';
 import { CustomCodecState, type ManagedState, type SingleValue, type WarnOnce } from './managed-state.js';
 import { ReducerWarning } from './reducer-warning.js';
 import { type StateOrigin, ValueState, wasRolledBack } from './value-state.js';
-import { valueSnapshot } from './wrapped-values.js';
+import { valueSnapshot } from './wrapper-registry.js';
 
 /** A state machine whose whole state is one value of plain data. */
 export interface ValueMachine<State, Command, Result, Query, Answer> {
@@ -31,7 +31,7 @@ export interface ValueMachine<State, Command, Result, Query, Answer> {
 /** Max length in characters of a query or command in a message. */
 const MAX_DESCRIPTION_CHARACTERS = 200;
 
-/** Max number of distinct warnings per machine. */
+/** Max number of distinct warnings that one state machine reports to the operator. Further ones are dropped. */
 const MAX_WARNINGS = 100;
 
 const MANAGED_STATES = sharedByCopies<ManagedState<unknown>>('held');
@@ -55,53 +55,67 @@ const REJECTED_APPLY_WARNING = 'the Promise that "apply" returned was rejected, 
  * the next state, or if `apply` is async.
  */
 export const valueMachine = <State, Command, Result, Query, Answer>(
-  { initial, apply, query, undo, validate, codecs, stateCodec, nameOf = described }: ValueMachine<State, Command, Result, Query, Answer>,
+  {
+    initial,
+    apply,
+    query,
+    undo,
+    validate,
+    codecs,
+    stateCodec,
+    nameOf = describeQuery,
+  }: ValueMachine<State, Command, Result, Query, Answer>,
   warn: (message: string) => void,
   stateOrigin: StateOrigin = {},
 ): StateMachine<Command, Result, Query, Answer> => {
-  // Warn only if `query` reads the state, since its answer could never change. A stateless machine may have any initial value.
-  if (!isChangeable(initial) && query?.length > 0)
+  // Commands cannot change an immutable initial value. Warn about one only if `query` takes the state as a parameter, because a stateless
+  // machine may have any initial value.
+  if (!isMutable(initial) && query?.length > 0)
     warn(
       `initial is ${kindOf(initial)}, which no command can change: "apply" modifies the state in place, and its return value is only the result for the caller. Start with an object, such as { value: … }, and set its value in "apply"`,
     );
-  let latest: Command | undefined;
+  let latestCommand: Command | undefined;
   const warned = new Set<string>();
   const warnOnce: WarnOnce = (kind, message) => {
     if (warned.has(kind) || warned.size >= MAX_WARNINGS) return;
     warned.add(kind);
-    // All other kinds of warnings concern a command, so they name the last one.
+    // Append the last command to the warning as its likely cause, unless the warning is about the initial value or a query.
     warn(
       kind === 'initial' || kind.startsWith('query ')
         ? message
-        : `${message}. The last command was ${describeValue(latest, MAX_DESCRIPTION_CHARACTERS)}`,
+        : `${message}. The last command was ${describeValue(latestCommand, MAX_DESCRIPTION_CHARACTERS)}`,
     );
   };
-  const held: SingleValue<State> =
+  const managed: SingleValue<State> =
     stateCodec === undefined ? new ValueState(initial, stateOrigin, warnOnce) : new CustomCodecState(initial, stateCodec);
-  // A state without a format belongs to a dry run or a copy, which need no warning.
-  if (held.migrationLoss !== undefined && held.format !== undefined)
-    warn(`"migrate" returned something that is not data, and it was dropped: ${held.migrationLoss}`);
-  const returned = new ReducerWarning(held.value, warn);
-  // `Entries` has methods, so it is unlikely to be mistaken for the state of a reducer.
-  if (initial instanceof Entries) returned.end();
-  let hasPromised = false;
-  /** The `undo` that was requested for the next command. */
+  // Warn if the user's `migrate` returned non-data that was dropped. Dry runs and copies of the state machine, which have no log format,
+  // stay silent.
+  if (managed.migrationLoss !== undefined && managed.format !== undefined)
+    warn(`"migrate" returned something that is not data, and it was dropped: ${managed.migrationLoss}`);
+  const reducerWarning = new ReducerWarning(managed.value, warn);
+  // Turn off the check for an `apply` written as a reducer if the state is `entries()`: a map with methods is unlikely to be used that way.
+  if (initial instanceof Entries) reducerWarning.end();
+  let hasWarnedAsync = false;
+  /**
+   * Set once the user's `undo` has created a rollback function for the next command. `isNeeded` becomes false if that command throws,
+   * because its writes are then rolled back automatically.
+   */
   let nextUndo: { isNeeded: boolean } | undefined;
   let latestAt: At;
-  /** Applies the latest command. It is created once, because a closure for each command is a measurable cost. */
+  /** Calls the user's `apply` with `latestCommand`. One function serves all commands, because a closure for each has a measurable cost. */
   const applyLatest = (state: State): Result => {
-    const command = latest as Command;
+    const command = latestCommand as Command;
     const result = apply(state, command, latestAt);
-    if (!held.hasChanged) returned.check(state, command, result);
+    if (!managed.hasChanged) reducerWarning.check(state, command, result);
     return result;
   };
   const execute = (command: Command, at: At): Result => {
-    latest = command;
+    latestCommand = command;
     latestAt = at;
     const requested = nextUndo;
     nextUndo = undefined;
     try {
-      return held.change(applyLatest);
+      return managed.runCommand(applyLatest);
     } catch (error) {
       if (!wasRolledBack(error)) throw error;
       if (requested !== undefined) requested.isNeeded = false;
@@ -112,11 +126,12 @@ export const valueMachine = <State, Command, Result, Query, Answer>(
   const undoOf = (create: NonNullable<typeof undo>, command: Command): (() => void) => {
     const request = { isNeeded: true };
     nextUndo = request;
-    // Use a slot transaction, so that a throw here is not treated as a command's rollback: other replicas may not call `undo` at all.
+    // Runs the user's `undo` code in a transaction that always commits. A throw in `undo` must not be handled like a command that threw and
+    // was rolled back, because other replicas may not call `undo` at all.
     const outsideCommand = <Value>(run: (state: State) => Value): Value => {
-      const slot = held.beginSlot();
+      const slot = managed.beginSlot();
       try {
-        return held.change(run);
+        return managed.runCommand(run);
       } finally {
         slot?.commit();
       }
@@ -128,11 +143,11 @@ export const valueMachine = <State, Command, Result, Query, Answer>(
     };
   };
   const restoring = (): Restoring => {
-    const { add, finish } = held.restoring();
+    const { add, finish } = managed.restoring();
     return {
       add,
       finish() {
-        returned.end();
+        reducerWarning.end();
         finish();
       },
     };
@@ -143,34 +158,34 @@ export const valueMachine = <State, Command, Result, Query, Answer>(
       if (result instanceof Promise) {
         // An unhandled rejection would terminate the process on every replica.
         result.catch((error) => warn(`${REJECTED_APPLY_WARNING}: ${formatThrown(error)}`));
-        if (!hasPromised) warn(ASYNC_APPLY_WARNING);
-        hasPromised = true;
+        if (!hasWarnedAsync) warn(ASYNC_APPLY_WARNING);
+        hasWarnedAsync = true;
       }
       return result;
     },
-    query: (asked) =>
-      held.ask(
-        (state) => query(state, asked),
-        () => nameOf(asked),
+    query: (input) =>
+      managed.runQuery(
+        (state) => query(state, input),
+        () => nameOf(input),
       ),
-    snapshot: () => valueSnapshot(held.pieces()),
-    restore(pieces) {
+    snapshot: () => valueSnapshot(managed.snapshot()),
+    restore(chunks) {
       const state = restoring();
-      for (const piece of pieces) state.add(piece);
+      for (const chunk of chunks) state.add(chunk);
       state.finish();
     },
     restoring,
-    takeWriteDigest: () => held.takeWriteDigest(),
+    takeWriteDigest: () => managed.takeWriteDigest(),
     ...(undo && { undo: (command: Command) => undoOf(undo, command) }),
     ...(validate && { validate }),
     ...(codecs && { codecs }),
   };
-  MANAGED_STATES.set(machine, held);
+  MANAGED_STATES.set(machine, managed);
   return machine;
 };
 
 /** Formats a query as one truncated line for messages. */
-const described = (query: unknown): string => oneLine(textOf(query)).slice(0, MAX_DESCRIPTION_CHARACTERS);
+const describeQuery = (query: unknown): string => oneLine(textOf(query)).slice(0, MAX_DESCRIPTION_CHARACTERS);
 
 const textOf = (query: unknown): string => {
   try {
@@ -180,6 +195,6 @@ const textOf = (query: unknown): string => {
   }
 };
 
-const isChangeable = (value: unknown): boolean => typeof value === 'object' && value !== null;
+const isMutable = (value: unknown): boolean => typeof value === 'object' && value !== null;
 
 const kindOf = (value: unknown): string => (value === undefined || value === null ? String(value) : `a ${typeof value}`);

@@ -1,6 +1,6 @@
-import { sameBytes } from '../../encoding/bytes.js';
+import { sharedByCopies } from '../../duplicate-package-support.js';
+import { sameBytes } from '../../encoding/byte-reader-writer.js';
 import { digestBytes, extendDigest } from '../../encoding/digest.js';
-import { sharedByCopies } from '../../package-copies.js';
 import { formatThrown } from '../apply-errors.js';
 import { resetContexts } from '../command-context.js';
 import { DataState } from '../legacy/data-state.js';
@@ -9,21 +9,21 @@ import type { LegacyState } from '../legacy/legacy-state.js';
 import { losesMethods, msgpackCopy } from '../legacy/msgpack-copy.js';
 import { EXACT_FORMAT, TRACKED_FORMAT } from '../log/entry.js';
 import type { Restoring } from '../state-machine.js';
-import { Adopter } from './adopter.js';
 import { compatibleSnapshot } from './compatible-snapshot.js';
-import { detach } from './detach.js';
+import { Adopter } from './copy-in.js';
+import { detach } from './copy-out.js';
 import { Entries } from './entries.js';
+import { locate } from './find-path.js';
 import type { ApiStyle } from './initial-value.js';
-import { locate } from './locate.js';
 import type { ManagedState, SlotTransaction, WarnOnce } from './managed-state.js';
-import { expose } from './ownership.js';
 import { isSnapshotHeader, SnapshotReader, SnapshotWriter } from './snapshot.js';
+import { expose } from './tracked-object-marker.js';
 import { TrackedValue } from './tracked-value.js';
 import { instanceWarner, isDevelopment, writingReadMessage } from './warnings.js';
 
-/** The origin of a state: its previous version, and the program's API style. */
+/** How a state was created: from which previous version of the state machine, if any, and with which API style (`written`). */
 export interface StateOrigin {
-  /** The state of the previous version, if `initial` was migrated from it. */
+  /** The state of the state machine's previous version, if the initial value is the result of migrating that state. */
   readonly before?: ManagedState<unknown> | undefined;
   readonly written?: ApiStyle;
 }
@@ -39,7 +39,10 @@ const OLDER_INITIAL =
 
 const ROLLED_BACK = sharedByCopies<true>('rolled back');
 
-/** Returns true if `error` was thrown by a command that ran outside a slot transaction and was rolled back. */
+/**
+ * Returns true if a command threw `error` and its writes were already rolled back, as happens when it runs in a transaction of its own
+ * instead of one for the whole slot.
+ */
 export const wasRolledBack = (error: unknown): boolean => ROLLED_BACK.has(Object(error));
 
 /**
@@ -51,17 +54,23 @@ export class ValueState<State> implements ManagedState<State> {
   format: number | undefined;
   isWrapped = false;
   migrationLoss: string | undefined;
-  /** The value. A new or restored value stays in the legacy form until its first use, because the format is not known earlier. */
+  /**
+   * The current value, with write tracking (log format 8) or without (earlier formats). A new or restored value stays untracked until its
+   * first use, because the log format is not known earlier.
+   */
   #state: LegacyState<State> | TrackedValue;
-  /** The initial value, kept for `prepareInitial`. Set only for the first version of the state machine. */
+  /**
+   * The user's initial value, kept so that `prepareInitial` can copy it as the log's format requires. Undefined if the state was migrated
+   * from an earlier version of the state machine.
+   */
   readonly #initial: { readonly value: State } | undefined;
-  /** True if `#state` is an exact copy of `#initial`. */
+  /** True while the state is still an exact copy of the user's initial value, so that `prepareInitial` need not compare the two. */
   #isPristine = true;
   #isFormatless = false;
   #hasDigest: boolean;
   readonly #isEntries: boolean;
   readonly #apiStyle: ApiStyle;
-  /** The cached `Entries` facade over the current root, if the value is `entries()`. */
+  /** If the state is an `entries()` map: the `Entries` object that commands receive, cached together with the map that it wraps. */
   #facade: { readonly map: unknown; readonly entries: Entries<unknown> } | undefined;
 
   constructor(
@@ -76,11 +85,12 @@ export class ValueState<State> implements ManagedState<State> {
     this.#initial = before === undefined ? { value: initial } : undefined;
     if (before === undefined) this.#state = this.#legacyOf(initial, 'own');
     else {
-      // A dry run migrates through several versions at once, so it carries earlier losses forward. With a log, they were already reported.
+      // A dry run of a state migration, which has no log format, passes through several versions at once. Carry forward what an earlier
+      // step dropped, so that it is reported at the end; a real migration reports it at each step.
       if (before.format === undefined) this.migrationLoss = before.migrationLoss;
       const owned = this.#adoptMigrated(initial);
       const isTracked = before.format !== undefined && this.isTracked;
-      this.#state = isTracked ? this.#trackedOf(owned) : this.#legacyOf(this.#copiedByFormat(initial), 'as it is');
+      this.#state = isTracked ? this.#trackedOf(owned) : this.#legacyOf(this.#copyForFormat(initial), 'as it is');
     }
   }
 
@@ -95,14 +105,14 @@ export class ValueState<State> implements ManagedState<State> {
 
   get value(): State {
     const state = this.#state;
-    return state instanceof TrackedValue ? this.#detached(state) : state.value;
+    return state instanceof TrackedValue ? this.#detachedCopy(state) : state.value;
   }
 
   get hasChanged(): boolean {
     return this.#state instanceof TrackedValue && this.#state.hasChanged;
   }
 
-  follow(format: number): void {
+  setFormat(format: number): void {
     this.format = format;
     const { legacy } = this;
     if (format === EXACT_FORMAT) legacy?.track();
@@ -116,7 +126,7 @@ export class ValueState<State> implements ManagedState<State> {
   upgrade(): () => void {
     const before = [this.#state, this.format, this.#isFormatless] as const;
     this.#isFormatless = false;
-    this.follow(TRACKED_FORMAT);
+    this.setFormat(TRACKED_FORMAT);
     return () => {
       [this.#state, this.format, this.#isFormatless] = before;
     };
@@ -125,12 +135,13 @@ export class ValueState<State> implements ManagedState<State> {
   prepareInitial(): boolean {
     if (this.#initial === undefined || (this.#isPristine && (this.format ?? EXACT_FORMAT) >= EXACT_FORMAT)) return false;
     const { value } = this.#initial;
-    const wanted = this.#legacyOf(this.#copiedByFormat(value), 'own');
+    const wanted = this.#legacyOf(this.#copyForFormat(value), 'own');
     if ((this.format ?? EXACT_FORMAT) < EXACT_FORMAT) this.#warnIfInitialIsAmbiguous(OLDER_INITIAL);
     if (!this.#isPristine) {
-      // The state may come from the snapshot of an unused log, which any release may have written. Any other state is left unchanged.
+      // The state may have been restored from the snapshot of a log without commands. Replace it only if it still equals the initial value,
+      // as copied by this release or an earlier one.
       const current = this.#bytesOf(this.value);
-      const equals = (other: State): boolean => samePieces(current, this.#bytesOf(other));
+      const equals = (other: State): boolean => sameChunks(current, this.#bytesOf(other));
       if (equals(wanted.value) || !(equals(this.#legacyOf(value, 'own').value) || equals(msgpackCopyIfPossible(value)))) return false;
     }
     this.#state = wanted;
@@ -146,12 +157,12 @@ export class ValueState<State> implements ManagedState<State> {
       commit: () => state.commit(),
       rollback: () => {
         state.rollback();
-        resetContexts(this.#exposed(expose(state.root)));
+        resetContexts(this.#toCommandState(expose(state.root)));
       },
     };
   }
 
-  change<Result>(command: (state: State) => Result): Result {
+  runCommand<Result>(command: (state: State) => Result): Result {
     const state = this.#current();
     if (this.#isPristine && this.#isFormatless) this.#warnIfInitialIsAmbiguous(AMBIGUOUS_INITIAL);
     this.#isPristine = false;
@@ -171,38 +182,41 @@ export class ValueState<State> implements ManagedState<State> {
     }
   }
 
-  /** A separate method, so that `change` allocates no closure context for other values. */
+  /**
+   * Wraps a command so that it receives the root as `Entries`. It is a separate method, so that `runCommand` allocates no closure context
+   * for values other than `entries()`.
+   */
   #onExposed<Result>(command: (state: State) => Result): (root: unknown) => Result {
-    return (root) => command(this.#exposed(root));
+    return (root) => command(this.#toCommandState(root));
   }
 
-  ask<Answer>(query: (state: State) => Answer, name: () => string): Answer {
+  runQuery<Answer>(query: (state: State) => Answer, name: () => string): Answer {
     const state = this.#current();
-    if (!(state instanceof TrackedValue)) return state.ask(query, name);
+    if (!(state instanceof TrackedValue)) return state.runQuery(query, name);
     const onWrite = (): void => {
       if (isDevelopment()) throw new TypeError(writingReadMessage(name()));
       this.warnOnce(`query ${name()}`, writingReadMessage(name()));
     };
-    return state.read((root) => query(this.#exposed(root)), onWrite) as Answer;
+    return state.read((root) => query(this.#toCommandState(root)), onWrite) as Answer;
   }
 
-  pieces(): Iterable<Uint8Array> {
+  snapshot(): Iterable<Uint8Array> {
     const state = this.#current();
-    if (!(state instanceof TrackedValue) || this.format !== undefined) return state.pieces();
-    return compatibleSnapshot(state.root, this.#isEntries) ?? state.pieces();
+    if (!(state instanceof TrackedValue) || this.format !== undefined) return state.snapshot();
+    return compatibleSnapshot(state.root, this.#isEntries) ?? state.snapshot();
   }
 
   restoring(): Restoring {
     let reader: SnapshotReader | undefined;
-    const legacyPieces: Uint8Array[] = [];
+    const legacyChunks: Uint8Array[] = [];
     return {
-      add: (piece) => {
-        if (reader !== undefined) reader.add(piece);
-        else if (legacyPieces.length === 0 && isSnapshotHeader(piece)) reader = new SnapshotReader();
-        else legacyPieces.push(piece);
+      add: (chunk) => {
+        if (reader !== undefined) reader.add(chunk);
+        else if (legacyChunks.length === 0 && isSnapshotHeader(chunk)) reader = new SnapshotReader();
+        else legacyChunks.push(chunk);
       },
       finish: () => {
-        if (reader === undefined) this.#restoreLegacy(legacyPieces);
+        if (reader === undefined) this.#restoreLegacy(legacyChunks);
         else this.#install(reader.finish());
         this.#isPristine = false;
         this.migrationLoss = undefined;
@@ -212,9 +226,9 @@ export class ValueState<State> implements ManagedState<State> {
 
   copy(): State {
     const state = this.#current();
-    if (state instanceof TrackedValue) return this.#detached(state);
+    if (state instanceof TrackedValue) return this.#detachedCopy(state);
     const source = this.#isPristine && this.#initial !== undefined ? this.#initial.value : state.value;
-    const copy = this.#copiedByFormat(source);
+    const copy = this.#copyForFormat(source);
     return copy === source ? state.copy() : copy;
   }
 
@@ -223,11 +237,11 @@ export class ValueState<State> implements ManagedState<State> {
     if (!(state instanceof TrackedValue)) return state.digest();
     if (!this.#hasDigest) return undefined;
     let [digest, bytes] = [0, 0];
-    for (const piece of new SnapshotWriter(state.root).pieces()) {
-      bytes += piece.length;
+    for (const chunk of new SnapshotWriter(state.root).chunks()) {
+      bytes += chunk.length;
       this.#hasDigest = bytes <= MAX_DIGESTED_BYTES;
       if (!this.#hasDigest) return undefined;
-      digest = extendDigest(digest, digestBytes(piece));
+      digest = extendDigest(digest, digestBytes(chunk));
     }
     return digest.toString(16);
   }
@@ -237,35 +251,35 @@ export class ValueState<State> implements ManagedState<State> {
   }
 
   /**
-   * Warns if earlier releases would have copied `initial` differently. A log without formats, or below format 7, does not record which
-   * release created it.
+   * Warns if the user's initial value would differ after the MessagePack copy that earlier releases made. Replicas could then start from
+   * different states, because a log without a format, or below format 7, does not record which release created it.
    */
   #warnIfInitialIsAmbiguous(warning: string): void {
     if (this.#apiStyle === 'now' || this.#initial === undefined) return;
     const { value } = this.#initial;
     const earlier = msgpackCopyIfPossible(value);
-    if (earlier !== value && !samePieces(this.#bytesOf(earlier), this.#bytesOf(this.#legacyOf(value, 'own').value)))
+    if (earlier !== value && !sameChunks(this.#bytesOf(earlier), this.#bytesOf(this.#legacyOf(value, 'own').value)))
       this.warnOnce('initial', warning);
   }
 
-  /** Returns the state, after converting it to the form that the format requires. */
+  /** Returns the state, first converting it to or from the write-tracking form if the log's format requires the other form. */
   #current(): LegacyState<State> | TrackedValue {
     const state = this.#state;
     if (state instanceof TrackedValue) {
-      if (!this.isTracked) this.#state = this.#legacyOf(this.#detached(state), 'as it is');
-    } else if (this.isTracked) this.#install(this.#adopted(state));
+      if (!this.isTracked) this.#state = this.#legacyOf(this.#detachedCopy(state), 'as it is');
+    } else if (this.isTracked) this.#install(this.#adoptLegacy(state));
     return this.#state;
   }
 
   /**
-   * Converts a legacy state to owned objects. Entries are taken in their snapshot form, so that replicas agree whether or not they were
-   * restored.
+   * Copies an untracked state (log formats 1 to 7) into objects whose writes can be tracked. An `entries()` map is first reduced to what a
+   * snapshot would preserve, so that replicas agree whether or not they were restored from one.
    */
-  #adopted(state: LegacyState<State>): unknown {
-    return this.#owned(this.#isEntries ? state.copy() : state.value);
+  #adoptLegacy(state: LegacyState<State>): unknown {
+    return this.#toOwned(this.#isEntries ? state.copy() : state.value);
   }
 
-  #owned(value: State): unknown {
+  #toOwned(value: State): unknown {
     return new Adopter().adopt(value instanceof Entries ? new Map(value) : value);
   }
 
@@ -288,12 +302,12 @@ export class ValueState<State> implements ManagedState<State> {
     return tracked;
   }
 
-  #restoreLegacy(pieces: readonly Uint8Array[]): void {
+  #restoreLegacy(chunks: readonly Uint8Array[]): void {
     const state = this.#state;
-    if (!(state instanceof TrackedValue)) return state.restore(pieces);
+    if (!(state instanceof TrackedValue)) return state.restore(chunks);
     const legacy = this.#legacyOf((this.#isEntries ? new Entries() : undefined) as State, 'own');
-    legacy.restore(pieces);
-    if (state.isInSlot) state.replace(this.#adopted(legacy));
+    legacy.restore(chunks);
+    if (state.isInSlot) state.replace(this.#adoptLegacy(legacy));
     else this.#state = legacy;
   }
 
@@ -304,34 +318,35 @@ export class ValueState<State> implements ManagedState<State> {
   }
 
   /**
-   * Below format 7, copies a value through MessagePack when it becomes the state; otherwise returns it unchanged. A program with `reads` is
-   * newer than these formats, so it is exempt if it evidently created the log itself (format 1), or could not run without the exact value.
+   * Prepares an initial or migrated value to become the state. Below log format 7 it is copied through MessagePack, as earlier releases
+   * did. A program that uses the newer `reads` API skips that lossy copy if it evidently created the log itself (format 1), or needs
+   * methods that the copy would lose.
    */
-  #copiedByFormat(value: State): State {
+  #copyForFormat(value: State): State {
     if ((this.format ?? EXACT_FORMAT) >= EXACT_FORMAT) return value;
     if (this.#apiStyle === 'now' && (this.format === 1 || losesMethods(value))) return value;
     return msgpackCopyIfPossible(value);
   }
 
-  /** Returns the state as commands receive it: the exposed root, wrapped in `Entries` if the value is `entries()`. */
-  #exposed(root: unknown): State {
+  /** Returns the state as commands receive it: the write-tracking root, wrapped in `Entries` if the value is `entries()`. */
+  #toCommandState(root: unknown): State {
     if (!this.#isEntries) return root as State;
     if (this.#facade?.map !== root) this.#facade = { map: root, entries: new Entries(root as Map<string, unknown>) };
     return this.#facade?.entries as State;
   }
 
-  #detached({ root }: TrackedValue): State {
+  #detachedCopy({ root }: TrackedValue): State {
     const copy = detach(root);
     return (this.#isEntries ? new Entries(copy as Map<string, unknown>) : copy) as State;
   }
 
   #bytesOf(value: State): Uint8Array[] {
-    return [...new SnapshotWriter(this.#owned(value)).pieces()];
+    return [...new SnapshotWriter(this.#toOwned(value)).chunks()];
   }
 }
 
-const samePieces = (one: readonly Uint8Array[], other: readonly Uint8Array[]): boolean =>
-  one.length === other.length && one.every((piece, i) => sameBytes(piece, other[i] as Uint8Array));
+const sameChunks = (one: readonly Uint8Array[], other: readonly Uint8Array[]): boolean =>
+  one.length === other.length && one.every((chunk, i) => sameBytes(chunk, other[i] as Uint8Array));
 
 /**
  * Like `msgpackCopy`, but returns the value itself if MessagePack cannot encode it. Such a value never ran on a release that copied through

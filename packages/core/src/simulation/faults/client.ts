@@ -1,4 +1,4 @@
-import { between, type Delay } from '../delay.js';
+import { between, type Delay } from '../delay-distributions.js';
 import type { SeededRandom } from '../seeded-random.js';
 import { combineCleanups, type Fault } from './fault.js';
 
@@ -6,7 +6,7 @@ import { combineCleanups, type Fault } from './fault.js';
  * Builds a fault that changes the timing of all clients. `draw` returns their timeout in ms and, optionally, their delay between
  * operations.
  */
-const impatience = (name: string, draw: (random: SeededRandom) => readonly [deadline: number, pace?: Delay]): Fault => ({
+const timingFault = (name: string, draw: (random: SeededRandom) => readonly [deadline: number, pace?: Delay]): Fault => ({
   name,
   kind: 'client',
   begin: (world, random) => {
@@ -17,13 +17,13 @@ const impatience = (name: string, draw: (random: SeededRandom) => readonly [dead
 });
 
 /** Clients time out early. */
-export const shortDeadlines: Fault = impatience('short deadline', (random) => [random.between(1, 200)]);
+export const shortDeadlines: Fault = timingFault('short deadline', (random) => [random.between(1, 200)]);
 
-/** All clients send requests at once, time out almost immediately, and send again. */
-export const retryStorms: Fault = impatience('retry storm', (random) => [random.between(1, 30), between(0.1, random.between(1, 5))]);
+/** Fault: all clients flood the cluster, with almost no pause between requests and timeouts of a few ms. */
+export const retryStorms: Fault = timingFault('retry storm', (random) => [random.between(1, 30), between(0.1, random.between(1, 5))]);
 
-/** Clients send almost no requests, so that a group can quiesce and other faults hit it in that state. */
-export const lulls: Fault = impatience('lull', () => [Number.POSITIVE_INFINITY, between(2000, 4000)]);
+/** Clients send almost no requests, so that a group can go idle and stop its heartbeats, and other faults hit it in that state. */
+export const lulls: Fault = timingFault('lull', () => [Number.POSITIVE_INFINITY, between(2000, 4000)]);
 
 /** A client-only node outside the cluster crashes and restarts. */
 export const clientRestarts: Fault = {

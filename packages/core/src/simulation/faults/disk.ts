@@ -1,6 +1,6 @@
-import { between } from '../delay.js';
+import { between } from '../delay-distributions.js';
 import type { Damage } from '../disk-contents.js';
-import type { DiskFault, DiskOperation } from '../disk-medium.js';
+import type { DiskFault, DiskOperation } from '../disk-operation-types.js';
 import { platformError } from '../mounted-disk.js';
 import type { SeededRandom } from '../seeded-random.js';
 import type { World } from '../world.js';
@@ -32,11 +32,13 @@ const SYNCS: readonly DiskOperation[] = ['sync', 'writeDurably', 'syncDirectory'
 
 /** All or many syncs on a node's disk fail. The data may be lost, although reads still return it. */
 export const failedSyncs: Fault = impairment('failed sync', (random) => {
-  const share = random.pick([100, 500, 1000]);
-  return (operation) => (SYNCS.includes(operation) && random.chance(share) ? 'failed sync' : undefined);
+  const perMille = random.pick([100, 500, 1000]);
+  return (operation) => (SYNCS.includes(operation) && random.chance(perMille) ? 'failed sync' : undefined);
 });
 
-/** The operations that may need free space. A copy-on-write file system needs some even to remove a file. */
+/**
+ * The operations that fail on a full disk, because they may need free space. A copy-on-write file system needs some even to remove a file.
+ */
 const WRITES: readonly DiskOperation[] = ['create', 'rename', 'remove', 'write', 'truncate', 'writeDurably', 'sync', 'syncDirectory'];
 
 /** A node's disk is full. */
@@ -103,13 +105,19 @@ export const isOnRecord = (world: World, id: string): boolean => {
   );
 };
 
-/** Returns true if the other nodes know this acceptor. Before that, losing its disk loses nothing, and it may join again. */
+/**
+ * Returns true if the node is running and the other nodes have recorded it as an acceptor during cluster bootstrap. Until then the node may
+ * lose its disk without harm, and join again.
+ */
 export const isFormed = (world: World, id: string): boolean => {
   const status = world.host(id).node?.status();
   return status?.state === 'running' && Object.values(status.groups).every(({ formed }) => formed !== false);
 };
 
-/** Time in ms for which a node runs after its disk was copied, so that the other nodes record an incarnation that the copy lacks. */
+/**
+ * Time in ms for which a restarted node runs before its disk is rolled back to a copy. The other nodes must first record the restart, by
+ * which they can detect that the copy is stale.
+ */
 const RUN_AFTER_COPY_MS = 300;
 
 /**
@@ -127,33 +135,35 @@ export const oldCopies: Fault = {
     world.crash(id);
     const copy = disk.copy();
     world.restart(id);
-    let putRight: (() => void) | undefined;
+    let restoreNewest: (() => void) | undefined;
     let ended = false;
-    const exchange = (): void => {
+    const swapInOldCopy = (): void => {
       if (ended || disk.atFault || world.wiped.size > 0) return;
-      // All acceptors record the current incarnation only once all of them may vote, which takes a while.
+      // Postpone the disk rollback until every acceptor has recorded the node's latest restart, and so can detect the stale copy. That
+      // takes a while, because all acceptors must first become voters.
       if (!isOnRecord(world, id)) {
-        world.scheduler.schedule(exchange, RUN_AFTER_COPY_MS);
+        world.scheduler.schedule(swapInOldCopy, RUN_AFTER_COPY_MS);
         return;
       }
       world.crash(id, 'kill');
       const newest = disk.copy();
       disk.restore(copy);
       world.restart(id);
-      putRight = () => {
-        // The operator has replaced this machine's disk, so the saved data no longer belongs on it.
+      restoreNewest = () => {
+        // Do not put the node's up-to-date files back if its disk was replaced with an empty one in the meantime.
         if (world.wiped.has(id)) return;
-        // If the node has left the cluster and rejoined with the contents of this disk, these are its newest data.
-        const isTakenIn = isOnRecord(world, id);
+        // If the node has left the cluster and rejoined while running on the old disk copy, that copy is now its up-to-date data, so keep
+        // it.
+        const hasRejoined = isOnRecord(world, id);
         world.crash(id);
-        disk.putRight(isTakenIn ? disk.copy() : newest);
+        disk.putRight(hasRejoined ? disk.copy() : newest);
         world.restart(id);
       };
     };
-    world.scheduler.schedule(exchange, RUN_AFTER_COPY_MS);
+    world.scheduler.schedule(swapInOldCopy, RUN_AFTER_COPY_MS);
     return () => {
       ended = true;
-      putRight?.();
+      restoreNewest?.();
     };
   },
 };

@@ -1,9 +1,9 @@
-import { between, type Delay } from '../delay.js';
-import type { NetworkConditions } from '../network.js';
+import { between, type Delay } from '../delay-distributions.js';
+import type { NetworkConditions } from '../network-link-types.js';
 import type { SeededRandom } from '../seeded-random.js';
 import { combineCleanups, type Fault, repeatedly } from './fault.js';
-import { linksOf } from './links.js';
-import { bridges, chains, constrained, quorumLosses, rings } from './topologies.js';
+import { linksOf } from './link-selection.js';
+import { bridges, chains, constrained, quorumLosses, rings } from './partial-partitions.js';
 
 /** The network is partitioned into two sides. */
 export const partitions: Fault = {
@@ -37,19 +37,19 @@ export const flappingLinks: Fault = {
     if (links.length === 0) return undefined;
     return combineCleanups(
       links.slice(0, random.between(1, Math.ceil(links.length / 2))).map((link) => {
-        let mend: (() => void) | undefined;
+        let heal: (() => void) | undefined;
         const stop = repeatedly(world, random, between(2, 100), () => {
-          mend?.();
-          mend = mend === undefined ? world.network.sever([link]) : undefined;
+          heal?.();
+          heal = heal === undefined ? world.network.sever([link]) : undefined;
         });
-        return combineCleanups([stop, () => mend?.()]);
+        return combineCleanups([stop, () => heal?.()]);
       }),
     );
   },
 };
 
 /** Builds a fault that temporarily degrades all or some links. */
-const burst = (name: string, draw: (random: SeededRandom) => (than: NetworkConditions) => NetworkConditions): Fault => ({
+const burst = (name: string, draw: (random: SeededRandom) => (base: NetworkConditions) => NetworkConditions): Fault => ({
   name,
   kind: 'network',
   begin: (world, random) => {
@@ -70,25 +70,25 @@ const sum =
 /** Up to half of all frames are lost. */
 export const lossBursts: Fault = burst('loss burst', (random) => {
   const loss = random.between(20, 500);
-  return (than) => ({ ...than, loss: either(than.loss, loss) });
+  return (base) => ({ ...base, loss: either(base.loss, loss) });
 });
 
 /** Up to all frames are duplicated. */
 export const duplicationBursts: Fault = burst('duplication burst', (random) => {
   const [duplication, late] = [random.between(50, 1000), between(1, random.between(2, 500))];
-  return (than) => ({ ...than, duplication: either(than.duplication, duplication), late: sum(than.late, late) });
+  return (base) => ({ ...base, duplication: either(base.duplication, duplication), late: sum(base.late, late) });
 });
 
 /** Up to half of all frames are reordered. */
 export const reorderingBursts: Fault = burst('reordering burst', (random) => {
   const [reordering, late] = [random.between(50, 500), between(1, random.between(2, 500))];
-  return (than) => ({ ...than, reordering: either(than.reordering, reordering), late: sum(than.late, late) });
+  return (base) => ({ ...base, reordering: either(base.reordering, reordering), late: sum(base.late, late) });
 });
 
 /** Frames are delayed by up to half a second more. */
 export const delayBursts: Fault = burst('delay burst', (random) => {
   const delay = between(0, random.pick([10, 50, 200, 500]));
-  return (than) => ({ ...than, delay: sum(than.delay, delay) });
+  return (base) => ({ ...base, delay: sum(base.delay, delay) });
 });
 
 /** Old frames of any age are delivered again, regardless of later ballots and restarts. */

@@ -1,5 +1,5 @@
 import { TRUE_RATE_PER_MILLE } from '../machine-clock.js';
-import { interruptible } from '../parts.js';
+import { interruptible } from '../simulated-node-modules.js';
 import type { Fault } from './fault.js';
 
 /** A node crashes, by a power cut or a kill, and restarts. */
@@ -15,23 +15,26 @@ export const crashes: Fault = {
   },
 };
 
-/** A node crashes in the middle of a turn, such as between two frames, or after a sync completed but before the node was notified. */
+/**
+ * A node crashes partway through handling its queued messages, such as between sending two frames, or after a sync completed but before the
+ * node was notified.
+ */
 export const interruptions: Fault = {
   name: 'interruption',
   kind: 'process',
-  parts: (life) => [interruptible(life)],
+  parts: (nodeParts) => [interruptible(nodeParts)],
   begin: (world, random) => {
     const { up } = world;
     if (up.length === 0) return undefined;
     const id = random.pick(up);
     const host = world.host(id);
-    const callOff = host.crashAfter(random.between(1, random.pick([5, 50, 500])), random.pick(['power cut', 'kill']));
+    const cancel = host.crashAfter(random.between(1, random.pick([5, 50, 500])), random.pick(['power cut', 'kill']));
     const died = host.ended$.subscribe(() => {
       died.unsubscribe();
       world.restartSoon(id);
     });
     return () => {
-      callOff();
+      cancel();
       died.unsubscribe();
       world.restart(id);
     };
@@ -82,11 +85,11 @@ export const clockDrifts: Fault = {
   name: 'clock drift',
   kind: 'process',
   begin: (world, random) => {
-    const { mostDrift: most } = world.options;
-    if (most !== undefined)
+    const { mostDrift: maxDrift } = world.options;
+    if (maxDrift !== undefined)
       return world
         .host(random.pick(world.options.nodes))
-        .drift(TRUE_RATE_PER_MILLE + random.pick([-most, random.between(-most, most), most]));
+        .drift(TRUE_RATE_PER_MILLE + random.pick([-maxDrift, random.between(-maxDrift, maxDrift), maxDrift]));
     const rate = random.chance(200) ? random.pick([200, 500, 2000, 5000]) : random.between(950, 1050);
     return world.host(random.pick(world.options.nodes)).drift(rate);
   },

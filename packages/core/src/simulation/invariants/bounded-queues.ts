@@ -1,14 +1,17 @@
-import type { Invariant } from '../../consensus/observer.js';
+import type { Invariant } from '../../consensus/simulation-observer-types.js';
 
-/** Default max number of queued messages: the most that a node accepts from outside, plus as many from its own actors. */
+/**
+ * Default limit on a node's message queue: the number of messages that a node accepts from outside, doubled to allow for its own actors'
+ * messages.
+ */
 const MAX_QUEUED_MESSAGES = 2 * 262_144;
 
-/** BoundedQueues: in every sample, at most `most` messages are queued for a node's turn. */
-export const boundedQueues = (most = MAX_QUEUED_MESSAGES): Invariant => ({
+/** BoundedQueues: whenever a node's status is sampled, its message queue holds at most `maxMessages` messages. */
+export const boundedQueues = (maxMessages = MAX_QUEUED_MESSAGES): Invariant => ({
   name: 'BoundedQueues',
   watch: (report) => ({
     sampled: (node, { queue }) => {
-      if (queue > most) report(`${queue} messages are queued at ${node}; the limit is ${most}`);
+      if (queue > maxMessages) report(`${queue} messages are queued at ${node}; the limit is ${maxMessages}`);
     },
   }),
 });

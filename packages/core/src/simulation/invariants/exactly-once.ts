@@ -1,4 +1,4 @@
-import type { Applied, Invariant, Observer, Operation, Report, Restored } from '../../consensus/observer.js';
+import type { Applied, Invariant, Observer, Operation, Report, Restored } from '../../consensus/simulation-observer-types.js';
 
 /**
  * ExactlyOnce (Ongaro, Consensus: Bridging Theory and Practice, §6.3): a client's command changes the state at most once, however often it
@@ -10,7 +10,7 @@ class ExactlyOnce implements Observer {
   /** For each replica, the position of each command in its state. */
   readonly #states = new Map<string, Map<string, number>>();
   /** The position at which each command was first seen executed. */
-  readonly #places = new Map<string, number>();
+  readonly #positions = new Map<string, number>();
   readonly #answered: Operation[] = [];
 
   constructor(private readonly report: Report) {}
@@ -22,7 +22,7 @@ class ExactlyOnce implements Observer {
   restored({ node, ops }: Restored): void {
     const state = new Map<string, number>();
     this.#states.set(node, state);
-    for (const [place, op] of ops.entries()) this.#add(node, state, op, place);
+    for (const [position, op] of ops.entries()) this.#add(node, state, op, position);
   }
 
   applied({ node, op, position }: Applied): void {
@@ -40,25 +40,25 @@ class ExactlyOnce implements Observer {
   converged(): void {
     for (const operation of this.#answered) {
       const op = operation.arg as string;
-      if (operation.outcome === 'refused' && this.#places.has(op))
-        this.report(`${op} was refused (${operation.reason}), and yet executed as command ${this.#places.get(op)}`);
+      if (operation.outcome === 'refused' && this.#positions.has(op))
+        this.report(`${op} was refused (${operation.reason}), and yet executed as command ${this.#positions.get(op)}`);
       if (operation.outcome !== 'done') continue;
       for (const [node, state] of this.#states)
         if (!state.has(op)) this.report(`${op} was acknowledged, but is not in the final state of ${node}`);
     }
   }
 
-  #add(node: string, state: Map<string, number>, op: string, place: number): void {
+  #add(node: string, state: Map<string, number>, op: string, position: number): void {
     const before = state.get(op);
-    if (before !== undefined) this.report(`${node} executed ${op} twice: as command ${before} and as command ${place}`);
-    state.set(op, place);
-    if (!this.#places.has(op)) this.#places.set(op, place);
+    if (before !== undefined) this.report(`${node} executed ${op} twice: as command ${before} and as command ${position}`);
+    state.set(op, position);
+    if (!this.#positions.has(op)) this.#positions.set(op, position);
   }
 
   #check({ arg, result }: Operation): void {
     const op = arg as string;
-    const place = this.#places.get(op);
-    if (place === undefined) this.report(`${op} was acknowledged before any replica had executed it`);
-    else if (place !== result) this.report(`${op} was acknowledged as command ${result}, but executed as command ${place}`);
+    const position = this.#positions.get(op);
+    if (position === undefined) this.report(`${op} was acknowledged before any replica had executed it`);
+    else if (position !== result) this.report(`${op} was acknowledged as command ${result}, but executed as command ${position}`);
   }
 }

@@ -1,4 +1,4 @@
-import type { Applied, Invariant, Observer, Operation, Report } from '../../consensus/observer.js';
+import type { Applied, Invariant, Observer, Operation, Report } from '../../consensus/simulation-observer-types.js';
 
 /**
  * Linearizable (Herlihy and Wing, 1990), for the list that simulations replicate. The replicas reveal the order, so no search is needed:
@@ -11,17 +11,21 @@ export const linearizableList: Invariant = { name: 'Linearizable', watch: (repor
 const LINEARIZABLE: readonly string[] = ['append', 'length'];
 
 class LinearizableList implements Observer {
-  /** The highest rank among the completed operations. `#by` is the id of that operation. */
-  #reached = -1;
-  #by = '';
-  /** For each operation, the highest rank that had completed when it was invoked. */
-  readonly #floors = new Map<string, { readonly standing: number; readonly by: string }>();
+  /** The highest rank among the completed operations, where a rank is an operation's place in the order that the list's contents imply. */
+  #highestRank = -1;
+  /** The id of the completed operation that comes last in the linearization order so far, for violation reports. */
+  #highestRankId = '';
+  /**
+   * For each operation, the highest rank (place in the linearization order) among the operations that had completed when it was invoked. It
+   * must not rank lower.
+   */
+  readonly #floors = new Map<string, { readonly rank: number; readonly by: string }>();
   readonly #executed = new Set<string>();
 
   constructor(private readonly report: Report) {}
 
   invoked({ id, op, arg }: Operation): void {
-    this.#floors.set(op === 'append' ? (arg as string) : id, { standing: this.#reached, by: this.#by });
+    this.#floors.set(op === 'append' ? (arg as string) : id, { rank: this.#highestRank, by: this.#highestRankId });
   }
 
   applied({ op, position }: Applied): void {
@@ -32,20 +36,20 @@ class LinearizableList implements Observer {
 
   answered({ id, op, outcome, result }: Operation): void {
     if (outcome !== 'done' || typeof result !== 'number' || !LINEARIZABLE.includes(op)) return;
-    const standing = op === 'append' ? 2 * result + 1 : 2 * result;
+    const rank = op === 'append' ? 2 * result + 1 : 2 * result;
     if (op === 'length') {
-      this.#compare(id, standing);
+      this.#compare(id, rank);
       if (result > this.#executed.size) this.report(`${id} read length ${result}, but only ${this.#executed.size} commands were executed`);
     }
-    if (standing > this.#reached) {
-      this.#reached = standing;
-      this.#by = id;
+    if (rank > this.#highestRank) {
+      this.#highestRank = rank;
+      this.#highestRankId = id;
     }
   }
 
-  #compare(id: string, standing: number): void {
+  #compare(id: string, rank: number): void {
     const floor = this.#floors.get(id);
-    if (floor !== undefined && standing < floor.standing)
-      this.report(`${id} started after ${floor.by} was answered, but is ordered before it (at ${standing}, not above ${floor.standing})`);
+    if (floor !== undefined && rank < floor.rank)
+      this.report(`${id} started after ${floor.by} was answered, but is ordered before it (at ${rank}, not above ${floor.rank})`);
   }
 }

@@ -1,4 +1,4 @@
-import type { Applied, Invariant, Observer, Report, Restored } from '../../consensus/observer.js';
+import type { Applied, Invariant, Observer, Report, Restored } from '../../consensus/simulation-observer-types.js';
 
 /**
  * PrefixExec (van Renesse and Altinbuken, Paxos Made Moderately Complex, §2: replicas execute slots in order): the commands that a replica
@@ -19,7 +19,7 @@ class PrefixExec implements Observer {
 
   restored({ node, ops, digest }: Restored): void {
     const replica = this.#replica(node);
-    // After a throw or a rollback, the state machine replays the slots that led to its current state.
+    // If the state was restored to an earlier point, as after a throw or a rollback, allow the replica to execute earlier slots again.
     if (ops.length < replica.done) replica.slot = -1;
     replica.done = ops.length;
     if (ops.length > this.#digests.length)

@@ -1,4 +1,4 @@
-import type { Applied, Invariant, Observer, Report, Restored } from '../../consensus/observer.js';
+import type { Applied, Invariant, Observer, Report, Restored } from '../../consensus/simulation-observer-types.js';
 
 /**
  * SlotAgreement: Agreement (Lamport, The Part-Time Parliament) as observable in any replicated log, regardless of the protocol. A slot has
@@ -17,7 +17,7 @@ interface Slot {
 
 class SlotAgreement implements Observer {
   readonly #slots = new Map<number, Slot>();
-  /** Each replica's current slot, and how many of that slot's commands it has executed. */
+  /** For each replica, the slot that it is executing, and how many of that slot's commands it has executed so far. */
   readonly #cursors = new Map<string, { slot: number; done: number }>();
 
   constructor(private readonly report: Report) {}
@@ -38,11 +38,11 @@ class SlotAgreement implements Observer {
     }
     let slot = this.#slots.get(index);
     if (slot === undefined) this.#slots.set(index, (slot = { time, ops: [], first: node, complete: false }));
-    const known = slot.ops[cursor.done];
+    const expectedOp = slot.ops[cursor.done];
     if (slot.time !== time) this.report(`slot ${index} has log time ${slot.time} at ${slot.first} and ${time} at ${node}`);
-    if (known === undefined && !slot.complete) slot.ops.push(op);
-    else if (known !== op)
-      this.report(`slot ${index}, command ${cursor.done}: ${slot.first} executed ${known ?? 'nothing'}, ${node} ${op}`);
+    if (expectedOp === undefined && !slot.complete) slot.ops.push(op);
+    else if (expectedOp !== op)
+      this.report(`slot ${index}, command ${cursor.done}: ${slot.first} executed ${expectedOp ?? 'nothing'}, ${node} ${op}`);
     cursor.done++;
   }
 

@@ -18,23 +18,24 @@ export const canonicalText = (value: unknown): string => {
     case 'object':
       return textOfObject(value);
     default:
-      throw unreadable(typeof value);
+      throw notPlainError(typeof value);
   }
 };
 
 const textOfObject = (value: object): string => {
   if (Array.isArray(value)) return `[${Array.from(value, canonicalText).join()}]`;
-  if (value instanceof Map) return `Map{${sorted([...value].map(([key, held]) => `${canonicalText(key)}:${canonicalText(held)}`))}}`;
+  if (value instanceof Map) return `Map{${sorted([...value].map(([key, item]) => `${canonicalText(key)}:${canonicalText(item)}`))}}`;
   if (value instanceof Set) return `Set{${sorted([...value].map(canonicalText))}}`;
   const prototype = Object.getPrototypeOf(value);
-  if (prototype !== Object.prototype && prototype !== null) throw unreadable(`an instance of ${prototype.constructor?.name ?? 'a class'}`);
-  const fields = Object.entries(value).filter(([, held]) => held !== undefined);
-  return `{${sorted(fields.map(([name, held]) => `${JSON.stringify(name)}:${canonicalText(held)}`))}}`;
+  if (prototype !== Object.prototype && prototype !== null)
+    throw notPlainError(`an instance of ${prototype.constructor?.name ?? 'a class'}`);
+  const fields = Object.entries(value).filter(([, item]) => item !== undefined);
+  return `{${sorted(fields.map(([name, item]) => `${JSON.stringify(name)}:${canonicalText(item)}`))}}`;
 };
 
 const sorted = (texts: string[]): string => texts.sort().join();
 
-const unreadable = (what: string): SynodError =>
+const notPlainError = (what: string): SynodError =>
   new SynodError(
     'NO_CANONICAL_TEXT',
     `found ${what} where plain data is compared (strings, numbers, booleans, null, arrays, plain objects, Maps, Sets). Give the model a key(state), or record results as plain data`,

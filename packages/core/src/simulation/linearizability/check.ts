@@ -1,5 +1,5 @@
 import { explainBlocked, explainUndecided } from './explanation.js';
-import { type HistoryOperation, type Invocation, requireHistory } from './history.js';
+import { type HistoryOperation, type Invocation, requireHistory } from './history-format.js';
 import type { Model } from './model.js';
 import { type Budget, Search } from './search.js';
 import { invocationOf } from './unknown-operations.js';
@@ -30,9 +30,9 @@ export const checkLinearizability = <State, I extends Invocation, Result>(
   requireHistory(history);
   const budget: Budget = { steps, used: 0 };
   const linearizations = new Map<string | undefined, Linearization<HistoryOperation<I, Result>>>();
-  const objects = objectsOf(history, model);
+  const partitions = partitionHistory(history, model);
   // Check the shortest histories first, so that their violations are found even if the longest ones exhaust the budget.
-  for (const { key, operations } of [...objects].sort((a, b) => a.operations.length - b.operations.length)) {
+  for (const { key, operations } of [...partitions].sort((a, b) => a.operations.length - b.operations.length)) {
     const found = new Search(operations, model as Model<unknown, I, Result>, budget).run();
     const { outcome } = found;
     if (outcome === 'linearizable') linearizations.set(key, { key, order: found.order });
@@ -40,7 +40,7 @@ export const checkLinearizability = <State, I extends Invocation, Result>(
       return { outcome, steps: budget.used, key, explanation: explainUndecided(key, operations, budget.used) };
     else return { outcome, steps: budget.used, key, ...explainBlocked(key, operations, found, model) };
   }
-  return { outcome: 'linearizable', steps: budget.used, linearizations: objects.map(({ key }) => linearizations.get(key)!) };
+  return { outcome: 'linearizable', steps: budget.used, linearizations: partitions.map(({ key }) => linearizations.get(key)!) };
 };
 
 /** A part of the history that is checked independently. */
@@ -54,7 +54,7 @@ interface HistoryPartition<O> {
  * unknown outcome are dropped: their results were never observed and they affect no other operation, so any valid order stays valid without
  * them.
  */
-const objectsOf = <State, I extends Invocation, Result>(
+const partitionHistory = <State, I extends Invocation, Result>(
   history: readonly HistoryOperation<I, Result>[],
   model: Model<State, I, Result>,
 ): readonly HistoryPartition<HistoryOperation<I, Result>>[] => {
@@ -67,5 +67,5 @@ const objectsOf = <State, I extends Invocation, Result>(
     if (others === undefined) byKey.set(key, [operation]);
     else others.push(operation);
   }
-  return [...byKey].map(([key, those]) => ({ key, operations: those }));
+  return [...byKey].map(([key, keyOperations]) => ({ key, operations: keyOperations }));
 };

@@ -14,10 +14,11 @@ export interface Interval {
 export class EventList {
   readonly #next: Int32Array;
   readonly #previous: Int32Array;
-  /** The operation of each event. */
+  /** For each call or return event, the index of its operation. */
   readonly #operation: Int32Array;
-  /** The call event of each operation. `#return` holds its return event. */
+  /** For each operation, the index of its call event. */
   readonly #call: Int32Array;
+  /** For each operation, the index of its return event. */
   readonly #return: Int32Array;
 
   /** Operations are identified by their index in `intervals`. */
@@ -65,7 +66,10 @@ export class EventList {
     this.#unlink(this.#return[operation]!);
   }
 
-  /** Reinserts a lifted operation. Operations must be reinserted in the reverse order of lifting. */
+  /**
+   * Puts an operation's call and return back into the list when the search backtracks. Operations must be put back in the reverse order of
+   * their removal by `lift`.
+   */
   unlift(operation: number): void {
     this.#relink(this.#return[operation]!);
     this.#relink(this.#call[operation]!);

@@ -1,10 +1,10 @@
 import { canonicalText } from './canonical-text.js';
-import type { HistoryOperation, Invocation } from './history.js';
+import type { HistoryOperation, Invocation } from './history-format.js';
 import type { Model } from './model.js';
 import { invocationOf } from './unknown-operations.js';
 import type { Blocked } from './verdict.js';
 
-/** Max number of operations shown from the end of the prefix. */
+/** Max number of operations shown from the end of the history's longest linearizable prefix. */
 const MAX_SHOWN_OPERATIONS = 5;
 const MAX_VALUE_CHARACTERS = 120;
 
@@ -28,11 +28,11 @@ export const explainBlocked = <State, I extends Invocation, Result>(
   const unknown = operations.length - known;
   const shown = prefix.slice(-MAX_SHOWN_OPERATIONS).map((operation) => `  ${describe(operation)}`);
   const explanation = [
-    `not linearizable${ofKey(key)}: ${done} of ${known} operations can be put in order, and nothing can follow`,
+    `not linearizable${ofKey(key)}: ${done} of ${known} operations can be ordered, and no operation can follow them`,
     prefix.length > MAX_SHOWN_OPERATIONS ? `the order ends with` : prefix.length > 0 ? `the order is` : `at the beginning`,
     ...shown,
-    'next would have to come',
-    ...blocked.map(({ operation, expected }) => `  ${describe(operation)}, where ${shortText(expected)} is right`),
+    'the next operation would have to be one of',
+    ...blocked.map(({ operation, expected }) => `  ${describe(operation)}, but the model expects ${shortText(expected)}`),
     ...(unknown > 0 ? [`none of the ${unknown} operations with unknown outcome helps`] : []),
   ].join('\n');
   return { prefix, blocked, explanation };

@@ -7,9 +7,9 @@ const FULL_WORD_MASK = 0xffff;
  */
 export class LinearizedSet {
   readonly #words: Uint16Array;
-  /** All words below this index are full. */
+  /** The length of the bit set's prefix of full words: in every word below this index, all operations are linearized. */
   #low = 0;
-  /** All words from this index on are empty. */
+  /** All words of the bit set from this index on are zero. */
   #high = 0;
 
   constructor(size: number) {

@@ -1,5 +1,5 @@
 import { SynodError } from '../../errors.js';
-import type { Invocation } from './history.js';
+import type { Invocation } from './history-format.js';
 
 /** The next state and the result of an operation that runs in isolation. */
 export interface Step<State, Result> {

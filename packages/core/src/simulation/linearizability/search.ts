@@ -1,7 +1,7 @@
 import { SynodError } from '../../errors.js';
 import { canonicalText } from './canonical-text.js';
 import { EventList, type Interval } from './event-list.js';
-import type { HistoryOperation, Invocation } from './history.js';
+import type { HistoryOperation, Invocation } from './history-format.js';
 import { LinearizedSet } from './linearized-set.js';
 import type { Model } from './model.js';
 import { StateInterner } from './state-interner.js';
@@ -26,10 +26,15 @@ interface LongestPrefix<O> {
   readonly candidates: readonly O[];
 }
 
-/** A search position: the point at which the next operation takes effect. */
+/**
+ * A point in the search for a linearization: the model's state, and the operations with an unknown outcome that were applied to reach it.
+ */
 interface SearchPosition<O> {
   readonly state: State;
-  /** All unknown-outcome operations linearized so far. */
+  /**
+   * Which operations with an unknown outcome are linearized so far. They are grouped by effect; for each group, this holds the index of the
+   * operation after the last linearized one.
+   */
   readonly taken: TakenIndexes;
   /** The unknown-outcome operations linearized since the last one with a known outcome, in order. */
   readonly detour: readonly O[];
@@ -51,19 +56,25 @@ interface Move {
 interface Frame<O> {
   /** The index of the linearized operation; -1 at the root. */
   readonly operation: number;
-  /** The latest call time in ms of any read linearized so far. */
+  /**
+   * The latest call time in ms of any read linearized so far. An unknown-outcome operation whose time limit is earlier can no longer be
+   * linearized.
+   */
   readonly lastRead: number;
-  /** The unknown-outcome operations linearized just before this frame's operation. */
+  /** The operations with an unknown outcome that the search placed directly before the operation of this stack frame. */
   readonly detour: readonly O[];
   /**
-   * The position after this frame's operation, followed by the positions that unknown-outcome operations lead to from there, shortest
-   * detour first.
+   * The search positions to continue from: first the one right after this frame's operation, then the ones reached by also linearizing
+   * unknown-outcome operations, fewest operations first.
    */
   readonly places: SearchPosition<O>[];
-  /** The index in `places` that is being searched. `leaves` is true if unknown-outcome operations may follow there. */
+  /** Index of the position, among this stack frame's search positions, from which the search is currently continuing. */
   at: number;
+  /** True if the search should also try to continue from its current point with an operation whose outcome is unknown. */
   leaves: boolean;
-  /** The untried moves from the current position. The last one is tried next. */
+  /**
+   * The operations that could be linearized next and are not tried yet, each with its resulting state. The search tries the last one first.
+   */
   moves: Move[];
 }
 
@@ -102,11 +113,13 @@ export class Search<I extends Invocation, Result> {
   #visitedSet = new VisitedSet();
   readonly #stateInterner: StateInterner;
   readonly #stack: Frame<HistoryOperation<I, Result>>[] = [];
-  /** Max number of unknown-outcome operations to take in a row. `#cut` is true if this limit cut off a longer run. */
-  #longestDetour = 0;
-  #cut = false;
-  /** The greatest stack depth at which the search hit a dead end. `#longestPrefix` holds the order and the blocked candidates there. */
+  /** Max number of unknown-outcome operations to linearize in a row. */
+  #maxDetour = 0;
+  /** True if the search skipped a branch because it had too many unknown-outcome operations in a row. */
+  #wasCutOff = false;
+  /** The greatest stack depth at which the search hit a dead end. */
   #depth = -1;
+  /** The order of operations at the deepest dead end, and the candidates that could not follow it. */
   #longestPrefix: LongestPrefix<HistoryOperation<I, Result>> = { prefix: [], candidates: [] };
 
   constructor(
@@ -137,25 +150,28 @@ export class Search<I extends Invocation, Result> {
   }
 
   #run(): SearchResult<HistoryOperation<I, Result>> {
-    this.#begin();
+    this.#restart();
     while (!this.#events.empty) {
       const frame = this.#stack.at(-1);
       if (frame === undefined) {
-        if (!this.#cut) return { outcome: 'not linearizable', ...this.#longestPrefix };
-        this.#longestDetour = Math.max(1, 2 * this.#longestDetour);
-        this.#begin();
+        if (!this.#wasCutOff) return { outcome: 'not linearizable', ...this.#longestPrefix };
+        this.#maxDetour = Math.max(1, 2 * this.#maxDetour);
+        this.#restart();
         continue;
       }
       const move = frame.moves.pop();
-      if (move !== undefined) this.#follow(frame, move);
-      else if (!this.#detour(frame)) this.#giveUp(frame);
+      if (move !== undefined) this.#applyMove(frame, move);
+      else if (!this.#nextPosition(frame)) this.#backtrack(frame);
     }
     return { outcome: 'linearizable', order: this.#order() };
   }
 
-  /** Restarts the search at the root with an empty visited set, so that branches cut off earlier can be searched. */
-  #begin(): void {
-    this.#cut = false;
+  /**
+   * Restarts the search from the model's initial state. Forgets the visited positions, so that it can enter branches that the previous pass
+   * cut off for having too many unknown-outcome operations in a row.
+   */
+  #restart(): void {
+    this.#wasCutOff = false;
     this.#visitedSet = new VisitedSet();
     this.#enter(-1, [], { state: this.#stateInterner.of(this.model.initial), taken: this.#unknown.none, detour: [] });
   }
@@ -172,8 +188,11 @@ export class Search<I extends Invocation, Result> {
     this.#expand(frame);
   }
 
-  /** Linearizes the operation, unless that leads to an already visited position. */
-  #follow(frame: Frame<HistoryOperation<I, Result>>, { operation, state }: Move): void {
+  /**
+   * Appends the move's operation to the order being built, unless the search has already visited the resulting state with the same
+   * operations.
+   */
+  #applyMove(frame: Frame<HistoryOperation<I, Result>>, { operation, state }: Move): void {
     const { taken, detour } = frame.places[frame.at]!;
     this.#linearized.add(operation);
     if (!this.#visitedSet.enter(this.#linearized.text, state.number, taken, 0)) {
@@ -184,17 +203,20 @@ export class Search<I extends Invocation, Result> {
     this.#enter(operation, detour, { state, taken, detour: [] });
   }
 
-  /** Advances to the next position that unknown-outcome operations lead to. Returns false if there is none. */
-  #detour(frame: Frame<HistoryOperation<I, Result>>): boolean {
-    if (frame.leaves) this.#addPlaces(frame);
+  /**
+   * Moves the stack frame on to its next alternative, in which operations with an unknown outcome take effect first. Returns false if no
+   * alternative is left.
+   */
+  #nextPosition(frame: Frame<HistoryOperation<I, Result>>): boolean {
+    if (frame.leaves) this.#addPositions(frame);
     if (frame.at + 1 === frame.places.length) return false;
     frame.at++;
     this.#expand(frame);
     return true;
   }
 
-  /** Backtracks from a dead end by undoing the frame's operation. */
-  #giveUp(frame: Frame<HistoryOperation<I, Result>>): void {
+  /** Backtracks from a dead end: pops the top stack frame, and removes its operation from the order being built. */
+  #backtrack(frame: Frame<HistoryOperation<I, Result>>): void {
     if (this.#stack.length > this.#depth) {
       this.#depth = this.#stack.length;
       this.#longestPrefix = { prefix: this.#order(), candidates: this.#events.candidates().map((operation) => this.#known[operation]!) };
@@ -205,7 +227,7 @@ export class Search<I extends Invocation, Result> {
     this.#linearized.delete(frame.operation);
   }
 
-  /** Computes the possible moves from the frame's current position. */
+  /** Fills `frame.moves` with the operations that can be linearized next, because the model returns their observed results. */
   #expand(frame: Frame<HistoryOperation<I, Result>>): void {
     const { state, taken } = frame.places[frame.at]!;
     frame.moves = [];
@@ -229,23 +251,23 @@ export class Search<I extends Invocation, Result> {
   }
 
   /** Adds the positions that one more unknown-outcome operation leads to. */
-  #addPlaces(frame: Frame<HistoryOperation<I, Result>>): void {
+  #addPositions(frame: Frame<HistoryOperation<I, Result>>): void {
     const { state, taken, detour } = frame.places[frame.at]!;
     const time = this.#events.firstReturn;
     for (const [kind, { invocation }] of this.#unknown.kinds.entries()) {
       const next = this.#unknown.next(kind, taken, time, frame.lastRead);
       if (next === undefined) continue;
       const operation = this.#unknown.kinds[kind]!.operations[next] as HistoryOperation<I, Result>;
-      if (detour.length === this.#longestDetour) {
-        this.#cut = true;
+      if (detour.length === this.#maxDetour) {
+        this.#wasCutOff = true;
         return;
       }
       const { state: after } = this.#step(state, invocation);
       if (after.number === state.number) continue;
-      const more = taken.slice();
-      more[kind] = next + 1;
-      if (this.#visitedSet.enter(this.#linearized.text, after.number, more, detour.length + 1))
-        frame.places.push({ state: after, taken: more, detour: [...detour, operation] });
+      const nextTaken = taken.slice();
+      nextTaken[kind] = next + 1;
+      if (this.#visitedSet.enter(this.#linearized.text, after.number, nextTaken, detour.length + 1))
+        frame.places.push({ state: after, taken: nextTaken, detour: [...detour, operation] });
     }
   }
 
@@ -262,4 +284,4 @@ export class Search<I extends Invocation, Result> {
 }
 
 const changedByReading = (invocation: Invocation): SynodError =>
-  new SynodError('BAD_MODEL', `the model says that ${canonicalText(invocation)} is readOnly, but its step changed the state`);
+  new SynodError('BAD_MODEL', `the model declares ${canonicalText(invocation)} readOnly, but its step changed the state`);

@@ -24,5 +24,5 @@ const freeze = (value: unknown): void => {
   if (typeof value !== 'object' || value === null || Object.isFrozen(value)) return;
   if (!Array.isArray(value) && Object.getPrototypeOf(value) !== Object.prototype) return;
   Object.freeze(value);
-  for (const held of Object.values(value)) freeze(held);
+  for (const child of Object.values(value)) freeze(child);
 };

@@ -1,37 +1,42 @@
-import type { HistoryOperation, Invocation } from './history.js';
+import type { HistoryOperation, Invocation } from './history-format.js';
 import type { TakenIndexes } from './visited-set.js';
 
 /** A group of unknown-outcome operations with the same effect. */
 export interface EffectGroup<I extends Invocation> {
-  /** The invocation of any one of the operations. */
+  /** The invocation of one operation in the group. It stands for all of them, since they have the same effect. */
   readonly invocation: I;
-  /** The operations, ordered by call time and also by `settledAt`. */
+  /** The group's operations, in ascending order both of call time and of the time limit for taking effect (`settledAt`). */
   readonly operations: readonly HistoryOperation<I>[];
 }
 
-/** Returns the time after which a newly called read either sees the operation, or the operation never takes effect. */
+/**
+ * Returns the time limit of an operation with an unknown outcome, or Infinity if it has none. The operation takes effect before any read
+ * called after that time, or never.
+ */
 const settledAt = (operation: HistoryOperation): number => operation.settledAt ?? Number.POSITIVE_INFINITY;
 
 /**
- * The operations with an unknown outcome, grouped by effect. Each may be taken from its call until its `settledAt`, and none has to be.
+ * The operations with an unknown outcome, grouped by effect. The search may linearize each at any point from its call until its
+ * `settledAt`, or never.
  *
- * Among operations with the same effect, the earliest called is taken first, unless it is already certain not to have happened. This misses
- * no order. The earlier operation can replace a later one, because it was also already called, leads to the same state, and neither has a
- * return to wait for. The later one can replace the earlier one, because it settles later.
+ * Within a group, the earliest called is linearized first, unless it is already certain not to have happened. This misses no order. The
+ * earlier operation can replace a later one, because it was also already called, leads to the same state, and neither has a return to wait
+ * for. The later one can replace the earlier one, because its `settledAt` is later.
  *
- * For each kind, `TakenIndexes` holds the index after the last operation taken.
+ * For each group, `TakenIndexes` holds the index after the last operation linearized.
  */
 export class UnknownOperations<I extends Invocation> {
   readonly kinds: readonly EffectGroup<I>[];
   readonly none: TakenIndexes;
-  /** True if any operation has a `settledAt`. */
-  readonly #settle: boolean;
+  /** True if any of the operations has a time limit for taking effect (`settledAt`). */
+  readonly #hasSettledAt: boolean;
 
   constructor(operations: readonly HistoryOperation<I>[], effect: (invocation: I) => string) {
     const kinds = new Map<string, { invocation: I; operations: HistoryOperation<I>[] }[]>();
     for (const operation of [...operations].sort((a, b) => a.call - b.call)) {
       const invocation = invocationOf(operation);
-      // Group operations without `settledAt` separately, because they would block the others from joining their kind.
+      // Put operations without a time limit (`settledAt`) into groups of their own. A group is sorted by that limit, so an unlimited
+      // operation would keep all later limited ones out of its group.
       const text = `${operation.settledAt !== undefined} ${effect(invocation)}`;
       const same = kinds.get(text) ?? [];
       kinds.set(text, same);
@@ -41,30 +46,36 @@ export class UnknownOperations<I extends Invocation> {
     }
     this.kinds = [...kinds.values()].flat();
     this.none = new Uint16Array(this.kinds.length);
-    this.#settle = operations.some((operation) => operation.settledAt !== undefined);
+    this.#hasSettledAt = operations.some((operation) => operation.settledAt !== undefined);
   }
 
   /**
-   * Returns the index of the next operation of `kind` that was called by `time`, and is neither taken nor settled by a read called at
-   * `lastRead`.
+   * Returns the index of the next operation in group number `kind` that can be linearized, if any. It must have been called by `time`, and
+   * its time limit (`settledAt`) must not precede `lastRead`, the call time of the latest linearized read.
    */
   next(kind: number, takenIndexes: TakenIndexes, time: number, lastRead: number): number | undefined {
     const { operations } = this.kinds[kind]!;
-    const next = this.#open(kind, takenIndexes, lastRead);
+    const next = this.#firstOpen(kind, takenIndexes, lastRead);
     return next < operations.length && operations[next]!.call <= time ? next : undefined;
   }
 
-  /** Returns true if a read called at `call` settles any operation that could still take effect. */
+  /**
+   * Returns true if linearizing a read called at `call` would rule out an unknown-outcome operation that could still take effect, because
+   * its `settledAt` is earlier.
+   */
   isSettling(call: number, takenIndexes: TakenIndexes, lastRead: number): boolean {
-    if (!this.#settle) return false;
+    if (!this.#hasSettledAt) return false;
     return this.kinds.some(({ operations }, kind) => {
-      const next = operations[this.#open(kind, takenIndexes, lastRead)];
+      const next = operations[this.#firstOpen(kind, takenIndexes, lastRead)];
       return next !== undefined && settledAt(next) < call;
     });
   }
 
-  /** Returns the index of the first operation of `kind` that is neither taken nor settled. */
-  #open(kind: number, takenIndexes: TakenIndexes, lastRead: number): number {
+  /**
+   * Returns the index of the first operation in group number `kind` that can still take effect: it is not linearized yet, and its time
+   * limit (`settledAt`) does not precede `lastRead`, the call time of the latest linearized read.
+   */
+  #firstOpen(kind: number, takenIndexes: TakenIndexes, lastRead: number): number {
     const { operations } = this.kinds[kind]!;
     let next = takenIndexes[kind]!;
     while (next < operations.length && settledAt(operations[next]!) < lastRead) next++;

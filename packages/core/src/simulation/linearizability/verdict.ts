@@ -1,4 +1,4 @@
-import type { HistoryOperation, Invocation } from './history.js';
+import type { HistoryOperation, Invocation } from './history-format.js';
 
 /**
  * An order in which the operations could have taken effect. Unknown-outcome operations are omitted unless they are needed to explain the
@@ -10,7 +10,7 @@ export interface Linearization<O extends HistoryOperation> {
   readonly order: readonly O[];
 }
 
-/** An operation that would have to come next in the order, but cannot. */
+/** An operation whose call time allows it to be linearized next, but whose observed result differs from the result that the model gives. */
 export interface Blocked<O extends HistoryOperation> {
   readonly operation: O;
   /** The model's result at this point, which differs from the observed result. */
@@ -21,7 +21,7 @@ export interface Blocked<O extends HistoryOperation> {
 export type LinearizabilityVerdict<I extends Invocation = Invocation, Result = unknown> =
   | {
       readonly outcome: 'linearizable';
-      /** The number of model steps taken. */
+      /** The cost of the check: how many times the search applied an operation to the model. */
       readonly steps: number;
       /** One linearization per key, or a single one for the whole history. */
       readonly linearizations: readonly Linearization<HistoryOperation<I, Result>>[];
@@ -31,9 +31,9 @@ export type LinearizabilityVerdict<I extends Invocation = Invocation, Result = u
       readonly steps: number;
       /** The key whose operations cannot be ordered. Undefined if the history was checked as a whole. */
       readonly key: string | undefined;
-      /** The longest valid prefix of an order that was found. Others may be equally long. */
+      /** The longest sequence of operations that the search could order validly before it got stuck. Others may be equally long. */
       readonly prefix: readonly HistoryOperation<I, Result>[];
-      /** The candidates for the next operation after `prefix`. */
+      /** The operations whose times allow them to follow `prefix`, each with the model's result that rules it out. */
       readonly blocked: readonly Blocked<HistoryOperation<I, Result>>[];
       /** A human-readable description of the violation. */
       readonly explanation: string;

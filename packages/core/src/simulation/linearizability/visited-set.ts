@@ -1,4 +1,7 @@
-/** For each kind of unknown-outcome operation, the index after the last one taken. */
+/**
+ * Records which operations with an unknown outcome the search has linearized. They are grouped by effect; each element is the index, within
+ * one group, of the operation after the last linearized one.
+ */
 export type TakenIndexes = Uint16Array;
 
 interface Visit {
@@ -7,24 +10,29 @@ interface Visit {
 }
 
 /**
- * The visited set of the search. A position consists of the linearized operations, the resulting state, and the unknown-outcome operations
- * taken. It need not be searched again if an earlier visit had the same operations and state, and had taken no later operation of any kind:
- * everything that can follow here could also follow there. That visit must also have taken no more operations in a row just before (`row`),
- * because such runs are bounded.
+ * The positions that the linearizability search has visited. A position consists of the linearized operations with known outcomes, the
+ * resulting state, and the linearized unknown-outcome operations.
+ *
+ * It need not be searched again if an earlier visit had the same known operations and state, and was no further along in any group of
+ * unknown-outcome operations: everything that can follow here could also follow there. That visit must also have linearized no more
+ * unknown-outcome operations in a row just before (`row`), because such runs are bounded.
  */
 export class VisitedSet {
-  readonly #places = new Map<string, Visit[]>();
+  readonly #visits = new Map<string, Visit[]>();
 
-  /** Marks a position as visited. Returns false if it need not be searched. Full strings are compared, not hashes. */
-  enter(linearized: string, state: number, taken: TakenIndexes, row: number): boolean {
-    const place = String.fromCharCode(state % 0x10000, Math.floor(state / 0x10000)) + linearized;
-    const before = this.#places.get(place);
+  /**
+   * Marks a position of the linearizability search as visited. Returns false if an earlier visit makes searching it unnecessary. Positions
+   * are compared as full strings, so no hash collision can skip one.
+   */
+  enter(linearized: string, state: number, taken: TakenIndexes, runLength: number): boolean {
+    const key = String.fromCharCode(state % 0x10000, Math.floor(state / 0x10000)) + linearized;
+    const before = this.#visits.get(key);
     if (before === undefined) {
-      this.#places.set(place, [{ taken, row }]);
+      this.#visits.set(key, [{ taken, row: runLength }]);
       return true;
     }
-    if (before.some((less) => less.row <= row && less.taken.every((count, kind) => count <= taken[kind]!))) return false;
-    before.push({ taken, row });
+    if (before.some((visit) => visit.row <= runLength && visit.taken.every((count, kind) => count <= taken[kind]!))) return false;
+    before.push({ taken, row: runLength });
     return true;
   }
 }

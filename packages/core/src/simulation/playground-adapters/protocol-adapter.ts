@@ -1,17 +1,17 @@
 import type { Observable } from 'rxjs';
 import type { TracedEvent } from '../../actor/tracer.js';
-import type { Invariant } from '../../consensus/observer.js';
 import type { Quorums } from '../../consensus/quorum.js';
+import type { Invariant } from '../../consensus/simulation-observer-types.js';
 import type { Node } from '../../node/node.js';
-import type { Phrasebook } from '../../tracing/phrases.js';
+import type { Phrasebook } from '../../tracing/message-templates.js';
 import type { Group } from '../../wiring/group.js';
 import type { Topology } from '../../wiring/topology.js';
 
-/** The subject of an event: a log slot or a key, and the string that it is to hold. */
+/** What the playground displays for a trace event: a log slot or a key, and the string that it is to hold. */
 export interface Cell {
   readonly at: string;
   readonly text: string;
-  /** A short annotation shown with the cell, such as its dependencies. */
+  /** A short annotation that the playground shows with this slot or key, such as the dependencies of its command. */
   readonly note?: string;
 }
 
@@ -20,8 +20,8 @@ export interface Reading {
   readonly phrasebook: Phrasebook;
   cellsIn(event: TracedEvent): readonly Cell[];
   /**
-   * Translates an event into the standard steps of `consensus/trace-events.ts` or into `OwnStep` steps, for roles that trace other steps.
-   * `cellsIn` is then called with the translated events.
+   * Translates a protocol-specific trace event into events that the playground understands: the standard ones of
+   * `consensus/trace-events.ts`, or the ones in `OwnStep`. `cellsIn` is then called with the translated events.
    */
   readonly stepsIn?: (event: TracedEvent) => readonly TracedEvent[];
 }
@@ -34,7 +34,7 @@ export interface Reading {
  */
 export type OwnStep = 'vote alone' | 'speculate' | 'take back';
 
-/** A group as the playground runs it, to which users propose short strings. */
+/** A protocol group prepared for the playground, with the function through which users propose short strings to it. */
 export interface Staged {
   readonly group: Group<unknown>;
   /** Proposes `text` through `node`, and emits the message shown to the caller. */
@@ -49,17 +49,26 @@ export interface ProtocolAdapter extends Reading {
   /** The protocol's identifier in URLs, which must not change. */
   readonly name: string;
   readonly title: string;
-  /** Sort order in the list of protocols: lower numbers should be learned first. If absent, the protocol is listed last. */
+  /** The protocol's position in the playground's list of protocols, which is in suggested learning order. If absent, it is listed last. */
   readonly place?: number;
-  /** Returns the phrasebook's label for a proposed string, if the phrasebook cannot decode it. */
+  /**
+   * Returns the placeholder that transcripts print for the proposed string `text`, so that the playground can replace it with the string
+   * itself. Needed only if the protocol's message templates (`phrasebook`) cannot decode the string.
+   */
   readonly called?: (text: string) => string;
-  /** The singular noun for the cells that `cellsIn` returns. */
+  /**
+   * The singular noun that the playground displays for a place that holds one value in this protocol, such as a log slot or a key.
+   * `cellsIn` returns these places.
+   */
   readonly cell: string;
   /** True if the group supports membership changes while it runs. */
   readonly changesMembers?: boolean;
   /** Creates the group. `rule` overrides the protocol's default quorums. */
   stage(rule?: Quorums): Staged;
-  /** Returns the `Reading` for a given set of nodes, if the interpretation of events depends on them. */
+  /**
+   * Returns how the playground should interpret this protocol's trace events in a cluster of `nodes`. Present only if that depends on which
+   * nodes there are.
+   */
   readonly among?: (nodes: readonly string[]) => Reading;
   /** The status label of a node that is not leading. Default: `follows`. */
   readonly idle?: string;
@@ -72,8 +81,8 @@ export interface ProtocolAdapter extends Reading {
 }
 
 /**
- * The number of votes that choose a value: `votes` for a proposal of a ballot's leader, and `fast` for votes cast before the leader
- * proposes anything (step -1).
+ * The quorum sizes of a protocol whose quorums are not configurable. `votes` votes choose a value that a leader proposed; `fast` votes
+ * choose one in a fast round (step -1), before the leader proposes anything.
  */
 export interface FixedQuorums {
   readonly votes: number;

@@ -1,8 +1,8 @@
 import { map } from 'rxjs';
-import { quorums } from '../../consensus/quorums/part.js';
-import { registerPhrases } from '../../consensus/register/phrases.js';
+import { quorums } from '../../consensus/quorums/quorum-module.js';
 import { register } from '../../consensus/register/protocol.js';
 import { decodeState } from '../../consensus/register/state.js';
+import { registerPhrases } from '../../consensus/register/transcript-templates.js';
 import { msgpack } from '../../replication/codec.js';
 import { group } from '../../wiring/group.js';
 import { registerInvariants } from '../invariants/register/index.js';

@@ -1,11 +1,11 @@
 import { map } from 'rxjs';
-import { quorums } from '../../consensus/quorums/part.js';
-import { describeTraceValue, synodPhrases } from '../../consensus/synod/phrases.js';
+import { quorums } from '../../consensus/quorums/quorum-module.js';
 import { synod } from '../../consensus/synod/protocol.js';
+import { describeTraceValue, synodPhrases } from '../../consensus/synod/transcript-templates.js';
 import { msgpack } from '../../replication/codec.js';
 import { group } from '../../wiring/group.js';
 import { synodInvariants } from '../invariants/synod/index.js';
-import { slotsIn } from './entries.js';
+import { slotsIn } from './entry-summaries.js';
 import type { ProtocolAdapter } from './protocol-adapter.js';
 
 const texts = msgpack<string>();
@@ -18,7 +18,8 @@ export const synodStage: ProtocolAdapter = {
   phrasebook: synodPhrases,
   called: (text) => describeTraceValue(texts.encode(text)),
   cell: 'decision',
-  // There is no leader to follow, and a proposer is done once the value is learned.
+  // Override the playground's node labels "follows" and "leads": single-decree Paxos has no leader to follow, and a proposer is done once
+  // the value is learned.
   idle: '',
   leads: 'proposes',
   stepsIn: (event) => (event.event === 'apply' ? [event, { ...event, event: 'steps down' }] : [event]),

@@ -1,22 +1,28 @@
 import type { Specification } from '../specification.js';
 
-/** A clock reading reported by the host. Its clock restarts with each incarnation. */
+/**
+ * A clock reading reported by the host, the node that does work for another node. `life` numbers the host's runs, because its clock
+ * restarts with each one.
+ */
 export interface RemoteClock {
   readonly life: number;
   readonly clock: number;
-  /** When the guest received the reading, on the guest's clock. */
+  /** The time at which the requesting node received this reading of the working node's clock, measured on the requesting node's clock. */
   readonly at: number;
 }
 
-/** State of the late-work specification. All objects in it are frozen. Times are in ticks. */
+/** State of the specification of deadlines for work that one node does for another. All objects in it are frozen. Times are in ticks. */
 export interface State {
   now: number;
-  /** The node that does work for another node, its guest. */
+  /** The node that does work for another node. `life` numbers its current run, and `clock` is its clock, which restarts with each run. */
   host: { readonly life: number; readonly clock: number };
   told: RemoteClock | undefined;
-  /** The latest start time that any request permits, by host incarnation. Requests may arrive at any time, or never. */
+  /**
+   * The latest deadline for starting the work in any request sent so far, by run (restart number) of the working node and on that node's
+   * clock. A request may arrive at any time, or never.
+   */
   sent: Readonly<Record<number, number>>;
-  /** When the host last started the work. */
+  /** The time at which the working node last started the requested work, or undefined if it never did. */
   began: number | undefined;
 }
 
@@ -26,7 +32,10 @@ export interface Steps {
   readonly pass: NoArguments;
   readonly restart: NoArguments;
   readonly hear: { readonly life: number; readonly clock: number };
-  /** The guest requests work that may start no later than `until` on the host's clock. */
+  /**
+   * A node sends a request for work. The receiver may start the work only during its run number `life`, and no later than `until` on its
+   * own clock.
+   */
   readonly send: { readonly life: number; readonly until: number };
   readonly begin: { readonly life: number; readonly until: number };
 }
@@ -34,8 +43,8 @@ export interface Steps {
 const { freeze } = Object;
 
 /**
- * Specifies deadline propagation for work that a node does for another node's callers, as register proposers and Egalitarian Paxos hosts
- * do. However long a request is in transit, the work does not start after `deadline`, when its caller times out.
+ * Specifies deadline propagation when one node forwards a caller's request to another, as in the register protocol and Egalitarian Paxos.
+ * However long the request is in transit, its work does not start after `deadline`, when the caller times out.
  */
 export const lateWorkSpecification = (deadline: number): Specification<State, Steps> => ({
   name: 'late work',

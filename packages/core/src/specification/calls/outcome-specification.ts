@@ -11,9 +11,9 @@ export interface State {
   /** True once the node has sent the command. From then on a copy may arrive at any time, any number of times. */
   isSent: boolean;
   happened: number;
-  /** True if the command has expired, so that no copy can take effect. */
+  /** True if the command has expired, so that no copy of it that is still in transit can take effect. */
   isOver: boolean;
-  /** True if the replicas have evicted the command's number. */
+  /** True if the replicas have evicted the command's sequence number, by which they would recognize a duplicate. */
   isForgotten: boolean;
   /** The outcomes reported to the caller, in order, without consecutive duplicates. */
   told: readonly Told[];
@@ -27,7 +27,10 @@ export interface Steps {
   readonly execute: NoArguments;
   readonly end: NoArguments;
   readonly forget: NoArguments;
-  /** An outcome is reported for any reason: a reply, a deadline, a full queue, a stopping node, or a retry by the caller. */
+  /**
+   * The caller receives `outcome` for its command. The cause may be a reply, a deadline, a full queue, a stopping node, or the caller's own
+   * retry.
+   */
   readonly tell: { readonly outcome: Told };
 }
 

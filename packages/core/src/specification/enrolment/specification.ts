@@ -1,23 +1,29 @@
 import type { Specification } from '../specification.js';
 
-/** The state of one acceptor in the formation specification. */
+/** The state of one acceptor in the specification of cluster bootstrap. */
 export interface AcceptorState {
-  /** The acceptor's generation: 1 at first, and a new number after each disk loss. */
+  /** The acceptor's generation, which identifies its data directory: 1 at first, and a new number after each disk loss. */
   readonly data: number;
   /** True if the acceptor may vote as a founding member of the cluster. */
   readonly isFormed: boolean;
-  /** True if the log has listed the acceptor with its current generation, as a replacement. */
+  /** True if the acceptor joined as a replacement: a membership change in the log has listed it with its current data directory. */
   readonly cameLater: boolean;
-  /** The generation that this acceptor has on record for each node. */
+  /** For each node, the generation (data directory ID) that this acceptor has recorded for it. */
   readonly records: Readonly<Record<string, number>>;
-  /** The acceptors that have confirmed recording this one's generation, and whether each of them was formed. */
+  /**
+   * The acceptors that have confirmed recording this one's generation (data directory ID), and whether each of them could already vote as a
+   * founding member.
+   */
   readonly told: Readonly<Record<string, boolean>>;
 }
 
-/** State of the formation specification. All objects in it are frozen, except the records keyed by name. */
+/** State of the specification of cluster bootstrap. All objects in it are frozen, except the records keyed by name. */
 export interface State {
   readonly founders: Record<string, AcceptorState>;
-  /** The generations that were ever formed under each name. */
+  /**
+   * For each node name, the generations (data directory IDs) that ever gained the right to vote as a founding member. There must be at most
+   * one.
+   */
   readonly formed: Record<string, readonly number[]>;
   /** The acceptors that lost their data and have not been replaced since. */
   lost: readonly string[];
@@ -27,12 +33,12 @@ type At = { readonly at: string };
 
 /** The steps that the specification allows, with their arguments. */
 export interface Steps {
-  /** An acceptor confirms to another that it has recorded the other's generation. */
+  /** Acceptor `at` records the generation (data directory ID) of acceptor `to`, and confirms that to it. */
   readonly answer: At & { readonly to: string };
   readonly form: At;
   /** An acceptor loses its disk. */
   readonly lose: At;
-  /** The log lists the acceptor with its current generation. */
+  /** A membership change in the log admits the acceptor with its current data directory, as a replacement. */
   readonly replace: At;
 }
 
@@ -40,16 +46,16 @@ const { freeze } = Object;
 const NO_RECORDS = freeze({});
 
 /**
- * Specifies cluster bootstrap: how acceptors first gain the right to vote. Every voter must be on record, so that no node with the same
- * name but other data can vote: it would not know its predecessor's votes. (`RULES.md` §10)
+ * Specifies cluster bootstrap: how acceptors first gain the right to vote. The other acceptors must first record the ID of a voter's data,
+ * so that no node with the same name but other data can vote: it would not know its predecessor's votes. (`RULES.md` §10)
  */
 export const formationSpecification = (names: readonly string[]): Specification<State, Steps> => {
-  const most = Math.floor(names.length / 2) + 1;
+  const majority = Math.floor(names.length / 2) + 1;
   const founderOf = ({ founders }: State, at: string): AcceptorState => founders[at] as AcceptorState;
   const change = (state: State, at: string, changed: Partial<AcceptorState>): void => {
     state.founders[at] = freeze({ ...founderOf(state, at), ...changed });
   };
-  /** Returns a fresh acceptor, which has only itself on record. */
+  /** Returns an acceptor with an empty disk, which has recorded only its own generation (data directory ID), `data`. */
   const empty = (at: string, data: number): AcceptorState =>
     freeze({ data, isFormed: false, cameLater: false, records: freeze({ [at]: data }), told: freeze({ [at]: false }) });
 
@@ -82,7 +88,7 @@ export const formationSpecification = (names: readonly string[]): Specification<
           'the log has not listed it since': (state, { at }) => !founderOf(state, at).cameLater,
           'all have it on record, or a majority of those that were formed': (state, { at }) => {
             const told = Object.values(founderOf(state, at).told);
-            return told.length === names.length || told.filter((isFormed) => isFormed).length >= most;
+            return told.length === names.length || told.filter((isFormed) => isFormed).length >= majority;
           },
         },
         does: (state, { at }) => {
@@ -94,7 +100,7 @@ export const formationSpecification = (names: readonly string[]): Specification<
 
       lose: {
         when: {
-          'only as long as most have their data': ({ lost }, { at }) => new Set([...lost, at]).size < most,
+          'only as long as most have their data': ({ lost }, { at }) => new Set([...lost, at]).size < majority,
         },
         does: (state, { at }) => {
           state.founders[at] = empty(at, founderOf(state, at).data + 1);
@@ -105,7 +111,8 @@ export const formationSpecification = (names: readonly string[]): Specification<
       replace: {
         when: {},
         does: (state, { at }) => {
-          // Discard the acceptor's records, which may describe stale copies that the members had refused.
+          // Discard the data directory IDs that the replacement has recorded for other nodes. They may belong to stale copies that the
+          // members had refused.
           change(state, at, { cameLater: true, records: NO_RECORDS });
           state.lost = freeze(state.lost.filter((one) => one !== at));
         },

@@ -1,30 +1,38 @@
 import type { Specification } from '../specification.js';
 
 /**
- * A log entry, classified relative to the one modelled command: the command itself, a query for its outcome (`question`), a leader's
- * barrier, or a no-op.
+ * A log entry in this model, which follows a single client command. It is that command, a query for the command's outcome (`question`), a
+ * new leader's first entry (`barrier`), or a no-op.
  */
 export interface Entry {
   readonly is: 'command' | 'question' | 'barrier' | 'nothing';
-  /** The ballot at which the entry was first proposed. */
+  /** The ballot at which the entry was first proposed. It stays the same when a later leader proposes the entry again. */
   readonly first: number;
 }
 
 /** A slot whose value is not chosen yet. */
 export interface OpenSlot {
-  /** Entries that earlier leaders proposed in this slot. The next leader may find any of them, or none. */
+  /**
+   * Entries that earlier leaders proposed in this unchosen slot. The next leader's phase 1 may find a vote for any of them, or for none.
+   */
   readonly voted: readonly Entry[];
   readonly proposed?: Entry | undefined;
 }
 
-/** The leader with the highest ballot. Leaders of lower ballots are not modelled, since they can no longer choose anything. */
+/**
+ * The state of the current leader, the one with the highest ballot. Leaders of lower ballots are not modelled, since they can no longer get
+ * anything chosen.
+ */
 export interface LeaderTenure {
   readonly ballot: number;
   readonly is: 'up' | 'suspended' | 'down';
   readonly began: number;
   /** The leader's time in office on its own clock, which pauses while the machine is suspended. */
   readonly age: number;
-  /** True if the leader was suspended after the proposer had learned of it. */
+  /**
+   * True if the leader's machine was suspended after the proposer had learned of this leader. The leader's clock pauses during a
+   * suspension.
+   */
   readonly wasSuspended: boolean;
 }
 
@@ -33,44 +41,58 @@ export interface ReceivedLeaderClock {
   readonly ballot: number;
   readonly age: number;
   readonly at: number;
-  /** True if the message arrived without delay. */
+  /** True if this report of the leader's clock reached the proposer without delay. */
   readonly isNew: boolean;
 }
 
-/** The deadline that a request named. `byNew` is true if it was computed from an undelayed `ReceivedLeaderClock`. */
+/**
+ * The deadline that a proposer put in a request, on the leader's clock. `byNew` is true if the report of the leader's clock from which the
+ * proposer computed it had arrived without delay.
+ */
 export interface RequestDeadline {
   readonly until: number;
   readonly byNew: boolean;
 }
 
-/** The state of the late-commands model. All objects in it are frozen. Times are in ticks, and ballots are plain numbers. */
+/**
+ * The state of the specification of a command that may arrive after its deadline. All objects in it are frozen. Times are in ticks, and
+ * ballots are plain numbers.
+ */
 export interface State {
   now: number;
   reign: LeaderTenure;
-  /** Ticks since the leader was last up. */
+  /** The number of ticks for which the leader has been suspended or down. */
   silent: number;
-  /** The open slots, starting at the first unchosen one. */
+  /** The log slots whose values are not chosen yet, in log order. */
   slots: readonly OpenSlot[];
-  /** The highest ballot whose barrier is chosen. */
+  /**
+   * The highest ballot whose barrier, the first own entry of its leader, is chosen. Commands first proposed at lower ballots no longer take
+   * effect.
+   */
   barrier: number;
 
-  /** The proposer's latest information about a leader. */
+  /** The last report that the proposer received of a leader's ballot and time in office. */
   told: ReceivedLeaderClock | undefined;
-  /** By ballot, the latest deadline named in a request that carries the command. Requests may arrive at any time, repeatedly, or never. */
+  /**
+   * For each leader's ballot, the latest deadline with which the proposer has sent the command to that leader. A request may arrive at any
+   * time, repeatedly, or never.
+   */
   sent: Readonly<Record<number, RequestDeadline>>;
-  /** By ballot, the earliest deadline named in an outcome query. */
+  /** For each leader's ballot, the earliest deadline with which the proposer has asked that leader whether the command took effect. */
   asked: Readonly<Record<number, number>>;
-  /** The highest ballot reported with a "late" reply; 0 if there was none. */
+  /**
+   * The highest ballot in any reply to the proposer that said that its command arrived after the deadline; 0 if there was no such reply.
+   */
   late: number;
 
-  /** The time at which the command took effect. */
+  /** The time in ticks at which the modelled command took effect, or undefined if it has not. */
   happened: number | undefined;
-  /** True if the caller was informed that the command will never take effect. */
+  /** True once the proposer has reported to its caller that the modelled command will never take effect. */
   never: boolean;
 }
 
 type NoParameters = Readonly<Record<string, never>>;
-/** A request names the ballot of the leader that may propose it, and a deadline on that leader's clock. */
+/** A proposer's request to a leader. Only the leader of `ballot` may propose it, and only until the time `until` on that leader's clock. */
 type Request = { readonly ballot: number; readonly until: number };
 
 /** The steps of the late-commands specification, with their parameters. */
@@ -78,14 +100,17 @@ export interface Steps {
   readonly pass: NoParameters;
   readonly fail: { readonly how: 'suspended' | 'down' };
   readonly goOn: NoParameters;
-  /** Another node becomes leader. `finds` holds, for each open slot, the vote that its phase 1 finds. */
+  /** Another node becomes leader. `finds` holds, for each unchosen slot, the entry that the new leader recovers in phase 1, if any. */
   readonly lead: { readonly finds: readonly (Entry | undefined)[] };
-  /** The proposer learns a leader's time in office, directly or through another node. */
+  /** The proposer learns that the leader of `ballot` has led for `age` ticks, from that leader or through another node. */
   readonly hear: { readonly ballot: number; readonly age: number };
   readonly send: Request;
   readonly ask: Request;
   readonly propose: Request & { readonly is: 'command' | 'question' };
-  /** The next slot is chosen and executed. `tells` is the ballot reported with the "late" reply, if any. */
+  /**
+   * The next slot is chosen and executed. `tells` is set if the proposer then gets a reply that its command missed the deadline, and holds
+   * the ballot in that reply.
+   */
   readonly choose: { readonly tells?: number | undefined };
   /** The proposer reports to its caller that the command never took effect. */
   readonly conclude: NoParameters;
@@ -95,7 +120,7 @@ export interface Steps {
 export interface Times {
   /** The time at which the caller times out. */
   readonly deadline: number;
-  /** Max time until a silent leader is replaced. */
+  /** Max number of ticks for which a leader may be suspended or down before another node is elected. */
   readonly election: number;
 }
 
@@ -110,7 +135,7 @@ const votedFor = ({ voted, proposed }: OpenSlot): readonly Entry[] =>
     ? voted
     : freeze([...voted, proposed].sort((one, other) => (rank(one) < rank(other) ? -1 : 1)));
 
-/** Puts an entry into the first slot in which the current leader has not proposed one. */
+/** Returns `slots` with the entry `proposed` added in the first slot for which the current leader has not proposed anything. */
 const append = (slots: readonly OpenSlot[], proposed: Entry): readonly OpenSlot[] => {
   const next = slots.findIndex((slot) => slot.proposed === undefined);
   const at = next < 0 ? slots.length : next;
@@ -241,7 +266,8 @@ export const lateCommandsSpecification = ({ deadline, election }: Times): Specif
         const { is, first: ballot } = first.proposed as Entry;
         state.slots = freeze(slots);
         if (is === 'barrier') state.barrier = Math.max(state.barrier, ballot);
-        // A command first proposed at a ballot below the highest barrier was abandoned, and has no effect.
+        // A chosen command takes effect only if the leader that first proposed it is the latest one whose first new entry (barrier) is
+        // chosen. A later leader's barrier cancels it.
         if (is === 'command' && ballot === state.barrier) state.happened ??= state.now;
         if (state.happened === undefined) state.late = Math.max(state.late, tells);
       },

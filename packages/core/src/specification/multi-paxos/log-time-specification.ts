@@ -11,9 +11,12 @@ export interface Acceptor {
    * clock.
    */
   readonly log: number;
-  /** The persisted offset of log time from the acceptor's wall clock at the time of its vote. */
+  /**
+   * How far log time was ahead of the acceptor's wall clock when it voted, as persisted. It restores the estimate of log time after a
+   * restart.
+   */
   readonly ahead: number;
-  /** True if the estimate is based on the last chosen entry or a later one. */
+  /** True if the acceptor's estimate of log time is up to date: it comes from voting for the last chosen entry, or for a later entry. */
   readonly isCurrent: boolean;
 }
 
@@ -22,13 +25,16 @@ export interface State {
   readonly acceptors: Record<string, Acceptor>;
   /** The leader's node and log time. */
   leader: { readonly at: string; readonly time: number } | undefined;
-  /** The time of the last entry. */
+  /** The timestamp of the last chosen log entry, minus the current real time. */
   last: number;
-  /** The latest log time that does not expire any lease granted so far early. */
+  /** The upper bound on the current log time. Above it, a key with a time to live (a lease) that was already granted would expire early. */
   latest: number;
-  /** True if no clock was ever wrong and no vote was late. */
+  /** True if no time fault has occurred so far: no clock was ever wrong, and no entry reached the acceptors late. */
   areRight: boolean;
-  /** An entry that only a minority voted for. `isSuperseded`: a later leader has chosen an entry before it. */
+  /**
+   * A log entry that only a minority voted for, with its timestamp. `isSuperseded` is true once an entry of a later leader is chosen in an
+   * earlier slot.
+   */
   unchosen?: { readonly time: number; readonly isSuperseded: boolean } | undefined;
 }
 
@@ -41,17 +47,17 @@ export interface Steps {
    * tick.
    */
   readonly pass: { readonly time?: number | undefined; readonly stops?: string | undefined };
-  /** A node's wall clock jumps. */
+  /** The wall clock of node `at` jumps to `day`, an offset from real time. */
   readonly set: At & { readonly day: number };
   readonly crash: At;
   /** An acceptor restarts. `log` is its new estimate of log time. */
   readonly start: At & { readonly log: number };
-  /** A node leads by the promises of the acceptors `by`, and goes on from that log time. */
+  /** A node becomes leader with the promises of the acceptors `by`, and continues from log time `time`. */
   readonly lead: At & { readonly by: readonly string[]; readonly time: number; readonly countsUnchosen?: boolean };
   /**
-   * The acceptors `by` vote for an entry stamped `time`, which is old if the leader found the entry in phase 1. `learns`: they update their
-   * estimate of log time from it. `saves`: they persist its offset from their wall clock. `isLate`: the entry is a new one from the leader,
-   * but was delayed in transit.
+   * The acceptors `by` vote for an entry with the timestamp `time`, which is outdated if the leader recovered the entry in phase 1. If
+   * `learns`, they adopt `time` as their estimate of log time. If `saves`, they persist its offset from their wall clock. If `isLate`, the
+   * entry is a new one from the leader, but was delayed in transit.
    */
   readonly vote: {
     readonly by: readonly string[];
@@ -59,7 +65,7 @@ export interface Steps {
     readonly learns: boolean;
     readonly saves: boolean;
     readonly isLate?: boolean;
-    /** True if the entry remains unchosen, so that a later leader can find it. */
+    /** True if the entry voted for stays unchosen, so that a later leader can find it in phase 1. */
     readonly remains?: boolean;
   };
 }
@@ -72,14 +78,15 @@ export interface LogTimes {
   readonly quorum: number;
   readonly tick: number;
   /**
-   * Max amount by which log time may gain or lose against the leader's clock in one tick: an eighth. A lease may expire early by as much.
+   * Max amount by which log time may run ahead of or behind the leader's clock per tick: an eighth of a tick. A key with a time to live (a
+   * lease) may expire early by as much.
    */
   readonly most: number;
 }
 
 /**
- * Max number of concurrent faults under which the invariants hold. Each wrong clock counts as one, and all late votes together count as
- * one.
+ * Max number of concurrent time faults under which the log time invariants hold. Each wrong clock counts as one fault, and all entries that
+ * reach acceptors late together count as one.
  */
 export const MAX_TIME_FAULTS = 1;
 
@@ -91,11 +98,14 @@ export const acceptorOf = ({ acceptors }: State, at: string): Acceptor => accept
 export const medianEstimateOf = (state: State, by: readonly string[]): number =>
   lowerMedian(by.map((at) => acceptorOf(state, at).log)) as number;
 
-/** The latest time of the entries that a new leader counts. */
+/**
+ * Returns the highest timestamp that a new leader finds in the log: that of the last chosen entry or, if the step sets `countsUnchosen`,
+ * that of a later entry that is not chosen.
+ */
 const foundTime = ({ last, unchosen }: State, { countsUnchosen }: Steps['lead']): number =>
   countsUnchosen && unchosen !== undefined ? Math.max(last, unchosen.time) : last;
 
-/** The time of day, as far as the leader knows it. */
+/** Returns the leader's estimate of wall-clock time: the lower median of the running acceptors' clocks. */
 export const timeOfDayOf = ({ acceptors }: State): number =>
   lowerMedian(Object.values(acceptors).flatMap(({ isUp, day }) => (isUp ? [day] : []))) as number;
 
@@ -106,8 +116,11 @@ export const timeOfDayOf = ({ acceptors }: State): number =>
  * This model persists `ahead` on every change. A real acceptor may skip small changes, and is then off by that much after a restart.
  */
 export const logTimeSpecification = ({ clocks, quorum, tick, most }: LogTimes): Specification<State, Steps> => {
-  /** Returns the range by which the leader's log time can change in one tick, relative to real time. */
-  const gains = ({ leader }: State, { stops }: Steps['pass']): readonly [least: number, most: number] =>
+  /**
+   * Returns the min and max drift of the leader's log time from real time during one tick. If the leader's clocks pause, it loses the whole
+   * tick.
+   */
+  const driftRange = ({ leader }: State, { stops }: Steps['pass']): readonly [least: number, most: number] =>
     stops !== undefined && stops === leader?.at ? [-tick, -tick] : [-most, most];
   const change = (state: State, at: string, to: Partial<Acceptor>): void => {
     state.acceptors[at] = freeze({ ...acceptorOf(state, at), ...to });
@@ -128,14 +141,14 @@ export const logTimeSpecification = ({ clocks, quorum, tick, most }: LogTimes): 
           'log time gains or loses little on the clock of the leader': (state, step) => {
             const { leader } = state;
             const { time } = step;
-            const [lowest, highest] = gains(state, step);
+            const [lowest, highest] = driftRange(state, step);
             return leader === undefined || time === undefined || (time >= leader.time + lowest && time <= leader.time + highest);
           },
           'log time comes as near to the lower median of the clocks as it may': (state, step) => {
             const { leader } = state;
             const { time } = step;
             if (leader === undefined || time === undefined) return true;
-            const [lowest, highest] = gains(state, step);
+            const [lowest, highest] = driftRange(state, step);
             const median = timeOfDayOf(state);
             const nearest = Math.max(leader.time + lowest, Math.min(leader.time + highest, median));
             return Math.abs(time - median) <= Math.abs(nearest - median);
@@ -186,7 +199,8 @@ export const logTimeSpecification = ({ clocks, quorum, tick, most }: LogTimes): 
           'superseded entries carry no log time': ({ unchosen }, { countsUnchosen }) => !countsUnchosen || unchosen?.isSuperseded === false,
           'no later than the lower median of what they tell': (state, step) =>
             step.time <= Math.max(foundTime(state, step), medianEstimateOf(state, step.by)),
-          // Every quorum has one, but it may be a minority there. The others do not know whether log time has fallen back since they voted.
+          // A new leader's log time must not exceed the estimate of some acceptor that voted for the last chosen entry. Every quorum has
+          // one, but possibly as a minority, and the other estimates may be too high if log time has fallen behind since they were made.
           'no later than the estimate of a voter of the last entry': (state, step) =>
             step.time <= foundTime(state, step) ||
             step.by.some((at) => acceptorOf(state, at).isCurrent && step.time <= acceptorOf(state, at).log),
@@ -200,7 +214,8 @@ export const logTimeSpecification = ({ clocks, quorum, tick, most }: LogTimes): 
       vote: {
         when: {
           'old entries tell no log time': ({ leader }, { time, learns, isLate }) => !learns || isLate === true || time === leader?.time,
-          // An acceptor cannot distinguish a delayed entry from one of a leader whose clock paused, and such a leader may grant a lease.
+          // An acceptor must adopt a new entry's timestamp even if that lowers its estimate of log time. The entry may not be delayed, but
+          // come from a leader whose clock paused, and that leader may grant a time to live (lease) based on it.
           'new entries tell the log time, even an earlier one than they had reckoned': ({ leader }, { time, learns }) =>
             learns || time !== leader?.time,
           'how far log time is ahead is durable before they answer, if that has changed': (state, { by, time, learns, saves }) =>
@@ -212,7 +227,8 @@ export const logTimeSpecification = ({ clocks, quorum, tick, most }: LogTimes): 
             if (learns) change(state, at, { log: time, isCurrent: true, ...(saves && { ahead: time - acceptorOf(state, at).day }) });
           if (remains === true) state.unchosen = freeze({ time, isSuperseded: false });
           if (by.length < quorum || time !== state.leader?.time) return;
-          // An entry with an earlier time is that of a later leader, which began without the unchosen one.
+          // If the entry chosen now has an earlier timestamp than the pending unchosen entry, mark the unchosen entry as superseded: the
+          // chosen one comes from a later leader that did not find it.
           const { unchosen } = state;
           if (unchosen !== undefined) state.unchosen = time < unchosen.time ? freeze({ ...unchosen, isSuperseded: true }) : undefined;
           for (const at of Object.keys(state.acceptors)) change(state, at, { isCurrent: by.includes(at) });

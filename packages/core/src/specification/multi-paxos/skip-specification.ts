@@ -1,21 +1,24 @@
-import type { BoundedModel } from '../explore.js';
+import type { BoundedModel } from '../model-checker.js';
 import type { Specification } from '../specification.js';
 import { subsetsOf } from '../subsets.js';
 
 /**
- * A replica's durable status with respect to one chosen batch. `promised` means that it will not retry the batch, so that the batch can be
- * skipped.
+ * A replica's durable status for a chosen batch that may crash it. It is executing the batch, has stopped at it (`quarantined`), has
+ * pledged not to retry it so that it can be skipped (`promised`), or has executed it.
  */
 export type Stance = 'running' | 'quarantined' | 'promised' | 'executed';
 
-/** The state of the skip specification. */
+/** The state of the specification of skipping a poison batch, a chosen batch that replicas cannot finish executing. */
 export interface State {
   readonly stances: Record<string, Stance>;
-  /** The replicas that have ever announced a promise. An announcement may arrive at any later time. */
+  /**
+   * The replicas that have ever announced that they will not retry the batch that they cannot execute. An announcement may arrive at any
+   * later time.
+   */
   announced: readonly string[];
-  /** True if the mark was requested from a leader. It may be chosen at any later time. */
+  /** True if a leader was asked to log the entry that skips the batch. That entry may be chosen at any later time. */
   isRequested: boolean;
-  /** The unresponsive replicas that the operator overrode by forcing the skip. */
+  /** The replicas that had not responded when the operator forced the cluster to skip the batch that cannot be executed. */
   ignored: readonly string[];
 }
 
@@ -23,25 +26,33 @@ type At = { readonly at: string };
 
 /** The steps of the skip specification, with their parameters. */
 export interface Steps {
-  /** The batch finishes at a replica, because its program was fixed, it has more memory, or it had died for another reason. */
+  /**
+   * A replica executes the batch successfully, because its program was fixed, it has more memory, or its earlier crash had another cause.
+   */
   readonly finish: At;
   /**
-   * A replica quarantines the batch: it starts after dying in the batch twice, or the batch throws after a crash and too few replicas count
-   * for a mark.
+   * A replica stops executing the log at the failing batch (quarantine). It does so when it restarts after crashing in the batch twice, or
+   * when the batch throws after a crash and too few replicas qualify to cancel it with a log entry.
    */
   readonly quarantine: At;
-  /** A quarantined replica retries the batch: after a restart, after a timeout, or because another replica has executed it. */
+  /**
+   * A replica that had stopped at the failing batch tries to execute it again: after a restart, after a timeout, or because another replica
+   * has executed it.
+   */
   readonly retry: At;
   readonly pledge: At;
-  /** The mark is requested based on the responses of the replicas in `answered`. */
+  /**
+   * A leader is asked to log an entry that skips the batch that cannot be executed. `answered` lists the replicas that have responded about
+   * the skip; with `force`, some may be missing.
+   */
   readonly skip: { readonly answered: readonly string[]; readonly force: boolean };
 }
 
 const union = (a: readonly string[], b: readonly string[]): readonly string[] => Object.freeze([...new Set([...a, ...b])].sort());
 
 /**
- * Specification of when an operator may skip a chosen batch that never finishes (a poison batch). The mark itself is an ordinary log entry.
- * (`RULES.md` §4.9)
+ * Specification of when an operator may skip a chosen batch that never finishes (a poison batch). The skip itself is recorded by an
+ * ordinary log entry, called a mark. (`RULES.md` §4.9)
  */
 export const skipSpecification = (replicas: readonly string[]): Specification<State, Steps> => {
   const becomes =

@@ -1,17 +1,20 @@
 import { type Ballot, higherBallot, NO_BALLOT } from '../../consensus/ballot.js';
-import { fingerprint } from '../data.js';
 import type { Specification } from '../specification.js';
+import { fingerprint } from '../state-copy-and-hash.js';
 import { hasEffect, type Value } from './specification.js';
 
 /** The state that results from executing the log up to a slot. A snapshot contains all of it. */
 export interface AppliedState {
   /** The next slot to execute. */
   readonly next: number;
-  /** The highest ballot whose barrier is executed. From that barrier on, proposals of earlier leaders have no effect. */
+  /**
+   * The highest ballot whose barrier, the first own entry of its leader, is executed. From that entry on, proposals of earlier leaders have
+   * no effect.
+   */
   readonly leader: Ballot;
-  /** Number of entries that have changed the membership state. */
+  /** The group's membership, modelled as the number of executed entries that have changed it. */
   readonly members: number;
-  /** Commands whose results the sessions retain, so that duplicates have no effect. */
+  /** The commands whose results are cached in client sessions, so that executing a duplicate of one has no effect. */
   readonly answered: readonly string[];
   /** The state machine's state, modelled as the ordered list of commands that took effect. */
   readonly effects: readonly string[];
@@ -21,9 +24,9 @@ export interface Replica {
   readonly state: AppliedState;
   /** The replica's last durable snapshot. */
   readonly saved: AppliedState;
-  /** The replica has reported to the leaders that all slots below this one are in a durable snapshot. */
+  /** The slot up to which (exclusive) the replica has reported to the leaders that it holds a durable snapshot. */
   readonly told: number;
-  /** The highest log position that the replica's callers have observed since it started. */
+  /** The highest log position whose state the replica has exposed to its callers since the replica last started. */
   readonly seen: number;
 }
 
@@ -50,14 +53,16 @@ export interface Steps {
   /** A replica's snapshot becomes durable. */
   readonly save: At;
   /**
-   * A replica installs another replica's state, which arrives in two chunks: the replica's metadata and the state machine's state. `of`
-   * holds the log positions that the chunks were taken at. Chunks may have arrived in an earlier incarnation; having them on disk does not
-   * count as progress of the replica.
+   * A replica installs another replica's snapshot, which arrives in two chunks: metadata and the state machine's state. `of` holds the log
+   * position at which each chunk was taken. Chunks may have arrived before a restart, but advance the replica only when they are installed.
    */
   readonly install: At & { readonly of: readonly [number, number] };
   /** A replica restarts from the snapshot on its disk, which may be an old copy. */
   readonly restart: At & { readonly from: number };
-  /** Acceptors truncate their votes below a slot. No other step does so, not even a snapshot install by the replica on the same node. */
+  /**
+   * Acceptors truncate their votes below slot `below`. This is the only step that deletes votes: installing a snapshot does not, even on
+   * the acceptor's own node.
+   */
   readonly forget: { readonly below: number };
 }
 
@@ -88,7 +93,7 @@ export const after = ({ next, leader, members, answered, effects }: AppliedState
  */
 export const snapshotSpecification = (members: readonly string[], needed: number): Specification<State, Steps> => {
   const replicaOf = ({ replicas }: State, at: string): Replica => replicas[at] as Replica;
-  const goOn = (state: State, at: string, appliedState: AppliedState): void => {
+  const advanceTo = (state: State, at: string, appliedState: AppliedState): void => {
     const replica = replicaOf(state, at);
     state.replicas[at] = freeze({ ...replica, state: appliedState, seen: Math.max(replica.seen, appliedState.next) });
   };
@@ -118,7 +123,7 @@ export const snapshotSpecification = (members: readonly string[], needed: number
         },
         does: (state, { at }) => {
           const { state: before } = replicaOf(state, at);
-          goOn(state, at, after(before, state.log[before.next] as Value));
+          advanceTo(state, at, after(before, state.log[before.next] as Value));
         },
       },
 
@@ -137,7 +142,7 @@ export const snapshotSpecification = (members: readonly string[], needed: number
         },
         does: (state, { at, of: [head, machine] }) => {
           const { effects } = state.led[machine] as AppliedState;
-          goOn(state, at, freeze({ ...(state.led[head] as AppliedState), effects }));
+          advanceTo(state, at, freeze({ ...(state.led[head] as AppliedState), effects }));
         },
       },
 

@@ -19,11 +19,13 @@ export interface Value {
   /** The value's identity: two values are equal if their ids are. */
   readonly id: string;
   readonly is: 'nothing' | 'barrier' | 'command' | 'members' | 'settled';
-  /** The ballot at which the value was first proposed; undefined if that is irrelevant. */
+  /**
+   * The ballot at which the value was first proposed, which decides whether a leader change cancels it. Undefined if that does not matter.
+   */
   readonly first?: Ballot | undefined;
   /** The client's command. A later leader may propose it again as a different value, until the client times out. */
   readonly command?: string;
-  /** For a `settled` value: all slots chosen before its era are below this slot. */
+  /** Set on the value that completes a membership change (`settled`): a slot above all slots that were chosen under earlier memberships. */
   readonly floor?: number;
 }
 
@@ -41,18 +43,18 @@ export interface Acceptor {
   /** The acceptor has truncated its votes below this slot. */
   readonly forgotten: number;
   /**
-   * The ballot whose leader holds a lease. While it does, the acceptor promises no ballot of another node, but still votes for any
-   * established leader.
+   * The ballot of the leader to which this acceptor has granted a read lease. While the lease lasts, the acceptor promises no ballot of
+   * another node, but still votes for any leader that has completed phase 1.
    */
   readonly lease?: Ballot | undefined;
 }
 
-/** A ballot that has completed phase 1. */
+/** A leader, identified by the ballot for which it has completed phase 1. */
 export interface Leader {
   readonly ballot: Ballot;
-  /** All slots below this one are chosen, so the leader proposes nothing for them. */
+  /** The first slot that the leader's phase 1 covered. All earlier slots are chosen, so the leader proposes nothing for them. */
   readonly from: number;
-  /** The slot of the leader's barrier. */
+  /** The slot of the leader's barrier: the first entry that it adds after the ones it recovered in phase 1. */
   readonly barrier?: number;
 }
 
@@ -64,23 +66,30 @@ export interface State {
   readonly leaders: Record<string, Leader>;
   /** The full history of proposals and votes. It is kept because a value stays chosen even if the votes for it are overwritten. */
   readonly slots: Record<number, readonly Proposal[]>;
-  /** The last settled era, whose acceptors suffice without the previous era's. All slots chosen before that era are below `floor`. */
+  /**
+   * The last completed membership change. `era` numbers the new configuration, whose acceptors now suffice without the previous ones. All
+   * slots chosen under earlier configurations are below `floor`.
+   */
   settled: { readonly era: number; readonly floor: number };
 
   // The fields from here on describe the log, as far as any replica has executed it.
   executed: number;
-  /** The highest ballot whose barrier is executed. */
+  /**
+   * The highest ballot whose barrier, the first own entry of its leader, is executed. Values first proposed by earlier leaders no longer
+   * take effect.
+   */
   leader: Ballot;
   /** The commands that took effect. */
   effects: readonly string[];
-  /** The last era that the log has decided, and (`eraSince`) the slot after the entry that decided it. */
+  /** The number of the last membership configuration that the log has decided. */
   era: number;
+  /** The first slot after the log entry that decided the current membership configuration (era). */
   eraSince: number;
 
-  // The fields from here on describe the responses that clients received.
-  /** Commands that had timed out without effect when a newer request was answered. */
+  // The remaining fields of the state record what clients have observed, which the invariants check.
+  /** Commands that must never take effect, because they had timed out without effect when a newer request was answered. */
   never: readonly string[];
-  /** True if a read was answered, or a cluster was restored, without some entry that was already chosen. */
+  /** True if a read missed an entry that was already chosen, or a cluster was restored from data that lacks one. */
   isStale: boolean;
 }
 
@@ -88,19 +97,19 @@ type At = { readonly at: string; readonly ballot: Ballot };
 
 /** The steps of the Multi-Paxos specification, with their parameters. */
 export interface Steps {
-  /** Phase 1b. */
+  /** An acceptor promises a ballot (phase 1b). */
   readonly promise: At;
   /** Phase 1 completes: the acceptors `by` have promised and reported their votes from slot `from` on. */
   readonly lead: {
     readonly ballot: Ballot;
     readonly by: readonly string[];
     readonly from: number;
-    /** The last era that the leader knows to be settled, if reported. */
+    /** The last era (membership configuration) whose change the leader knows to be complete, if its trace reports that. */
     readonly settled?: number | undefined;
   };
-  /** Phase 2a. */
+  /** A leader proposes a value for a slot (phase 2a). */
   readonly propose: { readonly ballot: Ballot; readonly slot: number; readonly value: Value };
-  /** Phase 2b. */
+  /** An acceptor votes for a value in a slot (phase 2b). */
   readonly vote: { readonly at: string; readonly ballot: Step; readonly slot: number; readonly value: Value };
   /** The leader considers its proposal for a slot chosen. */
   readonly choose: { readonly ballot: Ballot; readonly slot: number };
@@ -114,13 +123,16 @@ export interface Steps {
    */
   readonly read: { readonly ballot: Ballot; readonly by?: readonly string[] | undefined };
   readonly grantLease: At;
-  /** A lease expires. The clock assumption is that this does not happen before the leader stops relying on it. */
+  /**
+   * The read lease that acceptor `at` granted expires. The specification assumes clocks accurate enough that the leader has stopped relying
+   * on the lease by then.
+   */
   readonly endLease: { readonly at: string };
   readonly readByLease: { readonly ballot: Ballot };
   /**
-   * A quorum read: the acceptors `by` report to a reader where their votes end, without involving a leader. A learner answers after
-   * executing all slots below `next`. At that position, `era` is the latest era and `leader` is the ballot of the highest barrier, if
-   * barriers carry ballots.
+   * A read without a leader: the acceptors `by` report the highest slot that they voted in, and a learner answers after executing all slots
+   * below `next`. `era` is the membership configuration at that point, and `leader` the highest ballot whose leader's first new entry
+   * (barrier) is executed by then, if such entries carry ballots.
    */
   readonly readByQuorum: {
     readonly by: readonly string[];
@@ -132,7 +144,7 @@ export interface Steps {
   readonly restore: { readonly by: readonly string[] };
 }
 
-/** The acceptors that vote in an era, and their quorums. */
+/** The voting acceptors and the quorums of one era, the period between two membership changes. */
 export interface Electorate {
   readonly members: readonly string[];
   isPhase1(acceptors: ReadonlySet<string>): boolean;
@@ -148,11 +160,11 @@ const NEW_ACCEPTOR: Acceptor = freeze({ promised: NO_BALLOT, forgotten: 0 });
 export const acceptorOf = ({ acceptors }: State, at: string): Acceptor => acceptors[at] ?? NEW_ACCEPTOR;
 /** Returns the leader of `ballot`, if it has completed phase 1. */
 export const leaderOf = ({ leaders }: State, ballot: Ballot): Leader | undefined => leaders[ballotName(ballot)];
-/** Returns the proposals for a slot at a step. */
+/** Returns the proposals for `slot` at `at`, which is a ballot and a step within it. */
 export const proposalsOf = ({ slots }: State, at: Step, slot: number): readonly Proposal[] =>
   (slots[slot] ?? []).filter(({ ballot }) => sameStep(ballot, at));
 
-/** Returns the slot after the last one that the acceptor has ever voted for or truncated. */
+/** Returns the end of the log of acceptor `at`: the slot after the highest one that it has ever voted in or truncated. */
 const endOf = (state: State, at: string): number =>
   Object.entries(state.slots).reduce(
     (end, [slot, proposals]) => (proposals.some(({ by }) => by.includes(at)) ? Math.max(end, Number(slot) + 1) : end),
@@ -161,14 +173,16 @@ const endOf = (state: State, at: string): number =>
 
 const isAtLeast = (ballot: Ballot, other: Ballot): boolean => compareBallots(ballot, other) >= 0;
 
-/** True if `ballot` has proposed `value` for `slot`. In a correct run, a ballot proposes only one value per slot. */
+/** True if the leader of `ballot` has proposed `value` for `slot`. In a correct run, it proposes only one value per slot. */
 export const isProposed = (state: State, { ballot, slot, value }: Steps['propose']): boolean =>
   proposalsOf(state, ballot, slot).some((one) => one.value.id === value.id);
 
 const isChosenAt = ({ slots }: State, ballot: Ballot, slot: number): boolean =>
   slots[slot]?.some((one) => one.isChosen && sameBallot(one.ballot, ballot)) === true;
 
-/** Updates a proposal, adding it first if it is new. */
+/**
+ * Applies `change` to the proposal of `value` for `slot` at `ballot` in the specification's state. Adds the proposal first if it is new.
+ */
 export const put = (
   { slots }: State,
   { ballot, slot, value }: Omit<Steps['vote'], 'at'>,
@@ -184,13 +198,14 @@ export const put = (
 /** Returns the value of the highest vote below `ballot` that its phase-1 quorum reported for `slot` (P2c of Paxos Made Simple). */
 const found = ({ slots, promises }: State, { ballot, by }: Steps['lead'], slot: number): Value | undefined => {
   const forgotten = promises[ballotName(ballot)];
-  const told = by.filter((at) => (forgotten?.[at] ?? 0) <= slot);
-  return slots[slot]?.findLast((vote) => !isAtLeast(vote.ballot, ballot) && vote.by.some((at) => told.includes(at)))?.value;
+  const reporters = by.filter((at) => (forgotten?.[at] ?? 0) <= slot);
+  return slots[slot]?.findLast((vote) => !isAtLeast(vote.ballot, ballot) && vote.by.some((at) => reporters.includes(at)))?.value;
 };
 
 /**
- * True if a value takes effect after the barrier of `leader`, the highest barrier so far. That requires that `leader` was the first to
- * propose it. An earlier leader's proposal was not chosen when `leader` took over, and no client was informed of it.
+ * True if executing a chosen value has an effect. `leader` is the highest ballot whose first new entry (barrier) is executed. Only values
+ * that this ballot proposed first have an effect: an earlier leader's value after the barrier was not chosen when `leader` took over, so no
+ * client saw it succeed.
  */
 export const hasEffect = ({ is, first }: Value, leader: Ballot): boolean =>
   is !== 'nothing' && is !== 'barrier' && (first === undefined || sameBallot(first, leader));
@@ -202,10 +217,13 @@ export const hasEffect = ({ is, first }: Value, leader: Ballot): boolean =>
  * The roles cite each rule in a comment where they enforce it; for example, search for `lead: from the floor on`.
  */
 export const multiPaxosSpecification = (electorate: (era: number) => Electorate): Specification<State, Steps> => {
-  const isQuorum = ({ acceptors }: State, ballot: Ballot, are: (acceptor: Acceptor, at: string) => boolean): boolean =>
-    electorate(eraOf(ballot)).isPhase2(new Set(Object.keys(acceptors).filter((at) => are(acceptors[at] as Acceptor, at))));
+  const isQuorum = ({ acceptors }: State, ballot: Ballot, matches: (acceptor: Acceptor, at: string) => boolean): boolean =>
+    electorate(eraOf(ballot)).isPhase2(new Set(Object.keys(acceptors).filter((at) => matches(acceptors[at] as Acceptor, at))));
 
-  /** Returns the eras whose acceptors a leader needs. Until its own era is settled, the previous era may still choose values. */
+  /**
+   * Returns the eras (membership configurations) from which a leader needs phase-1 quorums: its own and, until the change to it is
+   * complete, the previous one, which may still choose values.
+   */
   const erasOf = ({ settled }: State, ballot: Ballot): readonly number[] => {
     const era = eraOf(ballot);
     return settled.era < era ? [era, era - 1] : [era];
@@ -217,27 +235,30 @@ export const multiPaxosSpecification = (electorate: (era: number) => Electorate)
     electorate(era).isPhase1(new Set(by.filter((at) => isListed(at, [era]))));
 
   /**
-   * True if the acceptors `by` are a phase-1 quorum of every era that `ballot` needs. A leader may then rely on their promises, or on their
-   * data if they can no longer promise.
+   * True if the acceptors `by` are a phase-1 quorum of the ballot's membership configuration and, during a membership change, also of the
+   * previous configuration. A leader may then rely on their promises, or on their stored data if they can no longer promise.
    */
-  const isCounted = (state: State, ballot: Ballot, by: readonly string[]): boolean =>
+  const isPhase1InAllEras = (state: State, ballot: Ballot, by: readonly string[]): boolean =>
     erasOf(state, ballot).every((era) => isPhase1In(era, by));
 
-  /** True if the leader knows that all slots up to `upTo` are chosen. */
-  const knows = (state: State, ballot: Ballot, upTo: number, from = leaderOf(state, ballot)?.from ?? 0): boolean => {
+  /** True if every slot from `from` through `upTo` was chosen at `ballot`, so that the ballot's leader knows their values. */
+  const knowsChosenUpTo = (state: State, ballot: Ballot, upTo: number, from = leaderOf(state, ballot)?.from ?? 0): boolean => {
     for (let slot = from; slot <= upTo; slot++) if (!isChosenAt(state, ballot, slot)) return false;
     return true;
   };
 
-  /** True if the leader knows that all slots up to its barrier are chosen, and so knows every value chosen before it led. */
-  const knowsAll = (state: State, { ballot }: { readonly ballot: Ballot }): boolean =>
-    knows(state, ballot, leaderOf(state, ballot)?.barrier ?? Number.POSITIVE_INFINITY);
+  /**
+   * True if the leader of `ballot` knows every value chosen before it led, because it has got all slots chosen up to its first new entry
+   * (barrier).
+   */
+  const knowsAllChosen = (state: State, { ballot }: { readonly ballot: Ballot }): boolean =>
+    knowsChosenUpTo(state, ballot, leaderOf(state, ballot)?.barrier ?? Number.POSITIVE_INFINITY);
 
   /**
-   * Records a read served by the leader of `ballot`. The reader must not have missed any chosen value, and must never see a command take
-   * effect that was abandoned by now.
+   * Records in the state what a read served by the leader of `ballot` reveals, for the invariants: whether it missed a chosen value, and
+   * which commands it shows to be abandoned. These must never take effect later.
    */
-  const answer = (state: State, { ballot }: { readonly ballot: Ballot }): void => {
+  const recordRead = (state: State, { ballot }: { readonly ballot: Ballot }): void => {
     const { from = 0 } = leaderOf(state, ballot) ?? {};
     const commands = new Set(state.never);
     let isOpen = false;
@@ -247,7 +268,8 @@ export const multiPaxosSpecification = (electorate: (era: number) => Electorate)
       if (!isKnown && proposals.some((one) => sameBallot(one.ballot, ballot))) isOpen = true;
       for (const { value } of proposals) if (value.command !== undefined) commands.add(value.command);
     }
-    // Proposals that this leader has in flight are not abandoned yet.
+    // If the leader that serves this read has no proposals in flight, every proposed command that has not taken effect yet is abandoned,
+    // and must never take effect.
     if (!isOpen) state.never = freeze([...commands].filter((one) => !state.effects.includes(one)).sort());
   };
 
@@ -276,22 +298,24 @@ export const multiPaxosSpecification = (electorate: (era: number) => Electorate)
       lead: {
         when: {
           'all of them have promised': ({ promises }, { ballot, by }) => by.every((at) => promises[ballotName(ballot)]?.[at] !== undefined),
-          'they are a phase-1 quorum of each era that counts': (state, { ballot, by }) => isCounted(state, ballot, by),
+          'they are a phase-1 quorum of each era that counts': (state, { ballot, by }) => isPhase1InAllEras(state, ballot, by),
           'they had forgotten nothing from there on': ({ promises }, { ballot, by, from }) =>
             by.every((at) => (promises[ballotName(ballot)]?.[at] ?? 0) <= from),
           'all below is chosen': ({ executed, slots }, { from }) => {
             for (let slot = executed; slot < from; slot++) if (slots[slot]?.some(({ isChosen }) => isChosen) !== true) return false;
             return true;
           },
-          // Delayed promises may elect a leader in an era that has ended. Nothing is chosen at its ballot, because a quorum of that era has
-          // promised a later one. But once the leader learns that the era has ended, it may no longer know that era's voters.
+          // A node must not lead under a membership configuration (era) that it knows has ended, because it may no longer know that era's
+          // voters. Delayed promises may still elect a node that does not know; nothing is chosen at its ballot, because a quorum of that
+          // era has promised a later one.
           'in no era that it knows to be over': (_, { ballot, settled = 0 }) => eraOf(ballot) >= settled,
-          // Until the leader learns that its own era is settled, it also asks the previous era's acceptors, and so finds the slots below
-          // the floor.
+          // After a membership change, phase 1 must start at or above the slot from which the new members hold the log (the floor). A
+          // leader that does not know yet that the change is complete is exempt: it also asks the previous acceptors, and so finds the
+          // earlier slots.
           'from the floor on': (state, { ballot, by, from, settled = 0 }) =>
             eraOf(ballot) !== state.settled.era ||
             from >= state.settled.floor ||
-            (settled < state.settled.era && !haveHeard(state, ballot, by) && isPhase1In(eraOf(ballot) - 1, by)),
+            (settled < state.settled.era && !hadVotedForSettlement(state, ballot, by) && isPhase1In(eraOf(ballot) - 1, by)),
         },
         does: (state, step) => {
           const { ballot, from } = step;
@@ -313,7 +337,7 @@ export const multiPaxosSpecification = (electorate: (era: number) => Electorate)
             value.is !== 'settled' ||
             value.first === undefined ||
             !sameBallot(value.first, ballot) ||
-            (knowsAll(state, { ballot }) && value.floor === leaderOf(state, ballot)?.barrier),
+            (knowsAllChosen(state, { ballot }) && value.floor === leaderOf(state, ballot)?.barrier),
         },
         does: (state, step) => {
           const { ballot, slot, value } = step;
@@ -333,7 +357,8 @@ export const multiPaxosSpecification = (electorate: (era: number) => Electorate)
         does: (state, step) => {
           const { at, ballot, value } = step;
           state.acceptors[at] = freeze({ ...acceptorOf(state, at), promised: ballotOf(ballot) });
-          // The era was already settled when the entry was proposed, so any node that sees the entry may rely on it.
+          // Mark a membership change as complete at the first vote for its final entry (`settled`). The change is already complete when
+          // that entry is proposed, so any node that sees the entry may rely on it.
           const era = eraOf(value.first ?? NO_BALLOT);
           if (value.is === 'settled' && era > state.settled.era) state.settled = freeze({ era, floor: value.floor ?? 0 });
           put(state, step, ({ by: before, isChosen }) => {
@@ -357,9 +382,9 @@ export const multiPaxosSpecification = (electorate: (era: number) => Electorate)
       forget: {
         when: {
           'it has promised that ballot': (state, { at, ballot }) => sameBallot(ballot, acceptorOf(state, at).promised),
-          'the leader knows all that was chosen before it led': knowsAll,
+          'the leader knows all that was chosen before it led': knowsAllChosen,
           'the leader knows that all below is chosen': (state, { at, ballot, below }) =>
-            knows(state, ballot, below - 1, Math.max(leaderOf(state, ballot)?.from ?? 0, acceptorOf(state, at).forgotten)),
+            knowsChosenUpTo(state, ballot, below - 1, Math.max(leaderOf(state, ballot)?.from ?? 0, acceptorOf(state, at).forgotten)),
         },
         does: (state, { at, below }) => {
           state.acceptors[at] = freeze({ ...acceptorOf(state, at), forgotten: below });
@@ -385,11 +410,11 @@ export const multiPaxosSpecification = (electorate: (era: number) => Electorate)
 
       read: {
         when: {
-          'it knows all that was chosen before it led': knowsAll,
+          'it knows all that was chosen before it led': knowsAllChosen,
           'a phase-2 quorum has promised no higher ballot': (state, { ballot, by }) =>
             isQuorum(state, ballot, ({ promised }, at) => isAtLeast(ballot, promised) && by?.includes(at) !== false),
         },
-        does: answer,
+        does: recordRead,
       },
 
       grantLease: {
@@ -409,11 +434,11 @@ export const multiPaxosSpecification = (electorate: (era: number) => Electorate)
 
       readByLease: {
         when: {
-          'it knows all that was chosen before it led': knowsAll,
+          'it knows all that was chosen before it led': knowsAllChosen,
           'it has the leases of a phase-2 quorum': (state, { ballot }) =>
             isQuorum(state, ballot, ({ lease }) => lease !== undefined && sameBallot(lease, ballot)),
         },
-        does: answer,
+        does: recordRead,
       },
 
       readByQuorum: {
@@ -429,20 +454,22 @@ export const multiPaxosSpecification = (electorate: (era: number) => Electorate)
           const isMissed = ([slot, proposals]: [string, readonly Proposal[]]) =>
             Number(slot) >= next && proposals.some(({ isChosen }) => isChosen);
           if (Object.entries(state.slots).some(isMissed)) state.isStale = true;
-          // Until the log is executed up to `next`, any command may still take effect.
+          // The read shows no command to be abandoned until the log is executed up to slot `next`, because until then any command may still
+          // take effect.
           if (next > state.executed) return;
-          // In-flight proposals of leaders earlier than the one that these acceptors follow are abandoned.
-          const isOver = ({ first = NO_BALLOT }: Value): boolean => by.some((at) => !isAtLeast(first, acceptorOf(state, at).promised));
+          // A value counts as abandoned if an acceptor that answered the read has promised a higher ballot than the one that first proposed
+          // the value.
+          const isAbandoned = ({ first = NO_BALLOT }: Value): boolean => by.some((at) => !isAtLeast(first, acceptorOf(state, at).promised));
           const values = Object.values(state.slots).flatMap((proposals) => proposals.map(({ value }) => value));
-          const open = [...state.effects, ...values.flatMap((value) => (isOver(value) ? [] : (value.command ?? [])))];
-          const over = values.flatMap(({ command = [] }) => command).filter((command) => !open.includes(command));
-          state.never = freeze([...new Set([...state.never, ...over])].sort());
+          const open = [...state.effects, ...values.flatMap((value) => (isAbandoned(value) ? [] : (value.command ?? [])))];
+          const abandoned = values.flatMap(({ command = [] }) => command).filter((command) => !open.includes(command));
+          state.never = freeze([...new Set([...state.never, ...abandoned])].sort());
         },
       },
 
       restore: {
         when: {
-          'they are a phase-1 quorum of each era that counts by now': (state, { by }) => isCounted(state, highestOf(state), by),
+          'they are a phase-1 quorum of each era that counts by now': (state, { by }) => isPhase1InAllEras(state, highestOf(state), by),
         },
         does: (state, { by }) => {
           const begin = Math.max(state.settled.floor, ...by.map((at) => acceptorOf(state, at).forgotten));
@@ -467,9 +494,9 @@ export const multiPaxosSpecification = (electorate: (era: number) => Electorate)
 
     dangers: {
       'votes of a minority that a later leader did not find': (state) =>
-        open(state).some(({ ballot, by }) => by.length > 0 && isPast(state, ballot)),
+        open(state).some(({ ballot, by }) => by.length > 0 && isSuperseded(state, ballot)),
       'a leader that another has replaced, with something open': (state) =>
-        open(state).some(({ ballot }) => isPast(state, ballot) && !isPast(state, ballot, 1)),
+        open(state).some(({ ballot }) => isSuperseded(state, ballot) && !isSuperseded(state, ballot, 1)),
       'a candidate whose era is over': ({ promises, leaders, settled }) =>
         Object.keys(promises).some((name) => leaders[name] === undefined && eraOf(ballotNamed(name)) < settled.era),
       'a candidate between two eras': ({ promises, leaders, settled }) =>
@@ -483,10 +510,10 @@ export const multiPaxosSpecification = (electorate: (era: number) => Electorate)
 };
 
 /**
- * True if one of `acceptors`, when it promised `ballot`, had already voted for the entry that settles the last era. After the promise it
- * casts no votes at lower ballots.
+ * True if one of `acceptors`, before it promised `ballot`, had voted for the entry that completes the last membership change. A vote at a
+ * lower ballot proves this order, because an acceptor casts no such vote after the promise.
  */
-const haveHeard = ({ slots, settled }: State, ballot: Ballot, acceptors: readonly string[]): boolean =>
+const hadVotedForSettlement = ({ slots, settled }: State, ballot: Ballot, acceptors: readonly string[]): boolean =>
   Object.values(slots).some((proposals) =>
     proposals.some(
       ({ value, by, ballot: at }) =>
@@ -501,7 +528,7 @@ const haveHeard = ({ slots, settled }: State, ballot: Ballot, acceptors: readonl
 const highestOf = ({ leaders }: State): Ballot =>
   Object.values(leaders).reduce((highest, { ballot }) => higherBallot(highest, ballot), NO_BALLOT);
 
-/** Returns the proposals that are neither executed nor chosen. */
+/** Returns the proposals that are still undecided: not chosen, and in a slot that is not executed yet. */
 const open = ({ slots, executed }: State): readonly Proposal[] => {
   const found: Proposal[] = [];
   for (let slot = executed; slots[slot] !== undefined; slot++)
@@ -509,6 +536,6 @@ const open = ({ slots, executed }: State): readonly Proposal[] => {
   return found;
 };
 
-/** True if more than `than` leaders have a higher ballot. */
-const isPast = ({ leaders }: State, ballot: Ballot, than = 0): boolean =>
-  Object.values(leaders).filter((leader) => compareBallots(leader.ballot, ballot) > 0).length > than;
+/** True if more than `threshold` leaders have completed phase 1 with a ballot above `ballot`. */
+const isSuperseded = ({ leaders }: State, ballot: Ballot, threshold = 0): boolean =>
+  Object.values(leaders).filter((leader) => compareBallots(leader.ballot, ballot) > 0).length > threshold;

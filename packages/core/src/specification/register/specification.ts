@@ -1,12 +1,12 @@
 import { type Ballot, ballotName, ballotNamed, compareBallots, NO_BALLOT, sameBallot } from '../../consensus/ballot.js';
-import { configPhaseOf, eraOfPhase, firstCountedPhase, isJointPhase } from '../../consensus/membership/config-phase.js';
+import { configPhaseOf, eraOfPhase, firstCountedPhase, isJointPhase } from '../../consensus/membership/reconfiguration-phase-numbering.js';
 import type { Specification } from '../specification.js';
 
 /** The value of a register. Every change produces a distinct value, regardless of its content. */
 export interface Value {
-  /** Name of the ballot at which the change that produced this value was proposed. */
+  /** The value's unique id: the name of the ballot at which the value was first proposed, as the result of a change to the register. */
   readonly id: string;
-  /** The value that the change was applied to. */
+  /** The previous value of the register, from which a change produced this one. */
   readonly of?: Value;
   /** True if the register was never written, or this value is a tombstone. */
   readonly isEmpty: boolean;
@@ -22,11 +22,17 @@ export interface Acceptor {
   readonly promised: Ballot;
   /** The acceptor's last vote. */
   readonly voted: Vote;
-  /** For each proposer that had to forget the key, a ballot floor: the acceptor answers only that proposer's higher ballots. */
+  /**
+   * For each proposer, the ballot at or below which this acceptor no longer votes. Set when a deleted key is erased, so that a delayed
+   * proposal cannot restore the key.
+   */
   readonly forgotten: Readonly<Record<string, Ballot>>;
-  /** The acceptor does not answer ballots of terms before this one. */
+  /** The earliest term (phase of a membership change) in which this acceptor still votes. It refuses ballots of earlier terms. */
   readonly term: number;
-  /** The acceptor's last vote at the time when it ended the earlier terms. */
+  /**
+   * The acceptor's last vote from before it moved on to `term`, the current phase of a membership change, and stopped voting in earlier
+   * phases.
+   */
   readonly had: Vote;
 }
 
@@ -48,9 +54,12 @@ export interface State {
   readonly rounds: Record<string, Round>;
   /** The chosen values, in ascending ballot order. */
   chosen: readonly Vote[];
-  /** For each proposer that had to forget the key, the ballot at or below which it no longer proposes. At least the tombstone's round. */
+  /**
+   * For each proposer that dropped its state for a deleted key, the ballot at or below which it no longer proposes for that key. That
+   * ballot's round is at least the round of the key's deletion marker (tombstone).
+   */
   readonly forgotten: Record<string, Ballot>;
-  /** The latest term that has started. */
+  /** The number of the latest term that has started. A term is a phase of a membership change, not a Raft term. */
   term: number;
 }
 
@@ -58,7 +67,7 @@ type At = { readonly at: string; readonly ballot: Ballot };
 
 /** The steps that the register specification allows, with their parameters. */
 export interface Steps {
-  /** Phase 1b. */
+  /** Phase 1b: acceptor `at` promises not to vote below `ballot`. */
   readonly promise: At;
   /** Phase 2a: a proposer proposes a value, relying on the promises of the acceptors in `by`. */
   readonly propose: { readonly ballot: Ballot; readonly by: readonly string[]; readonly value: Value; readonly next?: Ballot | undefined };
@@ -68,15 +77,20 @@ export interface Steps {
   readonly choose: { readonly ballot: Ballot; readonly value: Value };
   /** Deletion: a proposer drops its state for the key, and from then on uses only ballots above `upTo` for that key. */
   readonly forget: { readonly at: string; readonly upTo: Ballot };
-  /** Deletion: an acceptor erases a key whose value is the tombstone of this ballot. `forgotten` is the ballot floor of each proposer. */
+  /**
+   * An acceptor erases a deleted key, whose deletion marker (tombstone) was written at `ballot`. `forgotten` holds, for each proposer, the
+   * ballot at or below which the acceptor no longer votes.
+   */
   readonly erase: At & { readonly forgotten: Readonly<Record<string, Ballot>> };
-  /** An acceptor stops answering ballots of terms before `term`. */
+  /** Reconfiguration: an acceptor stops voting at ballots of the terms (phases of a membership change) before `term`. */
   readonly end: { readonly at: string; readonly term: number };
-  /** The log that decides the membership starts a new term. */
+  /**
+   * Reconfiguration: the replicated log that decides the register's membership starts a new term, which is a phase of a membership change.
+   */
   readonly begin: { readonly term: number };
 }
 
-/** The members of an era, and the quorum rules of its acceptors. */
+/** The members and proposers of one membership configuration (era), and the quorum rules of its acceptors. */
 export interface EraQuorums {
   readonly members: readonly string[];
   readonly proposers: readonly string[];
@@ -94,10 +108,13 @@ export const acceptorOf = ({ acceptors }: State, at: string): Acceptor => accept
 export const roundOf = ({ rounds }: State, ballot: Ballot): Round =>
   rounds[ballotName(ballot)] ?? { ballot, promises: freeze({}), votes: freeze([]) };
 
-const inOrder = (one: Vote, other: Vote): number => compareBallots(one.ballot, other.ballot);
+const compareVotes = (one: Vote, other: Vote): number => compareBallots(one.ballot, other.ballot);
 const isAbove = (ballot: Ballot, other = NO_BALLOT): boolean => compareBallots(ballot, other) > 0;
 
-/** Returns the highest vote that the acceptors in `by` reported in their promises, among the votes that count in the ballot's term. */
+/**
+ * Returns the highest vote that the acceptors in `by` reported when they promised `ballot`. Ignores votes from outdated phases of
+ * membership changes (terms), because such a vote could bring back a deleted key.
+ */
 const lastVote = (state: State, ballot: Ballot, by: readonly string[]): Vote => {
   const { promises } = roundOf(state, ballot);
   const first = firstCountedPhase(configPhaseOf(ballot.round));
@@ -105,12 +122,14 @@ const lastVote = (state: State, ballot: Ballot, by: readonly string[]): Vote => 
   return votes.reduce((highest, vote) => (isAbove(vote.ballot, highest.ballot) ? vote : highest), NO_VOTE);
 };
 
-/** Returns the value that phase 1 found, which is the input of the change. */
+/**
+ * Returns the register's current value according to the promises of the acceptors in `by`. The proposer applies its change to this value.
+ */
 export const phase1Value = (state: State, ballot: Ballot, by: readonly string[]): Value => lastVote(state, ballot, by).value;
 
 /**
- * Specification of a register that is changed in place (Rystsov, CASPaxos), extended with key deletion and with a membership that follows a
- * log's (`RULES.md` §3).
+ * Specification of a register that is changed in place (Rystsov, CASPaxos), extended with key deletion and with membership changes that a
+ * separate replicated log decides (`RULES.md` §3).
  */
 export const registerSpecification = (electorate: (era: number) => EraQuorums): Specification<State, Steps> => {
   const votersAt = ({ round }: Ballot): EraQuorums => electorate(eraOfPhase(configPhaseOf(round)));
@@ -174,7 +193,8 @@ export const registerSpecification = (electorate: (era: number) => EraQuorums): 
           state.acceptors[at] = freeze({ ...acceptorOf(state, at), promised: ballot, voted: vote });
           if (round.next !== undefined) promise(state, { at, ballot: round.next });
           const { isPhase2 } = votersAt(ballot);
-          if (isPhase2(new Set(votes)) && !isPhase2(new Set(round.votes))) state.chosen = freeze([...state.chosen, vote].sort(inOrder));
+          if (isPhase2(new Set(votes)) && !isPhase2(new Set(round.votes)))
+            state.chosen = freeze([...state.chosen, vote].sort(compareVotes));
         },
       },
 
@@ -189,7 +209,8 @@ export const registerSpecification = (electorate: (era: number) => EraQuorums): 
       forget: {
         when: {},
         does: (state, { at, upTo }) => {
-          // A delayed request for an older tombstone must not lower the floor.
+          // Never lower the ballot at or below which the proposer may not propose for the deleted key, because a request about an older
+          // deletion may arrive late.
           const before = state.forgotten[at];
           if (before === undefined || isAbove(upTo, before)) state.forgotten[at] = upTo;
         },
@@ -249,13 +270,16 @@ export const registerSpecification = (electorate: (era: number) => EraQuorums): 
 
     invariants: {
       'what is chosen was made of what was chosen before': ({ chosen }) =>
-        chosen.every(({ value }, i) => i === 0 || isMadeOf(value, chosen[i - 1] as Vote)),
+        chosen.every(({ value }, i) => i === 0 || derivesFrom(value, chosen[i - 1] as Vote)),
     },
   };
 };
 
-/** True if `value` derives from the vote's value only through changes at later ballots. An erased tombstone equals the empty value. */
-const isMadeOf = (value: Value, { ballot, value: before }: Vote): boolean => {
+/**
+ * Returns true if `value` is the given vote's value, or was derived from it only by changes at later ballots. A deletion marker (tombstone)
+ * counts as equal to the empty value, because acceptors erase tombstones.
+ */
+const derivesFrom = (value: Value, { ballot, value: before }: Vote): boolean => {
   for (let at: Value | undefined = value; at !== undefined; at = at.of) {
     if (at.id === before.id || (at.isEmpty && before.isEmpty)) return true;
     if (!isAbove(ballotNamed(at.id), ballot)) return false;

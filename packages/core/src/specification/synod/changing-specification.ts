@@ -1,19 +1,19 @@
 import type { Ballot } from '../../consensus/ballot.js';
-import { configPhaseOf, eraOfPhase, isJointPhase } from '../../consensus/membership/config-phase.js';
+import { configPhaseOf, eraOfPhase, isJointPhase } from '../../consensus/membership/reconfiguration-phase-numbering.js';
 import { brokenRule, type Specification } from '../specification.js';
 import { acceptorOf, type State as SynodState, type Steps as SynodSteps, synodSpecification } from './specification.js';
 
 export interface State extends SynodState {
-  /** The latest term that has started. */
+  /** The number of the latest term that has started. A term is a phase of a membership change, not a Raft term. */
   term: number;
 }
 
 export interface Steps extends SynodSteps {
-  /** The log that decides the membership starts a new term. */
+  /** Reconfiguration: the replicated log that decides the Synod's membership starts a new term, which is a phase of a membership change. */
   readonly begin: { readonly term: number };
 }
 
-/** The quorum rules of an era's acceptors. */
+/** The quorum rules of the acceptors in one membership configuration (era). */
 export interface Quorum {
   isPhase1(acceptors: ReadonlySet<string>): boolean;
   isPhase2(acceptors: ReadonlySet<string>): boolean;
@@ -21,7 +21,7 @@ export interface Quorum {
 
 const termAt = ({ ballot }: { readonly ballot: Ballot }): number => configPhaseOf(ballot.round);
 
-/** Specification of the Synod with reconfiguration: its membership follows a log's. (`RULES.md` §3.6) */
+/** Specification of the Synod (single-decree Paxos) with membership changes, which a separate replicated log decides. (`RULES.md` §3.6) */
 export const changingSynodSpecification = (quorum: (era: number) => Quorum): Specification<State, Steps> => {
   const synod = synodSpecification({
     isPhase1: (acceptors, ballot) => {

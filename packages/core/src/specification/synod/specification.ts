@@ -64,7 +64,7 @@ export const synodSpecification = ({ isPhase1, isPhase2 }: Majority): Specificat
         when: {},
         does: (state, { at, ballot }) => {
           const { promised, accepted } = acceptorOf(state, at);
-          state.acceptors[at] = freeze({ promised: and(promised, { ballot }), accepted });
+          state.acceptors[at] = freeze({ promised: withItem(promised, { ballot }), accepted });
         },
       },
 
@@ -77,13 +77,13 @@ export const synodSpecification = ({ isPhase1, isPhase2 }: Majority): Specificat
             { ballot, value, by },
           ) => {
             const accepted = by.flatMap((at) => acceptorOf(state, at).accepted).filter((one) => compareBallots(one.ballot, ballot) < 0);
-            return accepted.length === 0 || accepted.sort(inOrder).at(-1)?.value === value;
+            return accepted.length === 0 || accepted.sort(compareItems).at(-1)?.value === value;
           },
           'no other proposal has its number': ({ proposed }, { ballot, value }) =>
             proposed.every((one) => compareBallots(one.ballot, ballot) !== 0 || one.value === value),
         },
         does: (state, { ballot, value }) => {
-          state.proposed = and(state.proposed, { ballot, value });
+          state.proposed = withItem(state.proposed, { ballot, value });
         },
       },
 
@@ -95,14 +95,14 @@ export const synodSpecification = ({ isPhase1, isPhase2 }: Majority): Specificat
         },
         does: (state, { at, ballot, value }) => {
           const { promised, accepted } = acceptorOf(state, at);
-          state.acceptors[at] = freeze({ promised, accepted: and(accepted, { ballot, value }) });
+          state.acceptors[at] = freeze({ promised, accepted: withItem(accepted, { ballot, value }) });
         },
       },
 
       learn: {
         when: { 'a majority has accepted it': isChosen },
         does: (state, { ballot, value }) => {
-          state.learned = and(state.learned, { ballot, value });
+          state.learned = withItem(state.learned, { ballot, value });
         },
       },
     },
@@ -119,10 +119,10 @@ export const synodSpecification = ({ isPhase1, isPhase2 }: Majority): Specificat
 
 type PromiseOrVote = { readonly ballot: Ballot; readonly value?: string };
 
-const inOrder = ({ ballot, value = '' }: PromiseOrVote, { ballot: other, value: another = '' }: PromiseOrVote): number =>
+const compareItems = ({ ballot, value = '' }: PromiseOrVote, { ballot: other, value: another = '' }: PromiseOrVote): number =>
   compareBallots(ballot, other) || (value < another ? -1 : value > another ? 1 : 0);
 
-const includes = (all: readonly PromiseOrVote[], said: PromiseOrVote): boolean => all.some((one) => inOrder(one, said) === 0);
+const includes = (all: readonly PromiseOrVote[], item: PromiseOrVote): boolean => all.some((one) => compareItems(one, item) === 0);
 
-const and = <One extends PromiseOrVote>(all: readonly One[], said: One): readonly One[] =>
-  includes(all, said) ? all : freeze([...all, freeze(said)].sort(inOrder));
+const withItem = <One extends PromiseOrVote>(all: readonly One[], item: One): readonly One[] =>
+  includes(all, item) ? all : freeze([...all, freeze(item)].sort(compareItems));

@@ -1,8 +1,8 @@
 import type { Storage, StorageIdentity } from '../../storage/storage.js';
-import type { TestRunner } from '../runner.js';
 import type { StoragePlace, StorageUnderTest } from '../storage-under-test.js';
+import type { TestRunner } from '../test-runner-interface.js';
 import { DEFAULT_TIMEOUT_MS, Waiter, yieldToEventLoop } from '../waiter.js';
-import { type AcknowledgedWrites, Model } from './model.js';
+import { type AcknowledgedWrites, Model } from './reference-model.js';
 import { record, StorageIncarnation } from './storage-incarnation.js';
 
 /** Max number of crash points tested during one operation. */
@@ -12,39 +12,39 @@ export const IDENTITY = { cluster: 'conformance', node: 'a' };
 
 /** Fixture for one storage test: a data location, and the storages that are opened on it one after another. */
 export class StorageFixture {
-  readonly waiting: Waiter;
+  readonly waiter: Waiter;
   /** The storage that is currently open. */
   #storage: Storage | undefined;
-  #lives = 0;
+  #incarnations = 0;
 
   constructor(
     readonly place: StoragePlace,
-    patience: number,
+    timeoutMs: number,
     private model = new Model(),
   ) {
-    this.waiting = new Waiter(patience);
+    this.waiter = new Waiter(timeoutMs);
   }
 
   identity(): StorageIdentity {
-    return { ...IDENTITY, newGeneration: `generation ${++this.#lives}` };
+    return { ...IDENTITY, newGeneration: `generation ${++this.#incarnations}` };
   }
 
   /**
-   * Opens a new incarnation after the previous one was closed, and checks the recovered data against the model. `least` is the minimum that
-   * must be recovered.
+   * Opens the storage as a restarted process would, after the previous one was closed, and checks the recovered data against the reference
+   * model. `required` holds the writes that must have survived.
    */
-  async open(least?: AcknowledgedWrites): Promise<StorageIncarnation> {
+  async open(required?: AcknowledgedWrites): Promise<StorageIncarnation> {
     const storage = this.place.storage();
-    const recovered = await this.waiting.end('open completes', () => storage.open(this.identity()));
+    const recovered = await this.waiter.result('open completes', () => storage.open(this.identity()));
     this.#storage = storage;
-    this.model = this.model.check(recovered, least);
-    return new StorageIncarnation(storage, recovered, this.model, this.waiting);
+    this.model = this.model.check(recovered, required);
+    return new StorageIncarnation(storage, recovered, this.model, this.waiter);
   }
 
   async close(): Promise<void> {
     const storage = this.#storage;
     this.#storage = undefined;
-    if (storage) await this.waiting.end('close completes', () => storage.close());
+    if (storage) await this.waiter.result('close completes', () => storage.close());
   }
 
   async reopen(): Promise<StorageIncarnation> {
@@ -56,14 +56,14 @@ export class StorageFixture {
    * Tests crashes at many points during `work`. Each crash must preserve all writes acknowledged up to that point, and leave a usable
    * storage.
    */
-  async crashingIn(work: () => Promise<unknown>): Promise<void> {
+  async crashDuring(work: () => Promise<unknown>): Promise<void> {
     const { place } = this;
     const crashed: { readonly image: StoragePlace; readonly model: Model; readonly least: AcknowledgedWrites }[] = [];
     const crash = async (): Promise<void> => {
       if (place.crashes === undefined) throw new Error('the subject is durable, but its `place` has no `crashes`');
       const { model } = this;
-      const least = model.acknowledged;
-      for (const image of await place.crashes()) crashed.push({ image, model, least });
+      const required = model.acknowledged;
+      for (const image of await place.crashes()) crashed.push({ image, model, least: required });
     };
     let running = true;
     const done = work().finally(() => {
@@ -79,9 +79,9 @@ export class StorageFixture {
     }
     await done;
     let failure: unknown;
-    for (const { image, model, least } of crashed) {
+    for (const { image, model, least: required } of crashed) {
       if (failure === undefined)
-        await goOn(new StorageFixture(image, this.waiting.patience, model), least).catch((error: unknown) => {
+        await checkCrashImage(new StorageFixture(image, this.waiter.timeoutMs, model), required).catch((error: unknown) => {
           failure = new Error(`after a crash ${error instanceof Error ? error.message : error}`, { cause: error });
         });
       await image.close();
@@ -95,11 +95,14 @@ export class StorageFixture {
   }
 }
 
-/** Opens a crash image, appends to it and reopens it. Checks that none of the recovered data is lost. */
-const goOn = async (storageFixture: StorageFixture, least: AcknowledgedWrites): Promise<void> => {
+/**
+ * Checks a copy of a storage's files as a crash left them: opening it must recover the `required` writes, and appending to it and reopening
+ * it must lose none of the recovered data.
+ */
+const checkCrashImage = async (storageFixture: StorageFixture, required: AcknowledgedWrites): Promise<void> => {
   try {
-    const life = await storageFixture.open(least);
-    await life.append(record('after/crash', 'it goes on'), record('roles/acceptor', 'it goes on'));
+    const incarnation = await storageFixture.open(required);
+    await incarnation.append(record('after/crash', 'it goes on'), record('roles/acceptor', 'it goes on'));
     await storageFixture.reopen();
   } finally {
     await storageFixture.close();
@@ -113,13 +116,13 @@ export class StorageCases {
     readonly subject: StorageUnderTest,
   ) {}
 
-  /** Registers a test that runs on its own data location. */
+  /** Registers a conformance test, which gets a fixture with an empty data location of its own. */
   rule(name: string, body: (storageFixture: StorageFixture) => Promise<void>): void {
-    const patience = this.subject.timeout ?? this.subject.patience ?? DEFAULT_TIMEOUT_MS;
+    const timeoutMs = this.subject.timeout ?? this.subject.patience ?? DEFAULT_TIMEOUT_MS;
     this.runner.it(
       name,
       async () => {
-        const storageFixture = new StorageFixture(await this.subject.create(), patience);
+        const storageFixture = new StorageFixture(await this.subject.create(), timeoutMs);
         let failure: unknown;
         await body(storageFixture).catch((error: unknown) => {
           failure = error ?? new Error('failed');
@@ -130,7 +133,7 @@ export class StorageCases {
         if (failure !== undefined) throw failure;
       },
       // The test timeout allows for several waits in sequence. The first wait that times out fails the test.
-      10 * patience,
+      10 * timeoutMs,
     );
   }
 }

@@ -1,7 +1,7 @@
 import type { LogRecord, Recovered, Storage } from '../../storage/storage.js';
-import { bytesOf } from '../bytes.js';
+import { bytesOf } from '../test-bytes.js';
 import type { Waiter } from '../waiter.js';
-import type { Model } from './model.js';
+import type { Model } from './reference-model.js';
 
 export const record = (role: string, content: string | Uint8Array): LogRecord => ({
   role,
@@ -9,8 +9,8 @@ export const record = (role: string, content: string | Uint8Array): LogRecord =>
 });
 
 /** Yields the chunks of a checkpoint one at a time. */
-function* oneByOne(pieces: readonly Uint8Array[]): Generator<Uint8Array> {
-  yield* pieces;
+function* oneByOne(chunks: readonly Uint8Array[]): Generator<Uint8Array> {
+  yield* chunks;
 }
 
 /** One incarnation of a storage, from open to close, together with the reference model that it is checked against. */
@@ -19,38 +19,38 @@ export class StorageIncarnation {
     readonly storage: Storage,
     readonly recovered: Recovered,
     readonly model: Model,
-    readonly waiting: Waiter,
+    readonly waiter: Waiter,
   ) {}
 
   async append(...records: readonly LogRecord[]): Promise<void> {
     const acknowledged = this.model.append(records);
-    await this.waiting.end('append completes', () => this.storage.append(records));
+    await this.waiter.result('append completes', () => this.storage.append(records));
     acknowledged();
   }
 
-  async checkpoint(role: string, covers: number, ...pieces: readonly (string | Uint8Array)[]): Promise<void> {
-    const state = pieces.map((piece) => (typeof piece === 'string' ? bytesOf(piece) : piece));
+  async checkpoint(role: string, covers: number, ...chunks: readonly (string | Uint8Array)[]): Promise<void> {
+    const state = chunks.map((chunk) => (typeof chunk === 'string' ? bytesOf(chunk) : chunk));
     const acknowledged = this.model.checkpoint(role, covers, state);
-    await this.waiting.end('checkpoint completes', () => this.storage.checkpoint(role, covers, oneByOne(state)));
+    await this.waiter.result('checkpoint completes', () => this.storage.checkpoint(role, covers, oneByOne(state)));
     acknowledged();
   }
 
-  async refuses(call: 'append' | 'checkpoint', when: string): Promise<void> {
-    const { storage, model, waiting } = this;
+  async expectRefusal(call: 'append' | 'checkpoint', when: string): Promise<void> {
+    const { storage, model, waiter } = this;
     const rule = `${call} fails ${when}`;
     if (call === 'append') {
       const records = [record('g/acceptor', 'too late'), record('x/acceptor', 'too late')];
       model.append(records);
-      await waiting.failure(rule, () => storage.append(records));
+      await waiter.failure(rule, () => storage.append(records));
     } else {
       const state = [bytesOf('too late')];
       model.checkpoint('g/learner', model.position, state);
-      await waiting.failure(rule, () => storage.checkpoint('g/learner', model.position, state));
+      await waiter.failure(rule, () => storage.checkpoint('g/learner', model.position, state));
     }
   }
 
-  async refusesAll(when: string): Promise<void> {
-    await this.refuses('append', when);
-    await this.refuses('checkpoint', when);
+  async expectAllRefused(when: string): Promise<void> {
+    await this.expectRefusal('append', when);
+    await this.expectRefusal('checkpoint', when);
   }
 }

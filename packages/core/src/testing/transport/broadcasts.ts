@@ -1,33 +1,34 @@
-import { bytesOf, textOf } from '../bytes.js';
-import { check } from '../check.js';
+import { check } from '../assertions.js';
+import { bytesOf, textOf } from '../test-bytes.js';
 import { brokerOf } from './broker.js';
-import type { Probe } from './probe.js';
+import type { Probe } from './transport-event-recorder.js';
 import type { TransportCases, TransportFixture } from './transport-fixture.js';
 
-/** Number of rounds in which all nodes broadcast at the same moment, and the min number in which all must receive the same order. */
+/** Number of test rounds in which all nodes broadcast at the same moment. */
 const BROADCAST_ROUNDS = 20;
+/** Min number of test rounds in which all nodes must receive the broadcasts in the same order. */
 const MIN_SAME_ORDER_ROUNDS = 10;
 
 const broadcast = ({ node, transport }: Probe, text: string): boolean => {
-  const taken = transport.broadcast?.(bytesOf(text));
-  check(taken !== undefined, `the subject declares \`broadcasts\`, but the transport of ${node} has no \`broadcast\``);
-  return taken;
+  const accepted = transport.broadcast?.(bytesOf(text));
+  check(accepted !== undefined, `the subject declares \`broadcasts\`, but the transport of ${node} has no \`broadcast\``);
+  return accepted;
 };
 
-/** Checks that a broadcast by `from` eventually reaches every probe in `to`. */
-const tellAll = async (trial: TransportFixture, from: Probe, to: readonly Probe[], rule: string): Promise<void> => {
-  const text = trial.text(from, 'all');
-  await trial.waiting.until(
+/** Checks that a broadcast by the transport `from` eventually reaches every transport in `to`. */
+const checkBroadcast = async (fixture: TransportFixture, from: Probe, to: readonly Probe[], rule: string): Promise<void> => {
+  const text = fixture.text(from, 'all');
+  await fixture.waiter.until(
     `${rule}: ${to.map(({ node }) => node).join(' and ')} receive the broadcasts of ${from.node}`,
-    () => to.every((probe) => probe.hasHeard(text)),
+    () => to.every((probe) => probe.hasReceived(text)),
     () => broadcast(from, text),
   );
 };
 
-const hearing = async (trial: TransportFixture, ...nodes: readonly string[]): Promise<Probe[]> => {
-  const probes = await trial.ups(...nodes);
+const startSubscribers = async (fixture: TransportFixture, ...nodes: readonly string[]): Promise<Probe[]> => {
+  const probes = await fixture.startNodes(...nodes);
   for (const { transport } of probes) transport.hearBroadcasts?.();
-  for (const probe of probes) await tellAll(trial, probe, probes, 'a subscribed node receives all broadcasts, including its own');
+  for (const probe of probes) await checkBroadcast(fixture, probe, probes, 'a subscribed node receives all broadcasts, including its own');
   return probes;
 };
 
@@ -35,49 +36,50 @@ const hearing = async (trial: TransportFixture, ...nodes: readonly string[]): Pr
 export const broadcastCases = (transportCases: TransportCases): void => {
   if (transportCases.subject.broadcasts !== true) return;
 
-  transportCases.rule('brings a broadcast to every node that hears them, its sender too, and to no other', {}, async (trial) => {
-    const a = trial.life('a');
+  transportCases.rule('delivers a broadcast to every subscribed node, including its sender, and to no other', {}, async (fixture) => {
+    const a = fixture.createProbe('a');
     check(!broadcast(a, 'too early'), 'broadcast before start returned true');
     a.transport.hearBroadcasts?.();
-    await trial.start(a);
-    const [b, c] = (await trial.ups('b', 'c')) as [Probe, Probe];
+    await fixture.start(a);
+    const [b, c] = (await fixture.startNodes('b', 'c')) as [Probe, Probe];
     b.transport.hearBroadcasts?.();
-    for (const from of [a, b, c]) await tellAll(trial, from, [a, b], 'every node may broadcast, and subscribed nodes receive');
-    await trial.meet(a, c, 'other frames arrive as before');
-    check(!c.heard.some((frame) => textOf(frame).includes(' to all,')), 'c received a broadcast without subscribing');
+    for (const from of [a, b, c]) await checkBroadcast(fixture, from, [a, b], 'every node may broadcast, and subscribed nodes receive');
+    await fixture.checkBothWays(a, c, 'other frames arrive as before');
+    check(!c.received.some((frame) => textOf(frame).includes(' to all,')), 'c received a broadcast without subscribing');
     const tooLarge = new Uint8Array(a.transport.capabilities.maxFrameBytes + 1);
     check(a.transport.broadcast?.(tooLarge) === false, 'a broadcast over maxFrameBytes was accepted');
-    await trial.stop(b);
+    await fixture.stop(b);
     check(!broadcast(b, 'too late'), 'broadcast after stop returned true');
-    await tellAll(trial, c, [a], 'a stopped node does not block the others');
+    await checkBroadcast(fixture, c, [a], 'a stopped node does not block the others');
   });
 
-  transportCases.rule('brings the broadcasts of all nodes to each of them in one order, most of the time', {}, async (trial) => {
-    const probes = await hearing(trial, 'a', 'b', 'c');
+  transportCases.rule('delivers the broadcasts of all nodes to each of them in one order, most of the time', {}, async (fixture) => {
+    const probes = await startSubscribers(fixture, 'a', 'b', 'c');
     const orders: string[][] = [];
     for (let round = 0; round < BROADCAST_ROUNDS; round++) {
-      const texts = probes.map((probe) => trial.text(probe, 'all'));
-      const heardBy = ({ heard }: Probe): string[] => [...new Set(heard.slice(-100).map(textOf))].filter((text) => texts.includes(text));
-      const isOver = (): boolean => probes.every((probe) => heardBy(probe).length === texts.length);
-      const again = (): void => {
+      const texts = probes.map((probe) => fixture.text(probe, 'all'));
+      const receivedBy = ({ received }: Probe): string[] =>
+        [...new Set(received.slice(-100).map(textOf))].filter((text) => texts.includes(text));
+      const allArrived = (): boolean => probes.every((probe) => receivedBy(probe).length === texts.length);
+      const resend = (): void => {
         for (const [i, probe] of probes.entries()) broadcast(probe, texts[i] as string);
       };
-      await trial.waiting.until('broadcasts of the same moment arrive', isOver, again);
-      orders.push(probes.map((probe) => heardBy(probe).join()));
+      await fixture.waiter.until('broadcasts of the same moment arrive', allArrived, resend);
+      orders.push(probes.map((probe) => receivedBy(probe).join()));
     }
-    const alike = orders.filter((order) => new Set(order).size === 1).length;
+    const sameOrderRounds = orders.filter((order) => new Set(order).size === 1).length;
     check(
-      alike >= MIN_SAME_ORDER_ROUNDS,
-      `all nodes should receive broadcasts in one order: they did in ${alike} of ${BROADCAST_ROUNDS} rounds`,
+      sameOrderRounds >= MIN_SAME_ORDER_ROUNDS,
+      `all nodes should receive broadcasts in one order: they did in ${sameOrderRounds} of ${BROADCAST_ROUNDS} rounds`,
     );
   });
 
   if (transportCases.subject.broker !== true) return;
 
-  transportCases.rule('hears broadcasts again once its broker is there again', {}, async (trial) => {
-    const probes = await hearing(trial, 'a', 'b');
-    const restart = await brokerOf(trial).kill();
+  transportCases.rule('receives broadcasts again once its broker is back', {}, async (fixture) => {
+    const probes = await startSubscribers(fixture, 'a', 'b');
+    const restart = await brokerOf(fixture).kill();
     await restart();
-    for (const probe of probes) await tellAll(trial, probe, probes, 'once the broker is back');
+    for (const probe of probes) await checkBroadcast(fixture, probe, probes, 'once the broker is back');
   });
 };

@@ -1,6 +1,6 @@
-import { bytesOf } from '../bytes.js';
+import { bytesOf } from '../test-bytes.js';
 import type { Broker } from '../transport-under-test.js';
-import type { Probe } from './probe.js';
+import type { Probe } from './transport-event-recorder.js';
 import type { TransportCases, TransportFixture } from './transport-fixture.js';
 
 export const brokerOf = ({ network }: TransportFixture): Broker => {
@@ -8,11 +8,13 @@ export const brokerOf = ({ network }: TransportFixture): Broker => {
   return network.broker;
 };
 
-/** Waits until the transport reports `unreachable`. Keeps sending in the meantime, as a real node would. */
-const awaitUnreachable = (trial: TransportFixture, node: Probe, to: string, what: string): Promise<void> =>
-  trial.waiting.until(
+/**
+ * Waits until the transport of `node` reports that the broker is `unreachable`. Keeps sending frames in the meantime, as a real node would.
+ */
+const awaitUnreachable = (fixture: TransportFixture, node: Probe, to: string, what: string): Promise<void> =>
+  fixture.waiter.until(
     `${what} is reported as \`unreachable\` on status$`,
-    () => node.told.some(({ status }) => status === 'unreachable'),
+    () => node.statuses.some(({ status }) => status === 'unreachable'),
     () => node.transport.send(to, bytesOf('is anybody there?')),
   );
 
@@ -21,46 +23,46 @@ export const brokerCases = (transportCases: TransportCases): void => {
   if (transportCases.subject.broker !== true) return;
   const nodes = ['a', 'b'];
 
-  transportCases.rule('tells that its broker has ended, and goes on once it is there again', { nodes }, async (trial) => {
-    const [a, b] = (await trial.ups('a', 'b')) as [Probe, Probe];
-    await trial.meet(a, b, 'frames arrive');
-    const restart = await brokerOf(trial).kill();
-    await awaitUnreachable(trial, a, 'b', 'a broker that ended');
+  transportCases.rule('reports that its broker has exited, and resumes once it is back', { nodes }, async (fixture) => {
+    const [a, b] = (await fixture.startNodes('a', 'b')) as [Probe, Probe];
+    await fixture.checkBothWays(a, b, 'frames arrive');
+    const restart = await brokerOf(fixture).kill();
+    await awaitUnreachable(fixture, a, 'b', 'a broker that ended');
     await restart();
-    await trial.meet(a, b, 'once the broker is back frames arrive');
+    await fixture.checkBothWays(a, b, 'once the broker is back frames arrive');
   });
 
-  transportCases.rule('tells that its broker stands still, and goes on once it does', { nodes }, async (trial) => {
-    const [a, b] = (await trial.ups('a', 'b')) as [Probe, Probe];
-    await trial.meet(a, b, 'frames arrive');
-    const resume = await brokerOf(trial).stall();
-    await awaitUnreachable(trial, a, 'b', 'a broker that hangs');
+  transportCases.rule('reports that its broker hangs, and resumes once the broker does', { nodes }, async (fixture) => {
+    const [a, b] = (await fixture.startNodes('a', 'b')) as [Probe, Probe];
+    await fixture.checkBothWays(a, b, 'frames arrive');
+    const resume = await brokerOf(fixture).stall();
+    await awaitUnreachable(fixture, a, 'b', 'a broker that hangs');
     await resume();
-    await trial.meet(a, b, 'once the broker resumes frames arrive');
+    await fixture.checkBothWays(a, b, 'once the broker resumes frames arrive');
   });
 
-  transportCases.rule('waits with its start for a broker that is absent, and tells so', { nodes }, async (trial) => {
-    const restart = await brokerOf(trial).kill();
-    const a = trial.life('a');
-    const started = trial.start(a);
+  transportCases.rule('delays its start while its broker is absent, and reports that', { nodes }, async (fixture) => {
+    const restart = await brokerOf(fixture).kill();
+    const a = fixture.createProbe('a');
+    const started = fixture.start(a);
     // Prevents an unhandled rejection. The `await` below reports the failure.
     started.catch(() => {});
-    await Promise.race([awaitUnreachable(trial, a, 'b', 'a broker that is absent at the start'), started]);
+    await Promise.race([awaitUnreachable(fixture, a, 'b', 'a broker that is absent at the start'), started]);
     await restart();
     await started;
-    await trial.meet(a, await trial.up('b'), 'once the broker is there frames arrive');
+    await fixture.checkBothWays(a, await fixture.startNode('b'), 'once the broker is there frames arrive');
   });
 
-  transportCases.rule('stops while its broker stands still', { nodes }, async (trial) => {
-    const [a, b] = (await trial.ups('a', 'b')) as [Probe, Probe];
-    await trial.meet(a, b, 'frames arrive');
-    const resume = await brokerOf(trial).stall();
+  transportCases.rule('stops while its broker hangs', { nodes }, async (fixture) => {
+    const [a, b] = (await fixture.startNodes('a', 'b')) as [Probe, Probe];
+    await fixture.checkBothWays(a, b, 'frames arrive');
+    const resume = await brokerOf(fixture).stall();
     for (let i = 0; i < 100; i++) a.transport.send('b', new Uint8Array(10_000));
     try {
-      await trial.stop(a);
+      await fixture.stop(a);
     } finally {
       await resume();
     }
-    await trial.meet(await trial.up('a'), b, 'the next incarnation is reached');
+    await fixture.checkBothWays(await fixture.startNode('a'), b, 'the next incarnation is reached');
   });
 };

@@ -1,19 +1,23 @@
-import { bytesOf } from '../bytes.js';
-import { check } from '../check.js';
-import type { Probe } from './probe.js';
+import { check } from '../assertions.js';
+import { bytesOf } from '../test-bytes.js';
+import type { Probe } from './transport-event-recorder.js';
 import type { TransportCases, TransportFixture } from './transport-fixture.js';
 
 /** Checks that a client's request reaches the node, and that the reply returns over the connection that the client opened. */
-const ask = async (trial: TransportFixture, client: Probe, node: Probe, rule: string): Promise<void> => {
-  const question = trial.text(client, node.node);
-  const answer = trial.text(node, client.node);
-  const asking = () => void client.transport.send(node.node, bytesOf(question));
-  await trial.waiting.until(`${rule}: ${node.node} receives a frame from the client ${client.node}`, () => node.hasHeard(question), asking);
-  await trial.waiting.until(
+const checkRequestReply = async (fixture: TransportFixture, client: Probe, node: Probe, rule: string): Promise<void> => {
+  const question = fixture.text(client, node.node);
+  const answer = fixture.text(node, client.node);
+  const sendRequest = () => void client.transport.send(node.node, bytesOf(question));
+  await fixture.waiter.until(
+    `${rule}: ${node.node} receives a frame from the client ${client.node}`,
+    () => node.hasReceived(question),
+    sendRequest,
+  );
+  await fixture.waiter.until(
     `${rule}: the client ${client.node} receives the reply of ${node.node}`,
-    () => client.hasHeard(answer),
+    () => client.hasReceived(answer),
     () => {
-      asking();
+      sendRequest();
       node.transport.send(client.node, bytesOf(answer));
     },
   );
@@ -24,50 +28,62 @@ export const clientCases = (transportCases: TransportCases): void => {
   if (!transportCases.subject.capabilities.clients) return;
   const nodes = ['a', 'b'];
 
-  transportCases.rule('lets a client in without a port, and brings it the replies', { nodes, clients: ['shop', 'till'] }, async (trial) => {
-    const [a, b, shop, till] = (await trial.ups('a', 'b', 'shop', 'till')) as [Probe, Probe, Probe, Probe];
-    for (const client of [shop, till]) for (const node of [a, b]) await ask(trial, client, node, 'a client is answered');
-    await trial.meet(a, b, 'beside clients, nodes reach each other');
-    const foreign = [shop, till].find(({ node, heard }) =>
-      heard.some((frame) => !new TextDecoder().decode(frame).includes(` to ${node},`)),
-    );
-    check(foreign === undefined, `${foreign?.node} received the reply to another client`);
-  });
+  transportCases.rule(
+    'accepts a client without a port, and delivers replies to it',
+    { nodes, clients: ['shop', 'till'] },
+    async (fixture) => {
+      const [a, b, shop, till] = (await fixture.startNodes('a', 'b', 'shop', 'till')) as [Probe, Probe, Probe, Probe];
+      for (const client of [shop, till]) for (const node of [a, b]) await checkRequestReply(fixture, client, node, 'a client is answered');
+      await fixture.checkBothWays(a, b, 'beside clients, nodes reach each other');
+      const foreign = [shop, till].find(({ node, received }) =>
+        received.some((frame) => !new TextDecoder().decode(frame).includes(` to ${node},`)),
+      );
+      check(foreign === undefined, `${foreign?.node} received the reply to another client`);
+    },
+  );
 
-  transportCases.rule('brings a client the replies of a node that it has asked nothing', { nodes, clients: ['shop'] }, async (trial) => {
-    const [a, b, shop] = (await trial.ups('a', 'b', 'shop')) as [Probe, Probe, Probe];
-    await ask(trial, shop, a, 'a client is answered by the node that it asked');
-    await trial.reach(b, shop, 'a client is answered by another');
-    await trial.stop(b);
-    await trial.reach(await trial.up('b'), shop, 'a client is answered by another that has started again');
-  });
+  transportCases.rule(
+    'delivers replies to a client from a node that it has not contacted',
+    { nodes, clients: ['shop'] },
+    async (fixture) => {
+      const [a, b, shop] = (await fixture.startNodes('a', 'b', 'shop')) as [Probe, Probe, Probe];
+      await checkRequestReply(fixture, shop, a, 'a client is answered by the node that it asked');
+      await fixture.checkReaches(b, shop, 'a client is answered by another');
+      await fixture.stop(b);
+      await fixture.checkReaches(await fixture.startNode('b'), shop, 'a client is answered by another that has started again');
+    },
+  );
 
-  transportCases.rule('lets a client in that came before the nodes', { nodes, clients: ['shop'] }, async (trial) => {
-    const shop = await trial.up('shop');
+  transportCases.rule('accepts a client that started before the nodes', { nodes, clients: ['shop'] }, async (fixture) => {
+    const shop = await fixture.startNode('shop');
     shop.transport.send('a', bytesOf('too early'));
-    const a = await trial.up('a');
-    await ask(trial, shop, a, 'a client that came first is answered');
+    const a = await fixture.startNode('a');
+    await checkRequestReply(fixture, shop, a, 'a client that came first is answered');
   });
 
-  transportCases.rule('lets a client come again under its name, and goes on without it', { nodes, clients: ['shop'] }, async (trial) => {
-    const [a, b] = (await trial.ups('a', 'b')) as [Probe, Probe];
-    for (let life = 1; life <= 3; life++) {
-      const shop = await trial.up('shop');
-      await ask(trial, shop, a, `incarnation ${life} of a client is answered`);
-      await trial.stop(shop);
-      const heard = shop.heard.length;
-      for (let i = 0; i < 10; i++) a.transport.send('shop', bytesOf('are you there?'));
-      await trial.meet(a, b, 'a client that is gone does not block the nodes');
-      check(shop.heard.length === heard, 'a client that was stopped received a frame');
-    }
-  });
+  transportCases.rule(
+    'lets a client reconnect under its name, and keeps working without it',
+    { nodes, clients: ['shop'] },
+    async (fixture) => {
+      const [a, b] = (await fixture.startNodes('a', 'b')) as [Probe, Probe];
+      for (let incarnation = 1; incarnation <= 3; incarnation++) {
+        const shop = await fixture.startNode('shop');
+        await checkRequestReply(fixture, shop, a, `incarnation ${incarnation} of a client is answered`);
+        await fixture.stop(shop);
+        const heard = shop.received.length;
+        for (let i = 0; i < 10; i++) a.transport.send('shop', bytesOf('are you there?'));
+        await fixture.checkBothWays(a, b, 'a client that is gone does not block the nodes');
+        check(shop.received.length === heard, 'a client that was stopped received a frame');
+      }
+    },
+  );
 
-  transportCases.rule('lets a client reach a node that starts again', { nodes, clients: ['shop'] }, async (trial) => {
-    const shop = await trial.up('shop');
-    for (let life = 1; life <= 3; life++) {
-      const a = await trial.up('a');
-      await ask(trial, shop, a, `incarnation ${life} of a node answers a client`);
-      await trial.stop(a);
+  transportCases.rule('lets a client reach a node that starts again', { nodes, clients: ['shop'] }, async (fixture) => {
+    const shop = await fixture.startNode('shop');
+    for (let incarnation = 1; incarnation <= 3; incarnation++) {
+      const a = await fixture.startNode('a');
+      await checkRequestReply(fixture, shop, a, `incarnation ${incarnation} of a node answers a client`);
+      await fixture.stop(a);
     }
   });
 };

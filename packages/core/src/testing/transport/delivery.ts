@@ -1,41 +1,47 @@
 import { config } from 'rxjs';
-import { bytesOf, formatBytes, pseudoRandomBytes, same, textOf } from '../bytes.js';
-import { check } from '../check.js';
+import { check } from '../assertions.js';
+import { bytesOf, formatBytes, pseudoRandomBytes, same, textOf } from '../test-bytes.js';
 import { yieldToEventLoop } from '../waiter.js';
-import type { Probe } from './probe.js';
+import type { Probe } from './transport-event-recorder.js';
 import type { TransportCases, TransportFixture } from './transport-fixture.js';
 
 /** Resends copies of the frames until all have arrived. Fails if any other frame arrives. */
-const carry = async (trial: TransportFixture, from: Probe, to: Probe, frames: readonly Uint8Array[], rule: string): Promise<void> => {
-  const heard = (frame: Uint8Array) => to.heard.some((one) => same(one, frame));
+const checkDelivery = async (
+  fixture: TransportFixture,
+  from: Probe,
+  to: Probe,
+  frames: readonly Uint8Array[],
+  rule: string,
+): Promise<void> => {
+  const hasArrived = (frame: Uint8Array) => to.received.some((one) => same(one, frame));
   for (const frame of frames)
-    await trial.waiting.until(
+    await fixture.waiter.until(
       `${rule}: ${formatBytes(frame)} arrive`,
-      () => heard(frame),
+      () => hasArrived(frame),
       () => from.transport.send(to.node, frame.slice()),
-      () => `the last that arrived: ${to.heard.slice(-3).map(formatBytes).join(', ') || 'nothing'}`,
+      () => `the last that arrived: ${to.received.slice(-3).map(formatBytes).join(', ') || 'nothing'}`,
     );
-  for (const one of to.heard)
+  for (const one of to.received)
     check(
       frames.some((frame) => same(one, frame)),
       `${rule}: ${to.node} received ${formatBytes(one)}, which was never sent`,
     );
 };
 
-let ignoring = 0;
-let usual: typeof config.onUnhandledError;
+let suppressionCount = 0;
+let originalHandler: typeof config.onUnhandledError;
 
 /**
  * Suppresses RxJS's unhandled errors, which would end the process and the suite shortly after a subscriber throws. Reference-counted,
  * because tests may run concurrently. Returns a function that ends the suppression.
  */
-const unhandledErrorsIgnored = (): (() => void) => {
-  if (ignoring++ === 0) {
-    usual = config.onUnhandledError;
+const suppressUnhandledErrors = (): (() => void) => {
+  if (suppressionCount++ === 0) {
+    originalHandler = config.onUnhandledError;
     config.onUnhandledError = () => {};
   }
   return () => {
-    if (--ignoring === 0) config.onUnhandledError = usual;
+    if (--suppressionCount === 0) config.onUnhandledError = originalHandler;
   };
 };
 
@@ -43,8 +49,8 @@ const unhandledErrorsIgnored = (): (() => void) => {
 export const deliveryCases = (transportCases: TransportCases): void => {
   const nodes = ['a', 'b'];
 
-  transportCases.rule('says of itself what its subject says, and a limit of frames', { nodes }, async (trial) => {
-    const { clients = false, tellsPeers = false, maxFrameBytes } = trial.life('a').transport.capabilities;
+  transportCases.rule('reports the capabilities that its subject declares, and a frame size limit', { nodes }, async (fixture) => {
+    const { clients = false, tellsPeers = false, maxFrameBytes } = fixture.createProbe('a').transport.capabilities;
     const { capabilities } = transportCases.subject;
     check(clients === (capabilities.clients ?? false), `capabilities.clients is ${clients}, but the subject declares otherwise`);
     check(
@@ -57,27 +63,29 @@ export const deliveryCases = (transportCases: TransportCases): void => {
     );
   });
 
-  transportCases.rule('carries frames between two nodes, both ways', { nodes }, async (trial) => {
-    const [a, b] = (await trial.ups('a', 'b')) as [Probe, Probe];
-    for (let i = 0; i < 20; i++) await trial.meet(a, b, 'frames arrive');
+  transportCases.rule('carries frames between two nodes, both ways', { nodes }, async (fixture) => {
+    const [a, b] = (await fixture.startNodes('a', 'b')) as [Probe, Probe];
+    for (let i = 0; i < 20; i++) await fixture.checkBothWays(a, b, 'frames arrive');
   });
 
-  transportCases.rule('never hands a node what it sends itself', { nodes }, async (trial) => {
-    const [a, b] = (await trial.ups('a', 'b')) as [Probe, Probe];
+  transportCases.rule('never delivers frames that a node sends to itself', { nodes }, async (fixture) => {
+    const [a, b] = (await fixture.startNodes('a', 'b')) as [Probe, Probe];
     for (let i = 0; i < 5; i++) {
-      a.transport.send('a', bytesOf(trial.text(a, 'a')));
-      await trial.meet(a, b, 'a node that sends to itself and to others still reaches the others');
+      a.transport.send('a', bytesOf(fixture.text(a, 'a')));
+      await fixture.checkBothWays(a, b, 'a node that sends to itself and to others still reaches the others');
     }
-    const own = a.heard.map(textOf).find((text) => text.startsWith('a to'));
+    const own = a.received.map(textOf).find((text) => text.startsWith('a to'));
     check(own === undefined, `a node must not receive its own frames: a received ${JSON.stringify(own)}, which it sent`);
   });
 
-  transportCases.rule('carries frames of one byte up to its limit, whole and unchanged', { nodes }, async (trial) => {
-    const [a, b] = (await trial.ups('a', 'b')) as [Probe, Probe];
-    const most = a.transport.capabilities.maxFrameBytes;
-    const sizes = [1, 2, 64, 127, 128, 129, 255, 256, 257, 4_096, 65_535, 65_536, 65_537, 1_000_000, most].filter((size) => size <= most);
-    await carry(
-      trial,
+  transportCases.rule('carries frames of one byte up to its limit, whole and unchanged', { nodes }, async (fixture) => {
+    const [a, b] = (await fixture.startNodes('a', 'b')) as [Probe, Probe];
+    const maxBytes = a.transport.capabilities.maxFrameBytes;
+    const sizes = [1, 2, 64, 127, 128, 129, 255, 256, 257, 4_096, 65_535, 65_536, 65_537, 1_000_000, maxBytes].filter(
+      (size) => size <= maxBytes,
+    );
+    await checkDelivery(
+      fixture,
       a,
       b,
       sizes.map((size) => pseudoRandomBytes(size, size)),
@@ -85,8 +93,8 @@ export const deliveryCases = (transportCases: TransportCases): void => {
     );
   });
 
-  transportCases.rule('carries any bytes, and of a larger buffer no more than the frame', { nodes }, async (trial) => {
-    const [a, b] = (await trial.ups('a', 'b')) as [Probe, Probe];
+  transportCases.rule('carries any bytes, and only the frame if it is a view of a larger buffer', { nodes }, async (fixture) => {
+    const [a, b] = (await fixture.startNodes('a', 'b')) as [Probe, Probe];
     const every = Uint8Array.from({ length: 1_024 }, (_, i) => (i < 512 ? i : i >> 1));
     const texts = ['\r\n', '\n\n', '\0', '{"json":true}\n', 'GET / HTTP/1.1\r\n\r\n', 'PUB a 5\r\nhello\r\n', 'ünïcödé \u{1F600}'];
     const frames = [
@@ -97,62 +105,62 @@ export const deliveryCases = (transportCases: TransportCases): void => {
       every.subarray(100, 900),
       ...texts.map(bytesOf),
     ];
-    await carry(trial, a, b, frames, 'a frame arrives whatever its bytes are');
+    await checkDelivery(fixture, a, b, frames, 'a frame arrives regardless of its contents');
     const whole = pseudoRandomBytes(5_000, 5);
     for (const part of [whole.subarray(7, 19), whole.subarray(1_000, 4_000)])
-      await trial.waiting.until(
-        `of a larger buffer only the frame is sent: ${formatBytes(part)} arrive`,
-        () => b.heard.some((one) => same(one, part)),
+      await fixture.waiter.until(
+        `only the frame is sent, not the rest of its buffer: ${formatBytes(part)} arrive`,
+        () => b.received.some((one) => same(one, part)),
         // The transport takes ownership of the whole buffer, so each attempt needs a new one.
         () => a.transport.send('b', whole.slice().subarray(part.byteOffset, part.byteOffset + part.length)),
       );
   });
 
-  transportCases.rule('drops a frame over its limit at once, tells so, and carries the next', { nodes }, async (trial) => {
-    const [a, b] = (await trial.ups('a', 'b')) as [Probe, Probe];
-    await trial.meet(a, b, 'frames arrive');
-    const most = a.transport.capabilities.maxFrameBytes;
-    check(!a.transport.send('b', new Uint8Array(most + 1)), `send of ${most + 1} bytes, one over the limit, returned true`);
-    await trial.waiting.until('a frame over the limit is reported as dropped on status$', () => a.hasDropped('b'));
-    await trial.meet(a, b, 'after a frame over the limit others arrive');
-    const over = b.heard.find(({ length }) => length > most);
-    check(over === undefined, `a frame over the limit of ${most} bytes arrived`);
+  transportCases.rule('drops a frame over its limit at once, reports that, and carries the next', { nodes }, async (fixture) => {
+    const [a, b] = (await fixture.startNodes('a', 'b')) as [Probe, Probe];
+    await fixture.checkBothWays(a, b, 'frames arrive');
+    const maxBytes = a.transport.capabilities.maxFrameBytes;
+    check(!a.transport.send('b', new Uint8Array(maxBytes + 1)), `send of ${maxBytes + 1} bytes, one over the limit, returned true`);
+    await fixture.waiter.until('a frame over the limit is reported as dropped on status$', () => a.hasDropped('b'));
+    await fixture.checkBothWays(a, b, 'after a frame over the limit others arrive');
+    const over = b.received.find(({ length }) => length > maxBytes);
+    check(over === undefined, `a frame over the limit of ${maxBytes} bytes arrived`);
   });
 
-  transportCases.rule('never changes or reuses a frame that it handed over', { nodes }, async (trial) => {
-    const [a, b] = (await trial.ups('a', 'b')) as [Probe, Probe];
-    const kept: { frame: Uint8Array; copy: Uint8Array }[] = [];
-    b.transport.inbound$.subscribe((frame) => kept.push({ frame, copy: Uint8Array.from(frame) }));
+  transportCases.rule('never changes or reuses a frame that it delivered', { nodes }, async (fixture) => {
+    const [a, b] = (await fixture.startNodes('a', 'b')) as [Probe, Probe];
+    const delivered: { frame: Uint8Array; copy: Uint8Array }[] = [];
+    b.transport.inbound$.subscribe((frame) => delivered.push({ frame, copy: Uint8Array.from(frame) }));
     const sizes = [10, 100, 1_000, 10_000];
     for (let i = 0; i < 200; i++) {
       a.transport.send('b', pseudoRandomBytes(sizes[i % sizes.length] as number, i));
-      if (i % 20 === 0) await trial.reach(a, b, 'frames arrive');
+      if (i % 20 === 0) await fixture.checkReaches(a, b, 'frames arrive');
     }
-    await trial.reach(a, b, 'frames arrive');
-    const changed = kept.findIndex(({ frame, copy }) => !same(frame, copy));
+    await fixture.checkReaches(a, b, 'frames arrive');
+    const changed = delivered.findIndex(({ frame, copy }) => !same(frame, copy));
     check(
       changed < 0,
-      `a frame from inbound$ is the subscriber's own: frame ${changed} of ${kept.length} changed after it was handed over`,
+      `a frame from inbound$ belongs to the subscriber: frame ${changed} of ${delivered.length} changed after it was delivered`,
     );
   });
 
-  transportCases.rule('goes on when a subscriber of inbound$ throws', { nodes }, async (trial) => {
-    const [a, b] = (await trial.ups('a', 'b')) as [Probe, Probe];
-    const listen = unhandledErrorsIgnored();
+  transportCases.rule('keeps working when a subscriber of inbound$ throws', { nodes }, async (fixture) => {
+    const [a, b] = (await fixture.startNodes('a', 'b')) as [Probe, Probe];
+    const restoreHandler = suppressUnhandledErrors();
     const broken = b.transport.inbound$.subscribe(() => {
       throw new Error('a bug of the subscriber');
     });
     try {
-      for (let i = 0; i < 5; i++) await trial.meet(a, b, 'frames arrive, whatever a subscriber does');
+      for (let i = 0; i < 5; i++) await fixture.checkBothWays(a, b, 'frames arrive, even if a subscriber throws');
     } finally {
       broken.unsubscribe();
       await yieldToEventLoop();
-      listen();
+      restoreHandler();
     }
   });
 
-  transportCases.rule('takes a frame for a name that nobody has, and troubles nobody with it', { nodes }, async (trial) => {
-    const [a, b] = (await trial.ups('a', 'b')) as [Probe, Probe];
+  transportCases.rule('tolerates a frame for an unknown node, and delivers it to no other', { nodes }, async (fixture) => {
+    const [a, b] = (await fixture.startNodes('a', 'b')) as [Probe, Probe];
     for (const name of ['nobody', 'a-b_C9', 'x'.repeat(64), '__proto__', 'constructor']) {
       try {
         a.transport.send(name, bytesOf('lost'));
@@ -160,17 +168,19 @@ export const deliveryCases = (transportCases: TransportCases): void => {
         throw new Error(`send never throws, also for the unknown node ${JSON.stringify(name)}`, { cause: error });
       }
     }
-    await trial.meet(a, b, 'after frames for an unknown node, others arrive');
-    check(![a, b].some((probe) => probe.hasHeard('lost')), 'a frame for another name arrived');
+    await fixture.checkBothWays(a, b, 'after frames for an unknown node, others arrive');
+    check(![a, b].some((probe) => probe.hasReceived('lost')), 'a frame for another name arrived');
   });
 
-  transportCases.rule('joins many nodes, each with each', { nodes: [...'abcdefg'] }, async (trial) => {
-    const probes = await trial.ups(...'abcdefg');
+  transportCases.rule('connects many nodes in a full mesh', { nodes: [...'abcdefg'] }, async (fixture) => {
+    const probes = await fixture.startNodes(...'abcdefg');
     await Promise.all(
-      probes.flatMap((from) => probes.filter((to) => to !== from).map((to) => trial.reach(from, to, 'of seven nodes each reaches each'))),
+      probes.flatMap((from) =>
+        probes.filter((to) => to !== from).map((to) => fixture.checkReaches(from, to, 'each of seven nodes reaches all others')),
+      ),
     );
-    for (const { node, heard } of probes)
-      for (const text of heard.map(textOf))
+    for (const { node, received } of probes)
+      for (const text of received.map(textOf))
         check(text.includes(` to ${node},`), `${node} received ${JSON.stringify(text)}, which is for another node`);
   });
 };

@@ -1,59 +1,59 @@
 import { Subject } from 'rxjs';
 import type { Transport } from '../../transport/transport.js';
-import { bytesOf, textOf } from '../bytes.js';
-import type { TestRunner } from '../runner.js';
+import { bytesOf, textOf } from '../test-bytes.js';
+import type { TestRunner } from '../test-runner-interface.js';
 import type { TransportNetwork, TransportSetting, TransportUnderTest } from '../transport-under-test.js';
 import { DEFAULT_TIMEOUT_MS, Waiter } from '../waiter.js';
-import { Probe } from './probe.js';
+import { Probe } from './transport-event-recorder.js';
 
 /** Fixture for one transport test: an isolated network and its transports, which are all stopped when the test ends. */
 export class TransportFixture {
-  readonly waiting: Waiter;
-  readonly #news$: Subject<void>;
+  readonly waiter: Waiter;
+  readonly #changes$: Subject<void>;
   readonly #probes: Probe[] = [];
   #sent = 0;
 
   constructor(
     readonly network: TransportNetwork,
-    patience: number,
+    timeoutMs: number,
   ) {
-    this.#news$ = new Subject();
-    this.waiting = new Waiter(patience, this.#news$);
+    this.#changes$ = new Subject();
+    this.waiter = new Waiter(timeoutMs, this.#changes$);
   }
 
-  /** Creates a new incarnation of a node, without starting it. */
-  life(node: string): Probe {
+  /** Creates a transport for the node, as a newly started process would, with a `Probe` that records its events. Does not start it. */
+  createProbe(node: string): Probe {
     return this.#probe(node, this.network.transport(node));
   }
 
-  /** Creates an incarnation of a node on a new machine, without starting it. */
+  /** Creates a transport for the node as if it ran on a new machine, which knows no other node's address. Does not start it. */
   newcomer(node: string): Probe {
     if (this.network.newcomer === undefined) throw new Error('the subject declares `reaches`, but its network has no `newcomer`');
     return this.#probe(node, this.network.newcomer(node));
   }
 
   start(probe: Probe): Promise<unknown> {
-    return this.waiting.end(`start of ${probe.node} completes once frames can be received, also while peers are absent`, () =>
+    return this.waiter.result(`start of ${probe.node} completes once frames can be received, also while peers are absent`, () =>
       probe.transport.start(),
     );
   }
 
-  /** Creates and starts a new incarnation of a node. */
-  async up(node: string): Promise<Probe> {
-    const probe = this.life(node);
+  /** Creates and starts a transport for the node, as a newly started process would. Returns the `Probe` that records its events. */
+  async startNode(node: string): Promise<Probe> {
+    const probe = this.createProbe(node);
     await this.start(probe);
     return probe;
   }
 
-  async ups(...nodes: string[]): Promise<Probe[]> {
+  async startNodes(...nodes: string[]): Promise<Probe[]> {
     const probes: Probe[] = [];
-    for (const node of nodes) probes.push(await this.up(node));
+    for (const node of nodes) probes.push(await this.startNode(node));
     return probes;
   }
 
   stop(probe: Probe): Promise<unknown> {
     probe.stopping = true;
-    return this.waiting.end(`stop of ${probe.node} completes, and never waits for a peer`, () => probe.transport.stop());
+    return this.waiter.result(`stop of ${probe.node} completes, and never waits for a peer`, () => probe.transport.stop());
   }
 
   /** Returns a payload string that is unique within this test. */
@@ -62,24 +62,24 @@ export class TransportFixture {
   }
 
   /** Checks that a frame sent by `from` eventually arrives at `to`. */
-  async reach(from: Probe, to: Probe, rule: string): Promise<void> {
+  async checkReaches(from: Probe, to: Probe, rule: string): Promise<void> {
     const text = this.text(from, to.node);
-    await this.waiting.until(
+    await this.waiter.until(
       `${rule}: ${to.node} receives a frame from ${from.node}`,
-      () => to.hasHeard(text),
+      () => to.hasReceived(text),
       () => from.transport.send(to.node, bytesOf(text)),
-      () => `${to.node} received ${to.heard.length} frames, the last ${JSON.stringify(to.heard.slice(-3).map(lastWords))}`,
+      () => `${to.node} received ${to.received.length} frames, the last ${JSON.stringify(to.received.slice(-3).map(previewOf))}`,
     );
   }
 
   /** Checks that frames arrive in both directions between `a` and `b`. */
-  async meet(a: Probe, b: Probe, rule: string): Promise<void> {
-    await this.reach(a, b, rule);
-    await this.reach(b, a, rule);
+  async checkBothWays(a: Probe, b: Probe, rule: string): Promise<void> {
+    await this.checkReaches(a, b, rule);
+    await this.checkReaches(b, a, rule);
   }
 
   #probe(node: string, transport: Transport): Probe {
-    const probe = new Probe(node, transport, () => this.#news$.next());
+    const probe = new Probe(node, transport, () => this.#changes$.next());
     this.#probes.push(probe);
     return probe;
   }
@@ -90,7 +90,7 @@ export class TransportFixture {
   }
 }
 
-const lastWords = (frame: Uint8Array): string => textOf(frame.subarray(0, 40));
+const previewOf = (frame: Uint8Array): string => textOf(frame.subarray(0, 40));
 
 /** Registers transport conformance tests with the test runner. */
 export class TransportCases {
@@ -99,7 +99,7 @@ export class TransportCases {
     readonly subject: TransportUnderTest,
   ) {}
 
-  get patience(): number {
+  get timeoutMs(): number {
     return this.subject.timeout ?? this.subject.patience ?? DEFAULT_TIMEOUT_MS;
   }
 
@@ -109,7 +109,7 @@ export class TransportCases {
     this.runner.it(
       name,
       async () => {
-        const transportFixture = new TransportFixture(await this.subject.create({ cluster, nodes, clients }), this.patience);
+        const transportFixture = new TransportFixture(await this.subject.create({ cluster, nodes, clients }), this.timeoutMs);
         let failure: unknown;
         await body(transportFixture).catch((error: unknown) => {
           failure = error ?? new Error('failed');
@@ -120,7 +120,7 @@ export class TransportCases {
         if (failure !== undefined) throw failure;
       },
       // The test timeout allows for several waits in sequence. The first wait that times out fails the test.
-      10 * this.patience,
+      10 * this.timeoutMs,
     );
   }
 }

@@ -61,7 +61,7 @@ describe('what an acceptor persisted', () => {
     return answers.map(({ kind }) => kind);
   };
 
-  test('gives back its promise and its votes, so that a life of many restarts answers as one without', () => {
+  test.runIf(isLong)('gives back its promise and its votes, so that a life of many restarts answers as one without', () => {
     let checkpoints = 0;
     fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Transcript } from '../../transcript.js';
+import { Transcript } from '../../scripted-cluster.js';
 
 const ALL = ['A', 'B', 'C'];
 

@@ -8,7 +8,8 @@ import { addressOf } from '../../synod.js';
 /** ms of the quickest of some hundreds of reports, after so many slots. */
 const reporting = (slots: number): number => {
   const answers = new DivergenceDetector({ gauges: {} } as ActorContext, new Effects(() => {}), { learners: ['a', 'b', 'c'] });
-  const report = (first: number, count: number): void => answers.told('a', { first, digests: new Array<number>(count).fill(7), state: '' });
+  const report = (first: number, count: number): void =>
+    answers.onDigests('a', { first, digests: new Array<number>(count).fill(7), state: '' });
   for (let first = 0; first < slots; first += 1000) report(first, 1000);
   const times = Array.from({ length: 20 }, (_, round) => {
     const begun = performance.now();
@@ -38,7 +39,7 @@ const comparing = (self: string) => {
   const answers = new DivergenceDetector(context as unknown as ActorContext, effects, { learners: ['a', 'b', 'c'] });
   /** Each answers one slot, and holds a state after it. */
   const report = (slot: number, ...done: readonly (readonly [answer: number, state: string])[]): void => {
-    for (const [i, [answer, state]] of done.entries()) answers.told('abc'[i] as string, { first: slot, digests: [answer], state });
+    for (const [i, [answer, state]] of done.entries()) answers.onDigests('abc'[i] as string, { first: slot, digests: [answer], state });
   };
   return { told, clock, answers, report, gauges: context.gauges };
 };
@@ -62,16 +63,16 @@ test('a learner with the answer of few and the state of most is not told that it
 
 test('a node counts as alone no longer once it is known to hold the same, or says that it goes on', () => {
   const { answers, gauges } = comparing('a');
-  answers.told('a', { first: 0, digests: [2], state: 's' });
-  answers.told('c', { first: 0, digests: [1], state: '' });
+  answers.onDigests('a', { first: 0, digests: [2], state: 's' });
+  answers.onDigests('c', { first: 0, digests: [1], state: '' });
   expect(gauges.alone).toEqual({ c: 'slot 0' });
-  answers.goesOn('c');
+  answers.onLearnerContinues('c');
   expect(gauges.alone).toBeUndefined();
   const other = comparing('a');
-  other.answers.told('a', { first: 0, digests: [2], state: '' });
-  other.answers.told('c', { first: 0, digests: [1, 1], state: 's' });
+  other.answers.onDigests('a', { first: 0, digests: [2], state: '' });
+  other.answers.onDigests('c', { first: 0, digests: [1, 1], state: 's' });
   expect(other.gauges.alone).toEqual({ c: 'slot 0' });
-  other.answers.told('a', { first: 1, digests: [2], state: 's' });
+  other.answers.onDigests('a', { first: 1, digests: [2], state: 's' });
   expect(other.gauges.alone).toBeUndefined();
 });
 

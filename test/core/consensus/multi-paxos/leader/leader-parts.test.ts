@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { compareBallots, NO_BALLOT, readBallot, sizeOfBallot, writeBallot } from '../../../../../packages/core/src/consensus/ballot.js';
+import { LastSeen } from '../../../../../packages/core/src/consensus/election/check-quorum-tracker.js';
 import { ElectionTimeout } from '../../../../../packages/core/src/consensus/election/election-timeout.js';
-import { LastSeen } from '../../../../../packages/core/src/consensus/election/last-seen.js';
 import { LogClock } from '../../../../../packages/core/src/consensus/log-clock.js';
 import type { NodeInfoPoller } from '../../../../../packages/core/src/consensus/multi-paxos/leader/node-info-poller.js';
 import {
@@ -11,15 +11,15 @@ import {
   Scout,
 } from '../../../../../packages/core/src/consensus/multi-paxos/leader/phase-1/phase-1.js';
 import type { Backlog } from '../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/backlog.js';
-import { Barrier } from '../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/barrier.js';
 import { Commander } from '../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/commander.js';
+import { Barrier } from '../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/leader-first-entry.js';
 import type { Phase2 } from '../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/phase-2.js';
 import type { Phase2Context } from '../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/phase-2-context.js';
 import type { LearnerState, Promise1b } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { DEFAULTS, withDefaults } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
-import { placementOf } from '../../../../../packages/core/src/consensus/multi-paxos/placement.js';
+import { placementOf } from '../../../../../packages/core/src/consensus/multi-paxos/role-placement.js';
 import { majority } from '../../../../../packages/core/src/consensus/quorums/majority.js';
-import { ByteReader, ByteWriter } from '../../../../../packages/core/src/encoding/bytes.js';
+import { ByteReader, ByteWriter } from '../../../../../packages/core/src/encoding/byte-reader-writer.js';
 import { type Entry, EntryType } from '../../../../../packages/core/src/replication/log/entry.js';
 import { ballotOf, entryOf, wordOf } from '../../synod.js';
 
@@ -136,8 +136,8 @@ describe('a scout', () => {
     const phase1 = scout();
     phase1.promise('a', promise({}));
     expect(phase1.promise('b', promise({ nonce: 8 }))).toBeUndefined();
-    phase1.beginAt(6);
-    phase1.beginAt(4);
+    phase1.raiseFloor(6);
+    phase1.raiseFloor(4);
     expect(phase1.promise('b', promise({ truncated: 3, chosen: 3 }))).toMatchObject({ first: 6, end: 6 });
   });
 
@@ -269,8 +269,8 @@ describe('the patience of a candidate', () => {
 
   test('knows who was heard of since when', () => {
     const contact = new LastSeen(['a', 'b'], 100);
-    contact.heard('b', 200);
-    contact.heard('stranger', 300);
+    contact.markSeen('b', 200);
+    contact.markSeen('stranger', 300);
     expect([...contact.since(150)]).toEqual(['b']);
     expect([...contact.since(100)]).toEqual(['a', 'b']);
   });

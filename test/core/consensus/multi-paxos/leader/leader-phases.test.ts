@@ -4,19 +4,20 @@ import { describe, expect, test } from 'vitest';
 import { DiskBackpressure } from '../../../../../packages/core/src/consensus/multi-paxos/features/disks/disk-backpressure.js';
 import type { NodeInfoPoller } from '../../../../../packages/core/src/consensus/multi-paxos/leader/node-info-poller.js';
 import { Phase1 } from '../../../../../packages/core/src/consensus/multi-paxos/leader/phase-1/phase-1.js';
-import { HighestVotes } from '../../../../../packages/core/src/consensus/multi-paxos/leader/phase-1/pick.js';
+import { HighestVotes } from '../../../../../packages/core/src/consensus/multi-paxos/leader/phase-1/value-selection.js';
 import {
   Backlog,
   MAX_QUEUED_REQUESTS,
   ReadQueue,
   RequestQueue,
 } from '../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/backlog.js';
-import { Barrier } from '../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/barrier.js';
 import { Commander } from '../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/commander.js';
-import { Decisions } from '../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/decisions.js';
+import { Decisions } from '../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/decision-announcer.js';
+import { Barrier } from '../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/leader-first-entry.js';
 import { type Phase2, Proposals } from '../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/phase-2.js';
 import type { Phase2Context } from '../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/phase-2-context.js';
-import { Roster } from '../../../../../packages/core/src/consensus/multi-paxos/members/roster.js';
+import { Roster } from '../../../../../packages/core/src/consensus/multi-paxos/members/membership-view.js';
+import { MESSAGE_CHUNK_BYTES } from '../../../../../packages/core/src/consensus/multi-paxos/message-size-limits.js';
 import type {
   Accept,
   LearnerState,
@@ -26,9 +27,8 @@ import type {
   Request,
 } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { DEFAULTS, type MultiPaxosOptions } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
-import { type Placement, placementOf } from '../../../../../packages/core/src/consensus/multi-paxos/placement.js';
-import { LinearizableReads } from '../../../../../packages/core/src/consensus/multi-paxos/reads/linearizable-reads.js';
-import { MESSAGE_CHUNK_BYTES } from '../../../../../packages/core/src/consensus/multi-paxos/sizes.js';
+import { LinearizableReads } from '../../../../../packages/core/src/consensus/multi-paxos/reads/leader-read-confirmation.js';
+import { type Placement, placementOf } from '../../../../../packages/core/src/consensus/multi-paxos/role-placement.js';
 import {
   barrierEntry,
   type Entry,
@@ -68,7 +68,7 @@ class Leader {
       effects: this.effects,
       placement,
       options: { ...DEFAULTS, ...options },
-      truncation: { below: 10, proposed: () => {}, forgetTail: () => {} },
+      truncation: { below: 10, proposed: () => {}, truncateTail: () => {} },
       ballot: ballotOf('5.a'),
       first: 5,
       chosen: () => void this.chosen++,
@@ -155,7 +155,7 @@ describe('what waits at a leader', () => {
     for (let seq = 1; seq <= 40; seq++) backlog.request(requestOf(seq));
     const taken = (now: number): number => backlog.takeFitting({ openSlots: 0, openBytes: 0 }, now).length;
     // Ten a second.
-    backlog.brake.told(10 * sizeOfEntry(requestOf(1)), 1000);
+    backlog.throttle.setLimit(10 * sizeOfEntry(requestOf(1)), 1000);
     expect([1000, 1050, 1100, 1200, 1900].map(taken)).toEqual([0, 1, 0, 1, 1]);
     expect(taken(2000)).toBe(37);
   });
@@ -168,7 +168,7 @@ describe('the barrier of a leader', () => {
     const proposed: Entry[] = [];
     const missing = new Set<string>();
     const phase2 = { propose: (entries: readonly Entry[]) => void proposed.push(...entries) } as unknown as Phase2;
-    const facts = { missing: () => [...missing], commonFormat: () => common, answers: () => true } as unknown as NodeInfoPoller;
+    const facts = { missing: () => [...missing], commonFormat: () => common, isResponsive: () => true } as unknown as NodeInfoPoller;
     const barrier = new Barrier(
       leader.context,
       phase2,
@@ -194,22 +194,22 @@ describe('the barrier of a leader', () => {
   test('begins with the newest format and version once all know these, or after a while with what they know', () => {
     const t = barrierOf([]);
     t.missing.add('c');
-    t.barrier.chooseFormat({ common: 3, areSame: true });
+    t.barrier.chooseFormat({ common: 3, allAgree: true });
     t.missing.clear();
-    t.barrier.chooseFormat({ common: 3, areSame: false });
-    t.barrier.putInForce(3);
+    t.barrier.chooseFormat({ common: 3, allAgree: false });
+    t.barrier.activateVersion(3);
     expect(t.proposed()).toEqual([]);
-    t.barrier.chooseFormat({ common: 3, areSame: true });
+    t.barrier.chooseFormat({ common: 3, allAgree: true });
     expect(t.proposed().map((entry) => [formatOf(entry), versionOf(entry)])).toEqual([[NEWEST_FORMAT, 3]]);
     t.leader.now = 10_000;
     t.missing.add('c');
-    t.barrier.chooseFormat({ common: 4, areSame: true });
+    t.barrier.chooseFormat({ common: 4, allAgree: true });
     expect(t.proposed()).toEqual([]);
     const begunLate = [1, 4, VERSIONS_FORMAT].flatMap((common) => {
       const late = barrierOf([], 0, {}, common);
       late.missing.add('c');
       late.leader.now = 10_000;
-      late.barrier.chooseFormat({ common: 3, areSame: true });
+      late.barrier.chooseFormat({ common: 3, allAgree: true });
       return late.proposed().map((entry) => [formatOf(entry), versionOf(entry)]);
     });
     expect(begunLate).toEqual([
@@ -221,14 +221,14 @@ describe('the barrier of a leader', () => {
 
   test('names no version in a format that has none, and none that is in force', () => {
     const old = barrierOf([], 0, { format: VERSIONS_FORMAT - 1 });
-    old.barrier.chooseFormat({ common: 3, areSame: true });
+    old.barrier.chooseFormat({ common: 3, allAgree: true });
     expect(old.proposed().map(versionOf)).toEqual([undefined]);
-    old.barrier.putInForce(3);
+    old.barrier.activateVersion(3);
     expect(old.proposed()).toEqual([]);
     const newest = barrierOf(formats(GIVEN_UP_FORMAT), 1);
     newest.barrier.switchTo(VERSIONS_FORMAT);
     newest.proposed();
-    for (const version of [2, 2, 1]) newest.barrier.putInForce(version);
+    for (const version of [2, 2, 1]) newest.barrier.activateVersion(version);
     expect(newest.proposed().map(versionOf)).toEqual([2]);
   });
 });

@@ -6,7 +6,7 @@ describe('a learner', () => {
   /** Each step: at that time everything below `commit` is known to be chosen, and below `next` executed. */
   const after = (...steps: readonly (readonly [at: number, commit: number, next: number])[]): boolean => {
     const lateness = new LagDetector();
-    for (const [at, commit, next] of steps) lateness.look(commit, next, at);
+    for (const [at, commit, next] of steps) lateness.update(commit, next, at);
     return lateness.isLagging;
   };
 
@@ -19,9 +19,9 @@ describe('a learner', () => {
   test('is behind as soon as it hears a leader that has chosen much more, and not for a little', () => {
     const hears = (commit: number): boolean => {
       const lateness = new LagDetector();
-      lateness.look(1, 1, 0);
-      lateness.hearLeader(commit, 1, 0);
-      lateness.look(commit, 1, 10);
+      lateness.update(1, 1, 0);
+      lateness.checkLeaderCommit(commit, 1, 0);
+      lateness.update(commit, 1, 10);
       return lateness.isBehind(10);
     };
     expect([hears(600), hears(3)]).toEqual([true, false]);
@@ -45,9 +45,9 @@ describe('a learner', () => {
 
   test('does not count as caught up for reaching a commit index from before it heard the leader', () => {
     const lateness = new LagDetector();
-    lateness.look(10, 5, 0);
-    lateness.hearLeader(600, 5, 10);
-    lateness.look(600, 10, 20);
+    lateness.update(10, 5, 0);
+    lateness.checkLeaderCommit(600, 5, 10);
+    lateness.update(600, 10, 20);
     expect(lateness.isBehind(20)).toBe(true);
   });
 
@@ -56,15 +56,15 @@ describe('a learner', () => {
     [30_000, 2000],
   ])('that was behind for %d ms must keep up for %d ms', (took, probation) => {
     const lateness = new LagDetector();
-    lateness.hearLeader(600, 0, 0);
-    lateness.look(600, 600, took);
+    lateness.checkLeaderCommit(600, 0, 0);
+    lateness.update(600, 600, took);
     expect([lateness.isBehind(took + probation - 1), lateness.isBehind(took + probation)]).toEqual([true, false]);
   });
 
   test('that has only replayed its own log is ready at once', () => {
     const lateness = new LagDetector();
-    lateness.look(600, 0, 0);
-    lateness.look(600, 600, 500);
+    lateness.update(600, 0, 0);
+    lateness.update(600, 600, 500);
     expect(lateness.isBehind(500)).toBe(false);
   });
 });
@@ -74,25 +74,25 @@ describe('a node that is to lead', () => {
 
   test('has executed what was chosen when it was asked, and said so since', () => {
     const awaited = new PendingTransfer({ commit: 10 }, asked, 1000);
-    expect(awaited.isNear({ applied: 9, at: 1005 }, 1005)).toBe(false);
-    expect(awaited.isNear({ applied: 10, at: 1005 }, 1005)).toBe(true);
-    expect(awaited.isNear({ applied: 10, at: 900 }, 1005)).toBe(false);
-    expect(awaited.isNear(undefined, 1005)).toBe(false);
+    expect(awaited.isCaughtUp({ applied: 9, at: 1005 }, 1005)).toBe(false);
+    expect(awaited.isCaughtUp({ applied: 10, at: 1005 }, 1005)).toBe(true);
+    expect(awaited.isCaughtUp({ applied: 10, at: 900 }, 1005)).toBe(false);
+    expect(awaited.isCaughtUp(undefined, 1005)).toBe(false);
   });
 
   test('counts by its last report if its version does not answer', () => {
     const awaited = new PendingTransfer({ commit: 10 }, asked, 1000);
-    expect(awaited.isNear({ applied: 10, at: 900 }, 1300)).toBe(true);
-    expect(awaited.isNear({ applied: 9, at: 900 }, 1300)).toBe(false);
+    expect(awaited.isCaughtUp({ applied: 10, at: 900 }, 1300)).toBe(true);
+    expect(awaited.isCaughtUp({ applied: 9, at: 900 }, 1300)).toBe(false);
   });
 
   test('must have more the longer it takes, since more is chosen meanwhile', () => {
     const leading = { commit: 10 };
     const awaited = new PendingTransfer(leading, asked, 0);
     leading.commit = 500;
-    awaited.moveOn(600);
-    awaited.moveOn(1200);
-    expect(awaited.isNear({ applied: 10, at: 1200 }, 1200)).toBe(false);
-    expect(awaited.isNear({ applied: 500, at: 1200 }, 1200)).toBe(true);
+    awaited.advanceGoal(600);
+    awaited.advanceGoal(1200);
+    expect(awaited.isCaughtUp({ applied: 10, at: 1200 }, 1200)).toBe(false);
+    expect(awaited.isCaughtUp({ applied: 500, at: 1200 }, 1200)).toBe(true);
   });
 });

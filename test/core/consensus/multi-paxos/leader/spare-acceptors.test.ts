@@ -2,10 +2,10 @@ import { colocated } from '@synod/core';
 import { describe, expect, test } from 'vitest';
 import type { Phase2Context } from '../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/phase-2-context.js';
 import { SpareAcceptors } from '../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/spare-acceptors.js';
-import { placementOf } from '../../../../../packages/core/src/consensus/multi-paxos/placement.js';
-import { MESSAGE_CHUNK_BYTES } from '../../../../../packages/core/src/consensus/multi-paxos/sizes.js';
+import { MESSAGE_CHUNK_BYTES } from '../../../../../packages/core/src/consensus/multi-paxos/message-size-limits.js';
+import { placementOf } from '../../../../../packages/core/src/consensus/multi-paxos/role-placement.js';
+import { Transcript } from '../../scripted-cluster.js';
 import { entryOf } from '../../synod.js';
-import { Transcript } from '../../transcript.js';
 import type { Link } from '../../wire.js';
 
 const acceptsOn = (t: Transcript, link: Link): number => t.onWire(link).filter((line) => line.endsWith(' accept')).length;
@@ -94,17 +94,17 @@ describe('an acceptor that no quorum needs', () => {
   test('is sent what it was not sent yet before others are the spare ones', () => {
     const sent: Sent[] = [];
     const spare = spareOf('A', sent);
-    spare.look(0, new Set(['A', 'B']));
+    spare.reselectIfDue(0, new Set(['A', 'B']));
     expect(spare.hold(7, [entryOf('x')], 0, false)).toEqual(['A', 'B', 'C']);
     expect(spare.hold(8, [entryOf('y')], 1, false)).toEqual(['A', 'B']);
-    spare.look(2000, new Set(['A', 'C']));
+    spare.reselectIfDue(2000, new Set(['A', 'C']));
     expect(sent).toEqual([[['C'], 8, 1]]);
   });
 
   test('is sent at once what fills a message', () => {
     const sent: Sent[] = [];
     const spare = spareOf('A', sent);
-    spare.look(0, new Set(['A', 'B']));
+    spare.reselectIfDue(0, new Set(['A', 'B']));
     spare.hold(0, [entryOf('x')], 0, false);
     const large = { ...entryOf('x'), payload: new Uint8Array(MESSAGE_CHUNK_BYTES / 2) };
     spare.hold(1, [large], 0, false);
@@ -112,7 +112,7 @@ describe('an acceptor that no quorum needs', () => {
     spare.hold(2, [large], 0, false);
     expect(sent).toEqual([[['C'], 1, 2]]);
     spare.timer();
-    spare.share();
+    spare.flush();
     expect(sent).toHaveLength(1);
   });
 
@@ -123,7 +123,7 @@ describe('an acceptor that no quorum needs', () => {
     ['a node that does not vote', ['A', 'B']],
   ])('is another one for a leader on %s, so that leaders share the load', (node, asked) => {
     const spare = spareOf(node);
-    spare.look(0, new Set(['A', 'B', 'C']));
+    spare.reselectIfDue(0, new Set(['A', 'B', 'C']));
     spare.hold(0, [entryOf('x')], 0, false);
     expect(spare.hold(1, [entryOf('y')], 1, false)).toEqual(asked);
   });
@@ -131,7 +131,7 @@ describe('an acceptor that no quorum needs', () => {
   /** Those named `first` are asked first: A and B, unless said. */
   const sparing = (sent: Sent[] = [], votes?: string, first = 'AB'): SpareAcceptors => {
     const spare = spareOf('A', sent, votes);
-    spare.look(0, new Set(first));
+    spare.reselectIfDue(0, new Set(first));
     spare.hold(0, [entryOf('x')], 0, false);
     return spare;
   };
@@ -148,7 +148,7 @@ describe('an acceptor that no quorum needs', () => {
       [2, 10],
     ] as const)
       expect(spare.hold(slot, [entryOf('x')], now, false)).toEqual(['A', 'B']);
-    spare.share();
+    spare.flush();
     expect(sent).toEqual([[['C'], 1, 2]]);
   });
 
@@ -161,7 +161,7 @@ describe('an acceptor that no quorum needs', () => {
     spare.hold(1, [entryOf('y')], 1, false);
     spare.timer();
     spare.voted();
-    spare.look(100, new Set('ABC'));
+    spare.reselectIfDue(100, new Set('ABC'));
     expect(spare.hold(2, [entryOf('z')], 1, false)).toEqual(asked);
   });
 

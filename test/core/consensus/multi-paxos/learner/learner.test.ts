@@ -3,7 +3,7 @@ import { type ActorContext, type Effect, Effects, type TraceEvent } from '@synod
 import { describe, expect, test } from 'vitest';
 import { NO_BALLOT } from '../../../../../packages/core/src/consensus/ballot.js';
 import { PROGRESS_REPORT_INTERVAL_MS } from '../../../../../packages/core/src/consensus/multi-paxos/leader/learner-tracker.js';
-import { Roster } from '../../../../../packages/core/src/consensus/multi-paxos/members/roster.js';
+import { Roster } from '../../../../../packages/core/src/consensus/multi-paxos/members/membership-view.js';
 import type {
   Progress,
   Reply,
@@ -12,11 +12,11 @@ import type {
   StateToCompare,
 } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
-import { type Placement, placementOf } from '../../../../../packages/core/src/consensus/multi-paxos/placement.js';
+import { type Placement, placementOf } from '../../../../../packages/core/src/consensus/multi-paxos/role-placement.js';
 import { Learner } from '../../../../../packages/core/src/consensus/multi-paxos/roles.js';
-import { SnapshotSender } from '../../../../../packages/core/src/consensus/multi-paxos/snapshots/snapshot-transfer.js';
+import { SnapshotSender } from '../../../../../packages/core/src/consensus/multi-paxos/snapshots/fragment-sender-receiver.js';
 import { majority } from '../../../../../packages/core/src/consensus/quorums/majority.js';
-import { encodeCommands } from '../../../../../packages/core/src/replication/log/batch.js';
+import { encodeCommands } from '../../../../../packages/core/src/replication/log/batch-encoding.js';
 import {
   barrierEntry,
   type Entry,
@@ -25,11 +25,11 @@ import {
   NEWEST_FORMAT,
   VERSIONS_FORMAT,
 } from '../../../../../packages/core/src/replication/log/entry.js';
-import { FOUNDER_GENERATION } from '../../../../../packages/core/src/replication/log/membership.js';
+import { FOUNDER_GENERATION } from '../../../../../packages/core/src/replication/log/membership-types-and-codecs.js';
 import { NONCE_BYTES } from '../../../../../packages/core/src/replication/log/sessions.js';
 import { skippedCommandsEntry } from '../../../../../packages/core/src/replication/log/skipped-commands.js';
 import { Replica } from '../../../../../packages/core/src/replication/replica.js';
-import { Listing } from '../../listing.js';
+import { Listing } from '../../list-machine.js';
 import { addressOf } from '../../synod.js';
 
 const CODECS = { command: msgpack(), result: msgpack(), query: msgpack(), answer: msgpack() };
@@ -406,8 +406,8 @@ describe('a learner that others contradict', () => {
   };
 
   test.each([
-    [2, 2, /executed slot 2 \(.*x.*\) otherwise than b and c/],
-    [2, 3, /executed slots 2 to 3 \(.*x.*y.*\) otherwise/],
+    [2, 2, /diverged from b and c at slot 2 \(.*x.*\)/],
+    [2, 3, /diverged from b and c at slots 2 to 3 \(.*x.*y.*\)/],
   ])('stops in a later turn, once what it has done has left, if states cannot be compared (%i to %i)', (from, to, message) => {
     const { learner, timers } = learning();
     learner.chosen({ kind: 'chosen', first: 0, entries: log, commit: 4 });
@@ -462,7 +462,7 @@ describe('a learner that others contradict', () => {
     learner.contradicted({ ...contradicted, from: 2, to: 2 });
     for (; now < 2000; now += 100) learner.doubtTimer();
     learner.doubtTimer();
-    expect(() => learner.doubtTimer()).toThrow(/the last commands lead to the state that this node has/);
+    expect(() => learner.doubtTimer()).toThrow(/the latest commands here reproduces this node's state/);
   });
 
   test('stops with these words though it has taken over the state, and never had what was in that slot', () => {
@@ -475,6 +475,6 @@ describe('a learner that others contradict', () => {
     expect(gauges.applied).toBe(3);
     learner.contradicted({ ...contradicted, from: 2, to: 2 });
     learner.doubtTimer();
-    expect(() => learner.doubtTimer()).toThrow(/executed slot 2 otherwise than b and c/);
+    expect(() => learner.doubtTimer()).toThrow(/diverged from b and c at slot 2 and is stopping/);
   });
 });

@@ -2,14 +2,18 @@ import { colocated, silentLogger } from '@synod/core';
 import { type ActorContext, Effects } from '@synod/core/consensus';
 import { describe, expect, test } from 'vitest';
 import { beginOf } from '../../../../../packages/core/src/consensus/ballot.js';
-import type { Admission } from '../../../../../packages/core/src/consensus/enrolment/admission.js';
-import { genesis } from '../../../../../packages/core/src/consensus/membership/configuration.js';
-import { LogVotingEligibility } from '../../../../../packages/core/src/consensus/multi-paxos/members/log-voting-eligibility.js';
-import { Roster } from '../../../../../packages/core/src/consensus/multi-paxos/members/roster.js';
-import { placementOf } from '../../../../../packages/core/src/consensus/multi-paxos/placement.js';
+import type { Admission } from '../../../../../packages/core/src/consensus/enrolment/voter-admission.js';
+import { genesis } from '../../../../../packages/core/src/consensus/membership/configuration-helpers.js';
+import { LogVotingEligibility } from '../../../../../packages/core/src/consensus/multi-paxos/members/acceptor-voting-eligibility.js';
+import { Roster } from '../../../../../packages/core/src/consensus/multi-paxos/members/membership-view.js';
+import { placementOf } from '../../../../../packages/core/src/consensus/multi-paxos/role-placement.js';
 import { majority } from '../../../../../packages/core/src/consensus/quorums/majority.js';
-import type { GroupQuorums } from '../../../../../packages/core/src/consensus/quorums/named.js';
-import { FOUNDER_GENERATION, type Membership, type QuorumRule } from '../../../../../packages/core/src/replication/log/membership.js';
+import type { GroupQuorums } from '../../../../../packages/core/src/consensus/quorums/rule-serialization.js';
+import {
+  FOUNDER_GENERATION,
+  type Membership,
+  type QuorumRule,
+} from '../../../../../packages/core/src/replication/log/membership-types-and-codecs.js';
 import { AcceptorBench, addressOf } from '../../synod.js';
 
 /** The members after so many changes, each of which is settled. */

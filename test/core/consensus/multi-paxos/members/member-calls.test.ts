@@ -1,6 +1,6 @@
 import { type MemberChanges, RefusedError } from '@synod/core';
 import { expect, test } from 'vitest';
-import { MemberCalls } from '../../../../../packages/core/src/consensus/multi-paxos/members/member-calls.js';
+import { MemberCalls } from '../../../../../packages/core/src/consensus/multi-paxos/members/member-change-client.js';
 
 const outcomeOf = (calls: MemberCalls, changes: unknown): unknown => {
   let error: unknown;
@@ -31,6 +31,6 @@ test('a second change at one node waits for the first', () => {
   const calls = new MemberCalls({ now: () => 0, send: () => {} });
   expect(outcomeOf(calls, { add: ['d'] })).toBeUndefined();
   expect(outcomeOf(calls, { add: ['e'] })).toMatchObject({ code: 'BUSY' });
-  calls.told({ kind: 'changeTold', status: 'done', reason: '' });
+  calls.onResponse({ kind: 'changeTold', status: 'done', reason: '' });
   expect(outcomeOf(calls, { add: ['e'] })).toBeUndefined();
 });

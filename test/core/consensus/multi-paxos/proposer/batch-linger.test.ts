@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Transcript } from '../../transcript.js';
+import { Transcript } from '../../scripted-cluster.js';
 
 /** So many callers of B ask one after the other, and nobody has answered. */
 const asked = (callers: number): { t: Transcript; tickets: number[] } => {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { lastEra, led, serves } from '../../changing.js';
-import type { Transcript } from '../../transcript.js';
+import { lastEra, led, serves } from '../../membership-helpers.js';
+import type { Transcript } from '../../scripted-cluster.js';
 
 /** Until the log has said that the members are others. */
 const untilDecided = (t: Transcript, at: string): Transcript => {

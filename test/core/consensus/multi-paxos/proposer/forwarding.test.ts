@@ -2,10 +2,10 @@ import { colocated } from '@synod/core';
 import { type ActorContext, Effects } from '@synod/core/consensus';
 import { describe, expect, test } from 'vitest';
 import { RequestForwarder } from '../../../../../packages/core/src/consensus/multi-paxos/leader/request-forwarder.js';
-import { Roster } from '../../../../../packages/core/src/consensus/multi-paxos/members/roster.js';
+import { Roster } from '../../../../../packages/core/src/consensus/multi-paxos/members/membership-view.js';
 import type { Read, Request } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
-import { placementOf } from '../../../../../packages/core/src/consensus/multi-paxos/placement.js';
-import { led } from '../../changing.js';
+import { placementOf } from '../../../../../packages/core/src/consensus/multi-paxos/role-placement.js';
+import { led } from '../../membership-helpers.js';
 import { addressOf } from '../../synod.js';
 
 const request = (seq: number, hops = 0): Request => ({

@@ -1,6 +1,6 @@
 import { colocated } from '@synod/core';
 import { describe, expect, test } from 'vitest';
-import { Transcript } from '../../transcript.js';
+import { Transcript } from '../../scripted-cluster.js';
 
 /** Long enough for every acceptor to have heard of no leader. */
 const SILENCE = 1000;

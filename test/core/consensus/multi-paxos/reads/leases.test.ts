@@ -2,8 +2,8 @@ import { colocated, multiPaxos } from '@synod/core';
 import { fastPaxos } from '@synod/fast-paxos';
 import { describe, expect, test } from 'vitest';
 import { DEFAULTS, withDefaults } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
+import { Transcript } from '../../scripted-cluster.js';
 import { AcceptorBench, addressOf, ballotOf } from '../../synod.js';
-import { Transcript } from '../../transcript.js';
 
 const LEASE = { reads: 'lease' } as const;
 /** With the defaults, ms: as long as an acceptor grants one, and as a leader counts on it. */

@@ -3,9 +3,9 @@ import { describe, expect, test } from 'vitest';
 import { NO_BALLOT } from '../../../../../packages/core/src/consensus/ballot.js';
 import type { AskEnd, Query } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
-import { led } from '../../changing.js';
+import { led } from '../../membership-helpers.js';
 import { readsOfB } from '../../proposer-reads.js';
-import { Transcript } from '../../transcript.js';
+import { Transcript } from '../../scripted-cluster.js';
 
 const HELLO = ['hello from A', 'hello from B'];
 
@@ -89,7 +89,7 @@ describe('a read by quorum', () => {
 
   test('is answered on the node that was asked, though its learner has lost its role since: others would not hear who was asked', () => {
     const { reads, sent, call } = readsOfB({ reads: 'quorum' }, { belief: { learner: 'A' } });
-    reads.ask([call()]);
+    reads.start([call()]);
     const [[, { id }]] = sent as unknown as [[string, AskEnd]];
     for (const node of ['A', 'C']) reads.endIs({ kind: 'endIs', id, end: 3, promised: NO_BALLOT }, node);
     expect(sent.at(-1)).toMatchObject(['B', { kind: 'query', index: 3, told: { by: new Set(['A', 'C']) } }]);
@@ -101,7 +101,7 @@ describe('a read by quorum', () => {
       [5, 3],
     ] as const) {
       const { reads, sent, call } = readsOfB({ reads: 'quorum' });
-      reads.ask([call()]);
+      reads.start([call()]);
       const [[, { id }]] = sent as unknown as [[string, AskEnd]];
       reads.endIs({ kind: 'endIs', id, end: ends[0], promised: NO_BALLOT }, 'A');
       reads.endIs({ kind: 'endIs', id, end: ends[1], promised: NO_BALLOT }, 'C');
@@ -112,7 +112,7 @@ describe('a read by quorum', () => {
   test('asks the leader alone while the acceptors change, and where no learner can wait for what acceptors tell', () => {
     for (const members of [{ membership: { newest: { era: 1 }, settled: { era: 0 } } }, { learners: ['A'] }]) {
       const { reads, sent, call } = readsOfB({ reads: 'quorum' }, { members });
-      reads.ask([call()]);
+      reads.start([call()]);
       expect(sent.map(([node, { kind }]) => `${kind} to ${node}`)).toEqual(['read to A']);
     }
   });

@@ -3,7 +3,7 @@ import { SeededRandom } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
 import { LONG_POLL_TIMEOUT_MS } from '../../../../../packages/core/src/consensus/multi-paxos/features/change-feed/change-feed-server.js';
 import { ChangePageFetcher } from '../../../../../packages/core/src/consensus/multi-paxos/features/change-feed/change-page-fetcher.js';
-import { ChangeFeedCursor, StateCursor } from '../../../../../packages/core/src/consensus/multi-paxos/features/change-feed/cursors.js';
+import { ChangeFeedCursor, StateCursor } from '../../../../../packages/core/src/consensus/multi-paxos/features/change-feed/cursor-types.js';
 import { StateStreamFetcher } from '../../../../../packages/core/src/consensus/multi-paxos/features/change-feed/state-stream-fetcher.js';
 import type { Phase2Context } from '../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/phase-2-context.js';
 import type {
@@ -14,9 +14,9 @@ import type {
   StateRequest,
 } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { leaseTime, withDefaults } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
-import { Lease } from '../../../../../packages/core/src/consensus/multi-paxos/reads/lease.js';
+import { Lease } from '../../../../../packages/core/src/consensus/multi-paxos/reads/leader-lease.js';
 import { ReadIndexRounds } from '../../../../../packages/core/src/consensus/multi-paxos/reads/read-index.js';
-import { encodeOutcomes } from '../../../../../packages/core/src/replication/log/batch.js';
+import { encodeOutcomes } from '../../../../../packages/core/src/replication/log/batch-encoding.js';
 import { readsOfB } from '../../proposer-reads.js';
 import { addressOf, ballotOf } from '../../synod.js';
 
@@ -33,22 +33,22 @@ describe('a read by index', () => {
     const first = rounds.begin([], 3);
     const second = rounds.begin([read], 4);
     const third = rounds.begin([], 5);
-    expect(rounds.heard('a', first, 9)).toEqual([]);
-    expect(rounds.heard('b', third, 7)).toEqual([]);
-    expect(rounds.heard('c', second, 6)).toEqual([{ round: second, commit: 4, reads: [read], by: new Set(['b', 'c']), end: 7 }]);
-    expect(rounds.heard('a', third, 9)).toEqual([]);
+    expect(rounds.onHeartbeatAck('a', first, 9)).toEqual([]);
+    expect(rounds.onHeartbeatAck('b', third, 7)).toEqual([]);
+    expect(rounds.onHeartbeatAck('c', second, 6)).toEqual([{ round: second, commit: 4, reads: [read], by: new Set(['b', 'c']), end: 7 }]);
+    expect(rounds.onHeartbeatAck('a', third, 9)).toEqual([]);
   });
 
   test('is not confirmed by an answer that comes twice, that was overtaken, or to a heartbeat that was never sent', () => {
     const rounds = new ReadIndexRounds(two);
     const first = rounds.begin([], 3);
     const second = rounds.begin([read], 4);
-    expect(rounds.heard('a', second, 0)).toEqual([]);
-    expect([rounds.heard('a', second, 0), rounds.heard('a', first, 0), rounds.heard('b', second + 1, 0)]).toEqual([
-      undefined,
-      undefined,
-      undefined,
-    ]);
+    expect(rounds.onHeartbeatAck('a', second, 0)).toEqual([]);
+    expect([
+      rounds.onHeartbeatAck('a', second, 0),
+      rounds.onHeartbeatAck('a', first, 0),
+      rounds.onHeartbeatAck('b', second + 1, 0),
+    ]).toEqual([undefined, undefined, undefined]);
   });
 });
 
@@ -90,7 +90,7 @@ describe('a lease', () => {
     const { leader, lease, sent, options } = leased();
     const asks = (now: number): readonly string[] => {
       leader.now = now;
-      lease.ask();
+      lease.renew();
       return sent.splice(0);
     };
     expect(asks(1000)).toEqual(['askLease a', 'askLease b', 'askLease c']);
@@ -98,7 +98,7 @@ describe('a lease', () => {
     expect(asks(1001)).toEqual(['askLease a']);
     expect(asks(1000 + options.retry)).toEqual(['askLease a', 'askLease b', 'askLease c']);
     const none = leased('index');
-    none.lease.ask();
+    none.lease.renew();
     expect(none.sent).toEqual([]);
   });
 });
@@ -106,22 +106,22 @@ describe('a lease', () => {
 describe('the reads of a proposer', () => {
   test('see all that a caller of its node was shown, though what was shown before is told later', () => {
     const { reads, sent, call } = readsOfB();
-    for (const index of [7, 5]) reads.shown(index);
-    reads.ask([call(1000, 'sequential')]);
+    for (const index of [7, 5]) reads.observe(index);
+    reads.start([call(1000, 'sequential')]);
     expect(sent).toMatchObject([['B', { kind: 'query', index: 7 }]]);
   });
 
   test('wait for nothing that another one must see, though they are asked together', () => {
     const { reads, sent, call } = readsOfB();
-    reads.shown(7);
-    reads.ask([call(1000, 'local'), call(1000, 'sequential')]);
+    reads.observe(7);
+    reads.start([call(1000, 'local'), call(1000, 'sequential')]);
     expect(sent.map(([, message]) => (message as { index?: number }).index).sort()).toEqual([0, 7]);
   });
 
   test('are answered each for itself or given up, though they are asked in one message', () => {
     const { reads, sent, told, call } = readsOfB();
     const [first, second, last] = [call(), call(100), call()];
-    reads.ask([first, second, last]);
+    reads.start([first, second, last]);
     const [[, { id }]] = sent as unknown as [[string, Read]];
     const answer = (first: number): void =>
       reads.answers({ kind: 'answers', id, index: 3, first, outcomes: encodeOutcomes([{ ok: true, bytes: new Uint8Array(1) }]) });

@@ -2,7 +2,7 @@ import { colocated, topology } from '@synod/core';
 import { describe, expect, test } from 'vitest';
 import { ReadIndexRounds } from '../../../../../packages/core/src/consensus/multi-paxos/reads/read-index.js';
 import { majority } from '../../../../../packages/core/src/consensus/quorums/majority.js';
-import { Transcript } from '../../transcript.js';
+import { Transcript } from '../../scripted-cluster.js';
 
 /** Long enough for the acceptors to support another, and too short for the leader to know that nobody answers it. */
 const STILL_LEADING = 410;
@@ -80,18 +80,18 @@ describe('a linearizable read', () => {
     const rounds = new ReadIndexRounds(majority(['a', 'b', 'c']).isPhase2);
     const read = (id: number) => ({ kind: 'read', origin: 'a', id, hops: 0, queries: [] }) as const;
     const round = rounds.begin([read(1), read(2), read(3)], 7);
-    expect(rounds.heard('a', round, 9)).toEqual([]);
-    expect(rounds.heard('b', round, 9)).toMatchObject([{ commit: 7, end: 9, reads: [{ id: 1 }, { id: 2 }, { id: 3 }] }]);
-    expect(rounds.heard('c', round, 9)).toEqual([]);
+    expect(rounds.onHeartbeatAck('a', round, 9)).toEqual([]);
+    expect(rounds.onHeartbeatAck('b', round, 9)).toMatchObject([{ commit: 7, end: 9, reads: [{ id: 1 }, { id: 2 }, { id: 3 }] }]);
+    expect(rounds.onHeartbeatAck('c', round, 9)).toEqual([]);
   });
 
   test('is confirmed by the answer to a later heartbeat as well, and by none that was never sent', () => {
     const rounds = new ReadIndexRounds(majority(['a', 'b', 'c']).isPhase2);
     rounds.begin([{ kind: 'read', origin: 'a', id: 1, hops: 0, queries: [] }], 7);
     const later = rounds.begin([], 0);
-    rounds.heard('a', later + 1, 9);
-    expect(rounds.heard('b', later, 9)).toEqual([]);
-    expect(rounds.heard('a', later, 9)).toMatchObject([{ commit: 7 }]);
+    rounds.onHeartbeatAck('a', later + 1, 9);
+    expect(rounds.onHeartbeatAck('b', later, 9)).toEqual([]);
+    expect(rounds.onHeartbeatAck('a', later, 9)).toMatchObject([{ commit: 7 }]);
   });
 
   test('of a node without a learner is answered by one, from the same index', () => {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Transcript } from '../../transcript.js';
+import { Transcript } from '../../scripted-cluster.js';
 
 const stop = (t: Transcript, node: string): Transcript => t.tell(node, 'learner', { kind: 'saveState' });
 const isSaving = (t: Transcript, node: string): unknown => t.gauges(node, 'learner').saving;

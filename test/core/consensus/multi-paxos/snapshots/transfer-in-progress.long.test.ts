@@ -1,7 +1,7 @@
 import type { Envelope } from '@synod/core/consensus';
 import { describe, expect, test } from 'vitest';
 import type { SnapshotFragment, SnapshotRequest } from '../../../../../packages/core/src/consensus/multi-paxos/messages.js';
-import { Transcript } from '../../transcript.js';
+import { Transcript } from '../../scripted-cluster.js';
 
 /** The state is 6 MB, and what led to it forgotten. */
 const options = { snapshot: { slots: 10, bytes: 1 << 20 }, logBytes: 1 << 26, tail: 3 };
@@ -214,9 +214,9 @@ describe('a state that a node fetches', () => {
     const t = behind();
     const { held } = fetching(t, 6);
     const lacks = () => t.gauges('C', 'learner').catchingUp;
-    expect(lacks()).toMatch(/^\d MB behind.*; it fetches the state of [AB]$/);
+    expect(lacks()).toMatch(/^\d MB behind.*; it is fetching the state of [AB]$/);
     t.live(3000, 'A', 'B').release(held.filter(({ message }) => (message as SnapshotFragment).fragment === 6));
-    expect(lacks()).toMatch(/^\d MB behind, about \d+ s; it fetches the state of [AB]$/);
+    expect(lacks()).toMatch(/^\d MB behind, about \d+ s; it is fetching the state of [AB]$/);
     expectAgreement(t);
     expect(lacks()).toBeUndefined();
   });

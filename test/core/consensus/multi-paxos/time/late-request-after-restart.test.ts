@@ -1,7 +1,7 @@
 import type { UnknownOutcomeError } from '@synod/core';
 import type { Envelope } from '@synod/core/consensus';
 import { expect, test } from 'vitest';
-import { Transcript } from '../../transcript.js';
+import { Transcript } from '../../scripted-cluster.js';
 
 const TEN_MINUTES = 600_000;
 const ALL = ['A', 'B', 'C'];

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { NOON, Transcript } from '../../transcript.js';
+import { NOON, Transcript } from '../../scripted-cluster.js';
 
 const HOUR = 3_600_000;
 

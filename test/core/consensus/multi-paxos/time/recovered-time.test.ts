@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { timeAfter } from '../../../../../packages/core/src/consensus/multi-paxos/time/found-time.js';
+import { timeAfter } from '../../../../../packages/core/src/consensus/multi-paxos/time/log-time-after-recovery.js';
 import { barrierEntry, type Entry, EntryType, emptyEntry } from '../../../../../packages/core/src/replication/log/entry.js';
 
 const tick = (time: number, firstBallot: string): Entry => ({ ...emptyEntry(EntryType.Tick, time), firstBallot });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { startTime } from '../../../../../packages/core/src/consensus/multi-paxos/time/start-time.js';
+import { startTime } from '../../../../../packages/core/src/consensus/multi-paxos/time/new-leader-log-time.js';
 
 const voted = (time: number, round: number, end: number) => ({ time, source: { ballot: { round, node: 'a' }, end } });
 

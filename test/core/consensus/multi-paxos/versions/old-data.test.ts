@@ -1,6 +1,6 @@
 import { colocated, StorageError, topology } from '@synod/core';
 import { describe, expect, test } from 'vitest';
-import { Transcript } from '../../transcript.js';
+import { Transcript } from '../../scripted-cluster.js';
 
 const EPOCH = 30_000;
 

@@ -28,24 +28,24 @@ test('a learner says that it can go to a new version only while the migration wo
     } as never,
     catchingUp,
   );
-  version.tell();
+  version.announce();
   // It may not know yet what else was chosen.
   expect(sent).toEqual([]);
   now = 2_000;
   catchingUp.behind = 1;
-  version.tell();
+  version.announce();
   expect(sent).toEqual([]);
   catchingUp.behind = 0;
-  version.tell();
+  version.announce();
   expect(sent).toEqual([{ kind: 'canExecute', version: 2, waits: true }]);
   // By the old rules, a command still makes what the migration does not expect.
   isOdd = true;
   now = 12_000;
-  version.tell();
+  version.announce();
   expect(sent).toHaveLength(1);
   expect(reasons).toEqual([expect.stringContaining('an order without a customer')]);
   isOdd = false;
   now = 22_000;
-  version.tell();
+  version.announce();
   expect(sent).toHaveLength(2);
 });

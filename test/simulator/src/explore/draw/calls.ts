@@ -1,8 +1,8 @@
 import { ALL, type NarrowLink, type Step } from '../step.js';
+import { type Act, one, oneWhoMayLead, some, someNode } from './cluster-view.js';
 import { BETWEEN_ERAS } from './eras.js';
 import { linked } from './links.js';
-import { type Act, one, oneWhoMayLead, some, someNode } from './sight.js';
-import { ask, atOnce, command, members, wish } from './wishes.js';
+import { ask, atOnce, command, members, wish } from './member-changes.js';
 
 /**
  * Whoever is cut off, perhaps the leader, is asked in vain, and comes back once its callers were told that nothing will happen any more, or a little

@@ -1,7 +1,7 @@
 import { ALL, type NarrowLink, type Step } from '../step.js';
+import { type Act, one, someNode, type View } from './cluster-view.js';
 import { allWell, restart } from './links.js';
-import { type Act, one, someNode, type View } from './sight.js';
-import { ask, carriedOut, command, members } from './wishes.js';
+import { ask, carriedOut, command, members } from './member-changes.js';
 
 /**
  * Copies are made of all disks after a majority went on without the others, of which one was asked in vain. These may be members no more, and may have

@@ -1,16 +1,16 @@
-import { membersOf } from '../members-now.js';
-import { LEADS } from '../moments.js';
+import { membersOf } from '../current-members.js';
+import { LEADS } from '../event-waiter.js';
 import type { Step } from '../step.js';
 import { askedAgainInVain, atTheLastMoment, comesTooLate, full, inVain, readWhileTold, unheard, unheardVotes } from './calls.js';
+import { type Act, leadersIn, one, oneWhoMayLead, someNode, type View, weighted } from './cluster-view.js';
 import { afterCheckpoints, comesBack, copiesBehind, fallsAfterItsWords, loseDisk } from './disks.js';
 import { forgetful, newLife, proposedInVain, reign } from './elections.js';
 import { betweenEras, lateBetweenEras, twoWishes } from './eras.js';
 import { askedAgain, comesTwice, lateAnswers, lateNews, lateWords, oneKindLate } from './late.js';
 import { links, release } from './links.js';
+import { ask, members, pass, wish } from './member-changes.js';
 import { goesOnWithout, otherPrograms, outage } from './operators.js';
-import { type Act, leadersIn, one, oneWhoMayLead, someNode, type View, weighted } from './sight.js';
 import { latePromises, oldRequest, oneWrongClock, rightClocks, timeFallsBack, twoMajorities, wrongClocks } from './time.js';
-import { ask, members, pass, wish } from './wishes.js';
 
 /** Something goes wrong at the very moment when a node does what is seldom seen. */
 const interrupted: Act = (view) => {

@@ -1,7 +1,7 @@
 import { ALL, type Step } from '../step.js';
+import { type Act, enough, oneWhoMayLead, some } from './cluster-view.js';
 import { linked } from './links.js';
-import { type Act, enough, oneWhoMayLead, some } from './sight.js';
-import { ask, command, wish } from './wishes.js';
+import { ask, command, wish } from './member-changes.js';
 
 /** Some nodes hear each other, one of them is elected by these, and asked. */
 export const reign: Act = (view) => {

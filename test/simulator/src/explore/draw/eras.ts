@@ -1,8 +1,8 @@
 import { ALL, type NarrowLink, type Step } from '../step.js';
+import { type Act, enough, oneWhoMayLead, some, someNode } from './cluster-view.js';
 import { unanswered } from './late.js';
 import { allWell, linked } from './links.js';
-import { type Act, enough, oneWhoMayLead, some, someNode } from './sight.js';
-import { ask, atOnce, LESS, members, notNeeded, type Played, thereAfter } from './wishes.js';
+import { ask, atOnce, LESS, members, notNeeded, type Played, thereAfter } from './member-changes.js';
 
 /** What happens from one era to the next. */
 export const BETWEEN_ERAS = [

@@ -1,7 +1,7 @@
 import { ALL, type NarrowLink, type Step } from '../step.js';
+import { type Act, one, oneWhoMayLead, type Sight, some, someNode, type View, weighted } from './cluster-view.js';
 import { linked } from './links.js';
-import { type Act, one, oneWhoMayLead, type Sight, some, someNode, type View, weighted } from './sight.js';
-import { ask, carriedOut, command, members, thereAfter } from './wishes.js';
+import { ask, carriedOut, command, members, thereAfter } from './member-changes.js';
 
 /** Of 1000 nodes that stand for election, so many have just missed what others did. */
 const MISSED = 400;

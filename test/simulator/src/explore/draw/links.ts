@@ -1,5 +1,5 @@
 import { ALL, type NarrowLink, type Step } from '../step.js';
-import { type Act, some, type View } from './sight.js';
+import { type Act, some, type View } from './cluster-view.js';
 
 /** What an acceptor, a leader and so on of some node says or is told can be lost while all else arrives. */
 const ROLES = ['acceptor', 'leader', 'learner', 'proposer'] as const;

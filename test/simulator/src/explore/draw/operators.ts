@@ -1,7 +1,7 @@
 import { ALL, type Step } from '../step.js';
+import { type Act, one, oneWhoMayLead, type Sight, some } from './cluster-view.js';
 import { restart } from './links.js';
-import { type Act, one, oneWhoMayLead, type Sight, some } from './sight.js';
-import { ask, command } from './wishes.js';
+import { ask, command } from './member-changes.js';
 
 /** So many that a majority is left. */
 const few = (view: Sight, node: string): string[] => {

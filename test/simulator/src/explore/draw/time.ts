@@ -1,7 +1,7 @@
 import { ALL, type Step } from '../step.js';
+import { type Act, oneWhoMayLead, type Sight, someNode } from './cluster-view.js';
 import { allWell, restart } from './links.js';
-import { type Act, oneWhoMayLead, type Sight, someNode } from './sight.js';
-import { ask, command } from './wishes.js';
+import { ask, command } from './member-changes.js';
 
 /** The clock of one node goes wrong, and that one is asked, or leads. It must not set the time for all. */
 export const oneWrongClock: Act = (view) => {

@@ -1,9 +1,9 @@
 import type { RecoveredRole } from '../../../actor/actor.js';
 import type { TraceEvent } from '../../../actor/effect.js';
-import { ByteReader } from '../../../encoding/bytes.js';
-import { index } from '../../../encoding/fields.js';
+import { ByteReader } from '../../../encoding/byte-reader-writer.js';
+import { index } from '../../../encoding/field-codecs.js';
 import { readEntries } from '../../../replication/log/entry.js';
-import { membershipField } from '../../../replication/log/membership.js';
+import { membershipField } from '../../../replication/log/membership-types-and-codecs.js';
 import { ballotField, formatBallot, readStep } from '../../ballot.js';
 import { noAdmission, replayAdmission } from '../../enrolment/admission-log.js';
 import { lastEpochOf } from '../../enrolment/data-epochs.js';
@@ -18,8 +18,9 @@ export interface AcceptorLogDump {
   readonly truncatedBelow: number;
   /** The slots with votes: their count, the first, and the one after the last. */
   readonly votes: { readonly count: number; readonly first: number; readonly end: number };
-  /** Whether the acceptor had the right to vote (`formed`), and under which quorums. */
+  /** True if the acceptor had gained the right to vote. */
   readonly formed: boolean;
+  /** The fingerprint of the quorum system under which the acceptor votes. */
   readonly quorums: string;
   readonly epoch: number;
   /** The members' names. Undefined if the membership never changed. */
@@ -36,7 +37,7 @@ export const readAcceptorLog = (recovered: RecoveredRole): AcceptorLogDump => {
   const records = [...recovered.records];
   const { promised, log, admission, membership } = recoverAcceptor({ ...recovered, records });
   // Decode each record to its end: other protocols' records start with the same bytes, but rarely have the same length.
-  for (const record of records) told(record);
+  for (const record of records) decodeEvent(record);
   const slots = [...log.votes].map(({ slot }) => slot);
   return {
     promised: formatBallot(promised),
@@ -44,27 +45,27 @@ export const readAcceptorLog = (recovered: RecoveredRole): AcceptorLogDump => {
     truncatedBelow: log.truncatedBelow,
     votes: {
       count: log.size,
-      first: slots.reduce((least, slot) => Math.min(least, slot), Number.POSITIVE_INFINITY),
-      end: slots.reduce((most, slot) => Math.max(most, slot + 1), 0),
+      first: slots.reduce((min, slot) => Math.min(min, slot), Number.POSITIVE_INFINITY),
+      end: slots.reduce((max, slot) => Math.max(max, slot + 1), 0),
     },
     formed: admission.formed,
     quorums: admission.quorums,
     epoch: lastEpochOf(admission.epochs).epoch,
     ...(membership && { members: membership.newest.members.map(({ node }) => node) }),
     events: function* () {
-      for (const record of records) yield told(record);
+      for (const record of records) yield decodeEvent(record);
     },
   };
 };
 
-const told = (record: Uint8Array): TraceEvent => {
+const decodeEvent = (record: Uint8Array): TraceEvent => {
   const reader = new ByteReader(record);
-  const event = read(reader.u8(), reader);
+  const event = readEvent(reader.u8(), reader);
   reader.end();
   return event;
 };
 
-const read = (kind: number, reader: ByteReader): TraceEvent => {
+const readEvent = (kind: number, reader: ByteReader): TraceEvent => {
   switch (kind) {
     case Kind.Promise:
       return { event: 'promise', ballot: ballotField.read(reader) };
@@ -86,7 +87,7 @@ const read = (kind: number, reader: ByteReader): TraceEvent => {
   }
 };
 
-/** Converts an admission record, about another node or this one, to an event. */
+/** Converts a persisted enrolment record, by which acceptors detect that a node has lost data, to a trace event for display. */
 const admissionEvent = (kind: number, reader: ByteReader): TraceEvent => {
   const state = noAdmission();
   replayAdmission(state, kind, reader);

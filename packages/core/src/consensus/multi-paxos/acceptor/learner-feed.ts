@@ -9,53 +9,56 @@ import type { VotedLog } from './voted-log.js';
  * local vote is not certain to be the chosen entry. The learner fetches that entry from other nodes, and then reports where to resume.
  */
 export class LearnerFeed {
-  /** The next slot to hand over. Undefined until the learner has reported its position. */
+  /** The next slot to send to the local learner. Undefined until the learner has reported its position. */
   #next: number | undefined;
-  #pausing = false;
-  readonly #found: Found;
+  #isPaused = false;
+  readonly #recoveryReport: Found;
 
   constructor(
     private readonly effects: Effects<MultiPaxosMessage>,
     private readonly learner: Address,
     private readonly log: VotedLog,
   ) {
-    this.#found = foundIn(log);
+    this.#recoveryReport = recoveryReportOf(log);
   }
 
-  /** Resumes at `next`, below which the learner has all entries. */
+  /** Continues sending decided entries to the local learner from slot `next` on. The learner already has all lower slots. */
   resume(next: number): void {
-    if (this.#next === undefined) this.effects.send(this.learner, this.#found);
+    if (this.#next === undefined) this.effects.send(this.learner, this.#recoveryReport);
     if (this.#next === undefined || next > this.#next) this.#next = next;
-    this.hand();
+    this.feed();
   }
 
-  /** Hands over the next chunk when the pause timer fires. */
+  /**
+   * Sends the learner the next chunk of decided entries when the timer fires. A long log is sent with pauses, so that it does not stall the
+   * node.
+   */
   resumeAfterPause(): void {
-    this.#pausing = false;
-    this.hand();
+    this.#isPaused = false;
+    this.feed();
   }
 
-  hand(): void {
+  feed(): void {
     const { commit } = this.log;
-    if (this.#next === undefined || this.#pausing || this.#next >= commit) return;
+    if (this.#next === undefined || this.#isPaused || this.#next >= commit) return;
     const first = this.#next;
     const { entries, more } = this.log.decidedFrom(first);
     this.#next += entries.length;
     this.effects.send(this.learner, { kind: 'chosen', first, entries, commit });
     if (!more) return;
     // Hand over a long log in chunks with pauses, so that it does not stall the node.
-    this.#pausing = true;
+    this.#isPaused = true;
     this.effects.startTimer('hand', 1, { kind: 'handTimer' });
   }
 }
 
-const foundIn = ({ commit, votes }: VotedLog): Found => {
+const recoveryReportOf = ({ commit, votes }: VotedLog): Found => {
   let end = commit;
   const marked = new Map<number, number>();
   for (const { slot, entry } of votes) {
     end = Math.max(end, slot + 1);
-    const passed = skippedCommandsIn(entry);
-    if (passed !== undefined) marked.set(passed.slot, Math.max(slot, marked.get(passed.slot) ?? 0));
+    const skipped = skippedCommandsIn(entry);
+    if (skipped !== undefined) marked.set(skipped.slot, Math.max(slot, marked.get(skipped.slot) ?? 0));
   }
   return { kind: 'found', end, marked };
 };

@@ -1,12 +1,12 @@
 import { type Entry, sameEntry, sizeOfEntry } from '../../../replication/log/entry.js';
 import { type Ballot, ballotOf, compareBallots, compareSteps, NO_BALLOT, type Step, sameBallot, sameStep } from '../../ballot.js';
-import { assertSameChosen } from '../chosen-entry.js';
+import { assertSameChosen } from '../assert-same-chosen.js';
+import { MESSAGE_CHUNK_BYTES } from '../message-size-limits.js';
 import type { Vote } from '../messages.js';
-import { MESSAGE_CHUNK_BYTES } from '../sizes.js';
 
 /**
- * How proposals for consecutive slots compare with the existing votes. A `repetition` means that all of them already have votes at the same
- * ballot.
+ * How proposals for consecutive slots compare with this acceptor's stored votes. `repetition` means that it has already voted for all of
+ * them at the same ballot.
  */
 export type VoteComparison = 'new' | 'repetition' | 'contradiction';
 
@@ -28,15 +28,15 @@ export class VotedLog {
   #bytes = 0;
   /** The highest ballot of any vote, and the slot after the last one voted for at that ballot. */
   #end = { ballot: NO_BALLOT, slot: 0 };
-  /** The slot after the last one voted for at any ballot. */
+  /** One past the highest slot in which this acceptor has voted, at any ballot. */
   #next = 0;
   #commit = 0;
   #commitBallot = NO_BALLOT;
   /**
-   * The last commit index of each earlier leader, oldest first. They prove that votes older than the latest leader are for the chosen
-   * entries.
+   * The last commit index that each earlier leader reported, oldest first. They prove that a vote cast under an earlier leader is for the
+   * chosen entry (see `decidedFrom`).
    */
-  #earlier: ReportedCommit[] = [];
+  #earlierCommits: ReportedCommit[] = [];
   #truncatedBelow = 0;
 
   /** The commit index reported by the leader of `commitBallot`: all slots below it are chosen. */
@@ -48,7 +48,7 @@ export class VotedLog {
   }
 
   get earlier(): readonly ReportedCommit[] {
-    return this.#earlier;
+    return this.#earlierCommits;
   }
 
   /** All slots below this one are chosen, held in durable snapshots, and truncated here. */
@@ -61,18 +61,20 @@ export class VotedLog {
     return this.#next;
   }
 
-  /** The number of stored votes. `bytes` is their size, and `votes` yields them in the order of each slot's first vote. */
+  /** The number of stored votes. */
   get size(): number {
     return this.#votes.size;
   }
+  /** The total size of the stored votes in bytes. */
   get bytes(): number {
     return this.#bytes;
   }
+  /** The stored votes, in the order of each slot's first vote. */
   get votes(): Iterable<Vote> {
     return this.#votes.values();
   }
 
-  /** Returns the slot after the last one voted for at `ballot`, or 0 if there was no vote at it, or a later one at a higher ballot. */
+  /** Returns the slot after the last one voted for at `ballot`. Returns 0 unless `ballot` is the highest ballot that has a vote. */
   endAt(ballot: Ballot): number {
     return sameBallot(this.#end.ballot, ballot) ? this.#end.slot : 0;
   }
@@ -82,30 +84,33 @@ export class VotedLog {
     return this.#votes.get(slot);
   }
 
-  noveltyOf(ballot: Step, first: number, entries: readonly Entry[]): VoteComparison {
+  compareVotes(ballot: Step, first: number, entries: readonly Entry[]): VoteComparison {
     let voteComparison: VoteComparison = 'repetition';
     for (let i = 0; i < entries.length; i++) {
-      const held = this.#votes.get(first + i);
-      if (held === undefined || !sameStep(held.ballot, ballot)) voteComparison = 'new';
-      else if (!sameEntry(held.entry, entries[i] as Entry)) return 'contradiction';
+      const existing = this.#votes.get(first + i);
+      if (existing === undefined || !sameStep(existing.ballot, ballot)) voteComparison = 'new';
+      else if (!sameEntry(existing.entry, entries[i] as Entry)) return 'contradiction';
     }
     return voteComparison;
   }
 
-  /** Asserts that votes for `entries`, from slot `first` on, would replace no entry that is known to be chosen. */
+  /**
+   * Safety check before voting for `entries` from slot `first` on: asserts that none of them differs from an entry known to be chosen in
+   * its slot.
+   */
   assertKeepsChosen(first: number, entries: readonly Entry[]): void {
     const end = Math.min(first + entries.length, this.#commit);
-    for (let slot = first; slot < end; slot++) assertSameChosen(slot, this.#proven(slot)?.entry, entries[slot - first] as Entry);
+    for (let slot = first; slot < end; slot++) assertSameChosen(slot, this.#provenVote(slot)?.entry, entries[slot - first] as Entry);
   }
 
   /**
-   * Records a vote. A vote in a truncated slot is not stored: the slot's value is fixed, and no leader that knows of the truncation
-   * proposes there.
+   * Records a vote. A vote in a truncated slot is not stored, because that slot is already chosen; only a leader that is unaware of the
+   * truncation proposes there.
    */
   vote(ballot: Step, slot: number, entry: Entry): void {
     if (slot >= this.#truncatedBelow) {
-      const held = this.#votes.get(slot);
-      if (held !== undefined) this.#bytes -= sizeOfEntry(held.entry);
+      const existing = this.#votes.get(slot);
+      if (existing !== undefined) this.#bytes -= sizeOfEntry(existing.entry);
       this.#bytes += sizeOfEntry(entry);
       this.#votes.set(slot, { slot, ballot, entry });
     }
@@ -119,7 +124,7 @@ export class VotedLog {
   learnCommit(ballot: Ballot, commit: number): void {
     if (commit <= this.#commit) return;
     if (!sameBallot(ballot, this.#commitBallot) && this.#commit > this.#truncatedBelow)
-      this.#earlier = [...this.#earlier.slice(1 - MAX_EARLIER_LEADERS), { ballot: this.#commitBallot, commit: this.#commit }];
+      this.#earlierCommits = [...this.#earlierCommits.slice(1 - MAX_EARLIER_LEADERS), { ballot: this.#commitBallot, commit: this.#commit }];
     this.#commit = commit;
     this.#commitBallot = ballot;
   }
@@ -127,37 +132,38 @@ export class VotedLog {
   /** Truncates all slots below `below`, if all of them are known to be chosen. Returns true if the truncation point moved. */
   truncate(below: number): boolean {
     if (below <= this.#truncatedBelow || below > this.#commit) return false;
-    // An acceptor that was down has few votes across many slots, so iterate over the smaller of the two.
+    // Iterate over the stored votes or over the slots to truncate, whichever are fewer: an acceptor that was down has few votes across many
+    // slots.
     if (this.#votes.size < below - this.#truncatedBelow) {
-      for (const slot of this.#votes.keys()) if (slot < below) this.#forget(slot);
+      for (const slot of this.#votes.keys()) if (slot < below) this.#deleteVote(slot);
     } else {
-      for (let slot = this.#truncatedBelow; slot < below; slot++) this.#forget(slot);
+      for (let slot = this.#truncatedBelow; slot < below; slot++) this.#deleteVote(slot);
     }
     this.#truncatedBelow = below;
-    if (this.#earlier.length > 0) this.#earlier = this.#earlier.filter(({ commit }) => commit > below);
+    if (this.#earlierCommits.length > 0) this.#earlierCommits = this.#earlierCommits.filter(({ commit }) => commit > below);
     return true;
   }
 
-  /** Returns the votes from slot `from` on, chosen or not, in at least one chunk. */
-  piecesFrom(from: number): readonly (readonly Vote[])[] {
-    let piece: Vote[] = [];
-    const pieces = [piece];
+  /** Returns the votes from slot `from` on, chosen or not, split into message-sized chunks. Without votes, returns one empty chunk. */
+  chunksFrom(from: number): readonly (readonly Vote[])[] {
+    let chunk: Vote[] = [];
+    const chunks = [chunk];
     let bytes = 0;
     for (const vote of this.#votes.values()) {
       if (vote.slot < from) continue;
       if (bytes > MESSAGE_CHUNK_BYTES) {
-        pieces.push((piece = []));
+        chunks.push((chunk = []));
         bytes = 0;
       }
-      piece.push(vote);
+      chunk.push(vote);
       bytes += sizeOfEntry(vote.entry);
     }
-    return pieces;
+    return chunks;
   }
 
   /** Returns true if the vote in a slot is certainly for the chosen entry. See `decidedFrom`. */
   isProven(slot: number): boolean {
-    return slot < this.#commit && this.#proven(slot) !== undefined;
+    return slot < this.#commit && this.#provenVote(slot) !== undefined;
   }
 
   /**
@@ -170,7 +176,7 @@ export class VotedLog {
     let bytes = 0;
     for (let slot = first; slot < this.#commit; slot++) {
       if (bytes >= MESSAGE_CHUNK_BYTES) return { entries, more: true };
-      const vote = this.#proven(slot);
+      const vote = this.#provenVote(slot);
       if (vote === undefined) break;
       entries.push(vote.entry);
       bytes += sizeOfEntry(vote.entry);
@@ -179,18 +185,18 @@ export class VotedLog {
   }
 
   /** Returns the vote of a chosen slot, if it is certainly for the chosen entry. */
-  #proven(slot: number): Vote | undefined {
+  #provenVote(slot: number): Vote | undefined {
     const vote = this.#votes.get(slot);
-    // Use the first leader that reported the slot as chosen.
-    const { ballot } = this.#earlier.find(({ commit }) => slot < commit) ?? { ballot: this.#commitBallot };
+    // The vote is certainly for the chosen entry if its ballot is not below that of the first leader that reported the slot as chosen.
+    const { ballot } = this.#earlierCommits.find(({ commit }) => slot < commit) ?? { ballot: this.#commitBallot };
     if (vote === undefined || compareSteps(vote.ballot, ballot) < 0) return undefined;
     return vote;
   }
 
-  #forget(slot: number): void {
-    const held = this.#votes.get(slot);
-    if (held === undefined) return;
-    this.#bytes -= sizeOfEntry(held.entry);
+  #deleteVote(slot: number): void {
+    const existing = this.#votes.get(slot);
+    if (existing === undefined) return;
+    this.#bytes -= sizeOfEntry(existing.entry);
     this.#votes.delete(slot);
   }
 }

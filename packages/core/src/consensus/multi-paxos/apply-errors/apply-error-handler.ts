@@ -1,6 +1,6 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
-import { ByteReader } from '../../../encoding/bytes.js';
+import { ByteReader } from '../../../encoding/byte-reader-writer.js';
 import type { CommandFailure } from '../../../replication/apply-errors.js';
 import {
   describeCommandPosition,
@@ -12,12 +12,12 @@ import {
 import type { Entry } from '../../../replication/log/entry.js';
 import { type LookAhead, type SkippedCommands, skippedCommandsField } from '../../../replication/log/skipped-commands.js';
 import type { Replica } from '../../../replication/replica.js';
-import { recordOf, unknownRecord } from '../../record.js';
-import type { Roster } from '../members/roster.js';
+import { recordOf, unknownRecord } from '../../storage-records.js';
+import type { Roster } from '../members/membership-view.js';
 import type { Found, HasExecuted, MultiPaxosMessage, ThrowsAt } from '../messages.js';
 import type { CrashGuard } from '../quarantine/crash-guard.js';
 
-/** The part of the crash guard that remembers a throw across a restart. */
+/** The methods of `CrashGuard` that remember across a restart that the state machine threw on a batch. */
 export type ApplyErrorGuard = Pick<CrashGuard, 'threwBefore' | 'recordThrow' | 'withdrawThrow' | 'isWriting' | 'quarantineThrowing'>;
 
 /** The type tag of the records that list commands which this learner executed and other replicas skipped. */
@@ -32,19 +32,27 @@ export const divergedCommandsIn = (records: Iterable<Uint8Array>): readonly Skip
     return skippedCommandsField.read(reader);
   });
 
-/** The batch before which this learner has paused. */
+/** A batch on which this learner has paused execution, until the log decides which of its commands to skip. */
 interface PausedBatch {
   readonly slot: number;
-  /** The time at which the learner started waiting. */
+  /** When the learner paused execution before this batch. */
   readonly since: number;
   readonly ahead: LookAhead;
-  /** The last slot to search for a mark. If undefined, the learner waits until a mark appears. */
+  /**
+   * The last slot to search for a skip mark, the log entry that cancels commands of this batch. If undefined, the learner waits until a
+   * mark appears.
+   */
   readonly upTo?: number;
   /** The commands at which the state machine throws; undefined if the batch was not tried. */
   readonly threw?: readonly CommandFailure[];
-  /** The latest report of each node: true if it throws at the same commands and counts towards the quorum. */
+  /**
+   * The latest report of each node about this batch: true if it throws at the same commands, and so counts towards the quorum needed to
+   * skip them.
+   */
   readonly said: Map<string, boolean>;
-  /** True if another node has executed the batch, or throws at different commands. */
+  /**
+   * True if another node has executed the paused batch, or its state machine throws at different commands of that batch than this node's.
+   */
   isDisputed: boolean;
 }
 
@@ -65,154 +73,174 @@ interface PausedBatch {
  */
 export class ApplyErrorHandler {
   /**
-   * The slots below this one were in the log at startup. Infinite until the local acceptor reports, since other nodes may be ready sooner.
+   * The end of the log that this node found at startup; an earlier run may have executed the slots below it. Infinite until the local
+   * acceptor reports it, since other nodes may be ready sooner.
    */
-  #found: number;
-  /** Maps the slot of each batch that may be partly or wholly cancelled to the later slot that holds its mark. */
-  readonly #marked = new Map<number, number>();
+  #recoveredEnd: number;
+  /**
+   * Maps the slot of each batch that may have cancelled commands to the later slot with its skip mark, the entry that lists those commands.
+   */
+  readonly #markSlots = new Map<number, number>();
   #pausedBatch: PausedBatch | undefined;
-  #isAstray = false;
-  /** The error with which this node stops as soon as its records are durable. */
+  #hasDiverged = false;
+  /** A deferred fatal error, with which this node stops as soon as its storage records are durable. */
   #failure: Error | undefined;
-  /** By slot, the commands that an earlier incarnation executed and other replicas skipped. */
-  readonly #astray = new Map<number, ReadonlySet<number>>();
-  /** The first slot that this incarnation executed itself, rather than restored from a snapshot. */
-  #first: number;
+  /** By slot, the commands that this node executed before its last restart, although the other replicas skipped them. */
+  readonly #divergedCommands = new Map<number, ReadonlySet<number>>();
+  /** The first slot that this learner has executed itself since it started. The effects of lower slots came from a snapshot. */
+  #firstExecutedSlot: number;
 
-  /** `retry` is in ms. Throws `StorageError` and `MalformedError`. */
+  /**
+   * Loads the learner's records of commands that it executed and other replicas skipped. `retryMs` is the interval for resending reports
+   * that a batch throws. Throws `StorageError` and `MalformedError`.
+   */
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
     private readonly roster: Roster,
-    private readonly retry: number,
+    private readonly retryMs: number,
     private readonly replica: Replica,
     private readonly guard: ApplyErrorGuard,
     /** Returns true if this learner is responsible for replying to the callers of `slot`. */
-    private readonly answers: (slot: number) => boolean,
+    private readonly repliesFor: (slot: number) => boolean,
     /** Returns a human-readable description of a command in a recently executed batch. */
     private readonly describe: (slot: number, command: number) => string | undefined,
   ) {
-    this.#first = replica.next;
-    this.#found = roster.runs(context.self.node, 'acceptor') ? Number.POSITIVE_INFINITY : 0;
+    this.#firstExecutedSlot = replica.next;
+    this.#recoveredEnd = roster.runs(context.self.node, 'acceptor') ? Number.POSITIVE_INFINITY : 0;
     for (const { slot, commands } of divergedCommandsIn(context.recovered.records)) {
       if (slot < replica.next) throw executedAloneError({ slot, commands }, 'its data');
-      this.#astray.set(slot, new Set(commands));
+      this.#divergedCommands.set(slot, new Set(commands));
     }
   }
 
-  /** Handles the local acceptor's report of the log that it recovered at startup. */
+  /**
+   * Records where the log that the local acceptor recovered at startup ends, and which of its entries cancel commands of earlier batches.
+   */
   found({ end, marked }: Found): void {
-    this.#found = end;
+    this.#recoveredEnd = end;
     for (const [slot, by] of marked) this.mark(slot, by);
   }
 
-  /** Records that slot `by` holds a mark for the batch in `slot`, unless that mark turns out to be abandoned. */
+  /**
+   * Records that slot `by` holds a skip mark, an entry that cancels commands of the batch in `slot`. The mark may still turn out to be
+   * abandoned by a leader change.
+   */
   mark(slot: number, by: number): void {
-    if (slot >= this.replica.next) this.#marked.set(slot, Math.max(by, this.#marked.get(slot) ?? 0));
+    if (slot >= this.replica.next) this.#markSlots.set(slot, Math.max(by, this.#markSlots.get(slot) ?? 0));
   }
 
-  /** Resets after a snapshot from another learner was installed. */
+  /** Ends any pause on a throwing batch, because a snapshot from another learner has replaced the state. */
   installed(): void {
-    this.#first = this.replica.next;
-    this.#letGo();
+    this.#firstExecutedSlot = this.replica.next;
+    this.#unpause();
   }
 
   /**
-   * Returns the commands of the next entry to skip, or 'wait' if that is not known yet. `entryAt` returns the chosen entries of later
-   * slots.
+   * Returns the positions of the commands to skip in the next batch, or 'wait' if the log has not decided that yet. `entryAt` looks up the
+   * chosen entries of later slots, which may cancel those commands.
    */
   next(entryAt: (slot: number) => Entry | undefined): ReadonlySet<number> | undefined | 'wait' {
     const slot = this.replica.next;
     if (this.#failure !== undefined) return 'wait';
     if (this.#pausedBatch === undefined) {
-      const upTo = this.#marked.get(slot);
-      if (upTo === undefined) return this.#astray.get(slot);
-      this.#marked.delete(slot);
-      this.#hold({ slot, upTo });
-      this.effects.startTimer('throws', this.retry, { kind: 'throwsTimer' });
+      const upTo = this.#markSlots.get(slot);
+      if (upTo === undefined) return this.#divergedCommands.get(slot);
+      this.#markSlots.delete(slot);
+      this.#pause({ slot, upTo });
+      this.effects.startTimer('throws', this.retryMs, { kind: 'throwsTimer' });
     }
     const { ahead, upTo = Number.POSITIVE_INFINITY, threw = [] } = this.#pausedBatch as PausedBatch;
-    const commands = ahead.look(entryAt);
+    const commands = ahead.scan(entryAt);
     if (commands === undefined && ahead.next <= upTo) return 'wait';
-    this.#letGo();
+    this.#unpause();
     if (commands === undefined) return undefined;
     reportCommandFailures(this.context, this.effects, slot, threw);
     return new Set(commands);
   }
 
   /**
-   * Handles an exception at the next entry, which was executed without the commands in `but`. Throws `ApplyError` if the log already has a
-   * mark for the entry.
+   * Handles an exception from the state machine at the next entry, which was executed without the commands in `skipped`: pauses, and
+   * notifies the other learners. Throws `ApplyError` if the log has already decided which of the entry's commands to skip.
    */
-  threw(threw: readonly CommandFailure[], but: ReadonlySet<number> | undefined): void {
+  threw(threw: readonly CommandFailure[], skipped: ReadonlySet<number> | undefined): void {
     const slot = this.replica.next;
     const [{ command, cause, what }] = threw as [CommandFailure];
-    if (but !== undefined) throw threwAloneError(describeCommandPosition(slot, command, what), cause);
-    this.#hold({ slot, threw });
+    if (skipped !== undefined) throw threwAloneError(describeCommandPosition(slot, command, what), cause);
+    this.#pause({ slot, threw });
     const found = this.#mayHaveExecuted(slot);
     if (!found) this.guard.recordThrow();
-    this.#count(this.context.self.node, { slot, commands: commandsOf(threw), found });
-    this.#tell();
+    this.#countReport(this.context.self.node, { slot, commands: commandsOf(threw), found });
+    this.#broadcastFailure();
   }
 
   /**
-   * Resends on a timer, since peers may not have reached the batch yet, or the leader may have changed. Earlier agreement from peers is
-   * discarded. Nodes that still throw repeat it, and the others may have since executed the batch with a fixed program.
+   * Timer handler: reports the throwing batch again, since peers may not have reached it yet, or the leader may have changed. Earlier
+   * agreement from peers is discarded: those that still throw repeat it, and the others may have since executed the batch with a fixed
+   * program.
    */
-  ask(): void {
-    const { said = new Map<string, boolean>() } = this.#pausedBatch ?? {};
-    for (const [node, agrees] of said) if (agrees && node !== this.context.self.node) said.delete(node);
-    this.#tell();
-    this.#askToExtend();
+  resend(): void {
+    const { said: reports = new Map<string, boolean>() } = this.#pausedBatch ?? {};
+    for (const [node, agrees] of reports) if (agrees && node !== this.context.self.node) reports.delete(node);
+    this.#broadcastFailure();
+    this.#requestLogExtension();
   }
 
   /**
-   * Asks the leaders to extend the log to the slot of the mark that this node voted for. The mark may have been abandoned, and an idle log
-   * would never reach its slot.
+   * Asks the leaders to extend the log up to the slot in which this node voted for a skip mark (an entry that cancels commands). The
+   * learner waits for that slot, but the mark may have been abandoned, and an idle log would never reach it.
    */
-  #askToExtend(): void {
+  #requestLogExtension(): void {
     const slot = this.#pausedBatch?.upTo;
     if (slot === undefined) return;
     for (const node of this.roster.mayLead) this.effects.send(this.context.address('leader', node), { kind: 'extendLog', slot });
-    this.effects.startTimer('throws', this.retry, { kind: 'throwsTimer' });
+    this.effects.startTimer('throws', this.retryMs, { kind: 'throwsTimer' });
   }
 
-  #tell(): void {
+  #broadcastFailure(): void {
     if (this.#pausedBatch?.threw === undefined || this.#failure !== undefined) return;
     const { slot, threw } = this.#pausedBatch;
-    const passed = { slot, commands: commandsOf(threw) };
+    const skippedCommands = { slot, commands: commandsOf(threw) };
     const { learners, mayLead } = this.roster;
     for (const node of learners)
       if (node !== this.context.self.node)
-        this.effects.send(this.context.address('learner', node), { kind: 'throwsAt', ...passed, found: this.#mayHaveExecuted(slot) });
-    if (this.#mayAsk) for (const node of mayLead) this.effects.send(this.context.address('leader', node), { kind: 'passOver', ...passed });
-    this.effects.startTimer('throws', this.retry, { kind: 'throwsTimer' });
+        this.effects.send(this.context.address('learner', node), {
+          kind: 'throwsAt',
+          ...skippedCommands,
+          found: this.#mayHaveExecuted(slot),
+        });
+    if (this.#mayRequestMark)
+      for (const node of mayLead) this.effects.send(this.context.address('leader', node), { kind: 'passOver', ...skippedCommands });
+    this.effects.startTimer('throws', this.retryMs, { kind: 'throwsTimer' });
   }
 
-  /** Handles another learner's report that it throws. Throws `ApplyError` if this learner must stop. */
-  throwsAt(told: ThrowsAt, node: string): void {
-    const { slot } = told;
-    const hasExecuted = slot >= this.#first && slot < this.replica.next && !this.replica.passed.has(slot);
+  /** Handles another learner's report that its state machine throws on a batch. Throws `ApplyError` if this learner must stop. */
+  throwsAt(report: ThrowsAt, node: string): void {
+    const { slot } = report;
+    const hasExecuted = slot >= this.#firstExecutedSlot && slot < this.replica.next && !this.replica.passed.has(slot);
     if (hasExecuted)
-      return this.effects.send(this.context.address('learner', node), { kind: 'hasExecuted', slot, answered: this.answers(slot) });
-    const before = this.#mayAsk;
-    this.#count(node, told);
-    if (!before && this.#mayAsk) this.#tell();
+      return this.effects.send(this.context.address('learner', node), { kind: 'hasExecuted', slot, answered: this.repliesFor(slot) });
+    const before = this.#mayRequestMark;
+    this.#countReport(node, report);
+    if (!before && this.#mayRequestMark) this.#broadcastFailure();
   }
 
   /** Handles another learner's report that it executed the batch. Throws `ApplyError` if this learner must stop. */
   hasExecuted({ slot, answered }: HasExecuted, node: string): void {
     if (slot !== this.#pausedBatch?.slot) return;
     this.#pausedBatch.isDisputed = true;
-    this.#refute(node, answered);
+    this.#excludeNode(node, answered);
   }
 
-  /** Called when a crash guard record is durable. Throws `ApplyError` if this node was waiting for the record before stopping. */
+  /**
+   * Called when a write of the `CrashGuard` is durable. Throws `ApplyError` if this node has failed and was only waiting for that write
+   * before stopping.
+   */
   recorded(): void {
     if (this.#failure !== undefined && !this.guard.isWriting) throw this.#failure;
   }
 
-  /** True if the learner is waiting for a mark at a known later slot. */
+  /** True if execution is paused until a known later slot is chosen, which may hold a skip mark that cancels commands of the next batch. */
   get awaitsMark(): boolean {
     return this.#pausedBatch?.upTo !== undefined;
   }
@@ -226,77 +254,85 @@ export class ApplyErrorHandler {
    * True if this learner executed commands that were cancelled, and is about to stop. It must not snapshot, since that would replace the
    * record of this divergence.
    */
-  get isAstray(): boolean {
-    return this.#isAstray;
+  get hasDiverged(): boolean {
+    return this.#hasDiverged;
   }
 
   /**
-   * Checks the mark in the next entry against the state. Returns false if the state contains the cancelled commands' effects, whether this
-   * learner or its snapshot donor executed them. The learner must then not continue.
+   * Checks a skip mark, an entry that cancels commands of an earlier batch, against the state. Returns false if the state contains those
+   * commands' effects, whether this learner executed them or the node whose snapshot it installed. The learner must then not continue.
    */
-  heeds({ slot, commands }: SkippedCommands): boolean {
+  checkMark({ slot, commands }: SkippedCommands): boolean {
     if (this.replica.passed.has(slot)) return true;
-    if (this.#isAstray) return false;
-    this.#isAstray = true;
+    if (this.#hasDiverged) return false;
+    this.#hasDiverged = true;
     this.effects.persist(recordOf(DIVERGED_RECORD_TAG, skippedCommandsField, { slot, commands }), { kind: 'wentAstray', slot, commands });
     return false;
   }
 
-  /** Stops the node once the record of its divergence is durable. */
-  wentAstray(passed: SkippedCommands): never {
-    throw executedAloneError(passed, 'memory', this.describe(passed.slot, passed.commands[0] as number));
+  /** Stops the node, because it has executed commands that the other replicas skipped. Called once the record of that is durable. */
+  wentAstray(skippedCommands: SkippedCommands): never {
+    throw executedAloneError(skippedCommands, 'memory', this.describe(skippedCommands.slot, skippedCommands.commands[0] as number));
   }
 
-  #hold(held: Pick<PausedBatch, 'slot' | 'upTo' | 'threw'>): void {
-    this.#pausedBatch = { ...held, since: this.context.now(), ahead: this.replica.lookAhead(), said: new Map(), isDisputed: false };
+  #pause(batch: Pick<PausedBatch, 'slot' | 'upTo' | 'threw'>): void {
+    this.#pausedBatch = { ...batch, since: this.context.now(), ahead: this.replica.lookAhead(), said: new Map(), isDisputed: false };
   }
 
-  /** True if an earlier run of this node may have executed the batch. */
+  /**
+   * True if this node may have executed the batch in `slot` before its last restart: the slot was in the recovered log, and no record says
+   * that the batch threw.
+   */
   #mayHaveExecuted(slot: number): boolean {
-    return slot < this.#found && !this.guard.threwBefore(slot);
+    return slot < this.#recoveredEnd && !this.guard.threwBefore(slot);
   }
 
-  #letGo(): void {
+  #unpause(): void {
     this.#pausedBatch = undefined;
     this.effects.stopTimer('throws');
   }
 
-  #count(node: string, { slot, commands, found }: Omit<ThrowsAt, 'kind'>): void {
-    const { threw, said } = this.#pausedBatch ?? {};
-    if (threw === undefined || said === undefined || slot !== this.#pausedBatch?.slot) return;
+  #countReport(node: string, { slot, commands, found }: Omit<ThrowsAt, 'kind'>): void {
+    const { threw, said: reports } = this.#pausedBatch ?? {};
+    if (threw === undefined || reports === undefined || slot !== this.#pausedBatch?.slot) return;
     const isSame = commandsOf(threw).join() === commands.join();
     if (!isSame) this.#pausedBatch.isDisputed = true;
-    if (isSame && !found) said.set(node, true);
-    else this.#refute(node);
+    if (isSame && !found) reports.set(node, true);
+    else this.#excludeNode(node);
   }
 
   /**
-   * Records that `node` does not count towards the mark. Quarantines the batch or stops this node if the remaining nodes are no quorum, or
-   * if callers already received the batch's results.
+   * Records that `node` does not count towards the quorum needed to skip the throwing commands. If the remaining nodes are no quorum, or
+   * callers already received the batch's results, it stops this node or quarantines the batch (halts execution there until an operator
+   * decides).
    */
-  #refute(node: string, answered = false): void {
-    const { slot, threw, said, isDisputed } = this.#pausedBatch as PausedBatch;
+  #excludeNode(node: string, answered = false): void {
+    const { slot, threw, said: reports, isDisputed } = this.#pausedBatch as PausedBatch;
     if (threw === undefined || this.#failure !== undefined) return;
-    said.set(node, false);
+    reports.set(node, false);
     const { acceptors, quorum } = this.roster;
-    if (!answered && quorum.isPhase1(new Set(acceptors.filter((each) => said.get(each) !== false)))) return;
+    if (!answered && quorum.isPhase1(new Set(acceptors.filter((each) => reports.get(each) !== false)))) return;
     if (!isDisputed && this.guard.quarantineThrowing(commandsOf(threw))) return;
     const [{ command, cause, what }] = threw as [CommandFailure];
     this.#failure = (this.#mayHaveExecuted(slot) ? replayFailedError : threwAloneError)(
       describeCommandPosition(slot, command, what),
       cause,
     );
-    // Callers may have the results, so this node must not count for a mark after its restart.
+    // Callers may already have the batch's results. Withdraw the record that the batch threw here before stopping, so that after a restart
+    // this node does not count towards the quorum for skipping it.
     if (!this.guard.withdrawThrow()) throw this.#failure;
   }
 
-  /** True if the mark may be requested: enough nodes throw, and any reachable node that executed the batch has had time to report it. */
-  get #mayAsk(): boolean {
+  /**
+   * True if this learner may ask the leader to skip the throwing commands: enough nodes throw, and any reachable node that executed the
+   * batch has had time to report it.
+   */
+  get #mayRequestMark(): boolean {
     if (this.#pausedBatch === undefined) return false;
-    const { said, since } = this.#pausedBatch;
+    const { said: reports, since } = this.#pausedBatch;
     const { acceptors, learners, quorum } = this.roster;
-    const haveAnswered = learners.every((node) => said.has(node)) || this.context.now() - since >= this.retry;
-    return haveAnswered && quorum.isPhase1(new Set(acceptors.filter((node) => said.get(node))));
+    const haveAnswered = learners.every((node) => reports.has(node)) || this.context.now() - since >= this.retryMs;
+    return haveAnswered && quorum.isPhase1(new Set(acceptors.filter((node) => reports.get(node))));
   }
 }
 

@@ -6,36 +6,53 @@ import type { LeaderContext } from '../parts.js';
 
 /** The leader's side of `ApplyErrorHandler`: writes the log entry (mark) that cancels the commands at which the state machine throws. */
 export class SkipMarkWriter {
-  /** The slot of the last mark written. Learners repeat their request until they see the mark. */
-  #mark = -1;
-  /** The slot of the last no-op that `extendLog` wrote. */
-  #filler = -1;
+  /**
+   * The slot of the last skip mark (an entry that cancels commands) that this leader wrote. Learners repeat their request until they see
+   * the mark, so no other is written until this slot is chosen.
+   */
+  #lastMarkSlot = -1;
+  /**
+   * The slot of the last no-op with which this leader filled the log for a waiting learner. Later requests add none until that slot is
+   * chosen.
+   */
+  #lastNoopSlot = -1;
 
   constructor(private readonly leader: Pick<LeaderContext, 'context' | 'roster' | 'options' | 'commit' | 'write'>) {}
 
-  /** Handles a learner's request for a mark. The log may get a duplicate mark, but not before the first is chosen. */
+  /**
+   * Handles a learner's request to cancel the commands at which the state machine throws, by writing a skip mark to the log. The log may
+   * get a duplicate mark, but not before the first is chosen.
+   */
   passOver({ slot, commands }: PassOver, { node }: Address): void {
     const { context, roster } = this.leader;
-    // The local learner replies to callers. Only if it throws too is it certain that no caller was given a result.
+    // If the leader's node has a learner, accept the request only from it. That learner replies to callers, so only its failure proves that
+    // no caller was given a result.
     const own = context.self.node;
     if (node === own || !roster.runs(own, 'learner')) this.cancelBatch({ slot, commands });
   }
 
-  /** Writes the mark, unless the previous mark is not chosen yet. */
+  /**
+   * Writes a skip mark, the log entry that cancels these commands of the batch in `slot`. Does nothing while the previous mark is not
+   * chosen yet.
+   */
   cancelBatch({ slot, commands }: Omit<CancelBatch, 'kind'>): void {
-    if (this.#mark >= this.leader.commit) return;
-    this.#mark = this.leader.write((time, firstBallot) => skippedCommandsEntry(time, firstBallot, { slot, commands })) ?? this.#mark;
+    if (this.#lastMarkSlot >= this.leader.commit) return;
+    this.#lastMarkSlot =
+      this.leader.write((time, firstBallot) => skippedCommandsEntry(time, firstBallot, { slot, commands })) ?? this.#lastMarkSlot;
   }
 
-  /** Writes no-ops up to `slot`, at most one window at a time. The learner repeats its request. */
+  /**
+   * Fills the log with no-ops up to `slot`, for a learner that cannot continue until that slot is chosen. Writes at most `window.slots` at
+   * a time; the learner repeats its request.
+   */
   extendLog({ slot }: ExtendLog): void {
     const { commit, options } = this.leader;
-    if (slot < commit || this.#filler >= commit) return;
+    if (slot < commit || this.#lastNoopSlot >= commit) return;
     const last = Math.min(slot, commit + options.window.slots - 1);
-    while (this.#filler < last) {
+    while (this.#lastNoopSlot < last) {
       const written = this.leader.write((time) => emptyEntry(EntryType.Noop, time));
       if (written === undefined) return;
-      this.#filler = written;
+      this.#lastNoopSlot = written;
     }
   }
 }

@@ -3,17 +3,18 @@ import type { Effects } from '../../../actor/effect.js';
 import { type Entry, EntryType, emptyEntry, VERSIONS_FORMAT } from '../../../replication/log/entry.js';
 import { type Ballot, eraOf } from '../../ballot.js';
 import type { ConsensusEvent } from '../../trace-events.js';
+import type { Roster } from '../members/membership-view.js';
 import { ReconfigurationFinalizer } from '../members/reconfiguration-finalizer.js';
-import type { Roster } from '../members/roster.js';
+import { ReconfigurationReporter } from '../members/reconfiguration-reporter.js';
 import type { MultiPaxosMessage, Read, Request } from '../messages.js';
 import type { MultiPaxosOptions } from '../options.js';
 import type { LeaderContext, LeaderPart, LeaderPartClass } from '../parts.js';
-import type { Placement } from '../placement.js';
-import { LinearizableReads } from '../reads/linearizable-reads.js';
-import type { Truncation } from '../snapshots/truncation.js';
-import { timeAfter } from '../time/found-time.js';
-import { LeaderAge } from '../time/leader-age.js';
-import { LeaderTime } from '../time/log-time.js';
+import { LinearizableReads } from '../reads/leader-read-confirmation.js';
+import type { Placement } from '../role-placement.js';
+import type { Truncation } from '../snapshots/log-truncation-policy.js';
+import { LeaderAge } from '../time/leader-deadline-enforcer.js';
+import { LeaderTime } from '../time/leader-log-time.js';
+import { timeAfter } from '../time/log-time-after-recovery.js';
 import { LogTimeResync } from '../time/log-time-resync.js';
 import { TickScheduler } from '../time/tick-scheduler.js';
 import { CheckQuorum, type UnresponsiveDependency } from './election/check-quorum.js';
@@ -21,16 +22,15 @@ import { Quiescence } from './election/quiescence.js';
 import type { PeerTracker } from './peer-tracker.js';
 import { entriesToRepropose, type Phase1Result } from './phase-1/phase-1.js';
 import { Backlog } from './phase-2/backlog.js';
-import { Barrier } from './phase-2/barrier.js';
-import { Decisions } from './phase-2/decisions.js';
+import { Decisions } from './phase-2/decision-announcer.js';
+import { Barrier } from './phase-2/leader-first-entry.js';
 import type { Phase2 } from './phase-2/phase-2.js';
 import type { Phase2Context } from './phase-2/phase-2-context.js';
-import { ReconfigurationReporter } from './status.js';
 import type { LeaderStrategies } from './strategies.js';
 
 const EMPTY_BYTES = new Uint8Array(0);
 
-/** The result of a won election. */
+/** The ballot, role assignment and membership version under which a node has won phase 1 and now leads. */
 interface ElectionResult {
   readonly ballot: Ballot;
   readonly placement: Placement;
@@ -39,15 +39,16 @@ interface ElectionResult {
 }
 
 /**
- * The active leader: runs phase 2 for new commands, the read index, log time and check-quorum. It is created after phase 1, and ends
- * permanently at the first higher ballot. A message that concerns only one of its components is sent to that component directly.
+ * The state of a node while it leads: runs phase 2 for new commands, confirms reads, timestamps entries, and checks that a quorum still
+ * responds. It is created after phase 1, and ends permanently at the first higher ballot. A message that concerns only one of its
+ * components is sent to that component directly.
  */
 export class ActiveLeader implements LeaderContext {
   readonly phase = 'active';
   readonly ballot: Ballot;
   /** Version of the membership configuration that this leader was elected under. */
   readonly version: number;
-  /** All slots below this one were executed by learners, and are not proposed again. */
+  /** The first slot that this leader proposes in. All lower slots were executed by learners, and are not proposed again. */
   readonly first: number;
   /** When this leader took office. */
   readonly since: number;
@@ -59,29 +60,32 @@ export class ActiveLeader implements LeaderContext {
   readonly logTime: LeaderTime;
   readonly ticks: TickScheduler;
   readonly #logTimeResync: LogTimeResync;
-  /** The leader's features, and the guard that the group was configured with. */
+  /**
+   * The leader's optional components, such as disk backpressure, followed by the `guard` strategy that the group was configured with. Each
+   * may refuse a request.
+   */
   readonly #parts: readonly LeaderPart[];
-  readonly settling: ReconfigurationFinalizer;
+  readonly reconfigurationFinalizer: ReconfigurationFinalizer;
   readonly placement: Placement;
   readonly #checkQuorum: CheckQuorum;
   readonly #age: LeaderAge;
-  readonly #idle: Quiescence;
+  readonly #quiescence: Quiescence;
   readonly #reconfigurationReporter: ReconfigurationReporter;
   /** The truncation point last sent to the acceptors. */
-  #truncated = 0;
+  #sentTruncation = 0;
 
   constructor(
     readonly context: ActorContext,
     readonly effects: Effects<MultiPaxosMessage>,
     readonly options: MultiPaxosOptions,
-    private readonly known: PeerTracker,
+    private readonly peerTracker: PeerTracker,
     { ballot, placement, version }: ElectionResult,
     phase1: Phase1Result,
     { phase2, confirmation, guard }: Pick<Required<LeaderStrategies>, 'phase2' | 'confirmation' | 'guard'>,
     parts: readonly LeaderPartClass[] = [],
   ) {
-    const { truncation, facts, clocks } = known;
-    const learner = known.learners.own;
+    const { truncation, nodeInfo, clocks } = peerTracker;
+    const learner = peerTracker.learners.own;
     const now = context.now();
     this.ballot = ballot;
     this.version = version;
@@ -99,31 +103,33 @@ export class ActiveLeader implements LeaderContext {
     this.backlog = new Backlog(context.self, effects, options.window);
     this.phase2 = phase2(leader);
     this.decisions = new Decisions(leader, this.phase2, this.backlog);
-    this.settling = new ReconfigurationFinalizer(leader);
-    this.barrier = new Barrier(leader, this.phase2, facts, this.backlog, learner, found);
+    this.reconfigurationFinalizer = new ReconfigurationFinalizer(leader);
+    this.barrier = new Barrier(leader, this.phase2, nodeInfo, this.backlog, learner, found);
     this.#age = new LeaderAge(leader, this.barrier);
     this.reads = new LinearizableReads(leader, this.phase2, this.decisions, confirmation);
     this.#checkQuorum = new CheckQuorum(context.self.node, placement, now);
     this.#parts = [...parts.map((Part) => new Part(this)), guard(leader)];
-    this.#idle = new Quiescence(context, placement, options);
+    this.#quiescence = new Quiescence(context, placement, options);
     this.#reconfigurationReporter = new ReconfigurationReporter(context, effects);
     const last = timeAfter(learner, phase1);
     this.logTime = new LeaderTime(context, effects, clocks, last, phase1.time ?? clocks.time);
     this.ticks = new TickScheduler(effects, () => this.logTime.stamp());
-    this.#logTimeResync = new LogTimeResync(context, effects, known, this.logTime, this.phase2, () => this.#writeTime());
-    // forget: the leader knows all that was chosen before it led
-    // forget: the leader knows that all below is chosen
+    this.#logTimeResync = new LogTimeResync(context, effects, peerTracker, this.logTime, this.phase2, () => this.#writeTime());
+    // Allow truncation only below the commit index, and only once this leader's first entry (barrier) is chosen, which shows that it knows
+    // all earlier decisions.
+    // Spec rule "forget: the leader knows all that was chosen before it led"
+    // Spec rule "forget: the leader knows that all below is chosen"
     truncation.limitTo(() => (this.barrier.isChosen ? this.commit : 0));
-    this.#tellLeaders();
-    for (const node of placement.proposers) this.#age.tell(node);
+    this.#heartbeatLeaders();
+    for (const node of placement.proposers) this.#age.sendTo(node);
     this.barrier.proposeAfter(entriesToRepropose(phase1, leader.stamp()), phase1.end);
-    this.#tellAcceptors();
-    this.barrier.chooseFormat(known.programs);
-    this.ticks.want(learner.deadline);
+    this.#heartbeatAcceptors();
+    this.barrier.chooseFormat(peerTracker.versions);
+    this.ticks.setDeadline(learner.deadline);
     this.#startHeartbeatTimer();
   }
 
-  /** The era of this leader's ballot, which determines the acceptors that count. */
+  /** The era of this leader's ballot: the number of the configuration whose acceptors count. */
   get era(): number {
     return eraOf(this.ballot);
   }
@@ -132,34 +138,34 @@ export class ActiveLeader implements LeaderContext {
     return this.phase2.commit;
   }
 
-  /** True while the group is quiesced, so that no heartbeats are sent. */
-  get isResting(): boolean {
-    return this.#idle.isResting;
+  /** True while the group is idle and this leader has stopped sending heartbeats (quiescence). */
+  get isQuiesced(): boolean {
+    return this.#quiescence.isQuiesced;
   }
 
   /** True if this leader may answer reads under its lease, for the node's status. Undefined if leases are disabled. */
   get lease(): boolean | undefined {
-    return this.reads.lease && !this.isResting;
+    return this.reads.lease && !this.isQuiesced;
   }
 
   // ── commands ───────────────────────────────────────────────────────────────────────────────────────────────────────
 
   request(request: Request): void {
     this.wake();
-    if (!this.#age.isMeant(request)) return;
+    if (!this.#age.isForThisLeader(request)) return;
     const { session, seq, origin } = request;
     if (seq > 0 && this.phase2.isOpen(session, seq)) return;
-    const isFull = this.backlog.isFull || this.known.truncation.bytes > this.options.logBytes;
+    const isFull = this.backlog.isFull || this.peerTracker.truncation.bytes > this.options.logBytes;
     if (isFull || !this.#parts.every((part) => part.takes?.(request) ?? true) || !this.backlog.request(request))
       this.effects.send(this.context.address('proposer', origin), { kind: 'busy', session, seq });
   }
 
-  /** Removes and returns the requests that are not proposed yet, and the ones that the next leader may not know of. */
+  /** Removes and returns the requests to hand over to the next leader: the queued ones, and proposed ones that its phase 1 may not find. */
   takeRequests(): readonly Request[] {
     return [...this.backlog.takeRequests(), ...(this.phase2.undecided ?? [])];
   }
 
-  /** Proposes this turn's requests in one Accept, and starts its reads as one batch. */
+  /** Proposes the queued requests together in one Accept, and starts the queued reads as one batch. */
   flush(): void {
     this.backlog.flushed();
     if (!this.barrier.isWaiting) {
@@ -168,36 +174,37 @@ export class ActiveLeader implements LeaderContext {
         .flatMap((request) => (this.#age.isInTime(request) ? [this.#entryOf(request)] : []));
       if (entries.length > 0) this.phase2.propose(entries);
     }
-    // read: it knows all that was chosen before it led
-    // readByLease: it knows all that was chosen before it led
+    // Serve reads only once this leader's first entry (barrier) is chosen, so that they see everything that earlier leaders committed.
+    // Spec rule "read: it knows all that was chosen before it led"
+    // Spec rule "readByLease: it knows all that was chosen before it led"
     if (this.barrier.isChosen) this.reads.begin(this.backlog.takeReads());
   }
 
   #entryOf({ session, seq, floor, origin, learner, payload, ballot, until: last }: Request): Entry {
     const { firstBallot } = this.barrier;
     const time = this.logTime.stamp();
-    const isQuestion = seq > 0 && payload.length === 0;
-    const until = firstBallot === undefined ? undefined : isQuestion ? 0 : ballot === undefined ? last : undefined;
+    const isOutcomeQuery = seq > 0 && payload.length === 0;
+    const until = firstBallot === undefined ? undefined : isOutcomeQuery ? 0 : ballot === undefined ? last : undefined;
     const type = seq === 0 ? EntryType.Open : EntryType.Batch;
-    // propose: nothing that was given up
-    // After its deadline a batch is proposed only to determine its outcome, so its commands are omitted.
-    const asked = until !== undefined && until < time ? EMPTY_BYTES : payload;
-    return { type, time, session, seq, floor, origin, learner, payload: asked, firstBallot, until };
+    // Omit the commands of an expired batch. After its deadline, a batch is proposed only to determine its outcome.
+    // Spec rule "propose: nothing that was given up"
+    const commands = until !== undefined && until < time ? EMPTY_BYTES : payload;
+    return { type, time, session, seq, floor, origin, learner, payload: commands, firstBallot, until };
   }
 
   accepted(node: string, first: number, count: number): void {
-    this.#checkQuorum.heard(node, this.context.now());
+    this.#checkQuorum.markSeen(node, this.context.now());
     this.phase2.accepted(node, first, count);
   }
 
   // ── features ───────────────────────────────────────────────────────────────────────────────────────────────────────
 
   get roster(): Roster {
-    return this.known.roster;
+    return this.peerTracker.roster;
   }
 
   get truncation(): Truncation {
-    return this.known.truncation;
+    return this.peerTracker.truncation;
   }
 
   write(entry: (time: number, firstBallot: string | undefined) => Entry): number | undefined {
@@ -216,18 +223,18 @@ export class ActiveLeader implements LeaderContext {
   // ── members ────────────────────────────────────────────────────────────────────────────────────────────────────────
 
   /** Returns true if the node's acceptor has replied at or after `since`. */
-  hasHeard(node: string, since: number): boolean {
+  hasReplied(node: string, since: number): boolean {
     return this.#checkQuorum.since(since).has(node);
   }
 
   /**
-   * Returns the nodes that have not confirmed support for `format`, ignoring the nodes in `leave`. If there are none, switches the log to
+   * Returns the nodes that have not confirmed support for `format`, ignoring the nodes in `excluded`. If there are none, switches the log to
    * that format.
    */
-  missingFor(format: number, leave: readonly string[]): readonly string[] {
+  missingFor(format: number, excluded: readonly string[]): readonly string[] {
     if (this.barrier.format >= format) return [];
-    const missing = this.known.facts.missing(
-      this.known.facts.nodes.filter((node) => !leave.includes(node)),
+    const missing = this.peerTracker.nodeInfo.missing(
+      this.peerTracker.nodeInfo.nodes.filter((node) => !excluded.includes(node)),
       format,
     );
     if (missing.length === 0) this.barrier.switchTo(format);
@@ -242,23 +249,29 @@ export class ActiveLeader implements LeaderContext {
   }
 
   heard(node: string, round: number, end: number): void {
-    if (!this.reads.heard(node, round, end)) return;
-    this.#idle.heard(node, round);
+    if (!this.reads.onHeartbeatAck(node, round, end)) return;
+    this.#quiescence.onHeartbeatAck(node, round);
     this.barrier.heartbeatAnswered(node);
-    this.#checkQuorum.heard(node, this.context.now());
+    this.#checkQuorum.markSeen(node, this.context.now());
   }
 
   // ── formats of the log, and versions of the state machine ──────────────────────────────────────────────────────────
 
-  /** Activates the newest state machine version that all learners support, once all nodes support the log format that this needs. */
-  putVersionInForce(): void {
-    const { common } = this.known.programs;
+  /**
+   * Activates the newest state machine version that all learners support. Waits until all nodes support the log format that can record
+   * versions (`VERSIONS_FORMAT`).
+   */
+  activateVersion(): void {
+    const { common } = this.peerTracker.versions;
     if (common === 1 || this.barrier.isWaiting || this.missingFor(VERSIONS_FORMAT, []).length > 0) return;
     this.wake();
-    this.barrier.putInForce(common);
+    this.barrier.activateVersion(common);
   }
 
-  /** Switches to a format that the log already has, or that all nodes support. */
+  /**
+   * Raises the log format (the version of the entries' encoding) in which this leader proposes. The log must already have that format, or
+   * all nodes must support it.
+   */
   switchTo(format: number): void {
     if (format > this.barrier.format) this.wake();
     this.barrier.switchTo(format);
@@ -267,64 +280,75 @@ export class ActiveLeader implements LeaderContext {
   // ── time ───────────────────────────────────────────────────────────────────────────────────────────────────────────
 
   /**
-   * Sends the heartbeat, and resends unanswered proposals. If the quorum or the local disk has been silent for `patience` ms, sends nothing
-   * and returns which. `mayRest` is true if this group may quiesce.
+   * Sends the heartbeat, and resends unanswered proposals. If the quorum or the local disk has been silent for `timeoutMs` ms, sends
+   * nothing and returns which. `mayQuiesce` is true if this group may stop its heartbeats when idle.
    */
-  heartbeatTimer(patience: number, mayRest: boolean): UnresponsiveDependency | undefined {
-    const { changes, facts } = this.known;
+  heartbeatTimer(timeoutMs: number, mayQuiesce: boolean): UnresponsiveDependency | undefined {
+    const { changes, nodeInfo } = this.peerTracker;
     const waitsFor = changes.waitsFor(this);
     this.#reconfigurationReporter.look(waitsFor);
     const now = this.context.now();
-    if (this.#idle.isResting) this.#resume();
-    const silent = this.#checkQuorum.silent(now, patience);
+    if (this.#quiescence.isQuiesced) this.#resume();
+    const silent = this.#checkQuorum.unresponsive(now, timeoutMs);
     if (silent !== undefined) return silent;
-    const alive = this.#checkQuorum.since(now - patience);
+    const alive = this.#checkQuorum.since(now - timeoutMs);
     for (const part of this.#parts) part.beat?.(alive);
-    this.barrier.chooseFormat(this.known.programs);
-    facts.refresh();
-    if (this.barrier.isChosen) this.#logTimeResync.look();
-    if (!this.#logTimeResync.isBusy) this.logTime.look();
+    this.barrier.chooseFormat(this.peerTracker.versions);
+    nodeInfo.refresh();
+    if (this.barrier.isChosen) this.#logTimeResync.tick();
+    if (!this.#logTimeResync.isBusy) this.logTime.checkSkew();
     const { commit, next } = this.phase2;
     const isDone =
       waitsFor === undefined && !changes.isRetired && !this.#logTimeResync.isBusy && commit === next && this.backlog.requests === 0;
-    const isIdle = mayRest && isDone && this.barrier.isChosen && !this.#parts.some((part) => part.isBusy);
-    this.#idle.look(isIdle, next, (node) => (this.placement.acceptors.includes(node) ? alive.has(node) : facts.answers(node)));
-    if (!this.#idle.isResting) this.#heartbeat();
+    const isIdle = mayQuiesce && isDone && this.barrier.isChosen && !this.#parts.some((part) => part.isBusy);
+    this.#quiescence.update(isIdle, next, (node) =>
+      this.placement.acceptors.includes(node) ? alive.has(node) : nodeInfo.isResponsive(node),
+    );
+    if (!this.#quiescence.isQuiesced) this.#heartbeat();
     else if (this.context.tracing) this.effects.trace({ event: 'rest', ballot: this.ballot } satisfies ConsensusEvent);
     this.phase2.beat(now, alive, this.barrier.isChosen);
-    // Resume the requests that the throttle has held back.
+    // Try again to propose the queued requests, which the rate limit on proposals may have held back.
     if (this.backlog.requests > 0) this.backlog.resume();
     this.#startHeartbeatTimer();
     return undefined;
   }
 
-  /** Restarts heartbeats if the leader is quiesced. Called when there is work, or when another node doubts that this one leads. */
+  /**
+   * Restarts heartbeats if the leader had stopped them because the group was idle. Called when there is work, or when another node doubts
+   * that this one leads.
+   */
   wake(): void {
-    const { isResting } = this.#idle;
-    if (isResting) this.#resume();
-    this.#idle.busy();
-    if (!isResting) return;
+    const { isQuiesced } = this.#quiescence;
+    if (isQuiesced) this.#resume();
+    this.#quiescence.busy();
+    if (!isQuiesced) return;
     if (this.context.tracing) this.effects.trace({ event: 'wake', ballot: this.ballot } satisfies ConsensusEvent);
     this.#heartbeat();
     this.#startHeartbeatTimer();
   }
 
-  /** Wakes a quiesced leader if a node's silence leaves no phase-2 quorum alive. */
+  /** Handles a node that has fallen silent. An idle leader restarts its heartbeats if no phase-2 quorum is left alive. */
   nodeSilent(): void {
-    if (this.#idle.isResting && !this.placement.quorum.isPhase2(this.#idle.here)) this.wake();
+    if (this.#quiescence.isQuiesced && !this.placement.quorum.isPhase2(this.#quiescence.liveAcceptors)) this.wake();
   }
 
-  /** Wakes a quiesced leader if a learner's progress lets the acceptors truncate more. */
-  learnerTold(): void {
-    if (this.isResting && this.known.truncation.below !== this.#truncated) this.wake();
+  /**
+   * Restarts an idle leader's heartbeats if a learner's progress lets the acceptors truncate more of the log, because heartbeats carry the
+   * truncation point.
+   */
+  onLearnerProgress(): void {
+    if (this.isQuiesced && this.peerTracker.truncation.below !== this.#sentTruncation) this.wake();
   }
 
-  /** Ends quiescence. No acceptor was asked in the meantime, so only acceptors whose nodes are down count as silent. */
+  /**
+   * Ends the idle period without heartbeats (quiescence). No acceptor was asked for a reply during it, so check-quorum counts all whose
+   * nodes are up as having just replied.
+   */
   #resume(): void {
-    const { here } = this.#idle;
+    const { liveAcceptors } = this.#quiescence;
     const { acceptors, quorum } = this.placement;
-    for (const node of quorum.isPhase2(here) ? here : acceptors) this.#checkQuorum.heard(node, this.context.now());
-    this.#idle.resume();
+    for (const node of quorum.isPhase2(liveAcceptors) ? liveAcceptors : acceptors) this.#checkQuorum.markSeen(node, this.context.now());
+    this.#quiescence.resume();
   }
 
   tickTimer(): void {
@@ -334,19 +358,22 @@ export class ActiveLeader implements LeaderContext {
     this.phase2.propose([this.#tick(time)]);
   }
 
-  /** Steps log time forward to the wall clocks, which an operator has confirmed as correct. */
+  /** Makes log time, the timestamp on new entries, jump forward to the nodes' wall clocks, which an operator has confirmed as correct. */
   believeClocks(): void {
     this.wake();
-    this.#logTimeResync.ask();
+    this.#logTimeResync.start();
   }
 
-  /** Proposes a tick after log time was stepped forward. */
+  /** Proposes a tick, an entry with only a timestamp, so that replicas see the new log time after it jumped forward. */
   #writeTime(): void {
     const time = this.ticks.due() ?? this.logTime.stamp();
     this.phase2.propose([this.#tick(time)]);
   }
 
-  /** A tick names its ballot, so that acceptors learn its time, and replicas ignore that time once the tick is superseded. */
+  /**
+   * Creates a tick, an entry that only advances log time. It names this leader's ballot, so that acceptors learn its time, and so that
+   * replicas ignore that time if a later leader has superseded the tick.
+   */
   #tick(time: number): Entry {
     return { ...emptyEntry(EntryType.Tick, time), firstBallot: this.barrier.firstBallot };
   }
@@ -358,27 +385,27 @@ export class ActiveLeader implements LeaderContext {
   }
 
   #heartbeat(): void {
-    this.#tellAcceptors();
-    this.#tellLeaders();
+    this.#heartbeatAcceptors();
+    this.#heartbeatLeaders();
   }
 
-  #tellAcceptors(): void {
-    this.#truncated = this.known.truncation.below;
-    this.reads.heartbeat((node, round) => this.#idle.invites(node, round));
+  #heartbeatAcceptors(): void {
+    this.#sentTruncation = this.peerTracker.truncation.below;
+    this.reads.heartbeat((node, round) => this.#quiescence.invites(node, round));
   }
 
-  #tellLeaders(): void {
+  #heartbeatLeaders(): void {
     const { commit } = this.phase2;
-    const reign = this.#age.forLeaders();
+    const leaderClock = this.#age.forLeaders();
     for (const node of this.placement.leaders) {
       if (node === this.context.self.node) continue;
       const leader = this.context.address('leader', node);
-      if (reign !== undefined) this.effects.send(leader, reign);
-      this.effects.send(leader, { kind: 'leading', ballot: this.ballot, commit, rests: this.#idle.invites(node) });
+      if (leaderClock !== undefined) this.effects.send(leader, leaderClock);
+      this.effects.send(leader, { kind: 'leading', ballot: this.ballot, commit, rests: this.#quiescence.invites(node) });
     }
   }
 
   #startHeartbeatTimer(): void {
-    this.effects.startTimer('heartbeat', this.#idle.pause, { kind: 'heartbeatTimer' });
+    this.effects.startTimer('heartbeat', this.#quiescence.heartbeatDelayMs, { kind: 'heartbeatTimer' });
   }
 }

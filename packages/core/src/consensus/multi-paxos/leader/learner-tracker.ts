@@ -1,10 +1,9 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
-import { FOUNDER_GENERATION, type Member } from '../../../replication/log/membership.js';
-import type { Roster } from '../members/roster.js';
+import { FOUNDER_GENERATION, type Member } from '../../../replication/log/membership-types-and-codecs.js';
+import type { Roster } from '../members/membership-view.js';
 import type { LearnerState, MultiPaxosMessage, Progress } from '../messages.js';
-import type { LastReport } from './election/pending-transfer.js';
-import type { Peer, Peers } from './peers.js';
+import type { Peer, Peers } from './peer-table.js';
 
 /** Interval in ms between a learner's progress reports. */
 export const PROGRESS_REPORT_INTERVAL_MS = 2000;
@@ -13,8 +12,14 @@ const LEARNER_SILENCE_TIMEOUT_MS = 2.5 * PROGRESS_REPORT_INTERVAL_MS;
 /** Time in ms after which the learners count as stuck, if none has made progress although there is more to execute. */
 const LEARNER_STALL_TIMEOUT_MS = 4 * PROGRESS_REPORT_INTERVAL_MS;
 
-/** Timeout for the next snapshot fragment, as a multiple of the election timeout. */
+/** How long an election waits for the local learner's next snapshot fragment while it catches up, as a multiple of the election timeout. */
 const FRAGMENT_TIMEOUT_FACTOR = 2;
+
+/** A learner's last progress report: it has executed all slots below `applied`. `at` is the arrival time in ms on this node's clock. */
+export interface LastReport {
+  readonly applied: number;
+  readonly at: number;
+}
 
 /**
  * A leader's progress tracker for learners: the latest state of the local learner, and the periodic reports of all learners. A leader
@@ -25,10 +30,16 @@ export class LearnerTracker {
   #own: LearnerState = { kind: 'learnerState', next: 0, behind: 0, fetched: 0, time: 0, format: 1, deadline: undefined };
   /** The log's format: the highest that any learner has reported. */
   #format = 1;
-  /** The furthest learner's position, and since when it has stayed there although more is chosen. */
-  #behind: { readonly applied: number; readonly since: number } | undefined;
-  /** The local learner's progress when an election was last postponed for it, and when its last snapshot fragment arrived. */
-  #awaited = { next: 0, fetched: 0, since: Number.NEGATIVE_INFINITY };
+  /**
+   * Detects stuck learners: the slot that the most advanced learner has reached, and since when it has stayed there although more is
+   * chosen.
+   */
+  #stalled: { readonly applied: number; readonly since: number } | undefined;
+  /**
+   * Shows whether the local learner is still catching up, which postpones an election: its next slot and its count of fetched snapshot
+   * fragments at the last check, and when that count last grew.
+   */
+  #lastCatchUp = { next: 0, fetched: 0, since: Number.NEGATIVE_INFINITY };
 
   constructor(
     private readonly context: ActorContext,
@@ -49,10 +60,11 @@ export class LearnerTracker {
   }
 
   /**
-   * Sends the leader's commit index to the local learner as soon as there is a leader. Otherwise the learner would get it through the
-   * acceptor, which must first be admitted, and a node that has just started would appear to be up to date.
+   * Sends the leader's commit index to the local learner as soon as there is a leader. Otherwise the learner would get it only through the
+   * local acceptor, which must first complete its startup check for data loss (enrolment), and a node that has just started would appear to
+   * be up to date.
    */
-  tellChosen(commit: number): void {
+  sendCommit(commit: number): void {
     if (this.#hasOwn && commit > this.#own.next) this.effects.send(this.context.address('learner'), { kind: 'leaderChose', commit });
   }
 
@@ -93,18 +105,21 @@ export class LearnerTracker {
 
   /** Returns the member's lag in slots at its last report, or Infinity if it has never reported. */
   behind({ node, data }: Pick<Member, 'node' | 'data'>): number {
-    const told = this.reportOf(node);
-    return told !== undefined && (data === FOUNDER_GENERATION || data === (told.by ?? data)) ? told.behind : Number.POSITIVE_INFINITY;
+    const report = this.reportOf(node);
+    return report !== undefined && (data === FOUNDER_GENERATION || data === (report.by ?? data)) ? report.behind : Number.POSITIVE_INFINITY;
   }
 
-  /** Handles a change of the node's generation. Discards its last report, unless that named the generation it applies to. */
-  isAnother(node: string): void {
+  /**
+   * Called when a node turns out to run on a new data directory (generation). Discards its learner's last report, unless that report named
+   * the generation it applies to.
+   */
+  onGenerationChange(node: string): void {
     const peer = this.peers.of(node);
     if (peer.learner?.by === undefined) peer.learner = undefined;
   }
 
   /** Returns the slot below which the node has everything in a durable snapshot, as last reported. */
-  heldBelow(node: string): number {
+  snapshottedBelow(node: string): number {
     return this.reportOf(node)?.snapshot ?? 0;
   }
 
@@ -112,14 +127,15 @@ export class LearnerTracker {
     return this.#format;
   }
 
-  /** The local learner's state, with the log's format. */
+  /** The local learner's last reported state, with `format` replaced by the highest log format that any learner has reported. */
   get own(): LearnerState {
     return { ...this.#own, format: this.#format };
   }
 
   /** All slots below this one are executed by the local learner or, if there is none, by all learners. */
   get executed(): number {
-    // The entries that only a learner under repair has executed must be proposed again, or no other learner could become its donor.
+    // While the local learner is replacing a wrong state, count only slots that another learner has executed too. The rest must be proposed
+    // again, or no other learner could get far enough to supply the replacement snapshot.
     if (this.#own.isRepairing) return Math.min(this.#own.next, Math.max(0, ...this.#sources.map((node) => this.executedBy(node))));
     return this.#hasOwn ? this.#own.next : Math.min(...this.roster.learners.map((node) => this.executedBy(node)));
   }
@@ -129,38 +145,41 @@ export class LearnerTracker {
    * learner has not executed, which just after a start may be the whole log. A learner that makes no progress may need a leader, so the
    * election does not wait for it.
    */
-  catchesUp(patience: number): boolean {
+  isCatchingUp(electionTimeoutMs: number): boolean {
     const { next, behind, fetched } = this.#own;
     const now = this.context.now();
-    const comesOn = next > this.#awaited.next;
-    const since = fetched > this.#awaited.fetched ? now : this.#awaited.since;
-    this.#awaited = { next, fetched, since };
-    return behind > 0 && (comesOn || now - since < FRAGMENT_TIMEOUT_FACTOR * patience);
+    const isProgressing = next > this.#lastCatchUp.next;
+    const since = fetched > this.#lastCatchUp.fetched ? now : this.#lastCatchUp.since;
+    this.#lastCatchUp = { next, fetched, since };
+    return behind > 0 && (isProgressing || now - since < FRAGMENT_TIMEOUT_FACTOR * electionTimeoutMs);
   }
 
   /**
-   * Returns why the learners cannot progress under a leader that took office at `since` with slot `first`, or undefined if they can. Only a
-   * new phase 1 resolves this.
+   * Returns why the learners are stuck, or undefined if they can progress. `since` is when the leader took office, and `first` is its first
+   * slot. Only a new phase 1, which proposes the missing entries again, resolves this.
    */
-  trouble({ first, since, commit }: { readonly first: number; readonly since: number; readonly commit: number }): string | undefined {
-    // A local learner has all entries, unless it is under repair.
+  stallReason({ first, since, commit }: { readonly first: number; readonly since: number; readonly commit: number }): string | undefined {
+    // A learner on the leader's node receives all chosen entries, so it cannot be stuck unless it is replacing its damaged or diverged
+    // state.
     if (this.#hasOwn && !this.#own.isRepairing) return undefined;
     const now = this.context.now();
-    // Every running learner has restarted since. A new phase 1 finds the missing entries in the votes, and proposes them again.
-    if (this.#isLost(first, since + PROGRESS_REPORT_INTERVAL_MS, now)) return 'no learner has what was chosen before this ballot';
-    // A single vote at a fast step proves nothing, and the learners that counted the votes may have restarted. A new phase 1 counts them
-    // again.
-    if (this.#areStuck(commit, since, now)) return 'no learner has what is chosen, nor can acceptors tell';
+    // Check whether restarts have left no running learner with the entries below this leader's `first` slot. A new phase 1 then finds those
+    // entries in the acceptors' votes, and proposes them again.
+    if (this.#isLost(first, since + PROGRESS_REPORT_INTERVAL_MS, now))
+      return 'no learner has the entries that were chosen before this ballot';
+    // In Fast Paxos, a single acceptor's vote does not show which entry was chosen, and the learners that counted the votes may have
+    // restarted. A new phase 1 counts them again.
+    if (this.#areStuck(commit, since, now)) return 'no learner has the chosen entries, and the acceptors cannot supply them';
     return undefined;
   }
 
   /**
-   * Returns true if all recent reports arrived after `since`, and none of these learners has executed everything below `slot`. No learner
-   * can then send the missing entries, although all once had them.
+   * Returns true if no running learner has executed everything below `slot`, judging by recent reports that all arrived after `since`. The
+   * learners once had these entries but have restarted, so none can send them to the others.
    */
   #isLost(slot: number, since: number, now: number): boolean {
-    const lately = this.#lately(now);
-    return lately.length > 0 && lately.every(({ applied, at }) => applied < slot && at > since);
+    const recent = this.#recentReports(now);
+    return recent.length > 0 && recent.every(({ applied, at }) => applied < slot && at > since);
   }
 
   /**
@@ -168,14 +187,14 @@ export class LearnerTracker {
    * the next entry, and no acceptor is certain which one was chosen. Must be called regularly.
    */
   #areStuck(commit: number, since: number, now: number): boolean {
-    const applied = Math.max(...this.#lately(now).map(({ applied }) => applied));
-    if (applied < 0 || applied >= commit) this.#behind = undefined;
-    else if (this.#behind?.applied !== applied) this.#behind = { applied, since: now };
-    return this.#behind !== undefined && now - Math.max(since, this.#behind.since) > LEARNER_STALL_TIMEOUT_MS;
+    const applied = Math.max(...this.#recentReports(now).map(({ applied }) => applied));
+    if (applied < 0 || applied >= commit) this.#stalled = undefined;
+    else if (this.#stalled?.applied !== applied) this.#stalled = { applied, since: now };
+    return this.#stalled !== undefined && now - Math.max(since, this.#stalled.since) > LEARNER_STALL_TIMEOUT_MS;
   }
 
   /** Returns the reports of the learners that have reported recently. */
-  #lately(now: number): readonly LastReport[] {
+  #recentReports(now: number): readonly LastReport[] {
     return this.#sources.flatMap((node) => this.reportOf(node) ?? []).filter(({ at }) => now - at < LEARNER_SILENCE_TIMEOUT_MS);
   }
 

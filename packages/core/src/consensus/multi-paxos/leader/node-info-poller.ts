@@ -3,18 +3,18 @@ import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import { NEWEST_FORMAT } from '../../../replication/log/entry.js';
 import type { AskNode, MultiPaxosMessage, NodeInfoResponse } from '../messages.js';
-import type { Placement } from '../placement.js';
+import type { Placement } from '../role-placement.js';
 import { SKEW_WARNING_MS } from '../time/cluster-clock.js';
-import { type Peer, Peers } from './peers.js';
+import { type Peer, Peers } from './peer-table.js';
 
-/** Time in ms for which a reply is valid. After that, the node may be running another version. */
+/** Time in ms for which a node's reply about its supported formats is trusted. After that, the node may be running another release. */
 const NODE_INFO_TTL_MS = 5000;
 /** Min interval in ms between two requests to a node. */
 const MIN_POLL_INTERVAL_MS = 100;
-/** Time in ms after which a possibly lost request is resent. */
+/** Time in ms after which an unanswered poll for a node's log formats and clock is sent again. */
 const POLL_RETRY_MS = 500;
 
-/** A request goes to the first of these roles that the node has. */
+/** The roles that can answer a poll, in order of preference: it is sent to the first of these that the node has. */
 const ROLES = ['acceptor', 'learner', 'leader', 'proposer'] as const;
 
 /**
@@ -35,18 +35,18 @@ export class NodeInfoPoller {
     return [...new Set([...acceptors, ...learners, ...leaders, ...proposers])];
   }
 
-  told(node: string, { format, clock }: Pick<NodeInfoResponse, 'format' | 'clock'>): void {
+  onNodeInfo(node: string, { format, clock }: Pick<NodeInfoResponse, 'format' | 'clock'>): void {
     const at = this.context.now();
     const peer = this.peers.of(node);
     // A reply that was long in transit, for example from a busy node, carries a stale clock reading.
-    const isPrompt = at - (peer.openSince ?? Number.NEGATIVE_INFINITY) < SKEW_WARNING_MS / 2;
-    peer.openSince = undefined;
-    peer.facts = { format, clock: clock - at, at, isPrompt, life: this.#lifeOf(node) };
+    const isPrompt = at - (peer.unansweredSince ?? Number.NEGATIVE_INFINITY) < SKEW_WARNING_MS / 2;
+    peer.unansweredSince = undefined;
+    peer.nodeInfo = { format, clock: clock - at, at, isPrompt, life: this.#incarnationOf(node) };
   }
 
   /** Returns true if the node has replied recently. */
-  answers(node: string): boolean {
-    return this.#lately(node) !== undefined;
+  isResponsive(node: string): boolean {
+    return this.#recentInfo(node) !== undefined;
   }
 
   hasReportedProgress(node: string): boolean {
@@ -55,56 +55,56 @@ export class NodeInfoPoller {
 
   /** Returns the nodes among `nodes` that have not recently confirmed support for `format`, and polls them. */
   missing(nodes: readonly string[], format: number): readonly string[] {
-    const missing = nodes.filter((node) => this.#knownBy(node) < format);
-    this.#ask(missing, MIN_POLL_INTERVAL_MS);
+    const missing = nodes.filter((node) => this.#confirmedFormat(node) < format);
+    this.#poll(missing, MIN_POLL_INTERVAL_MS);
     return missing;
   }
 
   /** Returns the newest format that all of `nodes` have recently confirmed, or format 1 if one of them has not replied. */
   commonFormat(nodes: readonly string[]): number {
-    return Math.min(...nodes.map((node) => Math.max(1, this.#knownBy(node))));
+    return Math.min(...nodes.map((node) => Math.max(1, this.#confirmedFormat(node))));
   }
 
   /** Polls the nodes whose last reply is old, and retries the ones that have not replied, because a reconfiguration waits for them. */
   refresh(): void {
     const { nodes } = this;
-    const openSince = (node: string): number => this.peers.of(node).openSince ?? Number.POSITIVE_INFINITY;
+    const openSince = (node: string): number => this.peers.of(node).unansweredSince ?? Number.POSITIVE_INFINITY;
     const open = nodes.filter((node) => Number.isFinite(openSince(node)));
-    // Retry the oldest unanswered request first.
-    this.#ask(
+    // Poll the nodes that have not replied again, starting with the one whose reply has been outstanding the longest.
+    this.#poll(
       open.sort((a, b) => openSince(a) - openSince(b)),
       POLL_RETRY_MS,
     );
-    this.#ask(nodes, NODE_INFO_TTL_MS / 2);
+    this.#poll(nodes, NODE_INFO_TTL_MS / 2);
   }
 
   /** Polls all acceptors for their clocks, however recently they replied. */
-  askClocks(): void {
-    this.#ask(this.placement.acceptors, 0);
+  pollClocks(): void {
+    this.#poll(this.placement.acceptors, 0);
   }
 
   /** Returns the newest format that the node has recently confirmed, or 0. A node that has restarted since may run an older version. */
-  #knownBy(node: string): number {
-    const told = this.#lately(node);
-    return told !== undefined && told.life === this.#lifeOf(node) ? told.format : 0;
+  #confirmedFormat(node: string): number {
+    const info = this.#recentInfo(node);
+    return info !== undefined && info.life === this.#incarnationOf(node) ? info.format : 0;
   }
 
-  #lifeOf(node: string): number | undefined {
+  #incarnationOf(node: string): number | undefined {
     return this.context.pulseOf?.(node)?.life;
   }
 
-  #lately(node: string): Peer['facts'] {
-    const { facts } = this.peers.of(node);
-    return facts !== undefined && facts.at >= this.context.now() - NODE_INFO_TTL_MS ? facts : undefined;
+  #recentInfo(node: string): Peer['nodeInfo'] {
+    const { nodeInfo } = this.peers.of(node);
+    return nodeInfo !== undefined && nodeInfo.at >= this.context.now() - NODE_INFO_TTL_MS ? nodeInfo : undefined;
   }
 
-  #ask(nodes: readonly string[], pause: number): void {
+  #poll(nodes: readonly string[], minIntervalMs: number): void {
     const now = this.context.now();
     for (const node of nodes) {
       const peer = this.peers.of(node);
-      if (now - (peer.askedAt ?? Number.NEGATIVE_INFINITY) < pause) continue;
+      if (now - (peer.askedAt ?? Number.NEGATIVE_INFINITY) < minIntervalMs) continue;
       peer.askedAt = now;
-      peer.openSince ??= now;
+      peer.unansweredSince ??= now;
       const role = ROLES.find((each) => this.placement[`${each}s`].includes(node));
       if (role !== undefined) this.effects.send(this.context.address(role, node), { kind: 'askNode' });
     }
@@ -119,7 +119,7 @@ export class NodeInfoResponder {
     private readonly format: number = NEWEST_FORMAT,
   ) {}
 
-  askNode(_question: AskNode, asker: Address): void {
-    this.effects.send(asker, { kind: 'tellNode', format: this.format, clock: Math.max(0, Math.floor(this.context.wallClock())) });
+  askNode(_request: AskNode, sender: Address): void {
+    this.effects.send(sender, { kind: 'tellNode', format: this.format, clock: Math.max(0, Math.floor(this.context.wallClock())) });
   }
 }

@@ -1,23 +1,26 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
-import { MemberChanges } from '../members/member-changes.js';
-import type { Roster } from '../members/roster.js';
+import type { Roster } from '../members/membership-view.js';
+import { MemberChanges } from '../members/reconfiguration-coordinator.js';
 import type { MultiPaxosMessage } from '../messages.js';
 import type { MultiPaxosOptions } from '../options.js';
-import { Truncation } from '../snapshots/truncation.js';
+import { Truncation } from '../snapshots/log-truncation-policy.js';
 import { ClusterClock } from '../time/cluster-clock.js';
 import { VersionTracker } from '../versions/version-tracker.js';
 import { LearnerTracker } from './learner-tracker.js';
 import { NodeInfoPoller } from './node-info-poller.js';
-import { Peers } from './peers.js';
+import { Peers } from './peer-table.js';
 
-/** Everything that the leader role tracks about other nodes, whether or not it is the active leader. */
+/**
+ * The leader role's trackers of other nodes: learner progress, snapshots, log formats, clocks, state machine versions and membership
+ * changes. They run whether or not this node leads.
+ */
 export class PeerTracker {
   readonly learners: LearnerTracker;
   readonly truncation: Truncation;
-  readonly facts: NodeInfoPoller;
+  readonly nodeInfo: NodeInfoPoller;
   readonly clocks: ClusterClock;
-  readonly programs: VersionTracker;
+  readonly versions: VersionTracker;
   readonly changes: MemberChanges;
 
   constructor(
@@ -30,9 +33,9 @@ export class PeerTracker {
     const peers = new Peers();
     this.learners = new LearnerTracker(context, effects, roster, peers);
     this.truncation = new Truncation(learners, needed, options.tail, options.logBytes);
-    this.facts = new NodeInfoPoller(context, effects, roster, peers);
+    this.nodeInfo = new NodeInfoPoller(context, effects, roster, peers);
     this.clocks = new ClusterClock(context, effects, roster, peers);
-    this.programs = new VersionTracker(context, roster, peers);
-    this.changes = new MemberChanges(context, effects, roster, this.learners, this.facts, options, peers);
+    this.versions = new VersionTracker(context, roster, peers);
+    this.changes = new MemberChanges(context, effects, roster, this.learners, this.nodeInfo, options, peers);
   }
 }

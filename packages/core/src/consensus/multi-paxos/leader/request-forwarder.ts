@@ -1,7 +1,7 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
 import { randomBelow } from '../../../actor/random.js';
-import type { Roster } from '../members/roster.js';
+import type { Roster } from '../members/membership-view.js';
 import type { ChangeMembers, LeaderClock, MultiPaxosMessage, Read, Request, SwitchFormat } from '../messages.js';
 import { ReadQueue, RequestQueue } from './phase-2/backlog.js';
 
@@ -10,7 +10,7 @@ const MAX_HOPS = 2;
 /** Max number of reads that wait for the next leader. */
 const MAX_HELD_READS = 4096;
 
-/** A handler of proposers' requests. */
+/** Receives proposers' command batches and reads: either the active leader, or the forwarder that passes them on to it. */
 export interface RequestHandler {
   request(request: Request): void;
   read(read: Read): void;
@@ -27,7 +27,7 @@ export class RequestForwarder implements RequestHandler {
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
-    /** Provides the leader's node, if it has made contact recently. */
+    /** Provides the leader's node, if it has made contact recently (`freshLeader`), and its ballot and time in office (`reign`). */
     private readonly state: { readonly freshLeader: string | undefined; readonly reign: Omit<LeaderClock, 'kind'> | undefined },
     private readonly roster: Roster,
   ) {}
@@ -38,19 +38,19 @@ export class RequestForwarder implements RequestHandler {
   }
 
   request(request: Request): void {
-    if (!this.#forwarded(request)) this.#requests.add(request);
+    if (!this.#tryForward(request)) this.#requests.add(request);
   }
 
   read(read: Read): void {
-    if (!this.#forwarded(read)) this.#reads.add(read);
+    if (!this.#tryForward(read)) this.#reads.add(read);
   }
 
-  switchFormat(wish: SwitchFormat): void {
-    this.#forwarded(wish);
+  switchFormat(message: SwitchFormat): void {
+    this.#tryForward(message);
   }
 
-  changeMembers(wish: ChangeMembers): void {
-    this.#forwarded(wish);
+  changeMembers(message: ChangeMembers): void {
+    this.#tryForward(message);
   }
 
   /** Drains the queues once there is a leader. Passes the requests to `requestHandler`, this node's active leader, or else forwards them. */
@@ -60,7 +60,7 @@ export class RequestForwarder implements RequestHandler {
   }
 
   /** If this node may no longer lead, returns a random node that may, and sends the membership to the requesting proposer. */
-  #elsewhere(origin: string): string | undefined {
+  #fallbackLeader(origin: string): string | undefined {
     const { mayLead: leaders, membership } = this.roster;
     if (leaders.includes(this.context.self.node) || membership.newest.version === 0) return undefined;
     this.effects.send(this.context.address('proposer', origin), { kind: 'members', membership });
@@ -68,17 +68,18 @@ export class RequestForwarder implements RequestHandler {
   }
 
   /** Forwards the message. Returns false if no leader is known. */
-  #forwarded(message: Request | Read | SwitchFormat | ChangeMembers): boolean {
-    const known = this.state.freshLeader;
-    const leader = known ?? this.#elsewhere(message.origin);
+  #tryForward(message: Request | Read | SwitchFormat | ChangeMembers): boolean {
+    const knownLeader = this.state.freshLeader;
+    const leader = knownLeader ?? this.#fallbackLeader(message.origin);
     if (leader === undefined) return false;
     this.context.watchNodes?.();
     if (message.hops < MAX_HOPS) {
       this.effects.send(this.context.address('leader', leader), { ...message, hops: message.hops + 1 });
-      if (known !== undefined && message.kind === 'request') this.#tellReign(message);
+      if (knownLeader !== undefined && message.kind === 'request') this.#sendLeaderClock(message);
       // Redirect only to a known leader. A merely eligible node might redirect back, and the proposer would alternate between the two
       // without a pause.
-      if (known !== undefined) this.effects.send(this.context.address('proposer', message.origin), { kind: 'leaderIs', node: known });
+      if (knownLeader !== undefined)
+        this.effects.send(this.context.address('proposer', message.origin), { kind: 'leaderIs', node: knownLeader });
     }
     return true;
   }
@@ -87,7 +88,7 @@ export class RequestForwarder implements RequestHandler {
    * Sends the leader's ballot and clock to the proposer of a request that names another ballot or has expired. The leader refuses such a
    * request, and may be unable to reach the proposer.
    */
-  #tellReign({ origin, ballot, until = 0 }: Request): void {
+  #sendLeaderClock({ origin, ballot, until = 0 }: Request): void {
     const { reign } = this.state;
     if (reign === undefined || (ballot === reign.ballot && until >= reign.time)) return;
     this.effects.send(this.context.address('proposer', origin), { kind: 'reignIs', ...reign });

@@ -3,14 +3,14 @@ import type { Random } from '../../../actor/random.js';
 import { ConfigurationError } from '../../../errors.js';
 import { ElectionTimeout, type TimeoutPolicy } from '../../election/election-timeout.js';
 import type { JointQuorum } from '../../membership/joint-quorum.js';
-import type { Roster } from '../members/roster.js';
+import type { Roster } from '../members/membership-view.js';
 import type { Request } from '../messages.js';
 import type { MultiPaxosOptions } from '../options.js';
-import { HighestVotes, type Picks } from './phase-1/pick.js';
+import { HighestVotes, type Picks } from './phase-1/value-selection.js';
 import { type Phase2, Proposals } from './phase-2/phase-2.js';
 import type { Phase2Context } from './phase-2/phase-2-context.js';
 
-/** The input of an `Election`: a potential leader's view of the group's nodes. */
+/** What the strategy that ranks a group's preferred leaders (`Election`) is given: the group's name, its nodes and their progress. */
 export interface Candidates {
   /** The name of the group. */
   readonly group: string;
@@ -34,8 +34,9 @@ export type Election = (candidates: Candidates) => readonly string[];
 export type BackOffRule = (bounds: MultiPaxosOptions['election'], random: Random) => TimeoutPolicy;
 
 /**
- * Selects how the leader confirms its leadership for the reads of a turn: by its `lease` if it holds one, or by `index`, asking a quorum.
- * Both are safe, because a leader without a lease asks anyway. Leases are held only with `multiPaxos({ reads: 'lease' })`.
+ * Selects how the leader confirms that it still leads before it answers a batch of linearizable reads: by its `lease` if it holds one, or
+ * by `index`, asking a quorum. Both are safe, because a leader without a lease asks anyway. Leases are held only with `multiPaxos({ reads:
+ * 'lease' })`.
  */
 export type Confirmation = () => 'lease' | 'index';
 
@@ -55,13 +56,16 @@ export interface LeaderStrategies {
   readonly backOff?: BackOffRule;
   /** Decides from the acceptors' votes which values to propose after phase 1. Default: `HighestVotes`. */
   readonly picks?: (jointQuorum: JointQuorum) => Picks;
-  /** The active leader's phase 2. Default: `Proposals`. A group with a custom one never quiesces: it sends heartbeats even while idle. */
+  /**
+   * Creates the active leader's phase 2. Default: `Proposals`. With a custom one, the leader keeps sending heartbeats even while the group
+   * is idle.
+   */
   readonly phase2?: (leader: Phase2Context) => Phase2;
-  /** Selects how reads are confirmed. Default: by a lease, if the leader holds one. */
+  /** Selects how the leader confirms that it still leads before it serves linearizable reads. Default: by its lease, if it holds one. */
   readonly confirmation?: Confirmation;
   /**
-   * Decides which requests are accepted, among the ones that the leader's features allow. Default: all. A new guard is created for each
-   * ballot.
+   * Decides which requests the leader accepts, in addition to its built-in checks such as disk backpressure. Default: all. A new guard is
+   * created for each ballot.
    */
   readonly guard?: (leader: Phase2Context) => Guard;
 }
@@ -82,7 +86,7 @@ const STRATEGY_NAMES = new Set<string>();
 
 /**
  * Defines a strategy that groups can replace. Call the returned function with the replacement, and give the resulting part to the group. A
- * protocol that lists `name` in `takes` receives the replacement in its `ways`, under that name.
+ * protocol that lists `name` in `takes` receives the replacement in its `strategies`, under that name.
  */
 export const defineStrategy = <Way>(name: string): ((value: Way) => ContainerModule) => {
   STRATEGY_NAMES.add(name);
@@ -109,7 +113,7 @@ export const picks = defineStrategy<NonNullable<LeaderStrategies['picks']>>('pic
  */
 export const phase2 = defineStrategy<NonNullable<LeaderStrategies['phase2']>>('phase2');
 
-/** Creates the part that selects how a group's reads are confirmed. */
+/** Creates the part that selects how a group's leader confirms linearizable reads: by its lease, or by asking a quorum. */
 export const confirmation = defineStrategy<Confirmation>('confirmation');
 
 /**
@@ -126,10 +130,10 @@ export const strategiesOf = (
   { name, takes = [] }: { readonly name: string; readonly takes?: readonly string[] | undefined },
   given: <T>(token: ServiceIdentifier<T>) => readonly T[],
 ): LeaderStrategies => {
-  const ways: Record<string, unknown> = {};
+  const strategies: Record<string, unknown> = {};
   for (const part of new Set([...STRATEGY_NAMES, ...takes])) {
-    const [defineStrategy, another] = given(tokenOf(part));
-    if (defineStrategy === undefined) continue;
+    const [strategy, another] = given(tokenOf(part));
+    if (strategy === undefined) continue;
     if (another !== undefined)
       throw new ConfigurationError('OVERLAPPING_PARTS', `a group was given more than one ${part}(…). Keep only one`);
     if (!takes.includes(part))
@@ -137,7 +141,7 @@ export const strategiesOf = (
         'OVERLAPPING_PARTS',
         `a group of ${name} does not accept ${part}(…): its protocol has no such part, or has its own built in. Remove it`,
       );
-    ways[part] = defineStrategy;
+    strategies[part] = strategy;
   }
-  return ways;
+  return strategies;
 };

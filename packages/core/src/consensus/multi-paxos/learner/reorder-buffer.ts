@@ -7,13 +7,16 @@ import { type Entry, sizeOfEntry } from '../../../replication/log/entry.js';
 export class ReorderBuffer {
   readonly #entries = new Map<number, Entry>();
   #bytes = 0;
-  /** All entries below this slot have been evicted, and no more will arrive. */
+  /** The buffer has evicted all entries below this slot. They are executed, and will not be added again. */
   #first = 0;
 
   constructor(
-    private readonly mostSlots: number,
-    private readonly mostBytes: number,
-    /** Returns true while the limits are lifted, because the learner is looking for a mark, which may be anywhere in the log. */
+    private readonly maxSlots: number,
+    private readonly maxBytes: number,
+    /**
+     * Returns true while the size limits are lifted. That is the case while the learner searches later slots for a skip mark (an entry that
+     * cancels commands), which may be anywhere in the log.
+     */
     private readonly isUnbounded: () => boolean = () => false,
   ) {}
 
@@ -21,7 +24,7 @@ export class ReorderBuffer {
   add(slot: number, entry: Entry): boolean {
     if (this.#entries.has(slot)) return true;
     const bytes = sizeOfEntry(entry);
-    const isFull = this.#entries.size >= this.mostSlots || this.#bytes + bytes > this.mostBytes;
+    const isFull = this.#entries.size >= this.maxSlots || this.#bytes + bytes > this.maxBytes;
     if (isFull && !this.isUnbounded()) return false;
     this.#entries.set(slot, entry);
     this.#bytes += bytes;
@@ -42,7 +45,7 @@ export class ReorderBuffer {
     return entry;
   }
 
-  forgetBelow(slot: number): void {
+  evictBelow(slot: number): void {
     if (slot <= this.#first) return;
     this.#first = slot;
     for (const old of this.#entries.keys()) if (old < slot) this.take(old);

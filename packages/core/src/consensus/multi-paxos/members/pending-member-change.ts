@@ -8,61 +8,69 @@ import type { LeaderHint } from '../proposer/leader-hint.js';
  * change is done or refused.
  */
 export class PendingMemberChange {
-  #wish: { readonly id: number; readonly changes: Changes; readonly deadline: number } | undefined;
-  #askAt = 0;
+  #request: { readonly id: number; readonly changes: Changes; readonly deadline: number } | undefined;
+  #resendAt = 0;
   #reason = 'no leader has answered';
 
-  /** `options.retry` is the resend interval in ms. */
+  /** `options.retry` is the interval in ms at which the membership change request is resent to the leader. */
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly belief: LeaderHint,
+    private readonly leaderHint: LeaderHint,
     private readonly options: { readonly retry: number },
   ) {}
 
   get isBusy(): boolean {
-    return this.#wish !== undefined;
+    return this.#request !== undefined;
   }
 
   /** Human-readable reason why the change is still pending; undefined if none was requested at this node. */
   get waitsFor(): string | undefined {
-    return this.#wish && this.#reason;
+    return this.#request && this.#reason;
   }
 
-  /** Starts a change. The client ensures that only one is pending at a time. */
+  /** Starts sending an operator's membership change request to the leader. The client ensures that only one is pending at a time. */
   begin({ kind: _, deadline, ...changes }: MembersWish): void {
-    this.#wish = { id: this.context.random.uint32(), changes, deadline };
-    this.#askAt = 0;
-    this.look(this.context.now());
+    this.#request = { id: this.context.random.uint32(), changes, deadline };
+    this.#resendAt = 0;
+    this.tick(this.context.now());
   }
 
-  /** Handles a leader's response. */
+  /**
+   * Handles the leader's response to the membership change request: ends the request, or passes a new reason for waiting on to the client.
+   */
   answered({ id, status, reason }: MembersAre): void {
-    if (id !== this.#wish?.id) return;
+    if (id !== this.#request?.id) return;
     if (status !== 'waiting') return this.#end(status, reason);
     if (reason === this.#reason) return;
     this.#reason = reason;
-    this.#tell(status, reason);
+    this.#notifyClient(status, reason);
   }
 
   /** Called periodically. Resends the request when due, or ends it at its deadline. */
-  look(now: number): void {
-    if (this.#wish === undefined) return;
-    const { id, changes, deadline } = this.#wish;
+  tick(now: number): void {
+    if (this.#request === undefined) return;
+    const { id, changes, deadline } = this.#request;
     if (now >= deadline) return this.#end('late', this.#reason);
-    if (now < this.#askAt) return;
-    this.#askAt = now + this.options.retry;
+    if (now < this.#resendAt) return;
+    this.#resendAt = now + this.options.retry;
     const { node } = this.context.self;
-    this.effects.send(this.context.address('leader', this.belief.leader), { kind: 'changeMembers', origin: node, id, hops: 0, ...changes });
+    this.effects.send(this.context.address('leader', this.leaderHint.leader), {
+      kind: 'changeMembers',
+      origin: node,
+      id,
+      hops: 0,
+      ...changes,
+    });
   }
 
   #end(status: ChangeTold['status'], reason: string): void {
-    this.#wish = undefined;
+    this.#request = undefined;
     this.#reason = 'no leader has answered';
-    this.#tell(status, reason);
+    this.#notifyClient(status, reason);
   }
 
-  #tell(status: ChangeTold['status'], reason: string): void {
+  #notifyClient(status: ChangeTold['status'], reason: string): void {
     this.effects.send(this.context.address('client'), { kind: 'changeTold', status, reason });
   }
 }

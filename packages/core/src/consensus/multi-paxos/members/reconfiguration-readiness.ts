@@ -1,12 +1,13 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
-import type { Membership } from '../../../replication/log/membership.js';
+import type { Membership } from '../../../replication/log/membership-types-and-codecs.js';
 import type { Voters } from '../../membership/joint-quorum.js';
 import type { MultiPaxosMessage } from '../messages.js';
 
 /**
- * Checks that the acceptors are ready for the leader to move to the next era. Before the leader stops serving in its current era, a phase-1
- * and a phase-2 quorum of the new acceptors and a phase-1 quorum of the old ones must know the new era and respond. (`RULES.md` §4.5, C3)
+ * Checks that the acceptors are ready for the leader to move to the next configuration. Before the leader stops serving in the current one,
+ * a phase-1 and a phase-2 quorum of the new acceptors and a phase-1 quorum of the old ones must know the new configuration and respond.
+ * (`RULES.md` §4.5, C3)
  */
 export class ReconfigurationReadiness {
   readonly #nonce: number;
@@ -24,21 +25,22 @@ export class ReconfigurationReadiness {
 
   /** The acceptors that have not responded, from each configuration that still lacks a quorum. */
   get missing(): readonly string[] {
-    const waitedFor = [...(this.#isNextReady ? [] : [this.voters]), ...(this.#isLastReady ? [] : [this.before])];
+    const waitedFor = [...(this.#isNextReady ? [] : [this.voters]), ...(this.#isPreviousReady ? [] : [this.before])];
     return [...new Set(waitedFor.flatMap((voters) => voters.nodes.filter((node) => !voters.hasAnswered(node, this.#ready))))];
   }
 
   /**
-   * Returns the missing acceptors that an operator should check, preferring the unreachable ones. Reachable ones may merely be unable to
-   * vote until the unreachable ones have enrolled them.
+   * Returns the acceptors that a stalled reconfiguration should name to the operator: the unreachable ones among those that have not
+   * responded, or else all of those. Reachable ones may merely be unable to vote until the unreachable ones have answered their startup
+   * check for data loss (enrolment).
    */
-  silent(answers: (node: string) => boolean): readonly string[] {
+  unresponsive(isResponsive: (node: string) => boolean): readonly string[] {
     const { missing } = this;
-    const silent = missing.filter((node) => node !== this.context.self.node && !answers(node));
+    const silent = missing.filter((node) => node !== this.context.self.node && !isResponsive(node));
     return silent.length > 0 ? silent : missing;
   }
 
-  ask(): void {
+  sendProbes(): void {
     const { membership } = this;
     for (const node of this.missing) {
       const acceptor = this.context.address('acceptor', node);
@@ -47,21 +49,24 @@ export class ReconfigurationReadiness {
     }
   }
 
-  asks(nonce: number): boolean {
+  hasNonce(nonce: number): boolean {
     return nonce === this.#nonce;
   }
 
-  /** Records a response. Returns true once enough acceptors are ready. */
+  /**
+   * Records that the acceptor `voter` knows the new configuration. Returns true once enough old and new acceptors do for the leader to
+   * switch.
+   */
   answered(voter: string): boolean {
     this.#ready.add(voter);
-    return this.#isNextReady && this.#isLastReady;
+    return this.#isNextReady && this.#isPreviousReady;
   }
 
   get #isNextReady(): boolean {
     return this.voters.isPhase1(this.#ready) && this.voters.isPhase2(this.#ready);
   }
 
-  get #isLastReady(): boolean {
+  get #isPreviousReady(): boolean {
     return this.before.isPhase1(this.#ready);
   }
 }

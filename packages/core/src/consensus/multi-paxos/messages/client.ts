@@ -1,8 +1,7 @@
-import type { Outcome } from '../../../replication/log/batch.js';
-import type { CommandCall, QueryCall } from '../client/calls.js';
-import type { ChangeFeedCursor, StateCursor } from '../features/change-feed/cursors.js';
-import type { SnapshotFragment } from './any-role.js';
-import type { ChangePage, FormatIs, MembersAre, StateRefused } from './proposer.js';
+import type { Outcome } from '../../../replication/log/batch-encoding.js';
+import type { CommandCall, QueryCall } from '../client/pending-call-set.js';
+import type { ChangeFeedCursor, ChangePageResult, StateCursor, StateFragmentResult } from '../features/change-feed/cursor-types.js';
+import type { FormatIs, MembersAre } from './proposer.js';
 
 // Messages from the local proposer to the client. None of them leaves the node.
 
@@ -14,8 +13,8 @@ export type Settlement =
       readonly status: 'refused' | 'overloaded' | 'unknown';
       readonly reason: string;
       /**
-       * For an unknown outcome: the time in ms after which the command has either been executed or never will be. Absent if there is no
-       * such bound.
+       * For a command whose outcome is unknown: the time in ms after which it has either been executed or never will be. Absent if no
+       * deadline bounds that time.
        */
       readonly settledIn?: number;
     }
@@ -33,15 +32,18 @@ export interface Settled {
   readonly seen: number;
 }
 
-/** Sends a `Settled` to the client of this node. */
+/** A function by which the proposer reports the outcome of `calls` to the client of its node, in a `Settled` message. */
 export type Tell = (calls: Settled['calls'], settlement: Settlement) => void;
 
-/** The response to `Upgrade`. */
+/** The proposer's response to a request to upgrade the log's format (`Upgrade`). */
 export interface Upgraded {
   readonly kind: 'upgraded';
   /** True if the log has the newest format. */
   readonly isDone: boolean;
-  /** The last response from a leader; undefined if no leader that supports log formats has responded. */
+  /**
+   * The leader's last report of the log's format and of the nodes that block its upgrade; undefined if no leader that supports log formats
+   * has responded.
+   */
   readonly known: Omit<FormatIs, 'kind'> | undefined;
 }
 
@@ -58,14 +60,14 @@ export interface ChangeTold {
 export interface ReadSoFar {
   readonly kind: 'readSoFar';
   readonly reading: StateCursor;
-  readonly found: SnapshotFragment | { readonly node: string; readonly why: StateRefused['why'] | 'silent' };
+  readonly found: StateFragmentResult;
 }
 
 /** The page of changes that the client requested, or the reason why it is unavailable. */
 export interface ChangesRead {
   readonly kind: 'changesRead';
   readonly reading: ChangeFeedCursor;
-  readonly found: ChangePage | 'forgotten' | 'silent';
+  readonly found: ChangePageResult;
 }
 
 /** All messages that a client receives from the roles of its node. */

@@ -1,4 +1,4 @@
-import type { CommandCall } from '../client/calls.js';
+import type { CommandCall } from '../client/pending-call-set.js';
 import type { ProposalDeadline } from '../time/proposal-deadlines.js';
 
 /** A numbered batch of commands. It is retried as a unit and executed once as a unit. */
@@ -17,17 +17,28 @@ export interface Batch {
   sent: number;
   /** The time at which the batch was last sent. */
   sentAt: number;
-  /** True if the last send went to the leader. */
+  /**
+   * True if the batch was last sent to the leader rather than directly to other nodes, so that a missing reply can be blamed on the leader.
+   */
   isWithLeader: boolean;
   /** The earliest deadline among the batch's callers. */
   readonly deadline: number;
-  /** The ballot and deadline named in the last request; undefined if that request's deadline is checked against log time. */
+  /**
+   * The ballot under which the last request for this batch may be proposed, and its deadline on that leader's clock. Undefined if that
+   * request's deadline is checked against log time instead.
+   */
   named: ProposalDeadline | undefined;
-  /** The ballot and deadline of the batch's newest copies; undefined if no copy was restricted to one ballot. */
+  /**
+   * The newest ballot for which the batch's commands were sent, and their latest deadline on that leader's clock. Undefined if no
+   * transmission was restricted to one ballot.
+   */
   last: ProposalDeadline | undefined;
-  /** The ballot under which a copy was too late, as last reported by a learner. */
+  /** The ballot under which a transmission of this batch missed its deadline, as last reported by a learner. */
   lateAt: string | undefined;
-  /** The deadline, possibly infinite, of the copies that are checked against log time; undefined if there were none. */
+  /**
+   * The batch's deadline in log time, possibly infinite, for receivers that do not use the leader's clock. Undefined if the batch was never
+   * sent to such a receiver.
+   */
   until: number | undefined;
   readonly end: BatchOutcome;
 }
@@ -64,7 +75,9 @@ export class InFlightBatches {
   #bytes = 0;
   #commands = 0;
 
-  /** `span` is the max distance of a sequence number from the floor. `join` encodes commands into a payload. */
+  /**
+   * `span` limits how far a new batch's sequence number may be ahead of the lowest outstanding one. `join` encodes commands into a payload.
+   */
   constructor(
     private readonly span: number,
     private readonly join: (commands: readonly Uint8Array[]) => Uint8Array,
@@ -90,20 +103,20 @@ export class InFlightBatches {
   }
 
   /**
-   * True if another batch may be added: its sequence number is within `span` of the floor, and fewer than `mostBytes` are outstanding.
-   * Drops abandoned batches if necessary.
+   * True if another batch may be added: its sequence number is within `span` of the lowest outstanding one, and fewer than `maxBytes` are
+   * outstanding. To make room, drops batches whose callers have all timed out.
    */
-  hasRoom(mostBytes: number): boolean {
+  hasCapacity(maxBytes: number): boolean {
     while (this.#nextSeq - this.floor >= this.span) {
       const oldest = this.#batches.get(this.floor) as Batch;
       if (hasWaitingCaller(oldest)) return false;
       this.remove(oldest);
     }
-    if (this.#bytes < mostBytes) return true;
-    // Batches without waiting callers must not block new ones.
+    if (this.#bytes < maxBytes) return true;
+    // Free capacity for a new batch by dropping batches whose callers have all timed out.
     for (const batch of this.#batches.values()) {
       if (!hasWaitingCaller(batch)) this.remove(batch);
-      if (this.#bytes < mostBytes) return true;
+      if (this.#bytes < maxBytes) return true;
     }
     return false;
   }
@@ -149,7 +162,7 @@ export class InFlightBatches {
     batch.end.known = results;
   }
 
-  /** Removes a batch that had no effect and never will. Returns the callers that are still waiting. */
+  /** Removes a batch that is known never to take effect. Returns its calls that are still waiting, to be resent or failed. */
   drop(batch: Batch): readonly CommandCall[] {
     this.remove(batch);
     batch.end.known = 'never happened';
@@ -165,12 +178,15 @@ export class InFlightBatches {
     this.#unknown.set(call, { seq, index, end });
   }
 
-  /** Looks up the outcome of the earlier call `unknown`. If its batch is still outstanding, `call` takes its place. */
+  /**
+   * Handles a retry of the earlier call `unknown`, whose outcome was reported as unknown, by looking up that outcome. If the batch is still
+   * outstanding, the new `call` waits for it in place of the earlier one.
+   */
   resume(unknown: CommandCall, call: CommandCall): RetryResult {
-    const asked = this.#unknown.get(unknown);
-    if (asked === undefined) return undefined;
+    const abandoned = this.#unknown.get(unknown);
+    if (abandoned === undefined) return undefined;
     this.#unknown.delete(unknown);
-    const { seq, index, end } = asked;
+    const { seq, index, end } = abandoned;
     if (end.known !== undefined) return end.known === 'never happened' ? end.known : { results: end.known, index };
     const batch = this.#batches.get(seq);
     if (batch === undefined) return undefined;

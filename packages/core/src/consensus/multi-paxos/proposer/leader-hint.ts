@@ -1,6 +1,6 @@
 import { type Random, randomBelow } from '../../../actor/random.js';
 import { DEFAULTS } from '../options.js';
-import type { Placement } from '../placement.js';
+import type { Placement } from '../role-placement.js';
 
 /**
  * Time in ms for which an unresponsive leader is avoided, even if other nodes report that it leads. It may be unreachable only from this
@@ -9,7 +9,7 @@ import type { Placement } from '../placement.js';
 const AVOID_LEADER_MS = 5000;
 /** Upper bound in ms for the adaptive response timeout. */
 const MAX_RESPONSE_TIMEOUT_MS = 3000;
-/** Decay factor applied to an extended timeout after each faster response. */
+/** Factor by which the timeout for the leader's responses shrinks with each faster response, after it was extended for a slow leader. */
 const TIMEOUT_DECAY_FACTOR = 0.98;
 /** Window in ms for the `MAX_REDIRECTS_PER_WINDOW` limit, which stops redirect loops when two nodes each take the other for the leader. */
 const REDIRECT_WINDOW_MS = 100;
@@ -23,102 +23,114 @@ const MAX_REDIRECTS_PER_WINDOW = 3;
  */
 export class LeaderHint {
   #leader: string | undefined;
-  #turn: number;
-  #shunned: { readonly node: string; readonly since: number; readonly until: number } | undefined;
-  #patience: number;
-  /** True if the timeout was extended and the leader has not yet responded within it. */
+  #rotation: number;
+  #avoided: { readonly node: string; readonly since: number; readonly until: number } | undefined;
+  #timeoutMs: number;
+  /**
+   * True if the response timeout was extended for a slow leader, and it is not yet known whether that helps. If the leader times out again,
+   * the timeout is reset to its minimum.
+   */
   #isOnTrial = false;
-  #moves = 0;
-  #movesSince = Number.NEGATIVE_INFINITY;
+  #redirects = 0;
+  #redirectsSince = Number.NEGATIVE_INFINITY;
 
   constructor(
     private readonly own: string,
     private readonly placement: Pick<Placement, 'leaders' | 'learners' | 'namesLearner'>,
     random: Random,
     private readonly now: () => number,
-    private readonly leastPatience = DEFAULTS.retry,
+    private readonly minTimeoutMs = DEFAULTS.retry,
   ) {
-    this.#patience = leastPatience;
-    this.#turn = 2 * randomBelow(random, placement.leaders.length);
+    this.#timeoutMs = minTimeoutMs;
+    this.#rotation = 2 * randomBelow(random, placement.leaders.length);
   }
 
   /** The presumed leader, if any. */
-  get believed(): string | undefined {
+  get presumedLeader(): string | undefined {
     return this.#leader;
   }
 
   /** The adaptive response timeout in ms. It grows when responses are slow because the leader is distant or busy. */
-  get patience(): number {
-    return this.#patience;
+  get timeoutMs(): number {
+    return this.#timeoutMs;
   }
 
-  /** The leader that is not responding to this node, though other nodes may reach it. */
-  get silent(): string | undefined {
-    if (this.#shunned !== undefined && this.now() >= this.#shunned.until) this.#shunned = undefined;
-    return this.#shunned?.node;
+  /**
+   * The leader that this proposer currently avoids because it did not respond, though other nodes may reach it; undefined if there is none.
+   */
+  get unresponsiveLeader(): string | undefined {
+    if (this.#avoided !== undefined && this.now() >= this.#avoided.until) this.#avoided = undefined;
+    return this.#avoided?.node;
   }
 
   /** The node that forwards requests to the unresponsive leader. */
-  get through(): string | undefined {
-    const { silent, leader } = this;
-    // On a node without the `leader` role, the rotation includes the unresponsive leader itself.
-    return silent !== undefined && this.#leader === undefined && leader !== this.own && leader !== silent ? leader : undefined;
+  get relay(): string | undefined {
+    const { unresponsiveLeader, leader } = this;
+    // The target may be the unresponsive leader itself, because a node without the `leader` role tries every possible leader in turn.
+    return unresponsiveLeader !== undefined && this.#leader === undefined && leader !== this.own && leader !== unresponsiveLeader
+      ? leader
+      : undefined;
   }
 
   /**
    * Records a leader hint from another node; '' means no leader. Returns true if the leader changed and requests should be resent
    * immediately.
    */
-  told(leader: string): boolean {
-    if (leader === (this.#leader ?? '') || leader === this.silent) return false;
+  onHint(leader: string): boolean {
+    if (leader === (this.#leader ?? '') || leader === this.unresponsiveLeader) return false;
     this.#leader = leader === '' ? undefined : leader;
     if (this.#leader === undefined) return false;
     const now = this.now();
-    if (now - this.#movesSince > REDIRECT_WINDOW_MS) {
-      this.#movesSince = now;
-      this.#moves = 0;
+    if (now - this.#redirectsSince > REDIRECT_WINDOW_MS) {
+      this.#redirectsSince = now;
+      this.#redirects = 0;
     }
-    return ++this.#moves <= MAX_REDIRECTS_PER_WINDOW;
+    return ++this.#redirects <= MAX_REDIRECTS_PER_WINDOW;
   }
 
-  /** Records a response from `node`. `took` is the round-trip time in ms, if the request was sent only once. */
-  answered(node: string, took?: number): void {
-    if (node === this.silent && this.#shunned !== undefined) {
-      // Another node may have forwarded the request across a one-way partition. In that case a longer timeout does not help.
+  /** Records a response from `node`. `roundTripMs` is the round-trip time in ms, if the request was sent only once. */
+  answered(node: string, roundTripMs?: number): void {
+    if (node === this.unresponsiveLeader && this.#avoided !== undefined) {
+      // Do not extend the timeout twice in a row. The reply may be to a request that another node forwarded across a one-way partition, in
+      // which case a longer timeout does not help.
       if (this.#isOnTrial) return;
-      this.#patience = Math.min(MAX_RESPONSE_TIMEOUT_MS, 2 * (this.#patience + this.now() - this.#shunned.since));
+      this.#timeoutMs = Math.min(MAX_RESPONSE_TIMEOUT_MS, 2 * (this.#timeoutMs + this.now() - this.#avoided.since));
       this.#isOnTrial = true;
-      this.#shunned = undefined;
+      this.#avoided = undefined;
       this.#leader ??= node;
-    } else if (node === this.#leader && took !== undefined) {
+    } else if (node === this.#leader && roundTripMs !== undefined) {
       this.#isOnTrial = false;
-      if (this.#patience > this.leastPatience)
-        this.#patience = Math.max(this.leastPatience, Math.min(MAX_RESPONSE_TIMEOUT_MS, 2 * took), TIMEOUT_DECAY_FACTOR * this.#patience);
+      if (this.#timeoutMs > this.minTimeoutMs)
+        this.#timeoutMs = Math.max(
+          this.minTimeoutMs,
+          Math.min(MAX_RESPONSE_TIMEOUT_MS, 2 * roundTripMs),
+          TIMEOUT_DECAY_FACTOR * this.#timeoutMs,
+        );
     }
   }
 
   /** Marks the leader as unresponsive. The next request goes to another node, or to the local `leader` role, which may know more. */
-  doubt(): void {
+  suspectLeader(): void {
     if (this.#leader !== undefined && this.#leader !== this.own) {
       const since = this.now();
-      this.#shunned = { node: this.#leader, since, until: since + AVOID_LEADER_MS };
-      if (this.#isOnTrial) this.#patience = this.leastPatience;
+      this.#avoided = { node: this.#leader, since, until: since + AVOID_LEADER_MS };
+      if (this.#isOnTrial) this.#timeoutMs = this.minTimeoutMs;
     }
     this.#leader = undefined;
-    this.#turn++;
+    this.#rotation++;
   }
 
   /**
-   * The node to send requests to. Without a presumed leader, the local `leader` role is the best informed, but may be partitioned, so it is
-   * skipped every other time.
+   * The node to send requests to: the presumed leader, if there is one. Otherwise the attempts alternate between the local `leader` role,
+   * which is the best informed but may be partitioned, and a rotation through the nodes that may lead.
    */
   get leader(): string {
     if (this.#leader !== undefined) return this.#leader;
     const { leaders } = this.placement;
-    if (!leaders.includes(this.own)) return leaders[this.#turn % leaders.length] as string;
-    if (this.#turn % 2 === 0) return this.own;
-    const asked = leaders.filter((leader) => leader !== this.silent);
-    return asked[(this.#turn >> 1) % asked.length] as string;
+    if (!leaders.includes(this.own)) return leaders[this.#rotation % leaders.length] as string;
+    if (this.#rotation % 2 === 0) return this.own;
+    const candidates = leaders.filter((leader) => leader !== this.unresponsiveLeader);
+    return candidates[(this.#rotation >> 1) % candidates.length] as string;
   }
 
   /** The learner to read from: preferably the local one, otherwise the leader's, which is the most up to date. */
@@ -126,7 +138,7 @@ export class LeaderHint {
     const { learners } = this.placement;
     if (learners.includes(this.own)) return this.own;
     if (this.#leader !== undefined && learners.includes(this.#leader)) return this.#leader;
-    return learners[this.#turn % learners.length] as string;
+    return learners[this.#rotation % learners.length] as string;
   }
 
   /**
@@ -135,11 +147,11 @@ export class LeaderHint {
    */
   get learnerToAnswer(): string {
     const { namesLearner, leaders, learners } = this.placement;
-    const { through } = this;
-    if (through !== undefined && learners.includes(through)) return through;
+    const { relay } = this;
+    if (relay !== undefined && learners.includes(relay)) return relay;
     if (!namesLearner) return '';
     if (learners.includes(this.own)) return this.own;
-    const turns = leaders.includes(this.own) ? 2 * leaders.length : leaders.length;
-    return learners[Math.floor(this.#turn / turns) % learners.length] as string;
+    const rotationsPerLearner = leaders.includes(this.own) ? 2 * leaders.length : leaders.length;
+    return learners[Math.floor(this.#rotation / rotationsPerLearner) % learners.length] as string;
   }
 }

@@ -1,15 +1,15 @@
 import type { Address } from '../../../actor/address.js';
 
 /**
- * A mutex that serializes the crash guard's recorded attempts across the groups of one thread. While the disk records an attempt at a
- * batch, no other group executes anything, so a crash in another group cannot be blamed on that batch.
+ * A mutex for the groups of one thread, held by a learner while its on-disk record says that it is executing a certain batch (see
+ * `CrashGuard`). No other group executes anything meanwhile, so a crash in another group cannot be blamed on that batch.
  */
 export class AttemptLock {
   #holder: Address | undefined;
   readonly #waiting = new Set<Address>();
   #attempts = 0;
 
-  /** Number of attempts that the thread's groups have made since startup. */
+  /** Number of times that the lock was acquired since startup: once for each batch whose execution the crash guard recorded on disk. */
   get attempts(): number {
     return this.#attempts;
   }

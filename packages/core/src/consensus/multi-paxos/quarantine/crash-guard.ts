@@ -3,14 +3,17 @@ import type { Effects } from '../../../actor/effect.js';
 import type { MultiPaxosMessage } from '../messages.js';
 import type { ReplayCheck } from '../replay/replay-check.js';
 import { AttemptLock } from './attempt-lock.js';
-import { IDLE, type Progress, progressIn, progressRecord, REPLAYING } from './progress.js';
+import { IDLE, type Progress, progressIn, progressRecord, REPLAYING } from './crash-guard-record.js';
 
 /**
- * Delay in ms before the first attempt if the previous run died during replay, plus random jitter of up to the same amount. A process that
- * keeps dying at startup for another reason then dies before a batch is blamed.
+ * Delay in ms, plus random jitter of up to the same amount, before replaying the first batch that may have crashed the previous replay. A
+ * process that keeps dying at startup for another reason then dies during the delay, so no batch is blamed.
  */
 const QUIET_PERIOD_MS = 1000;
-/** Max number of recorded attempts per thread, since each costs two fsyncs. The rest of the replay gets a single record. */
+/**
+ * Max number of batches per thread that are recorded on disk one by one before their replay, so that a crash can be traced to its batch.
+ * Each costs two fsyncs, so the rest of the replay shares a single record.
+ */
 const MAX_ATTEMPTS_AFTER_CRASH = 64;
 const MAX_ATTEMPTS_AFTER_FAILED_REPLAY = 1024;
 /** Number of failed attempts after which a quarantine is no longer retried automatically. A single crash may be a coincidence. */
@@ -19,9 +22,9 @@ const MAX_ATTEMPTS_PER_BATCH = 2;
 const RETRY_AFTER_MS = 60_000;
 
 /**
- * Crash-loop protection: finds a poison batch that kills or hangs the node, and quarantines it. When replaying batches without a digest,
- * the learner records each slot before executing it. If it dies there, the next start does not execute that slot. Batches chosen after
- * startup are not recorded, so normal operation has no overhead. (`RULES.md` §4.9)
+ * Crash-loop protection: finds a poison batch that kills or hangs the node, and quarantines it. When replaying a batch that has no stored
+ * digest to show that it once finished, the learner first records its slot on disk. If the node dies there, the next start does not execute
+ * that slot. Batches chosen after startup are not recorded, so normal operation has no overhead. (`RULES.md` §4.9)
  */
 export class CrashGuard {
   readonly #lock: AttemptLock;
@@ -30,46 +33,65 @@ export class CrashGuard {
   readonly #recovered: Progress;
   #progress: Progress;
   #pendingWrites = 0;
-  /** The quarantined slot, until it is retried or passed. */
+  /** The slot whose batch may have crashed this node, or threw. Execution stops there until the batch is retried or skipped. */
   #suspect: number | undefined;
   /** The positions of the commands that throw, if an exception caused the quarantine. */
   #throwing: readonly number[] | undefined;
-  /** The slot whose quarantine was lifted for a retry. */
+  /** The slot of the quarantined batch, suspected of crashing the node, that this run is trying to execute again. */
   #retried: number | undefined;
-  /** All slots below this one were voted for before startup. */
+  /** The slot after the last vote that the local acceptor recovered at startup. */
   #votedEnd = 0;
-  /** All slots below this one were voted for or chosen before startup. */
-  #end = 0;
+  /**
+   * The slot at which the startup replay ends: all slots below it were voted for or chosen before startup. Later batches run without a
+   * crash record.
+   */
+  #replayEnd = 0;
   #hasCaughtUpBefore = false;
-  /** True if a batch without a digest has finished since startup. Until then, the previous run's record stays in effect. */
+  /**
+   * True if a batch that had no stored digest, and so may have caused the last crash, has finished since startup. Until then, the previous
+   * run's progress record stays in effect.
+   */
   #hasSurvived = false;
-  /** The slot of the last attempt from which the state machine returned. */
+  /** The last slot whose execution was recorded on disk beforehand, and from which the state machine returned. */
   #lastFinished: number | undefined;
-  /** The state of the current attempt. `ending` means that the record that ends it is not durable yet. */
+  /**
+   * Whether a batch is being executed under an on-disk record that would blame it for a crash (`open`). `ending` means that the record that
+   * clears the batch is not durable yet.
+   */
   #attempt: 'none' | 'open' | 'ending' = 'none';
   #quietUntil: number | undefined;
+  /**
+   * A deferred fatal error. The node stops with it once the disk records that the current batch is no longer running, so that the batch is
+   * not blamed.
+   */
+  #failure: unknown;
 
-  /** Recovers the previous run's progress record. Throws `MalformedError`. */
+  /**
+   * Loads the previous run's record of which batch it was executing, and quarantines that batch if it never finished. Throws
+   * `MalformedError`.
+   */
   constructor(
     private readonly context: Pick<ActorContext, 'self' | 'recovered' | 'now' | 'random' | 'shared'>,
     private readonly effects: Effects<MultiPaxosMessage>,
     private readonly replica: { readonly next: number },
     private readonly replay: Pick<ReplayCheck, 'end' | 'wasCancelled' | 'flush' | 'sync'>,
-    /** Returns true if the disk is so full that a record might never become durable. */
-    private readonly isRoomShort: () => boolean,
+    /** Returns true if the disk is so full that a record of the batch about to run might never become durable. */
+    private readonly isDiskLow: () => boolean,
   ) {
     this.#lock = context.shared?.(AttemptLock) ?? new AttemptLock();
     this.#retryAt = context.now() + RETRY_AFTER_MS;
     this.#progress = this.#recovered = progressIn(context.recovered.aside);
     const { stage, slot } = this.#recovered;
     if (slot < Math.max(replica.next, replay.end)) return;
-    // quarantine: it has no promise, and has not executed the batch
+    // Quarantine the batch that the previous run was executing, or had promised not to retry. This node has not finished that batch.
+    // Spec rule "quarantine: it has no promise, and has not executed the batch"
     if (stage === 'attempting' || stage === 'promised') this.#suspect = slot;
-    // The program may have been repaired, so another record must replace this one before the batch runs.
-    if (stage === 'threw') this.#end = slot + 1;
+    // The batch threw in the previous run, but the program may have been fixed. Extend the startup replay to include it, so that the
+    // on-disk record that it threw is replaced before it runs again.
+    if (stage === 'threw') this.#replayEnd = slot + 1;
   }
 
-  /** The slot at which execution has stopped, if any. */
+  /** The slot at which execution is halted because its batch crashed the node or threw; undefined if execution is not halted. */
   get quarantined(): number | undefined {
     return this.#suspect === this.replica.next ? this.#suspect : undefined;
   }
@@ -85,7 +107,7 @@ export class CrashGuard {
     return isProvisional ? Math.max(0, this.#retryAt - this.context.now()) : undefined;
   }
 
-  /** True if execution can continue only once a mark is found later in the log. */
+  /** True if execution is blocked until a skip mark, the entry that cancels commands of the next batch, is found later in the log. */
   get awaitsMark(): boolean {
     return this.quarantined !== undefined || this.replay.wasCancelled(this.replica.next);
   }
@@ -100,38 +122,46 @@ export class CrashGuard {
   }
 
   /**
-   * True if execution must wait, because the disk records an attempt at another batch, which would be blamed for a crash. The learner is
-   * woken afterwards.
+   * True if execution must wait, because an on-disk record says that another batch is running, and a crash now would be blamed on that
+   * batch. The learner is woken afterwards.
    */
   get isBlocking(): boolean {
-    return this.#lock.blocks(this.context.self) || (this.#attempt === 'ending' && !this.isRoomShort());
+    return this.#lock.blocks(this.context.self) || (this.#attempt === 'ending' && !this.isDiskLow());
   }
 
-  /** The records that must survive `clearAside`. */
+  /** The current progress record, if any. It must be kept when `clearAside` deletes the learner's auxiliary storage records. */
   get records(): readonly Uint8Array[] {
     return this.#progress.stage === 'idle' ? [] : [progressRecord(this.#progress)];
   }
 
-  /** Records that the local acceptor recovered votes below slot `end` at startup. */
+  /**
+   * Records that the votes which the local acceptor recovered at startup end before slot `end`. Batches up to there are guarded against
+   * crashes during replay.
+   */
   found(end: number): void {
     this.#votedEnd = end;
-    this.#end = Math.max(this.#end, end);
+    this.#replayEnd = Math.max(this.#replayEnd, end);
   }
 
-  /** Records a catch-up response. The first one may contain a batch at which this node died without having voted for it. */
+  /**
+   * Extends the startup replay to the commit index of the first catch-up response; later responses are ignored. That range may contain a
+   * batch that crashed this node although the node never voted for it.
+   */
   caughtUp(commit: number): void {
-    if (!this.#hasCaughtUpBefore) this.#end = Math.max(this.#end, commit);
+    if (!this.#hasCaughtUpBefore) this.#replayEnd = Math.max(this.#replayEnd, commit);
     this.#hasCaughtUpBefore = true;
   }
 
   /** True if the batch in the next slot may run now. Otherwise the learner is woken when it may. */
   admits(): boolean {
     const slot = this.replica.next;
-    // The batch's mark is later in the log, although this node has no vote for it.
+    // The stored digest shows that a later entry (a skip mark) cancels commands of this batch. Wait for that entry, although this node has
+    // no vote for it.
     if (this.replay.wasCancelled(slot)) return false;
-    // finish: the batch is not quarantined here
+    // Never execute the quarantined batch; only the slots before it may run.
+    // Spec rule "finish: the batch is not quarantined here"
     if (this.#suspect !== undefined && slot <= this.#suspect) return slot < this.#suspect;
-    if (slot < this.replay.end || slot >= this.#end || slot === this.#lastFinished || this.isRoomShort()) return true;
+    if (slot < this.replay.end || slot >= this.#replayEnd || slot === this.#lastFinished || this.isDiskLow()) return true;
     if (this.#attempt === 'open') return !this.isWriting && this.#progress.slot === slot;
     if (this.#recordsSlot(slot)) {
       if (this.#hasFailedReplay && this.#isQuiet()) return false;
@@ -154,6 +184,17 @@ export class CrashGuard {
     this.#endAttempt();
   }
 
+  /**
+   * Defers a fatal `error` while the disk says that a batch is running, and returns true if it did so. `written` throws the error once that
+   * record is cleared; otherwise the next start would quarantine a batch that finished.
+   */
+  defersFailure(error: unknown): boolean {
+    if (this.#attempt !== 'open' || this.isDiskLow()) return false;
+    this.#failure = error;
+    this.#endAttempt();
+    return true;
+  }
+
   /** True if the batch in `slot` threw when the previous run reached it, so that this node has never executed it. */
   threwBefore(slot: number): boolean {
     return this.#recovered.stage === 'threw' && this.#recovered.slot === slot && slot >= this.replay.end;
@@ -161,7 +202,7 @@ export class CrashGuard {
 
   /** Durably records that the batch in the next slot throws, and that this node has never executed it. */
   recordThrow(): void {
-    if (!this.isRoomShort()) this.#write({ stage: 'threw', slot: this.replica.next, attempts: 0 });
+    if (!this.isDiskLow()) this.#write({ stage: 'threw', slot: this.replica.next, attempts: 0 });
   }
 
   /**
@@ -175,8 +216,8 @@ export class CrashGuard {
   }
 
   /**
-   * Quarantines the batch in the next slot, whose `commands` throw, for an operator to handle. Returns false if a digest shows that this
-   * node has executed it.
+   * Quarantines the batch in the next slot for an operator to handle, because the commands at the positions `commands` throw. Returns false
+   * instead if a stored digest shows that this node has executed the batch before.
    */
   quarantineThrowing(commands: readonly number[]): boolean {
     if (this.replica.next < this.replay.end) return false;
@@ -187,23 +228,25 @@ export class CrashGuard {
   }
 
   /**
-   * Updates the progress record after a run of slots was executed. After a crash, the restarted process reads its digests to find how far
-   * execution got.
+   * Updates the on-disk record of the replay's progress after some slots were executed. After a crash, the restarted process finds how far
+   * execution got from the stored per-slot digests.
    */
   flush(): void {
-    // The batch did not run after all. It must not be blamed for a later crash, or hold up other groups.
+    // The batch recorded on disk as running did not run after all. Clear the record, so that the batch is not blamed for a later crash and
+    // other groups are not held up.
     if (this.#attempt === 'open' && !this.isWriting) this.#endAttempt();
     if (this.#progress.stage !== 'replaying' || !this.#hasSurvived || this.#suspect !== undefined) return;
-    if (this.replica.next >= this.#end) this.#write(IDLE);
+    if (this.replica.next >= this.#replayEnd) this.#write(IDLE);
     else this.replay.sync();
   }
 
   /**
-   * Handles a record becoming durable. Returns true if the learner should proceed now; otherwise it is woken after the groups that it
-   * blocked.
+   * Called when the crash guard's record is durable. Returns true if the learner should continue executing now. Otherwise it is woken
+   * later, after the thread's other groups that were waiting to execute.
    */
   written(): boolean {
     this.#pendingWrites--;
+    if (this.#failure !== undefined && !this.isWriting) throw this.#failure;
     if (this.isWriting || this.#attempt !== 'ending') return true;
     this.#attempt = 'none';
     const waiting = this.#lock.release(this.context.self);
@@ -214,7 +257,8 @@ export class CrashGuard {
 
   promise(): void {
     const slot = this.quarantined;
-    // pledge: it has quarantined the batch
+    // Promise not to retry a batch only if it is quarantined here.
+    // Spec rule "pledge: it has quarantined the batch"
     if (slot !== undefined && this.#progress.stage !== 'promised') this.#write({ ...this.#progress, stage: 'promised', slot });
   }
 
@@ -231,7 +275,10 @@ export class CrashGuard {
     if (this.retryInMs === 0) this.#retry();
   }
 
-  /** Handles the news that another replica executed the quarantined batch, which means that this node may have died for another reason. */
+  /**
+   * Called when another replica reports that it executed the quarantined batch. This node may then have died for another reason, so it
+   * retries the batch if a retry is still allowed.
+   */
   executedElsewhere(): void {
     if (this.#mayRetry) this.#retry();
     else if (this.quarantined !== undefined && this.#progress.stage === 'promised') this.#write({ ...this.#progress, stage: 'attempting' });
@@ -239,7 +286,8 @@ export class CrashGuard {
 
   /** Called on an orderly stop, so that the next start retries a quarantined batch, possibly with a fixed program. */
   stopping(): void {
-    // retry: it has not promised, or another replica has executed the batch
+    // Let the next start retry the quarantined batch, unless this node has promised not to retry it so that an operator can skip it.
+    // Spec rule "retry: it has not promised, or another replica has executed the batch"
     if (this.#progress.stage === 'attempting' && this.#attempt === 'none') this.#write(REPLAYING);
   }
 
@@ -251,7 +299,10 @@ export class CrashGuard {
     return this.quarantined !== undefined && this.#throwing === undefined && this.#recovered.attempts < MAX_ATTEMPTS_PER_BATCH;
   }
 
-  /** True if the batch in `slot` gets its own attempt record. The first replay has a lower limit, because it follows every `kill -9`. */
+  /**
+   * True if `slot` gets its own on-disk record before its batch is replayed, so that a crash can be traced to it. Fewer slots get one
+   * unless the previous replay crashed, because an ordinary replay follows every `kill -9`.
+   */
   #recordsSlot(slot: number): boolean {
     if (this.#hasFailedReplay) return slot === this.#retried || this.#lock.attempts < MAX_ATTEMPTS_AFTER_FAILED_REPLAY;
     return slot < this.#votedEnd && this.#lock.attempts < MAX_ATTEMPTS_AFTER_CRASH;
@@ -260,7 +311,7 @@ export class CrashGuard {
   #retry(): void {
     this.#retried = this.replica.next;
     this.#suspect = undefined;
-    this.#end = Math.max(this.#end, this.#retried + 1);
+    this.#replayEnd = Math.max(this.#replayEnd, this.#retried + 1);
     this.effects.send(this.context.self, { kind: 'proceed' });
   }
 

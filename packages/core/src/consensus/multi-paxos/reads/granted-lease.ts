@@ -10,24 +10,24 @@ export class GrantedLease {
   #until: number;
 
   /**
-   * `longest` is the longest lease in ms that an earlier incarnation may have granted. The time of that grant is unknown, so the acceptor
-   * waits for the full duration from now.
+   * `longestMs` is the longest lease in ms that this acceptor may have granted before it restarted. The time of that grant is unknown, so
+   * the acceptor honours it for the full duration from now.
    */
   constructor(
     private readonly context: Pick<ActorContext, 'now'>,
     private readonly promised: () => Ballot,
-    longest = 0,
+    longestMs = 0,
   ) {
-    this.#until = context.now() + longest;
+    this.#until = context.now() + longestMs;
   }
 
   /** True if the lease currently forbids promising a ballot of `node`. */
-  bars(node: string): boolean {
+  blocks(node: string): boolean {
     return node !== this.promised().node && this.context.now() < this.#until;
   }
 
-  grant(lasts: number): void {
-    this.#until = this.context.now() + lasts;
+  grant(durationMs: number): void {
+    this.#until = this.context.now() + durationMs;
   }
 
   /** Ends the lease early, because the leader of the promised ballot has stepped down. */

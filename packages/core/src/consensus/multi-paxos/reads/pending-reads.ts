@@ -1,54 +1,60 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
-import { MalformedError } from '../../../encoding/bytes.js';
-import { decodeOutcomes, type Outcome } from '../../../replication/log/batch.js';
-import type { QueryCall } from '../client/calls.js';
+import { MalformedError } from '../../../encoding/byte-reader-writer.js';
+import { decodeOutcomes, type Outcome } from '../../../replication/log/batch-encoding.js';
+import type { QueryCall } from '../client/pending-call-set.js';
 import type { Answers, EndIs, MultiPaxosMessage, Tell, ToldByQuorum } from '../messages.js';
 import type { MultiPaxosOptions } from '../options.js';
 import type { LeaderHint } from '../proposer/leader-hint.js';
 import { type KnownMembers, QuorumRead } from './quorum-read.js';
 
-/** Max number of read rounds in flight. */
+/** Max number of read rounds (batches of queries that are sent together) in flight. */
 const MAX_PENDING_ROUNDS = 1024;
 
 interface Round {
   readonly calls: readonly QueryCall[];
-  /** True if the round needs a read index, which determines how much of the log its queries must see. */
+  /**
+   * True if this batch of queries must see all completed writes, and so first needs a read index: the slot up to which the log must be
+   * executed.
+   */
   readonly isLinearizable: boolean;
   readonly waiting: Set<QueryCall>;
   /** True if the round is on behalf of another node's proposer. */
   readonly isForOther: boolean;
   sentAt: number;
   sent: number;
-  /** The pending quorum read, until enough acceptors have responded. */
+  /** The attempt to get this batch's read index directly from a quorum of acceptors, kept until enough of them have responded. */
   asked: QuorumRead | undefined;
-  /** True if the round bypassed the leader. */
-  passesLeader: boolean;
+  /** True if this batch of queries was sent only to the acceptors, as a quorum read, and not to the leader as well. */
+  bypassesLeader: boolean;
 }
 
 /**
- * A proposer's in-flight reads. The queries of one turn share a round. Linearizable queries first get a read index from the leader or a
- * quorum, and then go to a learner; all others go to the learner directly. (Read index: `RULES.md` §4.3)
+ * A proposer's in-flight reads. Queries that are submitted together form one batch, called a round. Linearizable queries first get a read
+ * index from the leader or a quorum, and then go to a learner; all others go to the learner directly. (Read index: `RULES.md` §4.3)
  */
 export class PendingReads {
   readonly #rounds = new Map<number, Round>();
   /**
-   * The next round id. Starts at a random number, so that responses to an earlier incarnation of this node are not mistaken for current
-   * ones.
+   * The id for the next batch of queries. Starts at a random number, so that responses sent before this node restarted match no current
+   * batch.
    */
   #nextId: number;
   /** Local callers have observed all slots below this index. */
-  #shown = 0;
-  /** True if the last quorum read got its index from the acceptors, so the next one need not ask the leader in parallel. */
-  #passLeader = false;
+  #observedBelow = 0;
+  /**
+   * True if the last attempt to get a read index directly from the acceptors succeeded, so the next one need not ask the leader in
+   * parallel.
+   */
+  #bypassLeader = false;
 
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly belief: LeaderHint,
+    private readonly leaderHint: LeaderHint,
     private readonly members: KnownMembers,
     private readonly options: MultiPaxosOptions,
-    private readonly tell: Tell,
+    private readonly settle: Tell,
   ) {
     this.#nextId = context.random.uint32() * 2 ** 20 + 1;
   }
@@ -58,62 +64,64 @@ export class PendingReads {
     return this.#rounds.size > 0;
   }
 
-  /** Starts the queries of one turn, which share a round. */
-  ask(calls: readonly QueryCall[]): void {
-    this.#take(calls, false);
+  /** Starts the queries that local callers submitted together, batching those with the same consistency level. */
+  start(calls: readonly QueryCall[]): void {
+    this.#admit(calls, false);
   }
 
   /** Starts queries on behalf of a node that gets no response from the leader. */
-  askForOther(calls: readonly QueryCall[]): void {
-    this.#take(calls, true);
+  startProxied(calls: readonly QueryCall[]): void {
+    this.#admit(calls, true);
   }
 
-  #take(calls: readonly QueryCall[], isForOther: boolean): void {
-    const room = this.#rounds.size < MAX_PENDING_ROUNDS ? this.options.queue.commands : 0;
-    if (calls.length > room)
-      this.tell(calls.slice(room), { status: 'overloaded', reason: 'too many queries wait in the proposer already' });
-    const taken = calls.slice(0, room);
+  #admit(calls: readonly QueryCall[], isProxied: boolean): void {
+    const capacity = this.#rounds.size < MAX_PENDING_ROUNDS ? this.options.queue.commands : 0;
+    if (calls.length > capacity)
+      this.settle(calls.slice(capacity), { status: 'overloaded', reason: 'too many queries are already queued in the proposer' });
+    const taken = calls.slice(0, capacity);
     // Each consistency level gets its own round, so that a local read does not wait for entries that a stricter read must see.
     for (const consistency of ['linearizable', 'sequential', 'local'] as const)
-      this.#begin(
+      this.#startRounds(
         taken.filter((call) => call.consistency === consistency),
         consistency === 'linearizable',
-        isForOther,
+        isProxied,
       );
   }
 
-  /** The index below which local callers have observed all slots. */
+  /** How far this node's callers have seen the log: their results reflect all slots below this one, and later reads must too. */
   get seen(): number {
-    return this.#shown;
+    return this.#observedBelow;
   }
 
-  /** Records that a caller has observed the slots below `index`. Later reads at this node must see at least as much. */
-  shown(index: number): void {
-    this.#shown = Math.max(this.#shown, index);
+  /**
+   * Records that a caller has received a result that reflects all slots below `index`. Later reads at this node must see at least as much.
+   */
+  observe(index: number): void {
+    this.#observedBelow = Math.max(this.#observedBelow, index);
   }
 
   /** Handles the leader's read index: a learner that has executed all slots below `index` may answer. */
   readIndex(id: number, index: number, from?: string): void {
     const round = this.#rounds.get(id);
     if (round === undefined) return;
-    if (from !== undefined) this.belief.answered(from, round.sent === 1 ? this.context.now() - round.sentAt : undefined);
+    if (from !== undefined) this.leaderHint.answered(from, round.sent === 1 ? this.context.now() - round.sentAt : undefined);
     this.#query(id, round, index);
   }
 
   /** Handles an acceptor's response to a quorum read. */
   endIs(answer: EndIs, node: string): void {
     const round = this.#rounds.get(answer.id);
-    const asked = round?.asked;
-    if (round === undefined || asked?.told(answer, node) !== true) return;
+    const quorumRead = round?.asked;
+    if (round === undefined || quorumRead?.onResponse(answer, node) !== true) return;
     round.asked = undefined;
-    this.#passLeader = true;
-    this.#query(answer.id, round, asked.end, asked);
+    this.#bypassLeader = true;
+    this.#query(answer.id, round, quorumRead.end, quorumRead);
   }
 
   answers({ id, index, first, outcomes }: Answers): void {
     const round = this.#rounds.get(id);
     if (round === undefined) return;
-    this.shown(index);
+    this.observe(index);
     const answered = readOutcomes(outcomes);
     if (answered === undefined) return;
     const behind: QueryCall[] = [];
@@ -125,26 +133,28 @@ export class PendingReads {
       return undefined;
     });
     if (round.waiting.size === 0) this.#rounds.delete(id);
-    this.tell(calls, { outcomes: answered });
+    this.settle(calls, { outcomes: answered });
     if (behind.length === 0) return;
-    // Every position ever returned to a caller is below the read index, so a position beyond it never existed.
-    if (round.isLinearizable) this.tell(behind, { status: 'beyond the log', end: index });
-    else this.#begin(behind, true, round.isForOther);
+    // Fail linearizable queries whose caller demands a log position beyond the read index. Every position ever returned to a caller is
+    // below that index, so the demanded one never existed.
+    if (round.isLinearizable) this.settle(behind, { status: 'beyond the log', end: index });
+    else this.#startRounds(behind, true, round.isForOther);
   }
 
   newLeader(): void {
-    for (const [id, round] of this.#rounds) if (!round.passesLeader) this.#send(id, round);
+    for (const [id, round] of this.#rounds) if (!round.bypassesLeader) this.#send(id, round);
   }
 
   isOverdue(now: number): boolean {
-    for (const { sentAt, passesLeader } of this.#rounds.values()) if (!passesLeader && sentAt + this.belief.patience <= now) return true;
+    for (const { sentAt, bypassesLeader } of this.#rounds.values())
+      if (!bypassesLeader && sentAt + this.leaderHint.timeoutMs <= now) return true;
     return false;
   }
 
-  sendAgain(now: number): void {
+  resendOverdue(now: number): void {
     for (const [id, round] of this.#rounds) {
-      if (round.sentAt + this.belief.patience > now) continue;
-      if (round.passesLeader) this.#passLeader = false;
+      if (round.sentAt + this.leaderHint.timeoutMs > now) continue;
+      if (round.bypassesLeader) this.#bypassLeader = false;
       this.#send(id, round);
     }
   }
@@ -155,12 +165,12 @@ export class PendingReads {
       if (late.length === 0) continue;
       for (const call of late) waiting.delete(call);
       if (waiting.size === 0) this.#rounds.delete(id);
-      this.tell(late, { status: 'refused', reason: 'no answer in time' });
+      this.settle(late, { status: 'refused', reason: 'no answer in time' });
     }
   }
 
-  /** Starts one round for all the calls, or several if their queries do not fit in one message. */
-  #begin(all: readonly QueryCall[], isLinearizable: boolean, isForOther: boolean): void {
+  /** Sends the queries as one batch (a round), or as several if they do not fit in one message. */
+  #startRounds(all: readonly QueryCall[], isLinearizable: boolean, isProxied: boolean): void {
     for (let at = 0; at < all.length; ) {
       const first = at;
       for (let bytes = 0; at < all.length && bytes < this.options.batchBytes; at++) bytes += (all[at] as QueryCall).bytes.length + 4;
@@ -170,11 +180,11 @@ export class PendingReads {
         calls,
         isLinearizable,
         waiting: new Set(calls),
-        isForOther,
+        isForOther: isProxied,
         sentAt: 0,
         sent: 0,
         asked: undefined,
-        passesLeader: false,
+        bypassesLeader: false,
       };
       this.#rounds.set(id, round);
       this.#send(id, round);
@@ -186,28 +196,28 @@ export class PendingReads {
     round.sent++;
     if (!round.isLinearizable) {
       const sequential = round.calls.some(({ consistency }) => consistency === 'sequential');
-      return this.#query(id, round, sequential ? this.#shown : 0);
+      return this.#query(id, round, sequential ? this.#observedBelow : 0);
     }
     if (round.sent === 1 && this.options.reads === 'quorum')
       round.asked = QuorumRead.begin(id, Math.floor(this.options.election.most), this.members, this.context, this.effects);
-    round.passesLeader = round.sent === 1 && round.asked !== undefined && this.#passLeader;
-    if (round.passesLeader) return;
+    round.bypassesLeader = round.sent === 1 && round.asked !== undefined && this.#bypassLeader;
+    if (round.bypassesLeader) return;
     const queries = this.members.learners.includes(this.context.self.node) ? [] : round.calls.map(({ bytes }) => bytes);
     const read = { kind: 'read', origin: this.context.self.node, id, hops: 0, queries } as const;
-    this.effects.send(this.context.address('leader', this.belief.leader), read);
-    const { through } = this.belief;
+    this.effects.send(this.context.address('leader', this.leaderHint.leader), read);
+    const { relay } = this.leaderHint;
     // Never forward a proxied read: two nodes without leader contact would pass it back and forth forever.
-    if (through === undefined || round.isForOther) return;
+    if (relay === undefined || round.isForOther) return;
     // The leader's response would not reach this node, so another proposer performs the read.
-    const asked = round.calls.map(({ bytes }) => bytes);
-    this.effects.send(this.context.address('proposer', through), { kind: 'readFor', id, queries: asked });
+    const proxiedQueries = round.calls.map(({ bytes }) => bytes);
+    this.effects.send(this.context.address('proposer', relay), { kind: 'readFor', id, queries: proxiedQueries });
   }
 
   #query(id: number, { calls }: Round, index: number, told?: ToldByQuorum): void {
     const queries = calls.map(({ bytes }) => bytes);
     const query = { kind: 'query', origin: this.context.self.node, id, index, queries, told } as const;
-    // `told` is not encoded on the wire, so a quorum read must go to the local learner.
-    const learner = told === undefined ? this.belief.learner : this.context.self.node;
+    // A quorum read must go to the local learner, because the details of its quorum (`told`) are not encoded on the wire.
+    const learner = told === undefined ? this.leaderHint.learner : this.context.self.node;
     this.effects.send(this.context.address('learner', learner), query);
   }
 }

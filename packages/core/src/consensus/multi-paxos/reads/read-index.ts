@@ -2,12 +2,15 @@ import type { Read } from '../messages.js';
 
 interface Round {
   readonly round: number;
-  /** The commit index when the reads arrived. */
+  /** The leader's commit index when the reads that this heartbeat confirms arrived. */
   readonly commit: number;
   readonly reads: readonly Read[];
 }
 
-/** Reads that the acceptors in `by` have confirmed. `end` is the slot after their last vote. */
+/**
+ * Reads that may be served, because the acceptors in `by` have confirmed that this node still leads. `end` is the slot after their last
+ * vote.
+ */
 export interface ConfirmedReads extends Round {
   readonly by: ReadonlySet<string>;
   readonly end: number;
@@ -31,15 +34,21 @@ export class ReadIndexRounds {
 
   constructor(private readonly isReadQuorum: (nodes: ReadonlySet<string>) => boolean) {}
 
-  /** Returns the round number for a new heartbeat that confirms `reads`. The heartbeat must be sent after this call. */
+  /**
+   * Returns the sequence number for a new heartbeat, whose replies will confirm for `reads` that this node still leads. The heartbeat must
+   * be sent after this call.
+   */
   begin(reads: readonly Read[], commit: number): number {
     const round = ++this.#round;
     if (reads.length > 0) this.#waiting.push({ round, commit, reads });
     return round;
   }
 
-  /** Records a response to heartbeat `round`. Returns the reads that it confirms, or undefined if it is stale or a duplicate. */
-  heard(node: string, round: number, end: number): readonly ConfirmedReads[] | undefined {
+  /**
+   * Records an acceptor's reply to heartbeat number `round`. Returns the reads that a quorum has now confirmed, or undefined if the reply
+   * is stale or a duplicate.
+   */
+  onHeartbeatAck(node: string, round: number, end: number): readonly ConfirmedReads[] | undefined {
     if (round > this.#round || round <= (this.#answered.get(node)?.round ?? 0)) return undefined;
     this.#answered.set(node, { round, end });
     const confirmedReads: ConfirmedReads[] = [];
@@ -52,7 +61,8 @@ export class ReadIndexRounds {
           nodes.add(other);
           end = Math.max(end, answer.end);
         }
-      // read: a phase-2 quorum has promised no higher ballot
+      // Confirm the reads only once a phase-2 quorum has acknowledged their heartbeat, which shows that it had promised no higher ballot.
+      // Spec rule "read: a phase-2 quorum has promised no higher ballot"
       if (!this.isReadQuorum(nodes)) break;
       confirmedReads.push({ ...oldest, by: nodes, end });
       this.#waiting.shift();

@@ -1,7 +1,7 @@
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
-import { encodeOutcomes } from '../../../replication/log/batch.js';
-import { QueryCall } from '../client/calls.js';
+import { encodeOutcomes } from '../../../replication/log/batch-encoding.js';
+import { QueryCall } from '../client/pending-call-set.js';
 import type { MultiPaxosMessage, ReadFor, Settlement, Tell } from '../messages.js';
 
 /** Timeout in ms for a read on behalf of another node. It is short because that node retries soon. */
@@ -14,7 +14,7 @@ class ProxiedCall extends QueryCall {
   constructor(
     bytes: Uint8Array,
     deadline: number,
-    readonly asker: Address,
+    readonly requester: Address,
     readonly id: number,
     readonly index: number,
   ) {
@@ -30,24 +30,25 @@ export class ReadProxy {
   constructor(
     private readonly effects: Effects<MultiPaxosMessage>,
     private readonly now: () => number,
-    private readonly own: Tell,
-    /** Returns the index that the results are based on: local callers have observed all slots below it. */
-    private readonly shown: () => number,
+    private readonly settleLocal: Tell,
+    /** Returns the log index that query results reflect: callers on this node have observed all slots below it. */
+    private readonly observedBelow: () => number,
   ) {}
 
-  callsOf({ id, queries }: ReadFor, asker: Address): readonly QueryCall[] {
+  callsOf({ id, queries }: ReadFor, requester: Address): readonly QueryCall[] {
     const deadline = this.now() + PROXIED_READ_TIMEOUT_MS;
-    return queries.map((query, index) => new ProxiedCall(query, deadline, asker, id, index));
+    return queries.map((query, index) => new ProxiedCall(query, deadline, requester, id, index));
   }
 
-  /** Delivers each outcome to its caller, whether local or remote. */
-  readonly tell: Tell = (calls, settlement) => {
-    if (!calls.some((call) => call instanceof ProxiedCall)) return this.own(calls, settlement);
-    this.own(
+  /** Delivers each call's outcome to this node's client or, for a read made on behalf of another node, to that node's proposer. */
+  readonly settle: Tell = (calls, settlement) => {
+    if (!calls.some((call) => call instanceof ProxiedCall)) return this.settleLocal(calls, settlement);
+    this.settleLocal(
       calls.map((call) => (call instanceof ProxiedCall ? undefined : call)),
       settlement,
     );
-    // Send the last results first, as learners do.
+    // Send the results of proxied queries last to first, as learners do, because older releases would otherwise misread them (see
+    // `Queries.answer`).
     for (let i = calls.length - 1; i >= 0; i--) {
       const call = calls[i];
       if (call instanceof ProxiedCall) this.#answer(call, settlement, i);
@@ -55,9 +56,9 @@ export class ReadProxy {
   };
 
   /** Sends a query's result to the remote proposer. Failures are not sent; that node retries or times out. */
-  #answer({ asker, id, index: first }: ProxiedCall, settlement: Settlement, i: number): void {
+  #answer({ requester, id, index: first }: ProxiedCall, settlement: Settlement, i: number): void {
     const outcome = 'outcomes' in settlement ? settlement.outcomes[i] : undefined;
     if (outcome === undefined) return;
-    this.effects.send(asker, { kind: 'answers', id, index: this.shown(), first, outcomes: encodeOutcomes([outcome]) });
+    this.effects.send(requester, { kind: 'answers', id, index: this.observedBelow(), first, outcomes: encodeOutcomes([outcome]) });
   }
 }

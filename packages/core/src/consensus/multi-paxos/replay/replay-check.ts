@@ -4,6 +4,7 @@ import type { Entry } from '../../../replication/log/entry.js';
 import type { Replica } from '../../../replication/replica.js';
 import type { MultiPaxosMessage } from '../messages.js';
 import type { MultiPaxosOptions } from '../options.js';
+import { ProgramRecord } from './program-change-detector.js';
 import { describeMismatch, replayDivergedError } from './replay-errors.js';
 import { digestRecord, type SlotDigest, SlotDigests } from './slot-digests.js';
 
@@ -16,28 +17,30 @@ const MAX_DIGESTS_PER_RECORD = 2048;
  * (`RULES.md` §4.8)
  */
 export class ReplayCheck {
+  readonly program: ProgramRecord;
   readonly #digests: SlotDigests;
   /** Digests that have not been written to a record yet. */
   #pending: SlotDigest[] = [];
-  /** True if records were deferred since the last `sync`. */
+  /** True if digest records were queued for a later log write since the last `sync`, so they may not be on disk yet. */
   #isUnsynced = false;
-  /** True if the storage has digest records that `compact` has not replaced. */
+  /** True if the disk holds records of per-slot digests, which can be released once a snapshot covers their slots. */
   #hasRecords: boolean;
-  /** Number of records that discard digests and are not durable yet. */
+  /** Number of disk writes in flight that invalidate stored per-slot digests (see `discardFrom`). */
   #pendingDiscards = 0;
 
   /**
-   * `onAccepted` is called when a divergent replay is accepted; a snapshot should then cover all slots below `end`. Throws
-   * `MalformedError`.
+   * `onAccepted` is called when a replay differs from the original execution and the `changedReplay` option accepts that. A snapshot should
+   * then cover all slots below `end`. Throws `MalformedError`.
    */
   constructor(
-    private readonly context: Pick<ActorContext, 'recovered' | 'logger'>,
+    private readonly context: Pick<ActorContext, 'recovered' | 'logger' | 'wallClock'>,
     private readonly effects: Effects<MultiPaxosMessage>,
     private readonly replica: Replica,
     private readonly changedReplay: MultiPaxosOptions['changedReplay'],
     private readonly onAccepted: (end: number) => void,
   ) {
     this.#digests = new SlotDigests(context.recovered.aside);
+    this.program = new ProgramRecord(context, effects, replica);
     this.#hasRecords = this.#digests.end > 0;
     this.#digests.dropBelow(replica.next);
   }
@@ -48,19 +51,22 @@ export class ReplayCheck {
   }
 
   /**
-   * True if recorded slots remain to be verified. No snapshot may be taken meanwhile, since it could capture a divergence that no digest
-   * has revealed yet.
+   * True while the replay after a restart has not yet passed the last slot with a stored digest. No snapshot may be taken meanwhile, since
+   * it could capture a divergence that no digest has revealed yet.
    */
   get isVerifying(): boolean {
     return this.replica.next < this.#digests.end;
   }
 
-  /** True if discarded digests may still be on disk. After a crash, they would not match a replay from a newer snapshot. */
+  /**
+   * True while the write that invalidates stored per-slot digests is not durable. A snapshot must wait for it: after a crash, those digests
+   * would not match a replay from that snapshot.
+   */
   get isDiscarding(): boolean {
     return this.#pendingDiscards > 0;
   }
 
-  /** True if this node has seen the log cancel commands of `slot`. */
+  /** True if the stored digest of `slot` shows that a later log entry (a skip) cancelled some of its commands. */
   wasCancelled(slot: number): boolean {
     return this.#digests.at(slot)?.isPartial === true;
   }
@@ -73,6 +79,8 @@ export class ReplayCheck {
       if (verdict !== 'superseded') this.#mismatch(describeMismatch(this.replica, entry, verdict));
       this.discardFrom(digest.slot);
     }
+    const doubt = this.program.executed(digest.slot);
+    if (doubt !== undefined) this.#mismatch(doubt);
     if (digest.results === 0 && !digest.writes) return;
     this.#digests.add(digest);
     this.#pending.push(digest);
@@ -80,6 +88,7 @@ export class ReplayCheck {
 
   /** Queues the new digests for the node's next log write. */
   flush(): void {
+    this.program.checkStopped();
     const [first] = this.#pending;
     if (first === undefined) return;
     this.effects.setAsideLazily(digestRecord(first.slot, this.#pending));
@@ -106,12 +115,15 @@ export class ReplayCheck {
     this.#pendingDiscards++;
   }
 
-  /** Notes that the record of one `discardFrom` call is durable. */
+  /** Called when a disk write that invalidates stored per-slot digests (see `discardFrom`) has become durable. */
   discarded(): void {
     this.#pendingDiscards--;
   }
 
-  /** Drops the digests below `next`, which a durable snapshot covers. Returns true if the storage has records to release. */
+  /**
+   * Drops the digests of the slots below `next`, which a durable snapshot makes unnecessary. Returns true if the disk holds digest records
+   * that can now be released.
+   */
   compact(next: number): boolean {
     this.#digests.dropBelow(next);
     const hadRecords = this.#hasRecords;
@@ -119,7 +131,10 @@ export class ReplayCheck {
     return hadRecords;
   }
 
-  /** The records that must survive `clearAside`, as of the moment at which the storage reads them. */
+  /**
+   * The digest records to keep when `clearAside` deletes the learner's auxiliary storage records. They are generated when the storage
+   * iterates over them, so they are current.
+   */
   readonly retained: Iterable<Uint8Array> = { [Symbol.iterator]: () => recordsOf([...this.#digests.all]) };
 
   #mismatch(mismatch: string): void {

@@ -1,21 +1,22 @@
-import { ByteReader } from '../../../encoding/bytes.js';
+import { ByteReader } from '../../../encoding/byte-reader-writer.js';
 import { digestBytes } from '../../../encoding/digest.js';
-import { flag, index, list, orNone, structure, u32 } from '../../../encoding/fields.js';
+import { flag, index, list, orNone, structure, u32 } from '../../../encoding/field-codecs.js';
 import type { Entry } from '../../../replication/log/entry.js';
 import type { Replica, RolledBackBatch, SlotOutcome } from '../../../replication/replica.js';
-import { recordOf } from '../../record.js';
+import { recordOf } from '../../storage-records.js';
 
 /** A digest of the results and writes of one executed slot. */
 export interface SlotDigest {
   readonly slot: number;
-  /** Digest of the encoded results; 0 if no command ran. */
+  /** Hash of the encoded results of the slot's commands; 0 if no command ran. */
   readonly results: number;
-  /** Size of the encoded results in bytes. `maxResultBytes` is the limit beyond which results were withheld. */
+  /** Size in bytes of the encoded results of the slot's commands. */
   readonly resultBytes: number;
+  /** The size limit in bytes that applied to the results; larger ones were withheld. */
   readonly maxResultBytes: number;
   /** Digest of the state changes; undefined if the state machine does not track them. */
   readonly writes: number | undefined;
-  /** True if the log had cancelled commands of the batch. */
+  /** True if a later log entry (a skip) had cancelled commands of the batch when it was executed. */
   readonly isPartial: boolean;
 }
 
@@ -25,12 +26,12 @@ const MAX_U32 = 2 ** 32 - 1;
 export const executeAndDigest = (
   replica: Replica,
   entry: Entry,
-  passedOver: ReadonlySet<number> | undefined,
+  skipped: ReadonlySet<number> | undefined,
 ): { readonly outcome: SlotOutcome | RolledBackBatch | undefined; readonly digest: SlotDigest } => {
   const slot = replica.next;
-  // Discard the writes of a restore or a rolled-back attempt, which belong to no slot.
+  // Reset the digest of state writes first, so that it excludes those of an earlier snapshot restore or rolled-back execution.
   replica.takeWriteDigest();
-  const outcome = replica.execute(entry, passedOver);
+  const outcome = replica.execute(entry, skipped);
   const results = outcome?.outcome === 'executed' && !outcome.repeated ? outcome.results : undefined;
   const digest = {
     slot,
@@ -38,18 +39,21 @@ export const executeAndDigest = (
     resultBytes: results?.length ?? 0,
     maxResultBytes: Math.min(replica.resultBytes, MAX_U32),
     writes: replica.takeWriteDigest(),
-    isPartial: passedOver !== undefined,
+    isPartial: skipped !== undefined,
   };
   return { outcome, digest };
 };
 
-/** A stored record that replaces all digests of slots at or above `from`. */
+/** A storage record of per-slot digests. On recovery, its `digests` replace all those read so far for slots at or above `from`. */
 interface DigestRecord {
   readonly from: number;
   readonly digests: readonly SlotDigest[];
 }
 
-/** The type tag of digest records among the records that a learner sets aside. Tag 1 is a snapshot fragment. */
+/**
+ * The first byte of a digest record, which distinguishes it from the learner's other auxiliary (`setAside`) storage records. Tag 1 is a
+ * snapshot fragment.
+ */
 const DIGEST_RECORD_TAG = 2;
 const MIN_DIGEST_BYTES = 22;
 
@@ -68,7 +72,10 @@ export const digestRecord = (from: number, digests: readonly SlotDigest[]): Uint
 export class SlotDigests {
   #digests: SlotDigest[] = [];
 
-  /** Loads the digests from `records`, which are all the records that the learner has set aside. Throws `MalformedError`. */
+  /**
+   * Loads the per-slot digests from the records that the learner stored beside its log (`setAside`), ignoring records of other types.
+   * Throws `MalformedError`.
+   */
   constructor(records: Iterable<Uint8Array> = []) {
     for (const record of records) {
       const reader = new ByteReader(record);
@@ -114,12 +121,12 @@ export class SlotDigests {
     const recorded = this.at(replayed.slot);
     if (recorded === undefined) return 'unknown';
     if (recorded.isPartial !== replayed.isPartial) return 'superseded';
-    if (recorded.results !== replayed.results && withholdAlike(recorded, replayed)) return 'results';
+    if (recorded.results !== replayed.results && areResultsComparable(recorded, replayed)) return 'results';
     const areTracked = recorded.writes !== undefined && replayed.writes !== undefined;
     return areTracked && recorded.writes !== replayed.writes ? 'writes' : 'same';
   }
 
-  /** Returns the index of the first digest at or above `slot`. */
+  /** Binary search: returns the array index of the first stored digest whose slot is at or above `slot`. */
   #indexOf(slot: number): number {
     let [low, high] = [0, this.#digests.length];
     while (low < high) {
@@ -132,10 +139,10 @@ export class SlotDigests {
 }
 
 /**
- * True if the result digests are comparable. The size limit depends on the transport, and a restore has none. Under different limits, only
- * results that fit both can be compared.
+ * True if the result digests of two executions of a slot can be compared. Oversized results are withheld, and the size limit depends on the
+ * transport (a restore has none), so under different limits the results must fit both.
  */
-const withholdAlike = (a: SlotDigest, b: SlotDigest): boolean =>
+const areResultsComparable = (a: SlotDigest, b: SlotDigest): boolean =>
   a.maxResultBytes === b.maxResultBytes || Math.max(a.resultBytes, b.resultBytes) <= Math.min(a.maxResultBytes, b.maxResultBytes);
 
 /** Which part of a replayed slot differs. */

@@ -1,9 +1,15 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { MultiPaxosOptions } from '../options.js';
 
-/** Disk space reserved for work that must continue while new commands are refused, as a fraction of `snapshot.bytes`. */
+/**
+ * Disk space kept free for work that must continue while a full disk blocks new commands, such as elections and checkpoints. A fraction of
+ * `snapshot.bytes`, the log size between two snapshots.
+ */
 const DISK_RESERVE_FRACTION = 1 / 2;
-/** When disk space is low, a checkpoint may be taken after only this fraction of `snapshot.bytes`. */
+/**
+ * When disk space is low, a checkpoint that frees log space may be taken once the log has grown by this fraction of the usual snapshot
+ * interval (`snapshot.bytes`).
+ */
 const EARLY_CHECKPOINT_FRACTION = 1 / 32;
 
 /**
@@ -12,7 +18,7 @@ const EARLY_CHECKPOINT_FRACTION = 1 / 32;
  */
 export class DiskHeadroom {
   readonly #reserve: number;
-  /** Min bytes of log between two checkpoints. */
+  /** Min bytes by which the log must grow between two checkpoints, even when disk space is low. */
   readonly leastLogged: number;
 
   constructor(
@@ -24,7 +30,7 @@ export class DiskHeadroom {
   }
 
   /** True if only the reserve is left. It is kept for votes on in-flight commands, for elections, and for checkpoints that free space. */
-  get isShort(): boolean {
+  get isLow(): boolean {
     return (this.context.freeBytes?.() ?? Number.POSITIVE_INFINITY) < this.#reserve;
   }
 }

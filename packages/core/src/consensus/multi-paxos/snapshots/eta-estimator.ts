@@ -1,27 +1,32 @@
-/** Min observation time in ms before an estimate is made. */
+/** Min time in ms for which progress must be observed before the remaining time is estimated. */
 const MIN_OBSERVATION_MS = 1000;
 
 /** ETA estimator: predicts when a remaining amount will reach zero, from its average rate so far. */
 export class EtaEstimator {
-  #began: { readonly left: number; readonly at: number } | undefined;
+  #firstSample: { readonly left: number; readonly at: number } | undefined;
 
-  /** Records the amount that currently remains. */
-  look(left: number, now: number): void {
-    // If more remains than at the start, the earlier observations are meaningless, so start over.
-    if (this.#began === undefined || left > this.#began.left) this.#began = { left, at: now };
+  /**
+   * Records how much work, such as slots or bytes to fetch, is `left` at time `now`. The first sample is the baseline for the rate of
+   * progress.
+   */
+  sample(left: number, now: number): void {
+    // If more work remains than at the baseline sample, no rate can be derived from that sample, so start a new baseline.
+    if (this.#firstSample === undefined || left > this.#firstSample.left) this.#firstSample = { left, at: now };
   }
 
-  /** Returns a human-readable estimate such as `about 40 s`; undefined if it is too early to estimate or there is no progress. */
-  untilNone(left: number, now: number): string | undefined {
-    this.look(left, now);
-    const { left: first, at } = this.#began as { left: number; at: number };
-    const [done, took] = [first - left, now - at];
-    if (took < MIN_OBSERVATION_MS || done <= 0) return undefined;
-    const seconds = Math.max(1, Math.round((left * took) / done / 1000));
+  /**
+   * Returns the estimated time until no work is `left`, as text such as `about 40 s`; undefined if it is too early or there is no progress.
+   */
+  estimate(left: number, now: number): string | undefined {
+    this.sample(left, now);
+    const { left: first, at } = this.#firstSample as { left: number; at: number };
+    const [done, elapsedMs] = [first - left, now - at];
+    if (elapsedMs < MIN_OBSERVATION_MS || done <= 0) return undefined;
+    const seconds = Math.max(1, Math.round((left * elapsedMs) / done / 1000));
     return seconds < 120 ? `about ${seconds} s` : `about ${Math.round(seconds / 60)} min`;
   }
 
-  forget(): void {
-    this.#began = undefined;
+  reset(): void {
+    this.#firstSample = undefined;
   }
 }

@@ -4,7 +4,7 @@ import type { Replica } from '../../../replication/replica.js';
 import type { MultiPaxosMessage } from '../messages.js';
 import type { SnapshotWriter } from './snapshot-writer.js';
 
-/** Max time in ms that a stop waits for a stalled snapshot on a nearly full disk. */
+/** Max time in ms that a stopping node waits for its final snapshot while that is stalled on a nearly full disk. */
 const FULL_DISK_TIMEOUT_MS = 1000;
 
 /**
@@ -20,26 +20,26 @@ export class FinalSnapshot {
   #votedEnd = 0;
   #last = { progress: 0, at: 0 };
 
-  /** `retryMs` is how long draining waits for the next slot. */
+  /** `retryMs` is how long the stopping learner waits for each remaining slot before it writes the snapshot without it. */
   constructor(
     private readonly context: Pick<ActorContext, 'now' | 'logger' | 'address'>,
     private readonly effects: Effects<MultiPaxosMessage>,
     private readonly retryMs: number,
-    private readonly replica: Pick<Replica, 'next'>,
-    private readonly snapshots: Pick<SnapshotWriter, 'wanted' | 'isWanted' | 'bytesWritten' | 'isRoomShort'>,
+    private readonly replica: Pick<Replica, 'next' | 'programCheck'>,
+    private readonly snapshots: Pick<SnapshotWriter, 'request' | 'isRequested' | 'bytesWritten' | 'isDiskSpaceLow'>,
   ) {}
 
-  /** True if the state must not change any more. */
+  /** True once the stopping learner must execute no more entries, because its final snapshot was requested or abandoned. */
   get isFrozen(): boolean {
     return this.#phase === 'writing' || this.#phase === 'abandoned';
   }
 
-  /** True if the node may stop. */
+  /** True once the final snapshot is durable or was abandoned, so that it no longer delays the node's shutdown. */
   get isDone(): boolean {
-    return this.#phase === 'abandoned' || (this.#phase === 'writing' && !this.snapshots.isWanted);
+    return this.#phase === 'abandoned' || (this.#phase === 'writing' && !this.snapshots.isRequested);
   }
 
-  /** A counter that increases while draining or writing makes progress. */
+  /** A counter for detecting a stalled stop. It increases whenever a slot is executed or snapshot bytes are written. */
   get progress(): number {
     return this.replica.next + this.snapshots.bytesWritten;
   }
@@ -50,9 +50,12 @@ export class FinalSnapshot {
     this.#chosenEnd = chosenEnd;
     if (hasAcceptor) {
       this.#votedEnd = Number.POSITIVE_INFINITY;
-      this.effects.send(this.context.address('acceptor'), { kind: 'resume', next: this.replica.next, wantsVotedEnd: true });
+      // After a clean stop, the next start does not check whether the program has changed. So if the state machine uses that check, stop
+      // voting now, so that every slot voted for is executed and has a digest.
+      const stopsVoting = this.replica.programCheck !== undefined;
+      this.effects.send(this.context.address('acceptor'), { kind: 'resume', next: this.replica.next, wantsVotedEnd: true, stopsVoting });
     }
-    this.#watch();
+    this.#armTimer();
   }
 
   votedEnd(end: number): void {
@@ -60,33 +63,37 @@ export class FinalSnapshot {
   }
 
   /**
-   * Starts the snapshot once draining is complete. Call after executing entries. `isTrusted` is false if the state must not be saved at
-   * all.
+   * Starts the final snapshot once the stopping learner has executed its remaining slots. Call after executing entries. If the state may
+   * have diverged (`isTrusted` is false), the snapshot is abandoned instead.
    */
   advance(isTrusted: boolean): void {
     if (this.#phase !== 'draining') return;
     if (!isTrusted) this.#phase = 'abandoned';
     else if (this.replica.next >= Math.max(this.#chosenEnd, this.#votedEnd)) {
       this.#phase = 'writing';
-      this.snapshots.wanted(this.replica.next);
+      this.snapshots.request(this.replica.next);
     }
   }
 
-  /** Called periodically. Ends draining if it has stalled, and abandons a snapshot that is stalled on a full disk. */
+  /**
+   * Called periodically during a stop. If nothing has progressed, stops waiting for the remaining slots, and abandons a snapshot that is
+   * stalled on a full disk.
+   */
   checkProgress(): void {
     if (this.isDone) return;
     if (this.progress === this.#last.progress) {
-      // The remaining slots are undecided or unavailable, so stop waiting for them.
+      // The shutdown has made no progress since the last check. The slots still to execute are undecided or unavailable, so snapshot
+      // without them.
       this.#chosenEnd = this.#votedEnd = 0;
-      if (this.snapshots.isRoomShort && this.context.now() - this.#last.at >= FULL_DISK_TIMEOUT_MS) {
+      if (this.snapshots.isDiskSpaceLow && this.context.now() - this.#last.at >= FULL_DISK_TIMEOUT_MS) {
         this.#phase = 'abandoned';
         return this.context.logger.warn('there is not enough disk space for a final snapshot, so the next start replays the log');
       }
     }
-    this.#watch();
+    this.#armTimer();
   }
 
-  #watch(): void {
+  #armTimer(): void {
     const { progress } = this;
     if (progress !== this.#last.progress) this.#last = { progress, at: this.context.now() };
     this.effects.startTimer('stop', this.retryMs, { kind: 'stopTimer' });

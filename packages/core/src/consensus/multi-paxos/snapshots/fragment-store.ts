@@ -1,42 +1,46 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
-import { ByteReader } from '../../../encoding/bytes.js';
-import { ascii, structure } from '../../../encoding/fields.js';
-import { recordOf } from '../../record.js';
+import { ByteReader } from '../../../encoding/byte-reader-writer.js';
+import { ascii, structure } from '../../../encoding/field-codecs.js';
+import { recordOf } from '../../storage-records.js';
 import { snapshotFragment } from '../messages/any-role.js';
 import type { MultiPaxosMessage, SnapshotFragment } from '../messages.js';
 
-/** A stored snapshot fragment and its donor. */
+/** A stored snapshot fragment, and the node that sent it (`donor`). */
 interface StoredFragment {
   readonly donor: string;
   readonly fragment: SnapshotFragment;
 }
 
-const keptField = structure<StoredFragment>({ donor: ascii, fragment: snapshotFragment });
-/** The type tag of fragment records among the records that a learner sets aside. */
+const storedFragmentField = structure<StoredFragment>({ donor: ascii, fragment: snapshotFragment });
+/** The first byte of a snapshot fragment record, which distinguishes it from the learner's other auxiliary (`setAside`) storage records. */
 const FRAGMENT_RECORD_TAG = 1;
 /** Min bytes received before fragments are persisted. Fetching less than this again is faster than storing it. */
 const MIN_PERSISTED_BYTES = 2 * 1024 * 1024;
 /**
- * Free space required in addition to the snapshot, as a multiple of the log bytes between two snapshots. The local acceptor has priority.
+ * Free disk space that must remain beyond what an incoming snapshot needs, as a multiple of the log bytes between two snapshots. It is left
+ * for the local acceptor, whose writes have priority.
  */
 const FREE_SPACE_FACTOR = 2;
 
 /**
- * Persists the fragments of an incoming snapshot, so that the transfer can resume after a restart. They are stored as aside records to
- * allow downgrades, since a learner of an older version refuses to start on unknown regular records.
+ * Persists the fragments of an incoming snapshot, so that the transfer can resume after a restart. They are stored as auxiliary
+ * (`setAside`) records to allow downgrades, since a learner of an older version refuses to start on unknown regular records.
  */
 export class FragmentStore {
-  /** The first fragments, buffered until there are enough to persist; undefined once that is decided. */
-  #early: SnapshotFragment[] | undefined = [];
-  #earlyBytes = 0;
-  #isKeeping = false;
+  /**
+   * The first fragments of a transfer, held in memory until they reach `MIN_PERSISTED_BYTES`. Undefined afterwards, and for a resumed
+   * transfer.
+   */
+  #buffered: SnapshotFragment[] | undefined = [];
+  #bufferedBytes = 0;
+  #isPersisting = false;
   /** True if no fragments are on disk. */
   #isEmpty = true;
 
   /**
-   * `snapshotBytes` is the amount of log between two snapshots. `retained` yields the learner's other aside records, which must survive
-   * `clear`.
+   * `snapshotBytes` is the amount of log between two snapshots. `retained` yields the learner's other records that share the auxiliary
+   * (`setAside`) storage with the fragments, and must survive when those are deleted.
    */
   constructor(
     private readonly context: Pick<ActorContext, 'recovered' | 'freeBytes'>,
@@ -54,7 +58,7 @@ export class FragmentStore {
       const reader = new ByteReader(record);
       if (reader.u8() !== FRAGMENT_RECORD_TAG) continue;
       this.#isEmpty = false;
-      yield keptField.read(reader);
+      yield storedFragmentField.read(reader);
     }
   }
 
@@ -62,10 +66,10 @@ export class FragmentStore {
     return this.#isEmpty;
   }
 
-  /** Resumes persisting fragments for the recovered transfer. */
-  goOn(): void {
-    this.#early = undefined;
-    this.#isKeeping = true;
+  /** Continues a snapshot transfer that was interrupted by a restart: further fragments are written to disk after those already there. */
+  resume(): void {
+    this.#buffered = undefined;
+    this.#isPersisting = true;
   }
 
   /**
@@ -73,43 +77,43 @@ export class FragmentStore {
    * whole snapshot, as far as it is known.
    */
   add(donor: string, fragment: SnapshotFragment, bytes: number): boolean {
-    if (this.#early !== undefined) {
-      this.#early.push(fragment);
-      this.#earlyBytes += fragment.bytes.length;
-      if (this.#earlyBytes < MIN_PERSISTED_BYTES) return true;
-      if (this.hasRoom(bytes)) for (const each of this.#early) this.#keep(donor, each);
-      this.#early = undefined;
+    if (this.#buffered !== undefined) {
+      this.#buffered.push(fragment);
+      this.#bufferedBytes += fragment.bytes.length;
+      if (this.#bufferedBytes < MIN_PERSISTED_BYTES) return true;
+      if (this.hasDiskSpace(bytes)) for (const each of this.#buffered) this.#persist(donor, each);
+      this.#buffered = undefined;
       return true;
     }
-    if (this.#isKeeping && !this.hasRoom(bytes)) this.clear();
-    if (this.#isKeeping) this.#keep(donor, fragment);
-    return !this.#isKeeping;
+    if (this.#isPersisting && !this.hasDiskSpace(bytes)) this.clear();
+    if (this.#isPersisting) this.#persist(donor, fragment);
+    return !this.#isPersisting;
   }
 
   /** True if the disk can hold a state of `bytes` twice: as fragments and as a snapshot. */
-  hasRoom(bytes: number): boolean {
+  hasDiskSpace(bytes: number): boolean {
     return (this.context.freeBytes?.() ?? Number.POSITIVE_INFINITY) >= 2 * bytes + FREE_SPACE_FACTOR * this.snapshotBytes;
   }
 
   /** Deletes the stored fragments, because the state is in a durable snapshot or a different one will be fetched. */
   clear(): void {
-    this.#isKeeping = false;
+    this.#isPersisting = false;
     if (!this.#isEmpty) this.effects.clearAside(this.retained);
     this.#isEmpty = true;
   }
 
-  /** Resets for a new transfer. */
+  /** Deletes the stored fragments of any earlier snapshot, and starts buffering those of a new transfer in memory. */
   begin(): void {
     this.clear();
-    this.#early = [];
-    this.#earlyBytes = 0;
+    this.#buffered = [];
+    this.#bufferedBytes = 0;
   }
 
-  #keep(donor: string, fragment: SnapshotFragment): void {
-    this.#isKeeping = true;
+  #persist(donor: string, fragment: SnapshotFragment): void {
+    this.#isPersisting = true;
     this.#isEmpty = false;
     const { transfer, fragment: number } = fragment;
-    this.effects.setAside(recordOf(FRAGMENT_RECORD_TAG, keptField, { donor, fragment }), {
+    this.effects.setAside(recordOf(FRAGMENT_RECORD_TAG, storedFragmentField, { donor, fragment }), {
       kind: 'fragmentKept',
       transfer,
       fragment: number,

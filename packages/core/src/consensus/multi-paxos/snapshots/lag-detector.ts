@@ -1,4 +1,7 @@
-/** Max number of slots that a newly seen leader is assumed to have chosen just now. A larger gap means that the learner is lagging. */
+/**
+ * Max number of slots by which a learner may trail a new leader's commit index without counting as lagging. A few slots may have been
+ * chosen only just now.
+ */
 const MAX_RECENT_SLOTS = 10;
 /** A learner keeps up if it executes a slot within this time of learning that it is chosen. */
 const MAX_LAG_MS = 1000;
@@ -11,18 +14,21 @@ const MAX_PROBATION_MS = 2000;
  * learner must then keep up for as long as it was lagging, but at most for `MAX_PROBATION_MS`.
  */
 export class LagDetector {
-  /** Initially true, because the log recovered at startup may be stale. */
+  /** True while the learner is behind the cluster. Initially true, because the log recovered at startup may be stale. */
   #isLagging = true;
   /** The time at which the learner last fell behind. Undefined while it replays its own log, unless the replay is slow. */
   #laggingSince: number | undefined;
   #probationEnd = Number.NEGATIVE_INFINITY;
-  /** The slots below this one were overdue when the learner fell behind. */
+  /** The slot that a lagging learner must reach before it can count as keeping up: the commit index when it was found to be behind. */
   #overdueEnd = 0;
-  /** The current target: all slots below `slot` were known to be chosen at time `at`, and were not all executed at the last check. */
+  /**
+   * The target by which lag is measured: all slots below `slot` were known to be chosen at time `at`, but were not all executed at the last
+   * check.
+   */
   #goal: { readonly slot: number; readonly at: number } | undefined;
 
   /** Updates the lag state, given that all slots below `commit` are chosen and all below `next` are executed. */
-  look(commit: number, next: number, now: number): void {
+  update(commit: number, next: number, now: number): void {
     const goal = this.#goal;
     const isReached = goal === undefined || next >= goal.slot;
     if (isReached) this.#goal = next >= commit ? undefined : { slot: commit, at: now };
@@ -32,12 +38,12 @@ export class LagDetector {
     else if (isReached && next >= this.#overdueEnd) this.#keepUp(now);
   }
 
-  /** Checks the commit index of a newly seen leader against the learner's next slot. */
-  hearLeader(commit: number, next: number, now: number): void {
+  /** Marks the learner as lagging if its `next` slot is more than a few slots behind `commit`, the commit index of a newly seen leader. */
+  checkLeaderCommit(commit: number, next: number, now: number): void {
     if (commit - next > MAX_RECENT_SLOTS) this.fallBehind(commit, now);
   }
 
-  /** Marks the learner as lagging: the slots below `commit` have been overdue since time `since`. */
+  /** Marks the learner as lagging from time `since` on. It must execute all slots below `commit` before it can count as caught up. */
   fallBehind(commit: number, since: number): void {
     this.#isLagging = true;
     this.#laggingSince ??= since;
@@ -49,7 +55,7 @@ export class LagDetector {
     return this.#isLagging;
   }
 
-  /** True if the learner has not caught up yet, or is still in its probation period. */
+  /** True if the learner has not caught up yet, or caught up too recently to count as recovered (see `MAX_PROBATION_MS`). */
   isBehind(now: number): boolean {
     return this.#isLagging || now < this.#probationEnd;
   }

@@ -3,7 +3,7 @@ import { type Entry, sizeOfEntry } from '../../../replication/log/entry.js';
 interface Bounds {
   readonly slots: number;
   readonly bytes: number;
-  /** The byte limit that applies while another learner is installing a snapshot. */
+  /** Max bytes of executed entries to retain while another learner installs a snapshot, after which it needs those entries. */
   readonly bytesForReceivers: number;
 }
 
@@ -15,11 +15,11 @@ const ENTRY_OVERHEAD_BYTES = 250;
  */
 const RECEIVER_IDLE_TIMEOUT_MS = 120_000;
 
-/** Time in ms without a request after which a receiver no longer causes throttling. */
+/** Time in ms without a request after which a learner that was sent a snapshot no longer makes the leader throttle its proposals. */
 const RECEIVER_THROTTLE_TTL_MS = 5000;
 /**
- * Throttling starts once the fraction `from` of `bytesForReceivers` is used. The rate is set so that the remainder lasts for `lasts` ms,
- * but never below `least` bytes per second.
+ * When to throttle proposals while entries are retained for a learner that is fetching a snapshot: once the fraction `from` of the
+ * retention limit is used. The rate makes the rest of that limit last `lasts` ms, but is at least `least` bytes per second.
  */
 const THROTTLE_POLICY = { from: 1 / 2, lasts: 30_000, least: 1024 * 1024 };
 
@@ -33,22 +33,22 @@ export class LogTail {
   #first: number;
   #next: number;
   #bytes = 0;
-  /** The nodes that were sent a snapshot, and the next slot that each needs. */
+  /** The learners that were sent a snapshot and still need the entries after it: the next slot that each needs, and when it last asked. */
   readonly #receivers = new Map<string, { readonly next: number; readonly askedAt: number }>();
-  /** The first slot retained for snapshot receivers. */
-  #kept = Number.POSITIVE_INFINITY;
+  /** The lowest slot still needed by a learner that was sent a snapshot; infinite if there is no such learner. */
+  #retainedFrom = Number.POSITIVE_INFINITY;
 
   constructor(
     next: number,
     private readonly bounds: Bounds,
-    /** Returns the size in bytes up to which the tail may exceed `bounds.slots`. */
-    private readonly affordable: () => number = () => 0,
+    /** Returns a total size in bytes up to which more entries may be retained than `bounds.slots` allows. */
+    private readonly extraBytesLimit: () => number = () => 0,
   ) {
     this.#first = next;
     this.#next = next;
   }
 
-  /** The first retained slot. */
+  /** The oldest slot whose executed entry is still in this buffer. */
   get first(): number {
     return this.#first;
   }
@@ -73,35 +73,39 @@ export class LogTail {
   }
 
   /** Retains the entries from `next` on for `node`, which was sent a snapshot of all slots below `next`. */
-  keepFor(node: string, next: number, now: number): void {
+  retainFor(node: string, next: number, now: number): void {
     this.#receivers.set(node, { next, askedAt: now });
-    this.#countReceivers();
-  }
-
-  /** Records a catch-up request from `node`, which has all slots below `next` and is being sent `count` entries. */
-  askedBy(node: string, next: number, count: number, now: number): void {
-    if (!this.#receivers.has(node)) return;
-    const isBehind = next >= this.#first && next + count < this.#next;
-    if (isBehind) return this.keepFor(node, next, now);
-    // The receiver has either caught up or needs another snapshot.
-    this.#receivers.delete(node);
-    this.#countReceivers();
-  }
-
-  /** Stops retaining entries for idle receivers. */
-  letGo(now: number): void {
-    for (const [node, { askedAt }] of this.#receivers) if (now - askedAt > RECEIVER_IDLE_TIMEOUT_MS) this.#receivers.delete(node);
-    this.#countReceivers();
+    this.#updateRetention();
   }
 
   /**
-   * Returns the log growth in bytes per second that the tail can absorb until the receivers have their snapshots; undefined if no
-   * throttling is needed.
+   * Updates which entries are retained for `node`, if it was sent a snapshot. It has all slots below `next`, and is being sent `count`
+   * more.
    */
-  pace(now: number): number | undefined {
+  onCatchUpRequest(node: string, next: number, count: number, now: number): void {
+    if (!this.#receivers.has(node)) return;
+    const isBehind = next >= this.#first && next + count < this.#next;
+    if (isBehind) return this.retainFor(node, next, now);
+    // Stop retaining entries for this learner: it has either caught up, or fallen so far behind that it needs another snapshot.
+    this.#receivers.delete(node);
+    this.#updateRetention();
+  }
+
+  /** Stops retaining entries for learners that were sent a snapshot but have requested nothing for a long time. */
+  releaseIdle(now: number): void {
+    for (const [node, { askedAt: requestedAt }] of this.#receivers)
+      if (now - requestedAt > RECEIVER_IDLE_TIMEOUT_MS) this.#receivers.delete(node);
+    this.#updateRetention();
+  }
+
+  /**
+   * Returns the rate in bytes per second to which proposals must be limited, so that this buffer can retain all entries for the learners
+   * that are fetching a snapshot; undefined if no limit is needed.
+   */
+  maxBytesPerSecond(now: number): number | undefined {
     const { bytesForReceivers } = this.bounds;
-    if (this.#first < this.#kept || this.#bytes < bytesForReceivers * THROTTLE_POLICY.from) return undefined;
-    if (![...this.#receivers.values()].some(({ askedAt }) => now - askedAt < RECEIVER_THROTTLE_TTL_MS)) return undefined;
+    if (this.#first < this.#retainedFrom || this.#bytes < bytesForReceivers * THROTTLE_POLICY.from) return undefined;
+    if (![...this.#receivers.values()].some(({ askedAt: requestedAt }) => now - requestedAt < RECEIVER_THROTTLE_TTL_MS)) return undefined;
     return Math.max(THROTTLE_POLICY.least, Math.floor(((bytesForReceivers - this.#bytes) * 1000) / THROTTLE_POLICY.lasts));
   }
 
@@ -113,7 +117,7 @@ export class LogTail {
     this.#next = next;
   }
 
-  /** Returns the entries from `slot` on, up to about `bytes` in size. */
+  /** Returns the retained executed entries from `slot` on, up to a total size of about `bytes`. */
   from(slot: number, bytes: number): readonly Entry[] {
     const entries: Entry[] = [];
     for (let size = 0; size < bytes && slot < this.#next; slot++) {
@@ -127,13 +131,13 @@ export class LogTail {
   get #isTooLong(): boolean {
     const { slots, bytes, bytesForReceivers } = this.bounds;
     if (this.#entries.size <= 1) return false;
-    if (this.#first >= this.#kept) return this.#bytes > bytesForReceivers;
-    return this.#bytes > bytes || (this.#entries.size > slots && this.#bytes > this.affordable());
+    if (this.#first >= this.#retainedFrom) return this.#bytes > bytesForReceivers;
+    return this.#bytes > bytes || (this.#entries.size > slots && this.#bytes > this.extraBytesLimit());
   }
 
-  #countReceivers(): void {
-    this.#kept = Number.POSITIVE_INFINITY;
-    for (const { next } of this.#receivers.values()) this.#kept = Math.min(this.#kept, next);
+  #updateRetention(): void {
+    this.#retainedFrom = Number.POSITIVE_INFINITY;
+    for (const { next } of this.#receivers.values()) this.#retainedFrom = Math.min(this.#retainedFrom, next);
   }
 }
 

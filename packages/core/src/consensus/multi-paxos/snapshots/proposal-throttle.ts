@@ -1,6 +1,6 @@
 /** Time in ms after which a rate limit requested by a learner expires. */
 const LIMIT_TTL_MS = 1000;
-/** Burst size of the token bucket, in ms at the current rate. */
+/** Capacity of the token bucket that limits proposals: it holds as many bytes as the current rate allows in this many ms. */
 const BURST_MS = 100;
 
 /**
@@ -11,25 +11,25 @@ const BURST_MS = 100;
 export class ProposalThrottle {
   #rate = Number.POSITIVE_INFINITY;
   #until = Number.NEGATIVE_INFINITY;
-  #left = 0;
-  #at = 0;
+  #tokens = 0;
+  #refilledAt = 0;
 
   /** Limits proposals to `bytes` per second for the next `LIMIT_TTL_MS` ms. */
-  told(bytes: number, now: number): void {
-    if (now >= this.#until) [this.#left, this.#at] = [0, now];
+  setLimit(bytes: number, now: number): void {
+    if (now >= this.#until) [this.#tokens, this.#refilledAt] = [0, now];
     this.#rate = bytes;
     this.#until = now + LIMIT_TTL_MS;
   }
 
   /** Returns the number of bytes that may be proposed now. The last command may exceed it. */
-  room(now: number): number {
+  availableBytes(now: number): number {
     if (now >= this.#until) return Number.POSITIVE_INFINITY;
-    this.#left = Math.min((this.#rate * BURST_MS) / 1000, this.#left + (this.#rate * (now - this.#at)) / 1000);
-    this.#at = now;
-    return this.#left;
+    this.#tokens = Math.min((this.#rate * BURST_MS) / 1000, this.#tokens + (this.#rate * (now - this.#refilledAt)) / 1000);
+    this.#refilledAt = now;
+    return this.#tokens;
   }
 
   proposed(bytes: number): void {
-    this.#left -= bytes;
+    this.#tokens -= bytes;
   }
 }

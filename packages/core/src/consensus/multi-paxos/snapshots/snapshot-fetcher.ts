@@ -4,8 +4,8 @@ import type { Replica } from '../../../replication/replica.js';
 import type { Restoring } from '../../../replication/state-machine.js';
 import type { FragmentKept, MultiPaxosMessage, SnapshotFragment, SnapshotSize } from '../messages.js';
 import { EtaEstimator } from './eta-estimator.js';
+import { SnapshotReceiver } from './fragment-sender-receiver.js';
 import { FragmentStore } from './fragment-store.js';
-import { SnapshotReceiver } from './snapshot-transfer.js';
 
 /**
  * Flow-control windows in bytes: the max in flight on the link, and the max waiting for this node's disk. On a busy machine messages and
@@ -16,14 +16,17 @@ const WINDOW_BYTES = { link: 2 * 1024 * 1024, disk: 16 * 1024 * 1024 };
 /** Max number of fragments in a window, since fragments may be tiny. */
 const MAX_WINDOW_FRAGMENTS = 256;
 /**
- * Timeout for a silent donor: ten times `retry` or, if longer, half the duration of the transfer so far, capped at `most` ms. It grows
- * because abandoning a donor loses all fragments received from it.
+ * Timeout for a snapshot sender that has gone silent: ten times `retryMs` or, if longer, half the duration of the transfer so far, capped
+ * at `most` ms. It grows because switching to another sender loses all fragments received so far.
  */
 const DONOR_TIMEOUT = { retries: 10, part: 1 / 2, most: 20_000 };
-/** Max interval between unanswered requests, as a multiple of `retry`. Without this backoff, a slow donor would send everything twice. */
+/**
+ * Max interval between repeats of an unanswered request for a snapshot fragment, as a multiple of `retryMs`. Without this backoff, a slow
+ * sender would send every fragment twice.
+ */
 const MAX_RETRY_BACKOFF_FACTOR = 4;
 
-/** A complete snapshot of all slots below `next`, which is not installed yet. */
+/** A completely received snapshot of all slots below `next`, sent by node `donor`, which has not replaced this replica's state yet. */
 export interface FetchedState {
   readonly state: Restoring;
   readonly donor: string;
@@ -33,15 +36,18 @@ export interface FetchedState {
 /** An incoming snapshot transfer. */
 interface Transfer {
   readonly receiver: SnapshotReceiver;
-  /** The fragments below this number need not be resent, even after a restart. */
-  safe: number;
-  /** Approximate size of the snapshot in bytes; 0 if the donor has not reported it, because its version sends fragments only on request. */
+  /** The snapshot fragments below this number are acknowledged: the sender need not resend them, even if this node restarts. */
+  ackedBelow: number;
+  /**
+   * Approximate size of the snapshot in bytes. It is 0 if the sender has not reported it, because it runs a version that sends fragments
+   * only on request.
+   */
   size: number;
-  /** Min time in ms for which the donor may be silent. */
+  /** Min time in ms for which the snapshot's sender may be silent before the transfer is abandoned. */
   readonly patience: number;
-  readonly begunAt: number;
-  heardAt: number;
-  /** Number of requests sent since the donor last responded. */
+  readonly startedAt: number;
+  lastResponseAt: number;
+  /** Number of requests sent since the snapshot's sender last responded. */
   asked: number;
 }
 
@@ -52,64 +58,64 @@ interface Transfer {
  */
 export class SnapshotFetcher {
   #transfer: Transfer | undefined;
-  readonly #kept: FragmentStore;
+  readonly #store: FragmentStore;
   readonly #etaEstimator = new EtaEstimator();
   /** Total number of snapshot fragments received, across all transfers. */
   fetched = 0;
 
   /**
-   * `retry` is in ms. `snapshotBytes` is the amount of log between two snapshots. `wait` schedules a call of `askAgain` after the given ms.
-   * For `retained`, see `FragmentStore`.
+   * `retryMs` is the time before a fragment is requested again, and `wait` schedules a call of `retryOrAbandon` after the given ms.
+   * `snapshotBytes` is the amount of log between two snapshots. For `retained`, see `FragmentStore`.
    */
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
     private readonly replica: Pick<Replica, 'next' | 'restoring'>,
-    private readonly retry: number,
+    private readonly retryMs: number,
     snapshotBytes: number,
     private readonly wait: (ms: number) => void,
     retained?: Iterable<Uint8Array>,
   ) {
-    this.#kept = new FragmentStore(context, effects, snapshotBytes, retained);
+    this.#store = new FragmentStore(context, effects, snapshotBytes, retained);
   }
 
   get hasFragmentsOnDisk(): boolean {
-    return !this.#kept.isEmpty;
+    return !this.#store.isEmpty;
   }
 
-  get isUnderWay(): boolean {
+  get isActive(): boolean {
     return this.#transfer !== undefined;
   }
 
   /** Human-readable description of how much of the transfer remains. */
-  get lacks(): string | undefined {
+  get status(): string | undefined {
     if (this.#transfer === undefined) return undefined;
     const { receiver, size } = this.#transfer;
     const { donor, bytes } = receiver;
-    if (size <= bytes) return `it fetches the state of ${donor}, and has ${Math.floor(bytes / 1e6)} MB of it`;
-    const time = this.#etaEstimator.untilNone(size - bytes, this.context.now());
-    return `${Math.ceil((size - bytes) / 1e6)} MB behind${time ? `, ${time}` : ''}; it fetches the state of ${donor}`;
+    if (size <= bytes) return `it is fetching the state of ${donor}, and has ${Math.floor(bytes / 1e6)} MB of it`;
+    const time = this.#etaEstimator.estimate(size - bytes, this.context.now());
+    return `${Math.ceil((size - bytes) / 1e6)} MB behind${time ? `, ${time}` : ''}; it is fetching the state of ${donor}`;
   }
 
   begin(donor: string): void {
-    this.#kept.begin();
+    this.#store.begin();
     this.#start(new SnapshotReceiver(donor, this.context.random.uint32(), this.replica.restoring()));
-    this.#ask();
+    this.#requestMissing();
   }
 
   /** Resumes the transfer that an earlier incarnation started. Returns the state if all its fragments are already on disk. */
   resume(): FetchedState | undefined {
     const found = this.#recovered();
     if (found === undefined || found.next <= this.replica.next) {
-      this.#kept.clear();
+      this.#store.clear();
       return undefined;
     }
     const { receiver, last } = found;
     if (last) return { state: receiver.into, donor: receiver.donor, next: found.next };
-    this.#kept.goOn();
-    // Allow the max timeout, since the connection to the donor may not be established yet.
+    this.#store.resume();
+    // Give the snapshot's sender the max time to respond, since just after a restart the connection to it may not be established yet.
     this.#start(receiver, DONOR_TIMEOUT.most);
-    this.#ask();
+    this.#requestMissing();
     return undefined;
   }
 
@@ -118,12 +124,12 @@ export class SnapshotFetcher {
     const transfer = this.#transfer;
     if (transfer?.receiver.donor !== donor || !transfer.receiver.take(fragment)) return undefined;
     this.fetched++;
-    transfer.heardAt = this.context.now();
+    transfer.lastResponseAt = this.context.now();
     transfer.asked = 0;
     const { receiver, size } = transfer;
-    if (this.#kept.add(donor, fragment, Math.max(size, receiver.bytes))) transfer.safe = receiver.expected;
+    if (this.#store.add(donor, fragment, Math.max(size, receiver.bytes))) transfer.ackedBelow = receiver.expected;
     if (!fragment.last) {
-      this.#goOn(transfer);
+      this.#advanceWindow(transfer);
       return undefined;
     }
     this.#transfer = undefined;
@@ -131,11 +137,11 @@ export class SnapshotFetcher {
   }
 
   /** Advances the window once a fragment and all earlier ones are durable on this node. */
-  kept({ transfer: number, fragment }: FragmentKept): void {
+  onFragmentDurable({ transfer: number, fragment }: FragmentKept): void {
     const transfer = this.#transfer;
-    if (transfer?.receiver.transfer !== number || fragment < transfer.safe) return;
-    transfer.safe = fragment + 1;
-    this.#goOn(transfer);
+    if (transfer?.receiver.transfer !== number || fragment < transfer.ackedBelow) return;
+    transfer.ackedBelow = fragment + 1;
+    this.#advanceWindow(transfer);
   }
 
   /**
@@ -146,34 +152,35 @@ export class SnapshotFetcher {
     const transfer = this.#transfer;
     if (transfer?.receiver.transfer !== number || transfer.receiver.donor !== donor) return false;
     transfer.size = bytes;
-    this.#etaEstimator.look(bytes - transfer.receiver.bytes, this.context.now());
+    this.#etaEstimator.sample(bytes - transfer.receiver.bytes, this.context.now());
     if (bytes === 0) this.drop();
     return bytes === 0;
   }
 
   /** Retries after a period without fragments. Returns false if the donor timed out and the transfer was abandoned. */
-  askAgain(): boolean {
+  retryOrAbandon(): boolean {
     const transfer = this.#transfer as Transfer;
-    const { receiver, begunAt, heardAt, size } = transfer;
-    if (transfer.safe < receiver.expected) {
-      // The delay is caused by the local disk, not by the donor.
-      if (!this.#kept.hasRoom(Math.max(size, receiver.bytes))) {
-        this.#kept.clear();
-        transfer.safe = receiver.expected;
+    const { receiver, startedAt, lastResponseAt, size } = transfer;
+    if (transfer.ackedBelow < receiver.expected) {
+      // Received fragments are still waiting for the local disk, so the sender is not at fault. If the disk lacks space, stop persisting
+      // them.
+      if (!this.#store.hasDiskSpace(Math.max(size, receiver.bytes))) {
+        this.#store.clear();
+        transfer.ackedBelow = receiver.expected;
       }
-      this.#goOn(transfer);
+      this.#advanceWindow(transfer);
       return true;
     }
-    const patience = Math.max(transfer.patience, Math.min((heardAt - begunAt) * DONOR_TIMEOUT.part, DONOR_TIMEOUT.most));
-    if (this.context.now() - heardAt < patience) this.#ask();
+    const timeoutMs = Math.max(transfer.patience, Math.min((lastResponseAt - startedAt) * DONOR_TIMEOUT.part, DONOR_TIMEOUT.most));
+    if (this.context.now() - lastResponseAt < timeoutMs) this.#requestMissing();
     else this.drop();
-    return this.isUnderWay;
+    return this.isActive;
   }
 
   /** Ends the transfer and releases its fragments, because they are covered by a durable snapshot or another snapshot must be fetched. */
   drop(): void {
     this.#transfer = undefined;
-    this.#kept.clear();
+    this.#store.clear();
   }
 
   /**
@@ -183,7 +190,7 @@ export class SnapshotFetcher {
   #recovered(): { readonly receiver: SnapshotReceiver; readonly next: number; readonly last: boolean } | undefined {
     let found: { readonly receiver: SnapshotReceiver; readonly next: number; readonly last: boolean } | undefined;
     try {
-      for (const { donor, fragment } of this.#kept.recovered()) {
+      for (const { donor, fragment } of this.#store.recovered()) {
         const { transfer, next, last } = fragment;
         const receiver = fragment.fragment === 0 ? new SnapshotReceiver(donor, transfer, this.replica.restoring()) : found?.receiver;
         if (receiver?.take(fragment)) found = { receiver, next, last };
@@ -195,26 +202,38 @@ export class SnapshotFetcher {
     }
   }
 
-  /** Starts tracking a transfer. `patience` is the min time in ms for which the donor may be silent. */
-  #start(receiver: SnapshotReceiver, patience = DONOR_TIMEOUT.retries * this.retry): void {
+  /**
+   * Starts tracking an incoming transfer. `minTimeoutMs` is the min time in ms for which the sender may be silent before the transfer is
+   * abandoned.
+   */
+  #start(receiver: SnapshotReceiver, minTimeoutMs = DONOR_TIMEOUT.retries * this.retryMs): void {
     const now = this.context.now();
-    this.#etaEstimator.forget();
-    this.#transfer = { receiver, safe: receiver.expected, size: 0, patience, begunAt: now, heardAt: now, asked: 0 };
+    this.#etaEstimator.reset();
+    this.#transfer = {
+      receiver,
+      ackedBelow: receiver.expected,
+      size: 0,
+      patience: minTimeoutMs,
+      startedAt: now,
+      lastResponseAt: now,
+      asked: 0,
+    };
   }
 
   /** Requests all fragments from the first missing one on, since later ones may have been lost too. */
-  #ask(): void {
+  #requestMissing(): void {
     const transfer = this.#transfer as Transfer;
-    this.#allow(transfer);
-    // All versions understand this request. Donors that support the window continue from the requested fragment.
+    this.#sendWindow(transfer);
+    // Also request the first missing fragment explicitly, which all releases understand. Senders that support the sliding window continue
+    // from that fragment.
     this.#request(transfer);
-    this.wait(this.retry * Math.min(++transfer.asked, MAX_RETRY_BACKOFF_FACTOR));
+    this.wait(this.retryMs * Math.min(++transfer.asked, MAX_RETRY_BACKOFF_FACTOR));
   }
 
-  #goOn(transfer: Transfer): void {
-    if (transfer.size > 0) this.#allow(transfer);
-    else if (transfer.safe === transfer.receiver.expected) this.#request(transfer);
-    this.wait(this.retry);
+  #advanceWindow(transfer: Transfer): void {
+    if (transfer.size > 0) this.#sendWindow(transfer);
+    else if (transfer.ackedBelow === transfer.receiver.expected) this.#request(transfer);
+    this.wait(this.retryMs);
   }
 
   #request({ receiver }: Transfer): void {
@@ -222,11 +241,11 @@ export class SnapshotFetcher {
     this.effects.send(this.context.address('learner', donor), { kind: 'snapshotRequest', transfer, fragment });
   }
 
-  #allow({ receiver, safe }: Transfer): void {
+  #sendWindow({ receiver, ackedBelow }: Transfer): void {
     const { donor, transfer, expected, bytes } = receiver;
-    // Assume that the next fragments have the average size of the previous ones.
+    // Convert a flow-control window from bytes to a number of fragments, assuming that the next fragments have the average size so far.
     const fitting = (window: number): number => Math.max(1, Math.min(MAX_WINDOW_FRAGMENTS, Math.floor((window * expected) / (bytes + 1))));
-    const end = expected === 0 ? 1 : Math.min(expected + fitting(WINDOW_BYTES.link), safe + fitting(WINDOW_BYTES.disk));
-    this.effects.send(this.context.address('learner', donor), { kind: 'snapshotAhead', transfer, from: safe, end });
+    const end = expected === 0 ? 1 : Math.min(expected + fitting(WINDOW_BYTES.link), ackedBelow + fitting(WINDOW_BYTES.disk));
+    this.effects.send(this.context.address('learner', donor), { kind: 'snapshotAhead', transfer, from: ackedBelow, end });
   }
 }

@@ -4,11 +4,11 @@ import type { Replica } from '../../../replication/replica.js';
 import type { ConsensusEvent } from '../../trace-events.js';
 import type { MultiPaxosMessage } from '../messages.js';
 import { DiskHeadroom } from './disk-headroom.js';
-import { StateSize } from './state-size.js';
+import { StateSize } from './state-size-estimator.js';
 
 /**
- * Min pause after a snapshot before another is written only to close a log gap: `least` in ms, and `times` as a multiple of the last
- * snapshot's duration.
+ * Min pause after a snapshot before another is written only because the local log lacks entries that were fetched from peers. `least` is in
+ * ms, and `times` is a multiple of the last snapshot's duration; the longer pause applies.
  */
 const GAP_SNAPSHOT_COOLDOWN = { least: 60_000, times: 20 };
 /**
@@ -23,14 +23,14 @@ const MAX_LOG_FRACTION = 0.25;
 /** Fraction of the snapshot interval that applies to an on-disk state, whose checkpoint is cheap because it does not copy the state. */
 const ON_DISK_INTERVAL_FRACTION = 0.25;
 
-/** Passes the chunks through, and calls `tell` with their total size in bytes after the last one. */
-export function* withByteCount(pieces: Iterable<Uint8Array>, tell: (bytes: number) => void): Generator<Uint8Array> {
+/** Passes the chunks through, and calls `onTotal` with their total size in bytes after the last one. */
+export function* withByteCount(chunks: Iterable<Uint8Array>, onTotal: (bytes: number) => void): Generator<Uint8Array> {
   let size = 0;
-  for (const piece of pieces) {
-    size += piece.length;
-    yield piece;
+  for (const chunk of chunks) {
+    size += chunk.length;
+    yield chunk;
   }
-  tell(size);
+  onTotal(size);
 }
 
 /**
@@ -40,40 +40,41 @@ export function* withByteCount(pieces: Iterable<Uint8Array>, tell: (bytes: numbe
  * - Disk space is low and the snapshot frees more log than it occupies. New commands are refused, so they would never make it due.
  */
 export class SnapshotWriter {
-  /** Slots (and, in `#bytes`, bytes) executed since the last snapshot was started. */
+  /** Number of slots executed since the last snapshot was started. */
   #slots = 0;
+  /** Bytes of log executed since the last snapshot was started. */
   #bytes = 0;
-  readonly #room: DiskHeadroom;
-  readonly #state: StateSize;
+  readonly #headroom: DiskHeadroom;
+  readonly #stateSize: StateSize;
   #next: number;
   /** The first slot not covered by the snapshot being written; undefined if none is. */
-  #writing: number | undefined;
-  #begunAt = 0;
+  #writingBelow: number | undefined;
+  #startedAt = 0;
   #hasGap = false;
-  /** The jittered fraction of `every` after which the next snapshot is due. */
-  #share: number;
+  /** The jittered fraction of `interval` after which the next snapshot is due. */
+  #jitterFactor: number;
   /** A durable snapshot of all slots below this one has been requested. */
-  #wanted = 0;
-  /** Until this time, a log gap does not trigger a snapshot. */
-  #restsUntil = Number.NEGATIVE_INFINITY;
+  #requestedBelow = 0;
+  /** Until this time, no snapshot is written merely because the local log lacks entries that were fetched from peers. */
+  #cooldownUntil = Number.NEGATIVE_INFINITY;
   #bytesWritten = 0;
 
   /**
-   * `every` is the snapshot interval in slots or bytes of log, whichever comes first. For a large snapshot, the interval grows to the
+   * `interval` is the snapshot interval in slots or bytes of log, whichever comes first. For a large snapshot, the interval grows to the
    * snapshot's own size, bounded by a fraction of `logBytes`. `lastSize` is the size in bytes of the restored snapshot.
    */
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly every: { readonly slots: number; readonly bytes: number },
-    private readonly replica: Pick<Replica, 'next' | 'checkpoint' | 'syncing' | 'saved' | 'bytesOnDisk'>,
+    private readonly interval: { readonly slots: number; readonly bytes: number },
+    private readonly replica: Pick<Replica, 'next' | 'checkpoint' | 'checkpointSync' | 'onCheckpointDurable' | 'bytesOnDisk'>,
     private readonly logBytes = 0,
     lastSize = 0,
   ) {
-    this.#state = new StateSize(lastSize);
+    this.#stateSize = new StateSize(lastSize);
     this.#next = replica.next;
-    this.#room = new DiskHeadroom(context, every);
-    this.#share = this.#drawShare();
+    this.#headroom = new DiskHeadroom(context, interval);
+    this.#jitterFactor = this.#drawJitterFactor();
   }
 
   /** The first slot not covered by a durable snapshot. */
@@ -83,17 +84,17 @@ export class SnapshotWriter {
 
   /** The last known size of the state in bytes. */
   get size(): number {
-    return this.replica.bytesOnDisk ?? this.#state.measured;
+    return this.replica.bytesOnDisk ?? this.#stateSize.measured;
   }
 
   /** Estimated size in bytes of a snapshot taken now. */
   get estimate(): number {
-    return this.replica.bytesOnDisk ?? this.#state.estimated;
+    return this.replica.bytesOnDisk ?? this.#stateSize.estimated;
   }
 
-  /** True if a requested snapshot is not durable yet. */
-  get isWanted(): boolean {
-    return this.#next < this.#wanted;
+  /** True while a snapshot that was explicitly requested through `request` is not durable yet. */
+  get isRequested(): boolean {
+    return this.#next < this.#requestedBelow;
   }
 
   /** Total bytes of snapshot data that the storage has consumed since startup. */
@@ -101,30 +102,33 @@ export class SnapshotWriter {
     return this.#bytesWritten;
   }
 
-  /** True if the last installed state, or a later one, is in a durable snapshot. Valid only immediately after `written`. */
+  /**
+   * True if the last state received from another node, or a later state, is in a durable local snapshot. Valid only immediately after
+   * `written`.
+   */
   get hasSavedInstalled(): boolean {
     return this.#bytes < Number.POSITIVE_INFINITY;
   }
 
-  get isRoomShort(): boolean {
-    return this.#room.isShort;
+  get isDiskSpaceLow(): boolean {
+    return this.#headroom.isLow;
   }
 
   /** Records that a slot of `bytes` bytes was executed. */
   executed(bytes: number): void {
     this.#slots++;
     this.#bytes += bytes;
-    this.#state.executed(bytes);
+    this.#stateSize.executed(bytes);
   }
 
   /** Records that the learner executed entries that are missing from the local log. */
-  missed(): void {
+  recordGap(): void {
     this.#hasGap = true;
   }
 
-  /** Requests a snapshot of all slots below `below`. */
-  wanted(below: number): void {
-    this.#wanted = Math.max(this.#wanted, below);
+  /** Requests a durable snapshot that includes all slots below `below`, without waiting for the regular snapshot interval. */
+  request(below: number): void {
+    this.#requestedBelow = Math.max(this.#requestedBelow, below);
   }
 
   /** Makes a snapshot due, because the state came from another node and cannot be recovered from local data. */
@@ -132,23 +136,27 @@ export class SnapshotWriter {
     this.#bytes = Number.POSITIVE_INFINITY;
   }
 
-  /** Starts a snapshot if one is due. `behind` is true if this node knows of chosen slots that it has not executed. */
+  /**
+   * Starts writing a snapshot of the state if one is due and none is being written. `behind` is true if this node knows of chosen slots
+   * that it has not executed.
+   */
   writeIfDue(behind: boolean): void {
-    if (this.#writing !== undefined || !this.#isDue(behind)) return;
+    if (this.#writingBelow !== undefined || !this.#isDue(behind)) return;
     this.#hasGap = false;
-    this.#begunAt = this.context.now();
+    this.#startedAt = this.context.now();
     this.#slots = 0;
     this.#bytes = 0;
-    this.#share = this.#drawShare();
-    this.#writing = this.replica.next;
-    const { syncing } = this.replica;
-    // The sync covers only the commands applied so far, so take the snapshot now to keep later commands out of it.
-    const state = syncing === undefined ? { [Symbol.iterator]: () => this.#pieces() } : [...this.#pieces()];
-    this.effects.checkpoint(state, { kind: 'checkpointed' }, syncing);
+    this.#jitterFactor = this.#drawJitterFactor();
+    this.#writingBelow = this.replica.next;
+    const { checkpointSync } = this.replica;
+    // For a state machine that syncs its own files, serialize now rather than lazily. The sync covers only the commands applied so far, so
+    // later ones must stay out of the snapshot.
+    const state = checkpointSync === undefined ? { [Symbol.iterator]: () => this.#serialize() } : [...this.#serialize()];
+    this.effects.checkpoint(state, { kind: 'checkpointed' }, checkpointSync);
     if (this.context.tracing) this.effects.trace({ event: 'snapshot', next: this.replica.next } satisfies ConsensusEvent);
   }
 
-  #drawShare(): number {
+  #drawJitterFactor(): number {
     return 1 - (this.context.random.uint32() / 2 ** 32) * MAX_JITTER_FRACTION;
   }
 
@@ -156,43 +164,47 @@ export class SnapshotWriter {
    * Serializes the state as of the moment when the storage has space and starts writing. That may be later than the request, and may happen
    * more than once.
    */
-  #pieces(): Generator<Uint8Array> {
-    return this.#metered(withByteCount(this.replica.checkpoint(), (bytes) => this.#state.measure(bytes)));
+  #serialize(): Generator<Uint8Array> {
+    return this.#metered(withByteCount(this.replica.checkpoint(), (bytes) => this.#stateSize.measure(bytes)));
   }
 
-  *#metered(pieces: Iterable<Uint8Array>): Generator<Uint8Array> {
-    for (const piece of pieces) {
-      this.#bytesWritten += piece.length;
-      yield piece;
+  *#metered(chunks: Iterable<Uint8Array>): Generator<Uint8Array> {
+    for (const chunk of chunks) {
+      this.#bytesWritten += chunk.length;
+      yield chunk;
     }
   }
 
-  /** Factor applied to the snapshot interval, relative to that of a small in-memory state. */
-  get #stretch(): number {
-    const { bytes } = this.every;
+  /**
+   * Factor by which the configured snapshot interval is scaled: below 1 for an on-disk state, whose checkpoints are cheap, and above 1 for
+   * a large in-memory state.
+   */
+  get #intervalFactor(): number {
+    const { bytes } = this.interval;
     if (this.replica.bytesOnDisk !== undefined) return ON_DISK_INTERVAL_FRACTION;
     return this.size < LARGE_SNAPSHOT_BYTES ? 1 : Math.max(1, Math.min(this.size, this.logBytes * MAX_LOG_FRACTION) / bytes);
   }
 
   #isDue(behind: boolean): boolean {
-    const { slots, bytes } = this.every;
-    const part = this.#share * this.#stretch;
-    const closesGap = this.#hasGap && !behind && this.context.now() >= this.#restsUntil;
-    const isWanted = this.#next < this.#wanted && this.replica.next >= this.#wanted;
-    // Until a checkpoint refers to the on-disk state, a restart would have to redo all the work.
+    const { slots, bytes } = this.interval;
+    const factor = this.#jitterFactor * this.#intervalFactor;
+    const closesGap = this.#hasGap && !behind && this.context.now() >= this.#cooldownUntil;
+    const isRequested = this.#next < this.#requestedBelow && this.replica.next >= this.#requestedBelow;
+    // Take the first snapshot of an on-disk state immediately. Until one refers to that state, a restart would have to replay the whole
+    // log.
     const isFirst = this.#next === 0 && this.#slots > 0 && this.replica.bytesOnDisk !== undefined;
-    if (isFirst || closesGap || isWanted || this.#slots >= slots * part || this.#bytes >= bytes * part) return true;
-    return this.#bytes >= Math.max(this.#room.leastLogged, this.size) && this.#room.isShort;
+    if (isFirst || closesGap || isRequested || this.#slots >= slots * factor || this.#bytes >= bytes * factor) return true;
+    return this.#bytes >= Math.max(this.#headroom.leastLogged, this.size) && this.#headroom.isLow;
   }
 
   /** Records that the snapshot being written is durable. */
   written(): void {
-    this.replica.saved();
-    this.#next = this.#writing ?? this.#next;
-    this.#writing = undefined;
+    this.replica.onCheckpointDurable();
+    this.#next = this.#writingBelow ?? this.#next;
+    this.#writingBelow = undefined;
     const now = this.context.now();
-    this.context.meter?.duration('snapshot', now - this.#begunAt);
-    this.#restsUntil = now + Math.max(GAP_SNAPSHOT_COOLDOWN.least, GAP_SNAPSHOT_COOLDOWN.times * (now - this.#begunAt));
+    this.context.meter?.duration('snapshot', now - this.#startedAt);
+    this.#cooldownUntil = now + Math.max(GAP_SNAPSHOT_COOLDOWN.least, GAP_SNAPSHOT_COOLDOWN.times * (now - this.#startedAt));
     if (this.context.tracing) this.effects.trace({ event: 'snapshotted', next: this.#next } satisfies ConsensusEvent);
   }
 }

@@ -17,14 +17,12 @@ const EMPTY_BYTES = new Uint8Array();
 export class BatchDeadlines {
   readonly #proposalDeadlines: ProposalDeadlines;
   readonly #logTimeDeadlines: LogTimeDeadlines;
-  /**
-   * `#reigns`: nodes that have reported their time in office. `#old`: nodes that did not respond, possibly because their version does not
-   * support the request.
-   */
-  readonly #reigns = new Set<string>();
-  readonly #old = new Set<string>();
-  /** True if the log has a format that none of these older versions supports. */
-  #areAllNew = false;
+  /** The leaders that have reported the time since their election, and so can check deadlines on their own clock. */
+  readonly #reportingNodes = new Set<string>();
+  /** The leaders that left a request unanswered and never reported their clock. They may run a release that only checks log time. */
+  readonly #legacyNodes = new Set<string>();
+  /** True if the log's format is so new that every node able to run it supports deadlines on the leader's clock. */
+  #excludesLegacyNodes = false;
 
   constructor(options: Pick<MultiPaxosOptions, 'clockDrift' | 'election'>) {
     this.#proposalDeadlines = new ProposalDeadlines(options);
@@ -36,36 +34,39 @@ export class BatchDeadlines {
     return this.#proposalDeadlines.settledIn;
   }
 
-  /** True if replies carry the log time, which they do from format 2 on. */
-  get areKnown(): boolean {
-    return this.#logTimeDeadlines.areKnown;
+  /** True if replies carry the log time (the leader's timestamp in the log), which they do from log format 2 on. */
+  get hasLogTime(): boolean {
+    return this.#logTimeDeadlines.hasLogTime;
   }
 
   /** Records the log time from a reply received at `at`. */
-  told(time: number, at: number): void {
-    this.#logTimeDeadlines.told(time, at);
+  recordLogTime(time: number, at: number): void {
+    this.#logTimeDeadlines.record(time, at);
   }
 
-  /** Records a leader's time in office. Returns false if a later leader is known. */
-  reignIs(reign: LeaderClock, at: number): boolean {
-    const { node } = ballotNamed(reign.ballot);
-    this.#reigns.add(node);
-    this.#old.delete(node);
-    this.#areAllNew ||= reign.format >= EXACT_FORMAT;
-    return this.#proposalDeadlines.told(reign, at);
-  }
-
-  /** Records that `leader` did not respond, possibly because it does not support the request. */
-  isSilent(leader: string): void {
-    if (!this.#reigns.has(leader)) this.#old.add(leader);
+  /** Records a leader's report of the time since its election, received at local time `at`. Returns false if a later leader is known. */
+  recordLeaderClock(clock: LeaderClock, at: number): boolean {
+    const { node } = ballotNamed(clock.ballot);
+    this.#reportingNodes.add(node);
+    this.#legacyNodes.delete(node);
+    this.#excludesLegacyNodes ||= clock.format >= EXACT_FORMAT;
+    return this.#proposalDeadlines.record(clock, at);
   }
 
   /**
-   * True if there is a time limit for copies of the batch to take effect. If replies carry no log time, the log has format 1, which has no
-   * deadlines, so a copy sent then may take effect at any time.
+   * Records that `leader` did not respond. Unless it has reported its clock before, it may run an older version, so requests to it may fall
+   * back to deadlines in log time.
    */
-  hasEnd({ until }: Batch): boolean {
-    return this.areKnown && until !== Number.POSITIVE_INFINITY;
+  markSilent(leader: string): void {
+    if (!this.#reportingNodes.has(leader)) this.#legacyNodes.add(leader);
+  }
+
+  /**
+   * True if every transmission of the batch has a deadline after which it cannot take effect. Log format 1, whose replies carry no log
+   * time, has no deadlines, so a batch sent under it may take effect at any time.
+   */
+  canExpire({ until }: Batch): boolean {
+    return this.hasLogTime && until !== Number.POSITIVE_INFINITY;
   }
 
   /**
@@ -73,44 +74,49 @@ export class BatchDeadlines {
    * deadline, the request only asks for the outcome.
    */
   byLeader(batch: Batch): (TimedPayload & ProposalDeadline) | undefined {
-    const moment = this.#proposalDeadlines.of(batch.deadline);
-    const isOld = !this.hasEnd(batch) || (this.#old.has(batch.sentTo) && !this.#areAllNew);
-    if (moment === undefined || isOld) return undefined;
-    const until = batch.last?.ballot === moment.ballot ? batch.last.until : 0;
-    // send: until its deadline
-    // ask: once it sends no commands any more
-    if (batch.sentAt >= batch.deadline) return { payload: EMPTY_BYTES, ballot: moment.ballot, until };
-    // ask: with the latest moment that it gave this ballot
-    batch.last = { ballot: moment.ballot, until: Math.max(until, moment.until) };
+    const proposalDeadline = this.#proposalDeadlines.of(batch.deadline);
+    const usesLogTime = !this.canExpire(batch) || (this.#legacyNodes.has(batch.sentTo) && !this.#excludesLegacyNodes);
+    if (proposalDeadline === undefined || usesLogTime) return undefined;
+    const until = batch.last?.ballot === proposalDeadline.ballot ? batch.last.until : 0;
+    // Send the commands only until the batch's deadline. After it, send an empty payload, which only asks for the outcome.
+    // Spec rule "send: until its deadline"
+    // Spec rule "ask: once it sends no commands any more"
+    if (batch.sentAt >= batch.deadline) return { payload: EMPTY_BYTES, ballot: proposalDeadline.ballot, until };
+    // Remember the latest deadline with which the batch was sent to this ballot's leader. A later request that asks for the batch's outcome
+    // must name that deadline.
+    // Spec rule "ask: with the latest moment that it gave this ballot"
+    batch.last = { ballot: proposalDeadline.ballot, until: Math.max(until, proposalDeadline.until) };
     return { payload: batch.payload, ...batch.last };
   }
 
   /**
-   * Returns the request fields for receivers that check deadlines against log time. Well after the deadline, `until` is 0, which has passed
-   * even if log time has fallen back since.
+   * Returns the request fields for receivers that check deadlines against log time. Well after the batch's deadline, `until` is set to 0,
+   * so that the request counts as expired even if log time has moved backwards since.
    */
   byLogTime(batch: Batch): TimedPayload {
-    // Copies sent before any log time was known have no deadline.
+    // Fix the batch's deadline in log time at its first transmission. If no log time was known then, the batch never gets such a deadline.
     batch.until ??= this.#logTimeDeadlines.of(batch.deadline) ?? Number.POSITIVE_INFINITY;
     if (batch.until === Number.POSITIVE_INFINITY) return { payload: batch.payload };
-    const isOver = batch.sentAt >= batch.deadline + this.settledIn / 2;
-    return { payload: batch.payload, until: isOver ? 0 : batch.until };
+    const isExpired = batch.sentAt >= batch.deadline + this.settledIn / 2;
+    return { payload: batch.payload, until: isExpired ? 0 : batch.until };
   }
 
   /**
-   * True if the leader has refused the batch's last request: it named another ballot, or arrived too late although its callers may still be
-   * waiting.
+   * True if the leader's report of its ballot and time since election shows that it refused the batch's last request. Either the request
+   * named another ballot, or it was sent before the callers' deadline but has expired on the leader's clock.
    */
   isRefused({ named, sentAt, deadline }: Batch, { ballot, time }: LeaderClock): boolean {
     return named !== undefined && (named.ballot !== ballot || (named.until < time && sentAt < deadline));
   }
 
   /**
-   * True if no copy of the batch can take effect any more, given that one was too late at log time `time`. False if a copy was sent for a
-   * later ballot, or one that is checked against log time has not expired.
+   * True if no copy of the batch that was sent can still take effect, given that one copy missed its deadline at log time `time`. False if
+   * the batch was also sent to a later ballot, or with a deadline in log time that has not passed.
    */
-  isOver({ last, lateAt, until }: Batch, time: number): boolean {
-    // conclude: it has sent the commands to no higher ballot than the answer tells
+  isExpired({ last, lateAt, until }: Batch, time: number): boolean {
+    // The batch may still take effect if its commands were sent to a higher ballot than the one under which a learner saw it miss its
+    // deadline.
+    // Spec rule "conclude: it has sent the commands to no higher ballot than the answer tells"
     if (last !== undefined && (lateAt === undefined || isLowerBallot(lateAt, last.ballot))) return false;
     return until === undefined || time > until;
   }

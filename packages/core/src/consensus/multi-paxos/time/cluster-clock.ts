@@ -1,22 +1,22 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
 import { lowerMedian } from '../../log-clock.js';
-import type { Peer, Peers } from '../leader/peers.js';
-import type { Placement } from '../placement.js';
+import type { Peer, Peers } from '../leader/peer-table.js';
+import type { Placement } from '../role-placement.js';
 
 /** Time in ms for which a clock reading is valid. After that, the clock may have been adjusted. */
 const CLOCK_READING_TTL_MS = 5000;
-/** Time in ms after which the readings of a majority suffice. */
+/** Time in ms to wait for the clock readings of all acceptors, after which those of a majority suffice. */
 const MAJORITY_SUFFICES_AFTER_MS = 500;
 /** Clock skew in ms at which a node's clock is reported as wrong. */
 export const SKEW_WARNING_MS = 2000;
 
-type PeerInfo = NonNullable<Peer['facts']>;
+type PeerInfo = NonNullable<Peer['nodeInfo']>;
 
 /** Combines the acceptors' wall clocks at a leader, so that one wrong clock is outvoted, and reports clock skew. */
 export class ClusterClock {
   /** The cluster's wall-clock time minus this node's monotonic clock; undefined while too few acceptors have responded. */
-  #clock: number | undefined;
+  #offset: number | undefined;
 
   constructor(
     private readonly context: ActorContext,
@@ -30,7 +30,7 @@ export class ClusterClock {
    * until a majority has responded, regardless of the quorum system.
    */
   get time(): number {
-    return this.#clock === undefined ? this.context.wallClock() : this.#clock + this.context.now();
+    return this.#offset === undefined ? this.context.wallClock() : this.#offset + this.context.now();
   }
 
   /**
@@ -39,43 +39,43 @@ export class ClusterClock {
    */
   timeSince(at: number): number | undefined {
     const now = this.context.now();
-    const told = this.#toldSince(at);
+    const readings = this.#readingsSince(at);
     const clock =
-      told.length === this.placement.acceptors.length || now - at >= MAJORITY_SUFFICES_AFTER_MS ? this.#medianOf(told) : undefined;
+      readings.length === this.placement.acceptors.length || now - at >= MAJORITY_SUFFICES_AFTER_MS ? this.#medianOf(readings) : undefined;
     return clock === undefined ? undefined : clock + now;
   }
 
   /** Recomputes the time and checks for skew after node `by` has reported its clock. */
-  told(by: string): void {
+  onClockReport(by: string): void {
     if (!this.placement.acceptors.includes(by)) return;
-    const told = this.#toldSince(this.context.now() - CLOCK_READING_TTL_MS);
-    const median = this.#medianOf(told);
+    const readings = this.#readingsSince(this.context.now() - CLOCK_READING_TTL_MS);
+    const median = this.#medianOf(readings);
     if (median === undefined) return;
-    this.#clock = median;
-    if (!told.every(({ isPrompt }) => isPrompt)) return;
-    for (const node of this.placement.acceptors) this.#judge(node, (this.#lately(node)?.clock ?? median) - median);
+    this.#offset = median;
+    if (!readings.every(({ isPrompt }) => isPrompt)) return;
+    for (const node of this.placement.acceptors) this.#checkSkew(node, (this.#recentReading(node)?.clock ?? median) - median);
   }
 
-  #lately(node: string): PeerInfo | undefined {
-    const { facts } = this.peers.of(node);
-    return facts !== undefined && facts.at >= this.context.now() - CLOCK_READING_TTL_MS ? facts : undefined;
+  #recentReading(node: string): PeerInfo | undefined {
+    const { nodeInfo } = this.peers.of(node);
+    return nodeInfo !== undefined && nodeInfo.at >= this.context.now() - CLOCK_READING_TTL_MS ? nodeInfo : undefined;
   }
 
-  #toldSince(at: number): readonly PeerInfo[] {
-    return this.placement.acceptors.flatMap((node) => this.peers.of(node).facts ?? []).filter((facts) => facts.at >= at);
+  #readingsSince(at: number): readonly PeerInfo[] {
+    return this.placement.acceptors.flatMap((node) => this.peers.of(node).nodeInfo ?? []).filter((facts) => facts.at >= at);
   }
 
   /** Returns the lower median of the readings; undefined unless they come from a majority of the acceptors. */
-  #medianOf(told: readonly PeerInfo[]): number | undefined {
-    return 2 * told.length > this.placement.acceptors.length ? lowerMedian(told.map(({ clock }) => clock)) : undefined;
+  #medianOf(readings: readonly PeerInfo[]): number | undefined {
+    return 2 * readings.length > this.placement.acceptors.length ? lowerMedian(readings.map(({ clock }) => clock)) : undefined;
   }
 
   /** Emits one event when a node's clock becomes wrong, and one when it is correct again. */
-  #judge(node: string, by: number): void {
+  #checkSkew(node: string, by: number): void {
     const peer = this.peers.of(node);
     const isOff = Math.abs(by) >= SKEW_WARNING_MS;
-    if (isOff === (peer.isOff ?? false)) return;
-    peer.isOff = isOff;
+    if (isOff === (peer.isClockSkewed ?? false)) return;
+    peer.isClockSkewed = isOff;
     if (!isOff) return this.effects.notify({ event: 'clock right again', node });
     const seconds = Math.round(Math.abs(by) / 1000);
     const reason = `the clock of node ${node} is ${seconds} s ${by > 0 ? 'ahead of' : 'behind'} the clocks of the other nodes. Correct it`;

@@ -5,7 +5,7 @@ import { type Ballot, ballotName, NO_BALLOT } from '../../ballot.js';
 import { type AcceptorState, timeOffsetRecord, updatePersistsOffset } from '../acceptor/acceptor-log.js';
 import type { TimeSource } from '../messages/leader.js';
 
-/** Min change in ms of the offset between log time and the wall clock for it to be persisted. */
+/** Min change in ms before an acceptor persists the offset between log time and its wall clock again. */
 const MIN_OFFSET_CHANGE_MS = 250;
 
 /**
@@ -14,7 +14,7 @@ const MIN_OFFSET_CHANGE_MS = 250;
  */
 export class LogTimeEstimator {
   /** Log time minus this node's monotonic clock; undefined before this incarnation's first vote. */
-  #counted: number | undefined;
+  #offset: number | undefined;
   #last = 0;
   #source: TimeSource | undefined;
 
@@ -26,7 +26,10 @@ export class LogTimeEstimator {
     this.#source = recoveredSource(state);
   }
 
-  /** The vote that `now` is based on; undefined if it was lost in a restart. */
+  /**
+   * The ballot and log position of the vote from which the log time estimate (`now`) is derived; undefined if a restart has lost that
+   * information.
+   */
   get source(): TimeSource | undefined {
     return this.#source;
   }
@@ -36,10 +39,9 @@ export class LogTimeEstimator {
    * wall clock plus the persisted offset.
    */
   get now(): number {
-    // start: by its time of day, and how far log time was ahead of that
-    return Math.floor(
-      this.#counted === undefined ? this.context.wallClock() + (this.state.ahead ?? 0) : this.#counted + this.context.now(),
-    );
+    // Until the first vote after a restart, estimate log time from the wall clock and the persisted offset.
+    // Spec rule "start: by its time of day, and how far log time was ahead of that"
+    return Math.floor(this.#offset === undefined ? this.context.wallClock() + (this.state.ahead ?? 0) : this.#offset + this.context.now());
   }
 
   /** The time of the last entry that this incarnation voted for; 0 if there was none. */
@@ -47,24 +49,27 @@ export class LogTimeEstimator {
     return this.#last;
   }
 
-  /** Updates the estimate from entries that the acceptor is about to vote for. */
-  saw(ballot: Ballot, first: number, entries: readonly Entry[]): void {
-    // Check old entries too, since a barrier can come after entries that were proposed later.
-    const keeps = updatePersistsOffset(this.state, entries);
-    // vote: old entries tell no log time
-    // Entries first proposed at an earlier ballot are old, and so are resent or reordered ones.
+  /** Updates this acceptor's estimate of the current log time from the timestamps of the entries that it is about to vote for. */
+  observe(ballot: Ballot, first: number, entries: readonly Entry[]): void {
+    // Look for a leader's opening entry (barrier) among all entries, even old ones, because it can arrive after entries that were proposed
+    // later.
+    const persistsOffset = updatePersistsOffset(this.state, entries);
+    // Take the time only from new entries. Those first proposed at an earlier ballot, resent or reordered carry stale timestamps.
+    // Spec rule "vote: old entries tell no log time"
     const end = this.state.log.endAt(ballot);
     const at = entries.findLastIndex(({ firstBallot }, i) => firstBallot === ballotName(ballot) && first + i >= end);
     const entry = entries[at];
     if (entry === undefined) return;
-    // vote: new entries tell the log time, even an earlier one than they had reckoned
+    // Adopt the new entry's timestamp, even if it is earlier than the current estimate.
+    // Spec rule "vote: new entries tell the log time, even an earlier one than they had reckoned"
     this.#last = entry.time;
     this.#source = { ballot, end: first + at + 1 };
-    this.#counted = entry.time - this.context.now();
-    if (!keeps) return;
+    this.#offset = entry.time - this.context.now();
+    if (!persistsOffset) return;
     const ahead = Math.round(entry.time - this.context.wallClock());
     if (Math.abs(ahead - (this.state.ahead ?? 0)) < MIN_OFFSET_CHANGE_MS) return;
-    // vote: how far log time is ahead is durable before they answer, if that has changed
+    // Persist how far log time is now ahead of the wall clock before the vote is acknowledged, so that the estimate survives a restart.
+    // Spec rule "vote: how far log time is ahead is durable before they answer, if that has changed"
     this.state.ahead = ahead;
     this.effects.persist(timeOffsetRecord(ahead));
   }
@@ -73,15 +78,15 @@ export class LogTimeEstimator {
 const NO_SOURCE: TimeSource = { ballot: NO_BALLOT, end: 0 };
 
 /**
- * Returns the source of the estimate after a restart: the newest vote on disk, if it carried a log time. Earlier votes may have been
- * replaced or truncated, so they prove nothing.
+ * Returns the vote on which the log time estimate is based after a restart: the newest vote on disk, if it carried a log time. Earlier
+ * votes are not used, because they may have been replaced or truncated.
  */
 const recoveredSource = ({ log, promised }: AcceptorState): TimeSource | undefined => {
   if (log.size === 0 && log.truncatedBelow === 0) return NO_SOURCE;
   const end = log.endAt(promised);
   const entry = log.get(end - 1)?.entry;
   if (entry === undefined) return undefined;
-  // A format 1 log has no entries that acceptors base their estimate on.
+  // In the oldest log format (1), entries do not name the ballot that first proposed them, so no estimate of log time is based on them.
   if (entry.firstBallot === undefined && entry.type === EntryType.Batch) return NO_SOURCE;
   return entry.firstBallot === ballotName(promised) ? { ballot: promised, end } : undefined;
 };

@@ -1,9 +1,10 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
 import type { LogTimeResynced } from '../../../wiring/protocol.js';
-import type { PeerTracker } from '../leader/peer-tracker.js';
+import type { NodeInfoPoller } from '../leader/node-info-poller.js';
 import type { Phase2 } from '../leader/phase-2/phase-2.js';
-import type { LeaderTime } from './log-time.js';
+import type { ClusterClock } from './cluster-clock.js';
+import type { LeaderTime } from './leader-log-time.js';
 
 /**
  * Resyncs log time to the wall clocks at an active leader, when an operator confirms that the clocks are correct. Polls the clocks again,
@@ -13,43 +14,43 @@ import type { LeaderTime } from './log-time.js';
 export class LogTimeResync {
   #askedAt: number | undefined;
   /** The step in ms by which log time moved forward, and the slot after the entry that records it. */
-  #set: { readonly by: number; readonly end: number } | undefined;
+  #pendingStep: { readonly by: number; readonly end: number } | undefined;
 
-  /** `propose` writes the current log time to the log. */
+  /** `propose` appends an entry with the current log time, so that the jump to the wall clocks is recorded in the log. */
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects,
-    private readonly known: Pick<PeerTracker, 'facts' | 'clocks'>,
+    private readonly peerTracker: { readonly nodeInfo: NodeInfoPoller; readonly clocks: ClusterClock },
     private readonly logTime: LeaderTime,
     private readonly phase2: Phase2,
     private readonly propose: () => void,
   ) {}
 
-  /** True while a resync is waiting for other nodes. */
+  /** True while a jump of log time to the wall clocks is waiting for the nodes' clock readings, or for its log entry to be chosen. */
   get isBusy(): boolean {
-    return this.#askedAt !== undefined || this.#set !== undefined;
+    return this.#askedAt !== undefined || this.#pendingStep !== undefined;
   }
 
-  ask(): void {
+  start(): void {
     if (this.isBusy) return;
     this.#askedAt = this.context.now();
-    this.known.facts.askClocks();
+    this.peerTracker.nodeInfo.pollClocks();
   }
 
   /** Advances a pending resync. Called on each heartbeat. */
-  look(): void {
-    if (this.#askedAt !== undefined) this.#setForward(this.known.clocks.timeSince(this.#askedAt));
-    if (this.#set === undefined || this.phase2.commit < this.#set.end) return;
-    const { by } = this.#set;
-    this.#set = undefined;
+  tick(): void {
+    if (this.#askedAt !== undefined) this.#stepForward(this.peerTracker.clocks.timeSince(this.#askedAt));
+    if (this.#pendingStep === undefined || this.phase2.commit < this.#pendingStep.end) return;
+    const { by } = this.#pendingStep;
+    this.#pendingStep = undefined;
     this.effects.notify({ event: 'clocks believed', by } satisfies LogTimeResynced);
   }
 
-  #setForward(wall: number | undefined): void {
+  #stepForward(wall: number | undefined): void {
     if (wall === undefined) return;
     this.#askedAt = undefined;
-    const by = this.logTime.believe(wall);
+    const by = this.logTime.stepForwardTo(wall);
     if (by > 0) this.propose();
-    this.#set = { by, end: by > 0 ? this.phase2.next : 0 };
+    this.#pendingStep = { by, end: by > 0 ? this.phase2.next : 0 };
   }
 }

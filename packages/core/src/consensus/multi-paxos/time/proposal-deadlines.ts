@@ -4,8 +4,8 @@ import type { LeaderClock } from '../messages.js';
 import type { MultiPaxosOptions } from '../options.js';
 
 /**
- * Number of election timeouts after a caller's deadline during which its command may still take effect. By then the next leader has started
- * without it.
+ * Number of election timeouts after a caller's deadline during which its command may still take effect. After that, any new leader has
+ * taken over without the command.
  */
 const IN_DOUBT_ELECTION_TIMEOUTS = 2;
 
@@ -22,7 +22,7 @@ export interface ProposalDeadline {
  * effect. The leader enforces the deadlines on its own clock, and reports its time in office. (`RULES.md` §4.6)
  */
 export class ProposalDeadlines {
-  #told: (LeaderTenure & { readonly at: number }) | undefined;
+  #lastReport: (LeaderTenure & { readonly at: number }) | undefined;
   readonly #drift: number;
 
   constructor(private readonly options: Pick<MultiPaxosOptions, 'clockDrift' | 'election'>) {
@@ -34,62 +34,71 @@ export class ProposalDeadlines {
     return IN_DOUBT_ELECTION_TIMEOUTS * this.options.election.most;
   }
 
-  /** Records a leader's time in office, received at `at`. Returns false if a later leader is known. */
-  told({ ballot, time, format }: LeaderTenure, at: number): boolean {
-    const known = this.reignAt(at);
+  /** Records a leader's report of the time since its election, received at local time `at`. Returns false if a later leader is known. */
+  record({ ballot, time, format }: LeaderTenure, at: number): boolean {
+    const known = this.tenureAt(at);
     if (known !== undefined && isLowerBallot(ballot, known.ballot)) return false;
-    // Ignore a delayed report, which gives a weaker bound.
-    if (ballot !== known?.ballot || time > known.time) this.#told = { ballot, time, format, at };
+    // Keep the current estimate if the same leader's report shows no later time: the report was delayed, and is a weaker lower bound on its
+    // clock.
+    if (ballot !== known?.ballot || time > known.time) this.#lastReport = { ballot, time, format, at };
     return true;
   }
 
-  /** Returns a lower bound on the leader's time in office at local time `now`; undefined until a leader has reported it. */
-  reignAt(now: number): LeaderTenure | undefined {
-    if (this.#told === undefined) return undefined;
-    const { ballot, time, format, at } = this.#told;
-    return { ballot, time: whole(time + (now - at) * (1 - 2 * this.#drift)), format };
+  /**
+   * Returns a lower bound on how long the leader has led at local time `now`, allowing for clock drift; undefined until a leader has
+   * reported its clock.
+   */
+  tenureAt(now: number): LeaderTenure | undefined {
+    if (this.#lastReport === undefined) return undefined;
+    const { ballot, time, format, at } = this.#lastReport;
+    return { ballot, time: clampTime(time + (now - at) * (1 - 2 * this.#drift)), format };
   }
 
   /** Converts a caller's `deadline` to a ballot and a deadline on the leader's clock. */
   of(deadline: number): ProposalDeadline | undefined {
-    // send: with a last moment that is not after its deadline
-    // send: with a last moment that is not before its deadline
-    const reign = this.reignAt(deadline);
-    return reign && { ballot: reign.ballot, until: reign.time };
+    // The request expires at the time that the leader's clock will show at the caller's deadline, as estimated from its last report.
+    // Spec rule "send: with a last moment that is not after its deadline"
+    // Spec rule "send: with a last moment that is not before its deadline"
+    const tenure = this.tenureAt(deadline);
+    return tenure && { ballot: tenure.ballot, until: tenure.time };
   }
 }
 
 /**
- * Grace period, in election timeouts, for which a leader may still propose a command after its deadline if log time runs at its slowest.
+ * How long after a caller's deadline a leader may still propose the command if log time, which can be slowed to let the wall clocks catch
+ * up, runs at its slowest. In election timeouts.
  */
 const GRACE_ELECTION_TIMEOUTS = 1 / 4;
 
-/** Computes proposal deadlines in log time, for leaders of versions up to 3ac3ade5. The counterpart of `ProposalDeadlines`. */
+/**
+ * Computes proposal deadlines in log time, for leaders that run a version up to commit 3ac3ade5. Newer leaders check deadlines on their own
+ * clock; see `ProposalDeadlines`.
+ */
 export class LogTimeDeadlines {
   /** The log time of the last reply, and the local time at which that reply arrived. */
-  #told: { readonly time: number; readonly at: number } | undefined;
+  #lastReport: { readonly time: number; readonly at: number } | undefined;
 
   constructor(private readonly options: Pick<MultiPaxosOptions, 'clockDrift' | 'election'>) {}
 
-  /** True if replies carry the log time, which they do from format 2 on. */
-  get areKnown(): boolean {
-    return this.#told !== undefined;
+  /** True if replies carry the log time (the leader's timestamp in the log), which they do from log format 2 on. */
+  get hasLogTime(): boolean {
+    return this.#lastReport !== undefined;
   }
 
-  told(time: number, at: number): void {
-    if (time >= (this.#told?.time ?? 0)) this.#told = { time, at };
+  record(time: number, at: number): void {
+    if (time >= (this.#lastReport?.time ?? 0)) this.#lastReport = { time, at };
   }
 
   of(deadline: number): number | undefined {
-    if (this.#told === undefined) return undefined;
+    if (this.#lastReport === undefined) return undefined;
     const drift = Math.min(this.options.clockDrift, 1);
-    const { time, at } = this.#told;
+    const { time, at } = this.#lastReport;
     const left = deadline - at;
-    return whole(
+    return clampTime(
       time + Math.min(left, (left * SLOWEST * (1 - drift)) / (1 + drift) + GRACE_ELECTION_TIMEOUTS * this.options.election.most),
     );
   }
 }
 
 /** Clamps a time to a non-negative safe integer. A caller may wait forever, but messages cannot encode infinity. */
-const whole = (moment: number): number => Math.min(Math.max(0, Math.floor(moment)), Number.MAX_SAFE_INTEGER);
+const clampTime = (time: number): number => Math.min(Math.max(0, Math.floor(time)), Number.MAX_SAFE_INTEGER);

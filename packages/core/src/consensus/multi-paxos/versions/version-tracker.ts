@@ -1,9 +1,12 @@
 import type { ActorContext } from '../../../actor/actor.js';
-import type { Peers } from '../leader/peers.js';
+import type { Peers } from '../leader/peer-table.js';
 import type { CanExecute } from '../messages.js';
-import type { Placement } from '../placement.js';
+import type { Placement } from '../role-placement.js';
 
-/** Time in ms after which a learner's announcement expires. The learner repeats it within half that time. */
+/**
+ * Time in ms after which a learner's announcement of the state machine version that it supports expires. It is repeated within half that
+ * time.
+ */
 const ANNOUNCEMENT_TTL_MS = 10_000;
 
 /** Tracks which state machine versions the learners' programs support, while some support a version that is not active yet. */
@@ -14,35 +17,35 @@ export class VersionTracker {
     private readonly peers: Peers,
   ) {}
 
-  told(node: string, { version, waits }: CanExecute): void {
-    this.peers.of(node).program = { version, waits, at: this.context.now(), life: this.#lifeOf(node) };
+  record(node: string, { version, waits }: CanExecute): void {
+    this.peers.of(node).program = { version, waits, at: this.context.now(), life: this.#incarnationOf(node) };
   }
 
-  /** The newest version that all learners have recently announced. */
+  /** The newest state machine version that every learner supports, according to their recent announcements. */
   get common(): number {
-    return Math.min(...this.#known);
+    return Math.min(...this.#supportedVersions);
   }
 
-  /** True if all learners support the same versions, according to their announcements. */
-  get areSame(): boolean {
-    return Math.max(...this.#known) === this.common;
+  /** True if the newest state machine version that each learner has announced is the same for all learners. */
+  get allAgree(): boolean {
+    return Math.max(...this.#supportedVersions) === this.common;
   }
 
-  /** True if some learner wants the switch to wait for an operator's approval. */
-  get waits(): boolean {
+  /** True if some learner's program requires an operator's approval before its new state machine version is activated. */
+  get waitsForOperator(): boolean {
     return [...this.peers.all].some(([, { program }]) => program?.waits);
   }
 
   /** Returns the node's incarnation. A node that has restarted may run an older program. */
-  #lifeOf(node: string): number | undefined {
+  #incarnationOf(node: string): number | undefined {
     return this.context.pulseOf?.(node)?.life;
   }
 
-  get #known(): readonly number[] {
+  get #supportedVersions(): readonly number[] {
     const since = this.context.now() - ANNOUNCEMENT_TTL_MS;
     return this.roster.learners.map((node) => {
       const { program } = this.peers.of(node);
-      return program !== undefined && program.at >= since && program.life === this.#lifeOf(node) ? program.version : 1;
+      return program !== undefined && program.at >= since && program.life === this.#incarnationOf(node) ? program.version : 1;
     });
   }
 }

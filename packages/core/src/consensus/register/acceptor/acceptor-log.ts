@@ -1,11 +1,11 @@
 import type { RecoveredRole } from '../../../actor/actor.js';
-import { ByteReader, ByteWriter } from '../../../encoding/bytes.js';
-import { blob, index, structure, text } from '../../../encoding/fields.js';
-import { type Membership, membershipField } from '../../../replication/log/membership.js';
+import { ByteReader, ByteWriter } from '../../../encoding/byte-reader-writer.js';
+import { blob, index, structure, text } from '../../../encoding/field-codecs.js';
+import { type Membership, membershipField } from '../../../replication/log/membership-types-and-codecs.js';
 import { type Ballot, ballotField, NO_BALLOT, sameBallot } from '../../ballot.js';
 import { type AdmissionState, admissionField, noAdmission, replayAdmission } from '../../enrolment/admission-log.js';
-import { baseRoundOfPhase, firstCountedPhase } from '../../membership/config-phase.js';
-import { recordOf, unknownRecord } from '../../record.js';
+import { baseRoundOfPhase, firstCountedPhase } from '../../membership/reconfiguration-phase-numbering.js';
+import { recordOf, unknownRecord } from '../../storage-records.js';
 import type { ProposerAge } from '../messages.js';
 import { ages as agesField } from '../wire.js';
 
@@ -24,11 +24,17 @@ export const NO_REGISTER: Register = Object.freeze({ promised: NO_BALLOT, accept
 /** The durable state of a register acceptor. */
 export interface AcceptorState {
   readonly registers: Map<string, Register>;
-  /** By proposer, the min age that its messages must carry to be accepted. */
+  /**
+   * For each proposer, the min fencing counter (age) that its messages must carry. The counter rises with each deleted key that the
+   * proposer is made to forget, so messages sent before a deletion are rejected.
+   */
   readonly ages: Map<string, number>;
   /** The highest round ever promised for any key, including deleted keys. */
   round: number;
-  /** Upper bound on the rounds of all erased tombstones. */
+  /**
+   * Upper bound on the ballot rounds of all tombstones that were garbage-collected. A missing key is treated as having promised a higher
+   * round.
+   */
   erased: number;
   readonly admission: AdmissionState;
   /** The known membership; set once the membership has changed. */
@@ -38,11 +44,14 @@ export interface AcceptorState {
 /** An acceptor's persisted view of the membership. */
 export interface KnownMembers {
   readonly membership: Membership;
-  /** The earliest term in which the acceptor still responds, for any key. */
+  /** The acceptor refuses, for all keys, the ballots of reconfiguration phases (terms) numbered below this one. */
   readonly least: number;
 }
 
-/** Record kinds, stored in a record's first byte. Admission records use other values. */
+/**
+ * Record kinds, stored in a record's first byte. The other values are used by the records of `Admission`, which tracks which nodes may
+ * vote.
+ */
 const Kind = { Register: 1, Erase: 2, Head: 5, Members: 11 } as const;
 
 const registerField = structure<Register>({ promised: ballotField, accepted: ballotField, state: blob });
@@ -75,26 +84,31 @@ export const registerRecord = (key: string, register: Register): Uint8Array => {
   return writer.bytes;
 };
 
-/** Encodes an erasure as one record: the new ages, and the removal of the key if it still holds the tombstone of `ballot`. */
+/**
+ * Encodes a storage record for garbage-collecting a deleted key. Replaying it removes the key if it still holds the tombstone of `ballot`,
+ * and raises the counters (`ages`) by which proposers' messages from before the deletion are rejected.
+ */
 export const eraseRecord = (key: string, ballot: Ballot, ages: readonly ProposerAge[]): Uint8Array =>
   recordOf(Kind.Erase, erasure, { key, ballot, ages });
 
 /**
- * Returns the acceptor's state for a key. A missing key may be an erased tombstone, so it gets a promise above all erased rounds. The ages
- * are not enough to ensure this: a proposer whose data was lost or replaced by an old copy may reach the same age again.
+ * Returns the acceptor's state for a key. A missing key may be a garbage-collected tombstone, so it gets a promise above the rounds of all
+ * such tombstones. The proposers' fencing counters (`ProposerAge`) are not enough to reject older ballots: a proposer whose data was lost
+ * or replaced by an old copy may reach the same counter again.
  */
 export const registerOf = ({ registers, erased }: AcceptorState, key: string): Register =>
   registers.get(key) ?? { ...NO_REGISTER, promised: { round: erased + 1, node: '' } };
 
-/** Stores a key's register, and raises the highest round to that of its promise. */
+/** Stores a key's promise and vote in memory, and updates the highest round that the acceptor has promised for any key. */
 export const storeRegister = (state: AcceptorState, key: string, register: Register): void => {
   state.registers.set(key, register);
   state.round = Math.max(state.round, register.promised.round);
 };
 
 /**
- * Raises the ages, and erases the key if it has had no promise or vote since the tombstone of `ballot`. A higher promise must not be
- * erased, because its proposer might lose a value that another writes at a lower ballot. Returns true if nothing is left of the key.
+ * Erases a deleted key if it has had no promise or vote since the tombstone of `ballot`, and raises the counters (`ages`) that reject
+ * proposers' messages from before the deletion. A higher promise is kept, or the acceptor could break it by voting at a lower ballot.
+ * Returns true if nothing is left of the key.
  */
 export const erase = (state: AcceptorState, key: string, ballot: Ballot, ages: readonly ProposerAge[]): boolean => {
   for (const { node, age } of ages) state.ages.set(node, Math.max(age, state.ages.get(node) ?? 0));
@@ -106,12 +120,12 @@ export const erase = (state: AcceptorState, key: string, ballot: Ballot, ages: r
   return !state.registers.has(key);
 };
 
-/** Encodes the membership, which must be durable before the acceptor responds in a new term. */
+/** Encodes the membership as a storage record. It must be durable before the acceptor responds in a new term (reconfiguration phase). */
 export const membersRecord = (members: KnownMembers): Uint8Array => recordOf(Kind.Members, membersField, members);
 
 /**
- * Stores the membership, and removes the keys whose votes no longer count because their chosen values have since been rewritten or deleted.
- * Returns the removed keys.
+ * Stores a new membership, and removes and returns the keys untouched since before an earlier reconfiguration. Their votes no longer count,
+ * because that reconfiguration rewrote every chosen value that was not deleted.
  */
 export const storeMembers = (state: AcceptorState, members: KnownMembers): readonly [string, Register][] => {
   state.members = members;
@@ -121,7 +135,7 @@ export const storeMembers = (state: AcceptorState, members: KnownMembers): reado
   return old;
 };
 
-/** Encodes all acceptor state except the keys and the membership. */
+/** Encodes a checkpoint's header record: the highest promised round, the proposers' fencing counters, and which nodes may vote. */
 export const headRecord = ({ round, ages, admission }: AcceptorState): Uint8Array =>
   recordOf(Kind.Head, head, { round, ages: Array.from(ages, ([node, age]) => ({ node, age })), admission });
 
@@ -143,9 +157,9 @@ export const acceptorCheckpoint = (state: AcceptorState): Iterable<Uint8Array> =
           const [key, register] = registers[at] as [string, Register];
           bytes += bytesOf(key, register);
         }
-        const piece = registers.slice(from, at);
-        const writer = new ByteWriter(piece.reduce((size, [key, register]) => size + 1 + bytesOf(key, register), 0));
-        for (const [key, register] of piece) writeRegister(key, register, writer);
+        const chunk = registers.slice(from, at);
+        const writer = new ByteWriter(chunk.reduce((size, [key, register]) => size + 1 + bytesOf(key, register), 0));
+        for (const [key, register] of chunk) writeRegister(key, register, writer);
         yield writer.bytes;
       }
     },
@@ -158,8 +172,8 @@ export const acceptorCheckpoint = (state: AcceptorState): Iterable<Uint8Array> =
  */
 export const recoverAcceptor = ({ checkpoint = [], records }: RecoveredRole): AcceptorState => {
   const state: AcceptorState = { registers: new Map(), ages: new Map(), round: 0, erased: 0, admission: noAdmission() };
-  for (const pieces of [checkpoint, records])
-    for (const piece of pieces) for (const reader = new ByteReader(piece); reader.remaining > 0; ) replay(state, reader);
+  for (const chunks of [checkpoint, records])
+    for (const chunk of chunks) for (const reader = new ByteReader(chunk); reader.remaining > 0; ) replay(state, reader);
   return state;
 };
 
@@ -180,7 +194,7 @@ const replay = (state: AcceptorState, reader: ByteReader): void => {
     }
     case Kind.Head: {
       const { round, ages, admission } = head.read(reader);
-      // The record does not list the erased tombstones, but all their rounds were promised, so `round` is an upper bound.
+      // The checkpoint does not store the highest round of any erased tombstone, so use the highest promised round as its upper bound.
       Object.assign(state, { round, erased: round, admission });
       for (const { node, age } of ages) state.ages.set(node, age);
       break;

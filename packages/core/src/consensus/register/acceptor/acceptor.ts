@@ -2,12 +2,12 @@ import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import { assertionFailed } from '../../../assertion.js';
-import { sameBytes } from '../../../encoding/bytes.js';
+import { sameBytes } from '../../../encoding/byte-reader-writer.js';
 import { type Ballot, compareBallots, formatBallot, NO_BALLOT, sameBallot } from '../../ballot.js';
-import { Admission, type Admitting } from '../../enrolment/admission.js';
-import { baseRoundOfPhase, isPlausible } from '../../membership/config-phase.js';
+import { Admission, type Admitting } from '../../enrolment/voter-admission.js';
 import type { MembershipUpdate } from '../../membership/dependent-groups.js';
-import { PhaseMembers } from '../../membership/phase-members.js';
+import { PhaseMembers } from '../../membership/inherited-membership.js';
+import { baseRoundOfPhase, isPlausible } from '../../membership/reconfiguration-phase-numbering.js';
 import type { RegisterEvent } from '../events.js';
 import type { Accept, AcceptorMessage, Erase, List, Prepare, RegisterMessage, Survey } from '../messages.js';
 import type { RegisterOptions } from '../options.js';
@@ -28,8 +28,8 @@ import { BallotEligibility } from './ballot-eligibility.js';
 import { KeyList } from './key-list.js';
 
 /**
- * The CASPaxos acceptor: keeps a promise and a vote for every key. (Rystsov, CASPaxos §2.2; `RULES.md` §2 and §3) The gate ensures that
- * promises and votes are durable before responses are sent.
+ * The CASPaxos acceptor: keeps a promise and a vote for every key. (Rystsov, CASPaxos §2.2; `RULES.md` §2 and §3) The node holds back its
+ * responses until these promises and votes are durable.
  */
 export class Acceptor implements Admitting<AcceptorMessage> {
   readonly #state: AcceptorState;
@@ -37,8 +37,9 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   readonly #members: PhaseMembers;
   readonly #ballotEligibility: BallotEligibility;
   readonly #keyList: KeyList;
-  /** Total size of all keys in bytes. `#loggedBytes` counts the bytes appended to the node's log since the last checkpoint. */
+  /** Approximate total size in bytes of all keys and their registers. */
   #bytes = 0;
+  /** Bytes appended to the node's log since the last checkpoint. */
   #loggedBytes = 0;
   #checkpointing = false;
 
@@ -56,7 +57,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
       this.#members,
       this.#state,
       () => this.admission,
-      (old) => this.#removed(old),
+      (old) => this.#onKeysRemoved(old),
     );
     const { admission } = this.#state;
     this.admission = new Admission(
@@ -67,7 +68,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
       admission,
       undefined,
       undefined,
-      this.#ballotEligibility.rights,
+      this.#ballotEligibility.eligibility,
     );
     this.#ballotEligibility.recover();
     this.#keyList = new KeyList(context.random, this.#state);
@@ -76,75 +77,84 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   }
 
   start(): void {
-    this.#show();
+    this.#updateGauges();
   }
 
   prepare({ key, ballot, nonce, age }: Prepare, proposer: Address): void {
-    if (!this.#answers('prepare', key, ballot, nonce, proposer)) return;
-    if (this.#outdated('prepare', age, proposer)) return;
+    if (!this.#mayRespond('prepare', key, ballot, nonce, proposer)) return;
+    if (this.#rejectIfOutdated('prepare', age, proposer)) return;
     const register = registerOf(this.#state, key);
-    if (this.#refused('prepare', key, register, ballot, nonce, proposer)) return;
+    if (this.#rejectIfBadBallot('prepare', key, register, ballot, nonce, proposer)) return;
     const { accepted, state } = register;
     if (!sameBallot(ballot, register.promised)) {
-      this.#keep(key, { promised: ballot, accepted, state });
+      this.#store(key, { promised: ballot, accepted, state });
       if (this.context.tracing) this.effects.trace({ event: 'promise', key, ballot } satisfies RegisterEvent);
     }
-    this.effects.send(proposer, { kind: 'promise', key, ballot, nonce, accepted, state, by: this.#ballotEligibility.by });
+    this.effects.send(proposer, { kind: 'promise', key, ballot, nonce, accepted, state, by: this.#ballotEligibility.generation });
     this.#checkpointIfDue();
-    this.#show();
+    this.#updateGauges();
   }
 
   accept({ key, ballot, nonce, age, next, state }: Accept, proposer: Address): void {
-    if (!this.#answers('accept', key, ballot, nonce, proposer)) return;
-    if (this.#outdated('accept', age, proposer)) return;
+    if (!this.#mayRespond('accept', key, ballot, nonce, proposer)) return;
+    if (this.#rejectIfOutdated('accept', age, proposer)) return;
     const register = registerOf(this.#state, key);
     if (sameBallot(register.accepted, ballot)) {
       if (!sameBytes(register.state, state))
         return this.#ignore('accept', `a second proposal for ${JSON.stringify(key)} at ballot ${formatBallot(ballot)}`);
-      // This is a duplicate request. The acceptor may have promised a higher ballot since its vote, in which case `next` is no longer its
-      // promise.
-      const stands = sameBallot(register.promised, next);
-      return this.effects.send(proposer, { kind: 'accepted', key, ballot, nonce, next: stands ? next : NO_BALLOT });
+      // This acceptor has already voted for this proposal, so repeat the reply. The vote also promised the proposer's next ballot; confirm
+      // that promise only if no higher ballot has been promised since.
+      const isNextPromised = sameBallot(register.promised, next);
+      return this.effects.send(proposer, { kind: 'accepted', key, ballot, nonce, next: isNextPromised ? next : NO_BALLOT });
     }
-    if (this.#refused('accept', key, register, ballot, nonce, proposer)) return;
+    if (this.#rejectIfBadBallot('accept', key, register, ballot, nonce, proposer)) return;
     const promised = compareBallots(next, ballot) > 0 ? next : ballot;
     // Copy the state, so that it does not keep the whole frame in memory.
-    this.#keep(key, { promised, accepted: ballot, state: state.slice() });
+    this.#store(key, { promised, accepted: ballot, state: state.slice() });
     if (this.context.tracing) this.effects.trace({ event: 'vote', key, ballot, next, state } satisfies RegisterEvent);
     this.effects.send(proposer, { kind: 'accepted', key, ballot, nonce, next });
     this.#checkpointIfDue();
-    this.#show();
-  }
-
-  /** Reports the highest promised round and the proposer's min age. An acceptor that may have lost promises must not respond. */
-  survey({ nonce, term = 0 }: Survey, proposer: Address): void {
-    if (term < this.#ballotEligibility.least) this.#ballotEligibility.tell(proposer);
-    const obstacle = this.#ballotEligibility.obstacle(term, 'may promise');
-    if (obstacle !== undefined) return this.#ignore('survey', obstacle);
-    const { ages, round } = this.#state;
-    this.effects.send(proposer, { kind: 'surveyed', nonce, round, age: ages.get(proposer.node) ?? 0, by: this.#ballotEligibility.by });
+    this.#updateGauges();
   }
 
   /**
-   * Returns a page of keys for a key migration. It also ends all earlier terms, so that the migration cannot miss a value chosen in the
-   * meantime.
+   * Answers a starting proposer with the highest promised round, and the min fencing counter (`ProposerAge`) that its messages must carry.
+   * An acceptor that may have lost promises must not respond.
+   */
+  survey({ nonce, term = 0 }: Survey, proposer: Address): void {
+    if (term < this.#ballotEligibility.minTerm) this.#ballotEligibility.sendMembership(proposer);
+    const obstacle = this.#ballotEligibility.refusalReason(term, 'may promise');
+    if (obstacle !== undefined) return this.#ignore('survey', obstacle);
+    const { ages, round } = this.#state;
+    this.effects.send(proposer, {
+      kind: 'surveyed',
+      nonce,
+      round,
+      age: ages.get(proposer.node) ?? 0,
+      by: this.#ballotEligibility.generation,
+    });
+  }
+
+  /**
+   * Returns a page of this acceptor's keys, so that they can be migrated to new acceptors. From then on it refuses the ballots of earlier
+   * terms (reconfiguration phases), so that the migration cannot miss a value chosen in the meantime.
    */
   list({ nonce, term, list, from }: List, proposer: Address): void {
-    const obstacle = this.#ballotEligibility.obstacle(term, 'may promise');
+    const obstacle = this.#ballotEligibility.refusalReason(term, 'may promise');
     if (obstacle !== undefined) return this.#ignore('list', obstacle);
     this.#ballotEligibility.seal(term);
-    this.effects.send(proposer, { kind: 'listed', nonce, ...this.#keyList.page(term, list, from), by: this.#ballotEligibility.by });
+    this.effects.send(proposer, { kind: 'listed', nonce, ...this.#keyList.page(term, list, from), by: this.#ballotEligibility.generation });
   }
 
   members({ membership }: MembershipUpdate): void {
     if (!this.#ballotEligibility.learn(membership)) return;
-    this.#keyList.forget();
-    this.#show();
+    this.#keyList.clear();
+    this.#updateGauges();
   }
 
   erase({ key, ballot, ages }: Erase, proposer: Address): void {
     const term = this.#members.termOf(ballot);
-    const obstacle = term < this.#ballotEligibility.least ? 'past' : this.#ballotEligibility.obstacle(term, 'may vote');
+    const obstacle = term < this.#ballotEligibility.minTerm ? 'past' : this.#ballotEligibility.refusalReason(term, 'may vote');
     if (obstacle !== undefined) return this.#ignore('erase', obstacle);
     const before = this.#state.registers.get(key);
     const gone = erase(this.#state, key, ballot, ages);
@@ -157,7 +167,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     }
     this.effects.send(proposer, { kind: 'erased', key, ballot, gone });
     this.#checkpointIfDue();
-    this.#show();
+    this.#updateGauges();
   }
 
   checkpointed(): void {
@@ -166,29 +176,33 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   }
 
   /**
-   * True if the membership allows the acceptor to respond at this ballot, regardless of the key. Notifies a proposer whose term has ended.
+   * True if the membership allows the acceptor to respond at this ballot, regardless of the key. If the ballot's term (reconfiguration
+   * phase) has ended, sends the proposer the current membership and a nack.
    */
-  #answers(message: 'prepare' | 'accept', key: string, ballot: Ballot, nonce: number, proposer: Address): boolean {
+  #mayRespond(message: 'prepare' | 'accept', key: string, ballot: Ballot, nonce: number, proposer: Address): boolean {
     const term = this.#members.termOf(ballot);
-    const { least } = this.#ballotEligibility;
-    if (term < least) {
-      this.#ballotEligibility.tell(proposer);
-      const promised = { round: baseRoundOfPhase(least), node: this.context.self.node };
+    const { minTerm } = this.#ballotEligibility;
+    if (term < minTerm) {
+      this.#ballotEligibility.sendMembership(proposer);
+      const promised = { round: baseRoundOfPhase(minTerm), node: this.context.self.node };
       this.effects.send(proposer, { kind: 'nack', key, ballot, nonce, promised });
       return false;
     }
-    const obstacle = this.#ballotEligibility.obstacle(term, message === 'accept' ? 'may vote' : 'may promise');
+    const obstacle = this.#ballotEligibility.refusalReason(term, message === 'accept' ? 'may vote' : 'may promise');
     if (obstacle === undefined) return true;
     this.#ignore(message, obstacle);
     return false;
   }
 
-  /** True if the proposer sent the message before it was made to forget a deleted key, so that it may be based on that key's old state. */
-  #outdated(message: string, age: number, proposer: Address): boolean {
-    const least = this.#state.ages.get(proposer.node) ?? 0;
-    if (age >= least) return false;
-    this.#ignore(message, `of age ${age}, and ${proposer.node} is ${least}`);
-    this.effects.send(proposer, { kind: 'outdated', age: least });
+  /**
+   * Rejects a message whose deletion counter (`age`) shows that its proposer sent it before a key was garbage-collected, since it could
+   * bring that key back. Returns true if the message was rejected.
+   */
+  #rejectIfOutdated(message: string, age: number, proposer: Address): boolean {
+    const minAge = this.#state.ages.get(proposer.node) ?? 0;
+    if (age >= minAge) return false;
+    this.#ignore(message, `of age ${age}, and ${proposer.node} is ${minAge}`);
+    this.effects.send(proposer, { kind: 'outdated', age: minAge });
     return true;
   }
 
@@ -196,7 +210,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
    * True if the ballot is below the promise, in which case the proposer is sent a nack, or so far above it that no correct node can have
    * sent it.
    */
-  #refused(message: string, key: string, { promised }: Register, ballot: Ballot, nonce: number, proposer: Address): boolean {
+  #rejectIfBadBallot(message: string, key: string, { promised }: Register, ballot: Ballot, nonce: number, proposer: Address): boolean {
     if (!isPlausible(ballot, this.#state.round, this.#members.termOf(ballot))) {
       this.#ignore(message, 'an implausible leap of rounds');
       return true;
@@ -206,11 +220,11 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     return true;
   }
 
-  #removed(old: readonly [string, Register][]): void {
+  #onKeysRemoved(old: readonly [string, Register][]): void {
     for (const [key, register] of old) this.#bytes -= bytesOf(key, register);
   }
 
-  #keep(key: string, register: Register): void {
+  #store(key: string, register: Register): void {
     const before = this.#state.registers.get(key);
     if (before !== undefined && compareBallots(register.promised, before.promised) < 0)
       assertionFailed('a promise never decreases', { promised: before.promised, ballot: register.promised });
@@ -235,7 +249,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     if (this.context.tracing) this.effects.trace({ event: 'ignore', message, reason } satisfies RegisterEvent);
   }
 
-  #show(): void {
+  #updateGauges(): void {
     const { gauges } = this.context;
     gauges.keys = this.#state.registers.size;
     gauges.retainedBytes = this.#bytes;

@@ -1,10 +1,10 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
-import type { Membership } from '../../../replication/log/membership.js';
-import { type Admission, NOT_ADMITTED } from '../../enrolment/admission.js';
-import { eraOfPhase } from '../../membership/config-phase.js';
-import type { PhaseMembers } from '../../membership/phase-members.js';
+import type { Membership } from '../../../replication/log/membership-types-and-codecs.js';
+import { type Admission, NOT_ADMITTED } from '../../enrolment/voter-admission.js';
+import type { PhaseMembers } from '../../membership/inherited-membership.js';
+import { eraOfPhase } from '../../membership/reconfiguration-phase-numbering.js';
 import { type EraEligibility, VotingEligibility } from '../../membership/voting-eligibility.js';
 import type { RegisterEvent } from '../events.js';
 import type { RegisterMessage } from '../messages.js';
@@ -15,79 +15,83 @@ import { type AcceptorState, headRecord, type KnownMembers, membersRecord, type 
  * next response.
  */
 export class BallotEligibility {
-  readonly #rights: VotingEligibility;
+  readonly #eligibility: VotingEligibility;
 
-  /** `removed` is called with the keys whose votes no longer count. */
+  /**
+   * `onKeysRemoved` is called with the keys that the acceptor discards after a membership change, because their votes are too old to count.
+   */
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<RegisterMessage>,
     readonly members: PhaseMembers,
     private readonly state: AcceptorState,
     private readonly admission: () => Admission,
-    private readonly removed: (old: readonly [string, Register][]) => void,
+    private readonly onKeysRemoved: (old: readonly [string, Register][]) => void,
   ) {
-    this.#rights = new VotingEligibility(context, members, admission, () => state.admission.formed);
+    this.#eligibility = new VotingEligibility(context, members, admission, () => state.admission.formed);
   }
 
-  /** The acceptor's voting eligibility, as needed by admission. */
-  get rights(): VotingEligibility {
-    return this.#rights;
+  /**
+   * The object that decides in which membership configurations this acceptor may vote. The check for lost disks (`Admission`) uses it too.
+   */
+  get eligibility(): VotingEligibility {
+    return this.#eligibility;
   }
 
-  /** Restores the membership that the previous incarnation knew. */
+  /** Restores the group's membership from the acceptor's durable state after a restart. */
   recover(): void {
-    if (this.state.members !== undefined) this.#rights.learn(this.state.members.membership);
+    if (this.state.members !== undefined) this.#eligibility.learn(this.state.members.membership);
   }
 
-  /** The earliest term in which the acceptor still responds. */
-  get least(): number {
+  /** The earliest term (reconfiguration phase) whose ballots the acceptor still answers. */
+  get minTerm(): number {
     return this.state.members?.least ?? 0;
   }
 
-  /** The acceptor's generation, if it joined after the cluster was formed. */
-  get by(): string | undefined {
-    return this.#rights.by;
+  /** The id of the acceptor's data directory (its generation), if it joined after the cluster was formed. */
+  get generation(): string | undefined {
+    return this.#eligibility.by;
   }
 
   /** Records a membership. Returns true if it is new. */
   learn(membership: Membership): boolean {
-    const was = this.by;
-    if (!this.#rights.learn(membership)) return false;
-    if (was === undefined && this.by !== undefined) {
-      // Other nodes trust this acceptor's enrolment records from now on. Clear the earlier ones, which may describe old copies that the
-      // members had refused.
+    const previousGeneration = this.generation;
+    if (!this.#eligibility.learn(membership)) return false;
+    if (previousGeneration === undefined && this.generation !== undefined) {
+      // This acceptor has just joined, so other nodes now trust its records of which data each node runs on. Clear the earlier records,
+      // which may describe stale copies that the members had refused.
       this.state.admission.enrolled.clear();
       this.effects.persist(headRecord(this.state));
     }
-    this.#keep(Math.max(this.least, this.members.settled));
+    this.#persist(Math.max(this.minTerm, this.members.settled));
     return true;
   }
 
-  /** Sends the membership to a proposer whose term has ended. */
-  tell(proposer: Address): void {
+  /** Sends the current membership to a proposer that is still in a term (reconfiguration phase) that has ended. */
+  sendMembership(proposer: Address): void {
     const { membership } = this.state.members as KnownMembers;
     this.effects.send(proposer, { kind: 'members', membership });
   }
 
-  /** Stops responding at the ballots of all terms before `term`. */
+  /** Durably stops responding to the ballots of all terms (reconfiguration phases) before `term`. */
   seal(term: number): void {
-    if (term > this.least) this.#keep(term);
+    if (term > this.minTerm) this.#persist(term);
   }
 
   /**
-   * Returns the reason why the acceptor may not respond in `term`, if there is one. `counts` specifies whether the response would count as
-   * a vote or only as a promise.
+   * Returns why the acceptor may not answer a ballot of the reconfiguration phase `term`, or undefined if it may. `counts` is the right
+   * that the answer needs: to vote, or only to promise.
    */
-  obstacle(term: number, counts: Extract<EraEligibility, 'may vote' | 'may promise'>): string | undefined {
-    const right = this.#rights.at(eraOfPhase(term));
-    if (right === 'may vote' || right === counts) return undefined;
-    return right === 'not admitted' ? NOT_ADMITTED : right;
+  refusalReason(term: number, counts: Extract<EraEligibility, 'may vote' | 'may promise'>): string | undefined {
+    const eligibility = this.#eligibility.at(eraOfPhase(term));
+    if (eligibility === 'may vote' || eligibility === counts) return undefined;
+    return eligibility === 'not admitted' ? NOT_ADMITTED : eligibility;
   }
 
-  #keep(least: number): void {
-    if (this.context.tracing && least > this.least) this.effects.trace({ event: 'end', term: least } satisfies RegisterEvent);
-    const members = { membership: this.members.membership, least };
-    this.removed(storeMembers(this.state, members));
+  #persist(minTerm: number): void {
+    if (this.context.tracing && minTerm > this.minTerm) this.effects.trace({ event: 'end', term: minTerm } satisfies RegisterEvent);
+    const members = { membership: this.members.membership, least: minTerm };
+    this.onKeysRemoved(storeMembers(this.state, members));
     this.effects.persist(membersRecord(members));
   }
 }

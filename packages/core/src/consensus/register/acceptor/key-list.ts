@@ -1,12 +1,15 @@
 import type { Random } from '../../../actor/random.js';
-import { text } from '../../../encoding/fields.js';
+import { text } from '../../../encoding/field-codecs.js';
 import type { ListResponse } from '../messages.js';
 import type { AcceptorState } from './acceptor-log.js';
 
-/** Size in bytes at which a page of keys is closed. */
+/** Approximate size in bytes of one page of an acceptor's key listing: no more keys are added once a page reaches it. */
 const PAGE_BYTES = 8 * 1024;
 
-/** A paginated listing of the keys that an acceptor had voted for when it was first asked in a term. */
+/**
+ * A paginated list of the keys that an acceptor has voted for, used to migrate them to new acceptors. The list is fixed at the first
+ * request in each term (reconfiguration phase).
+ */
 export class KeyList {
   #list: { readonly term: number; readonly id: number; readonly keys: readonly string[] } | undefined;
 
@@ -16,8 +19,8 @@ export class KeyList {
   ) {}
 
   /**
-   * Returns the page at offset `from` of list `id`. Returns the first page if `id` is not the current list, for example one of an earlier
-   * incarnation.
+   * Returns the page of the acceptor's keys that starts at offset `from`. Starts over at offset 0 if `id` does not identify the current
+   * listing, for example after the acceptor has restarted.
    */
   page(term: number, id: number, from: number): Pick<ListResponse, 'list' | 'from' | 'keys' | 'all'> {
     if (this.#list?.term !== term) {
@@ -25,14 +28,14 @@ export class KeyList {
       this.#list = { term, id: this.random.uint32(), keys };
     }
     const { id: list, keys } = this.#list;
-    const begin = id === list ? from : 0;
-    let end = begin;
+    const start = id === list ? from : 0;
+    let end = start;
     for (let bytes = 0; end < keys.length && bytes < PAGE_BYTES; end++) bytes += text.size(keys[end] as string);
-    return { list, from: begin, keys: keys.slice(begin, end), all: keys.length };
+    return { list, from: start, keys: keys.slice(start, end), all: keys.length };
   }
 
-  /** Releases the list once it is no longer needed. */
-  forget(): void {
+  /** Frees the cached listing of the acceptor's keys, which is needed only while they are copied to new acceptors. */
+  clear(): void {
     this.#list = undefined;
   }
 }

@@ -1,18 +1,18 @@
 import { firstValueFrom, Observable } from 'rxjs';
 import { errorFrom, RefusedError } from '../../../errors.js';
 import type { Codec } from '../../../replication/codec.js';
-import { plainData } from '../../../replication/values/plain-data.js';
+import { plainData } from '../../../replication/values/plain-data-codec.js';
 import type { ClientPort } from '../../../wiring/protocol.js';
 import { withCallMetrics } from '../../call-meter.js';
 import { callDeadline } from '../../call-options.js';
-import { errorOf, outcome$ } from '../../calls/settle.js';
+import { errorOf, outcome$ } from '../../calls/call-completion.js';
 import { type InDoubtOperation, unknownOutcome } from '../../calls/unknown-outcome.js';
 import { StopErrors } from '../../stop-errors.js';
+import { isKey, MAX_KEY_BYTES } from '../key-validation.js';
 import type { Settled, Settlement, Submit } from '../messages.js';
 import { BUILT_IN, COMPARE_AND_SET, DELETE, READ, SET_ONCE, versionedValue } from '../named-changes.js';
 import type { Operation, Rejected } from '../operation.js';
-import { isKey, MAX_KEY_BYTES } from '../text.js';
-import { Call, type Closures, type NamedFunctions, type Versioned } from './calls.js';
+import { Call, type Closures, type NamedFunctions, type Versioned } from './call-types.js';
 
 /** Options for operations on a register. */
 export interface ChangeOptions {
@@ -23,8 +23,8 @@ export interface ChangeOptions {
 /** Options for calling a registered change. */
 export interface CallOptions extends ChangeOptions {
   /**
-   * The name of a registered query that computes the result from the state after the change. By default, the result is the value and
-   * version.
+   * The name of one of the group's named queries. It runs on the register's value after the change, and computes what the call returns.
+   * Without it, the call returns the value and its version.
    */
   readonly query?: string;
 }
@@ -80,7 +80,7 @@ export interface RegisterClient<State = unknown> {
   delete$(key: string, options?: ChangeOptions): Observable<void>;
 }
 
-/** The node functions that the client needs. */
+/** The functions that the register client needs from its node. */
 export interface RegisterClientPort extends Pick<ClientPort, 'now' | 'soon' | 'obstacle' | 'failure' | 'meter'> {
   send(message: Submit): void;
 }
@@ -95,7 +95,7 @@ export class RegisterCalls implements RegisterClient {
   #unsent: Call[] = [];
 
   constructor(
-    private readonly registerClientPort: RegisterClientPort,
+    private readonly port: RegisterClientPort,
     private readonly valueBytes: number,
   ) {}
 
@@ -159,7 +159,7 @@ export class RegisterCalls implements RegisterClient {
   stop(): void {
     const unsent = new Set(this.#unsent);
     this.#unsent = [];
-    const errors = new StopErrors(this.registerClientPort);
+    const errors = new StopErrors(this.port);
     for (const call of this.#waiting)
       call.settle.reject(
         unsent.has(call)
@@ -189,18 +189,18 @@ export class RegisterCalls implements RegisterClient {
           'BAD_KEY',
           `a key must be a well-formed string of at most ${MAX_KEY_BYTES} bytes in UTF-8. Nothing was sent`,
         );
-      const asked = work();
-      const settle = withCallMetrics(waiting, this.registerClientPort, asked.change === READ ? 'read' : 'command');
-      const call = new Call(key, asked, callDeadline(this.registerClientPort.now(), deadline), settle);
+      const functions = work();
+      const settle = withCallMetrics(waiting, this.port, functions.change === READ ? 'read' : 'command');
+      const call = new Call(key, functions, callDeadline(this.port.now(), deadline), settle);
       this.#send(call);
       // Unsubscribing discards the outcome, but does not cancel the change.
       return () => this.#waiting.delete(call);
     });
   }
 
-  /** Queues a call and sends it after the currently running code, so that all calls of this turn are batched. */
+  /** Queues a call, and sends it once the currently running code has finished, so that calls made together share one message. */
   #send(call: Call): void {
-    if (this.#unsent.length === 0) this.registerClientPort.soon(() => this.#flush());
+    if (this.#unsent.length === 0) this.port.soon(() => this.#flush());
     this.#unsent.push(call);
     this.#waiting.add(call);
   }
@@ -209,7 +209,7 @@ export class RegisterCalls implements RegisterClient {
     const calls = this.#unsent;
     this.#unsent = [];
     try {
-      if (calls.length > 0) this.registerClientPort.send({ kind: 'submit', calls });
+      if (calls.length > 0) this.port.send({ kind: 'submit', calls });
     } catch (error) {
       for (const call of calls) if (this.#waiting.delete(call)) call.settle.reject(errorFrom(error));
     }
@@ -222,26 +222,25 @@ export class RegisterCalls implements RegisterClient {
         return new RefusedError('REJECTED', reason);
       case 'refused':
       case 'overloaded':
-        return errorOf(settlement.status, reason, this.registerClientPort);
+        return errorOf(settlement.status, reason, this.port);
       case 'unknown':
-        return this.#unknown(reason, call, settlement.operation);
+        return this.#unknownOutcomeError(reason, call, settlement.operation);
     }
   }
 
   /** Creates the error for an unknown outcome. `operation` is undefined if the outcome can no longer be determined. */
-  #unknown(reason: string, { key, work }: Call, operation: Operation | undefined): Error {
+  #unknownOutcomeError(reason: string, { key, work }: Call, operation: Operation | undefined): Error {
     const change: InDoubtOperation<unknown> = {
       mayBe: 'it may have happened, and may still happen until the key is read',
       ask: (settle, { deadline } = {}) => {
-        if (operation === undefined)
-          return this.registerClientPort.soon(() => settle.reject(unknownOutcome(reason, change, this.registerClientPort)));
-        const again = new Call(key, work, callDeadline(this.registerClientPort.now(), deadline), settle, operation);
-        this.registerClientPort.send({ kind: 'submit', calls: [again] });
-        this.#waiting.add(again);
-        return () => this.#waiting.delete(again);
+        if (operation === undefined) return this.port.soon(() => settle.reject(unknownOutcome(reason, change, this.port)));
+        const retryCall = new Call(key, work, callDeadline(this.port.now(), deadline), settle, operation);
+        this.port.send({ kind: 'submit', calls: [retryCall] });
+        this.#waiting.add(retryCall);
+        return () => this.#waiting.delete(retryCall);
       },
     };
-    return unknownOutcome(reason, change, this.registerClientPort);
+    return unknownOutcome(reason, change, this.port);
   }
 }
 

@@ -4,17 +4,20 @@ import type { Forget, ForgetResponse } from '../messages.js';
 /** Max number of cached responses. */
 const MAX_CACHED_RESPONSES = 1024;
 
-/** Caches a proposer's responses to `Forget`, so that it forgets the key and raises its age only once even if the request is repeated. */
+/**
+ * Caches a proposer's responses to `Forget`, a step in removing a deleted key. If the request is repeated, the proposer then does not
+ * forget the key or raise its fencing counter (`ProposerAge`) a second time.
+ */
 export class ForgetResponseCache {
-  readonly #answers = new Map<string, ForgetResponse>();
+  readonly #responses = new Map<string, ForgetResponse>();
 
   find({ key, ballot }: Forget): ForgetResponse | undefined {
-    const answer = this.#answers.get(key);
-    return answer !== undefined && sameBallot(answer.ballot, ballot) ? answer : undefined;
+    const response = this.#responses.get(key);
+    return response !== undefined && sameBallot(response.ballot, ballot) ? response : undefined;
   }
 
-  add(answer: ForgetResponse): void {
-    if (this.#answers.size >= MAX_CACHED_RESPONSES) this.#answers.clear();
-    this.#answers.set(answer.key, answer);
+  add(response: ForgetResponse): void {
+    if (this.#responses.size >= MAX_CACHED_RESPONSES) this.#responses.clear();
+    this.#responses.set(response.key, response);
   }
 }

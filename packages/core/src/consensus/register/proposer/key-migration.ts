@@ -2,11 +2,11 @@ import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import type { Codec } from '../../../replication/codec.js';
-import { baseRoundOfPhase, jointPhaseOf } from '../../membership/config-phase.js';
 import type { MigrateStateRequest } from '../../membership/dependent-groups.js';
+import type { ConfigPhase, PhaseMembers } from '../../membership/inherited-membership.js';
 import { voterKey } from '../../membership/joint-quorum.js';
-import type { ConfigPhase, PhaseMembers } from '../../membership/phase-members.js';
-import type { Closures } from '../client/calls.js';
+import { baseRoundOfPhase, jointPhaseOf } from '../../membership/reconfiguration-phase-numbering.js';
+import type { Closures } from '../client/call-types.js';
 import type { ListResponse, RegisterMessage, SurveyResponse } from '../messages.js';
 import { Operation, reject } from '../operation.js';
 import type { Task } from './task.js';
@@ -14,7 +14,9 @@ import type { Task } from './task.js';
 /** Max number of keys that are rewritten concurrently. */
 const MAX_CONCURRENT_REWRITES = 32;
 
-/** Timeout in ms for rewriting one key, after which other keys go first. */
+/**
+ * Timeout in ms for copying one key to the new acceptors. A key that times out is retried later, so that it does not hold up the others.
+ */
 const REWRITE_TIMEOUT_MS = 2000;
 
 /** The operation that rewrites the current state unchanged. */
@@ -22,8 +24,8 @@ const REWRITE_UNCHANGED: Closures = { change: () => reject('kept'), query: () =>
 
 /** The proposer functions that the key migration needs. */
 interface MigrationContext {
-  /** Informs the proposer that ballots of this round exist. */
-  heard(round: number): void;
+  /** Passes a round that an acceptor reported to the proposer, so that the proposer's next ballots are higher. */
+  observeRound(round: number): void;
   add(key: string, task: Task): void;
 }
 
@@ -31,25 +33,27 @@ interface MigrationContext {
 interface ListingProgress {
   readonly voter: string;
   readonly list: number;
-  /** Number of keys received so far. */
+  /** Number of keys received so far from this acceptor's listing, which is also the offset of the next page to request. */
   readonly told: number;
   readonly all: number;
 }
 
-/** The state of the key migration for one membership change. */
+/** The progress of copying all register keys from the old acceptors to the new ones, for one membership change. */
 class MigrationState {
-  /** The acceptors that are ready for ballots of the new term. */
+  /** The acceptors that have confirmed that they answer ballots of the new term (reconfiguration phase). */
   readonly ready = new Set<string>();
-  /** True once enough acceptors are ready, so that the earlier terms are being ended. */
-  hasBegun = false;
+  /**
+   * True once enough acceptors are ready for the new membership. From then on the old acceptors are asked to list their keys and to refuse
+   * earlier ballots.
+   */
+  hasStarted = false;
   /** The listing progress of each old acceptor, by node. */
   readonly sources = new Map<string, ListingProgress>();
-  /**
-   * All keys that the old acceptors have listed. `left` holds the keys still to be rewritten, and `failed` the keys whose rewrite has just
-   * failed.
-   */
+  /** All keys that the old acceptors have listed. */
   readonly found = new Set<string>();
-  readonly left = new Set<string>();
+  /** The keys that still have to be rewritten. */
+  readonly remaining = new Set<string>();
+  /** The keys whose rewrite has just failed. They are retried when the migration next advances. */
   readonly failed = new Set<string>();
   writing = 0;
   askedAt = Number.NEGATIVE_INFINITY;
@@ -64,24 +68,24 @@ class MigrationState {
   }
 
   /** The old acceptors that have listed all their keys. */
-  get told(): ReadonlySet<string> {
+  get fullyListed(): ReadonlySet<string> {
     return new Set([...this.sources.values()].filter(({ told, all }) => told === all).map(({ voter }) => voter));
   }
 
   get written(): number {
-    return this.found.size - this.left.size - this.failed.size - this.writing;
+    return this.found.size - this.remaining.size - this.failed.size - this.writing;
   }
 
-  /** True if every key that may have a value chosen in an earlier term has been found and rewritten. */
+  /** True if every key that may have a value chosen under the previous membership has been found and rewritten. */
   get isDone(): boolean {
-    return this.written === this.found.size && this.term.before?.isPhase1(this.told) === true;
+    return this.written === this.found.size && this.term.before?.isPhase1(this.fullyListed) === true;
   }
 }
 
 /**
  * Key migration for reconfiguration: copies the states of all keys from the old acceptors, so that these may be shut down. Once the new
- * acceptors are ready, a phase-1 quorum of the old ones ends the earlier terms and lists its keys. Each key is then rewritten unchanged.
- * Another proposer may restart the migration at any time. (`RULES.md` §3.6)
+ * acceptors are ready, a phase-1 quorum of the old ones stops answering ballots of the previous membership and lists its keys. Each key is
+ * then rewritten unchanged. Another proposer may restart the migration at any time. (`RULES.md` §3.6)
  */
 export class KeyMigration {
   #migrationState: MigrationState | undefined;
@@ -90,47 +94,52 @@ export class KeyMigration {
     private readonly context: ActorContext,
     private readonly effects: Effects<RegisterMessage>,
     private readonly members: PhaseMembers,
-    private readonly retry: number,
+    private readonly retryMs: number,
     private readonly codec: Codec<unknown>,
     private readonly proposer: MigrationContext,
   ) {}
 
-  /** Advances the migration, and reports its progress to the log's leader. */
+  /**
+   * Handles a request to copy all keys to the new acceptors: continues the copying, and reports what remains to the requesting leader,
+   * whose log decides the membership.
+   */
   takeStates({ membership }: MigrateStateRequest, leader: Address): void {
     const { group } = this.context.self;
-    this.effects.send(leader, { kind: 'statesTaken', group, era: membership.newest.era, waitsFor: this.#goOn() });
+    this.effects.send(leader, { kind: 'statesTaken', group, era: membership.newest.era, waitsFor: this.#advance() });
   }
 
   surveyed(node: string, { nonce, by }: SurveyResponse): void {
-    const move = this.#migrationState;
-    if (move === undefined || move.nonce !== nonce || move.hasBegun) return;
-    const { term, ready } = move;
+    const migration = this.#migrationState;
+    if (migration === undefined || migration.nonce !== nonce || migration.hasStarted) return;
+    const { term, ready } = migration;
     ready.add(voterKey(node, by));
     if (!term.electorate.isPhase1(ready) || !term.voters.isPhase2(ready)) return;
-    move.hasBegun = true;
-    this.proposer.heard(baseRoundOfPhase(term.number));
-    this.#ask(move);
+    migration.hasStarted = true;
+    this.proposer.observeRound(baseRoundOfPhase(term.number));
+    this.#sendRequests(migration);
   }
 
   listed(node: string, { nonce, list, from, keys, all, by }: ListResponse): void {
-    const move = this.#migrationState;
-    if (move === undefined || move.nonce !== nonce) return;
-    const known = move.sources.get(node);
-    // A different listing, possibly from another incarnation of the acceptor, starts at offset 0.
-    const told = known?.list === list ? known.told : 0;
-    if (from !== told) return;
-    move.sources.set(node, { voter: voterKey(node, by), list, told: told + keys.length, all });
+    const migration = this.#migrationState;
+    if (migration === undefined || migration.nonce !== nonce) return;
+    const progress = migration.sources.get(node);
+    // Accept only the next page of the acceptor's key listing. If the listing's id has changed, as after a restart, expect offset 0 again.
+    const received = progress?.list === list ? progress.told : 0;
+    if (from !== received) return;
+    migration.sources.set(node, { voter: voterKey(node, by), list, told: received + keys.length, all });
     for (const key of keys) {
-      if (move.found.has(key)) continue;
-      move.found.add(key);
-      move.left.add(key);
+      if (migration.found.has(key)) continue;
+      migration.found.add(key);
+      migration.remaining.add(key);
     }
-    if (told + keys.length < all) this.#askForKeys(move, node);
-    this.#write(move);
+    if (received + keys.length < all) this.#askForKeys(migration, node);
+    this.#rewriteKeys(migration);
   }
 
-  /** Advances the migration. Returns a human-readable reason why it is incomplete; undefined if nothing is left to do. */
-  #goOn(): string | undefined {
+  /**
+   * Continues copying keys to the new acceptors. Returns a human-readable description of what remains, or undefined if the copying is done.
+   */
+  #advance(): string | undefined {
     const { newest, settled } = this.members.membership;
     if (settled.era >= newest.era) {
       this.#migrationState = undefined;
@@ -139,48 +148,48 @@ export class KeyMigration {
     const term = this.members.in(jointPhaseOf(newest.era));
     if (term === undefined) return 'it does not know the members yet';
     if (this.#migrationState?.term.number !== term.number) this.#migrationState = new MigrationState(term, this.context.random.uint32());
-    const move = this.#migrationState;
-    for (const key of move.failed) move.left.add(key);
-    move.failed.clear();
-    if (move.askedAt + this.retry <= this.context.now()) this.#ask(move);
-    this.#write(move);
-    if (move.isDone) return undefined;
-    if (!move.hasBegun) return `waiting for ${move.missing.join(', ')}`;
-    const most = Math.max(move.found.size, ...[...move.sources.values()].map(({ all }) => all));
-    return `${move.written} of ${most} keys are taken over`;
+    const migration = this.#migrationState;
+    for (const key of migration.failed) migration.remaining.add(key);
+    migration.failed.clear();
+    if (migration.askedAt + this.retryMs <= this.context.now()) this.#sendRequests(migration);
+    this.#rewriteKeys(migration);
+    if (migration.isDone) return undefined;
+    if (!migration.hasStarted) return `waiting for ${migration.missing.join(', ')}`;
+    const total = Math.max(migration.found.size, ...[...migration.sources.values()].map(({ all }) => all));
+    return `${migration.written} of ${total} keys are migrated`;
   }
 
-  #ask(move: MigrationState): void {
-    const { term, nonce, hasBegun, told } = move;
-    move.askedAt = this.context.now();
-    if (hasBegun) {
-      for (const node of term.before?.nodes ?? []) if (!term.before?.hasAnswered(node, told)) this.#askForKeys(move, node);
+  #sendRequests(migration: MigrationState): void {
+    const { term, nonce, hasStarted, fullyListed } = migration;
+    migration.askedAt = this.context.now();
+    if (hasStarted) {
+      for (const node of term.before?.nodes ?? []) if (!term.before?.hasAnswered(node, fullyListed)) this.#askForKeys(migration, node);
       return;
     }
-    for (const node of move.missing)
+    for (const node of migration.missing)
       this.effects.send(this.context.address('acceptor', node), { kind: 'survey', nonce, term: term.number });
   }
 
   #askForKeys({ term, nonce, sources }: MigrationState, node: string): void {
-    const { list = 0, told = 0 } = sources.get(node) ?? {};
-    this.effects.send(this.context.address('acceptor', node), { kind: 'list', nonce, term: term.number, list, from: told });
+    const { list = 0, told: received = 0 } = sources.get(node) ?? {};
+    this.effects.send(this.context.address('acceptor', node), { kind: 'list', nonce, term: term.number, list, from: received });
   }
 
-  #write(move: MigrationState): void {
-    for (const key of move.left) {
-      if (move.writing >= MAX_CONCURRENT_REWRITES) return;
-      move.left.delete(key);
-      move.writing++;
+  #rewriteKeys(migration: MigrationState): void {
+    for (const key of migration.remaining) {
+      if (migration.writing >= MAX_CONCURRENT_REWRITES) return;
+      migration.remaining.delete(key);
+      migration.writing++;
       this.proposer.add(key, {
         operation: new Operation(REWRITE_UNCHANGED, this.codec),
         deadline: this.context.now() + REWRITE_TIMEOUT_MS,
         unanimous: false,
         settle: ({ status }) => {
-          move.writing--;
-          // A rejected operation writes the state back unchanged. It does so at a ballot of this term, since the proposer knows that the
-          // term has started.
-          if (status !== 'rejected') move.failed.add(key);
-          else if (move === this.#migrationState) this.#write(move);
+          migration.writing--;
+          // The status 'rejected' means that the key was copied: the rewrite rejects on purpose, which writes the state back unchanged. The
+          // new acceptors voted on that write, since this proposer already uses ballots of the new membership.
+          if (status !== 'rejected') migration.failed.add(key);
+          else if (migration === this.#migrationState) this.#rewriteKeys(migration);
         },
       });
     }

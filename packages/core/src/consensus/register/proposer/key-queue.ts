@@ -2,23 +2,26 @@ import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
 import { randomBelow } from '../../../actor/random.js';
 import { type Ballot, compareBallots, NO_BALLOT, sameBallot } from '../../ballot.js';
-import { baseRoundOfPhase, firstCountedPhase } from '../../membership/config-phase.js';
-import type { ConfigPhase } from '../../membership/phase-members.js';
+import type { ConfigPhase } from '../../membership/inherited-membership.js';
+import { baseRoundOfPhase, firstCountedPhase } from '../../membership/reconfiguration-phase-numbering.js';
 import type { RegisterEvent } from '../events.js';
 import type { Accept, Accepted, Nack, Prepare, Promised, RegisterMessage } from '../messages.js';
 import type { Decision } from '../operation.js';
 import type { RegisterOptions } from '../options.js';
 import { decodeState, encodeState, type VersionAllocator } from '../state.js';
+import { Phase1, Phase2 } from './phase-tallies.js';
 import type { PreparedBallot, PreparedBallotCache } from './prepared-ballot-cache.js';
 import type { ProposerLog } from './proposer-log.js';
-import { Phase1, Phase2 } from './round.js';
 import type { Task } from './task.js';
 
 /** The proposer context shared by the work on all keys. */
 export interface ProposerContext {
   readonly context: ActorContext;
   readonly effects: Effects<RegisterMessage>;
-  /** Returns the term in which the proposer may currently use ballots; undefined while it waits for the next one. */
+  /**
+   * Returns the acceptors and proposers of the current reconfiguration phase (term), or undefined while the proposer may not use ballots
+   * because it is still entering that phase.
+   */
   readonly term: () => ConfigPhase | undefined;
   readonly options: RegisterOptions;
   readonly log: ProposerLog;
@@ -57,9 +60,12 @@ export class KeyQueue {
   #waiting: Task[] = [];
   #task: Task | undefined;
   #round: PrepareRound | AcceptRound | undefined;
-  /** The last round whose state was chosen. Further votes may still complete a phase-1 quorum for its next ballot. */
+  /**
+   * The last phase 2 that got its state chosen. It is kept because each vote also promises the next ballot, so late votes may still let the
+   * next change skip phase 1.
+   */
   #chosen: AcceptRound | undefined;
-  #tries = 0;
+  #retries = 0;
   #backingOff = false;
 
   constructor(
@@ -78,9 +84,10 @@ export class KeyQueue {
 
   add(task: Task): void {
     this.#waiting.push(task);
-    // A unanimous task waits for acceptors that may be down, so it must not block other tasks.
+    // If a tombstone removal is running for this key, abort it in favour of the new task. It needs every acceptor's vote, so one acceptor
+    // that is down would block the key.
     if (this.#task?.unanimous === true) this.#settle({ status: 'refused', reason: 'the key is in use' });
-    else this.#begin();
+    else this.#startNext();
   }
 
   // ── answers ────────────────────────────────────────────────────────────────────────────────────────────────────────
@@ -90,7 +97,8 @@ export class KeyQueue {
     if (round?.phase !== 1 || round.nonce !== promise.nonce || !sameBallot(round.ballot, promise.ballot)) return;
     // No correct acceptor can have voted at a ballot at which nothing has been proposed yet.
     if (compareBallots(promise.accepted, round.ballot) >= 0) return;
-    // The membership has changed, and the proposers of this round's term may no longer be known. The task restarts in the next term.
+    // Ignore the promise if the membership has changed since phase 1 began: the new state's version is computed from the proposers of that
+    // time, which may no longer be known. The task restarts under the new membership.
     if (round.term !== this.shared.term()) return;
     const found = round.tally.promise(node, promise);
     if (found !== undefined) this.#propose(round.term, { ballot: round.ballot, state: found, by: round.tally.promisers });
@@ -110,42 +118,42 @@ export class KeyQueue {
     log.seen(promised.round);
     const round = this.#round;
     if (round === undefined || this.#backingOff || round.nonce !== nonce || !sameBallot(round.ballot, ballot)) return;
-    // Back off without abandoning the round: after one Nack a quorum may still vote, possibly before the next attempt.
+    // Schedule a retry at a higher ballot, but keep counting replies to the current one: a quorum may still accept it despite this Nack.
     this.#backingOff = true;
     const { least, most } = options.backoff;
-    const longest = Math.min(least * 2 ** Math.min(this.#tries, MAX_BACKOFF_DOUBLINGS), most);
-    effects.startTimer(`again ${this.key}`, 1 + randomBelow(context.random, Math.ceil(longest)), { kind: 'againTimer', key: this.key });
+    const maxDelayMs = Math.min(least * 2 ** Math.min(this.#retries, MAX_BACKOFF_DOUBLINGS), most);
+    effects.startTimer(`again ${this.key}`, 1 + randomBelow(context.random, Math.ceil(maxDelayMs)), { kind: 'againTimer', key: this.key });
   }
 
   // ── time ───────────────────────────────────────────────────────────────────────────────────────────────────────────
 
   /** Retries at a higher ballot when the backoff timer fires. */
-  again(): void {
+  retry(): void {
     if (!this.#backingOff) return;
     this.#backingOff = false;
     if (this.#task === undefined) return;
-    this.#tries++;
+    this.#retries++;
     this.#prepare();
   }
 
   /** Called periodically. Fails the tasks whose deadline has passed, and resends unanswered messages. */
-  look(now: number): void {
-    const late = this.#waiting.filter(({ deadline }) => deadline <= now);
-    if (late.length > 0) this.#waiting = this.#waiting.filter(({ deadline }) => deadline > now);
-    for (const task of late) abandonTask(task, TOO_LATE);
-    // Stop waiting for the last round's missing votes after the retry interval.
+  tick(now: number): void {
+    const expired = this.#waiting.filter(({ deadline }) => deadline <= now);
+    if (expired.length > 0) this.#waiting = this.#waiting.filter(({ deadline }) => deadline > now);
+    for (const task of expired) abandonTask(task, TOO_LATE);
+    // Late votes for the last chosen change could let the next change skip phase 1. Stop waiting for them after the retry interval.
     if (this.#chosen !== undefined && this.#chosen.sentAt + this.shared.options.retry <= now) this.#chosen = undefined;
     const task = this.#task;
     if (task === undefined) return;
-    if (task.deadline <= now) this.#tooLate(task);
+    if (task.deadline <= now) this.#timeOut(task);
     else if (this.#round !== undefined && this.#round.sentAt + this.shared.options.retry <= now) this.#send(this.#round);
   }
 
   // ── forgetting ─────────────────────────────────────────────────────────────────────────────────────────────────────
 
   /**
-   * Fences the key because it is being deleted. States found earlier must not be used, and the outcome of changes proposed earlier can no
-   * longer be determined.
+   * Discards the proposer's cached state for this key, whose tombstone is being removed. Changes that were already proposed end with an
+   * unknown outcome, because the removal erases the evidence of whether they applied.
    */
   fence(): void {
     this.shared.cache.drop(this.key);
@@ -159,9 +167,10 @@ export class KeyQueue {
   }
 
   /**
-   * Restarts the current task after the proposer has entered a new term, since a round of the previous term may no longer find a quorum.
+   * Restarts the current task after the proposer has entered a new term (reconfiguration phase), since a ballot of the previous term may no
+   * longer find a quorum.
    */
-  renew(): void {
+  restartInNewTerm(): void {
     this.#chosen = undefined;
     if (this.#task === undefined) return;
     this.#backingOff = false;
@@ -169,24 +178,27 @@ export class KeyQueue {
     this.#prepare();
   }
 
-  /** Fails all tasks because the proposer may no longer use ballots. No other proposer can determine the outcome of its proposals. */
+  /**
+   * Fails all of this key's tasks because this proposer may no longer use ballots. Changes that it already proposed end with an unknown
+   * outcome, which no other proposer can resolve.
+   */
   leave(reason: string): void {
     this.#chosen = undefined;
     const tasks = this.#task === undefined ? this.#waiting : [this.#task, ...this.#waiting];
     this.#waiting = [];
-    this.#end();
+    this.#clearTask();
     for (const task of tasks) abandonTask(task, reason);
   }
 
   // ── one operation ──────────────────────────────────────────────────────────────────────────────────────────────────
 
-  #begin(): void {
+  #startNext(): void {
     if (this.#task !== undefined) return;
     const task = this.#waiting.shift();
     if (task === undefined) return;
     this.#task = task;
     this.#chosen = undefined;
-    this.#tries = 0;
+    this.#retries = 0;
     const prepared = this.shared.cache.take(this.key);
     const term = this.shared.term();
     if (prepared === undefined || task.unanimous || term === undefined) this.#prepare();
@@ -196,7 +208,7 @@ export class KeyQueue {
   #prepare(): void {
     const term = this.shared.term();
     this.#round = undefined;
-    // The task resumes once the proposer has entered the next term.
+    // The proposer may not use ballots while it enters a new reconfiguration phase. The task is restarted once it has entered that phase.
     if (term === undefined) return;
     const nonce = this.shared.context.random.uint32();
     const tally = new Phase1(term.electorate, baseRoundOfPhase(firstCountedPhase(term.number)));
@@ -208,17 +220,18 @@ export class KeyQueue {
     const { context, effects, options, versions } = this.shared;
     const task = this.#task as Task;
     // Check the deadline here too, since timers fire late on a node that was suspended or busy.
-    if (task.deadline <= context.now()) return this.#tooLate(task);
+    if (task.deadline <= context.now()) return this.#timeOut(task);
     const found = decodeState(bytes);
     const decision = task.operation.decide(found, versions.at(ballot), versions);
     if (decision === undefined)
       return this.#settle({
         status: 'unknown',
-        reason: 'so many changes of this node came between that it cannot be told whether this one is among them',
+        reason: 'too many later changes from this node were applied to determine whether this one took effect',
       });
     if (task.operation.proposed) task.operation.age ??= this.shared.log.age;
     const state = decision.state === found ? bytes : encodeState(decision.state);
-    // Prepare the next ballot only within the same term, since another term needs promises from other acceptors.
+    // Piggyback phase 1 of the next ballot only if the reconfiguration phase is unchanged, since a new one needs promises from other
+    // acceptors.
     const next = options.cachedKeys > 0 && !task.unanimous && this.shared.term() === term ? this.#newBallot() : NO_BALLOT;
     const nonce = context.random.uint32();
     if (context.tracing) {
@@ -228,10 +241,10 @@ export class KeyQueue {
     this.#send((this.#round = { phase: 2, term, ballot, nonce, tally: new Phase2(term.quorum, next), next, state, decision, sentAt: 0 }));
   }
 
-  #tooLate(task: Task): void {
-    this.#end();
+  #timeOut(task: Task): void {
+    this.#clearTask();
     abandonTask(task, TOO_LATE);
-    this.#begin();
+    this.#startNext();
   }
 
   #decided(round: AcceptRound): void {
@@ -253,12 +266,12 @@ export class KeyQueue {
 
   #settle(settlement: Parameters<Task['settle']>[0], ballot?: Ballot): void {
     const task = this.#task as Task;
-    this.#end();
+    this.#clearTask();
     task.settle(settlement, ballot);
-    this.#begin();
+    this.#startNext();
   }
 
-  #end(): void {
+  #clearTask(): void {
     this.#task = undefined;
     this.#round = undefined;
     this.#backingOff = false;
@@ -289,6 +302,8 @@ const FENCED = { status: 'unknown', reason: 'the key was deleted meanwhile' } as
 
 const TOO_LATE = 'no quorum answered in time';
 
-/** Fails a task: with an unknown outcome if its operation was proposed, otherwise as refused, since it can never take effect. */
+/**
+ * Fails a register operation. Its outcome is unknown if acceptors may have voted for it; otherwise it is refused, as having had no effect.
+ */
 export const abandonTask = ({ operation, settle }: Pick<Task, 'operation' | 'settle'>, reason: string): void =>
   settle(operation.proposed ? { status: 'unknown', reason, operation } : { status: 'refused', reason });

@@ -17,17 +17,17 @@ export interface PreparedBallot {
 export class PreparedBallotCache {
   readonly #prepared = new Map<string, PreparedBallot>();
 
-  /** `most` is the max number of keys; the oldest are evicted. */
-  constructor(private readonly most: number) {}
+  /** `maxKeys` is the max number of keys; the oldest are evicted. */
+  constructor(private readonly maxKeys: number) {}
 
   get size(): number {
     return this.#prepared.size;
   }
 
   put(key: string, prepared: PreparedBallot): void {
-    if (this.most === 0) return;
+    if (this.maxKeys === 0) return;
     this.drop(key);
-    if (this.#prepared.size >= this.most) for (const oldest of this.#prepared.keys()) if (this.drop(oldest)) break;
+    if (this.#prepared.size >= this.maxKeys) for (const oldest of this.#prepared.keys()) if (this.drop(oldest)) break;
     this.#prepared.set(key, prepared);
   }
 

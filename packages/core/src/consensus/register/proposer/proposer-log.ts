@@ -1,7 +1,7 @@
 import type { RecoveredRole } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
-import { ByteReader, ByteWriter } from '../../../encoding/bytes.js';
-import { text } from '../../../encoding/fields.js';
+import { ByteReader, ByteWriter } from '../../../encoding/byte-reader-writer.js';
+import { text } from '../../../encoding/field-codecs.js';
 import { type Checkpointed, EagerCheckpointer } from '../../eager-checkpointer.js';
 
 /** Number of rounds reserved at a time, so that most changes need no storage record. */
@@ -13,20 +13,20 @@ const ROUNDS_PER_RESERVATION = 4096;
  * complete state.
  */
 export class ProposerLog {
-  #used = 0;
-  /** The end of the reserved block: the last record guarantees that no higher round was used. */
-  #ceiling = 0;
+  #highestRound = 0;
+  /** The highest round reserved on disk. No higher round has been used, so a restarted proposer continues above it. */
+  #reservedUpTo = 0;
   #age = 0;
   readonly #deleting = new Set<string>();
-  readonly #kept: EagerCheckpointer;
+  readonly #checkpointer: EagerCheckpointer;
 
   constructor(
     private readonly effects: Effects<Checkpointed>,
     { checkpoint = [], records }: RecoveredRole,
   ) {
-    this.#kept = new EagerCheckpointer(effects, () => this.#record());
+    this.#checkpointer = new EagerCheckpointer(effects, () => this.#record());
     for (const record of [...checkpoint, ...records]) this.#read(new ByteReader(record));
-    this.#used = this.#ceiling;
+    this.#highestRound = this.#reservedUpTo;
   }
 
   get age(): number {
@@ -35,7 +35,7 @@ export class ProposerLog {
 
   /** Returns the highest round that the proposer has used or seen. */
   used(): number {
-    return this.#used;
+    return this.#highestRound;
   }
 
   /** The keys whose tombstones the proposer still has to remove. */
@@ -45,48 +45,50 @@ export class ProposerLog {
 
   /** Allocates an unused round. Its reservation is durable before any later message is sent. */
   take(): number {
-    this.#used++;
-    if (this.#used > this.#ceiling) this.#persist(() => (this.#ceiling = this.#used + ROUNDS_PER_RESERVATION));
-    return this.#used;
+    this.#highestRound++;
+    if (this.#highestRound > this.#reservedUpTo) this.#persist(() => (this.#reservedUpTo = this.#highestRound + ROUNDS_PER_RESERVATION));
+    return this.#highestRound;
   }
 
   /** Records a round that another node has used, so that only higher rounds are allocated. */
   seen(round: number): void {
-    this.#used = Math.max(this.#used, round);
+    this.#highestRound = Math.max(this.#highestRound, round);
   }
 
-  /** Persists a new age, and that only rounds above `round` are used from now on. */
-  growOlder(round: number, age = this.#age + 1): void {
+  /**
+   * Persists a new age (how often this proposer was made to forget a deleted key), and that only rounds above `round` are used from now on.
+   */
+  raiseAge(round: number, age = this.#age + 1): void {
     this.seen(round);
     this.#persist(() => {
-      this.#ceiling = Math.max(this.#ceiling, this.#used);
+      this.#reservedUpTo = Math.max(this.#reservedUpTo, this.#highestRound);
       this.#age = Math.max(this.#age, age);
     });
   }
 
-  toDelete(key: string): void {
+  addPendingDeletion(key: string): void {
     if (!this.#deleting.has(key)) this.#persist(() => this.#deleting.add(key));
   }
 
-  deleted(key: string): void {
+  removePendingDeletion(key: string): void {
     if (this.#deleting.has(key)) this.#persist(() => this.#deleting.delete(key));
   }
 
   checkpointed(): void {
-    this.#kept.checkpointed();
+    this.#checkpointer.checkpointed();
   }
 
   #persist(change: () => void): void {
     change();
     this.effects.persist(this.#record());
-    this.#kept.persisted();
+    this.#checkpointer.persisted();
   }
 
   #record(): Uint8Array {
     let size = 8 + 8 + 4;
     for (const key of this.#deleting) size += text.size(key);
     const writer = new ByteWriter(size);
-    writer.f64(this.#ceiling);
+    writer.f64(this.#reservedUpTo);
     writer.f64(this.#age);
     writer.u32(this.#deleting.size);
     for (const key of this.#deleting) text.write(key, writer);
@@ -94,7 +96,7 @@ export class ProposerLog {
   }
 
   #read(reader: ByteReader): void {
-    this.#ceiling = Math.max(this.#ceiling, reader.index());
+    this.#reservedUpTo = Math.max(this.#reservedUpTo, reader.index());
     this.#age = Math.max(this.#age, reader.index());
     this.#deleting.clear();
     for (let left = reader.count(4); left > 0; left--) this.#deleting.add(text.read(reader));

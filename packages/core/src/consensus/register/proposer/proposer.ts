@@ -1,13 +1,13 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
-import type { Role } from '../../../actor/react.js';
+import type { Role } from '../../../actor/role-to-actor.js';
 import { errorFrom } from '../../../errors.js';
 import type { Codec } from '../../../replication/codec.js';
 import type { MembershipUpdate, MigrateStateRequest } from '../../membership/dependent-groups.js';
-import { type ConfigPhase, PhaseMembers } from '../../membership/phase-members.js';
-import { ProposerPhase } from '../../membership/proposer-phase.js';
-import { type Closures, isNamed, type NamedFunctions } from '../client/calls.js';
+import { type ConfigPhase, PhaseMembers } from '../../membership/inherited-membership.js';
+import { ProposerPhase } from '../../membership/proposer-reconfiguration-tracker.js';
+import { type Closures, isNamed, type NamedFunctions } from '../client/call-types.js';
 import type { RegisterEvent } from '../events.js';
 import type {
   Accepted,
@@ -36,7 +36,7 @@ import { KeyMigration } from './key-migration.js';
 import { abandonTask, KeyQueue, type ProposerContext } from './key-queue.js';
 import { PreparedBallotCache } from './prepared-ballot-cache.js';
 import { ProposerLog } from './proposer-log.js';
-import { RemoteCallers, type RequestedCall } from './remote-callers.js';
+import { RemoteCallers, type RequestedCall } from './remote-request-handler.js';
 import type { Task } from './task.js';
 import { SWEEP, TombstoneCollector } from './tombstone-collector.js';
 
@@ -56,19 +56,21 @@ export class Proposer implements Role<ProposerMessage> {
   readonly #shared: ProposerContext;
   readonly #tombstoneCollector: TombstoneCollector;
   readonly #members: PhaseMembers;
-  readonly #own: ProposerPhase;
+  readonly #phase: ProposerPhase;
   readonly #keyMigration: KeyMigration;
   readonly #remoteCallers: RemoteCallers;
-  readonly #works = new Map<string, KeyQueue>();
-  readonly #forgotten = new ForgetResponseCache();
+  readonly #keyQueues = new Map<string, KeyQueue>();
+  readonly #forgetResponses = new ForgetResponseCache();
   /** Number of callers' operations that have not settled yet. */
-  #size = 0;
-  /** Tasks that wait until the proposer has learned which rounds are already used. */
-  #early: { readonly key: string; readonly task: Task }[] = [];
+  #pendingCount = 0;
+  /**
+   * Operations that are held back until the acceptors have reported their highest promised rounds, so that the proposer reuses no ballot.
+   */
+  #deferredTasks: { readonly key: string; readonly task: Task }[] = [];
   #ready = false;
-  #looking = false;
-  /** True if this node is not a member, either yet or any more. */
-  #isOutside = false;
+  #pollScheduled = false;
+  /** True if the group's membership does not list this node as a proposer, because it has not been added yet or has been removed. */
+  #isNonMember = false;
 
   constructor(
     private readonly context: ActorContext,
@@ -81,11 +83,11 @@ export class Proposer implements Role<ProposerMessage> {
     this.#members = new PhaseMembers(placement);
     this.#log = new ProposerLog(effects, context.recovered);
     this.#preparedBallotCache = new PreparedBallotCache(options.cachedKeys);
-    this.#remoteCallers = new RemoteCallers(context, effects, (asked, settle) => this.#operate(asked, settle));
-    const ask = (node: string, nonce: number, term: number | undefined): void =>
+    this.#remoteCallers = new RemoteCallers(context, effects, (call, settle) => this.#operate(call, settle));
+    const sendSurvey = (node: string, nonce: number, term: number | undefined): void =>
       effects.send(context.address('acceptor', node), { kind: 'survey', nonce, term });
-    this.#own = new ProposerPhase(context, this.#members, this.#log, options.retry, ask, (age) => this.#entered(age));
-    const term = (): ConfigPhase | undefined => this.#own.current;
+    this.#phase = new ProposerPhase(context, this.#members, this.#log, options.retry, sendSurvey, (age) => this.#onTermEntered(age));
+    const term = (): ConfigPhase | undefined => this.#phase.current;
     this.#shared = {
       context,
       effects,
@@ -104,15 +106,15 @@ export class Proposer implements Role<ProposerMessage> {
       });
     });
     this.#keyMigration = new KeyMigration(context, effects, this.#members, options.retry, codec, {
-      heard: (round) => this.#heard(round),
+      observeRound: (round) => this.#observeRound(round),
       add: (key, task) => this.#add(key, task),
     });
   }
 
   start(): void {
-    this.#own.look();
-    this.#lookLater();
-    this.#show();
+    this.#phase.checkForNewPhase();
+    this.#schedulePoll();
+    this.#updateGauges();
   }
 
   // ── requests ───────────────────────────────────────────────────────────────────────────────────────────────────────
@@ -127,26 +129,26 @@ export class Proposer implements Role<ProposerMessage> {
   }
 
   #operate({ key, work, deadline, operation }: RequestedCall, settle: (settlement: Settlement) => void): void {
-    if (this.#size >= this.options.queue) {
-      const reason = `${this.#size} changes wait in the proposer already`;
-      // A retried operation may already have taken effect, so its outcome is unknown even if the queue is full.
+    if (this.#pendingCount >= this.options.queue) {
+      const reason = `${this.#pendingCount} changes are already queued in the proposer`;
+      // The queue is full. Refuse a new call as overloaded, but report a retry as unknown, since its first attempt may have taken effect.
       return settle(operation === undefined ? { status: 'overloaded', reason } : { status: 'unknown', reason, operation });
     }
-    // Only a new operation can be refused.
+    // A retry reuses its original operation. Only building a new operation can fail and refuse the call.
     const change = operation ?? this.#operationOf(work);
     if (typeof change === 'string') return settle({ status: 'refused', reason: change });
-    const deletes = work.change === DELETE;
-    // Persist the pending removal before writing the tombstone, so that the tombstone is removed even after a crash.
-    if (deletes) this.#tombstoneCollector.expect(key);
-    this.#size++;
+    const isDelete = work.change === DELETE;
+    // Before a delete writes its tombstone, persist that the tombstone must be garbage-collected, so that this happens even after a crash.
+    if (isDelete) this.#tombstoneCollector.schedule(key);
+    this.#pendingCount++;
     this.#add(key, {
       operation: change,
       deadline,
       unanimous: false,
       settle: (settlement) => {
-        this.#size--;
+        this.#pendingCount--;
         settle(settlement);
-        if (deletes) this.#tombstoneCollector.begin();
+        if (isDelete) this.#tombstoneCollector.start();
       },
     });
   }
@@ -164,85 +166,87 @@ export class Proposer implements Role<ProposerMessage> {
   }
 
   #add(key: string, task: Task): void {
-    if (this.#isOutside) return abandonTask(task, this.#whyOutside);
+    if (this.#isNonMember) return abandonTask(task, this.#nonMemberReason);
     if (!this.#ready) {
-      this.#early.push({ key, task });
-      return this.#lookLater();
+      this.#deferredTasks.push({ key, task });
+      return this.#schedulePoll();
     }
     if (task.operation.age !== undefined && task.operation.age !== this.#log.age)
       return task.settle({ status: 'unknown', reason: 'a key was deleted meanwhile, perhaps this one' });
-    let work = this.#works.get(key);
-    if (work === undefined) this.#works.set(key, (work = new KeyQueue(key, this.#shared)));
-    work.add(task);
-    this.#lookLater();
+    let queue = this.#keyQueues.get(key);
+    if (queue === undefined) this.#keyQueues.set(key, (queue = new KeyQueue(key, this.#shared)));
+    queue.add(task);
+    this.#schedulePoll();
   }
 
   // ── responses from acceptors ───────────────────────────────────────────────────────────────────────────────────────
 
-  surveyed(answer: SurveyResponse, { node }: Address): void {
-    this.#own.surveyed(node, answer);
-    this.#keyMigration.surveyed(node, answer);
+  surveyed(response: SurveyResponse, { node }: Address): void {
+    this.#phase.surveyed(node, response);
+    this.#keyMigration.surveyed(node, response);
   }
 
-  /** Called when the proposer may use ballots in a new term, or for the first time in this incarnation. */
-  #entered(age: number): void {
-    if (age > this.#log.age) this.#log.growOlder(0, age);
+  /** Called when the proposer may start to use ballots: for the first time since startup, or in a new term (reconfiguration phase). */
+  #onTermEntered(age: number): void {
+    if (age > this.#log.age) this.#log.raiseAge(0, age);
     if (this.#ready) {
       this.#preparedBallotCache.clear();
-      this.#tombstoneCollector.beginAnew();
-      for (const work of this.#works.values()) work.renew();
+      this.#tombstoneCollector.restart();
+      for (const queue of this.#keyQueues.values()) queue.restartInNewTerm();
       return;
     }
     this.#ready = true;
-    for (const { key, task } of this.#early.splice(0)) this.#add(key, task);
-    this.#tombstoneCollector.begin();
-    this.#show();
+    for (const { key, task } of this.#deferredTasks.splice(0)) this.#add(key, task);
+    this.#tombstoneCollector.start();
+    this.#updateGauges();
   }
 
-  #heard(round: number): void {
+  #observeRound(round: number): void {
     this.#log.seen(round);
-    this.#own.look();
-    this.#lookLater();
+    this.#phase.checkForNewPhase();
+    this.#schedulePoll();
   }
 
   promise(promise: Promised, { node }: Address): void {
-    this.#works.get(promise.key)?.promise(node, promise);
+    this.#keyQueues.get(promise.key)?.promise(node, promise);
   }
 
   accepted(accepted: Accepted, { node }: Address): void {
-    this.#works.get(accepted.key)?.accepted(node, accepted);
-    this.#show();
+    this.#keyQueues.get(accepted.key)?.accepted(node, accepted);
+    this.#updateGauges();
   }
 
   nack(nack: Nack): void {
-    this.#heard(nack.promised.round);
-    this.#works.get(nack.key)?.nack(nack);
+    this.#observeRound(nack.promised.round);
+    this.#keyQueues.get(nack.key)?.nack(nack);
   }
 
   outdated({ age }: Outdated): void {
-    // The rejected message predates the proposer's current age. If it still matters, it is resent with the new age.
+    // If this proposer's deletion counter (age) already meets the acceptor's minimum, the rejected message was merely delayed. If it is
+    // still needed, it is resent with the current counter.
     if (age <= this.#log.age) return;
-    // The proposer's data is an old copy, from before it was made to forget a key.
-    this.#log.growOlder(0, age);
+    // The acceptor has seen a higher deletion counter from this proposer, so this node runs on a backup from before a key was deleted.
+    // Adopt that counter, and drop all cached register states, which could bring the key back.
+    this.#log.raiseAge(0, age);
     this.#preparedBallotCache.clear();
-    for (const work of this.#works.values()) work.fence();
+    for (const queue of this.#keyQueues.values()) queue.fence();
   }
 
   // ── deletion ───────────────────────────────────────────────────────────────────────────────────────────────────────
 
-  forget(question: Forget, from: Address): void {
-    let answer = this.#forgotten.find(question);
-    if (answer === undefined) {
-      const { key, ballot } = question;
+  forget(request: Forget, from: Address): void {
+    let response = this.#forgetResponses.find(request);
+    if (response === undefined) {
+      const { key, ballot } = request;
       this.#preparedBallotCache.drop(key);
-      this.#log.growOlder(ballot.round);
+      this.#log.raiseAge(ballot.round);
       const { age } = this.#log;
       if (this.context.tracing) this.effects.trace({ event: 'fence', key, ballot, age } satisfies RegisterEvent);
-      this.#own.look();
-      this.#works.get(key)?.fence();
-      this.#forgotten.add((answer = { kind: 'forgotten', key, ballot, age }));
+      this.#phase.checkForNewPhase();
+      this.#keyQueues.get(key)?.fence();
+      this.#forgetResponses.add((response = { kind: 'forgotten', key, ballot, age }));
     }
-    this.effects.send(from, answer);
+    this.effects.send(from, response);
   }
 
   forgotten(message: ForgetResponse, { node }: Address): void {
@@ -251,32 +255,32 @@ export class Proposer implements Role<ProposerMessage> {
 
   erased(message: EraseResponse, { node }: Address): void {
     this.#tombstoneCollector.erased(node, message);
-    this.#show();
+    this.#updateGauges();
   }
 
   deletionTimer(): void {
     this.#tombstoneCollector.tick();
-    this.#lookLater();
+    this.#schedulePoll();
   }
 
   // ── members ────────────────────────────────────────────────────────────────────────────────────────────────────────
 
   /** Handles a membership update from the group that decides the membership, or from an acceptor that knows it. */
-  members(told: MembershipUpdate, { node }: Address): void {
-    if (!this.#members.learn(told.membership)) return;
-    if (node !== this.context.self.node) this.effects.send(this.context.address('caller'), told);
-    this.#own.look();
+  members(update: MembershipUpdate, { node }: Address): void {
+    if (!this.#members.learn(update.membership)) return;
+    if (node !== this.context.self.node) this.effects.send(this.context.address('caller'), update);
+    this.#phase.checkForNewPhase();
     const { self, generation } = this.context;
-    this.#isOutside = this.#members.isOutside(self.node, generation);
-    if (this.#isOutside) {
-      for (const { task } of this.#early.splice(0)) abandonTask(task, this.#whyOutside);
-      for (const work of this.#works.values()) work.leave(this.#whyOutside);
+    this.#isNonMember = this.#members.isOutside(self.node, generation);
+    if (this.#isNonMember) {
+      for (const { task } of this.#deferredTasks.splice(0)) abandonTask(task, this.#nonMemberReason);
+      for (const queue of this.#keyQueues.values()) queue.leave(this.#nonMemberReason);
     }
-    this.#lookLater();
+    this.#schedulePoll();
   }
 
-  get #whyOutside(): string {
-    return `${this.context.self.node} is no member any more`;
+  get #nonMemberReason(): string {
+    return `${this.context.self.node} is no longer a member`;
   }
 
   takeStates(message: MigrateStateRequest, leader: Address): void {
@@ -284,47 +288,47 @@ export class Proposer implements Role<ProposerMessage> {
     this.#keyMigration.takeStates(message, leader);
   }
 
-  listed(answer: ListResponse, { node }: Address): void {
-    this.#keyMigration.listed(node, answer);
+  listed(response: ListResponse, { node }: Address): void {
+    this.#keyMigration.listed(node, response);
   }
 
   // ── time ───────────────────────────────────────────────────────────────────────────────────────────────────────────
 
   lookTimer(): void {
-    this.#looking = false;
+    this.#pollScheduled = false;
     const now = this.context.now();
-    this.#own.askAgain(now);
+    this.#phase.retryIfDue(now);
     if (!this.#ready) {
-      const late = this.#early.filter(({ task }) => task.deadline <= now);
-      this.#early = this.#early.filter(({ task }) => task.deadline > now);
-      for (const { task } of late) abandonTask(task, 'no quorum answered in time');
+      const expired = this.#deferredTasks.filter(({ task }) => task.deadline <= now);
+      this.#deferredTasks = this.#deferredTasks.filter(({ task }) => task.deadline > now);
+      for (const { task } of expired) abandonTask(task, 'no quorum answered in time');
     }
-    for (const [key, work] of this.#works) {
-      work.look(now);
-      if (work.idle) this.#works.delete(key);
+    for (const [key, queue] of this.#keyQueues) {
+      queue.tick(now);
+      if (queue.idle) this.#keyQueues.delete(key);
     }
-    this.#show();
-    this.#lookLater();
+    this.#updateGauges();
+    this.#schedulePoll();
   }
 
   againTimer({ key }: KeyRetryTimer): void {
-    this.#works.get(key)?.again();
+    this.#keyQueues.get(key)?.retry();
   }
 
   checkpointed(): void {
     this.#log.checkpointed();
   }
 
-  #lookLater(): void {
-    if (this.#looking || (this.#works.size === 0 && this.#early.length === 0 && !this.#own.isAsking)) return;
-    this.#looking = true;
-    this.effects.startTimer('look', this.#works.size > 0 ? POLL_INTERVAL_MS : this.options.retry, { kind: 'lookTimer' });
+  #schedulePoll(): void {
+    if (this.#pollScheduled || (this.#keyQueues.size === 0 && this.#deferredTasks.length === 0 && !this.#phase.isSurveying)) return;
+    this.#pollScheduled = true;
+    this.effects.startTimer('look', this.#keyQueues.size > 0 ? POLL_INTERVAL_MS : this.options.retry, { kind: 'lookTimer' });
   }
 
-  #show(): void {
+  #updateGauges(): void {
     const { gauges } = this.context;
     gauges.ready = this.#ready;
-    gauges.waiting = this.#size;
+    gauges.waiting = this.#pendingCount;
     gauges.cachedKeys = this.#preparedBallotCache.size;
     gauges.deleting = this.#log.deleting.size;
     gauges.age = this.#log.age;

@@ -17,42 +17,46 @@ const MAX_CALLER_SESSIONS = 4096;
  * run again.
  */
 export class RequestDeduplicator {
-  readonly #origins = new Map<string, CallerSession>();
+  readonly #sessions = new Map<string, CallerSession>();
 
-  /** True if there is no capacity for this caller. Evicting other callers is safe only if the proposer starts a new incarnation. */
+  /**
+   * Returns true if the request comes from a new caller and the table of callers is full. The proposer may then clear the table only if it
+   * also changes its incarnation id, which makes it refuse repeats of the forgotten requests.
+   */
   isFull(from: Address, { caller }: Request): boolean {
-    return this.#origins.size >= MAX_CALLER_SESSIONS && !this.#origins.has(keyOf(from, caller));
+    return this.#sessions.size >= MAX_CALLER_SESSIONS && !this.#sessions.has(keyOf(from, caller));
   }
 
   clear(): void {
-    this.#origins.clear();
+    this.#sessions.clear();
   }
 
   /**
    * Registers a request. Returns 'new' if it must be run, 'too late' if its deadline has passed at `now`, its cached response if there is
    * one, or undefined if there is nothing to do.
    */
-  take(
+  register(
     from: Address,
     { caller, id, floor, until = Number.POSITIVE_INFINITY }: Request,
     now: number,
   ): 'new' | 'too late' | CachedResponse | undefined {
     const key = keyOf(from, caller);
-    let origin = this.#origins.get(key);
-    if (origin === undefined) this.#origins.set(key, (origin = { floor, answers: new Map() }));
-    for (const settled of origin.answers.keys()) if (settled < floor) origin.answers.delete(settled);
-    origin.floor = Math.max(origin.floor, floor);
-    if (id < origin.floor) return undefined;
-    if (origin.answers.has(id)) return origin.answers.get(id);
-    // begin: until the moment that it names, by its own clock
+    let session = this.#sessions.get(key);
+    if (session === undefined) this.#sessions.set(key, (session = { floor, answers: new Map() }));
+    for (const settled of session.answers.keys()) if (settled < floor) session.answers.delete(settled);
+    session.floor = Math.max(session.floor, floor);
+    if (id < session.floor) return undefined;
+    if (session.answers.has(id)) return session.answers.get(id);
+    // Never start a request after its deadline, which is given on this proposer's clock.
+    // Spec rule "begin: until the moment that it names, by its own clock"
     if (until <= now) return 'too late';
-    origin.answers.set(id, undefined);
+    session.answers.set(id, undefined);
     return 'new';
   }
 
-  answered(from: Address, { caller, id }: Request, cachedResponse: CachedResponse): void {
-    const origin = this.#origins.get(keyOf(from, caller));
-    if (origin?.answers.has(id)) origin.answers.set(id, cachedResponse);
+  cacheResponse(from: Address, { caller, id }: Request, cachedResponse: CachedResponse): void {
+    const session = this.#sessions.get(keyOf(from, caller));
+    if (session?.answers.has(id)) session.answers.set(id, cachedResponse);
   }
 }
 

@@ -1,23 +1,28 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
 import { type Ballot, sameBallot } from '../../ballot.js';
-import { isJointPhase } from '../../membership/config-phase.js';
-import type { ConfigPhase } from '../../membership/phase-members.js';
-import type { Closures } from '../client/calls.js';
+import type { ConfigPhase } from '../../membership/inherited-membership.js';
+import { isJointPhase } from '../../membership/reconfiguration-phase-numbering.js';
+import type { Closures } from '../client/call-types.js';
 import type { EraseResponse, ForgetResponse, RegisterMessage } from '../messages.js';
 import { reject } from '../operation.js';
 import type { ProposerLog } from './proposer-log.js';
 
-/** Timeout in ms for one step of a deletion, after which the key is postponed in favour of the next. */
+/** Timeout in ms for one step of removing a deleted key's tombstone. After it, that key is postponed and the next key is processed. */
 const STEP_TIMEOUT_MS = 2000;
 
-/** The operation that rewrites a tombstone unchanged. */
+/**
+ * The operation that rewrites a tombstone unchanged, as the first step of garbage-collecting it. It is rejected if the key has a value
+ * again.
+ */
 export const SWEEP: Closures = {
   change: (value) => (value === undefined ? undefined : reject('the key is in use')),
   query: () => undefined,
 };
 
-/** Makes the proposer rewrite the tombstone unchanged, so that every acceptor votes for it. */
+/**
+ * Callback for the first step of removing a tombstone: rewrites it unchanged until every acceptor has voted for it, and reports the ballot.
+ */
 export type Sweep = (key: string, deadline: number, done: (result: { readonly ballot: Ballot } | 'in use' | 'not yet') => void) => void;
 
 type DeletionStep =
@@ -35,19 +40,24 @@ type DeletionStep =
  * An unreachable node only delays the removal. Every step may be repeated; after a restart, the removal starts again at (b).
  */
 export class TombstoneCollector {
-  /** The keys waiting for removal. Includes the current key if it is deleted again in the meantime. */
+  /**
+   * The deleted keys whose tombstones are waiting to be removed. Includes the key being processed if it is deleted again in the meantime.
+   */
   readonly #queue: Set<string>;
   #key: string | undefined;
   #deletionStep: DeletionStep = { step: 'sweep' };
-  /** The term in which the current removal was started. */
+  /**
+   * The members of the reconfiguration phase in which the current tombstone removal began. All these proposers and acceptors must take
+   * part.
+   */
   #configPhase: ConfigPhase | undefined;
-  #until = 0;
+  #stepDeadline = 0;
 
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<RegisterMessage>,
     private readonly term: () => ConfigPhase | undefined,
-    private readonly retry: number,
+    private readonly retryMs: number,
     private readonly log: ProposerLog,
     private readonly sweep: Sweep,
   ) {
@@ -55,24 +65,27 @@ export class TombstoneCollector {
   }
 
   /**
-   * Starts removing the next key, unless a removal is in progress. Called when a tombstone is chosen, and at startup for unfinished
-   * removals.
+   * Starts removing the next deleted key's tombstone, unless a removal is in progress. Called when a delete call ends, and at startup to
+   * resume unfinished removals.
    */
-  begin(): void {
-    this.#next();
-  }
-
-  /** Restarts the current removal after a term change, because all the new proposers and acceptors must take part from the first step. */
-  beginAnew(): void {
-    if (this.#key !== undefined) this.#putOff(this.#key);
+  start(): void {
+    this.#startNext();
   }
 
   /**
-   * Durably schedules the removal of a tombstone that is about to be written for `key`. If the removal starts before the tombstone is
-   * chosen, its sweep waits for that, as for any earlier operation on the key.
+   * Restarts the current tombstone removal after a membership change, because all the new proposers and acceptors must take part from the
+   * first step.
    */
-  expect(key: string): void {
-    this.log.toDelete(key);
+  restart(): void {
+    if (this.#key !== undefined) this.#postpone(this.#key);
+  }
+
+  /**
+   * Persists that the tombstone about to be written for `key` must be removed later. The removal cannot overtake that write, because
+   * operations on one key run in order.
+   */
+  schedule(key: string): void {
+    this.log.addPendingDeletion(key);
     this.#queue.add(key);
   }
 
@@ -81,7 +94,7 @@ export class TombstoneCollector {
     if (key !== this.#key || step.step !== 'forget' || !sameBallot(step.ballot, ballot)) return;
     step.ages.set(node, age);
     if (!this.#configPhase?.proposers.every((proposer) => step.ages.has(proposer))) return;
-    this.#take({ step: 'erase', ballot, ages: step.ages, gone: new Map() });
+    this.#enterStep({ step: 'erase', ballot, ages: step.ages, gone: new Map() });
   }
 
   erased(node: string, { key, ballot, gone }: EraseResponse): void {
@@ -89,47 +102,49 @@ export class TombstoneCollector {
     if (key !== this.#key || step.step !== 'erase' || !sameBallot(step.ballot, ballot)) return;
     step.gone.set(node, gone);
     if (!this.#configPhase?.quorum.members.every((acceptor) => step.gone.has(acceptor))) return;
-    // If an acceptor did not erase the key, it was read or written in the meantime. The next sweep finds out which.
-    if ([...step.gone.values()].every(Boolean)) this.#done(key);
-    else this.#putOff(key);
+    // If an acceptor did not erase the key, the key was read or written in the meantime. Retry later, to find out whether it is still
+    // deleted.
+    if ([...step.gone.values()].every(Boolean)) this.#finish(key);
+    else this.#postpone(key);
   }
 
   /** Called by the timer. Starts the next removal, resends the current step, or postpones a key that has timed out. */
   tick(): void {
-    if (this.#key === undefined) return this.#next();
-    if (this.context.now() >= this.#until) this.#putOff(this.#key);
+    if (this.#key === undefined) return this.#startNext();
+    if (this.context.now() >= this.#stepDeadline) this.#postpone(this.#key);
     else {
-      this.#ask();
-      this.#tickIn(this.retry);
+      this.#sendRequests();
+      this.#scheduleTick(this.retryMs);
     }
   }
 
-  #next(): void {
+  #startNext(): void {
     const [key] = this.#queue;
     if (this.#key !== undefined || key === undefined) return;
     const term = this.term();
-    // Wait during a key migration: an acceptor that still counts may hold an older state, but no longer votes.
-    if (term === undefined || isJointPhase(term.number)) return this.#tickIn(STEP_TIMEOUT_MS / 2);
+    // Remove no tombstones during a membership change. Phase 1 still reads from the old acceptors, which may hold the key's value from
+    // before the deletion but can no longer vote for the tombstone.
+    if (term === undefined || isJointPhase(term.number)) return this.#scheduleTick(STEP_TIMEOUT_MS / 2);
     this.#queue.delete(key);
     this.#key = key;
     this.#configPhase = term;
-    this.#take({ step: 'sweep' });
-    this.sweep(key, this.#until, (result) => {
+    this.#enterStep({ step: 'sweep' });
+    this.sweep(key, this.#stepDeadline, (result) => {
       if (key !== this.#key || this.#deletionStep.step !== 'sweep') return;
-      if (result === 'in use') this.#done(key);
-      else if (result === 'not yet') this.#putOff(key);
-      else this.#take({ step: 'forget', ballot: result.ballot, ages: new Map() });
+      if (result === 'in use') this.#finish(key);
+      else if (result === 'not yet') this.#postpone(key);
+      else this.#enterStep({ step: 'forget', ballot: result.ballot, ages: new Map() });
     });
   }
 
-  #take(step: DeletionStep): void {
+  #enterStep(step: DeletionStep): void {
     this.#deletionStep = step;
-    this.#until = this.context.now() + STEP_TIMEOUT_MS;
-    this.#ask();
-    this.#tickIn(this.retry);
+    this.#stepDeadline = this.context.now() + STEP_TIMEOUT_MS;
+    this.#sendRequests();
+    this.#scheduleTick(this.retryMs);
   }
 
-  #ask(): void {
+  #sendRequests(): void {
     const step = this.#deletionStep;
     const key = this.#key as string;
     const { context, effects } = this;
@@ -142,19 +157,19 @@ export class TombstoneCollector {
       if (!step.gone.has(node)) effects.send(context.address('acceptor', node), { kind: 'erase', key, ballot: step.ballot, ages });
   }
 
-  #done(key: string): void {
-    if (!this.#queue.has(key)) this.log.deleted(key);
+  #finish(key: string): void {
+    if (!this.#queue.has(key)) this.log.removePendingDeletion(key);
     this.#key = undefined;
-    this.#tickIn(1);
+    this.#scheduleTick(1);
   }
 
-  #putOff(key: string): void {
+  #postpone(key: string): void {
     this.#queue.add(key);
     this.#key = undefined;
-    this.#tickIn(STEP_TIMEOUT_MS / 2);
+    this.#scheduleTick(STEP_TIMEOUT_MS / 2);
   }
 
-  #tickIn(ms: number): void {
+  #scheduleTick(ms: number): void {
     this.effects.startTimer('deletion', ms, { kind: 'deletionTimer' });
   }
 }

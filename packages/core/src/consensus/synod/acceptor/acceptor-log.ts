@@ -1,16 +1,18 @@
 import type { RecoveredRole } from '../../../actor/actor.js';
-import { ByteReader } from '../../../encoding/bytes.js';
-import { blob, structure } from '../../../encoding/fields.js';
-import { type Membership, membershipField } from '../../../replication/log/membership.js';
+import { ByteReader } from '../../../encoding/byte-reader-writer.js';
+import { blob, structure } from '../../../encoding/field-codecs.js';
+import { type Membership, membershipField } from '../../../replication/log/membership-types-and-codecs.js';
 import { type Ballot, ballotField, ballotOf, higherBallot, NO_BALLOT, type Step, stepField } from '../../ballot.js';
 import { type AdmissionState, admissionField, noAdmission, replayAdmission } from '../../enrolment/admission-log.js';
-import { recordOf, unknownRecord } from '../../record.js';
+import { recordOf, unknownRecord } from '../../storage-records.js';
 
-/** An acceptor's durable state: the Synod's triple (promise, last vote, value), and the records of which nodes may vote. */
+/**
+ * A single-decree acceptor's durable state: its promise, the ballot and value of its last vote, and the records of which nodes may vote.
+ */
 export interface AcceptorState {
   /** The highest ballot promised. The acceptor does not vote at lower ballots. */
   promised: Ballot;
-  /** The step of the last vote. */
+  /** The ballot of the last vote, with its step (the voting round within that ballot). */
   voted: Step;
   /** The value of the last vote; empty before the first vote. */
   value: Uint8Array;
@@ -19,7 +21,10 @@ export interface AcceptorState {
   members?: Membership;
 }
 
-/** Record kinds. 2 and 5 are retired kinds for votes without a step; the other missing numbers belong to admission records. */
+/**
+ * Record kinds. 2 and 5 are retired: they stored votes without a step (the voting round within a ballot). The other missing numbers belong
+ * to `Admission`, which records which nodes may vote.
+ */
 const Kind = { Promise: 1, Vote: 9, Head: 10, Members: 11, HeadAndMembers: 12 } as const;
 const RETIRED_RECORD_KINDS = [2, 5];
 
@@ -39,7 +44,9 @@ export const voteRecord = (at: Step, value: Uint8Array): Uint8Array => recordOf(
 export const acceptorCheckpoint = ({ members, ...others }: AcceptorState): Uint8Array =>
   members === undefined ? recordOf(Kind.Head, head, others) : recordOf(Kind.HeadAndMembers, headAndMembers, { ...others, members });
 
-/** Encodes the membership, which the acceptor persists before it answers a ballot of a new term. */
+/**
+ * Encodes the membership as a storage record. The acceptor persists it before it answers a ballot of a new term (reconfiguration phase).
+ */
 export const membersRecord = (membership: Membership): Uint8Array => recordOf(Kind.Members, membershipField, membership);
 
 /**
@@ -48,7 +55,7 @@ export const membersRecord = (membership: Membership): Uint8Array => recordOf(Ki
  */
 export const recoverAcceptor = ({ checkpoint = [], records }: RecoveredRole): AcceptorState => {
   const state: AcceptorState = { promised: NO_BALLOT, voted: NO_BALLOT, value: NO_BYTES, admission: noAdmission() };
-  for (const piece of checkpoint) replay(state, new ByteReader(piece));
+  for (const chunk of checkpoint) replay(state, new ByteReader(chunk));
   for (const record of records) replay(state, new ByteReader(record));
   return state;
 };

@@ -1,14 +1,14 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
-import type { Admission, Admitting } from '../../enrolment/admission.js';
-import { membersWithRole } from '../../membership/configuration.js';
+import type { Admission, Admitting } from '../../enrolment/voter-admission.js';
+import { membersWithRole } from '../../membership/configuration-helpers.js';
 import type { MembershipUpdate } from '../../membership/dependent-groups.js';
-import { PhaseMembers } from '../../membership/phase-members.js';
+import { PhaseMembers } from '../../membership/inherited-membership.js';
 import type { Accept, Accepted, AcceptorMessage, Ask, Prepare, Probe, SynodMessage } from '../messages.js';
 import type { SynodOptions } from '../options.js';
 import type { Placement } from '../placement.js';
-import { Voter } from './voter.js';
+import { Voter } from './durable-voter.js';
 
 /** The acceptor role of single-decree Paxos. It votes by the rules of `Voter`, and sends its votes to the proposer and the learners. */
 export class Acceptor implements Admitting<AcceptorMessage> {
@@ -30,7 +30,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   }
 
   start(): void {
-    this.#voter.show();
+    this.#voter.updateGauges();
   }
 
   members({ membership }: MembershipUpdate): void {
@@ -39,7 +39,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
       this.#learners = membersWithRole(this.#members.membership.newest, 'learner').map(({ node }) => this.context.address('learner', node));
   }
 
-  /** Handles a phase-1 request. */
+  /** Handles a proposer's phase-1 request: promises its ballot if allowed, and replies with this acceptor's last vote. */
   prepare(message: Prepare, proposer: Address): void {
     this.#voter.prepare(message, proposer);
   }
@@ -50,12 +50,12 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     sendVote(this.effects, { ballot: message.ballot, value: this.#voter.state.value }, proposer, this.#learners);
   }
 
-  ask(question: Ask, learner: Address): void {
-    this.#voter.ask(question, learner);
+  ask(request: Ask, learner: Address): void {
+    this.#voter.ask(request, learner);
   }
 
-  probe(question: Probe, proposer: Address): void {
-    this.#voter.probe(question, proposer);
+  probe(request: Probe, proposer: Address): void {
+    this.#voter.probe(request, proposer);
   }
 
   checkpointed(): void {

@@ -2,21 +2,21 @@ import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import { assertionFailed } from '../../../assertion.js';
-import { sameBytes } from '../../../encoding/bytes.js';
+import { sameBytes } from '../../../encoding/byte-reader-writer.js';
 import { type Ballot, ballotOf, compareBallots, formatBallot, NO_BALLOT, type Step, sameBallot, sameStep } from '../../ballot.js';
 import type { ConsensusEvent } from '../../trace-events.js';
 import type { Accept, Accepted, Ask, Nack, Prepare, Probe, Probed, Promise1b } from '../messages.js';
-import { entryOf, SLOT } from '../value-entry.js';
+import { entryOf, SLOT } from '../trace-helpers.js';
 import { type AcceptorState, promiseRecord, voteRecord } from './acceptor-log.js';
 
-/** The core state of a single-decree acceptor: its promise, and the ballot and value of its last vote. */
+/** The three fields of a textbook Paxos acceptor: the highest promised ballot, and the ballot and value of its last vote. */
 export type Triple = Pick<AcceptorState, 'promised' | 'voted' | 'value'>;
 
-/** Hooks by which a deployment extends the acceptor rules with voting eligibility and crash persistence. */
+/** Callbacks through which a real node extends the textbook acceptor rules: to check whether it may vote, and to act on persisted votes. */
 export interface AcceptorHooks {
   /** Returns a human-readable reason to ignore a message at this ballot, or undefined if the message may be handled. */
   refuses(ballot: Ballot, counts: 'may vote' | 'may promise', proposer: Address): string | undefined;
-  /** The generation of the acceptor's data directory, if it became a member after the cluster was formed. */
+  /** The random id of the acceptor's data directory (its generation), if it became a member after the cluster was formed. */
   readonly by: string | undefined;
   /** Called after a promise or a vote was persisted. */
   used(): void;
@@ -28,30 +28,30 @@ export const NO_OP_HOOKS: AcceptorHooks = { refuses: () => undefined, by: undefi
 /**
  * The bare rules of a single-decree Paxos acceptor. (Paxos Made Simple §2.2; `RULES.md` §2, rules 1 and 2)
  *
- * The node's durability gate ensures that a promise or vote is durable before the reply leaves. The user of this class decides where votes
- * are sent, and whether nodes other than a ballot's owner may request one.
+ * The node holds back each reply until the promise or vote is durable. The user of this class decides where votes are sent, and whether
+ * nodes other than a ballot's owner may request one.
  */
 export class AcceptorRules {
   constructor(
     private readonly context: Pick<ActorContext, 'tracing' | 'gauges'>,
     private readonly effects: Effects<Promise1b | Accepted | Nack | Probed>,
     private readonly state: Triple,
-    private readonly licence: AcceptorHooks = NO_OP_HOOKS,
+    private readonly hooks: AcceptorHooks = NO_OP_HOOKS,
   ) {}
 
   /** Handles a phase-1 request: promises the ballot if allowed, and replies with the last vote. */
   prepare({ ballot, nonce }: Prepare, proposer: Address): void {
     if (!this.promise('prepare', ballot, proposer)) return;
     const { voted, value } = this.state;
-    this.effects.send(proposer, { kind: 'promise', ballot, nonce, voted, value, by: this.licence.by });
+    this.effects.send(proposer, { kind: 'promise', ballot, nonce, voted, value, by: this.hooks.by });
   }
 
   /**
-   * Handles a phase-2 request at the step of the ballot's owner. Returns true if the acceptor has voted for this proposal, now or earlier;
+   * Handles an ordinary phase-2 request from the ballot's owner. Returns true if the acceptor has voted for this proposal, now or earlier;
    * the caller must then send out the vote.
    */
   accept({ ballot, value }: Accept, proposer: Address): boolean {
-    if (this.#refused('accept', ballot, proposer, 'may vote')) return false;
+    if (this.#rejectIfNotAllowed('accept', ballot, proposer, 'may vote')) return false;
     if (!sameStep(ballot, this.state.voted)) this.vote(ballot, value);
     else if (!sameBytes(value, this.state.value)) {
       this.ignore('accept', `a second value at ballot ${formatBallot(ballot)}`);
@@ -60,21 +60,24 @@ export class AcceptorRules {
     return true;
   }
 
-  /** Sends the last vote to a learner, even if this acceptor may not vote at present: its earlier votes still count. */
-  ask(_question: Ask, learner: Address): void {
+  /**
+   * Answers a learner's query with this acceptor's last vote, if any. It does so even while it may not cast new votes, since old ones still
+   * count.
+   */
+  ask(_request: Ask, learner: Address): void {
     const { voted: ballot, value } = this.state;
     if (!sameBallot(ballot, NO_BALLOT)) this.effects.send(learner, { kind: 'accepted', ballot, value });
   }
 
   probe({ nonce }: Probe, proposer: Address): void {
-    this.effects.send(proposer, { kind: 'probed', nonce, promised: this.state.promised, by: this.licence.by });
+    this.effects.send(proposer, { kind: 'probed', nonce, promised: this.state.promised, by: this.hooks.by });
   }
 
   /**
    * Promises `ballot` unless it is already promised. Returns false if it must be refused. `message` is the kind of the request, for traces.
    */
   promise(message: string, ballot: Ballot, proposer: Address): boolean {
-    if (this.#refused(message, ballot, proposer, 'may promise')) return false;
+    if (this.#rejectIfNotAllowed(message, ballot, proposer, 'may promise')) return false;
     if (sameBallot(ballot, this.state.promised)) return true;
     this.state.promised = ballot;
     this.#persist(promiseRecord(ballot));
@@ -100,18 +103,18 @@ export class AcceptorRules {
     if (this.context.tracing) this.effects.trace({ event: 'ignore', message, reason } satisfies ConsensusEvent);
   }
 
-  /** Updates the gauges for the node's status. */
-  show(): void {
+  /** Publishes the acceptor's promised ballot and the ballot of its last vote in the node's status. */
+  updateGauges(): void {
     const { gauges } = this.context;
     gauges.promised = formatBallot(this.state.promised);
     gauges.voted = formatBallot(this.state.voted);
   }
 
   /** Returns true if the message must be refused. Sends the proposer a Nack if the ballot is below the promise. */
-  #refused(message: string, ballot: Ballot, proposer: Address, counts: 'may vote' | 'may promise'): boolean {
+  #rejectIfNotAllowed(message: string, ballot: Ballot, proposer: Address, counts: 'may vote' | 'may promise'): boolean {
     const { promised } = this.state;
-    const obstacle = this.licence.refuses(ballot, counts, proposer);
-    if (obstacle !== undefined) this.ignore(message, obstacle);
+    const reason = this.hooks.refuses(ballot, counts, proposer);
+    if (reason !== undefined) this.ignore(message, reason);
     else if (compareBallots(ballot, promised) < 0) this.effects.send(proposer, { kind: 'nack', ballot, promised });
     else return false;
     return true;
@@ -119,7 +122,7 @@ export class AcceptorRules {
 
   #persist(record: Uint8Array): void {
     this.effects.persist(record);
-    this.licence.used();
-    this.show();
+    this.hooks.used();
+    this.updateGauges();
   }
 }

@@ -4,12 +4,12 @@ import type { Codec } from '../../../replication/codec.js';
 import type { ClientPort } from '../../../wiring/protocol.js';
 import { withCallMetrics } from '../../call-meter.js';
 import { callDeadline } from '../../call-options.js';
-import { outcome$, resolveWith, type Settle, settleOf } from '../../calls/settle.js';
+import { outcome$, resolveWith, type Settle, settleOf } from '../../calls/call-completion.js';
 import { type InDoubtOperation, unknownOutcome } from '../../calls/unknown-outcome.js';
 import { StopErrors, withUnavailableReason } from '../../stop-errors.js';
 import type { ClientMessage, Learn, Propose, Watch } from '../messages.js';
 import type { SynodOptions } from '../options.js';
-import { Call } from './calls.js';
+import { Call } from './call-type.js';
 
 /** Options of `propose`. */
 export interface ProposeOptions {
@@ -40,8 +40,8 @@ export interface SynodClient<Value> {
    */
   propose(value: Value, options?: ProposeOptions): Promise<Value>;
   /**
-   * Resolves with the decided value. Rejects with `RefusedError` (`UNDECIDED`) if no decision is known by the deadline. If `lastResort`
-   * proposes a value, it can also reject like `propose`.
+   * Resolves with the decided value. Rejects with `RefusedError` (`UNDECIDED`) if no decision is known by the deadline. If the `lastResort`
+   * option makes the call propose a value, it can also reject like `propose`.
    */
   learn(options?: LearnOptions<Value>): Promise<Value>;
   /** Observable form of `propose`. The call starts on subscription. */
@@ -49,13 +49,14 @@ export interface SynodClient<Value> {
   /** Observable form of `learn`. The call starts on subscription. */
   learn$(options?: LearnOptions<Value>): Observable<Value>;
   /**
-   * Emits the decided value once this node knows it, with no deadline, and then completes. Completes without a value if the node stops. It
-   * proposes no value of its own, but if the votes are inconclusive, it has a proposer complete a value that already has a vote.
+   * Emits the decided value once this node knows it, with no deadline, and then completes. Completes without a value if the node stops.
+   * Subscribing never proposes a new value, but if earlier votes fell short of a decision, it asks a proposer to finish deciding a value
+   * that has a vote.
    */
   readonly decided$: Observable<Value>;
 }
 
-/** The client's interface to its node. */
+/** The node services that the single-decree client uses: the clock, status and metrics, and sending calls to the local learner. */
 export interface DecreeClientPort extends Pick<ClientPort, 'now' | 'soon' | 'obstacle' | 'failure' | 'meter'> {
   send(message: Propose | Learn | Watch): void;
 }
@@ -69,7 +70,7 @@ interface Watcher {
 export const decreeClient = <Value>(port: ClientPort, options: ClientOptions, codec: Codec<Value>): SynodClient<Value> => {
   const decree = new DecreeClient(port, codec, options);
   port.replies$.subscribe({
-    next: (message) => decree.told(message as ClientMessage),
+    next: (message) => decree.onMessage(message as ClientMessage),
     complete: () => decree.stop(),
   });
   return decree;
@@ -80,11 +81,11 @@ type ClientOptions = Pick<SynodOptions, 'valueBytes' | 'patience' | 'callers'>;
 /** The single-decree client. Turns calls into messages to the local learner, and the learner's replies into values and typed errors. */
 export class DecreeClient<Value> implements SynodClient<Value> {
   readonly #waiting = new Set<Call>();
-  readonly #watching = new Set<Watcher>();
+  readonly #watchers = new Set<Watcher>();
   #decided: Uint8Array | undefined;
 
   constructor(
-    private readonly decreeClientPort: DecreeClientPort,
+    private readonly port: DecreeClientPort,
     private readonly codec: Codec<Value>,
     private readonly options: ClientOptions,
   ) {}
@@ -98,12 +99,12 @@ export class DecreeClient<Value> implements SynodClient<Value> {
   }
 
   propose$(value: Value, { deadline }: ProposeOptions = {}): Observable<Value> {
-    return this.#call('propose', (now, settle) => new Call(this.#encoded(value), now, callDeadline(now, deadline), settle));
+    return this.#call('propose', (now, settle) => new Call(this.#encode(value), now, callDeadline(now, deadline), settle));
   }
 
   learn$({ deadline, lastResort = 'finish' }: LearnOptions<Value> = {}): Observable<Value> {
     return this.#call('learn', (now, settle) => {
-      const value = typeof lastResort === 'object' ? this.#encoded(lastResort.propose) : undefined;
+      const value = typeof lastResort === 'object' ? this.#encode(lastResort.propose) : undefined;
       const proposerAt = lastResort === 'nothing' ? Number.POSITIVE_INFINITY : now + this.options.patience;
       return new Call(value, proposerAt, callDeadline(now, deadline), settle);
     });
@@ -112,57 +113,60 @@ export class DecreeClient<Value> implements SynodClient<Value> {
   readonly decided$ = new Observable<Value>((subscriber) => {
     const watcher: Watcher = {
       decided: (value) => {
-        this.#watching.delete(watcher);
-        this.#hand(value, settleOf(subscriber));
+        this.#watchers.delete(watcher);
+        this.#resolveWithCopy(value, settleOf(subscriber));
       },
       stopped: () => subscriber.complete(),
     };
     if (this.#decided !== undefined) return watcher.decided(this.#decided);
-    this.decreeClientPort.send({ kind: 'watch' });
-    this.#watching.add(watcher);
-    return () => this.#watching.delete(watcher);
+    this.port.send({ kind: 'watch' });
+    this.#watchers.add(watcher);
+    return () => this.#watchers.delete(watcher);
   });
 
   /** Handles a message from the local learner. */
-  told(message: ClientMessage): void {
+  onMessage(message: ClientMessage): void {
     if (message.kind === 'expired') {
-      for (const call of message.calls) if (this.#waiting.delete(call)) call.settle.reject(this.#tooLate(call));
+      for (const call of message.calls) if (this.#waiting.delete(call)) call.settle.reject(this.#timeoutError(call));
       return;
     }
     this.#decided ??= message.value;
     for (const call of this.#takeAll()) call.settle.resolve(this.#decided);
-    for (const watcher of [...this.#watching]) watcher.decided(this.#decided);
+    for (const watcher of [...this.#watchers]) watcher.decided(this.#decided);
   }
 
   /** Rejects all pending calls and completes all watchers, because the node is stopping or has failed. */
   stop(): void {
-    const errors = new StopErrors(this.decreeClientPort);
+    const errors = new StopErrors(this.port);
     for (const call of this.#takeAll())
       call.settle.reject(
         call.proposed
           ? errors.unknown('before the decision was known; the value may have been decided')
           : errors.stopped('before it could answer, and the value, if any, was not proposed'),
       );
-    for (const watcher of this.#watching) watcher.stopped();
-    this.#watching.clear();
+    for (const watcher of this.#watchers) watcher.stopped();
+    this.#watchers.clear();
   }
 
   #call(kind: 'propose' | 'learn', make: (now: number, settle: Call['settle']) => Call): Observable<Value> {
-    return outcome$<Value>((caller) => this.#ask(kind, make, caller));
+    return outcome$<Value>((caller) => this.#submit(kind, make, caller));
   }
 
-  #ask(kind: 'propose' | 'learn', make: (now: number, settle: Call['settle']) => Call, caller: Settle<Value>): void {
-    const tell: Call['settle'] = { resolve: (bytes) => this.#hand(bytes, caller), reject: (error) => caller.reject(error) };
-    const settle = withCallMetrics(tell, this.decreeClientPort, kind === 'learn' ? 'read' : 'command');
-    const call = make(this.decreeClientPort.now(), settle);
+  #submit(kind: 'propose' | 'learn', make: (now: number, settle: Call['settle']) => Call, caller: Settle<Value>): void {
+    const decodingSettle: Call['settle'] = {
+      resolve: (bytes) => this.#resolveWithCopy(bytes, caller),
+      reject: (error) => caller.reject(error),
+    };
+    const settle = withCallMetrics(decodingSettle, this.port, kind === 'learn' ? 'read' : 'command');
+    const call = make(this.port.now(), settle);
     if (this.#decided !== undefined) return settle.resolve(this.#decided);
     if (this.#waiting.size >= this.options.callers) throw new OverloadedError(`${this.options.callers} calls are pending on this node`);
-    this.decreeClientPort.send({ kind, call });
-    // Unsubscribing discards the result but does not withdraw the value, so the call stays pending until its deadline.
+    this.port.send({ kind, call });
+    // Track the call until it is decided or times out, even if its caller unsubscribes, because a proposed value cannot be withdrawn.
     this.#waiting.add(call);
   }
 
-  #encoded(value: Value): Uint8Array {
+  #encode(value: Value): Uint8Array {
     const { valueBytes } = this.options;
     const bytes = this.codec.encode(value, valueBytes);
     if (bytes.length > valueBytes)
@@ -170,26 +174,23 @@ export class DecreeClient<Value> implements SynodClient<Value> {
     return bytes;
   }
 
-  #tooLate(call: Call): Error {
-    if (call.proposed) return this.#unknown(call);
-    const what = call.value === undefined ? 'nothing was proposed' : 'this value was not proposed';
-    return new RefusedError(
-      'UNDECIDED',
-      `${withUnavailableReason('no decision became known in time', this.decreeClientPort)}, and ${what}`,
-    );
+  #timeoutError(call: Call): Error {
+    if (call.proposed) return this.#unknownOutcomeError(call);
+    const outcome = call.value === undefined ? 'nothing was proposed' : 'this value was not proposed';
+    return new RefusedError('UNDECIDED', `${withUnavailableReason('no decision became known in time', this.port)}, and ${outcome}`);
   }
 
-  #unknown({ value }: Call): Error {
+  #unknownOutcomeError({ value }: Call): Error {
     const proposal: InDoubtOperation<Value> = {
       mayBe: 'the value may have been decided, or may be decided later',
       ask: (caller, { deadline } = {}) =>
-        this.#ask('propose', (now, settle) => new Call(value, now, callDeadline(now, deadline), settle, true), caller),
+        this.#submit('propose', (now, settle) => new Call(value, now, callDeadline(now, deadline), settle, true), caller),
     };
-    return unknownOutcome('no decision became known in time', proposal, this.decreeClientPort);
+    return unknownOutcome('no decision became known in time', proposal, this.port);
   }
 
   /** Resolves a caller with its own copy of the value, so that mutating it does not affect other callers. */
-  #hand(bytes: Uint8Array, caller: Settle<Value>): void {
+  #resolveWithCopy(bytes: Uint8Array, caller: Settle<Value>): void {
     resolveWith(caller, this.codec, bytes.slice());
   }
 

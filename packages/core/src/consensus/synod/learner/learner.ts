@@ -1,17 +1,17 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
-import type { Role } from '../../../actor/react.js';
+import type { Role } from '../../../actor/role-to-actor.js';
 import { BackOff } from '../../back-off.js';
-import { membersWithRole } from '../../membership/configuration.js';
+import { membersWithRole } from '../../membership/configuration-helpers.js';
 import type { MembershipUpdate } from '../../membership/dependent-groups.js';
-import { type ConfigPhase, PhaseMembers } from '../../membership/phase-members.js';
-import { finishing, ProposerBelief } from '../client/belief.js';
-import { Callers } from '../client/callers.js';
+import { type ConfigPhase, PhaseMembers } from '../../membership/inherited-membership.js';
+import { Callers } from '../client/pending-calls.js';
+import { finishing, ProposerBelief } from '../client/proposer-selector.js';
 import type { Accepted, AskTimer, Chosen, LeaderIs, Learn, LearnerMessage, LookTimer, Propose, SynodMessage, Watch } from '../messages.js';
 import type { SynodOptions } from '../options.js';
 import type { Placement } from '../placement.js';
-import { Inquiry } from './inquiry.js';
+import { Inquiry } from './decision-poller.js';
 
 /** Max backoff between requests to proposers, as a multiple of the `retry` option. */
 const MAX_BACKOFF_FACTOR = 16;
@@ -24,9 +24,12 @@ export class Learner implements Role<LearnerMessage> {
   readonly #inquiry: Inquiry;
   readonly #callers: Callers;
   readonly #members: PhaseMembers;
-  #belief: ProposerBelief;
-  /** The learners that receive no votes, to which this distinguished learner forwards the decision. */
-  readonly #rest: readonly string[];
+  #proposerHint: ProposerBelief;
+  /**
+   * The learners to which acceptors send no votes. This learner is a distinguished learner, which does get the votes, so it forwards the
+   * decision to them.
+   */
+  readonly #otherLearners: readonly string[];
   /** True if a subscriber is waiting for the decision without a deadline. */
   #isWatched = false;
 
@@ -39,53 +42,53 @@ export class Learner implements Role<LearnerMessage> {
     const { told, learners, proposers } = placement;
     const { self, random } = context;
     this.#members = new PhaseMembers(placement);
-    this.#belief = new ProposerBelief(self.node, proposers, random);
-    this.#inquiry = new Inquiry(context, effects, placement, retry, (value) => this.#learned(value), this.#members);
+    this.#proposerHint = new ProposerBelief(self.node, proposers, random);
+    this.#inquiry = new Inquiry(context, effects, placement, retry, (value) => this.#onLearned(value), this.#members);
     this.#callers = new Callers(context, effects, {
       role: 'proposer',
-      belief: { told: (node) => this.#belief.told(node), next: () => this.#belief.next() },
+      belief: { setHint: (node) => this.#proposerHint.setHint(node), next: () => this.#proposerHint.next() },
       pauses: new BackOff(2 * retry, MAX_BACKOFF_FACTOR * retry, random),
     });
-    this.#rest = told.includes(self.node) ? learners.filter((node) => !told.includes(node)) : [];
+    this.#otherLearners = told.includes(self.node) ? learners.filter((node) => !told.includes(node)) : [];
   }
 
   start(): void {
     // A learner outside the topology is sent no votes. It starts querying only when a local caller needs the decision.
-    if (this.placement.learners.includes(this.context.self.node)) this.#inquiry.begin();
-    this.#inquiry.show();
-    this.#callers.show();
-    this.#show();
+    if (this.placement.learners.includes(this.context.self.node)) this.#inquiry.start();
+    this.#inquiry.updateGauges();
+    this.#callers.updateGauges();
+    this.#updateGauges();
   }
 
   members({ membership }: MembershipUpdate): void {
     if (!this.#members.learn(membership)) return;
     const { self, random } = this.context;
     const { proposers } = this.#members.in(this.#members.settled) as ConfigPhase;
-    this.#belief = new ProposerBelief(self.node, proposers, random);
-    if (membersWithRole(membership.newest, 'learner').some(({ node }) => node === self.node)) this.#inquiry.hasten();
-    this.#show();
+    this.#proposerHint = new ProposerBelief(self.node, proposers, random);
+    if (membersWithRole(membership.newest, 'learner').some(({ node }) => node === self.node)) this.#inquiry.queryNow();
+    this.#updateGauges();
   }
 
-  #show(): void {
+  #updateGauges(): void {
     this.context.gauges.members = this.#members.canChange ? this.#members.members : undefined;
   }
 
   // ── from the client ────────────────────────────────────────────────────────────────────────────────────────────────
 
   propose({ call }: Propose): void {
-    this.#inquiry.begin();
+    this.#inquiry.start();
     this.#callers.add(call);
   }
 
   learn({ call }: Learn): void {
-    this.#inquiry.hasten();
+    this.#inquiry.queryNow();
     this.#callers.add(call);
   }
 
   watch(_watch: Watch): void {
     this.#isWatched = true;
-    if (this.#inquiry.value !== undefined) this.#callers.tell(this.#inquiry.value);
-    else this.#inquiry.begin();
+    if (this.#inquiry.value !== undefined) this.#callers.notifyClient(this.#inquiry.value);
+    else this.#inquiry.start();
   }
 
   // ── learning the decision ──────────────────────────────────────────────────────────────────────────────────────────
@@ -101,7 +104,7 @@ export class Learner implements Role<LearnerMessage> {
   askTimer(_timer: AskTimer): void {
     this.#inquiry.askTimer();
     if (this.#isWatched && this.#inquiry.isStalled)
-      this.effects.send(this.context.address('proposer', this.#belief.next()), finishing(this.context.self.node));
+      this.effects.send(this.context.address('proposer', this.#proposerHint.next()), finishing(this.context.self.node));
   }
 
   // ── requests to proposers ──────────────────────────────────────────────────────────────────────────────────────────
@@ -114,8 +117,8 @@ export class Learner implements Role<LearnerMessage> {
     this.#callers.lookTimer();
   }
 
-  #learned(value: Uint8Array): void {
+  #onLearned(value: Uint8Array): void {
     this.#callers.decided(value);
-    for (const node of this.#rest) this.effects.send(this.context.address('learner', node), { kind: 'chosen', value });
+    for (const node of this.#otherLearners) this.effects.send(this.context.address('learner', node), { kind: 'chosen', value });
   }
 }

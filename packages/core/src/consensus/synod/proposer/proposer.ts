@@ -1,23 +1,23 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
-import type { Role } from '../../../actor/react.js';
+import type { Role } from '../../../actor/role-to-actor.js';
 import { BackOff } from '../../back-off.js';
 import { compareBallots, formatBallot, sameBallot } from '../../ballot.js';
-import { baseRoundOfPhase, jointPhaseOf } from '../../membership/config-phase.js';
 import type { MembershipUpdate, MigrateStateRequest } from '../../membership/dependent-groups.js';
-import { PhaseMembers } from '../../membership/phase-members.js';
+import { PhaseMembers } from '../../membership/inherited-membership.js';
+import { baseRoundOfPhase, jointPhaseOf } from '../../membership/reconfiguration-phase-numbering.js';
 import type { ConsensusEvent } from '../../trace-events.js';
 import type { Accepted, Nack, Promise1b, ProposerMessage, Request, SynodMessage } from '../messages.js';
 import type { SynodOptions } from '../options.js';
 import type { Placement } from '../placement.js';
-import { proposalEvents } from '../value-entry.js';
-import { Attempt } from './attempt.js';
-import type { BallotMessage, OwnBallots } from './own-ballots.js';
-import { Requests } from './requests.js';
+import { proposalEvents } from '../trace-helpers.js';
+import type { BallotMessage, OwnBallots } from './ballot-allocator.js';
+import { Attempt } from './ballot-attempt.js';
+import { Requests } from './pending-requests.js';
 
 /** A proposer's source of ballots: whether it may take one, and which. */
-export type BallotSource = Pick<OwnBallots, 'learn' | 'begun' | 'term' | 'mayTake' | 'take' | 'seen' | 'highest'>;
+export type BallotSource = Pick<OwnBallots, 'learn' | 'observeRound' | 'term' | 'mayTake' | 'take' | 'seen' | 'highest'>;
 
 /**
  * The proposer role of single-decree Paxos: tries successive ballots until a value is decided. (Paxos Made Simple §2.2 and §2.4; `RULES.md`
@@ -30,12 +30,10 @@ export class Proposer<Own extends BallotSource = OwnBallots> implements Role<Exc
   readonly #backOff: BackOff;
   #attempt: Attempt | undefined;
   readonly #members: PhaseMembers;
-  /**
-   * The term into which a possible decision has been migrated from the previous acceptors. `#toTake` is the term for which that was
-   * requested.
-   */
-  #taken = 0;
-  #toTake = 0;
+  /** The number of the latest reconfiguration phase for which this proposer has finished copying any decided value to the new acceptors. */
+  #migratedTerm = 0;
+  /** The number of the latest reconfiguration phase for which this proposer was asked to copy any decided value to the new acceptors. */
+  #targetTerm = 0;
 
   /** `ballotsOf` creates the ballot source. It must call `ready` whenever it becomes possible to take a ballot. */
   constructor(
@@ -47,57 +45,57 @@ export class Proposer<Own extends BallotSource = OwnBallots> implements Role<Exc
   ) {
     const { backOff } = options;
     this.#members = new PhaseMembers(placement);
-    this.ballots = ballotsOf(() => this.#mayBegin(), this.#members);
+    this.ballots = ballotsOf(() => this.#onBallotsAvailable(), this.#members);
     this.#requests = new Requests(context, effects, 'learner');
     this.#backOff = new BackOff(backOff.least, backOff.most, context.random);
   }
 
   start(): void {
-    this.#show();
+    this.#updateGauges();
   }
 
   /** Handles a request for a decision, and starts a ballot if none is in progress. */
   request(request: Request): void {
-    if (this.#requests.add(request) && this.#attempt === undefined) this.#begin();
+    if (this.#requests.add(request) && this.#attempt === undefined) this.#startAttempt();
   }
 
   // ── members ────────────────────────────────────────────────────────────────────────────────────────────────────────
 
   /** Handles a membership update, from the group that decides the membership or from an acceptor. */
-  members(told: MembershipUpdate, { node }: Address): void {
-    if (!this.ballots.learn(told.membership)) return;
-    if (node !== this.context.self.node) this.effects.send(this.context.address('learner'), told);
+  members(update: MembershipUpdate, { node }: Address): void {
+    if (!this.ballots.learn(update.membership)) return;
+    if (node !== this.context.self.node) this.effects.send(this.context.address('learner'), update);
   }
 
   /**
-   * Migrates the decision so that the log's leader can retire the previous acceptors. A ballot promised by both the old and the new
-   * acceptors finds any value that the old ones decided, and has the new ones vote for it. The old ones can decide nothing after that
-   * ballot.
+   * Migrates the decision during a membership change, so that the leader of the group that decides the membership can retire the previous
+   * acceptors. A ballot promised by both the old and the new acceptors finds any value that the old ones decided, and has the new ones vote
+   * for it. The old ones can decide nothing after that ballot.
    */
   takeStates({ membership }: MigrateStateRequest, leader: Address): void {
     this.members({ kind: 'members', membership }, leader);
     const { newest, settled } = this.#members.membership;
     const term = jointPhaseOf(newest.era);
-    const isDone = settled.era >= newest.era || this.#taken >= term;
-    if (!isDone && this.#toTake < term) {
-      this.#toTake = term;
-      this.ballots.begun(baseRoundOfPhase(term));
+    const isDone = settled.era >= newest.era || this.#migratedTerm >= term;
+    if (!isDone && this.#targetTerm < term) {
+      this.#targetTerm = term;
+      this.ballots.observeRound(baseRoundOfPhase(term));
     }
-    if (!isDone) this.#beginIfAsked();
-    const waitsFor = isDone ? undefined : 'the decision is being taken over';
+    if (!isDone) this.#startIfRequested();
+    const waitsFor = isDone ? undefined : 'the decision is being migrated to the new acceptors';
     this.effects.send(leader, { kind: 'statesTaken', group: this.context.self.group, era: newest.era, waitsFor });
   }
 
-  /** Called when ballots become available, either in a new term or for the first time in this incarnation. */
-  #mayBegin(): void {
+  /** Called when the proposer may start to take ballots: for the first time since startup, or in a new term (reconfiguration phase). */
+  #onBallotsAvailable(): void {
     const term = this.ballots.term?.number;
-    // An attempt from an earlier term may no longer find a quorum.
+    // Abandon a ballot from an earlier reconfiguration phase, because it may no longer find a quorum.
     if (this.#attempt?.term !== undefined && this.#attempt.term.number !== term) this.#attempt = undefined;
-    this.#beginIfAsked();
+    this.#startIfRequested();
   }
 
-  get #takesOver(): boolean {
-    return this.#toTake > this.#taken;
+  get #isMigrating(): boolean {
+    return this.#targetTerm > this.#migratedTerm;
   }
 
   // ── phase 1 ────────────────────────────────────────────────────────────────────────────────────────────────────────
@@ -106,7 +104,7 @@ export class Proposer<Own extends BallotSource = OwnBallots> implements Role<Exc
     const attempt = this.#attempt;
     if (attempt === undefined || promise.nonce !== attempt.nonce || !sameBallot(promise.ballot, attempt.ballot)) return;
     if (!attempt.promise(node, promise)) return;
-    const value = attempt.found ?? this.#requests.own;
+    const value = attempt.found ?? this.#requests.proposedValue;
     if (value === undefined) return this.#stop();
     attempt.propose(value);
     if (this.context.tracing)
@@ -126,7 +124,8 @@ export class Proposer<Own extends BallotSource = OwnBallots> implements Role<Exc
   // ── both ───────────────────────────────────────────────────────────────────────────────────────────────────────────
 
   /**
-   * Handles a rejection. The ballot may still succeed after one Nack, so its votes count until this proposer takes a higher one. (rule 6)
+   * Handles an acceptor's rejection by backing off. The ballot may still succeed after one Nack, so its votes count until this proposer
+   * takes a higher one. (`RULES.md` §2, rule 6)
    */
   nack({ ballot, promised }: Nack): void {
     this.ballots.seen(promised);
@@ -137,7 +136,7 @@ export class Proposer<Own extends BallotSource = OwnBallots> implements Role<Exc
     this.effects.stopTimer('retry');
     this.effects.startTimer('backOff', this.#backOff.next(), { kind: 'backOffTimer' });
     this.#requests.preempted(promised);
-    this.#show();
+    this.#updateGauges();
   }
 
   retryTimer(): void {
@@ -145,52 +144,52 @@ export class Proposer<Own extends BallotSource = OwnBallots> implements Role<Exc
   }
 
   backOffTimer(): void {
-    this.#begin();
+    this.#startAttempt();
   }
 
-  #beginIfAsked(): void {
-    if ((this.#requests.size > 0 || this.#takesOver) && this.#attempt === undefined) this.#begin();
+  #startIfRequested(): void {
+    if ((this.#requests.size > 0 || this.#isMigrating) && this.#attempt === undefined) this.#startAttempt();
   }
 
   /** Starts phase 1 with a ballot higher than all ballots seen, if one is needed and may be taken. */
-  #begin(): void {
-    if (!this.ballots.mayTake || (this.#requests.decided !== undefined && !this.#takesOver)) return;
+  #startAttempt(): void {
+    if (!this.ballots.mayTake || (this.#requests.decided !== undefined && !this.#isMigrating)) return;
     const { term } = this.ballots;
     this.#attempt = new Attempt(this.ballots.take(), this.context.random.uint32(), term?.quorum ?? this.placement.quorum, term);
     this.#send(this.#attempt);
   }
 
-  /** Sends the current phase's request to every acceptor that has not replied, not only to a quorum, and sets the retry timer. */
+  /** Sends the ballot's Prepare or Accept to all acceptors that have not replied to it yet, and schedules a retransmission. */
   #send(attempt: Attempt): void {
     const { ballot, nonce, value } = attempt;
     const message = value === undefined ? ({ kind: 'prepare', ballot, nonce } as const) : ({ kind: 'accept', ballot, value } as const);
     for (const node of attempt.nodes) if (!attempt.has(node)) this.effects.send(this.context.address('acceptor', node), message);
     this.effects.startTimer('retry', this.options.retry, { kind: 'retryTimer' });
-    this.#show();
+    this.#updateGauges();
   }
 
-  /** Ends the attempt when there is nothing to decide: phase 1 found no vote, and no request carried a value. (rule 8) */
+  /** Ends the attempt when there is nothing to decide: phase 1 found no vote, and no request carried a value. (`RULES.md` §2, rule 8) */
   #stop(): void {
-    this.#end();
-    this.#taken = this.#attempt?.term?.number ?? 0;
+    this.#stopTimers();
+    this.#migratedTerm = this.#attempt?.term?.number ?? 0;
     this.#attempt = undefined;
     this.#requests.drop();
-    this.#show();
+    this.#updateGauges();
   }
 
   #decide({ ballot, term }: Attempt, value: Uint8Array): void {
-    this.#end();
-    this.#taken = term?.number ?? 0;
+    this.#stopTimers();
+    this.#migratedTerm = term?.number ?? 0;
     this.#requests.decide(ballot, value);
-    this.#show();
+    this.#updateGauges();
   }
 
-  #end(): void {
+  #stopTimers(): void {
     this.effects.stopTimer('retry');
     this.effects.stopTimer('backOff');
   }
 
-  #show(): void {
+  #updateGauges(): void {
     const { gauges } = this.context;
     const attempt = this.#attempt;
     gauges.ballot = formatBallot(attempt?.ballot ?? this.ballots.highest);

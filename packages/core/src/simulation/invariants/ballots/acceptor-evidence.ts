@@ -10,8 +10,11 @@ import type { Entry } from '../../../replication/log/entry.js';
 export interface AcceptorEvidence {
   /** The role that promises and votes. */
   readonly acceptor: string;
-  /** `hearers` are the roles that receive the acceptor's promises and votes, and `kinds` are the kinds of these messages. */
+  /**
+   * The names of the roles to which acceptors send their promises and votes. The checkers observe the messages that these roles receive.
+   */
   readonly hearers: readonly string[];
+  /** The kinds of the messages that carry the acceptor's promises and votes. */
   readonly kinds: readonly string[];
   /** Returns the promise and votes that an acceptor reports in this message, or undefined if there are none. */
   told(message: Message): Told | undefined;
@@ -19,12 +22,18 @@ export interface AcceptorEvidence {
   began(recovered: RecoveredRole): Memory;
 }
 
-/** An acceptor's report that it has promised `ballot` and, if `first` and `count` are given, voted at it in `count` consecutive slots. */
+/**
+ * The content of an acceptor's reply: it has promised `ballot` and, if `first` and `count` are given, voted at that ballot in `count`
+ * consecutive slots starting at `first`.
+ */
 export interface Told {
   readonly ballot: Step;
   readonly first?: number;
   readonly count?: number;
-  /** In a group with reconfiguration, the generation under which the acceptor is a member, or '' for a founding member. */
+  /**
+   * In a group with reconfiguration, the generation (data directory ID) with which the acceptor is listed as a member, or '' for a founding
+   * member.
+   */
   readonly by?: string;
 }
 
@@ -34,8 +43,10 @@ export interface Memory {
   /** The last vote of each slot from `truncatedBelow` on. */
   readonly votes: Iterable<{ readonly slot: number; readonly ballot: Step; readonly entry: Entry }>;
   readonly truncatedBelow: number;
-  /** The acceptor knows that every slot below this one is chosen, even if it did not vote there. */
+  /** According to the acceptor's recovered data, every slot below this one is chosen, even if the acceptor did not vote there. */
   readonly settledBelow?: number;
-  /** The recorded offset in ms by which log time is ahead of the machine's wall clock, if any. */
+  /**
+   * The offset in ms that the acceptor has persisted, if any, by which log time (the timestamps in log entries) is ahead of its wall clock.
+   */
   readonly ahead?: number | undefined;
 }

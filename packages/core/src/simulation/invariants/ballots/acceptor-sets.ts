@@ -1,6 +1,6 @@
 import type { Ballot, Step } from '../../../consensus/ballot.js';
 import type { QuorumSystem } from '../../../consensus/quorum.js';
-import { BY_NAME, type Owners } from './owners.js';
+import { BY_NAME, type Owners } from './acceptor-identity.js';
 
 /** Max number of acceptors in a bitset, which has one bit for each. */
 const MAX_ACCEPTORS = 31;
@@ -8,11 +8,11 @@ const MAX_ACCEPTORS = 31;
 /** Represents sets of acceptors as bitmasks, which are cheap to build, merge and compare. Caches whether a set is a quorum. */
 export class AcceptorSets {
   readonly #bits = new Map<string, number>();
-  /** Maps promises to the acceptors that made them. */
+  /** Identifies which acceptor made a promise, since a node name may be reused after a disk loss. */
   readonly owners: Owners = BY_NAME;
   /** True if the set of acceptors never changes. */
   readonly areFixed: boolean = true;
-  /** Cache for `isPhase2`, by step and then by set. */
+  /** Caches whether a set of acceptors is a phase-2 quorum, keyed by the step within a ballot and then by the set's bitmask. */
   readonly #phase2 = new Map<number, Map<number, boolean>>();
 
   constructor(readonly quorum: QuorumSystem) {
@@ -23,17 +23,20 @@ export class AcceptorSets {
   }
 
   /** Returns the set that contains only this acceptor, or the empty set if the node is not an acceptor. */
-  only(node: string): number {
+  bitOf(node: string): number {
     return this.#bits.get(node) ?? 0;
   }
 
-  /** Returns true if a value is chosen once the whole set votes for it at this step. */
+  /**
+   * Returns true if the acceptors in the bitmask `set` are a phase-2 quorum. The quorum may depend on the step within the ballot, as in
+   * Fast Paxos.
+   */
   isPhase2(set: number, { step = 0 }: Step): boolean {
-    let known = this.#phase2.get(step);
-    if (known === undefined) this.#phase2.set(step, (known = new Map()));
-    let is = known.get(set);
-    if (is === undefined) known.set(set, (is = this.quorum.isPhase2(new Set(this.members(set)), step)));
-    return is;
+    let cache = this.#phase2.get(step);
+    if (cache === undefined) this.#phase2.set(step, (cache = new Map()));
+    let isQuorum = cache.get(set);
+    if (isQuorum === undefined) cache.set(set, (isQuorum = this.quorum.isPhase2(new Set(this.members(set)), step)));
+    return isQuorum;
   }
 
   /** Returns the acceptors whose votes count at a ballot. */
@@ -42,6 +45,6 @@ export class AcceptorSets {
   }
 
   members(set: number): readonly string[] {
-    return this.quorum.members.filter((node) => (set & this.only(node)) !== 0);
+    return this.quorum.members.filter((node) => (set & this.bitOf(node)) !== 0);
   }
 }

@@ -1,12 +1,12 @@
 import type { TraceEvent } from '../../../actor/effect.js';
 import type { Envelope } from '../../../actor/envelope.js';
-import type { Invariant, Observer, Report } from '../../../consensus/observer.js';
 import type { QuorumSystem } from '../../../consensus/quorum.js';
+import type { Invariant, Observer, Report } from '../../../consensus/simulation-observer-types.js';
 import type { ConsensusEvent } from '../../../consensus/trace-events.js';
 import type { Entry } from '../../../replication/log/entry.js';
 import type { AcceptorEvidence } from './acceptor-evidence.js';
-import { type ChangingMembers, voteCountingObserver } from './changing-members.js';
-import { describeEntry, digestOnce, digestsOf } from './entries.js';
+import { describeEntry, digestOnce, digestsOf } from './entry-digests.js';
+import { type ChangingMembers, voteCountingObserver } from './membership-tracker.js';
 import { VoteHistory } from './vote-history.js';
 
 /**
@@ -41,8 +41,8 @@ class Agreement implements Observer {
   }
 
   received({ from, message }: Envelope): void {
-    this.history.hearChosen(from.node, this.evidence.told(message), (slot, { entry, digest }) =>
-      this.#see(slot, entry, digest, 'a quorum voted for'),
+    this.history.receiveChosen(from.node, this.evidence.told(message), (slot, { entry, digest }) =>
+      this.#checkChosen(slot, entry, digest, 'a quorum voted for'),
     );
   }
 
@@ -58,21 +58,21 @@ class Agreement implements Observer {
       case 'choose': {
         const { first, entries } = event;
         const digests = digestsOf(entries);
-        for (const [i, entry] of entries.entries()) this.#see(first + i, entry, digests[i] as number, `${node} considered chosen`);
+        for (const [i, entry] of entries.entries()) this.#checkChosen(first + i, entry, digests[i] as number, `${node} considered chosen`);
         break;
       }
       case 'apply':
-        this.#see(event.slot, event.entry, digestOnce(event.entry), `${node} executed`);
+        this.#checkChosen(event.slot, event.entry, digestOnce(event.entry), `${node} executed`);
         break;
     }
   }
 
-  #see(slot: number, entry: Entry, digest: number, where: string): void {
+  #checkChosen(slot: number, entry: Entry, digest: number, where: string): void {
     if (slot < this.#below) return;
-    const known = this.#chosen.get(slot);
-    if (known === undefined) this.#chosen.set(slot, { digest, entry, where });
-    else if (known.digest !== digest)
-      this.report(`slot ${slot}: ${known.where} ${describeEntry(known.entry)}, ${where} ${describeEntry(entry)}`);
+    const earlier = this.#chosen.get(slot);
+    if (earlier === undefined) this.#chosen.set(slot, { digest, entry, where });
+    else if (earlier.digest !== digest)
+      this.report(`slot ${slot}: ${earlier.where} ${describeEntry(earlier.entry)}, ${where} ${describeEntry(entry)}`);
   }
 
   #truncate(node: string, below: number): void {

@@ -1,6 +1,6 @@
 import type { TraceEvent } from '../../../actor/effect.js';
 import { type Ballot, formatBallot, sameBallot } from '../../../consensus/ballot.js';
-import type { Invariant, Observer, Report } from '../../../consensus/observer.js';
+import type { Invariant, Observer, Report } from '../../../consensus/simulation-observer-types.js';
 import type { ConsensusEvent } from '../../../consensus/trace-events.js';
 
 /**
@@ -12,26 +12,26 @@ export const ballotUnique: Invariant = { name: 'BallotUnique', watch: (report) =
 
 class BallotUnique implements Observer {
   readonly traces = ['stand', 'propose', 'promise', 'vote'];
-  /** By node, the rounds of its ballots that an acceptor has received. */
+  /** For each node, the round numbers of its ballots that have reached an acceptor, and so must not be reused after a restart. */
   readonly #used = new Map<string, Set<number>>();
-  /** By node, the last ballot that its current incarnation campaigned with. */
-  readonly #standing = new Map<string, Ballot>();
+  /** For each node, the last ballot with which it has tried to become leader since it last started. */
+  readonly #campaignBallots = new Map<string, Ballot>();
 
   constructor(private readonly report: Report) {}
 
   booted(node: string): void {
-    this.#standing.delete(node);
+    this.#campaignBallots.delete(node);
   }
 
   traced(node: string, traced: TraceEvent): void {
     const event = traced as ConsensusEvent;
     switch (event.event) {
       case 'stand':
-        this.#stand(node, event.ballot);
+        this.#onCampaign(node, event.ballot);
         break;
       case 'propose': {
-        const standing = this.#standing.get(node);
-        if (standing === undefined || !sameBallot(standing, event.ballot))
+        const campaignBallot = this.#campaignBallots.get(node);
+        if (campaignBallot === undefined || !sameBallot(campaignBallot, event.ballot))
           this.report(`${node} proposes at ballot ${formatBallot(event.ballot)}, with which it has not campaigned since it started`);
         break;
       }
@@ -42,11 +42,11 @@ class BallotUnique implements Observer {
     }
   }
 
-  #stand(node: string, ballot: Ballot): void {
+  #onCampaign(node: string, ballot: Ballot): void {
     if (ballot.node !== node) this.report(`${node} campaigns with ballot ${formatBallot(ballot)}, which it does not own`);
     if (this.#usedBy(node).has(ballot.round))
       this.report(`${node} campaigns with ballot ${formatBallot(ballot)}, which acceptors have already seen`);
-    this.#standing.set(node, ballot);
+    this.#campaignBallots.set(node, ballot);
   }
 
   #usedBy(node: string): Set<number> {

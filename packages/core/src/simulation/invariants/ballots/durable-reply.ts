@@ -3,12 +3,12 @@ import type { Address } from '../../../actor/address.js';
 import type { TraceEvent } from '../../../actor/effect.js';
 import type { Envelope } from '../../../actor/envelope.js';
 import { type Ballot, compareBallots, compareSteps, formatBallot, NO_BALLOT, type Step } from '../../../consensus/ballot.js';
-import type { Invariant, Observer, Report } from '../../../consensus/observer.js';
 import type { QuorumSystem } from '../../../consensus/quorum.js';
+import type { Invariant, Observer, Report } from '../../../consensus/simulation-observer-types.js';
 import type { ConsensusEvent } from '../../../consensus/trace-events.js';
 import type { AcceptorEvidence } from './acceptor-evidence.js';
-import { type ChangingMembers, voteCountingObserver } from './changing-members.js';
-import type { Owners } from './owners.js';
+import type { Owners } from './acceptor-identity.js';
+import { type ChangingMembers, voteCountingObserver } from './membership-tracker.js';
 import { VoteHistory } from './vote-history.js';
 
 /**
@@ -25,13 +25,13 @@ export const durableReply = (quorum: QuorumSystem, evidence: AcceptorEvidence, c
 
 /** The promises and votes that others have received from an acceptor. */
 interface ObservedReplies {
-  /** The highest ballot at which the acceptor ever promised or voted, across crashes, whether or not others received it. */
+  /** The highest ballot at which the acceptor ever promised or voted, across crashes, even if its reply reached no other role. */
   made: Ballot;
-  /** The highest ballot of the acceptor's received promises and votes. */
+  /** The highest ballot in any promise or vote that others have received from the acceptor. */
   promised: Ballot;
-  /** By slot, the highest ballot of the acceptor's received votes. */
+  /** By slot, the highest ballot of a vote that others have received from the acceptor. */
   readonly votes: (Step | undefined)[];
-  /** All slots below this one were truncated when the acceptor's current incarnation started. */
+  /** The slot below which the acceptor had truncated its log when it last started. Its votes below this slot need not survive a restart. */
   below: number;
 }
 
@@ -39,7 +39,7 @@ class DurableReply implements Observer {
   readonly traces = ['promise', 'vote', 'truncate'];
   readonly hears: readonly string[];
   readonly #owners: Owners;
-  readonly #said = new Map<string, ObservedReplies>();
+  readonly #replies = new Map<string, ObservedReplies>();
   readonly #lost = new Set<string>();
   /** By acceptor, a description of the promise or vote that its current incarnation failed to recover. */
   readonly #missing = new Map<string, string>();
@@ -55,19 +55,19 @@ class DurableReply implements Observer {
   }
 
   received({ from: { node }, message }: Envelope): void {
-    const told = this.evidence.told(message);
-    if (told === undefined) return;
-    const { ballot, first, count } = told;
-    const said = this.#of(this.#owners.author(node, told));
-    if (compareBallots(ballot, said.promised) > 0) said.promised = ballot;
-    if (compareBallots(ballot, said.made) > 0)
-      this.report(`${node} reported ballot ${formatBallot(ballot)}, but never promised more than ${formatBallot(said.made)}`);
+    const reply = this.evidence.told(message);
+    if (reply === undefined) return;
+    const { ballot, first, count } = reply;
+    const observed = this.#repliesOf(this.#owners.author(node, reply));
+    if (compareBallots(ballot, observed.promised) > 0) observed.promised = ballot;
+    if (compareBallots(ballot, observed.made) > 0)
+      this.report(`${node} reported ballot ${formatBallot(ballot)}, but never promised more than ${formatBallot(observed.made)}`);
     if (first === undefined || count === undefined) return;
-    for (let slot = Math.max(first, said.below); slot < first + count; slot++) {
-      if (slot >= this.history.below && this.history.tell(node, ballot, slot) === undefined)
+    for (let slot = Math.max(first, observed.below); slot < first + count; slot++) {
+      if (slot >= this.history.below && this.history.markReceived(node, ballot, slot) === undefined)
         this.report(`${node} reported a vote in slot ${slot} at ballot ${formatBallot(ballot)} that it never cast`);
-      const voted = said.votes[slot];
-      if (voted === undefined || compareSteps(ballot, voted) > 0) said.votes[slot] = ballot;
+      const voted = observed.votes[slot];
+      if (voted === undefined || compareSteps(ballot, voted) > 0) observed.votes[slot] = ballot;
     }
   }
 
@@ -82,53 +82,54 @@ class DurableReply implements Observer {
         this.history.truncated(node, event.below);
         break;
       case 'promise':
-        this.#speaks(node, `promises at ${formatBallot(event.ballot)}`);
-        this.#make(node, event.ballot);
+        this.#checkMayParticipate(node, `promises at ${formatBallot(event.ballot)}`);
+        this.#recordPromise(node, event.ballot);
         break;
       case 'vote':
-        this.#speaks(node, `votes at ${formatBallot(event.ballot)}`);
-        this.#make(node, event.ballot);
+        this.#checkMayParticipate(node, `votes at ${formatBallot(event.ballot)}`);
+        this.#recordPromise(node, event.ballot);
         this.history.vote(node, event);
         break;
     }
   }
 
-  #make(node: string, ballot: Ballot): void {
-    const said = this.#of(this.#owners.present(node));
-    if (compareBallots(ballot, said.made) > 0) said.made = ballot;
+  #recordPromise(node: string, ballot: Ballot): void {
+    const observed = this.#repliesOf(this.#owners.present(node));
+    if (compareBallots(ballot, observed.made) > 0) observed.made = ballot;
   }
 
   recovered({ node, role }: Address, recovered: RecoveredRole): void {
     const owner = this.#owners.present(node);
     if (role !== this.evidence.acceptor || this.#lost.has(owner)) return;
     this.#missing.delete(node);
-    const said = this.#of(owner);
+    const observed = this.#repliesOf(owner);
     const { promised, votes, truncatedBelow } = this.evidence.began(recovered);
-    if (compareBallots(promised, said.promised) < 0)
-      this.#missing.set(node, `${node} reported ballot ${formatBallot(said.promised)}, but restarted with ${formatBallot(promised)}`);
+    if (compareBallots(promised, observed.promised) < 0)
+      this.#missing.set(node, `${node} reported ballot ${formatBallot(observed.promised)}, but restarted with ${formatBallot(promised)}`);
     const found = new Map<number, Step>();
     for (const { slot, ballot } of votes) found.set(slot, ballot);
-    // A truncation by the previous incarnation counts only if it was recovered. Otherwise the truncated slots would look free.
-    said.below = Math.max(said.below, truncatedBelow);
-    for (let slot = said.below; slot < said.votes.length; slot++) {
-      const ballot = said.votes[slot] ?? NO_BALLOT;
+    // A restarted acceptor may lack votes only below the log truncation point that it recovered from disk. If the crash lost a later
+    // truncation point, the truncated slots would look as if the acceptor had never voted in them.
+    observed.below = Math.max(observed.below, truncatedBelow);
+    for (let slot = observed.below; slot < observed.votes.length; slot++) {
+      const ballot = observed.votes[slot] ?? NO_BALLOT;
       if (compareSteps(found.get(slot) ?? NO_BALLOT, ballot) < 0)
         this.#missing.set(node, `${node} reported a vote in slot ${slot} at ballot ${formatBallot(ballot)}, but restarted without it`);
     }
   }
 
   converged(): void {
-    for (const node of this.#missing.keys()) this.#speaks(node, 'takes part');
+    for (const node of this.#missing.keys()) this.#checkMayParticipate(node, 'takes part');
   }
 
-  #speaks(node: string, how: string): void {
+  #checkMayParticipate(node: string, how: string): void {
     const missing = this.#missing.get(node);
     if (missing !== undefined) this.report(`${missing}; yet it ${how}`);
   }
 
-  #of(owner: string): ObservedReplies {
-    let said = this.#said.get(owner);
-    if (said === undefined) this.#said.set(owner, (said = { made: NO_BALLOT, promised: NO_BALLOT, votes: [], below: 0 }));
-    return said;
+  #repliesOf(owner: string): ObservedReplies {
+    let observed = this.#replies.get(owner);
+    if (observed === undefined) this.#replies.set(owner, (observed = { made: NO_BALLOT, promised: NO_BALLOT, votes: [], below: 0 }));
+    return observed;
   }
 }

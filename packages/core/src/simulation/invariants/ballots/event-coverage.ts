@@ -1,5 +1,5 @@
 import type { TraceEvent } from '../../../actor/effect.js';
-import type { Coverage } from '../../../consensus/observer.js';
+import type { Coverage } from '../../../consensus/simulation-observer-types.js';
 
 /** Creates a coverage goal that counts the traced events named `event` that satisfy `counts`. */
 export const eventCoverage = <Event extends TraceEvent>(

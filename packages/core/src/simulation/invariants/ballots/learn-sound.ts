@@ -1,11 +1,11 @@
 import type { TraceEvent } from '../../../actor/effect.js';
 import type { Envelope } from '../../../actor/envelope.js';
-import type { Invariant, Observer, Report } from '../../../consensus/observer.js';
 import type { QuorumSystem } from '../../../consensus/quorum.js';
+import type { Invariant, Observer, Report } from '../../../consensus/simulation-observer-types.js';
 import type { ConsensusEvent } from '../../../consensus/trace-events.js';
 import type { AcceptorEvidence } from './acceptor-evidence.js';
-import { type ChangingMembers, voteCountingObserver } from './changing-members.js';
-import { describeEntry, digestOnce } from './entries.js';
+import { describeEntry, digestOnce } from './entry-digests.js';
+import { type ChangingMembers, voteCountingObserver } from './membership-tracker.js';
 import { VoteHistory } from './vote-history.js';
 
 /**
@@ -33,7 +33,7 @@ class LearnSound implements Observer {
   }
 
   received({ from, message }: Envelope): void {
-    this.history.hearChosen(from.node, this.evidence.told(message), (slot, { digest }) => {
+    this.history.receiveChosen(from.node, this.evidence.told(message), (slot, { digest }) => {
       this.#chosen[slot] ??= digest;
     });
   }

@@ -1,15 +1,15 @@
 import type { TraceEvent } from '../../../actor/effect.js';
 import { formatBallot, sameStep } from '../../../consensus/ballot.js';
-import type { Invariant, Observer, Report } from '../../../consensus/observer.js';
 import type { QuorumSystem } from '../../../consensus/quorum.js';
+import type { Invariant, Observer, Report } from '../../../consensus/simulation-observer-types.js';
 import type { ConsensusEvent } from '../../../consensus/trace-events.js';
-import { type ChangingMembers, voteCountingObserver } from './changing-members.js';
-import { describeEntry, digestsOf } from './entries.js';
+import { describeEntry, digestsOf } from './entry-digests.js';
+import { type ChangingMembers, voteCountingObserver } from './membership-tracker.js';
 import { type Proposal, VoteHistory } from './vote-history.js';
 
 /**
  * OneValuePerBallot (Lamport, Paxos Made Simple, §2.2): over the whole history, a ballot proposes at most one value for a slot, and
- * acceptors vote only for that value at that ballot. Steps before the owner's own step may have several values.
+ * acceptors vote only for that value at that ballot. Votes cast before the ballot's owner proposes anything, as in Fast Paxos, are exempt.
  */
 export const oneValuePerBallot = (quorum: QuorumSystem, changes?: ChangingMembers): Invariant => ({
   name: 'OneValuePerBallot',
@@ -34,11 +34,12 @@ class OneValuePerBallot implements Observer {
       const [slot, digest] = [first + i, digests[i] as number];
       if (this.history.find(ballot, slot, entry, digest) !== undefined) continue;
       const one = this.history.add(node, ballot, slot, entry, digest);
-      for (const other of this.history.in(slot)) if (other !== one && sameStep(other.ballot, ballot)) this.#contradicts(slot, other, one);
+      for (const other of this.history.proposalsIn(slot))
+        if (other !== one && sameStep(other.ballot, ballot)) this.#reportConflict(slot, other, one);
     }
   }
 
-  #contradicts(slot: number, one: Proposal, other: Proposal): void {
+  #reportConflict(slot: number, one: Proposal, other: Proposal): void {
     this.report(
       `ballot ${formatBallot(one.ballot)}, slot ${slot}: ${one.node} has ${describeEntry(one.entry)}, ${other.node} ${describeEntry(other.entry)}`,
     );

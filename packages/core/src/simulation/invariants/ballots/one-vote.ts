@@ -3,12 +3,12 @@ import type { Address } from '../../../actor/address.js';
 import type { TraceEvent } from '../../../actor/effect.js';
 import type { Envelope } from '../../../actor/envelope.js';
 import { formatBallot, sameStep } from '../../../consensus/ballot.js';
-import type { Invariant, Observer, Report } from '../../../consensus/observer.js';
 import type { QuorumSystem } from '../../../consensus/quorum.js';
+import type { Invariant, Observer, Report } from '../../../consensus/simulation-observer-types.js';
 import type { ConsensusEvent } from '../../../consensus/trace-events.js';
 import type { AcceptorEvidence } from './acceptor-evidence.js';
-import { type ChangingMembers, voteCountingObserver } from './changing-members.js';
-import { describeEntry } from './entries.js';
+import { describeEntry } from './entry-digests.js';
+import { type ChangingMembers, voteCountingObserver } from './membership-tracker.js';
 import { VoteHistory } from './vote-history.js';
 
 /**
@@ -34,11 +34,11 @@ class OneVote implements Observer {
   }
 
   received({ from, message }: Envelope): void {
-    this.history.hear(from.node, this.evidence.told(message));
+    this.history.receive(from.node, this.evidence.told(message));
   }
 
   recovered({ node, role }: Address, recovered: RecoveredRole): void {
-    if (role === this.evidence.acceptor) this.history.began(node, this.evidence.began(recovered));
+    if (role === this.evidence.acceptor) this.history.onRecovered(node, this.evidence.began(recovered));
   }
 
   traced(node: string, traced: TraceEvent): void {
@@ -46,9 +46,9 @@ class OneVote implements Observer {
     if (event.event === 'truncate') return this.history.truncated(node, event.below);
     if (event.event !== 'vote') return;
     const { ballot } = event;
-    const voter = this.history.acceptors.only(node);
+    const voter = this.history.acceptors.bitOf(node);
     this.history.vote(node, event, (slot, vote) => {
-      const proposals = this.history.in(slot);
+      const proposals = this.history.proposalsIn(slot);
       if (proposals.length === 1) return;
       for (const other of proposals)
         if (other !== vote && (other.votes & voter) !== 0 && sameStep(other.ballot, ballot))

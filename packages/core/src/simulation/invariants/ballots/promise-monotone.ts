@@ -1,8 +1,8 @@
 import { compareBallots, formatBallot } from '../../../consensus/ballot.js';
-import type { Invariant } from '../../../consensus/observer.js';
+import type { Invariant } from '../../../consensus/simulation-observer-types.js';
 import type { PromiseEvent, VoteEvent } from '../../../consensus/trace-events.js';
 import type { AcceptorEvidence } from './acceptor-evidence.js';
-import { type ChangingMembers, promiseOwnerObserver } from './changing-members.js';
+import { type ChangingMembers, promiseOwnerObserver } from './membership-tracker.js';
 import { PromiseTracker } from './promise-tracker.js';
 
 /**
@@ -19,24 +19,24 @@ export const promiseMonotone = (evidence: AcceptorEvidence, changes?: ChangingMe
     promiseOwnerObserver(changes, (owners) => {
       const promiseTracker = new PromiseTracker(evidence, owners);
       /** For each acceptor that restarted with a lower promise than others have received, a description of its recovered state. */
-      const less = new Map<string, string>();
+      const regressions = new Map<string, string>();
       return {
         ...promiseTracker.observer,
         traces: ['promise', 'vote'],
         recovered: (actor, recovered) => {
-          const memory = promiseTracker.begin(actor, recovered);
+          const memory = promiseTracker.onRecovered(actor, recovered);
           if (memory === undefined) return;
-          less.delete(actor.node);
+          regressions.delete(actor.node);
           const { told, lost } = promiseTracker.of(actor.node);
           if (lost || compareBallots(memory.promised, told) >= 0) return;
-          const began = `restarted having promised ${formatBallot(memory.promised)}`;
-          less.set(actor.node, `${actor.node} reported ballot ${formatBallot(told)}, but ${began}`);
+          const description = `restarted having promised ${formatBallot(memory.promised)}`;
+          regressions.set(actor.node, `${actor.node} reported ballot ${formatBallot(told)}, but ${description}`);
         },
         traced: (node, traced) => {
           const { event, ballot } = traced as PromiseEvent | VoteEvent;
-          const began = less.get(node);
-          if (began !== undefined) report(`${began}; yet it ${event}s at ${formatBallot(ballot)}`);
-          const reason = promiseTracker.against(node, ballot);
+          const description = regressions.get(node);
+          if (description !== undefined) report(`${description}; yet it ${event}s at ${formatBallot(ballot)}`);
+          const reason = promiseTracker.objectionTo(node, ballot);
           if (event === 'promise' && reason !== undefined) report(`${node} promises ${formatBallot(ballot)}, ${reason}`);
           promiseTracker.raise(node, ballot);
         },

@@ -2,69 +2,79 @@ import type { RecoveredRole } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Envelope } from '../../../actor/envelope.js';
 import { type Ballot, compareBallots, formatBallot, higherBallot, NO_BALLOT } from '../../../consensus/ballot.js';
-import type { Observer } from '../../../consensus/observer.js';
+import type { Observer } from '../../../consensus/simulation-observer-types.js';
 import type { AcceptorEvidence, Memory } from './acceptor-evidence.js';
-import { BY_NAME, type Owners } from './owners.js';
+import { BY_NAME, type Owners } from './acceptor-identity.js';
 
-/** The promises that bind an acceptor. */
+/** The checkers' record of one acceptor's promises and disk losses, which determine the ballots at which it may still promise or vote. */
 export interface BindingPromises {
-  /** The ballot below which the acceptor must not vote: promised in its current incarnation, or recovered. */
+  /**
+   * The highest ballot that the acceptor has promised since its last start, or recovered at that start. It must not vote below this ballot.
+   */
   promised: Ballot;
   /** The highest promise that others have received from the acceptor. It binds all its incarnations. */
   told: Ballot;
   /** True if the acceptor lost its disk after others had received a promise. It must never promise or vote again under its name. */
   lost: boolean;
-  /** True if the acceptor lost its disk. Promises that arrive later, but that it has not made since, were in flight at the time. */
+  /**
+   * True if the acceptor has lost its disk. If a promise then arrives that is higher than any made since the loss, the acceptor must have
+   * sent it before the loss.
+   */
   wiped: boolean;
 }
 
 /** Tracks, for checkers, the promises of each acceptor across all its incarnations. */
 export class PromiseTracker {
-  readonly #bounds = new Map<string, BindingPromises>();
+  readonly #promises = new Map<string, BindingPromises>();
 
   constructor(
     private readonly evidence: AcceptorEvidence,
     private readonly owners: Owners = BY_NAME,
   ) {}
 
-  /** An observer that keeps these promises up to date, for a checker that otherwise needs only the acceptors' trace events. */
+  /**
+   * An observer that feeds this tracker with received replies, restarts and disk losses, so that a checker only has to handle the
+   * acceptors' trace events.
+   */
   get observer(): Observer {
     return {
       hears: this.evidence.kinds,
-      received: (envelope) => this.hear(envelope),
+      received: (envelope) => this.onReceived(envelope),
       wiped: (node) => this.wipe(node),
       recovered: (actor, recovered) => {
-        this.begin(actor, recovered);
+        this.onRecovered(actor, recovered);
       },
     };
   }
 
-  /** Returns the promises of the acceptor with the node's current generation. */
+  /** Returns the promises of the acceptor that runs on the node now, with its current data directory. */
   of(node: string): BindingPromises {
-    return this.#owned(this.owners.present(node));
+    return this.#promisesOf(this.owners.present(node));
   }
 
-  /** Returns the promises of the acceptor whose vote would count at this ballot. */
+  /**
+   * Returns the promises of the acceptor that may vote as `node` at `ballot`. A node that lost its disk may count as a different acceptor.
+   */
   at(node: string, ballot: Ballot): BindingPromises {
-    return this.#owned(this.owners.listed(node, ballot));
+    return this.#promisesOf(this.owners.listed(node, ballot));
   }
 
-  #owned(owner: string): BindingPromises {
-    let bound = this.#bounds.get(owner);
-    if (bound === undefined) this.#bounds.set(owner, (bound = { promised: NO_BALLOT, told: NO_BALLOT, lost: false, wiped: false }));
-    return bound;
+  #promisesOf(owner: string): BindingPromises {
+    let promises = this.#promises.get(owner);
+    if (promises === undefined) this.#promises.set(owner, (promises = { promised: NO_BALLOT, told: NO_BALLOT, lost: false, wiped: false }));
+    return promises;
   }
 
-  hear({ from, message }: Envelope): void {
-    const told = this.evidence.told(message);
-    if (told === undefined) return;
-    const bound = this.#owned(this.owners.author(from.node, told));
-    if (bound.wiped && compareBallots(told.ballot, bound.promised) > 0) bound.lost = true;
-    if (compareBallots(told.ballot, bound.told) > 0) bound.told = told.ballot;
+  onReceived({ from, message }: Envelope): void {
+    const reply = this.evidence.told(message);
+    if (reply === undefined) return;
+    const promises = this.#promisesOf(this.owners.author(from.node, reply));
+    if (promises.wiped && compareBallots(reply.ballot, promises.promised) > 0) promises.lost = true;
+    if (compareBallots(reply.ballot, promises.told) > 0) promises.told = reply.ballot;
   }
 
   /** Returns the human-readable reason why the acceptor must not promise or vote at `ballot`, or undefined if it may. */
-  against(node: string, ballot: Ballot): string | undefined {
+  objectionTo(node: string, ballot: Ballot): string | undefined {
     const { promised, told, lost } = this.of(node);
     if (lost) return `though its disk was lost after it had reported ${formatBallot(told)}`;
     return compareBallots(ballot, promised) < 0 ? `after it had promised ${formatBallot(promised)}` : undefined;
@@ -72,23 +82,26 @@ export class PromiseTracker {
 
   /** Records that the acceptor promises or votes at `ballot`. */
   raise(node: string, ballot: Ballot): void {
-    const bound = this.of(node);
-    bound.promised = higherBallot(bound.promised, ballot);
+    const promises = this.of(node);
+    promises.promised = higherBallot(promises.promised, ballot);
   }
 
   wipe(node: string): void {
-    const bound = this.of(node);
-    bound.wiped = true;
-    bound.promised = NO_BALLOT;
-    if (compareBallots(bound.told, NO_BALLOT) > 0) bound.lost = true;
+    const promises = this.of(node);
+    promises.wiped = true;
+    promises.promised = NO_BALLOT;
+    if (compareBallots(promises.told, NO_BALLOT) > 0) promises.lost = true;
   }
 
-  /** Handles an actor's start. Returns its recovered state if it is an acceptor. */
-  begin({ node, role }: Address, recovered: RecoveredRole): Memory | undefined {
+  /**
+   * Records the promise that a starting acceptor recovered from disk, and returns its recovered state. Returns undefined for any other
+   * role.
+   */
+  onRecovered({ node, role }: Address, recovered: RecoveredRole): Memory | undefined {
     if (role !== this.evidence.acceptor) return undefined;
     const memory = this.evidence.began(recovered);
-    const bound = this.of(node);
-    bound.promised = higherBallot(memory.promised, bound.told);
+    const promises = this.of(node);
+    promises.promised = higherBallot(memory.promised, promises.told);
     return memory;
   }
 }

@@ -1,8 +1,8 @@
-import type { Invariant } from '../../../consensus/observer.js';
 import type { QuorumSystem } from '../../../consensus/quorum.js';
 import { findDisjointQuorums } from '../../../consensus/quorums/intersection.js';
-import { describeGap } from '../../../consensus/quorums/refuse.js';
-import { type ChangingMembers, following, MembersInLog } from './changing-members.js';
+import { describeGap } from '../../../consensus/quorums/validation-helpers.js';
+import type { Invariant } from '../../../consensus/simulation-observer-types.js';
+import { type ChangingMembers, following, MembersInLog } from './membership-tracker.js';
 
 /**
  * QuorumValid (Howard, Malkhi and Spiegelman, Flexible Paxos, §3): every phase-1 quorum intersects every phase-2 quorum. All other

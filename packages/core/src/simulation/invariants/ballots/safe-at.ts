@@ -3,12 +3,12 @@ import type { Address } from '../../../actor/address.js';
 import type { TraceEvent } from '../../../actor/effect.js';
 import type { Envelope } from '../../../actor/envelope.js';
 import { compareBallots, compareSteps, formatBallot, higherBallot } from '../../../consensus/ballot.js';
-import type { Invariant, Observer, Report } from '../../../consensus/observer.js';
 import type { QuorumSystem } from '../../../consensus/quorum.js';
+import type { Invariant, Observer, Report } from '../../../consensus/simulation-observer-types.js';
 import type { ConsensusEvent, ProposeEvent, VoteEvent } from '../../../consensus/trace-events.js';
 import type { AcceptorEvidence } from './acceptor-evidence.js';
-import { type ChangingMembers, voteCountingObserver } from './changing-members.js';
-import { describeEntry, digestsOf } from './entries.js';
+import { describeEntry, digestsOf } from './entry-digests.js';
+import { type ChangingMembers, voteCountingObserver } from './membership-tracker.js';
 import { PromiseTracker } from './promise-tracker.js';
 import { type Proposal, VoteHistory } from './vote-history.js';
 
@@ -42,8 +42,8 @@ class SafeAt implements Observer {
   }
 
   received(envelope: Envelope): void {
-    this.#promiseTracker.hear(envelope);
-    this.history.hear(envelope.from.node, this.evidence.told(envelope.message));
+    this.#promiseTracker.onReceived(envelope);
+    this.history.receive(envelope.from.node, this.evidence.told(envelope.message));
   }
 
   wiped(node: string): void {
@@ -51,12 +51,12 @@ class SafeAt implements Observer {
   }
 
   recovered(actor: Address, recovered: RecoveredRole): void {
-    const memory = this.#promiseTracker.begin(actor, recovered);
-    const bound = this.#promiseTracker.of(actor.node);
-    if (memory === undefined || bound.lost) return;
-    // A recovered promise is durable, so it is binding whether or not it was received.
-    bound.told = higherBallot(bound.told, memory.promised);
-    this.history.began(actor.node, memory);
+    const memory = this.#promiseTracker.onRecovered(actor, recovered);
+    const promises = this.#promiseTracker.of(actor.node);
+    if (memory === undefined || promises.lost) return;
+    // Treat a promise recovered from disk like one that a leader has received: it is durable, so no crash can release the acceptor from it.
+    promises.told = higherBallot(promises.told, memory.promised);
+    this.history.onRecovered(actor.node, memory);
   }
 
   traced(node: string, traced: TraceEvent): void {
@@ -69,7 +69,7 @@ class SafeAt implements Observer {
         this.#check(node, event);
         break;
       case 'vote':
-        // In a protocol whose acceptors choose the value, a vote may be the first sign of a proposal.
+        // Check votes like proposals: if the acceptors choose the value, as in Fast Paxos, no proposal is traced before the first vote.
         this.#check(node, event);
         this.history.vote(node, event);
         break;
@@ -81,12 +81,12 @@ class SafeAt implements Observer {
     for (const [i, entry] of entries.entries()) {
       const [slot, digest] = [first + i, digests[i] as number];
       if (slot < this.history.below || this.history.find(ballot, slot, entry, digest) !== undefined) continue;
-      for (const other of this.history.in(slot)) {
+      for (const other of this.history.proposalsIn(slot)) {
         if (other.digest === digest || compareSteps(other.ballot, ballot) >= 0) continue;
-        const able = other.votes | this.#freeAt(slot, other);
-        if (this.history.acceptors.isPhase2(able, other.ballot))
+        const possibleVoters = other.votes | this.#freeAt(slot, other);
+        if (this.history.acceptors.isPhase2(possibleVoters, other.ballot))
           this.report(
-            `${node} ${event}s ${event === 'vote' ? 'for ' : ''}${describeEntry(entry)} in slot ${slot} at ballot ${formatBallot(ballot)}, where at ballot ${formatBallot(other.ballot)} ${describeEntry(other.entry)} is chosen or may be yet: voted for by ${this.#names(other.votes)}, with ${this.#names(able & ~other.votes)} free to`,
+            `${node} ${event}s ${event === 'vote' ? 'for ' : ''}${describeEntry(entry)} in slot ${slot} at ballot ${formatBallot(ballot)}, where at ballot ${formatBallot(other.ballot)} ${describeEntry(other.entry)} is chosen or may be yet: voted for by ${this.#names(other.votes)}, with ${this.#names(possibleVoters & ~other.votes)} free to`,
           );
       }
       this.history.add(node, ballot, slot, entry, digest);
@@ -94,12 +94,12 @@ class SafeAt implements Observer {
   }
 
   /**
-   * Returns the acceptors that have not voted in this slot at the proposal's step and still may, because they have not voted at a later
-   * step of the ballot either.
+   * Returns the bitmask of the acceptors that can still vote for a proposal in `slot`: no higher promise or lost disk prevents it, and they
+   * have voted neither in its round (ballot and step) nor in a later one.
    */
   #freeAt(slot: number, { ballot }: Proposal): number {
     let voted = 0;
-    for (const one of this.history.in(slot)) {
+    for (const one of this.history.proposalsIn(slot)) {
       const order = compareSteps(one.ballot, ballot);
       if (order === 0) voted |= one.votes;
       else if (order > 0) voted |= one.told;
@@ -107,8 +107,8 @@ class SafeAt implements Observer {
     let free = 0;
     const { acceptors } = this.history;
     for (const node of acceptors.votersAt(ballot)) {
-      const bound = this.#promiseTracker.at(node, ballot);
-      if (!bound.lost && compareBallots(bound.told, ballot) <= 0) free |= acceptors.only(node);
+      const promises = this.#promiseTracker.at(node, ballot);
+      if (!promises.lost && compareBallots(promises.told, ballot) <= 0) free |= acceptors.bitOf(node);
     }
     return free & ~voted;
   }

@@ -1,13 +1,13 @@
 import { formatBallot } from '../../../consensus/ballot.js';
-import type { Invariant } from '../../../consensus/observer.js';
+import type { Invariant } from '../../../consensus/simulation-observer-types.js';
 import type { PromiseEvent, VoteEvent } from '../../../consensus/trace-events.js';
 import type { AcceptorEvidence } from './acceptor-evidence.js';
-import { type ChangingMembers, promiseOwnerObserver } from './changing-members.js';
+import { type ChangingMembers, promiseOwnerObserver } from './membership-tracker.js';
 import { PromiseTracker } from './promise-tracker.js';
 
 /**
- * VoteGuard (Lamport, Paxos Made Simple, §2.2, P1a): an acceptor never votes below a promise of its current incarnation, or below a
- * received promise of an earlier one. An acceptor that loses its disk after a promise was received never votes again (`RULES.md` §10).
+ * VoteGuard (Lamport, Paxos Made Simple, §2.2, P1a): an acceptor never votes below a ballot that it has promised. A promise from before a
+ * restart counts only if another role received it. An acceptor that loses its disk after such a promise never votes again (`RULES.md` §10).
  */
 export const voteGuard = (evidence: AcceptorEvidence, changes?: ChangingMembers): Invariant => ({
   name: 'VoteGuard',
@@ -21,7 +21,7 @@ export const voteGuard = (evidence: AcceptorEvidence, changes?: ChangingMembers)
         traces: ['promise', 'vote'],
         traced: (node, traced) => {
           const { event, ballot } = traced as PromiseEvent | VoteEvent;
-          const reason = promiseTracker.against(node, ballot);
+          const reason = promiseTracker.objectionTo(node, ballot);
           if (event === 'vote' && reason !== undefined) report(`${node} votes at ${formatBallot(ballot)}, ${reason}`);
           promiseTracker.raise(node, ballot);
         },

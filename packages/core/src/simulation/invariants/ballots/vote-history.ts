@@ -3,7 +3,7 @@ import type { VoteEvent } from '../../../consensus/trace-events.js';
 import type { Entry } from '../../../replication/log/entry.js';
 import type { Memory, Told } from './acceptor-evidence.js';
 import type { AcceptorSets } from './acceptor-sets.js';
-import { digestsOf } from './entries.js';
+import { digestsOf } from './entry-digests.js';
 
 /** The entry that a ballot proposes in a slot, and its voters. */
 export interface Proposal {
@@ -12,9 +12,9 @@ export interface Proposal {
   readonly digest: number;
   /** The node that proposed the entry or, if the proposal was not observed, the first node that voted for it. */
   readonly node: string;
-  /** Bitmask of the acceptors that voted for the entry, excluding votes that were lost in a crash before they were received. */
+  /** Bitmask of the acceptors that voted for the entry, excluding votes that were lost in a crash before another role received them. */
   votes: number;
-  /** Bitmask of the acceptors whose vote has been received. */
+  /** Bitmask of the acceptors whose vote for the entry another role has received. */
   told: number;
 }
 
@@ -28,23 +28,23 @@ const NONE: readonly Proposal[] = [];
  */
 export class VoteHistory {
   readonly #slots = new Map<number, Proposal[]>();
-  /** The truncation point of each acceptor. */
+  /** For each acceptor, the slot below which it has truncated its log. */
   readonly #truncated = new Map<string, number>();
   #below = 0;
 
   constructor(readonly acceptors: AcceptorSets) {}
 
-  /** Slots below this one have been dropped. */
+  /** The first slot whose proposals and votes are still tracked. Earlier slots were dropped, because every acceptor has truncated them. */
   get below(): number {
     return this.#below;
   }
 
   /** Returns the proposals in a slot, in the order in which they were first seen. */
-  in(slot: number): readonly Proposal[] {
+  proposalsIn(slot: number): readonly Proposal[] {
     return this.#slots.get(slot) ?? NONE;
   }
 
-  /** Returns the matching proposal, if it was seen before. */
+  /** Returns the recorded proposal of `entry` for `slot` at `ballot`, or undefined if there is none. `digest` is the entry's digest. */
   find(ballot: Step, slot: number, entry: Entry, digest: number): Proposal | undefined {
     const proposals = this.#slots.get(slot);
     if (proposals === undefined) return undefined;
@@ -55,7 +55,7 @@ export class VoteHistory {
     return undefined;
   }
 
-  /** Records a new proposal. */
+  /** Records that `node` proposed `entry` for `slot` at `ballot`, and returns the new proposal, which has no votes yet. */
   add(node: string, ballot: Step, slot: number, entry: Entry, digest: number): Proposal {
     const proposal: Proposal = { ballot, entry, digest, node, votes: 0, told: 0 };
     if (slot < this.#below) return proposal;
@@ -67,7 +67,7 @@ export class VoteHistory {
 
   /** Records an acceptor's votes. */
   vote(node: string, { ballot, first, entries }: VoteEvent, each?: EachVote): void {
-    const voter = this.acceptors.only(node);
+    const voter = this.acceptors.bitOf(node);
     const digests = digestsOf(entries);
     for (const [i, entry] of entries.entries()) {
       const [slot, digest] = [first + i, digests[i] as number];
@@ -78,41 +78,47 @@ export class VoteHistory {
   }
 
   /**
-   * Like `vote`, for checkers that assume one vote per acceptor and step. Discards an earlier vote at that step that was never received,
-   * because it was lost in a crash. At a fast step the acceptor may then vote for another value.
+   * Records an acceptor's votes, and discards its earlier vote in the same slot and round if no other role received that vote: a crash lost
+   * it, so in a Fast Paxos round the acceptor may vote for another value. For checkers that assume one vote per acceptor and round.
    */
   recast(node: string, event: VoteEvent): void {
-    const voter = this.acceptors.only(node);
+    const voter = this.acceptors.bitOf(node);
     this.vote(node, event, (slot, vote) => {
-      for (const other of this.in(slot))
+      for (const other of this.proposalsIn(slot))
         if (other !== vote && (other.told & voter) === 0 && sameStep(other.ballot, vote.ballot)) other.votes &= ~voter;
     });
   }
 
-  /** Marks the votes in an acceptor's message, if it has any, as received. Calls `each` for every such vote that was seen being cast. */
-  hear(node: string, told: Told | undefined, each?: EachVote): void {
-    if (told?.first === undefined || told.count === undefined) return;
-    const { ballot, first, count } = told;
+  /**
+   * Marks the votes in the reply of acceptor `node` as received by another role. Calls `each` for every such vote that this history has
+   * recorded.
+   */
+  receive(node: string, reply: Told | undefined, each?: EachVote): void {
+    if (reply?.first === undefined || reply.count === undefined) return;
+    const { ballot, first, count } = reply;
     for (let slot = first; slot < first + count; slot++) {
-      const proposal = this.tell(node, ballot, slot);
+      const proposal = this.markReceived(node, ballot, slot);
       if (proposal !== undefined) each?.(slot, proposal);
     }
   }
 
   /**
-   * Like `hear`, but calls `each` only for proposals whose votes have been received from a phase-2 quorum, so that their value is chosen.
+   * Like `receive`, but calls `each` only for proposals whose votes have been received from a phase-2 quorum, so that their value is chosen.
    */
-  hearChosen(node: string, told: Told | undefined, each: EachVote): void {
-    this.hear(node, told, (slot, vote) => {
+  receiveChosen(node: string, reply: Told | undefined, each: EachVote): void {
+    this.receive(node, reply, (slot, vote) => {
       if (this.acceptors.isPhase2(vote.told, vote.ballot)) each(slot, vote);
     });
   }
 
-  /** Marks one vote as received. Returns its proposal, or undefined if the vote was never seen being cast. */
-  tell(node: string, ballot: Step, slot: number): Proposal | undefined {
+  /**
+   * Records that another role has received the vote of acceptor `node` in `slot` at `ballot`. Returns the proposal voted for, or undefined
+   * if this history has no such vote.
+   */
+  markReceived(node: string, ballot: Step, slot: number): Proposal | undefined {
     const proposals = this.#slots.get(slot);
     if (proposals === undefined) return undefined;
-    const voter = this.acceptors.only(node);
+    const voter = this.acceptors.bitOf(node);
     for (let i = proposals.length - 1; i >= 0; i--) {
       const one = proposals[i] as Proposal;
       if ((one.votes & voter) === 0 || !sameStep(one.ballot, ballot)) continue;
@@ -123,8 +129,8 @@ export class VoteHistory {
   }
 
   /** Handles an acceptor's start. Votes that it did not recover and that were never received count as never cast. */
-  began(node: string, { votes, truncatedBelow }: Memory): void {
-    const voter = this.acceptors.only(node);
+  onRecovered(node: string, { votes, truncatedBelow }: Memory): void {
+    const voter = this.acceptors.bitOf(node);
     const found = new Map<number, Step>();
     for (const { slot, ballot } of votes) found.set(slot, ballot);
     for (const [slot, proposals] of this.#slots) {
@@ -137,8 +143,9 @@ export class VoteHistory {
 
   /** Records that an acceptor has truncated the slots below `below`. */
   truncated(node: string, below: number): void {
-    // Drop nothing if members change, because a removed acceptor may never truncate.
-    if (!this.acceptors.areFixed || this.acceptors.only(node) === 0) return;
+    // Drop no slots from the vote history if the membership can change. Slots are dropped once all acceptors have truncated them, which a
+    // removed acceptor may never do.
+    if (!this.acceptors.areFixed || this.acceptors.bitOf(node) === 0) return;
     this.#truncated.set(node, below);
     const { members } = this.acceptors.quorum;
     if (this.#truncated.size < members.length) return;

@@ -17,8 +17,8 @@ import {
   type Step,
   sameStep,
 } from '../../../consensus/ballot.js';
-import type { Invariant, Observer, Report } from '../../../consensus/observer.js';
 import type { QuorumSystem } from '../../../consensus/quorum.js';
+import type { Invariant, Observer, Report } from '../../../consensus/simulation-observer-types.js';
 import type {
   ApplyEvent,
   ConsensusEvent,
@@ -43,16 +43,22 @@ import {
 import type { Specification } from '../../../specification/specification.js';
 import { TraceValidator } from '../../../specification/trace-validator.js';
 import type { AcceptorEvidence, Told } from '../ballots/acceptor-evidence.js';
-import { type ChangingMembers, following, MembersInLog } from '../ballots/changing-members.js';
-import { digestOnce, digestsOf } from '../ballots/entries.js';
-import { authors, BY_NAME, type Owners } from '../ballots/owners.js';
+import { authors, BY_NAME, type Owners } from '../ballots/acceptor-identity.js';
+import { digestOnce, digestsOf } from '../ballots/entry-digests.js';
+import { type ChangingMembers, following, MembersInLog } from '../ballots/membership-tracker.js';
 
 /** The executable specification of a protocol with ballots and slots. */
 export interface Specified {
   readonly specification: (electorate: (era: number) => Electorate) => Specification<State, Steps>;
-  /** Trace events that map directly to additional steps of this specification, with the same names and fields. */
+  /**
+   * The names of trace events that are checked directly as steps of this protocol's specification, in addition to the Multi-Paxos steps.
+   * Each has the same name and fields as its step.
+   */
   readonly steps: readonly string[];
-  /** True if acceptors may vote for several values at once. No-ops with different times are then different values. */
+  /**
+   * True if acceptors may vote for different values in the same round, as in Fast Paxos. No-ops with different timestamps then count as
+   * different values.
+   */
   readonly hasFastSteps: boolean;
 }
 
@@ -92,26 +98,30 @@ class AsSpecified implements Observer {
   readonly traces: readonly string[];
   readonly hears: readonly string[];
   readonly #traceValidator: TraceValidator<State, Steps>;
+  /** By acceptor, the highest promise that other roles have received from it. */
+  readonly #receivedPromises = new Map<string, Ballot>();
+  /** By acceptor, the votes that no other role has received yet, which a crash may roll back. */
+  readonly #unreceivedVotes = new Map<string, CastVote[]>();
   /**
-   * By acceptor, the highest promise that others have received (`#told`), and the votes not received yet, which a crash may roll back
-   * (`#untold`).
+   * Votes that a restarted acceptor no longer had, kept in case they reappear. Maps acceptor, slot and ballot to the id of the value voted
+   * for.
    */
-  readonly #told = new Map<string, Ballot>();
-  readonly #untold = new Map<string, CastVote[]>();
-  /** The value of each rolled-back vote, by acceptor, slot and ballot. */
-  readonly #takenBack = new Map<string, string>();
+  readonly #rolledBack = new Map<string, string>();
   /** Acceptors whose disks were lost. */
   readonly #lost = new Set<string>();
   /** For each executed slot, whether it had an effect. */
   readonly #effects: boolean[] = [];
   #format = 1;
   /**
-   * By node and round, the specification's state when the leader asked to confirm its leadership for reads, or the proposer asked how far
-   * acceptors had voted.
+   * The specification's state at the start of each read round, by node and round number. A round starts when a leader asks the acceptors to
+   * confirm its leadership, or a proposer asks how far they have voted.
    */
-  readonly #asked = new Map<string, Map<number, State>>();
-  /** For each leading ballot, the slot after everything that phase 1 found, which is the slot of its barrier. */
-  readonly #ends = new Map<string, number>();
+  readonly #readRounds = new Map<string, Map<number, State>>();
+  /**
+   * For each leader's ballot, the slot after all entries that it recovered in phase 1. The leader puts its first new entry (its barrier)
+   * there.
+   */
+  readonly #barrierSlots = new Map<string, number>();
 
   constructor(
     private readonly by: Specified,
@@ -133,13 +143,13 @@ class AsSpecified implements Observer {
   holdAll(nodes: readonly string[]): boolean | undefined {
     const { state } = this.#traceValidator;
     const by = nodes.map((node) => this.owners.present(node)).filter((at) => !this.#lost.has(at));
-    if (this.#traceValidator.wrong('restore', { by }) !== undefined) return false;
+    if (this.#traceValidator.violationOf('restore', { by }) !== undefined) return false;
     const settled = this.members?.settled ?? 0;
     const isChanging = Object.keys(state.slots).some(
       (slot) => Number(slot) >= state.executed && state.slots[Number(slot)]?.some(({ value }) => value.is === 'members'),
     );
-    const isAnyway = [settled, state.era].every((era) => this.electorate(era).isPhase1(new Set(by)));
-    return (isAnyway && !isChanging) || undefined;
+    const isQuorum = [settled, state.era].every((era) => this.electorate(era).isPhase1(new Set(by)));
+    return (isQuorum && !isChanging) || undefined;
   }
 
   wiped(node: string): void {
@@ -147,18 +157,18 @@ class AsSpecified implements Observer {
   }
 
   received({ from: { node }, message }: Envelope): void {
-    const told = this.evidence.told(message);
-    if (told === undefined) return;
-    const at = this.owners.author(node, told);
-    this.#told.set(at, higherBallot(told.ballot, this.#told.get(at) ?? NO_BALLOT));
-    this.#wasCast(at, told);
-    const untold = this.#untold.get(at);
-    if (untold === undefined || untold.length === 0) return;
-    // Votes written before a received one are durable too.
-    const { first = 0, count = 0 } = told;
-    const isTold = ({ ballot, slot }: CastVote): boolean =>
-      compareBallots(ballot, told.ballot) < 0 || (sameStep(ballot, told.ballot) && slot >= first && slot < first + count);
-    this.#untold.set(at, untold.slice(untold.findLastIndex(isTold) + 1));
+    const reply = this.evidence.told(message);
+    if (reply === undefined) return;
+    const at = this.owners.author(node, reply);
+    this.#receivedPromises.set(at, higherBallot(reply.ballot, this.#receivedPromises.get(at) ?? NO_BALLOT));
+    this.#reinstateVotes(at, reply);
+    const unreceived = this.#unreceivedVotes.get(at);
+    if (unreceived === undefined || unreceived.length === 0) return;
+    // A received vote is durable, and so are all votes that the acceptor wrote before it. A crash can no longer roll these back.
+    const { first = 0, count = 0 } = reply;
+    const isReceived = ({ ballot, slot }: CastVote): boolean =>
+      compareBallots(ballot, reply.ballot) < 0 || (sameStep(ballot, reply.ballot) && slot >= first && slot < first + count);
+    this.#unreceivedVotes.set(at, unreceived.slice(unreceived.findLastIndex(isReceived) + 1));
   }
 
   recovered({ node, role }: Address, recovered: RecoveredRole): void {
@@ -167,49 +177,53 @@ class AsSpecified implements Observer {
     const { promised, votes, truncatedBelow: forgotten } = this.evidence.began(recovered);
     const { state } = this.#traceValidator;
     const { lease } = acceptorOf(state, at);
-    state.acceptors[at] = { promised: higherBallot(promised, this.#told.get(at) ?? NO_BALLOT), forgotten, lease };
-    // Discard the pending read rounds, because the acceptor may have lost the promises that it had when they started.
-    this.#asked.clear();
-    const untold = this.#untold.get(at) ?? [];
-    // The previous incarnation may have run on a stale copy, which lacked votes that the newest data has.
-    const isBack = ({ slot, ballot }: CastVote): boolean => this.#takenBack.has(`${at} ${slot} ${formatBallot(ballot)}`);
-    const back = this.#takenBack.size === 0 ? [] : [...votes].filter(isBack);
-    for (const { slot, ballot } of back) this.#wasCast(at, { ballot, first: slot, count: 1 });
-    this.#untold.set(at, back);
-    if (untold.length === 0) return;
+    state.acceptors[at] = { promised: higherBallot(promised, this.#receivedPromises.get(at) ?? NO_BALLOT), forgotten, lease };
+    // Do not check the reads that are in flight, because the restarted acceptor may have lost promises that it held when these reads began.
+    this.#readRounds.clear();
+    const unreceived = this.#unreceivedVotes.get(at) ?? [];
+    // Count a vote again if it was missing at an earlier restart but is in the data recovered now. The acceptor may have run on a stale
+    // disk copy in between.
+    const isReinstated = ({ slot, ballot }: CastVote): boolean => this.#rolledBack.has(`${at} ${slot} ${formatBallot(ballot)}`);
+    const reinstated = this.#rolledBack.size === 0 ? [] : [...votes].filter(isReinstated);
+    for (const { slot, ballot } of reinstated) this.#reinstateVotes(at, { ballot, first: slot, count: 1 });
+    this.#unreceivedVotes.set(at, reinstated);
+    if (unreceived.length === 0) return;
     const last = new Map([...votes].map(({ slot, ballot }) => [slot, ballot]));
-    for (const { slot, ballot } of untold)
-      if (slot >= forgotten && compareSteps(last.get(slot) ?? NO_BALLOT, ballot) < 0) this.#takeBack(at, slot, ballot);
+    for (const { slot, ballot } of unreceived)
+      if (slot >= forgotten && compareSteps(last.get(slot) ?? NO_BALLOT, ballot) < 0) this.#rollBackVote(at, slot, ballot);
   }
 
-  /** Rolls back a vote that is missing from the acceptor's data and was never received. */
-  #takeBack(at: string, slot: number, ballot: Step): void {
+  /** Removes the vote of acceptor `at` from the specification's state, because a crash lost the vote before any other role received it. */
+  #rollBackVote(at: string, slot: number, ballot: Step): void {
     const { slots } = this.#traceValidator.state;
     slots[slot] = (slots[slot] ?? []).map((one) => {
       if (!sameStep(one.ballot, ballot) || !one.by.includes(at)) return one;
-      this.#takenBack.set(`${at} ${slot} ${formatBallot(ballot)}`, one.value.id);
-      return this.#votedFor(
+      this.#rolledBack.set(`${at} ${slot} ${formatBallot(ballot)}`, one.value.id);
+      return this.#withVoters(
         one,
         one.by.filter((each) => each !== at),
       );
     });
   }
 
-  /** Reinstates rolled-back votes. A reply that was in flight when the disk was lost or rolled back proves that they were cast. */
-  #wasCast(at: string, { ballot, first = 0, count = 0 }: Told): void {
-    if (this.#takenBack.size === 0) return;
+  /**
+   * Adds the votes in a reply of acceptor `at` back to the specification's state, if they were removed as lost. A reply that was in flight
+   * when the acceptor's disk was lost or rolled back proves that they were cast.
+   */
+  #reinstateVotes(at: string, { ballot, first = 0, count = 0 }: Told): void {
+    if (this.#rolledBack.size === 0) return;
     const { slots } = this.#traceValidator.state;
     for (let slot = first; slot < first + count; slot++) {
       const key = `${at} ${slot} ${formatBallot(ballot)}`;
-      const id = this.#takenBack.get(key);
+      const id = this.#rolledBack.get(key);
       if (id === undefined) continue;
-      this.#takenBack.delete(key);
+      this.#rolledBack.delete(key);
       const is = (one: Proposal): boolean => sameStep(one.ballot, ballot) && one.value.id === id && !one.by.includes(at);
-      slots[slot] = (slots[slot] ?? []).map((one) => (is(one) ? this.#votedFor(one, [...one.by, at].sort()) : one));
+      slots[slot] = (slots[slot] ?? []).map((one) => (is(one) ? this.#withVoters(one, [...one.by, at].sort()) : one));
     }
   }
 
-  #votedFor(proposal: Proposal, by: readonly string[]): Proposal {
+  #withVoters(proposal: Proposal, by: readonly string[]): Proposal {
     const { ballot } = proposal;
     return { ...proposal, by, isChosen: this.electorate(eraOf(ballot)).isPhase2(new Set(by), (ballot as Step).step) };
   }
@@ -219,14 +233,15 @@ class AsSpecified implements Observer {
     const at = this.owners.present(node);
     switch (event.event) {
       case 'promise':
-        // A promise to another node implies that the lease has expired on the acceptor's clock.
+        // Lease expiry is inferred: an acceptor promises a node other than the lease holder only after the lease has expired on its clock.
+        // So take the `endLease` step before such a promise.
         if ((acceptorOf(this.#traceValidator.state, at).lease?.node ?? event.ballot.node) !== event.ballot.node)
-          this.#take(node, 'endLease', { at });
-        return this.#take(node, 'promise', { at, ballot: event.ballot });
+          this.#takeStep(node, 'endLease', { at });
+        return this.#takeStep(node, 'promise', { at, ballot: event.ballot });
       case 'lead':
-        this.#asked.delete(node);
-        this.#ends.set(ballotName(event.ballot), event.end);
-        return this.#take(node, 'lead', {
+        this.#readRounds.delete(node);
+        this.#barrierSlots.set(ballotName(event.ballot), event.end);
+        return this.#takeStep(node, 'lead', {
           ballot: event.ballot,
           from: event.from,
           by: authors(this.owners, event),
@@ -234,32 +249,33 @@ class AsSpecified implements Observer {
         });
       case 'propose':
         for (const [slot, value] of this.#valuesIn(event)) {
-          this.#take(node, 'propose', { ballot: event.ballot, slot, value });
+          this.#takeStep(node, 'propose', { ballot: event.ballot, slot, value });
           if (value.is === 'nothing') this.#barrierOfFormat1(event.ballot, slot);
         }
         return;
       case 'vote': {
-        const untold = this.#untold.get(at) ?? [];
-        this.#untold.set(at, untold);
+        const unreceived = this.#unreceivedVotes.get(at) ?? [];
+        this.#unreceivedVotes.set(at, unreceived);
         for (const [slot, value] of this.#valuesIn(event)) {
-          untold.push({ ballot: event.ballot, slot });
-          this.#take(node, 'vote', { at, ballot: event.ballot, slot, value });
+          unreceived.push({ ballot: event.ballot, slot });
+          this.#takeStep(node, 'vote', { at, ballot: event.ballot, slot, value });
         }
         return;
       }
       case 'choose':
-        for (const i of event.entries.keys()) this.#take(node, 'choose', { ballot: event.ballot, slot: event.first + i });
+        for (const i of event.entries.keys()) this.#takeStep(node, 'choose', { ballot: event.ballot, slot: event.first + i });
         return;
       case 'truncate':
-        // A new acceptor starts at the beginning of its era, without a leader's permission to truncate.
-        if (event.ballot !== undefined) return this.#take(node, 'forget', { at, ballot: event.ballot, below: event.below });
+        // Check a log truncation as a step only if a leader permitted it, in which case the event has a ballot. A newly added acceptor
+        // needs no permission to start its log at the slot where its membership begins.
+        if (event.ballot !== undefined) return this.#takeStep(node, 'forget', { at, ballot: event.ballot, below: event.below });
         this.#traceValidator.state.acceptors[at] = { ...acceptorOf(this.#traceValidator.state, at), forgotten: event.below };
         return;
       case 'apply':
         return this.#execute(node, event);
       case 'ask':
       case 'ask quorum':
-        return this.#ask(node, event.round);
+        return this.#startReadRound(node, event.round);
       case 'read':
         return this.#read(node, event);
       case 'read by quorum':
@@ -267,67 +283,78 @@ class AsSpecified implements Observer {
       case 'read by lease':
         return this.#readByLease(node, event);
       case 'grantLease':
-        return this.#take(node, 'grantLease', { at, ballot: event.ballot });
+        return this.#takeStep(node, 'grantLease', { at, ballot: event.ballot });
       default:
-        return this.#takeOwn(node, traced as TracedEvent);
+        return this.#takeProtocolStep(node, traced as TracedEvent);
     }
   }
 
   /**
-   * Takes a protocol-specific step. The casts are safe: `traces` admits only events that equal a step, apart from their time and location.
+   * Checks a protocol-specific trace event as the specification step of the same name. The casts are safe: this observer subscribes only to
+   * events that equal a step, apart from their time and location.
    */
-  #takeOwn(node: string, { event, at: _at, node: _node, group: _group, role: _role, ...step }: TracedEvent): void {
-    this.#take(node, event as never, step as never);
+  #takeProtocolStep(node: string, { event, at: _at, node: _node, group: _group, role: _role, ...step }: TracedEvent): void {
+    this.#takeStep(node, event as never, step as never);
   }
 
-  /** Records the barrier in a log of format 1, where it is only a no-op. */
+  /**
+   * If `slot` holds the first new entry (barrier) of the leader of `ballot`, records that in the specification's state. Needed for the
+   * oldest log format, in which a barrier looks like any other no-op.
+   */
   #barrierOfFormat1(ballot: Ballot, slot: number): void {
     const { leaders } = this.#traceValidator.state;
     const name = ballotName(ballot);
     const leader = leaders[name];
-    if (leader !== undefined && this.#ends.get(name) === slot) leaders[name] = { barrier: slot, ...leader };
+    if (leader !== undefined && this.#barrierSlots.get(name) === slot) leaders[name] = { barrier: slot, ...leader };
   }
 
-  #ask(node: string, round: number): void {
+  #startReadRound(node: string, round: number): void {
     const { state } = this.#traceValidator;
-    let asked = this.#asked.get(node);
-    if (asked === undefined) this.#asked.set(node, (asked = new Map()));
-    asked.set(round, { ...state, acceptors: { ...state.acceptors }, slots: { ...state.slots } });
+    let rounds = this.#readRounds.get(node);
+    if (rounds === undefined) this.#readRounds.set(node, (rounds = new Map()));
+    rounds.set(round, { ...state, acceptors: { ...state.acceptors }, slots: { ...state.slots } });
   }
 
   #readByLease(node: string, { ballot, index }: ReadByLeaseEvent): void {
     const step = { ballot, index };
-    this.#judge(node, this.#traceValidator.wrong('readByLease', step));
+    this.#reportIfIllegal(node, this.#traceValidator.violationOf('readByLease', step));
   }
 
   #read(node: string, { ballot, round, by, index }: ReadEvent): void {
-    // The index is needed for Fast Paxos.
+    // `index` is the log position that the read waits for. It is always included in the step, although only the Fast Paxos specification
+    // checks it.
     const step = { ballot, by: by.map((each) => this.owners.listed(each, ballot)), index };
-    this.#judgeAsked(node, round, 'read', step);
+    this.#checkReadRound(node, round, 'read', step);
   }
 
   #readByQuorum(node: string, { round, by, next, era, leader }: ReadByQuorumEvent): void {
     const ballot = { round: beginOf(era), node: '' };
-    this.#judgeAsked(node, round, 'readByQuorum', { by: by.map((each) => this.owners.listed(each, ballot)), next, era, leader });
+    this.#checkReadRound(node, round, 'readByQuorum', { by: by.map((each) => this.owners.listed(each, ballot)), next, era, leader });
   }
 
-  /** Checks a read against the state at the time of the request, because the acceptors that replied may follow another leader by now. */
-  #judgeAsked<Kind extends 'read' | 'readByQuorum'>(node: string, round: number, action: Kind, step: Steps[Kind]): void {
-    const asked = this.#asked.get(node);
-    const then = asked?.get(round);
-    asked?.delete(round);
-    if (then !== undefined) this.#judge(node, this.#traceValidator.wrong(action, step, then));
+  /**
+   * Checks a read against the specification's state from when the read was requested, because the acceptors that confirmed it may follow
+   * another leader by now.
+   */
+  #checkReadRound<Kind extends 'read' | 'readByQuorum'>(node: string, round: number, action: Kind, step: Steps[Kind]): void {
+    const rounds = this.#readRounds.get(node);
+    const stateAtRequest = rounds?.get(round);
+    rounds?.delete(round);
+    if (stateAtRequest !== undefined) this.#reportIfIllegal(node, this.#traceValidator.violationOf(action, step, stateAtRequest));
   }
 
-  #take<Kind extends keyof Steps>(node: string, action: Kind, step: Steps[Kind]): void {
-    this.#judge(node, this.#traceValidator.take(action, step));
+  #takeStep<Kind extends keyof Steps>(node: string, action: Kind, step: Steps[Kind]): void {
+    this.#reportIfIllegal(node, this.#traceValidator.take(action, step));
   }
 
-  #judge(node: string, wrong: string | undefined): void {
-    if (wrong !== undefined) this.report(`${node}: ${wrong}`);
+  #reportIfIllegal(node: string, violation: string | undefined): void {
+    if (violation !== undefined) this.report(`${node}: ${violation}`);
   }
 
-  /** Checks a slot's execution. The first learner to execute it takes the step, and all others must have the same outcome. */
+  /**
+   * Checks a slot's execution. The first learner to execute it advances the specification, and all later ones must agree on whether the
+   * entry had an effect.
+   */
   #execute(node: string, { slot, entry, late = false, refused = false, repeated }: ApplyEvent): void {
     const { state } = this.#traceValidator;
     const { first, ...value } = this.#valueIn(entry);
@@ -339,8 +366,9 @@ class AsSpecified implements Observer {
     }
     if (!late) this.#format = Math.max(this.#format, formatOf(entry) ?? 1);
     this.#effects[slot] = effect;
-    this.#take(node, 'execute', { slot, value: this.#format >= GIVEN_UP_FORMAT ? { ...value, first } : value, effect });
-    // Take the era from the log, whose membership rules are more detailed than the specification's.
+    this.#takeStep(node, 'execute', { slot, value: this.#format >= GIVEN_UP_FORMAT ? { ...value, first } : value, effect });
+    // Copy the number of the current membership configuration (era) from the real log into the specification's state, because the
+    // specification models membership changes in less detail.
     if (this.members === undefined || this.members.newest === state.era) return;
     state.era = this.members.newest;
     state.eraSince = slot + 1;

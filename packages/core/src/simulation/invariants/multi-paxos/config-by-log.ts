@@ -1,10 +1,10 @@
 import { type Ballot, eraOf, formatBallot } from '../../../consensus/ballot.js';
-import type { Invariant } from '../../../consensus/observer.js';
-import { type ChangingMembers, following, MembersInLog } from '../ballots/changing-members.js';
+import type { Invariant } from '../../../consensus/simulation-observer-types.js';
+import { type ChangingMembers, following, MembersInLog } from '../ballots/membership-tracker.js';
 
 /**
- * ConfigByLog (`RULES.md` §4.5): a ballot is used only after the log has decided its acceptors, by an entry that builds on the membership
- * before it. Its leader counts only their votes, and only one reconfiguration is in progress at a time.
+ * ConfigByLog (`RULES.md` §4.5): a ballot is used only after a log entry has decided its acceptors, and that entry builds on the previous
+ * membership. The ballot's leader counts only these acceptors' votes, and only one reconfiguration is in progress at a time.
  */
 export const configByLog = (changes: ChangingMembers): Invariant => ({
   name: 'ConfigByLog',
@@ -17,7 +17,7 @@ export const configByLog = (changes: ChangingMembers): Invariant => ({
         const decided = members.quorum(eraOf(ballot))?.members;
         if (event === 'lead' && acceptors !== undefined && decided !== undefined && !areSame(acceptors, decided))
           report(
-            `${node} leads with ${formatBallot(ballot)} by the votes of ${acceptors.join(', ')}, and those of ${decided.join(', ')} count in that era`,
+            `${node} leads with ${formatBallot(ballot)} by the votes of ${acceptors.join(', ')}, but the votes of ${decided.join(', ')} count in that era`,
           );
         if (members.newest > members.settled + 1)
           report(`the log has decided on the members of era ${members.newest}, and only era ${members.settled} is settled`);

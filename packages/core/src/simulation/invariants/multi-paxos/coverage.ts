@@ -1,4 +1,4 @@
-import type { Coverage, Observer, Operation } from '../../../consensus/observer.js';
+import type { Coverage, Observer, Operation } from '../../../consensus/simulation-observer-types.js';
 import type { ApplyEvent, LeadEvent } from '../../../consensus/trace-events.js';
 import { EntryType } from '../../../replication/log/entry.js';
 import { eventCoverage } from '../ballots/event-coverage.js';
@@ -17,24 +17,24 @@ const leaderChange: Coverage = {
   },
 };
 
-/** The leader changes between the start and the completion of a read. */
+/** Coverage goal: the leader changes between the start and the completion of a read. */
 const readDuringLeaderChange = (isRead: (operation: Operation) => boolean): Coverage => ({
   name: 'read during leader change',
   watch: (seen): Observer => {
     const leaders = new Leaders();
     /** By operation, the number of leader changes before it started. */
-    const asked = new Map<string, number>();
+    const changesAtStart = new Map<string, number>();
     return {
       traces: ['lead'],
       traced: (node) => {
         leaders.leads(node);
       },
       invoked: (operation) => {
-        if (isRead(operation)) asked.set(operation.id, leaders.changes);
+        if (isRead(operation)) changesAtStart.set(operation.id, leaders.changes);
       },
       answered: ({ id, outcome }) => {
-        const changes = asked.get(id);
-        asked.delete(id);
+        const changes = changesAtStart.get(id);
+        changesAtStart.delete(id);
         if (outcome === 'done' && changes !== undefined && changes < leaders.changes) seen();
       },
     };
@@ -45,7 +45,7 @@ class Leaders {
   changes = 0;
   #last: string | undefined;
 
-  /** Records that `node` leads. Returns true if another node led before. */
+  /** Records that `node` became leader. Returns true if that is a leader change, because the previous leader was another node. */
   leads(node: string): boolean {
     const changes = this.#last !== undefined && this.#last !== node;
     this.#last = node;

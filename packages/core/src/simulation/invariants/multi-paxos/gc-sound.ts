@@ -1,11 +1,11 @@
 import type { RecoveredRole } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { TraceEvent } from '../../../actor/effect.js';
-import { membersWithRole } from '../../../consensus/membership/configuration.js';
-import { type Placement, snapshotsOf } from '../../../consensus/multi-paxos/placement.js';
-import type { Invariant, Observer, Report } from '../../../consensus/observer.js';
+import { membersWithRole } from '../../../consensus/membership/configuration-helpers.js';
+import { type Placement, snapshotsOf } from '../../../consensus/multi-paxos/role-placement.js';
+import type { Invariant, Observer, Report } from '../../../consensus/simulation-observer-types.js';
 import type { ConsensusEvent } from '../../../consensus/trace-events.js';
-import { type ChangingMembers, following, MembersInLog } from '../ballots/changing-members.js';
+import { type ChangingMembers, following, MembersInLog } from '../ballots/membership-tracker.js';
 
 /**
  * GCSound (van Renesse and Altinbuken, Paxos Made Moderately Complex, §4.2): everything that an acceptor has truncated was in the durable
@@ -26,8 +26,8 @@ export const gcSound = ({ snapshots }: Pick<Placement, 'snapshots'>, changes?: C
 });
 
 /**
- * Returns the snapshot requirements that a leader may apply. It uses its ballot's members: the newest, or the previous ones while they may
- * still lead.
+ * Returns how many learners must hold a snapshot before the log is truncated, as one rule for the newest membership and one for the
+ * previous. Both apply, because a leader uses the rule of its own membership, and a previous member may still lead.
  */
 const snapshotsIn = (members: MembersInLog): readonly Placement['snapshots'][] =>
   [members.newest, members.newest - 1].flatMap((era) => {
@@ -39,37 +39,40 @@ const snapshotsIn = (members: MembersInLog): readonly Placement['snapshots'][] =
 
 class GCSound implements Observer {
   readonly traces = ['snapshotted', 'truncate'];
-  /** By node, the end of the furthest durable snapshot that it ever had (`#ever`), and of its current one (`#held`). */
-  readonly #ever = new Map<string, number>();
-  readonly #held = new Map<string, number>();
+  /** By node, the highest log position that any of its durable snapshots has ever covered. */
+  readonly #furthestSnapshots = new Map<string, number>();
+  /** By node, the log position that its current durable snapshot covers. */
+  readonly #currentSnapshots = new Map<string, number>();
 
   constructor(
-    /** Returns the alternative snapshot requirements. Meeting any one of them is enough. */
+    /**
+     * Returns the rules for how many learners must hold a snapshot before the log is truncated. A truncation must satisfy any one of them.
+     */
     private readonly snapshots: () => readonly Placement['snapshots'][],
     private readonly report: Report,
   ) {}
 
   wiped(node: string): void {
-    this.#held.delete(node);
+    this.#currentSnapshots.delete(node);
   }
 
   recovered({ node, role }: Address, { checkpoint }: RecoveredRole): void {
-    // A learner that does recover a snapshot reports it immediately.
-    if (role === 'learner' && checkpoint === undefined) this.#held.delete(node);
+    // Forget the snapshot of a learner that restarts without one. A learner that does recover a snapshot reports it immediately.
+    if (role === 'learner' && checkpoint === undefined) this.#currentSnapshots.delete(node);
   }
 
   traced(node: string, traced: TraceEvent): void {
     const event = traced as ConsensusEvent;
     if (event.event === 'snapshotted') {
-      this.#ever.set(node, Math.max(event.next, this.#ever.get(node) ?? 0));
-      // The snapshot may be older than an earlier incarnation's, which is then gone.
-      this.#held.set(node, event.next);
+      this.#furthestSnapshots.set(node, Math.max(event.next, this.#furthestSnapshots.get(node) ?? 0));
+      // Overwrite even with a lower position: after a restart on older data, the earlier incarnation's snapshot is gone.
+      this.#currentSnapshots.set(node, event.next);
     } else if (event.event === 'truncate') this.#truncate(node, event.below);
   }
 
   #truncate(node: string, below: number): void {
     const found = this.snapshots().map(({ learners, needed }) => {
-      const holders = learners.filter((learner) => (this.#ever.get(learner) ?? 0) >= below);
+      const holders = learners.filter((learner) => (this.#furthestSnapshots.get(learner) ?? 0) >= below);
       return { learners, needed, holders, isEnough: holders.length >= needed };
     });
     const [{ learners, needed, holders }] = found as [(typeof found)[number]];
@@ -77,7 +80,7 @@ class GCSound implements Observer {
       this.report(
         `${node} truncated the log below slot ${below}, which only ${holders.length} of ${learners.join(', ')} held in durable snapshots; ${needed} are required`,
       );
-    else if (![...this.#held.values()].some((next) => next >= below))
+    else if (![...this.#currentSnapshots.values()].some((next) => next >= below))
       this.report(`${node} truncated the log below slot ${below}, and no snapshot that holds it is left`);
   }
 }

@@ -1,35 +1,35 @@
 import { type MultiPaxosOptions, type MultiPaxosSettings, withDefaults } from '../../../consensus/multi-paxos/options.js';
-import { type Placement, placementOf } from '../../../consensus/multi-paxos/placement.js';
-import type { Invariant } from '../../../consensus/observer.js';
+import { type Placement, placementOf } from '../../../consensus/multi-paxos/role-placement.js';
 import type { Quorums } from '../../../consensus/quorum.js';
-import { groupQuorums } from '../../../consensus/quorums/named.js';
-import { quorumsOf } from '../../../consensus/quorums/part.js';
-import { RULES } from '../../../consensus/quorums/rules.js';
+import { RULES } from '../../../consensus/quorums/built-in-rules.js';
+import { quorumsOf } from '../../../consensus/quorums/quorum-module.js';
+import { groupQuorums } from '../../../consensus/quorums/rule-serialization.js';
+import type { Invariant } from '../../../consensus/simulation-observer-types.js';
 import type { Topology } from '../../../wiring/topology.js';
 import type { AcceptorEvidence } from '../ballots/acceptor-evidence.js';
-import { ballotInvariants } from '../ballots/ballots.js';
-import type { ChangingMembers } from '../ballots/changing-members.js';
+import { ballotInvariants } from '../ballots/ballot-invariants.js';
+import type { ChangingMembers } from '../ballots/membership-tracker.js';
+import { evidence } from './acceptor-evidence.js';
 import { asSpecified } from './as-specified.js';
 import { boundedLog } from './bounded-log.js';
 import { configByLog } from './config-by-log.js';
-import { erasCovered } from './eras-covered.js';
-import { evidence } from './evidence.js';
-import { floorKept } from './floor-kept.js';
+import { newestOnRecord } from './data-directory-id-monotone.js';
 import { gcSound } from './gc-sound.js';
+import { erasCovered } from './joint-phase1-quorums.js';
 import { lateCommandsAsSpecified } from './late-commands-as-specified.js';
 import { leaseExclusive } from './lease-exclusive.js';
 import { logTimeAsSpecified } from './log-time-as-specified.js';
 import { newcomersReady } from './newcomers-ready.js';
-import { newestOnRecord } from './newest-on-record.js';
-import { nothingLost } from './nothing-lost.js';
-import { settledTrue } from './settled-true.js';
+import { floorKept } from './no-proposal-below-reconfiguration.js';
+import { voteListed } from './only-members-vote.js';
+import { settledTrue } from './reconfiguration-completes-safely.js';
+import { nothingLost } from './reconfiguration-keeps-entries.js';
 import { snapshotSound } from './snapshot-sound.js';
 import { validity } from './validity.js';
-import { voteListed } from './vote-listed.js';
 import { windowRespected } from './window-respected.js';
 
+export { evidence as multiPaxosEvidence } from './acceptor-evidence.js';
 export { type CoverageOptions, multiPaxosCoverage } from './coverage.js';
-export { evidence as multiPaxosEvidence } from './evidence.js';
 
 export interface MultiPaxosInvariantsOptions {
   readonly topology: Pick<Topology, 'playing'> & Partial<Pick<Topology, 'nodes' | 'roles'>>;
@@ -63,8 +63,8 @@ export const multiPaxosInvariants = ({
 };
 
 /**
- * Returns the invariants of any protocol that replicates a log. `evidence` interprets the messages and data of its acceptors. Pass
- * `changes` if the log can be reconfigured.
+ * Returns the invariants of any protocol that replicates a log. `evidence` extracts promises and votes from its acceptors' messages and
+ * stored data. Pass `changes` if the group's membership can change.
  */
 export const logInvariants = (
   placement: Placement,

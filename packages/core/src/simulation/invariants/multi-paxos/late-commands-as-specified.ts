@@ -4,7 +4,7 @@ import type { TracedEvent } from '../../../actor/tracer.js';
 import { ballotName, ballotNamed } from '../../../consensus/ballot.js';
 import type { MultiPaxosMessage } from '../../../consensus/multi-paxos/messages.js';
 import type { MultiPaxosOptions } from '../../../consensus/multi-paxos/options.js';
-import type { Invariant, Observer, ReadClocks, Report } from '../../../consensus/observer.js';
+import type { Invariant, Observer, ReadClocks, Report } from '../../../consensus/simulation-observer-types.js';
 import type { ChooseEvent, ConsensusEvent, LeadEvent, NeverEvent, ProposeEvent, SendEvent } from '../../../consensus/trace-events.js';
 import { type Entry, EntryType, isLowerBallot } from '../../../replication/log/entry.js';
 import {
@@ -41,12 +41,17 @@ const specification = lateCommandsSpecification({ deadline: 0, election: 0 });
 
 const PROPOSER = 'proposer';
 
-/** A leader's time in office, with its start on the node's clock (`since`) and on the machine's (`steady`). */
+/** The period during which one node leads with one ballot. */
 interface LeaderTenure {
   readonly node: string;
+  /** When the node became leader, on its scheduler's clock. */
   readonly since: number;
+  /** When the node became leader, on its machine's monotonic clock. */
   readonly steady: number;
-  /** The slot after the last one that the leader has proposed. A repeated proposal keeps its original age. */
+  /**
+   * The slot after the last one that the leader has proposed. A proposal for a lower slot is a retransmission, so its commands' deadline is
+   * not checked again.
+   */
   next: number;
 }
 
@@ -54,9 +59,12 @@ class LateCommands implements Observer {
   readonly traces = ['lead', 'send batch', 'ask outcome', 'propose', 'choose', 'never happened'];
   readonly hears = ['reignIs', 'lateAt'];
   readonly #ballots = new BallotNumbers();
-  readonly #reigns = new Map<string, LeaderTenure>();
-  /** By proposer and ballot, the report that implies the longest time in office for that ballot's leader. */
-  readonly #told = new Map<string, Map<string, ReceivedLeaderClock>>();
+  readonly #tenures = new Map<string, LeaderTenure>();
+  /**
+   * By proposer and ballot, the report that the proposer has received of how long that ballot's leader has led. Of several reports, the one
+   * that implies the longest time is kept.
+   */
+  readonly #leaderClocks = new Map<string, Map<string, ReceivedLeaderClock>>();
   /** The specification's state for each batch, by session and number. Undefined if the batch is not checked. */
   readonly #batches = new Map<string, TraceValidator<State, Steps> | undefined>();
   #barrier = 0;
@@ -68,19 +76,19 @@ class LateCommands implements Observer {
   ) {}
 
   booted(node: string): void {
-    this.#told.delete(node);
+    this.#leaderClocks.delete(node);
   }
 
   received({ from, to: { node, role }, message }: Envelope): void {
     if (role !== PROPOSER) return;
-    const said = message as MultiPaxosMessage;
-    if (said.kind === 'reignIs') this.#hear(node, from.node, said.ballot, said.time);
-    if (said.kind !== 'lateAt') return;
-    const batch = this.#batches.get(`${said.session} ${said.seq}`);
+    const typed = message as MultiPaxosMessage;
+    if (typed.kind === 'reignIs') this.#onLeaderClock(node, from.node, typed.ballot, typed.time);
+    if (typed.kind !== 'lateAt') return;
+    const batch = this.#batches.get(`${typed.session} ${typed.seq}`);
     if (batch === undefined) return;
-    const tells = this.#ballots.numberOf(said.ballot);
+    const tells = this.#ballots.numberOf(typed.ballot);
     batch.state.barrier = this.#barrier;
-    this.#judge(node, batch.wrong('choose', { tells }));
+    this.#reportIfIllegal(node, batch.violationOf('choose', { tells }));
     batch.state.late = Math.max(batch.state.late, tells);
   }
 
@@ -98,27 +106,27 @@ class LateCommands implements Observer {
         return this.#choose(event);
       case 'never happened': {
         const { session, seq } = event as NeverEvent;
-        this.#judge(node, this.#batches.get(`${session} ${seq}`)?.wrong('conclude', {}));
+        this.#reportIfIllegal(node, this.#batches.get(`${session} ${seq}`)?.violationOf('conclude', {}));
       }
     }
   }
 
   #lead(node: string, { ballot, at }: LeadEvent & TracedEvent): void {
-    this.#reigns.set(ballotName(ballot), { node, since: at, steady: this.clocksOf(node).steady, next: 0 });
+    this.#tenures.set(ballotName(ballot), { node, since: at, steady: this.clocksOf(node).steady, next: 0 });
   }
 
-  #hear(node: string, from: string, name: string, age: number): void {
-    const reign = this.#reigns.get(name);
+  #onLeaderClock(node: string, from: string, name: string, age: number): void {
+    const tenure = this.#tenures.get(name);
     const ballot = this.#ballots.numberOf(name);
-    if (reign !== undefined && from === ballotNamed(name).node) {
-      const state = { ...specification.begin(), reign: reignOf(ballot, ageOf(this.clocksOf(reign.node).steady - reign.steady, 'most')) };
-      this.#judge(node, new TraceValidator(specification).wrong('hear', { ballot, age }, state));
+    if (tenure !== undefined && from === ballotNamed(name).node) {
+      const state = { ...specification.begin(), reign: reignOf(ballot, ageOf(this.clocksOf(tenure.node).steady - tenure.steady, 'most')) };
+      this.#reportIfIllegal(node, new TraceValidator(specification).violationOf('hear', { ballot, age }, state));
     }
     const at = this.clocksOf(node).steady;
-    let told = this.#told.get(node);
-    if (told === undefined) this.#told.set(node, (told = new Map()));
-    const known = told.get(name);
-    if (known === undefined || age - at > known.age - known.at) told.set(name, { ballot, age, at, isNew: false });
+    let clocks = this.#leaderClocks.get(node);
+    if (clocks === undefined) this.#leaderClocks.set(node, (clocks = new Map()));
+    const known = clocks.get(name);
+    if (known === undefined || age - at > known.age - known.at) clocks.set(name, { ballot, age, at, isNew: false });
   }
 
   #send(node: string, { event, session, seq, deadline, ballot: name, until, at }: SendEvent & TracedEvent): void {
@@ -127,20 +135,24 @@ class LateCommands implements Observer {
     if (batch === undefined || name === undefined || until === undefined) return;
     const ballot = this.#ballots.numberOf(name);
     const past = at - deadline;
-    const told = this.#told.get(node)?.get(name);
-    // A caller whose deadline is right now counts as no longer waiting.
+    const leaderClock = this.#leaderClocks.get(node)?.get(name);
+    // In the specification's state, the batch's deadline is time 0. From the deadline on, add 1 ms to the current time, so that a caller
+    // exactly at its deadline counts as timed out.
     batch.state.now = past < 0 ? past : past + 1;
-    batch.state.told = told && { ...told, at: told.at - this.clocksOf(node).steady + past };
-    if (event === 'ask outcome') return this.#judge(node, batch.take('ask', { ballot, until }));
-    this.#judge(node, batch.wrong('send', { ballot, until: this.#withDrift(until, batch.state.told) }));
+    batch.state.told = leaderClock && { ...leaderClock, at: leaderClock.at - this.clocksOf(node).steady + past };
+    if (event === 'ask outcome') return this.#reportIfIllegal(node, batch.take('ask', { ballot, until }));
+    this.#reportIfIllegal(node, batch.violationOf('send', { ballot, until: this.#withDrift(until, batch.state.told) }));
     specification.actions.send.does(batch.state, { ballot, until });
   }
 
-  /** Returns the time that `until` would be without clock drift. A proposer names an earlier time as a margin. */
-  #withDrift(until: number, told: ReceivedLeaderClock | undefined): number {
-    if (told === undefined) return until;
-    const most = until - 2 * this.clockDrift * told.at + 2;
-    return near(told.age - told.at, until, most);
+  /**
+   * Adds back to a request's deadline `until` the safety margin that the proposer subtracted for clock drift, because the specification
+   * assumes no drift. Adds at most the allowed margin.
+   */
+  #withDrift(until: number, leaderClock: ReceivedLeaderClock | undefined): number {
+    if (leaderClock === undefined) return until;
+    const max = until - 2 * this.clockDrift * leaderClock.at + 2;
+    return clamp(leaderClock.age - leaderClock.at, until, max);
   }
 
   #batchOf(name: string): TraceValidator<State, Steps> | undefined {
@@ -152,7 +164,7 @@ class LateCommands implements Observer {
 
   #propose(node: string, { ballot, first, entries, at }: ProposeEvent & TracedEvent): void {
     const name = ballotName(ballot);
-    const reign = this.#reigns.get(name);
+    const reign = this.#tenures.get(name);
     if (reign === undefined) return;
     const number = this.#ballots.numberOf(name);
     for (let i = Math.max(0, reign.next - first); i < entries.length; i++) {
@@ -162,7 +174,7 @@ class LateCommands implements Observer {
       if (batch === undefined) continue;
       const is = entry.payload.length === 0 ? 'question' : 'command';
       batch.state.reign = reignOf(number, ageOf(at - reign.since, is === 'command' ? 'least' : 'most'));
-      this.#judge(node, batch.wrong('propose', { is, ...requestIn(batch.state, is, number) }));
+      this.#reportIfIllegal(node, batch.violationOf('propose', { is, ...requestIn(batch.state, is, number) }));
     }
     reign.next = Math.max(reign.next, first + entries.length);
   }
@@ -173,12 +185,15 @@ class LateCommands implements Observer {
         this.#barrier = Math.max(this.#barrier, this.#ballots.numberOf(firstBallot));
   }
 
-  #judge(node: string, wrong: string | undefined): void {
-    if (wrong !== undefined) this.report(`${node}: ${wrong}`);
+  #reportIfIllegal(node: string, violation: string | undefined): void {
+    if (violation !== undefined) this.report(`${node}: ${violation}`);
   }
 }
 
-/** Returns the request sent to the leader of a ballot or, if there was none, a placeholder for requests sent to other leaders. */
+/**
+ * Returns the ballot and deadline of the command, or the query for its outcome (`question`), that the proposer sent to the leader of
+ * `ballot`. If it sent none, returns ballot 0, which stands for a request to another leader.
+ */
 const requestIn = ({ sent, asked }: State, is: 'command' | 'question', ballot: number): { ballot: number; until: number } => {
   if (is === 'question') return asked[ballot] === undefined ? { ballot: 0, until: 0 } : { ballot, until: asked[ballot] };
   const until = sent[ballot]?.until;
@@ -190,12 +205,15 @@ const reignOf = (ballot: number, age: number): State['reign'] => ({ ballot, is: 
 /** Floating-point tolerance in ms. Times are fractional, so their difference may miss a whole number by this much either way. */
 const FLOAT_TOLERANCE_MS = 1e-6;
 
-/** Returns the upper (`most`) or lower (`least`) bound of an age as leaders count it. */
+/**
+ * Rounds the ms since a node became leader to the whole number that the leader itself counts. Floating-point error makes two results
+ * possible; `is` selects the higher ('most') or the lower ('least').
+ */
 const ageOf = (ms: number, is: 'most' | 'least'): number =>
   Math.floor(is === 'most' ? ms + FLOAT_TOLERANCE_MS : ms - FLOAT_TOLERANCE_MS) + 1;
 
-/** Clamps `wanted` to the range from `least` to `most`. */
-const near = (wanted: number, least: number, most: number): number => Math.max(least, Math.min(most, wanted));
+/** Clamps `value` to the range from `min` to `max`. */
+const clamp = (value: number, min: number, max: number): number => Math.max(min, Math.min(max, value));
 
 /**
  * Maps ballots to the plain ordered numbers that the specification uses. A ballot that is seen late gets a number between its neighbours.

@@ -1,5 +1,5 @@
 import { type Ballot, compareBallots, formatBallot, higherBallot, NO_BALLOT } from '../../../consensus/ballot.js';
-import type { Invariant } from '../../../consensus/observer.js';
+import type { Invariant } from '../../../consensus/simulation-observer-types.js';
 import type { ConsensusEvent } from '../../../consensus/trace-events.js';
 
 /**

@@ -2,7 +2,7 @@ import type { RecoveredRole } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { TraceEvent } from '../../../actor/effect.js';
 import { type Ballot, ballotName, compareBallots, compareSteps, NO_BALLOT, type Step } from '../../../consensus/ballot.js';
-import type { Invariant, Observer, ReadClocks, Report } from '../../../consensus/observer.js';
+import type { Invariant, Observer, ReadClocks, Report } from '../../../consensus/simulation-observer-types.js';
 import type { ChooseEvent, ConsensusEvent, LeadEvent, ProposeEvent, VoteEvent } from '../../../consensus/trace-events.js';
 import { type Entry, EntryType, EXACT_FORMAT, formatOf, isSuperseded } from '../../../replication/log/entry.js';
 import { type Acceptor, logTimeSpecification, type State } from '../../../specification/multi-paxos/log-time-specification.js';
@@ -33,20 +33,23 @@ export const logTimeAsSpecified = (evidence: AcceptorEvidence): Invariant => ({
   watch: (report, clocksOf) => (clocksOf === undefined ? {} : new LogTimes(evidence, clocksOf, report)),
 });
 
-/** Length of a tick in the specification. Every elapsed interval is scaled to one tick, so that a single specification serves all steps. */
+/**
+ * Length of one time step (tick) in the log time specification. The checker scales each real interval to this length, so that one instance
+ * of the specification can check intervals of any length.
+ */
 const SPEC_TICK_LENGTH = 8;
 const specification = logTimeSpecification({ clocks: {}, quorum: 0, tick: SPEC_TICK_LENGTH, most: 1 });
 
-/** Max change in ms of the offset between log time and a wall clock that needs no record. */
+/** Max change in ms of the offset between log time and an acceptor's wall clock that the acceptor need not persist. */
 const MAX_UNRECORDED_OFFSET_MS = 250;
 /** Max combined rounding error in ms of two log times, which are whole ms. */
 const MAX_ROUNDING_ERROR_MS = 2;
 /**
- * Interval in ms after which a newer entry becomes the reference for checking a leader's clock. It is long enough that rounding hardly
- * matters.
+ * A leader's timestamps are compared with those of a reference entry, which is replaced after this many ms. The interval is long enough
+ * that rounding to whole ms hardly matters.
  */
 const REFERENCE_INTERVAL_MS = 1000;
-/** Number of recent votes retained per acceptor, to match against its recovered data. */
+/** Number of recent votes that the checker keeps per acceptor, to find the last one that survived when the acceptor restarts. */
 const MAX_RETAINED_VOTES = 2000;
 
 /** A log time, and when it was observed on the machine's monotonic clock. */
@@ -58,13 +61,16 @@ interface LogTimeSample {
 interface Vote {
   readonly ballot: Step;
   readonly slot: number;
-  /** How far log time was ahead of the acceptor's wall clock. */
+  /** How far in ms the entry's timestamp (log time) was ahead of the acceptor's wall clock when it voted. */
   readonly ahead: number;
-  /** True if the log's format allowed that offset to be recorded. */
-  readonly isKept: boolean;
+  /**
+   * True if the acceptor had to persist the offset between log time and its wall clock with this vote. That depends on the log's format
+   * version at the time.
+   */
+  readonly isPersisted: boolean;
 }
 
-/** The ballot and slot at which an entry was first proposed. */
+/** The ballot and slot at which a log entry was first proposed. Entries are ordered by ballot and then by slot, to find the newest. */
 interface Position {
   readonly ballot: Ballot;
   readonly slot: number;
@@ -73,20 +79,29 @@ interface Position {
 const isBefore = (a: Position, b: Position): boolean => (compareBallots(a.ballot, b.ballot) || a.slot - b.slot) < 0;
 
 class ObservedAcceptor {
-  /** The newest entry that this incarnation voted for and that indicates the log time. */
+  /**
+   * The basis of the acceptor's estimate of log time: the timestamp of the newest entry that it has voted for since it started, and when it
+   * voted. Entries of earlier leaders, and repeated or delayed ones, do not count.
+   */
   voted: LogTimeSample | undefined;
-  /** The offset of log time that was on disk when this incarnation started. */
+  /** How far log time was ahead of the wall clock, in ms, according to the acceptor's disk when it last started. */
   ahead = 0;
   votes: Vote[] = [];
-  /** The latest time of any entry that the acceptor ever voted for. The next leader may find that entry. */
+  /** The highest timestamp of any entry that the acceptor ever voted for. The next leader may find that entry in phase 1. */
   latest = 0;
-  /** The slot after all of the acceptor's votes at its last ballot. */
+  /**
+   * The ballot of the acceptor's last vote, and the slot after its highest vote at that ballot. A vote for a lower slot at that ballot is
+   * for a repeated or delayed entry.
+   */
   end = { ballot: '', slot: 0 };
-  /** The newest vote from which the acceptor took a log time, in any incarnation. */
+  /** The ballot and slot of the last entry whose timestamp the acceptor adopted as its estimate of log time. Kept across restarts. */
   source: Position | undefined;
 }
 
-/** A promise: the acceptor's estimate of log time, and when it was made on the acceptor's and the leader's clocks. */
+/**
+ * An acceptor's promise to a would-be leader. `log` is the acceptor's estimate of log time then; `acceptor` and `leader` are the readings
+ * of the two machines' monotonic clocks at that moment.
+ */
 interface ObservedPromise {
   readonly log: number;
   readonly acceptor: number;
@@ -96,12 +111,16 @@ interface ObservedPromise {
 interface LeaderTenure {
   readonly by: readonly string[];
   readonly current: readonly string[];
-  /** The latest time of a chosen entry when the leader took office (`last`), and that moment on its clock (`steady`). */
+  /** The highest timestamp of any chosen entry when this node became leader. */
   readonly last: number;
+  /** When this node became leader, on its machine's monotonic clock. */
   readonly steady: number;
   /** The slot after the last one that the leader has proposed. */
   next: number;
-  /** The leader's own entry that its later entries are compared with. */
+  /**
+   * The timestamp of an earlier entry of this leader, and when it was observed. The leader's later timestamps must advance from it at about
+   * the rate of the leader's clock.
+   */
   base: LogTimeSample | undefined;
 }
 
@@ -109,18 +128,20 @@ class LogTimes implements Observer {
   readonly traces = ['promise', 'lead', 'propose', 'vote', 'choose'];
   readonly hears = ['believeClocks'];
   readonly #acceptors = new Map<string, ObservedAcceptor>();
-  /** Promises by ballot, and then by acceptor. */
+  /** The promises that the checker has observed, with their clock readings, by ballot and then by acceptor. */
   readonly #promises = new Map<string, Map<string, ObservedPromise>>();
-  readonly #reigns = new Map<string, LeaderTenure>();
-  /** By ballot, the lowest slot with a vote for a new entry of that ballot. */
+  readonly #tenures = new Map<string, LeaderTenure>();
+  /**
+   * By ballot, the lowest slot in which an acceptor voted for an entry that the ballot's leader created, rather than recovered in phase 1.
+   */
   readonly #firstSlots = new Map<string, number>();
-  /** The latest time of a chosen entry. */
-  #last = 0;
-  /** The newest entry that was chosen at the ballot of its proposal. */
+  /** The highest timestamp of any chosen entry, excluding entries that a later leader has superseded. */
+  #latestChosenTime = 0;
+  /** The ballot and slot of the newest chosen entry, ignoring entries that were chosen only after a later leader proposed them again. */
   #newest: Position | undefined;
-  /** The highest ballot that has led. */
+  /** The highest ballot with which any node has become leader. */
   #highest: Ballot = NO_BALLOT;
-  #isBelieved = false;
+  #areClocksConfirmed = false;
 
   constructor(
     private readonly evidence: AcceptorEvidence,
@@ -129,7 +150,7 @@ class LogTimes implements Observer {
   ) {}
 
   received(): void {
-    this.#isBelieved = true;
+    this.#areClocksConfirmed = true;
   }
 
   wiped(node: string): void {
@@ -138,29 +159,30 @@ class LogTimes implements Observer {
 
   recovered({ node, role }: Address, recovered: RecoveredRole): void {
     if (role !== this.evidence.acceptor) return;
-    const known = this.#knownOf(node);
-    known.voted = undefined;
+    const observed = this.#acceptorOf(node);
+    observed.voted = undefined;
     const { votes, truncatedBelow, ahead = 0 } = this.evidence.began(recovered);
-    known.ahead = ahead;
+    observed.ahead = ahead;
     const cast = new Map([...votes].map(({ slot, ballot }) => [slot, ballot]));
     const isThere = ({ slot, ballot }: Vote): boolean => {
       const there = cast.get(slot);
       return there === undefined ? slot < truncatedBelow : compareSteps(there, ballot) >= 0;
     };
-    const at = known.votes.findLastIndex(isThere);
-    const last = known.votes[at];
-    if (last === undefined || !last.isKept) return;
-    // The offset is written before the vote, so it may survive a lost vote. A vote that is missing now may reappear in the next
-    // incarnation.
-    const recorded = known.votes.find((vote, i) => i > at && Math.abs(vote.ahead - ahead) <= 1) ?? last;
+    const at = observed.votes.findLastIndex(isThere);
+    const last = observed.votes[at];
+    if (last === undefined || !last.isPersisted) return;
+    // Find the vote whose clock offset (log time minus wall clock) the acceptor should have recovered: the last vote that survived, or a
+    // later one with a matching offset. The offset is written before the vote, so it may survive a lost vote, and a missing vote may
+    // reappear at the next restart.
+    const recorded = observed.votes.find((vote, i) => i > at && Math.abs(vote.ahead - ahead) <= 1) ?? last;
     const acceptor = {
       isUp: true,
       day: -recorded.ahead,
       log: 0,
-      ahead: near(recorded.ahead, ahead - MAX_UNRECORDED_OFFSET_MS, ahead + MAX_UNRECORDED_OFFSET_MS),
+      ahead: clamp(recorded.ahead, ahead - MAX_UNRECORDED_OFFSET_MS, ahead + MAX_UNRECORDED_OFFSET_MS),
       isCurrent: true,
     };
-    this.#judge(node, 'vote', { by: [node], time: 0, learns: true, saves: false }, stateOf({ [node]: acceptor }, 0, 0));
+    this.#checkStep(node, 'vote', { by: [node], time: 0, learns: true, saves: false }, stateOf({ [node]: acceptor }, 0, 0));
   }
 
   traced(node: string, traced: TraceEvent): void {
@@ -180,54 +202,61 @@ class LogTimes implements Observer {
   }
 
   #choose({ ballot, first, entries }: ChooseEvent): void {
-    for (const [i, entry] of entries.entries()) if (!this.#isSuperseded(entry, first + i)) this.#last = Math.max(this.#last, entry.time);
+    for (const [i, entry] of entries.entries())
+      if (!this.#isSuperseded(entry, first + i)) this.#latestChosenTime = Math.max(this.#latestChosenTime, entry.time);
     const at = entries.findLastIndex(({ firstBallot }) => firstBallot === ballotName(ballot));
     const chosen = { ballot, slot: first + at };
     if (at >= 0 && (this.#newest === undefined || isBefore(this.#newest, chosen))) this.#newest = chosen;
   }
 
-  /** True if a later leader has placed an entry of its own before this one. */
+  /**
+   * True if a later leader than the one that created `entry` has put a new entry into a slot below `slot`, which makes `entry` obsolete.
+   */
   #isSuperseded(entry: Entry, slot: number): boolean {
     for (const [ballot, first] of this.#firstSlots) if (first < slot && isSuperseded(entry, ballot)) return true;
     return false;
   }
 
-  /** Those of these acceptors that have voted for the newest chosen entry or a later one; all, if none has, as after a change of members. */
-  #current(acceptors: readonly string[]): readonly string[] {
+  /**
+   * Returns those of `acceptors` whose estimate of log time comes from the newest chosen entry or a later one. If there are none, as after
+   * a reconfiguration, returns all of them.
+   */
+  #upToDate(acceptors: readonly string[]): readonly string[] {
     const current = acceptors.filter((at) => {
-      const { source } = this.#knownOf(at);
+      const { source } = this.#acceptorOf(at);
       return source !== undefined && this.#newest !== undefined && !isBefore(source, this.#newest);
     });
     return current.length > 0 ? current : acceptors;
   }
 
-  #knownOf(node: string): ObservedAcceptor {
-    let known = this.#acceptors.get(node);
-    if (known === undefined) this.#acceptors.set(node, (known = new ObservedAcceptor()));
-    return known;
+  #acceptorOf(node: string): ObservedAcceptor {
+    let observed = this.#acceptors.get(node);
+    if (observed === undefined) this.#acceptors.set(node, (observed = new ObservedAcceptor()));
+    return observed;
   }
 
   #vote(node: string, { ballot, first, entries }: VoteEvent): void {
-    const known = this.#knownOf(node);
+    const observed = this.#acceptorOf(node);
     const name = ballotName(ballot);
-    for (const { time } of entries) known.latest = Math.max(known.latest, time);
-    // Old entries do not indicate the log time: skip entries of earlier leaders, and repeated or delayed ones.
-    const end = known.end.ballot === name ? known.end.slot : 0;
+    for (const { time } of entries) observed.latest = Math.max(observed.latest, time);
+    // Update the acceptor's estimate of log time only from a new entry. Entries of earlier leaders, and repeated or delayed ones, carry
+    // outdated timestamps.
+    const end = observed.end.ballot === name ? observed.end.slot : 0;
     const entry = entries.findLast(({ firstBallot }, i) => firstBallot === name && first + i >= end);
-    known.end = { ballot: name, slot: Math.max(end, first + entries.length) };
+    observed.end = { ballot: name, slot: Math.max(end, first + entries.length) };
     if (entry === undefined) return;
     const firstOwn = first + entries.findIndex(({ firstBallot }) => firstBallot === name);
     this.#firstSlots.set(name, Math.min(this.#firstSlots.get(name) ?? firstOwn, firstOwn));
     const { steady, day } = this.clocksOf(node);
-    known.voted = { time: entry.time, steady };
-    known.source = { ballot, slot: first + entries.lastIndexOf(entry) };
-    const isKept = known.votes.at(-1)?.isKept === true || entries.some(isOfKeptFormat);
-    known.votes.push({ ballot, slot: first, ahead: entry.time - day, isKept });
-    if (known.votes.length > 2 * MAX_RETAINED_VOTES) known.votes = known.votes.slice(-MAX_RETAINED_VOTES);
+    observed.voted = { time: entry.time, steady };
+    observed.source = { ballot, slot: first + entries.lastIndexOf(entry) };
+    const isKept = observed.votes.at(-1)?.isPersisted === true || entries.some(enablesOffsetRecords);
+    observed.votes.push({ ballot, slot: first, ahead: entry.time - day, isPersisted: isKept });
+    if (observed.votes.length > 2 * MAX_RETAINED_VOTES) observed.votes = observed.votes.slice(-MAX_RETAINED_VOTES);
   }
 
   #promise(node: string, ballot: Ballot): void {
-    const { voted, ahead } = this.#knownOf(node);
+    const { voted, ahead } = this.#acceptorOf(node);
     const { steady, day } = this.clocksOf(node);
     const log = voted === undefined ? day + ahead : voted.time + steady - voted.steady;
     const name = ballotName(ballot);
@@ -238,67 +267,76 @@ class LogTimes implements Observer {
 
   #lead(node: string, { ballot, by = [] }: LeadEvent): void {
     const acceptors = by.map((voter) => voter.split(' ')[0] as string);
-    // A higher ballot already leads, so nothing is chosen at this one.
+    // Ignore this leader if a higher ballot already leads, because nothing can be chosen at its ballot.
     if (compareBallots(ballot, this.#highest) < 0) return;
     this.#highest = ballot;
-    this.#reigns.set(ballotName(ballot), {
-      ...{ by: acceptors, current: this.#current(acceptors), last: this.#last, steady: this.clocksOf(node).steady },
+    this.#tenures.set(ballotName(ballot), {
+      ...{ by: acceptors, current: this.#upToDate(acceptors), last: this.#latestChosenTime, steady: this.clocksOf(node).steady },
       ...{ next: 0, base: undefined },
     });
   }
 
   #propose(node: string, { ballot, first, entries }: ProposeEvent): void {
     const name = ballotName(ballot);
-    const reign = this.#reigns.get(name);
-    if (reign === undefined) return;
-    const entry = entries.findLast(({ firstBallot }, i) => firstBallot === name && first + i >= reign.next);
-    reign.next = Math.max(reign.next, first + entries.length);
+    const tenure = this.#tenures.get(name);
+    if (tenure === undefined) return;
+    const entry = entries.findLast(({ firstBallot }, i) => firstBallot === name && first + i >= tenure.next);
+    tenure.next = Math.max(tenure.next, first + entries.length);
     if (entry === undefined) return;
     const now: LogTimeSample = { time: entry.time, steady: this.clocksOf(node).steady };
-    if (reign.base === undefined) this.#begin(node, ballot, reign, now);
-    else if (!this.#isBelieved) this.#goOn(node, reign.base, now);
-    if (reign.base === undefined || now.steady - reign.base.steady >= REFERENCE_INTERVAL_MS) reign.base = now;
+    if (tenure.base === undefined) this.#checkStartTime(node, ballot, tenure, now);
+    else if (!this.#areClocksConfirmed) this.#checkProgress(node, tenure.base, now);
+    if (tenure.base === undefined || now.steady - tenure.base.steady >= REFERENCE_INTERVAL_MS) tenure.base = now;
   }
 
-  /** Checks a leader's starting log time, allowing for the time that has passed since it took office. */
-  #begin(node: string, ballot: Ballot, { by, current, last: least, steady }: LeaderTenure, now: LogTimeSample): void {
+  /**
+   * Checks the log time from which a new leader started, given the timestamp `now` of its first new entry and the time since it became
+   * leader.
+   */
+  #checkStartTime(node: string, ballot: Ballot, { by, current, last: min, steady }: LeaderTenure, now: LogTimeSample): void {
     const promises = this.#promises.get(ballotName(ballot));
     const since = now.steady - steady;
-    const most = since * (1 + 1 / SPEC_TICK_LENGTH) + MAX_ROUNDING_ERROR_MS;
+    const maxElapsed = since * (1 + 1 / SPEC_TICK_LENGTH) + MAX_ROUNDING_ERROR_MS;
     const acceptors: Record<string, Acceptor> = {};
     for (const at of by) {
       const promised = promises?.get(at);
       if (promised === undefined) return;
-      // The estimate may have been sent after the promise was traced, and then spent time in transit.
-      const passed = this.clocksOf(at).steady - promised.acceptor + steady - promised.leader;
-      const log = near(now.time, promised.log + since * (1 - 1 / SPEC_TICK_LENGTH) - MAX_ROUNDING_ERROR_MS, promised.log + passed + most);
+      // Allow for the age of the acceptor's log time estimate: it may have been sent after the promise was traced, and then spent time in
+      // transit.
+      const elapsed = this.clocksOf(at).steady - promised.acceptor + steady - promised.leader;
+      const log = clamp(
+        now.time,
+        promised.log + since * (1 - 1 / SPEC_TICK_LENGTH) - MAX_ROUNDING_ERROR_MS,
+        promised.log + elapsed + maxElapsed,
+      );
       acceptors[at] = { isUp: true, day: 0, log, ahead: 0, isCurrent: current.includes(at) };
     }
-    const found = Math.max(least, ...by.map((at) => this.#knownOf(at).latest));
-    const last = near(now.time, least, found + most);
-    const told = by.map((at) => `${at} reported ${Math.round(promises?.get(at)?.log ?? 0)}`).join(', ');
-    this.#judge(
+    const found = Math.max(min, ...by.map((at) => this.#acceptorOf(at).latest));
+    const last = clamp(now.time, min, found + maxElapsed);
+    const estimates = by.map((at) => `${at} reported ${Math.round(promises?.get(at)?.log ?? 0)}`).join(', ');
+    this.#checkStep(
       node,
       'lead',
       { at: node, by, time: now.time },
       stateOf(acceptors, last, now.time),
-      `; ${told}, ${Math.round(since)} ms before`,
+      `; ${estimates}, ${Math.round(since)} ms before`,
     );
   }
 
-  #goOn(node: string, base: LogTimeSample, now: LogTimeSample): void {
-    const passed = now.steady - base.steady;
-    const gained = now.time - base.time - passed;
+  #checkProgress(node: string, base: LogTimeSample, now: LogTimeSample): void {
+    const elapsed = now.steady - base.steady;
+    const gained = now.time - base.time - elapsed;
     const time =
-      near(0, gained - MAX_ROUNDING_ERROR_MS, gained + MAX_ROUNDING_ERROR_MS) * (SPEC_TICK_LENGTH / Math.max(passed, 1 / SPEC_TICK_LENGTH));
+      clamp(0, gained - MAX_ROUNDING_ERROR_MS, gained + MAX_ROUNDING_ERROR_MS) *
+      (SPEC_TICK_LENGTH / Math.max(elapsed, 1 / SPEC_TICK_LENGTH));
     const acceptor = { isUp: true, day: time, log: 0, ahead: 0, isCurrent: true };
-    this.#judge(node, 'pass', { time }, { ...stateOf({ [node]: acceptor }, 0, 0), leader: { at: node, time: 0 } });
+    this.#checkStep(node, 'pass', { time }, { ...stateOf({ [node]: acceptor }, 0, 0), leader: { at: node, time: 0 } });
   }
 
-  /** Checks one step. `known` describes its inputs for the violation message. */
-  #judge(node: string, action: 'vote' | 'lead' | 'pass', step: object, state: State, known = ''): void {
-    const wrong = new TraceValidator(specification).wrong(action, step as never, state);
-    if (wrong !== undefined) this.report(`${node}: ${wrong}${known}`);
+  /** Reports a violation if the log time specification forbids `step` in `state`. `inputs` is extra text for the violation message. */
+  #checkStep(node: string, action: 'vote' | 'lead' | 'pass', step: object, state: State, inputs = ''): void {
+    const violation = new TraceValidator(specification).violationOf(action, step as never, state);
+    if (violation !== undefined) this.report(`${node}: ${violation}${inputs}`);
   }
 }
 
@@ -306,7 +344,7 @@ const stateOf = (acceptors: Record<string, Acceptor>, last: number, time: number
   ...{ acceptors, leader: { at: '', time }, last, latest: Number.POSITIVE_INFINITY, areRight: false },
 });
 
-const isOfKeptFormat = (entry: Entry): boolean => entry.type === EntryType.Barrier && (formatOf(entry) ?? 1) >= EXACT_FORMAT;
+const enablesOffsetRecords = (entry: Entry): boolean => entry.type === EntryType.Barrier && (formatOf(entry) ?? 1) >= EXACT_FORMAT;
 
-/** Clamps `wanted` to the range from `least` to `most`. */
-const near = (wanted: number, least: number, most: number): number => Math.max(least, Math.min(most, wanted));
+/** Clamps `value` to the range from `min` to `max`. */
+const clamp = (value: number, min: number, max: number): number => Math.max(min, Math.min(max, value));

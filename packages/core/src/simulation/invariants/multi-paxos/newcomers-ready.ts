@@ -1,14 +1,14 @@
 import { ballotNamed, sameBallot } from '../../../consensus/ballot.js';
-import type { Invariant } from '../../../consensus/observer.js';
+import type { Invariant } from '../../../consensus/simulation-observer-types.js';
 import type { ConsensusEvent } from '../../../consensus/trace-events.js';
 import { EntryType } from '../../../replication/log/entry.js';
 import { membershipAfter } from '../../../replication/log/member-entries.js';
-import { FOUNDER_GENERATION } from '../../../replication/log/membership.js';
-import { type ChangingMembers, following, MembersInLog } from '../ballots/changing-members.js';
+import { FOUNDER_GENERATION } from '../../../replication/log/membership-types-and-codecs.js';
+import { type ChangingMembers, following, MembersInLog } from '../ballots/membership-tracker.js';
 
 /**
- * NewcomersReady (`RULES.md` §4.5): a machine is proposed as a member only after its lag has been at most `tail` slots. Otherwise an empty
- * node that may never catch up would count.
+ * NewcomersReady (`RULES.md` §4.5): a machine is proposed as a member only after it has caught up to within `tail` slots of the log's end.
+ * Otherwise an empty node that may never catch up would count as a member.
  */
 export const newcomersReady = (tail: number, changes: ChangingMembers): Invariant => ({
   name: 'NewcomersReady',
@@ -17,14 +17,14 @@ export const newcomersReady = (tail: number, changes: ChangingMembers): Invarian
     const members = new MembersInLog(changes);
     /** All slots below this one are chosen. */
     let chosen = 0;
-    /** The generations of all nodes that have ever been ready. */
+    /** The data directory IDs of all nodes that have ever been at most `tail` slots behind, and so may become members. */
     const ready = new Set<string>();
     const executed = (node: string, next: number): void => {
       if (next + tail >= chosen) ready.add(members.present(node));
     };
     return following(members, {
       traces: ['choose', 'apply', 'install', 'snapshotted', 'propose'],
-      // A node that starts while the log is short is ready even though it is empty.
+      // A node that starts while the log is at most `tail` slots long counts as caught up, even though it has executed nothing.
       recovered: ({ node }) => executed(node, 0),
       traced: (node, traced) => {
         const event = traced as ConsensusEvent;

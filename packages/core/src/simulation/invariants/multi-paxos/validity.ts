@@ -1,10 +1,10 @@
 import type { TraceEvent } from '../../../actor/effect.js';
-import type { Invariant, Observer, Report } from '../../../consensus/observer.js';
+import type { Invariant, Observer, Report } from '../../../consensus/simulation-observer-types.js';
 import type { ConsensusEvent } from '../../../consensus/trace-events.js';
 import { digestBytes } from '../../../encoding/digest.js';
 import { type Entry, EntryType, versionOf } from '../../../replication/log/entry.js';
 import { skippedCommandsIn } from '../../../replication/log/skipped-commands.js';
-import { describeEntry } from '../ballots/entries.js';
+import { describeEntry } from '../ballots/entry-digests.js';
 
 /**
  * Validity (Lamport, Paxos Made Simple, §2.1: only a value that has been proposed may be chosen): every chosen entry is one of these:
@@ -17,9 +17,9 @@ export const validity: Invariant = { name: 'Validity', watch: (report) => new Va
 
 /** The batches of one session. */
 interface Requests {
-  /** The payload digest of each batch, by number. */
+  /** The payload digest of each batch of commands that the client session submitted, by the batch's sequence number. */
   readonly digests: Map<number, number>;
-  /** Batches below this number were acknowledged, and are no longer kept. */
+  /** The session's batches with a lower sequence number were acknowledged, so their digests are no longer kept. */
   floor: number;
 }
 
@@ -34,7 +34,7 @@ class Validity implements Observer {
     const event = traced as ConsensusEvent;
     if (event.event === 'request') {
       if (event.seq === 0) this.#nonces.add(digestBytes(event.payload));
-      else this.#of(event.session).digests.set(event.seq, digestBytes(event.payload));
+      else this.#requestsOf(event.session).digests.set(event.seq, digestBytes(event.payload));
     } else if (event.event === 'choose') {
       for (const [i, entry] of event.entries.entries())
         if (!this.#isValid(entry))
@@ -45,14 +45,14 @@ class Validity implements Observer {
   #isValid(entry: Entry): boolean {
     const { type, time, session, seq, floor, payload, until } = entry;
     if (type === EntryType.Open) return this.#nonces.has(digestBytes(payload));
-    // A barrier may also carry the state machine version that it activates.
+    // A leader's first new entry (barrier) is valid if its payload is one byte, or if it also names a state machine version to activate.
     if (type === EntryType.Barrier) return payload.length === 1 || (versionOf(entry) ?? 0) > 1;
-    // ConfigByLog and SettledTrue check the content of membership entries.
+    // Accept any non-empty membership entry here, because the ConfigByLog and SettledTrue invariants check its content.
     if (type === EntryType.Members || type === EntryType.Settled) return payload.length > 0;
     if (type === EntryType.Tick && payload.length > 0) return (skippedCommandsIn(entry)?.commands.length ?? 0) > 0;
     if (type !== EntryType.Batch) return payload.length === 0;
     if (payload.length === 0 && until !== undefined && until < time) return floor <= seq;
-    const requests = this.#of(session);
+    const requests = this.#requestsOf(session);
     const digest = requests.digests.get(seq);
     if (digest === undefined) return seq < requests.floor;
     if (digest !== digestBytes(payload) || floor > seq) return false;
@@ -60,7 +60,7 @@ class Validity implements Observer {
     return true;
   }
 
-  #of(session: number): Requests {
+  #requestsOf(session: number): Requests {
     let requests = this.#sessions.get(session);
     if (requests === undefined) this.#sessions.set(session, (requests = { digests: new Map(), floor: 1 }));
     return requests;

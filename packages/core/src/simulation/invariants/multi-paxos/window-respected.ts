@@ -1,5 +1,5 @@
 import type { TraceEvent } from '../../../actor/effect.js';
-import type { Invariant, Observer, Report } from '../../../consensus/observer.js';
+import type { Invariant, Observer, Report } from '../../../consensus/simulation-observer-types.js';
 import type { ConsensusEvent } from '../../../consensus/trace-events.js';
 import { EntryType } from '../../../replication/log/entry.js';
 
@@ -17,8 +17,8 @@ export const windowRespected = (slots: number): Invariant => ({
 
 class WindowRespected implements Observer {
   readonly traces = ['lead', 'propose'];
-  /** By leader, the end of the slots that its phase 1 found. */
-  readonly #found = new Map<string, number>();
+  /** By leader, the slot after the last one in which its phase 1 found a vote. Proposals below it are exempt from the window. */
+  readonly #phase1Ends = new Map<string, number>();
 
   constructor(
     private readonly slots: number,
@@ -27,14 +27,14 @@ class WindowRespected implements Observer {
 
   traced(node: string, traced: TraceEvent): void {
     const event = traced as ConsensusEvent;
-    if (event.event === 'lead') this.#found.set(node, event.end);
+    if (event.event === 'lead') this.#phase1Ends.set(node, event.end);
     if (event.event !== 'propose') return;
     const { first, entries, commit } = event;
-    const found = this.#found.get(node) ?? 0;
-    if (first + entries.length <= Math.max(found, commit + this.slots)) return;
+    const phase1End = this.#phase1Ends.get(node) ?? 0;
+    if (first + entries.length <= Math.max(phase1End, commit + this.slots)) return;
     for (const [i, { type }] of entries.entries()) {
       const slot = first + i;
-      if (slot >= found && slot >= commit + this.slots && (type === EntryType.Batch || type === EntryType.Open))
+      if (slot >= phase1End && slot >= commit + this.slots && (type === EntryType.Batch || type === EntryType.Open))
         return this.report(
           `${node} proposes in slot ${slot} for a client, but knows only the slots below ${commit} to be chosen: the window is ${this.slots} slots`,
         );

@@ -3,12 +3,12 @@ import type { Address } from '../../../actor/address.js';
 import type { TraceEvent } from '../../../actor/effect.js';
 import type { Envelope } from '../../../actor/envelope.js';
 import { type Ballot, ballotName, higherBallot, NO_BALLOT } from '../../../consensus/ballot.js';
-import type { Invariant, Report } from '../../../consensus/observer.js';
 import { NO_REGISTER, recoverAcceptor } from '../../../consensus/register/acceptor/acceptor-log.js';
 import type { ChooseEvent, EraseEvent, FenceEvent, ProposeEvent, RegisterEvent, VoteEvent } from '../../../consensus/register/events.js';
 import type { Accepted, Promised } from '../../../consensus/register/messages.js';
 import { decodeState } from '../../../consensus/register/state.js';
-import { FOUNDER_GENERATION } from '../../../replication/log/membership.js';
+import type { Invariant, Report } from '../../../consensus/simulation-observer-types.js';
+import { FOUNDER_GENERATION } from '../../../replication/log/membership-types-and-codecs.js';
 import {
   acceptorOf,
   EMPTY_VALUE,
@@ -19,8 +19,8 @@ import {
   type Value,
 } from '../../../specification/register/specification.js';
 import { TraceValidator } from '../../../specification/trace-validator.js';
-import { type DependentGroupOptions, dependentGroupObserver, type TermObserver } from '../ballots/dependent-group.js';
-import { authors, BY_NAME, type Owners } from '../ballots/owners.js';
+import { authors, BY_NAME, type Owners } from '../ballots/acceptor-identity.js';
+import { type DependentGroupOptions, dependentGroupObserver, type TermObserver } from '../ballots/inherited-membership-observer.js';
 
 /**
  * The AsSpecified invariant: every step that the roles take is allowed in that state by the register specification (`../../../specification/register/specification.ts`).
@@ -31,7 +31,7 @@ export const asSpecified = (members: EraQuorums | DependentGroupOptions): Invari
   recalls: ['acceptor'],
   watch: (report) =>
     'log' in members
-      ? dependentGroupObserver(members, (inLog, owners) => new AsSpecified((era) => inLog.electorate(era), owners, report))
+      ? dependentGroupObserver(members, (membersInLog, owners) => new AsSpecified((era) => membersInLog.electorate(era), owners, report))
       : new AsSpecified(() => members, BY_NAME, report),
 });
 
@@ -42,7 +42,10 @@ interface Key {
   readonly values: Map<number, Value>;
   /** By acceptor, the highest promise that other nodes have received. A crash cannot roll that back. */
   readonly told: Map<string, Ballot>;
-  /** By proposer and age, the ballot up to which the proposer had to forget the key at that age. */
+  /**
+   * After this key is deleted, the ballot at or below which a proposer may no longer propose for it. Keyed by the proposer and its age,
+   * which counts how often it has had to drop its state for a deleted key.
+   */
   readonly forgotten: Map<string, Ballot>;
 }
 
@@ -50,8 +53,9 @@ class AsSpecified implements TermObserver {
   readonly traces = ['promise', 'propose', 'vote', 'choose', 'fence', 'erase', 'end'];
   readonly hears = ['promise', 'accepted'];
   readonly #keys = new Map<string, Key>();
-  /** The latest term that has started. `#ended` holds, by acceptor, the term before which it has ended all others. */
+  /** The latest term (phase of a membership change) that has started. */
   #term = 0;
+  /** By acceptor, the lowest term (phase of a membership change) in which it still votes. */
   readonly #ended = new Map<string, number>();
 
   constructor(
@@ -61,13 +65,13 @@ class AsSpecified implements TermObserver {
   ) {}
 
   received({ from: { node }, message }: Envelope): void {
-    const said = message as Promised | Accepted;
-    const { told } = this.#key(said.key);
+    const reply = message as Promised | Accepted;
+    const { told } = this.#stateOf(reply.key);
     const at =
-      said.kind === 'promise'
-        ? this.owners.author(node, { ...said, by: said.by ?? FOUNDER_GENERATION })
-        : this.owners.listed(node, said.ballot);
-    const ballot = said.kind === 'accepted' ? higherBallot(said.ballot, said.next) : said.ballot;
+      reply.kind === 'promise'
+        ? this.owners.author(node, { ...reply, by: reply.by ?? FOUNDER_GENERATION })
+        : this.owners.listed(node, reply.ballot);
+    const ballot = reply.kind === 'accepted' ? higherBallot(reply.ballot, reply.next) : reply.ballot;
     told.set(at, higherBallot(ballot, told.get(at) ?? NO_BALLOT));
   }
 
@@ -89,9 +93,9 @@ class AsSpecified implements TermObserver {
     }
   }
 
-  begun(term: number): void {
+  onTermStart(term: number): void {
     this.#term = term;
-    for (const key of this.#keys.keys()) this.#take('the log', key, 'begin', { term });
+    for (const key of this.#keys.keys()) this.#takeStep('the log', key, 'begin', { term });
   }
 
   traced(node: string, traced: TraceEvent): void {
@@ -99,67 +103,67 @@ class AsSpecified implements TermObserver {
     const at = this.owners.present(node);
     switch (event.event) {
       case 'promise':
-        return this.#take(node, event.key, 'promise', { at, ballot: event.ballot });
+        return this.#takeStep(node, event.key, 'promise', { at, ballot: event.ballot });
       case 'propose':
         return this.#propose(node, event);
       case 'vote':
-        return this.#take(node, event.key, 'vote', { at, ballot: event.ballot, value: this.#valueIn(event) });
+        return this.#takeStep(node, event.key, 'vote', { at, ballot: event.ballot, value: this.#valueIn(event) });
       case 'choose':
-        return this.#take(node, event.key, 'choose', { ballot: event.ballot, value: this.#valueIn(event) });
+        return this.#takeStep(node, event.key, 'choose', { ballot: event.ballot, value: this.#valueIn(event) });
       case 'fence':
         return this.#forget(node, event);
       case 'erase':
         return this.#erase(node, at, event);
       case 'end':
         this.#ended.set(at, event.term);
-        for (const key of this.#keys.keys()) this.#take(node, key, 'end', { at, term: event.term });
+        for (const key of this.#keys.keys()) this.#takeStep(node, key, 'end', { at, term: event.term });
     }
   }
 
   #propose(node: string, event: ProposeEvent): void {
     const { key, ballot, next, from, state } = event;
-    const { values } = this.#key(key);
+    const { values } = this.#stateOf(key);
     const { version, value: content } = decodeState(state);
     if (version !== from) {
       const { id, isEmpty } = values.get(from) ?? EMPTY_VALUE;
       values.set(version, { id: ballotName(ballot), of: { id, isEmpty }, isEmpty: content === undefined });
     }
     const value = values.get(version) ?? EMPTY_VALUE;
-    this.#take(node, key, 'propose', { ballot, by: authors(this.owners, event), value, next: next.round === 0 ? undefined : next });
+    this.#takeStep(node, key, 'propose', { ballot, by: authors(this.owners, event), value, next: next.round === 0 ? undefined : next });
   }
 
   #valueIn({ key, state }: VoteEvent | ChooseEvent): Value {
-    return this.#key(key).values.get(decodeState(state).version) ?? EMPTY_VALUE;
+    return this.#stateOf(key).values.get(decodeState(state).version) ?? EMPTY_VALUE;
   }
 
   #forget(node: string, { key, ballot, age }: FenceEvent): void {
     const upTo = { round: ballot.round, node };
-    this.#key(key).forgotten.set(`${node} ${age}`, upTo);
-    this.#take(node, key, 'forget', { at: node, upTo });
+    this.#stateOf(key).forgotten.set(`${node} ${age}`, upTo);
+    this.#takeStep(node, key, 'forget', { at: node, upTo });
   }
 
   #erase(node: string, at: string, { key, ballot, ages }: EraseEvent): void {
-    const known = this.#key(key);
+    const keyState = this.#stateOf(key);
     const forgotten = ages.flatMap(({ node, age }) => {
-      const upTo = known.forgotten.get(`${node} ${age}`);
+      const upTo = keyState.forgotten.get(`${node} ${age}`);
       return upTo === undefined ? [] : [[node, upTo] as const];
     });
-    known.told.delete(at);
-    this.#take(node, key, 'erase', { at, ballot, forgotten: Object.fromEntries(forgotten) });
+    keyState.told.delete(at);
+    this.#takeStep(node, key, 'erase', { at, ballot, forgotten: Object.fromEntries(forgotten) });
   }
 
-  #take<Kind extends keyof Steps>(node: string, key: string, action: Kind, step: Steps[Kind]): void {
-    const wrong = this.#key(key).follower.take(action, step);
-    if (wrong !== undefined) this.report(`${node}, ${JSON.stringify(key)}: ${wrong}`);
+  #takeStep<Kind extends keyof Steps>(node: string, key: string, action: Kind, step: Steps[Kind]): void {
+    const violation = this.#stateOf(key).follower.take(action, step);
+    if (violation !== undefined) this.report(`${node}, ${JSON.stringify(key)}: ${violation}`);
   }
 
-  #key(name: string): Key {
+  #stateOf(name: string): Key {
     let key = this.#keys.get(name);
     if (key === undefined) {
-      const follower = new TraceValidator(registerSpecification(this.electorate));
-      follower.state.term = this.#term;
-      for (const [at, term] of this.#ended) follower.take('end', { at, term });
-      this.#keys.set(name, (key = { follower, values: new Map(), told: new Map(), forgotten: new Map() }));
+      const validator = new TraceValidator(registerSpecification(this.electorate));
+      validator.state.term = this.#term;
+      for (const [at, term] of this.#ended) validator.take('end', { at, term });
+      this.#keys.set(name, (key = { follower: validator, values: new Map(), told: new Map(), forgotten: new Map() }));
     }
     return key;
   }

@@ -1,14 +1,14 @@
-import type { Coverage, Invariant } from '../../../consensus/observer.js';
 import type { Quorums } from '../../../consensus/quorum.js';
-import { quorumsOf } from '../../../consensus/quorums/part.js';
+import { quorumsOf } from '../../../consensus/quorums/quorum-module.js';
 import type { RegisterEvent } from '../../../consensus/register/events.js';
+import type { Coverage, Invariant } from '../../../consensus/simulation-observer-types.js';
 import type { EraQuorums } from '../../../specification/register/specification.js';
 import type { Topology } from '../../../wiring/topology.js';
-import { type DependentGroupOptions, restrictToGroup } from '../ballots/dependent-group.js';
+import { type DependentGroupOptions, restrictToGroup } from '../ballots/inherited-membership-observer.js';
 import { asSpecified } from './as-specified.js';
-import { inTerm } from './in-term.js';
 import { lineage } from './lineage.js';
 import { oneProposal } from './one-proposal.js';
+import { inTerm } from './proposes-in-current-membership.js';
 
 /** The group configuration that the register invariants need. */
 export interface RegisterInvariantsOptions {

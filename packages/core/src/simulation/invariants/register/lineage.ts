@@ -1,8 +1,8 @@
 import type { TraceEvent } from '../../../actor/effect.js';
 import { type Ballot, compareBallots, formatBallot } from '../../../consensus/ballot.js';
-import type { Invariant, Observer, Report } from '../../../consensus/observer.js';
 import type { ChooseEvent, EraseEvent, ProposeEvent, RegisterEvent } from '../../../consensus/register/events.js';
 import { decodeState } from '../../../consensus/register/state.js';
+import type { Invariant, Observer, Report } from '../../../consensus/simulation-observer-types.js';
 
 /**
  * The Lineage invariant (Rystsov, CASPaxos, appendix A): of two chosen states of a key, the one at the higher ballot was derived from the
@@ -15,7 +15,10 @@ interface Key {
   readonly made: Map<number, number>;
   /** The chosen versions, in ascending ballot order. */
   readonly chosen: { readonly ballot: Ballot; readonly version: number }[];
-  /** Versions of erased tombstones, which may be followed by a state derived from an empty register. */
+  /**
+   * The versions of this key's deletion markers (tombstones) that acceptors have erased. The value after an erased tombstone may be derived
+   * from an empty register instead.
+   */
   readonly erased: Set<number>;
   /** The version proposed at each ballot. */
   readonly proposed: Map<string, number>;
@@ -29,44 +32,45 @@ class Lineage implements Observer {
 
   traced(_node: string, traced: TraceEvent): void {
     const event = traced as RegisterEvent;
-    if (event.event === 'propose') this.#proposed(event);
-    else if (event.event === 'choose') this.#chosen(event);
-    else if (event.event === 'erase') this.#erased(event);
+    if (event.event === 'propose') this.#onPropose(event);
+    else if (event.event === 'choose') this.#onChoose(event);
+    else if (event.event === 'erase') this.#onErase(event);
   }
 
-  #proposed({ key, ballot, from, state }: ProposeEvent): void {
-    const { made, proposed } = this.#key(key);
+  #onPropose({ key, ballot, from, state }: ProposeEvent): void {
+    const { made, proposed } = this.#stateOf(key);
     const { version } = decodeState(state);
     if (version !== from) made.set(version, from);
     proposed.set(formatBallot(ballot), version);
   }
 
-  #erased({ key, ballot }: EraseEvent): void {
-    const { erased, proposed } = this.#key(key);
+  #onErase({ key, ballot }: EraseEvent): void {
+    const { erased, proposed } = this.#stateOf(key);
     erased.add(proposed.get(formatBallot(ballot)) ?? 0);
   }
 
-  #chosen({ key, ballot, state }: ChooseEvent): void {
-    const known = this.#key(key);
+  #onChoose({ key, ballot, state }: ChooseEvent): void {
+    const keyState = this.#stateOf(key);
     const { version } = decodeState(state);
-    const at = known.chosen.findIndex((other) => compareBallots(other.ballot, ballot) > 0);
-    const above = at < 0 ? undefined : known.chosen[at];
-    const below = at < 0 ? known.chosen.at(-1) : known.chosen[at - 1];
-    if (below !== undefined && !descends(known, version, below.version)) this.#lost(key, ballot, version, below);
-    if (above !== undefined && !descends(known, above.version, version)) this.#lost(key, above.ballot, above.version, { ballot, version });
-    known.chosen.splice(at < 0 ? known.chosen.length : at, 0, { ballot, version });
+    const at = keyState.chosen.findIndex((other) => compareBallots(other.ballot, ballot) > 0);
+    const above = at < 0 ? undefined : keyState.chosen[at];
+    const below = at < 0 ? keyState.chosen.at(-1) : keyState.chosen[at - 1];
+    if (below !== undefined && !descends(keyState, version, below.version)) this.#reportBrokenLineage(key, ballot, version, below);
+    if (above !== undefined && !descends(keyState, above.version, version))
+      this.#reportBrokenLineage(key, above.ballot, above.version, { ballot, version });
+    keyState.chosen.splice(at < 0 ? keyState.chosen.length : at, 0, { ballot, version });
   }
 
-  #lost(key: string, ballot: Ballot, version: number, lower: { readonly ballot: Ballot; readonly version: number }): void {
+  #reportBrokenLineage(key: string, ballot: Ballot, version: number, lower: { readonly ballot: Ballot; readonly version: number }): void {
     this.report(
       `${JSON.stringify(key)} was chosen at version ${lower.version}, ballot ${formatBallot(lower.ballot)}, and then at version ${version}, ballot ${formatBallot(ballot)}, which does not derive from it`,
     );
   }
 
-  #key(key: string): Key {
-    let known = this.#keys.get(key);
-    if (known === undefined) this.#keys.set(key, (known = { made: new Map(), chosen: [], erased: new Set(), proposed: new Map() }));
-    return known;
+  #stateOf(key: string): Key {
+    let keyState = this.#keys.get(key);
+    if (keyState === undefined) this.#keys.set(key, (keyState = { made: new Map(), chosen: [], erased: new Set(), proposed: new Map() }));
+    return keyState;
   }
 }
 
@@ -76,8 +80,8 @@ const descends = ({ made, erased }: Key, version: number, ancestor: number): boo
     if (at === ancestor || ancestor === 0) return true;
     if (at < ancestor && at !== 0) return false;
     if (at !== 0) at = made.get(at) ?? 0;
-    // The state was derived from an empty register. Either the key was never written before, or an erased tombstone equals or descends from
-    // `ancestor`.
+    // The chain of versions has reached the empty register. `version` still descends from `ancestor` if the key was deleted in between: an
+    // erased deletion marker (tombstone) equals `ancestor` or descends from it.
     else {
       const tombstone = [...erased].filter((other) => other >= ancestor && (version === 0 || other < version));
       return tombstone.some(

@@ -1,8 +1,8 @@
 import type { TraceEvent } from '../../../actor/effect.js';
 import { formatBallot } from '../../../consensus/ballot.js';
-import type { Invariant, Observer, Report } from '../../../consensus/observer.js';
 import type { ProposeEvent, RegisterEvent, VoteEvent } from '../../../consensus/register/events.js';
-import { sameBytes } from '../../../encoding/bytes.js';
+import type { Invariant, Observer, Report } from '../../../consensus/simulation-observer-types.js';
+import { sameBytes } from '../../../encoding/byte-reader-writer.js';
 
 /**
  * The OneValuePerBallot invariant (Lamport, The Part-Time Parliament, §2.1) for registers: at each ballot, only one state of a key is

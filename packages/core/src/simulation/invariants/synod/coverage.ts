@@ -1,16 +1,16 @@
 import type { TraceEvent } from '../../../actor/effect.js';
 import { formatBallot } from '../../../consensus/ballot.js';
-import type { Coverage } from '../../../consensus/observer.js';
+import type { Coverage } from '../../../consensus/simulation-observer-types.js';
 import type { ChooseEvent, LeadEvent } from '../../../consensus/trace-events.js';
 import { eventCoverage } from '../ballots/event-coverage.js';
 
-/** One proposer preempts another. */
+/** Coverage goal: one proposer preempts another with a higher ballot. */
 const duel = eventCoverage('duel', 'preempted');
 
 /** A proposer proposes the value that it found in phase 1 instead of its own. */
 const voteAdopted = eventCoverage<LeadEvent>('vote adopted', 'lead', ({ adopted }) => adopted > 0);
 
-/** A value chosen at one ballot is chosen again at another. */
+/** Coverage goal: a value that was chosen at one ballot is chosen again at another. */
 const chosenAgain: Coverage = {
   name: 'chosen at another ballot',
   watch: (seen) => {

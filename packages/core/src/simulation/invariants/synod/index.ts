@@ -1,11 +1,11 @@
-import type { Invariant } from '../../../consensus/observer.js';
 import type { Quorums } from '../../../consensus/quorum.js';
-import { quorumsOf } from '../../../consensus/quorums/part.js';
+import { quorumsOf } from '../../../consensus/quorums/quorum-module.js';
+import type { Invariant } from '../../../consensus/simulation-observer-types.js';
 import type { Topology } from '../../../wiring/topology.js';
-import { ballotInvariants } from '../ballots/ballots.js';
-import { type DependentGroupOptions, restrictToGroup } from '../ballots/dependent-group.js';
+import { ballotInvariants } from '../ballots/ballot-invariants.js';
+import { type DependentGroupOptions, restrictToGroup } from '../ballots/inherited-membership-observer.js';
+import { evidence } from './acceptor-evidence.js';
 import { asSpecified } from './as-specified.js';
-import { evidence } from './evidence.js';
 import { oneDecision } from './one-decision.js';
 import { validity } from './validity.js';
 

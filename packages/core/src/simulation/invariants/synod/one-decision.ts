@@ -1,4 +1,4 @@
-import type { Invariant, Observer, Operation, Report } from '../../../consensus/observer.js';
+import type { Invariant, Observer, Operation, Report } from '../../../consensus/simulation-observer-types.js';
 
 /**
  * OneDecision (Lamport, Paxos Made Simple, §2.1: only a single value is chosen, and a process never learns that a value has been chosen
@@ -14,9 +14,11 @@ class OneDecision implements Observer {
   answered(operation: Operation): void {
     if (operation.outcome !== 'done') return;
     const first = (this.#first ??= operation);
-    if (shown(operation) !== shown(first))
-      this.report(`${first.id} received ${shown(first)} on ${first.node}, ${operation.id} ${shown(operation)} on ${operation.node}`);
+    if (formatResult(operation) !== formatResult(first))
+      this.report(
+        `${first.id} received ${formatResult(first)} on ${first.node}, ${operation.id} ${formatResult(operation)} on ${operation.node}`,
+      );
   }
 }
 
-const shown = ({ result }: Operation): string => JSON.stringify(result);
+const formatResult = ({ result }: Operation): string => JSON.stringify(result);

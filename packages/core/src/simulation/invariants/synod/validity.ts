@@ -1,5 +1,5 @@
 import type { TraceEvent } from '../../../actor/effect.js';
-import type { Invariant, Observer, Operation, Report } from '../../../consensus/observer.js';
+import type { Invariant, Observer, Operation, Report } from '../../../consensus/simulation-observer-types.js';
 import type { ConsensusEvent } from '../../../consensus/trace-events.js';
 import { digestBytes } from '../../../encoding/digest.js';
 import type { Entry } from '../../../replication/log/entry.js';
@@ -13,29 +13,30 @@ export const validity: Invariant = { name: 'Validity', watch: (report) => new Va
 class Validity implements Observer {
   readonly traces = ['request', 'propose', 'apply'];
   /** Digests of the values that clients submitted to their nodes. */
-  readonly #wanted = new Set<number>();
+  readonly #requestedDigests = new Set<number>();
   /** The values that clients proposed, as recorded in their operations (JSON). */
-  readonly #asked = new Set<string>();
+  readonly #proposedValues = new Set<string>();
 
   constructor(private readonly report: Report) {}
 
   traced(node: string, traced: TraceEvent): void {
     const event = traced as ConsensusEvent;
-    if (event.event === 'request') this.#wanted.add(digestBytes(event.payload));
+    if (event.event === 'request') this.#requestedDigests.add(digestBytes(event.payload));
     else if (event.event === 'propose') for (const entry of event.entries) this.#check(node, 'proposes', entry);
     else if (event.event === 'apply') this.#check(node, 'learns', event.entry);
   }
 
   invoked({ arg }: Operation): void {
-    if (arg !== undefined) this.#asked.add(JSON.stringify(arg));
+    if (arg !== undefined) this.#proposedValues.add(JSON.stringify(arg));
   }
 
   answered({ id, outcome, result }: Operation): void {
-    const told = JSON.stringify(result);
-    if (outcome === 'done' && !this.#asked.has(told)) this.report(`${id} received ${told}, which no client proposed`);
+    const received = JSON.stringify(result);
+    if (outcome === 'done' && !this.#proposedValues.has(received)) this.report(`${id} received ${received}, which no client proposed`);
   }
 
-  #check(node: string, does: string, { payload }: Entry): void {
-    if (!this.#wanted.has(digestBytes(payload))) this.report(`${node} ${does} a value of ${payload.length} bytes that no client requested`);
+  #check(node: string, verb: string, { payload }: Entry): void {
+    if (!this.#requestedDigests.has(digestBytes(payload)))
+      this.report(`${node} ${verb} a value of ${payload.length} bytes that no client requested`);
   }
 }

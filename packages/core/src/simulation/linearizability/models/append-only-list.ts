@@ -1,4 +1,4 @@
-import type { Invocation } from '../history.js';
+import type { Invocation } from '../history-format.js';
 import { type Model, unknownInvocation } from '../model.js';
 
 /** An operation on a list. `key` names the list; without it there is a single list. `arg` is the value to append. */
@@ -12,14 +12,14 @@ export type ListInvocation =
  */
 export const appendOnlyList = (): Model<number, ListInvocation, number> => ({
   initial: 0,
-  step: (length, asked) => {
-    switch (asked.op) {
+  step: (length, invocation) => {
+    switch (invocation.op) {
       case 'append':
         return { state: length + 1, result: length };
       case 'length':
         return { state: length, result: length };
       default:
-        throw unknownInvocation('an append-only list', asked as Invocation, ['append', 'length']);
+        throw unknownInvocation('an append-only list', invocation as Invocation, ['append', 'length']);
     }
   },
   readOnly: ({ op }) => op === 'length',

@@ -1,4 +1,4 @@
-import type { Invocation } from '../history.js';
+import type { Invocation } from '../history-format.js';
 import { type Model, type Step, unknownInvocation } from '../model.js';
 
 /** A Redis string command. Keys and values have one character per byte, so that APPEND returns the same length as in Redis. */
@@ -7,7 +7,7 @@ export type KeyValueCommand =
   | { readonly op: 'SET'; readonly key: string; readonly arg: string }
   | { readonly op: 'INCR'; readonly key: string }
   | { readonly op: 'APPEND'; readonly key: string; readonly arg: string }
-  /** `arg` holds the keys. */
+  /** The Redis commands DEL and MGET take several keys, which `arg` lists. */
   | { readonly op: 'DEL'; readonly arg: readonly string[] }
   | { readonly op: 'MGET'; readonly arg: readonly string[] }
   /** `arg` holds key-value pairs. If a key appears twice, the last value wins. */
@@ -32,31 +32,31 @@ const COMMANDS = ['GET', 'SET', 'INCR', 'APPEND', 'DEL', 'MGET', 'MSET', 'FLUSHA
 const NOT_AN_INTEGER = { error: 'ERR value is not an integer or out of range' };
 const OVERFLOW = { error: 'ERR increment or decrement would overflow' };
 
-const step = (store: Store, asked: KeyValueInvocation): Step<Store, KeyValueResult> => {
-  switch (asked.op) {
+const step = (store: Store, invocation: KeyValueInvocation): Step<Store, KeyValueResult> => {
+  switch (invocation.op) {
     case 'GET':
-      return { state: store, result: store.get(asked.key) ?? null };
+      return { state: store, result: store.get(invocation.key) ?? null };
     case 'SET':
-      return { state: new Map([...store, [asked.key, asked.arg]]), result: 'OK' };
+      return { state: new Map([...store, [invocation.key, invocation.arg]]), result: 'OK' };
     case 'INCR':
-      return increment(store, asked.key);
+      return increment(store, invocation.key);
     case 'APPEND': {
-      const value = (store.get(asked.key) ?? '') + asked.arg;
-      return { state: new Map([...store, [asked.key, value]]), result: value.length };
+      const value = (store.get(invocation.key) ?? '') + invocation.arg;
+      return { state: new Map([...store, [invocation.key, value]]), result: value.length };
     }
     case 'DEL': {
-      const state = new Map([...store].filter(([key]) => !asked.arg.includes(key)));
+      const state = new Map([...store].filter(([key]) => !invocation.arg.includes(key)));
       return { state, result: store.size - state.size };
     }
     case 'MGET':
-      return { state: store, result: asked.arg.map((key) => store.get(key) ?? null) };
+      return { state: store, result: invocation.arg.map((key) => store.get(key) ?? null) };
     case 'MSET':
-      return { state: new Map([...store, ...asked.arg]), result: 'OK' };
+      return { state: new Map([...store, ...invocation.arg]), result: 'OK' };
     case 'FLUSHALL':
       return { state: new Map(), result: 'OK' };
     case 'MULTI': {
       let state = store;
-      const results = asked.arg.map((command) => {
+      const results = invocation.arg.map((command) => {
         const next = step(state, command);
         state = next.state;
         return next.result;
@@ -64,7 +64,7 @@ const step = (store: Store, asked: KeyValueInvocation): Step<Store, KeyValueResu
       return { state, result: results };
     }
     default:
-      throw unknownInvocation('a key-value store', asked as Invocation, COMMANDS);
+      throw unknownInvocation('a key-value store', invocation as Invocation, COMMANDS);
   }
 };
 
@@ -79,27 +79,27 @@ const increment = (store: Store, key: string): Step<Store, KeyValueResult> => {
   return { state: new Map([...store, [key, String(sum)]]), result: exact ? Number(sum) : String(sum) };
 };
 
-const readOnly = (asked: KeyValueInvocation): boolean =>
-  asked.op === 'MULTI' ? asked.arg.every(readOnly) : asked.op === 'GET' || asked.op === 'MGET';
+const readOnly = (invocation: KeyValueInvocation): boolean =>
+  invocation.op === 'MULTI' ? invocation.arg.every(readOnly) : invocation.op === 'GET' || invocation.op === 'MGET';
 
-const partition = (asked: KeyValueInvocation): string | undefined => {
-  const [key, ...others] = new Set(keysOf(asked));
+const partition = (invocation: KeyValueInvocation): string | undefined => {
+  const [key, ...others] = new Set(keysOf(invocation));
   return others.length === 0 ? key : undefined;
 };
 
 /** Returns the keys that an invocation touches, or an empty list if it touches all keys. */
-const keysOf = (asked: KeyValueInvocation): readonly string[] => {
-  switch (asked.op) {
+const keysOf = (invocation: KeyValueInvocation): readonly string[] => {
+  switch (invocation.op) {
     case 'DEL':
     case 'MGET':
-      return asked.arg;
+      return invocation.arg;
     case 'MSET':
-      return asked.arg.map(([key]) => key);
+      return invocation.arg.map(([key]) => key);
     case 'MULTI':
-      return asked.arg.some(({ op }) => op === 'FLUSHALL') ? [] : asked.arg.flatMap(keysOf);
+      return invocation.arg.some(({ op }) => op === 'FLUSHALL') ? [] : invocation.arg.flatMap(keysOf);
     case 'FLUSHALL':
       return [];
     default:
-      return [asked.key];
+      return [invocation.key];
   }
 };

@@ -1,5 +1,5 @@
 import { canonicalText } from '../canonical-text.js';
-import type { Invocation } from '../history.js';
+import type { Invocation } from '../history-format.js';
 import { type Model, type Step, unknownInvocation } from '../model.js';
 
 /** An operation on a register. `key` names the register; without it there is a single register. */
@@ -15,19 +15,19 @@ export type RegisterResult<Value> = Value | boolean | null;
 /** Model of registers that all start with `initial`. Values must be plain data. */
 export const register = <Value>(initial: Value): Model<Value, RegisterInvocation<Value>, RegisterResult<Value>> => ({
   initial,
-  step: (value, asked): Step<Value, RegisterResult<Value>> => {
-    switch (asked.op) {
+  step: (value, invocation): Step<Value, RegisterResult<Value>> => {
+    switch (invocation.op) {
       case 'read':
         return { state: value, result: value };
       case 'write':
-        return { state: asked.arg, result: null };
+        return { state: invocation.arg, result: null };
       case 'cas': {
-        const [from, to] = asked.arg;
+        const [from, to] = invocation.arg;
         const same = canonicalText(value) === canonicalText(from);
         return { state: same ? to : value, result: same };
       }
       default:
-        throw unknownInvocation('a register', asked as Invocation, ['read', 'write', 'cas']);
+        throw unknownInvocation('a register', invocation as Invocation, ['read', 'write', 'cas']);
     }
   },
   readOnly: ({ op }) => op === 'read',

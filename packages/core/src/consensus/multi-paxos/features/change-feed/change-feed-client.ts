@@ -11,33 +11,36 @@ import {
   type Position,
   readBeginOption,
   readPosition,
-} from '../../../../replication/changes.js';
-import { QueryError } from '../../../../replication/client.js';
-import { type Outcome, readResults } from '../../../../replication/log/batch.js';
-import type { ExecutedBatch } from '../../../../replication/log/executed-batches.js';
-import { decodeBatches } from '../../../../replication/log/executed-batches.js';
+} from '../../../../replication/change-feed-types.js';
+import { QueryError } from '../../../../replication/client-types-and-errors.js';
+import { type Outcome, readResults } from '../../../../replication/log/batch-encoding.js';
+import type { ExecutedBatch } from '../../../../replication/log/executed-batch-codec.js';
+import { decodeBatches } from '../../../../replication/log/executed-batch-codec.js';
 import type { Replica } from '../../../../replication/replica.js';
 import type { StateMachineCodecs } from '../../../../replication/state-machine.js';
 import { hasResult, outcomeFor, resultIn } from '../../../../replication/values/lossless-results.js';
-import type { GivesState } from '../../../../wiring/gives-state.js';
 import type { ClientPort } from '../../../../wiring/protocol.js';
+import type { GivesState } from '../../../../wiring/snapshot-stream-interface.js';
 import { ChunkAssembler } from '../../../state-transfer/fragments.js';
 import type { ChangePage, ChangesRead, ReadChanges } from '../../messages.js';
-import { ChangeFeedCursor } from './cursors.js';
-import { type ReadCursorPort, ReadCursors } from './read-cursors.js';
+import { type ReadCursorPort, ReadCursors } from './client-read-cursors.js';
+import { ChangeFeedCursor } from './cursor-types.js';
 
 /** The node interface that `ChangeFeedClient` needs. */
 type ChangeFeedPort = ReadCursorPort<ReadChanges> & Pick<ClientPort, 'logs'>;
 
-/** The means to decode commands and results, and to restore the state if changes have been evicted. */
+/**
+ * What a change feed needs to decode commands and results, and to load a snapshot of the state if the requested changes are no longer
+ * stored.
+ */
 export interface ChangeDecoder {
   readonly codecs: StateMachineCodecs;
   readonly batches: CommandBatches;
-  /** Creates an empty replica. Absent if the state machine's part cannot create a second instance. */
+  /** Creates an empty replica into which a snapshot can be loaded. Absent if the state machine cannot be instantiated a second time. */
   readonly newReplica?: (() => Replica) | undefined;
 }
 
-/** The other group operations that a change reader needs. */
+/** What a change-feed reader needs from its group besides the changes: reading the whole state, and finding where the log ends. */
 interface GroupOperations extends Pick<GivesState, 'state'> {
   /** Resolves with the end of the log. Everything acknowledged to any client before the call is below it. */
   end(): Promise<number>;
@@ -50,7 +53,7 @@ interface GroupOperations extends Pick<GivesState, 'state'> {
 
 type ChangeFeedItem = Change | ChangedState;
 
-/** A slot that no log reaches. A request for it returns an empty page after a delay. */
+/** A slot that no log reaches. A request for it returns an empty page after the long-poll timeout, which `#awaitLogIds` uses as a pause. */
 const UNREACHABLE_SLOT = Number.MAX_SAFE_INTEGER;
 
 /**
@@ -62,7 +65,7 @@ export class ChangeFeedClient {
 
   constructor(
     private readonly changeFeedPort: ChangeFeedPort,
-    private readonly reads: ChangeDecoder,
+    private readonly decoder: ChangeDecoder,
     private readonly groupOperations: GroupOperations,
   ) {
     this.#readCursors = new ReadCursors(changeFeedPort);
@@ -73,12 +76,12 @@ export class ChangeFeedClient {
     const { after, begin } = checkedOptions(options);
     const from = after === undefined ? readBeginOption(begin) : readPosition(after);
     const reading = new ChangeFeedCursor();
-    const told = this.#read(reading, from);
+    const iterator = this.#read(reading, from);
     const changes: Changes = {
-      next: () => told.next(),
+      next: () => iterator.next(),
       return: () => {
-        this.#end(reading);
-        return told.return();
+        this.#closeCursor(reading);
+        return iterator.return();
       },
       [Symbol.asyncIterator]: () => changes,
     };
@@ -86,7 +89,7 @@ export class ChangeFeedClient {
   }
 
   /** Passes the proposer's reply to its reader. */
-  told({ reading, found }: ChangesRead): void {
+  onResponse({ reading, found }: ChangesRead): void {
     reading.settle?.resolve(found);
   }
 
@@ -100,41 +103,44 @@ export class ChangeFeedClient {
     from: Position | ReturnType<typeof readBeginOption>,
   ): AsyncGenerator<ChangeFeedItem, void, undefined> {
     try {
-      const [log, ...former] = await this.#logs(reading);
+      const [log, ...former] = await this.#awaitLogIds(reading);
       if (log === undefined) return;
-      const isGiven = typeof from === 'object';
-      if (isGiven && from.log !== log && !former.includes(from.log)) throw otherLog(from.log, log);
-      let commandBoundary: CommandBoundary = isGiven ? from : { slot: from === 'first' ? 0 : await this.groupOperations.end(), index: 0 };
-      let isChecked = !isGiven;
+      const hasPosition = typeof from === 'object';
+      if (hasPosition && from.log !== log && !former.includes(from.log)) throw otherLogError(from.log, log);
+      let commandBoundary: CommandBoundary = hasPosition
+        ? from
+        : { slot: from === 'first' ? 0 : await this.groupOperations.end(), index: 0 };
+      let isChecked = !hasPosition;
       let wantsState = from === 'state';
       for (;;) {
-        const found = wantsState ? 'forgotten' : await this.#ask(reading, commandBoundary.slot);
+        const found = wantsState ? 'forgotten' : await this.#fetchPage(reading, commandBoundary.slot);
         if (found === undefined || reading.isOver) return;
         if (found === 'forgotten') {
           wantsState = false;
-          const state = await this.#state(reading, log, commandBoundary.index > 0 ? commandBoundary.slot + 1 : commandBoundary.slot);
+          const state = await this.#fetchState(reading, log, commandBoundary.index > 0 ? commandBoundary.slot + 1 : commandBoundary.slot);
           if (state === undefined) return;
           commandBoundary = { slot: state.index + 1, index: 0 };
           yield state;
           continue;
         }
-        // Either this learner lags or the position is wrong, so check it against the log.
+        // The reader's position is beyond the log of the learner that replied. Either that learner lags or the position is invalid, so
+        // check whether the group's log reaches the position.
         if (!isChecked && found.end < commandBoundary.slot) isChecked = await this.#reaches(commandBoundary.slot);
         for (const batch of decodeBatches(found.bytes))
           yield* this.#changesIn(batch, log, batch.slot === commandBoundary.slot ? commandBoundary.index : 0);
         if (found.next > commandBoundary.slot) commandBoundary = { slot: found.next, index: 0 };
       }
     } finally {
-      this.#end(reading);
+      this.#closeCursor(reading);
     }
   }
 
   /** Yields the changes of a batch, starting at command number `first`. */
   *#changesIn({ slot, time, commands: bytes, results }: ExecutedBatch, log: string, first: number): Generator<Change> {
-    const { codecs, batches } = this.reads;
+    const { codecs, batches } = this.decoder;
     const read = readResults(results);
     const outcomes = 'outcomes' in read ? read.outcomes.map((outcome) => outcomeFor(codecs.result, outcome)) : undefined;
-    // Skip a batch that every replica refused, because it may not be decodable here either.
+    // Skip a batch whose commands were all refused and had no effect. Its payload may be undecodable, here as on the replicas.
     if (outcomes?.every(isRefused)) return;
     const commands = batches.commands.decodeAll(bytes);
     const values =
@@ -145,30 +151,37 @@ export class ChangeFeedClient {
     for (let i = first; i <= last; i++) {
       const outcome = outcomes?.[i];
       if (outcome !== undefined && isRefused(outcome)) continue;
-      // The position after the last command is the start of the next slot, because this slot may be evicted by then.
+      // After a batch's last command, point the resume position at the next slot: learners may have discarded this one when the reader
+      // resumes.
       const position = formatPosition(log, i < last ? { slot, index: i + 1 } : { slot: slot + 1, index: 0 });
       yield { command: commands[i], result: values?.[i], position, index: slot, time };
     }
   }
 
-  /** Resolves with the log's identifiers once they are known, or with none if the reader ends first. */
-  async #logs(reading: ChangeFeedCursor): Promise<readonly string[]> {
+  /**
+   * Resolves with the ids that change-feed positions use for this log, current one first, once they are known. Resolves with an empty list
+   * if the reader ends first.
+   */
+  async #awaitLogIds(reading: ChangeFeedCursor): Promise<readonly string[]> {
     for (;;) {
       const logs = this.changeFeedPort.logs === undefined ? ['log'] : this.changeFeedPort.logs();
-      if (logs.length > 0 || (await this.#ask(reading, UNREACHABLE_SLOT)) === undefined) return logs;
+      if (logs.length > 0 || (await this.#fetchPage(reading, UNREACHABLE_SLOT)) === undefined) return logs;
     }
   }
 
   /** Fetches the page of batches executed from `slot` on. Undefined if the reader has ended. */
-  async #ask(reading: ChangeFeedCursor, slot: number): Promise<ChangePage | 'forgotten' | undefined> {
-    const found = await this.#readCursors.ask(reading, { kind: 'readChanges', reading, slot }, 'soon');
+  async #fetchPage(reading: ChangeFeedCursor, slot: number): Promise<ChangePage | 'forgotten' | undefined> {
+    const found = await this.#readCursors.request(reading, { kind: 'readChanges', reading, slot }, 'soon');
     if (found === 'silent') throw noReplyError();
     return found;
   }
 
-  /** Fetches the state after slot `atLeast - 1` or a later one. Undefined if the reader has ended. */
-  async #state(reading: ChangeFeedCursor, log: string, atLeast: number): Promise<ChangedState | undefined> {
-    const { codecs, newReplica } = this.reads;
+  /**
+   * Fetches a snapshot of the state that includes all slots below `atLeast`, as the feed's starting point or in place of changes that are
+   * no longer stored. Undefined if the reader has ended.
+   */
+  async #fetchState(reading: ChangeFeedCursor, log: string, atLeast: number): Promise<ChangedState | undefined> {
+    const { codecs, newReplica } = this.decoder;
     if (newReplica === undefined)
       throw new RefusedError(
         'CHANGES_FORGOTTEN',
@@ -179,12 +192,12 @@ export class ChangeFeedClient {
     const chunkAssembler = new ChunkAssembler();
     for await (const fragment of this.groupOperations.state(atLeast)) {
       if (reading.isOver) return undefined;
-      const piece = chunkAssembler.add(fragment);
-      if (piece !== undefined) restoring.add(piece);
+      const chunk = chunkAssembler.add(fragment);
+      if (chunk !== undefined) restoring.add(chunk);
     }
     restoring.finish();
-    const query = (asked: unknown): unknown => {
-      const answer = outcomeFor(codecs.answer, replica.query(codecs.query.encode(asked)));
+    const query = (request: unknown): unknown => {
+      const answer = outcomeFor(codecs.answer, replica.query(codecs.query.encode(request)));
       if (hasResult(answer)) return resultIn(answer, codecs.answer);
       throw new QueryError(utf8.decode(answer.bytes));
     };
@@ -206,14 +219,14 @@ export class ChangeFeedClient {
     }
   }
 
-  #end(reading: ChangeFeedCursor): void {
+  #closeCursor(reading: ChangeFeedCursor): void {
     this.#readCursors.leave(reading, { kind: 'readChanges', reading, slot: undefined });
   }
 }
 
 const utf8 = new TextDecoder();
 
-/** Returns true if the command had no effect. */
+/** Returns true if the outcome shows that the command failed and had no effect, as opposed to succeeding with its result withheld. */
 const isRefused = ({ ok, withheld }: Outcome): boolean => !ok && withheld === undefined;
 
 const noReplyError = (): RefusedError =>
@@ -222,7 +235,7 @@ const noReplyError = (): RefusedError =>
     'no replica responded to the request for changes: the replicas are down, unreachable, or run an older version of Synod without a change feed. Resume from the last position later',
   );
 
-const otherLog = (given: string, log: string): RefusedError =>
+const otherLogError = (given: string, log: string): RefusedError =>
   new RefusedError(
     'OTHER_LOG',
     `the position belongs to ${given}, but this is ${log}: it comes from another group or cluster, or from before a restore from backup. Omit the position to start over`,

@@ -1,11 +1,11 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { Address } from '../../../../actor/address.js';
 import type { Effects } from '../../../../actor/effect.js';
-import type { Role } from '../../../../actor/react.js';
-import { encodeBatches } from '../../../../replication/log/executed-batches.js';
+import type { Role } from '../../../../actor/role-to-actor.js';
+import { encodeBatches } from '../../../../replication/log/executed-batch-codec.js';
 import type { Replica } from '../../../../replication/replica.js';
+import { MESSAGE_CHUNK_BYTES } from '../../message-size-limits.js';
 import type { ExecutedRequest, MoreExecuted, MultiPaxosMessage, NothingTimer } from '../../messages.js';
-import { MESSAGE_CHUNK_BYTES } from '../../sizes.js';
 
 /** Max time in ms that a long poll is held. The reader then gets an empty page, which shows that this learner is alive. */
 export const LONG_POLL_TIMEOUT_MS = 1000;
@@ -13,7 +13,7 @@ export const LONG_POLL_TIMEOUT_MS = 1000;
 const MAX_WAITING_READERS = 10_000;
 
 interface PendingPoll {
-  readonly asker: Address;
+  readonly sender: Address;
   readonly request: ExecutedRequest;
   readonly since: number;
 }
@@ -32,27 +32,27 @@ export class ChangeFeedServer implements Role<ExecutedRequest | MoreExecuted | N
     private readonly replica: Pick<Replica, 'next' | 'changes' | 'isInDoubt'>,
   ) {}
 
-  executedRequest(request: ExecutedRequest, asker: Address): void {
+  executedRequest(request: ExecutedRequest, sender: Address): void {
     // Ignore the request while this replica may have diverged. The reader retries, here or elsewhere.
     if (this.replica.isInDoubt) return;
-    const key = `${asker.node} ${request.reader}`;
+    const key = `${sender.node} ${request.reader}`;
     this.#waiting.delete(key);
-    if (!this.#mustWait(request) || this.#waiting.size >= MAX_WAITING_READERS) return this.#tell(request, asker);
-    this.#waiting.set(key, { asker, request, since: this.context.now() });
+    if (!this.#mustWait(request) || this.#waiting.size >= MAX_WAITING_READERS) return this.#sendPage(request, sender);
+    this.#waiting.set(key, { sender, request, since: this.context.now() });
     if (this.#waiting.size > 1) return;
     this.#watch();
     this.effects.startTimer('nothing', LONG_POLL_TIMEOUT_MS, { kind: 'nothingTimer' });
   }
 
   moreExecuted(): void {
-    this.#answer(({ request }) => !this.#mustWait(request));
-    // Keep watching for the readers that are ahead of this learner.
+    this.#answerDuePolls(({ request }) => !this.#mustWait(request));
+    // Readers that are ahead of this learner are still waiting, so subscribe to the next executed batch too.
     if (this.#waiting.size > 0) this.#watch();
   }
 
   nothingTimer(): void {
     const latest = this.context.now() - LONG_POLL_TIMEOUT_MS / 2;
-    this.#answer(({ since }) => since <= latest);
+    this.#answerDuePolls(({ since }) => since <= latest);
     if (this.#waiting.size > 0) this.effects.startTimer('nothing', LONG_POLL_TIMEOUT_MS / 2, { kind: 'nothingTimer' });
   }
 
@@ -62,28 +62,28 @@ export class ChangeFeedServer implements Role<ExecutedRequest | MoreExecuted | N
   }
 
   #watch(): void {
-    this.replica.changes.whenMore(() => this.effects.send(this.context.self, { kind: 'moreExecuted' }));
+    this.replica.changes.onNextBatch(() => this.effects.send(this.context.self, { kind: 'moreExecuted' }));
   }
 
-  #answer(isDue: (pendingPoll: PendingPoll) => boolean): void {
+  #answerDuePolls(isDue: (pendingPoll: PendingPoll) => boolean): void {
     if (this.replica.isInDoubt) return;
     for (const [key, pendingPoll] of this.#waiting) {
       if (!isDue(pendingPoll)) continue;
       this.#waiting.delete(key);
-      this.#tell(pendingPoll.request, pendingPoll.asker);
+      this.#sendPage(pendingPoll.request, pendingPoll.sender);
     }
   }
 
-  #tell({ reader, slot, at }: ExecutedRequest, asker: Address): void {
+  #sendPage({ reader, slot, at }: ExecutedRequest, sender: Address): void {
     const { changes, next: end } = this.replica;
     const { first } = changes;
     const batches = slot < first ? [] : changes.from(slot, MESSAGE_CHUNK_BYTES);
     const last = batches.at(-1)?.slot;
-    // A reader that has the last batch is up to date, even if later slots executed nothing.
+    // If the page includes the newest batch, move the reader to the end of the executed log, past any later slots that hold no commands.
     const hasMore = last !== undefined && last !== changes.last;
     const next = hasMore ? last + 1 : Math.max(slot, end);
     const page = encodeBatches(batches);
     const bytes = page.subarray(at, at + MESSAGE_CHUNK_BYTES);
-    this.effects.send(asker, { kind: 'executed', reader, slot, at, size: page.length, first, next, end, bytes });
+    this.effects.send(sender, { kind: 'executed', reader, slot, at, size: page.length, first, next, end, bytes });
   }
 }

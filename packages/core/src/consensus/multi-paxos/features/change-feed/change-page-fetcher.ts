@@ -1,12 +1,12 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { Address } from '../../../../actor/address.js';
 import type { Effects } from '../../../../actor/effect.js';
-import type { Role } from '../../../../actor/react.js';
+import type { Role } from '../../../../actor/role-to-actor.js';
 import { concatBytes } from '../../../../encoding/concat-bytes.js';
 import type { ChangesRead, Executed, FollowTimer, MultiPaxosMessage, ReadChanges } from '../../messages.js';
-import type { Placement } from '../../placement.js';
+import type { Placement } from '../../role-placement.js';
 import { LONG_POLL_TIMEOUT_MS } from './change-feed-server.js';
-import type { ChangeFeedCursor } from './cursors.js';
+import type { ChangeFeedCursor } from './cursor-types.js';
 
 /** Time in ms without a reply from any learner after which a read fails. */
 const READ_TIMEOUT_MS = 30_000;
@@ -17,14 +17,16 @@ interface PageRequest {
   readonly reading: ChangeFeedCursor;
   readonly slot: number;
   parts: readonly Uint8Array[];
-  /** Number of bytes received so far in `parts`. */
+  /** Number of bytes of the change-feed page received so far, which is the offset of its next part. */
   at: number;
-  /** The learner being asked (`donor`), and when the request was sent (`askedAt`). */
+  /** The node whose learner is being asked for the page. */
   donor: string;
+  /** When the request was last sent. */
   askedAt: number;
   readonly begun: number;
-  /** The learners that have evicted these changes (`forgetful`), and the ones that did not reply (`silent`). */
-  readonly forgetful: Set<string>;
+  /** The learners that no longer store the requested changes. */
+  readonly evicted: Set<string>;
+  /** The learners that did not reply to this request in time. */
   readonly silent: Set<string>;
 }
 
@@ -33,107 +35,109 @@ interface PageRequest {
  * still has them.
  */
 export class ChangePageFetcher implements Role<ReadChanges | Executed | FollowTimer> {
-  readonly #asked = new Map<number, PageRequest>();
+  readonly #requests = new Map<number, PageRequest>();
   /**
-   * For each reader, the id by which learners know it, and the learner that served it last. A weak map, because a reader that leaves while
-   * this node is overloaded cannot announce it.
+   * For each change-feed reader, the id by which learners know it, and the learner to ask next. A weak map, so that the entry is freed even
+   * if a reader's closing message is dropped because this node is overloaded.
    */
   readonly #readers = new WeakMap<ChangeFeedCursor, { readonly id: number; donor: string | undefined }>();
-  #looking = false;
+  #isTimerRunning = false;
 
-  /** `retry` is the time in ms within which a learner with data should reply. */
+  /** `retryMs` is the time in ms within which a learner that has changes to send should answer a page request. */
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
     private readonly placement: Pick<Placement, 'learners'>,
-    private readonly retry: number,
+    private readonly retryMs: number,
   ) {}
 
   readChanges({ reading, slot }: ReadChanges): void {
     let reader = this.#readers.get(reading);
     if (slot === undefined) {
-      if (reader !== undefined) this.#asked.delete(reader.id);
+      if (reader !== undefined) this.#requests.delete(reader.id);
       this.#readers.delete(reading);
       return;
     }
     if (reader === undefined) this.#readers.set(reading, (reader = { id: this.context.random.uint32(), donor: undefined }));
-    const begun = this.context.now();
+    const startedAt = this.context.now();
     const { id } = reader;
-    const asked: PageRequest = {
-      ...{ id, reading, slot, parts: [], at: 0, donor: '', askedAt: begun, begun },
-      ...{ forgetful: new Set<string>(), silent: new Set<string>() },
+    const request: PageRequest = {
+      ...{ id, reading, slot, parts: [], at: 0, donor: '', askedAt: startedAt, begun: startedAt },
+      ...{ evicted: new Set<string>(), silent: new Set<string>() },
     };
-    this.#asked.set(id, asked);
-    this.#askAny(asked, reader.donor);
+    this.#requests.set(id, request);
+    this.#requestFromAny(request, reader.donor);
   }
 
   executed({ reader, slot, at, size, first, next, end, bytes }: Executed, { node }: Address): void {
-    const asked = this.#asked.get(reader);
-    if (asked?.slot !== slot || asked.donor !== node || asked.at !== at) return;
+    const request = this.#requests.get(reader);
+    if (request?.slot !== slot || request.donor !== node || request.at !== at) return;
     if (first > slot) {
-      asked.forgetful.add(node);
-      return this.#askAny(asked);
+      request.evicted.add(node);
+      return this.#requestFromAny(request);
     }
-    asked.parts = [...asked.parts, bytes];
-    asked.at += bytes.length;
-    if (asked.at < size) return this.#ask(asked, node);
+    request.parts = [...request.parts, bytes];
+    request.at += bytes.length;
+    if (request.at < size) return this.#sendRequest(request, node);
     // After an empty page from a remote learner, try another: that one may be cut off and lagging.
     const isUseful = next > slot || node === this.context.self.node;
-    const known = this.#readers.get(asked.reading);
-    if (known !== undefined) known.donor = isUseful ? node : this.#after(node);
-    this.#tell(asked, { next, end, bytes: concatBytes(asked.parts) });
+    const readerState = this.#readers.get(request.reading);
+    if (readerState !== undefined) readerState.donor = isUseful ? node : this.#nextLearner(node);
+    this.#finish(request, { next, end, bytes: concatBytes(request.parts) });
   }
 
   followTimer(): void {
-    this.#looking = false;
+    this.#isTimerRunning = false;
     const now = this.context.now();
-    for (const asked of this.#asked.values()) {
-      if (now < asked.askedAt + LONG_POLL_TIMEOUT_MS + 2 * this.retry) continue;
-      if (now >= asked.begun + READ_TIMEOUT_MS) {
-        this.#tell(asked, 'silent');
+    for (const request of this.#requests.values()) {
+      if (now < request.askedAt + LONG_POLL_TIMEOUT_MS + 2 * this.retryMs) continue;
+      if (now >= request.begun + READ_TIMEOUT_MS) {
+        this.#finish(request, 'silent');
         continue;
       }
-      asked.silent.add(asked.donor);
-      this.#askAny(asked);
+      request.silent.add(request.donor);
+      this.#requestFromAny(request);
     }
-    this.#lookLater();
+    this.#armTimer();
   }
 
-  /** Asks a learner that has not failed this request yet, preferring `first`, which defaults to this node. */
-  #askAny(asked: PageRequest, first = this.context.self.node): void {
-    const { forgetful, silent } = asked;
+  /**
+   * Sends the page request to a learner that has neither discarded the changes nor timed out, preferring `first` (by default this node).
+   */
+  #requestFromAny(request: PageRequest, first = this.context.self.node): void {
+    const { evicted, silent } = request;
     const { learners } = this.placement;
-    const left = learners.filter((node) => !forgetful.has(node) && !silent.has(node));
-    if (left.length === 0 && forgetful.size > 0) return this.#tell(asked, 'forgotten');
+    const left = learners.filter((node) => !evicted.has(node) && !silent.has(node));
+    if (left.length === 0 && evicted.size > 0) return this.#finish(request, 'forgotten');
     if (left.length === 0) silent.clear();
-    const among = left.length === 0 ? learners : left;
-    const preferred = among.includes(first) ? first : among[asked.id % among.length];
-    asked.parts = [];
-    asked.at = 0;
-    if (preferred !== undefined) this.#ask(asked, preferred);
-    this.#lookLater();
+    const candidates = left.length === 0 ? learners : left;
+    const preferred = candidates.includes(first) ? first : candidates[request.id % candidates.length];
+    request.parts = [];
+    request.at = 0;
+    if (preferred !== undefined) this.#sendRequest(request, preferred);
+    this.#armTimer();
   }
 
-  #ask(asked: PageRequest, donor: string): void {
-    asked.donor = donor;
-    asked.askedAt = this.context.now();
-    const { id: reader, slot, at } = asked;
+  #sendRequest(request: PageRequest, donor: string): void {
+    request.donor = donor;
+    request.askedAt = this.context.now();
+    const { id: reader, slot, at } = request;
     this.effects.send(this.context.address('learner', donor), { kind: 'executedRequest', reader, slot, at });
   }
 
-  #after(node: string): string | undefined {
+  #nextLearner(node: string): string | undefined {
     const { learners } = this.placement;
     return learners[(learners.indexOf(node) + 1) % learners.length];
   }
 
-  #tell(asked: PageRequest, found: ChangesRead['found']): void {
-    this.#asked.delete(asked.id);
-    this.effects.send(this.context.address('client'), { kind: 'changesRead', reading: asked.reading, found });
+  #finish(request: PageRequest, found: ChangesRead['found']): void {
+    this.#requests.delete(request.id);
+    this.effects.send(this.context.address('client'), { kind: 'changesRead', reading: request.reading, found });
   }
 
-  #lookLater(): void {
-    if (this.#looking || this.#asked.size === 0) return;
-    this.#looking = true;
+  #armTimer(): void {
+    if (this.#isTimerRunning || this.#requests.size === 0) return;
+    this.#isTimerRunning = true;
     this.effects.startTimer('follow', LONG_POLL_TIMEOUT_MS, { kind: 'followTimer' });
   }
 }

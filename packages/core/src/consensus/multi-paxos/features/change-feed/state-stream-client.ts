@@ -1,17 +1,17 @@
 import { OverloadedError, RefusedError, StoppedError } from '../../../../errors.js';
 import { snapshotPositionOf } from '../../../../replication/log/snapshot-header.js';
-import type { StateFragment } from '../../../../wiring/gives-state.js';
-import type { Settle } from '../../../calls/settle.js';
+import type { StateFragment } from '../../../../wiring/snapshot-stream-interface.js';
+import type { Settle } from '../../../calls/call-completion.js';
 import type { ReadOn, ReadSoFar, SnapshotFragment } from '../../messages.js';
-import { StateCursor } from './cursors.js';
-import { type ReadCursorPort, ReadCursors } from './read-cursors.js';
+import { type ReadCursorPort, ReadCursors } from './client-read-cursors.js';
+import { StateCursor } from './cursor-types.js';
 
 /** Max number of fragments read per event-loop iteration. */
 const MAX_FRAGMENTS_PER_ITERATION = 4;
 
 /**
- * Resolves once the linearizable query that `ask` makes is answered. Any answer will do, even an error that the query is not understood:
- * the client's position is then as high as a read must see.
+ * Waits for a linearizable query, which `ask` makes, only to bring the client's log position up to date. Any answer does that, even an
+ * error that the query is not understood. Rejects only if the query was refused or the node has stopped.
  */
 export const awaitReadBarrier = (ask: (settle: Settle) => void): Promise<void> =>
   new Promise((resolve, reject) => {
@@ -23,8 +23,8 @@ export const awaitReadBarrier = (ask: (settle: Settle) => void): Promise<void> =
 export class StateStreamClient {
   readonly #readCursors: ReadCursors<ReadOn, ReadSoFar['found']>;
 
-  constructor(door: ReadCursorPort<ReadOn>) {
-    this.#readCursors = new ReadCursors(door);
+  constructor(port: ReadCursorPort<ReadOn>) {
+    this.#readCursors = new ReadCursors(port);
   }
 
   async *read(atLeast: number): AsyncGenerator<StateFragment, void, undefined> {
@@ -32,7 +32,7 @@ export class StateStreamClient {
     try {
       let logTime = 0;
       for (let fragment = 0, isLast = false; !isLast; fragment++) {
-        const found = await this.#readCursors.ask(
+        const found = await this.#readCursors.request(
           reading,
           { kind: 'readOn', reading, fragment },
           fragment % MAX_FRAGMENTS_PER_ITERATION === 0 ? 'soon' : 'now',
@@ -50,7 +50,7 @@ export class StateStreamClient {
   }
 
   /** Passes the proposer's reply to its reader. */
-  told({ reading, found }: ReadSoFar): void {
+  onResponse({ reading, found }: ReadSoFar): void {
     reading.settle?.resolve(found);
   }
 

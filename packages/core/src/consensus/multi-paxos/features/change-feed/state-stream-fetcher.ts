@@ -1,10 +1,10 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { Address } from '../../../../actor/address.js';
 import type { Effects } from '../../../../actor/effect.js';
-import type { Role } from '../../../../actor/react.js';
+import type { Role } from '../../../../actor/role-to-actor.js';
 import type { MultiPaxosMessage, ReadOn, ReadSoFar, ReadTimer, SnapshotFragment, StateRefused } from '../../messages.js';
-import type { Placement } from '../../placement.js';
-import type { StateCursor } from './cursors.js';
+import type { Placement } from '../../role-placement.js';
+import type { StateCursor } from './cursor-types.js';
 
 /** Max time in ms to wait for a fragment. */
 const FRAGMENT_TIMEOUT_MS = 10_000;
@@ -15,46 +15,53 @@ const MAX_ATTEMPTS_PER_LEARNER = 3;
 interface Transfer {
   readonly id: number;
   readonly reading: StateCursor;
-  /** The nodes whose learners can send the state. The first is the current donor. */
+  /** The nodes whose learners can supply the snapshot for this read. The first is the one currently being asked. */
   donors: readonly string[];
-  /** The `cut` of the first fragment, which identifies the snapshot. */
+  /**
+   * The id of the snapshot being transferred, from the `cut` of its first fragment. Later fragments must match it, so that two snapshots
+   * are never mixed.
+   */
   cut: number | undefined;
-  /** The fragment requested last. Undefined once the reader has left. */
+  /** The number of the snapshot fragment that the client requested last. Undefined once the client has closed its reader. */
   wanted: number | undefined;
-  /** When the fragment was first requested (`since`), and how many times (`asked`). */
+  /** When the current fragment was first requested. */
   since: number;
+  /** Number of times that the snapshot fragment now awaited was requested from a learner. */
   asked: number;
 }
 
 /** Fetches the group's whole state for the clients on a proposer's node, from the local learner if there is one. */
 export class StateStreamFetcher implements Role<ReadOn | SnapshotFragment | StateRefused | ReadTimer> {
-  /** Transfers by reader. A weak map, because a reader that leaves while this node is overloaded cannot announce it. */
+  /**
+   * The state transfer of each reader. A weak map, so that the entry is freed even if a reader's closing message is dropped because this
+   * node is overloaded.
+   */
   readonly #transfers = new WeakMap<StateCursor, Transfer>();
-  /** The transfers that are waiting for a fragment, by id. */
+  /** The state reads that are waiting for a learner to send a snapshot fragment, by transfer id. */
   readonly #waiting = new Map<number, Transfer>();
-  #looking = false;
+  #isTimerRunning = false;
 
-  /** `retry` is the time in ms after which a fragment is requested again. */
+  /** `retryMs` is the time in ms after which a fragment is requested again. */
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
     private readonly placement: Pick<Placement, 'learners'>,
-    private readonly retry: number,
+    private readonly retryMs: number,
   ) {}
 
   readOn({ reading, fragment }: ReadOn): void {
-    const transfer = this.#transfers.get(reading) ?? (fragment === 0 ? this.#begin(reading) : undefined);
+    const transfer = this.#transfers.get(reading) ?? (fragment === 0 ? this.#startTransfer(reading) : undefined);
     if (transfer === undefined) return;
     transfer.wanted = fragment;
     transfer.since = this.context.now();
     transfer.asked = 0;
-    this.#ask(transfer);
+    this.#requestFragment(transfer);
     if (fragment === undefined) {
       this.#transfers.delete(reading);
       this.#waiting.delete(transfer.id);
     } else {
       this.#waiting.set(transfer.id, transfer);
-      this.#lookLater();
+      this.#armTimer();
     }
   }
 
@@ -63,35 +70,35 @@ export class StateStreamFetcher implements Role<ReadOn | SnapshotFragment | Stat
     if (transfer === undefined || transfer.donors[0] !== node || transfer.wanted !== found.fragment) return;
     // If the learner restarts, a delayed duplicate of the first request can make it take a new snapshot. Fragments of two snapshots must
     // not be mixed.
-    if ((transfer.cut ?? found.cut) !== found.cut) return this.#tell(transfer, { node, why: 'gone' });
+    if ((transfer.cut ?? found.cut) !== found.cut) return this.#replyToClient(transfer, { node, why: 'gone' });
     transfer.cut = found.cut;
-    this.#tell(transfer, found);
+    this.#replyToClient(transfer, found);
   }
 
   stateRefused({ transfer: id, why }: StateRefused, { node }: Address): void {
     const transfer = this.#waiting.get(id);
     if (transfer === undefined || transfer.donors[0] !== node) return;
-    if (why === 'gone' || transfer.donors.length === 1) return this.#tell(transfer, { node, why });
+    if (why === 'gone' || transfer.donors.length === 1) return this.#replyToClient(transfer, { node, why });
     transfer.donors = transfer.donors.slice(1);
-    this.#ask(transfer);
+    this.#requestFragment(transfer);
   }
 
   readTimer(): void {
-    this.#looking = false;
+    this.#isTimerRunning = false;
     const now = this.context.now();
     for (const transfer of this.#waiting.values()) {
       const { wanted, since, donors } = transfer;
-      if (now < since + this.retry) continue;
-      if (now >= since + FRAGMENT_TIMEOUT_MS) this.#tell(transfer, { node: donors[0] as string, why: 'silent' });
+      if (now < since + this.retryMs) continue;
+      if (now >= since + FRAGMENT_TIMEOUT_MS) this.#replyToClient(transfer, { node: donors[0] as string, why: 'silent' });
       else {
         if (wanted === 0 && transfer.asked % MAX_ATTEMPTS_PER_LEARNER === 0) transfer.donors = [...donors.slice(1), donors[0] as string];
-        this.#ask(transfer);
+        this.#requestFragment(transfer);
       }
     }
-    this.#lookLater();
+    this.#armTimer();
   }
 
-  #begin(reading: StateCursor): Transfer {
+  #startTransfer(reading: StateCursor): Transfer {
     const own = this.context.self.node;
     const { learners } = this.placement;
     const donors = [...learners.filter((node) => node === own), ...learners.filter((node) => node !== own)];
@@ -101,21 +108,21 @@ export class StateStreamFetcher implements Role<ReadOn | SnapshotFragment | Stat
     return transfer;
   }
 
-  #ask(transfer: Transfer): void {
+  #requestFragment(transfer: Transfer): void {
     transfer.asked++;
     const { id, wanted: fragment, donors, reading } = transfer;
     const learner = this.context.address('learner', donors[0]);
     this.effects.send(learner, { kind: 'stateRequest', transfer: id, fragment, atLeast: reading.atLeast });
   }
 
-  #tell(transfer: Transfer, found: ReadSoFar['found']): void {
+  #replyToClient(transfer: Transfer, found: ReadSoFar['found']): void {
     this.#waiting.delete(transfer.id);
     this.effects.send(this.context.address('client'), { kind: 'readSoFar', reading: transfer.reading, found });
   }
 
-  #lookLater(): void {
-    if (this.#looking || this.#waiting.size === 0) return;
-    this.#looking = true;
-    this.effects.startTimer('read', this.retry, { kind: 'readTimer' });
+  #armTimer(): void {
+    if (this.#isTimerRunning || this.#waiting.size === 0) return;
+    this.#isTimerRunning = true;
+    this.effects.startTimer('read', this.retryMs, { kind: 'readTimer' });
   }
 }

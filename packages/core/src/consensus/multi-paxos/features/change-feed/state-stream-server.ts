@@ -1,10 +1,10 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { Address } from '../../../../actor/address.js';
 import type { Effects } from '../../../../actor/effect.js';
-import type { Role } from '../../../../actor/react.js';
+import type { Role } from '../../../../actor/role-to-actor.js';
 import type { Replica } from '../../../../replication/replica.js';
 import type { LetGoTimer, MultiPaxosMessage, StateRequest } from '../../messages.js';
-import { SnapshotSender } from '../../snapshots/snapshot-transfer.js';
+import { SnapshotSender } from '../../snapshots/fragment-sender-receiver.js';
 
 /**
  * Time in ms without a request after which an open snapshot is dropped, because it retains in memory the values changed since it was taken.
@@ -14,7 +14,7 @@ const SNAPSHOT_IDLE_TIMEOUT_MS = 60_000;
 /** Serves a learner's whole state to clients. Each gets a point-in-time snapshot, one fragment per request. */
 export class StateStreamServer implements Role<StateRequest | LetGoTimer> {
   readonly #sender: SnapshotSender;
-  #watching = false;
+  #isTimerRunning = false;
   #timesSetAside = 0;
 
   constructor(
@@ -25,29 +25,30 @@ export class StateStreamServer implements Role<StateRequest | LetGoTimer> {
     this.#sender = new SnapshotSender(context.random, SNAPSHOT_IDLE_TIMEOUT_MS);
   }
 
-  stateRequest({ transfer, fragment, atLeast }: StateRequest, asker: Address): void {
-    const reader = `${asker.node} ${transfer}`;
+  stateRequest({ transfer, fragment, atLeast }: StateRequest, requester: Address): void {
+    const reader = `${requester.node} ${transfer}`;
     if (fragment === undefined) return this.#sender.end(reader);
     if (this.#timesSetAside !== this.replica.timesSetAside) this.#sender.endAll();
     this.#timesSetAside = this.replica.timesSetAside;
-    // Ignore the request for now. The reader retries.
+    // Ignore the request while this replica may have diverged, or is behind the requested slot. The reader retries.
     if (this.replica.isInDoubt || (fragment === 0 && this.replica.next < atLeast)) return;
-    const cut = () => ({ next: this.replica.next, pieces: this.replica.snapshot() });
-    const found = this.#sender.fragment(reader, transfer, fragment, this.context.now(), cut);
-    if (found !== undefined) this.effects.send(asker, found);
-    else if (!this.#sender.has(reader)) this.effects.send(asker, { kind: 'stateRefused', transfer, why: fragment === 0 ? 'busy' : 'gone' });
-    this.#watch();
+    const takeSnapshot = () => ({ next: this.replica.next, pieces: this.replica.snapshot() });
+    const found = this.#sender.fragment(reader, transfer, fragment, this.context.now(), takeSnapshot);
+    if (found !== undefined) this.effects.send(requester, found);
+    else if (!this.#sender.has(reader))
+      this.effects.send(requester, { kind: 'stateRefused', transfer, why: fragment === 0 ? 'busy' : 'gone' });
+    this.#armIdleTimer();
   }
 
   letGoTimer(): void {
-    this.#watching = false;
-    this.#sender.letGo(this.context.now());
-    this.#watch();
+    this.#isTimerRunning = false;
+    this.#sender.releaseIdle(this.context.now());
+    this.#armIdleTimer();
   }
 
-  #watch(): void {
-    if (this.#watching || this.#sender.size === 0) return;
-    this.#watching = true;
+  #armIdleTimer(): void {
+    if (this.#isTimerRunning || this.#sender.size === 0) return;
+    this.#isTimerRunning = true;
     this.effects.startTimer('letGo', SNAPSHOT_IDLE_TIMEOUT_MS / 4, { kind: 'letGoTimer' });
   }
 }

@@ -4,16 +4,16 @@ import { Observable } from 'rxjs';
  * Converts an async iterator to an observable. Starts on subscription, and pulls the next value once the subscriber has handled the
  * previous one.
  */
-export const toObservable = <T>(begin: () => AsyncIterator<T, void, undefined>): Observable<T> =>
+export const toObservable = <T>(createIterator: () => AsyncIterator<T, void, undefined>): Observable<T> =>
   new Observable((subscriber) => {
-    const values = begin();
-    const go = async (): Promise<void> => {
+    const values = createIterator();
+    const pump = async (): Promise<void> => {
       for (;;) {
         const { done, value } = await values.next();
         if (done || subscriber.closed) return subscriber.complete();
         subscriber.next(value);
       }
     };
-    go().catch((error) => subscriber.error(error));
+    pump().catch((error) => subscriber.error(error));
     return () => void values.return?.();
   });

@@ -1,9 +1,12 @@
 import type { Request } from '../../messages.js';
 import type { LeaderContext, LeaderPart } from '../../parts.js';
 
-/** Number of heartbeats without `NoRoom` after which an acceptor counts as having disk space again. */
+/** Number of heartbeat intervals without a disk-full report (`NoRoom`) after which an acceptor counts as having disk space again. */
 const DISK_FULL_TTL_HEARTBEATS = 10;
-/** Proposers that do not know of the full disks yet may still submit the window's bytes divided by this. That uses the disks' reserve. */
+/**
+ * Limits the commands that the leader still accepts after the disks become full, from proposers that do not know yet, to `window.bytes`
+ * (the limit on proposals in flight) divided by this. They use the disk space kept in reserve.
+ */
 const LATE_WINDOW_DIVISOR = 4;
 
 /**
@@ -12,10 +15,10 @@ const LATE_WINDOW_DIVISOR = 4;
  * that reads continue.
  */
 export class DiskBackpressure implements LeaderPart {
-  readonly #toldAt = new Map<string, number>();
+  readonly #reportedFullAt = new Map<string, number>();
   #nodes: readonly string[] = [];
-  /** Bytes of commands received since the disks became full. */
-  #late = 0;
+  /** Bytes of commands that have reached this leader since the acceptors' disks became full. Only a small allowance of them is accepted. */
+  #lateBytes = 0;
 
   constructor(private readonly leader: Pick<LeaderContext, 'context' | 'effects' | 'placement' | 'options' | 'truncation'>) {}
 
@@ -31,36 +34,40 @@ export class DiskBackpressure implements LeaderPart {
 
   /** Records that the acceptor's disk is nearly full. */
   told(node: string): void {
-    this.#toldAt.set(node, this.leader.context.now());
+    this.#reportedFullAt.set(node, this.leader.context.now());
   }
 
   beat(alive: ReadonlySet<string>): void {
-    this.#look(alive);
-    if (this.isBusy) this.leader.truncation.forgetTail();
+    this.#update(alive);
+    if (this.isBusy) this.leader.truncation.truncateTail();
   }
 
-  #look(alive: ReadonlySet<string>): void {
+  #update(alive: ReadonlySet<string>): void {
     const { context, options, placement } = this.leader;
     const since = context.now() - DISK_FULL_TTL_HEARTBEATS * options.heartbeat;
-    for (const [node, at] of this.#toldAt) if (at < since) this.#toldAt.delete(node);
-    const roomy = new Set([...alive].filter((node) => !this.#toldAt.has(node)));
+    for (const [node, at] of this.#reportedFullAt) if (at < since) this.#reportedFullAt.delete(node);
+    const withSpace = new Set([...alive].filter((node) => !this.#reportedFullAt.has(node)));
     const wasFull = this.isBusy;
-    this.#nodes = placement.quorum.isPhase2(roomy) ? [] : [...this.#toldAt.keys()].sort();
+    this.#nodes = placement.quorum.isPhase2(withSpace) ? [] : [...this.#reportedFullAt.keys()].sort();
     if (this.isBusy === wasFull) return;
-    this.#late = 0;
-    this.#say();
+    this.#lateBytes = 0;
+    this.#reportChange();
   }
 
-  /** Returns true if the request is admitted. While the disks are full, also notifies its proposer. */
+  /**
+   * Returns true if the leader may accept this request. While the disks are full, it notifies the proposer, and accepts only a small
+   * allowance of commands that were already on their way.
+   */
   takes({ origin, seq, payload }: Request): boolean {
     if (!this.tell(origin)) return true;
-    // After `NoRoom`, a proposer opens its session before it sends any command. Refuse that until there is space.
+    // While the disks are full, refuse requests to open a session (`seq` 0). A proposer that was notified of full disks reopens its session
+    // before it sends any command, so this holds it back until there is space.
     if (seq === 0) return false;
-    this.#late += payload.length;
-    return this.#late <= this.leader.options.window.bytes / LATE_WINDOW_DIVISOR;
+    this.#lateBytes += payload.length;
+    return this.#lateBytes <= this.leader.options.window.bytes / LATE_WINDOW_DIVISOR;
   }
 
-  /** Sends `NoRoom` to a proposer and returns true if new commands are being refused. */
+  /** If full disks block new commands, reports that to `proposer` (`NoRoom`) and returns true. Otherwise returns false. */
   tell(proposer: string): boolean {
     if (!this.isBusy) return false;
     const { context, effects } = this.leader;
@@ -68,7 +75,7 @@ export class DiskBackpressure implements LeaderPart {
     return true;
   }
 
-  #say(): void {
+  #reportChange(): void {
     const { context, effects } = this.leader;
     const { logger, self } = context;
     if (!this.isBusy) {

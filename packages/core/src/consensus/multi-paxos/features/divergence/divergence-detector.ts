@@ -1,29 +1,32 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
 import type { ResultDigests } from '../../../../replication/divergence/result-digests.js';
-import type { Roster } from '../../members/roster.js';
+import type { Roster } from '../../members/membership-view.js';
 import type { Contradicted, MultiPaxosMessage } from '../../messages.js';
 import { type DigestGroups, LearnerDigestTable } from './learner-digest-table.js';
 
 /**
- * Time in ms for which answers are not compared after differing answers caused a state comparison. Answers that contain a clock reading
- * always differ.
+ * Time in ms for which replicas' command results are not compared, after differing results caused a comparison of their states. Results
+ * that contain a clock reading always differ, and would trigger it constantly.
  */
 const COMPARISON_COOLDOWN_MS = 600_000;
 
 /**
- * Divergence detection: compares the digests that learners report of their answers and, where available, their states. Notifies this node's
- * learner if it differs from the majority, or if there is no majority; the learner then decides by comparing states. If another learner
- * diverges, warns the operator once.
+ * Detects diverged replicas by comparing the digests that learners report of their command results and, where available, their states.
+ * Notifies this node's learner if it differs from the majority, or if there is no majority; the learner then decides by comparing states.
+ * If another learner diverges, warns the operator once.
  */
 export class DivergenceDetector {
   readonly #reported: LearnerDigestTable;
-  /** All states compared below this slot were equal. */
-  #same = 0;
+  /** The slot at which two learners' state digests last matched. A later divergence is reported as starting here. */
+  #equalBelow = 0;
   #isWarned = false;
-  #quietUntil = Number.NEGATIVE_INFINITY;
-  /** The nodes that diverged from this one, with the slots. They stop if the majority has this node's state. */
-  readonly #alone = new Map<string, string>();
+  #cooldownUntil = Number.NEGATIVE_INFINITY;
+  /**
+   * The nodes whose replicas differ from this node's, each with the slots in question, for the node's status. They stop if the majority has
+   * this node's state.
+   */
+  readonly #diverged = new Map<string, string>();
 
   constructor(
     private readonly context: ActorContext,
@@ -34,101 +37,113 @@ export class DivergenceDetector {
   }
 
   /** Handles a learner's report of digests. */
-  told(node: string, resultDigests: ResultDigests): void {
+  onDigests(node: string, resultDigests: ResultDigests): void {
     const at = resultDigests.first + resultDigests.digests.length;
-    // A node that reports has either recovered, or has not stopped yet and will diverge again.
-    this.#letGo([node]);
+    // Remove the reporting learner from the list of diverged nodes. It has either recovered, or the comparison below detects it again.
+    this.#clearDiverged([node]);
     for (const { slot: answered, states } of this.#reported.add(node, resultDigests)) {
-      const slot = answered === undefined || this.#isQuiet ? undefined : answered;
-      if (states === 'other' && this.#statesDiffer(slot ?? Math.min(this.#same, at - 1), slot ?? at - 1, at)) return;
+      const slot = answered === undefined || this.#isCoolingDown ? undefined : answered;
+      if (states === 'other' && this.#statesDiffer(slot ?? Math.min(this.#equalBelow, at - 1), slot ?? at - 1, at)) return;
       if (slot !== undefined) return this.#answersDiffer(slot);
       if (states === 'other') return;
-      if (states === 'same') this.#same = at;
+      if (states === 'same') this.#equalBelow = at;
     }
   }
 
-  /** Notes that a contradicted learner continues, because only the answers differ or no state has a majority. */
-  goesOn(node: string): void {
-    this.#quietUntil = this.context.now() + COMPARISON_COOLDOWN_MS;
-    this.#letGo([node]);
+  /**
+   * Notes that a learner suspected of divergence keeps running, because only its command results differ or no state has a majority. Pauses
+   * the comparison of results for a while.
+   */
+  onLearnerContinues(node: string): void {
+    this.#cooldownUntil = this.context.now() + COMPARISON_COOLDOWN_MS;
+    this.#clearDiverged([node]);
   }
 
-  /** Notes that this node's learner has a new state, whose answers must be compared from now on. */
+  /** Notes that this node's replica was repaired: discards its old digests, and resumes comparing command results immediately. */
   repaired(): void {
-    this.#quietUntil = Number.NEGATIVE_INFINITY;
-    this.#reported.forget(this.#own);
+    this.#cooldownUntil = Number.NEGATIVE_INFINITY;
+    this.#reported.delete(this.#own);
   }
 
-  /** Handles differing states. Returns false if the majority's state is not known yet. */
+  /**
+   * Handles learners whose state digests differ at slot `at`, after a divergence in the slots `from` to `to`. Returns false if too few have
+   * reported to know the majority's state.
+   */
   #statesDiffer(from: number, to: number, at: number): boolean {
     const groups = this.#reported.byState(at);
-    if (!this.#isMost(groups[0]) && groups.flat().length < this.roster.learners.length) return false;
-    this.#differ(from, to, groups, 'hold another state');
+    if (!this.#isMajority(groups[0]) && groups.flat().length < this.roster.learners.length) return false;
+    this.#onDivergence(from, to, groups, 'hold another state');
     return true;
   }
 
   #answersDiffer(slot: number): void {
     const groups = this.#reported.byAnswer(slot);
-    const alike = this.#reported.alikeAfter(slot);
-    const isKnown = this.#isMost(alike);
-    if (isKnown && groups.flat().every((node) => alike.includes(node))) {
-      this.#letGo(alike);
-      return this.#tellLearner(slot, slot, groups, 'hold the same');
+    const sameState = this.#reported.sameStateAfter(slot);
+    const isKnown = this.#isMajority(sameState);
+    if (isKnown && groups.flat().every((node) => sameState.includes(node))) {
+      this.#clearDiverged(sameState);
+      return this.#notifyLearner(slot, slot, groups, 'hold the same');
     }
-    // A node that has the majority's state is correct, regardless of its answers.
-    const isRight = isKnown && alike.includes(this.#own);
-    if (!isRight || groups[0]?.includes(this.#own)) this.#differ(slot, slot, groups, 'answered otherwise');
+    // A node that has the majority's state is correct, even if its command results differ.
+    const isRight = isKnown && sameState.includes(this.#own);
+    if (!isRight || groups[0]?.includes(this.#own)) this.#onDivergence(slot, slot, groups, 'answered otherwise');
   }
 
-  #differ(from: number, to: number, groups: DigestGroups, others: 'hold another state' | 'answered otherwise'): void {
-    const [most = []] = groups;
-    const isMost = this.#isMost(most);
+  #onDivergence(from: number, to: number, groups: DigestGroups, others: 'hold another state' | 'answered otherwise'): void {
+    const [largestGroup = []] = groups;
+    const isMajority = this.#isMajority(largestGroup);
     const known = groups.flat();
-    if (isMost && known.includes(this.#own) && !most.includes(this.#own)) return this.#tellLearner(from, to, [most], others);
+    if (isMajority && known.includes(this.#own) && !largestGroup.includes(this.#own))
+      return this.#notifyLearner(from, to, [largestGroup], others);
     const slots = from === to ? `slot ${from}` : `slots ${from} to ${to}`;
-    // Record the divergence now, because the other node may stop before the majority is known here.
-    const same = groups.find((nodes) => nodes.includes(this.#own)) ?? most;
-    for (const node of known) if (!same.includes(node)) this.#alone.set(node, slots);
-    this.#show();
-    if (isMost) return this.#warn(known.filter((node) => !most.includes(node)).join(' and '), slots, most.join(' and '));
-    // Wait for all reports, because a missing learner may agree with one of the groups.
-    if (known.length === this.roster.learners.length && !this.#isQuiet) this.#tellLearner(from, to, groups, 'differ');
+    // List the nodes that differ from this one as diverged right away, because they may stop before enough reports arrive to show a
+    // majority.
+    const same = groups.find((nodes) => nodes.includes(this.#own)) ?? largestGroup;
+    for (const node of known) if (!same.includes(node)) this.#diverged.set(node, slots);
+    this.#updateGauge();
+    if (isMajority)
+      return this.#warn(known.filter((node) => !largestGroup.includes(node)).join(' and '), slots, largestGroup.join(' and '));
+    // Conclude that no digest has a majority only once all learners have reported, because a missing report could still create one.
+    if (known.length === this.roster.learners.length && !this.#isCoolingDown) this.#notifyLearner(from, to, groups, 'differ');
   }
 
-  #warn(few: string, slots: string, most: string): void {
+  #warn(minority: string, slots: string, majority: string): void {
     if (this.#isWarned) return;
     this.#isWarned = true;
-    const reason = `${few} executed ${slots} otherwise than ${most}. Whoever holds another state than most stops, and says in its own log what has changed it`;
+    const reason = `${minority} diverged from ${majority} at ${slots}. A replica whose state differs from the majority stops, and logs the cause`;
     this.effects.notify({ event: 'replicas differ', reason });
     this.context.logger.error(reason);
   }
 
-  /** Notifies this node's learner, which investigates once and then stops or continues. */
-  #tellLearner(from: number, to: number, groups: DigestGroups, most: Contradicted['most']): void {
-    if (most !== 'hold another state') this.#quietUntil = this.context.now() + COMPARISON_COOLDOWN_MS;
+  /**
+   * Notifies this node's learner that its digests of the slots `from` to `to` differ from other learners'. The learner then checks whether
+   * it has diverged, and stops or continues.
+   */
+  #notifyLearner(from: number, to: number, groups: DigestGroups, majorityStatus: Contradicted['most']): void {
+    if (majorityStatus !== 'hold another state') this.#cooldownUntil = this.context.now() + COMPARISON_COOLDOWN_MS;
     const others = groups.flat().filter((node) => node !== this.#own);
     if (this.roster.learners.includes(this.#own))
-      this.effects.send(this.context.address('learner'), { kind: 'contradicted', from, to, others, most });
+      this.effects.send(this.context.address('learner'), { kind: 'contradicted', from, to, others, most: majorityStatus });
   }
 
   get #own(): string {
     return this.context.self.node;
   }
 
-  get #isQuiet(): boolean {
-    return this.context.now() < this.#quietUntil;
+  get #isCoolingDown(): boolean {
+    return this.context.now() < this.#cooldownUntil;
   }
 
-  #isMost(nodes: readonly string[] = []): boolean {
+  #isMajority(nodes: readonly string[] = []): boolean {
     return nodes.length > this.roster.learners.length / 2;
   }
 
-  #letGo(nodes: readonly string[]): void {
-    if (nodes.filter((node) => this.#alone.delete(node)).length > 0) this.#show();
+  #clearDiverged(nodes: readonly string[]): void {
+    if (nodes.filter((node) => this.#diverged.delete(node)).length > 0) this.#updateGauge();
   }
 
   /** Exposes the diverged nodes to operators, since a stopped node cannot report itself. */
-  #show(): void {
-    this.context.gauges.alone = this.#alone.size > 0 ? Object.fromEntries(this.#alone) : undefined;
+  #updateGauge(): void {
+    this.context.gauges.alone = this.#diverged.size > 0 ? Object.fromEntries(this.#diverged) : undefined;
   }
 }

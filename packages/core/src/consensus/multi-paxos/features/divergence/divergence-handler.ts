@@ -4,17 +4,18 @@ import { DeterminismCheck } from '../../../../replication/divergence/determinism
 import { allDivergedMessage, divergenceError, resultsDivergedMessage } from '../../../../replication/divergence/divergence-report.js';
 import { EXACT_FORMAT } from '../../../../replication/log/entry.js';
 import type { Replica } from '../../../../replication/replica.js';
-import type { Roster } from '../../members/roster.js';
+import type { Roster } from '../../members/membership-view.js';
 import type { Contradicted, MultiPaxosMessage, SnapshotFragment } from '../../messages.js';
 import type { RecentLog } from '../../parts.js';
-import type { Repair } from '../../snapshots/repair.js';
+import type { Repair } from '../../snapshots/replica-repair.js';
 import { PeerStateFetcher } from './peer-state-fetcher.js';
 import { type MajorityVerdict, StateComparator } from './state-comparator.js';
 
 /** Max time in ms to wait for the states of other nodes. */
 const STATE_FETCH_TIMEOUT_MS = 2000;
 /**
- * Poll interval in ms during an investigation. By the first poll, this node's earlier messages have been sent and the clocks have advanced.
+ * Poll interval in ms while a suspected divergence is investigated. By the first poll, this node's earlier messages have been sent and the
+ * clocks have advanced.
  */
 const POLL_INTERVAL_MS = 5;
 
@@ -22,23 +23,27 @@ const POLL_INTERVAL_MS = 5;
 interface Investigation extends Contradicted {
   readonly since: number;
   /** The state comparison. Undefined if the states are too large, or no additional state machine can be created. */
-  readonly compared: StateComparator | undefined;
-  /** Creates a copy of this node's state as of the start of the investigation. */
+  readonly comparator: StateComparator | undefined;
+  /** Creates a copy of this node's state as it was when the divergence was first suspected. */
   readonly copy: () => Replica | undefined;
   readonly repeat: (() => Replica) | undefined;
 }
 
 /**
- * Divergence handler of a learner. The majority's state decides which replica is correct, not its answers: an answer may contain a clock
- * reading although the state is right. If a majority agrees against this node, it stays silent until the verdict. It then continues, or
- * stops and reports where its state differs and the cause. If the state machine has `repair`, it starts a repair instead of stopping.
+ * Investigates whether this learner's replica has diverged from the others. The majority's state decides, not its command results: a result
+ * may contain a clock reading although the state is right.
+ *
+ * If a majority contradicts this node, it stays silent until the states are compared. It then continues, or stops and reports where its
+ * state differs and the cause. If the state machine has `repair`, it starts a repair instead of stopping.
  */
 export class DivergenceHandler {
   #investigation: Investigation | undefined;
-  /** Set once it is certain that this node must stop. */
-  #stops: { readonly repetition: DeterminismCheck | undefined } | undefined;
-  /** The kinds of divergence already reported to the operator. */
-  readonly #told = new Set<'answers' | 'states'>();
+  /**
+   * Set once this replica has diverged and its node must stop. `repetition` executes commands again first, to test them for nondeterminism.
+   */
+  #pendingStop: { readonly repetition: DeterminismCheck | undefined } | undefined;
+  /** The kinds of difference between replicas already reported to the operator: in command results (`answers`) or in `states`. */
+  readonly #reported = new Set<'answers' | 'states'>();
 
   constructor(
     private readonly context: ActorContext,
@@ -49,25 +54,35 @@ export class DivergenceHandler {
     private readonly repair: Pick<Repair, 'diverged'>,
   ) {}
 
-  /** Ends the investigation, because the state is being replaced. */
+  /** Abandons the investigation of a suspected divergence, because this replica's state is being replaced. */
   cancel(): void {
     this.#investigation = undefined;
   }
 
   contradicted(message: Contradicted): void {
-    if (message.most === 'hold the same') return this.#tell('answers', resultsDivergedMessage(this.#who(message), this.#where(message)));
+    if (message.most === 'hold the same')
+      return this.#reportOnce('answers', resultsDivergedMessage(this.#formatNodes(message), this.#formatSlots(message)));
     const { replica } = this;
-    const isAlone = message.most !== 'differ';
-    if (isAlone) replica.isInDoubt = true;
+    const isOutvoted = message.most !== 'differ';
+    if (isOutvoted) replica.isInDoubt = true;
     if (this.#investigation !== undefined) {
-      if (isAlone) this.#investigation = { ...this.#investigation, ...message };
+      if (isOutvoted) this.#investigation = { ...this.#investigation, ...message };
       return;
     }
-    const repeat = replica.isCopied ? replica.repeated() : undefined;
-    const state = replica.isCopied && replica.another !== undefined ? Array.from(replica.asItIs(), (piece) => piece.slice()) : undefined;
+    const repeat = replica.isCheapToCopy ? replica.prepareReplay() : undefined;
+    const state =
+      replica.isCheapToCopy && replica.another !== undefined
+        ? Array.from(replica.snapshotOfLiveState(), (chunk) => chunk.slice())
+        : undefined;
     const copy = (): Replica | undefined => state && this.#copyOf(state);
-    this.#investigation = { ...message, since: this.context.now(), compared: this.#compared(copy(), message.others), copy, repeat };
-    this.#lookSoon();
+    this.#investigation = {
+      ...message,
+      since: this.context.now(),
+      comparator: this.#startComparison(copy(), message.others),
+      copy,
+      repeat,
+    };
+    this.#schedulePoll();
   }
 
   /** Restores `state` into a new replica. Returns undefined if the state machine cannot read its own snapshot. */
@@ -81,90 +96,99 @@ export class DivergenceHandler {
     }
   }
 
-  #compared(own: Replica | undefined, others: readonly string[]): StateComparator | undefined {
+  #startComparison(own: Replica | undefined, others: readonly string[]): StateComparator | undefined {
     const { another } = this.replica;
     if (own === undefined || another === undefined) return undefined;
     const kind = this.replica.format >= EXACT_FORMAT ? 'stateToCompare' : 'snapshotRequest';
     const states = others.map((node) => new PeerStateFetcher(this.context, this.effects, node, another(), kind));
-    const compared = new StateComparator(own, states, this.roster.learners.length, (slot) => this.log.entryAt(slot));
-    compared.ask();
-    return compared;
+    const comparator = new StateComparator(own, states, this.roster.learners.length, (slot) => this.log.entryAt(slot));
+    comparator.requestFragments();
+    return comparator;
   }
 
-  /** Handles a snapshot fragment that was not requested for catching up. */
+  /** Handles a fragment of another learner's state, which was requested to compare it with this node's rather than to catch up. */
   snapshotFragment(fragment: SnapshotFragment, node: string): void {
-    this.#investigation?.compared?.received(fragment, node);
+    this.#investigation?.comparator?.received(fragment, node);
   }
 
-  /** Advances the investigation. Called by a timer. Throws `ApplyError` if this node must stop. */
-  look(): void {
+  /**
+   * Timer handler: checks whether the state comparison has decided if this replica diverged, and acts on the verdict. Throws `ApplyError`
+   * if this node must stop.
+   */
+  poll(): void {
     const found = this.#investigation;
     if (found === undefined) return;
-    if (this.#stops !== undefined) return this.#stop(found, this.#stops.repetition);
-    const { most, compared, since } = found;
-    const holding = compared === undefined ? 'cannot be told' : compared.look();
-    const isKnown = holding !== undefined || (most === 'hold another state' && compared?.found !== undefined);
+    if (this.#pendingStop !== undefined) return this.#stop(found, this.#pendingStop.repetition);
+    const { most, comparator, since } = found;
+    const verdict = comparator === undefined ? 'cannot be told' : comparator.poll();
+    const isKnown = verdict !== undefined || (most === 'hold another state' && comparator?.found !== undefined);
     if (!isKnown && this.context.now() - since < STATE_FETCH_TIMEOUT_MS) {
-      compared?.ask();
-      return this.#lookSoon();
+      comparator?.requestFragments();
+      return this.#schedulePoll();
     }
-    if (!this.#isWrong(found, holding)) return this.#goOn(found, holding);
+    if (!this.#hasDiverged(found, verdict)) return this.#resume(found, verdict);
     if (this.replica.repair !== undefined) {
-      const majority = compared?.majority ?? found.others;
-      return this.repair.diverged(`this node executed ${this.#where(found)} differently from ${majority.join(' and ')}`, majority);
+      const majority = comparator?.majority ?? found.others;
+      return this.repair.diverged(`this node executed ${this.#formatSlots(found)} differently from ${majority.join(' and ')}`, majority);
     }
     this.replica.isInDoubt = true;
     const state = found.repeat && found.copy();
-    this.#stops = { repetition: found.repeat && state && new DeterminismCheck(state, found.repeat) };
-    this.#lookSoon();
+    this.#pendingStop = { repetition: found.repeat && state && new DeterminismCheck(state, found.repeat) };
+    this.#schedulePoll();
   }
 
-  /** Returns true if this node has diverged. If the states cannot be compared, the reported digests decide. */
-  #isWrong({ most }: Investigation, holding: MajorityVerdict | undefined): boolean {
-    if (holding === 'the same' || holding === 'no state in common') return false;
-    // Below this format, other nodes may run a version whose snapshots do not preserve the whole state.
-    return most !== 'differ' || (holding === 'another state' && this.replica.format >= EXACT_FORMAT);
+  /**
+   * Returns true if this node's replica has diverged from the majority. The `verdict` of the state comparison decides or, if the states
+   * could not be compared, the digests that the learners reported.
+   */
+  #hasDiverged({ most }: Investigation, verdict: MajorityVerdict | undefined): boolean {
+    if (verdict === 'the same' || verdict === 'no state in common') return false;
+    // If no reported digest has a majority, a differing state proves divergence only in log formats whose snapshots preserve the whole
+    // state (`EXACT_FORMAT` and later). Before that, other nodes may run a release whose snapshots do not.
+    return most !== 'differ' || (verdict === 'another state' && this.replica.format >= EXACT_FORMAT);
   }
 
-  #stop(found: Investigation, repetition: DeterminismCheck | undefined): never {
+  #stop(found: Investigation, determinismCheck: DeterminismCheck | undefined): never {
     throw divergenceError({
-      where: this.#where(found),
+      where: this.#formatSlots(found),
       others: found.others,
-      found: found.compared?.found,
-      cause: repetition?.cause,
+      found: found.comparator?.found,
+      cause: determinismCheck?.cause,
       queries: this.replica.queries,
     });
   }
 
-  #goOn(found: Investigation, holding: MajorityVerdict | undefined): void {
+  #resume(found: Investigation, verdict: MajorityVerdict | undefined): void {
     this.#investigation = undefined;
-    const [who, where] = [this.#who(found), this.#where(found)];
-    if (holding === 'the same') this.#tell('answers', resultsDivergedMessage(who, where));
-    else this.#tell('states', allDivergedMessage(who, where, found.compared?.found?.path));
+    const [nodes, where] = [this.#formatNodes(found), this.#formatSlots(found)];
+    if (verdict === 'the same') this.#reportOnce('answers', resultsDivergedMessage(nodes, where));
+    else this.#reportOnce('states', allDivergedMessage(nodes, where, found.comparator?.found?.path));
     for (const node of this.roster.mayLead) this.effects.send(this.context.address('leader', node), { kind: 'goesOn' });
     if (!this.replica.isInDoubt) return;
     this.replica.isInDoubt = false;
     this.effects.send(this.context.self, { kind: 'proceed' });
   }
 
-  #who({ others }: Pick<Contradicted, 'others'>): string {
+  #formatNodes({ others }: Pick<Contradicted, 'others'>): string {
     return [this.context.self.node, ...others].sort().join(', ');
   }
 
-  #where({ from, to }: Pick<Contradicted, 'from' | 'to'>): string {
+  #formatSlots({ from, to }: Pick<Contradicted, 'from' | 'to'>): string {
     const what = this.log.describe(from, to);
     return `${from === to ? `slot ${from}` : `slots ${from} to ${to}`}${what === '' ? '' : ` (${what})`}`;
   }
 
-  /** Reports each kind of divergence once, because later ones presumably have the same cause. */
-  #tell(what: 'answers' | 'states', reason: string): void {
-    if (this.#told.has(what)) return;
-    this.#told.add(what);
+  /**
+   * Reports to the operator that replicas differ in results or in state, once for each of the two: repeats presumably have the same cause.
+   */
+  #reportOnce(what: 'answers' | 'states', reason: string): void {
+    if (this.#reported.has(what)) return;
+    this.#reported.add(what);
     this.effects.notify({ event: 'replicas differ', reason });
     this.context.logger.error(reason);
   }
 
-  #lookSoon(): void {
+  #schedulePoll(): void {
     this.effects.startTimer('doubt', POLL_INTERVAL_MS, { kind: 'doubtTimer' });
   }
 }

@@ -1,9 +1,9 @@
 import type { ResultDigests } from '../../../../replication/divergence/result-digests.js';
-import type { Roster } from '../../members/roster.js';
+import type { Roster } from '../../members/membership-view.js';
 
 /**
- * Min number of slots retained per learner, which is how far the others may lag behind it. Up to twice as many are kept, so that trimming
- * is rare.
+ * Min number of slots whose result digests are kept per learner. A learner that lags further behind cannot be compared with it. Up to twice
+ * as many are kept, so that trimming is rare.
  */
 const MIN_RETAINED_SLOTS = 8192;
 /** Number of state digests retained per learner. */
@@ -13,7 +13,7 @@ const MAX_STATE_DIGESTS = 4;
 interface LearnerDigests {
   first: number;
   readonly digests: number[];
-  /** State digests, each taken after all slots below `at`. */
+  /** Recent hashes of this learner's state. Each was taken when the learner had executed exactly the slots below `at`. */
   readonly states: readonly { readonly at: number; readonly digest: string }[];
 }
 
@@ -22,64 +22,64 @@ export type DigestGroups = readonly (readonly string[])[];
 
 /** The result of comparing a learner's report with another learner's. */
 export interface DigestComparison {
-  /** The first slot in which their answers differ. */
+  /** The first slot in which the two learners' command results differ, if any. */
   readonly slot: number | undefined;
-  /** How their states compare after the report's last slot. Undefined unless both are known. */
+  /** Whether the two learners have the same state after the last slot of the report. Undefined unless both state digests are known. */
   readonly states: 'same' | 'other' | undefined;
 }
 
-/** Stores the recent answer digests and state digests that each learner has reported. */
+/** Stores the recent digests that each learner has reported of its command results and of its state, to detect diverged replicas. */
 export class LearnerDigestTable {
-  readonly #told = new Map<string, LearnerDigests>();
+  readonly #byLearner = new Map<string, LearnerDigests>();
 
   constructor(private readonly roster: Pick<Roster, 'learners'>) {}
 
   /** Stores a report, and compares it with the reports of each other learner. */
   add(node: string, { first, digests, state }: ResultDigests): readonly DigestComparison[] {
     const at = first + digests.length;
-    const before = this.#told.get(node);
-    const goesOn = before !== undefined && before.first + before.digests.length === first;
-    const all = goesOn ? before.digests : [];
+    const before = this.#byLearner.get(node);
+    const isContiguous = before !== undefined && before.first + before.digests.length === first;
+    const all = isContiguous ? before.digests : [];
     all.push(...digests);
     if (all.length >= 2 * MIN_RETAINED_SLOTS) all.splice(0, all.length - MIN_RETAINED_SLOTS);
-    // A repaired learner reports another state for the same slot.
+    // Drop an earlier, different state digest for the same slot, because the learner may have been repaired since.
     const earlier = (before?.states ?? []).filter((known) => known.at !== at || known.digest === state || state === '');
     const states = [...earlier.slice(1 - MAX_STATE_DIGESTS), ...(state === '' ? [] : [{ at, digest: state }])];
-    this.#told.set(node, { first: at - all.length, digests: all, states });
-    const others = [...this.#told].filter(([other]) => other !== node);
+    this.#byLearner.set(node, { first: at - all.length, digests: all, states });
+    const others = [...this.#byLearner].filter(([other]) => other !== node);
     return others.map(([, known]) => {
-      const there = stateOf(known, at);
-      const isKnown = there !== undefined && state !== '';
-      return { slot: differingSlot({ first, digests }, known), states: isKnown ? (there === state ? 'same' : 'other') : undefined };
+      const otherState = stateOf(known, at);
+      const isKnown = otherState !== undefined && state !== '';
+      return { slot: differingSlot({ first, digests }, known), states: isKnown ? (otherState === state ? 'same' : 'other') : undefined };
     });
   }
 
-  forget(node: string): void {
-    this.#told.delete(node);
+  delete(node: string): void {
+    this.#byLearner.delete(node);
   }
 
   byAnswer(slot: number): DigestGroups {
     return this.#groupsBy(({ first, digests }) => digests[slot - first] || undefined);
   }
 
-  /** Groups the learners by their state after all slots below `at`. */
+  /** Groups the learners that reported the same state hash after executing all slots below `at`, largest group first. */
   byState(at: number): DigestGroups {
-    return this.#groupsBy((told) => stateOf(told, at));
+    return this.#groupsBy((learnerDigests) => stateOf(learnerDigests, at));
   }
 
   /** Returns the largest group of learners known to have the same state at some point after `slot`. */
-  alikeAfter(slot: number): readonly string[] {
-    const places = new Set([...this.#told.values()].flatMap(({ states }) => states.map(({ at }) => at).filter((at) => at > slot)));
-    const parties = Array.from(places, (at) => this.byState(at)[0] ?? []);
-    return parties.sort((a, b) => b.length - a.length)[0] ?? [];
+  sameStateAfter(slot: number): readonly string[] {
+    const positions = new Set([...this.#byLearner.values()].flatMap(({ states }) => states.map(({ at }) => at).filter((at) => at > slot)));
+    const largestGroups = Array.from(positions, (at) => this.byState(at)[0] ?? []);
+    return largestGroups.sort((a, b) => b.length - a.length)[0] ?? [];
   }
 
-  #groupsBy(did: (told: LearnerDigests) => number | string | undefined): DigestGroups {
+  #groupsBy(digestOf: (learnerDigests: LearnerDigests) => number | string | undefined): DigestGroups {
     const groups = new Map<number | string, string[]>();
     for (const node of this.roster.learners) {
-      const told = this.#told.get(node);
-      const done = told && did(told);
-      if (done !== undefined) groups.set(done, [...(groups.get(done) ?? []), node]);
+      const learnerDigests = this.#byLearner.get(node);
+      const groupKey = learnerDigests && digestOf(learnerDigests);
+      if (groupKey !== undefined) groups.set(groupKey, [...(groups.get(groupKey) ?? []), node]);
     }
     return [...groups.values()].sort((a, b) => b.length - a.length);
   }

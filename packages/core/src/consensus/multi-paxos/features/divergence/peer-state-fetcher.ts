@@ -2,21 +2,21 @@ import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
 import type { Replica } from '../../../../replication/replica.js';
 import type { MultiPaxosMessage, SnapshotFragment } from '../../messages.js';
-import { SnapshotReceiver } from '../../snapshots/snapshot-transfer.js';
+import { SnapshotReceiver } from '../../snapshots/fragment-sender-receiver.js';
 
-/** Time in ms after which a fragment is requested again. */
+/** Time in ms after which an unanswered request for a fragment of another learner's state is repeated. */
 const FRAGMENT_RETRY_MS = 250;
-/** Max number of fragments to fetch. Only small states are compared. */
+/** Max number of snapshot fragments to fetch from another learner for a divergence check. Larger states are not compared. */
 const MAX_FRAGMENTS = 16;
 
 /**
- * Fetches another learner's state into a separate replica, for comparison. Versions without format 7 send it as an ordinary catch-up
- * snapshot.
+ * Fetches another learner's state into a separate replica, to compare it with this node's. In log formats below `EXACT_FORMAT`, peers may
+ * run releases without a request for that purpose, so they are asked for an ordinary catch-up snapshot.
  */
 export class PeerStateFetcher {
   readonly #receiver: SnapshotReceiver;
-  #askedAt = Number.NEGATIVE_INFINITY;
-  #isWhole = false;
+  #requestedAt = Number.NEGATIVE_INFINITY;
+  #isComplete = false;
 
   constructor(
     private readonly context: ActorContext,
@@ -29,27 +29,27 @@ export class PeerStateFetcher {
   }
 
   /** True once the state has been received completely and can be compared. */
-  get isWhole(): boolean {
-    return this.#isWhole;
+  get isComplete(): boolean {
+    return this.#isComplete;
   }
 
-  /** Requests the next fragment, unless it may still be in flight. */
-  ask(): void {
+  /** Asks the other learner for the next fragment of its state, unless the reply to a recent request may still be in flight. */
+  requestNext(): void {
     const { transfer, expected: fragment } = this.#receiver;
     const now = this.context.now();
-    if (this.#isWhole || fragment >= MAX_FRAGMENTS || now - this.#askedAt < FRAGMENT_RETRY_MS) return;
-    this.#askedAt = now;
+    if (this.#isComplete || fragment >= MAX_FRAGMENTS || now - this.#requestedAt < FRAGMENT_RETRY_MS) return;
+    this.#requestedAt = now;
     this.effects.send(this.context.address('learner', this.node), { kind: this.kind, transfer, fragment });
   }
 
   /** Adds a fragment. Throws the state machine's error if it cannot read the state. */
   received(fragment: SnapshotFragment): void {
-    if (this.#isWhole || !this.#receiver.take(fragment)) return;
+    if (this.#isComplete || !this.#receiver.take(fragment)) return;
     if (fragment.last) {
       this.#receiver.into.finish();
-      this.#isWhole = true;
+      this.#isComplete = true;
     }
-    this.#askedAt = Number.NEGATIVE_INFINITY;
-    this.ask();
+    this.#requestedAt = Number.NEGATIVE_INFINITY;
+    this.requestNext();
   }
 }

@@ -5,8 +5,8 @@ import type { SnapshotFragment } from '../../messages.js';
 import type { PeerStateFetcher } from './peer-state-fetcher.js';
 
 /**
- * The state of the majority of learners, relative to this learner's. `cannot be told` means that some states cannot be compared, and the
- * rest are too few.
+ * The result of comparing states: a majority of learners has this learner's state, a majority has another one, or no state has a majority.
+ * The last value means that some states cannot be compared, and the rest are too few to decide.
  */
 export type MajorityVerdict = 'the same' | 'another state' | 'no state in common' | 'cannot be told';
 
@@ -24,19 +24,19 @@ interface SameStateGroup {
 }
 
 /**
- * Compares this learner's state with other learners' states to resolve a divergence. It works on copies, and advances them all to the slot
- * of the furthest one. So it does not matter how far each learner was, or is by now.
+ * Compares this learner's state with other learners' states, to decide which has diverged. It works on copies, and first replays the log on
+ * them up to the slot of the furthest one, so the learners need not be at the same slot.
  */
 export class StateComparator {
   /** The fetched states that have not failed to decode. */
   #readable: readonly PeerStateFetcher[];
   #stateDifference: StateDifference | undefined;
   #majority: readonly string[] | undefined;
-  #last: { readonly slot: number; readonly states: number; readonly holding: MajorityVerdict | undefined } | undefined;
+  #cached: { readonly slot: number; readonly states: number; readonly verdict: MajorityVerdict | undefined } | undefined;
 
   /**
-   * `own` is a copy of this node's state, and `learners` is the number of learners. `entryAt` returns a chosen entry if it is available
-   * locally.
+   * `own` is a copy of this node's state, `others` fetch the states to compare it with, and `learners` is the group's number of learners.
+   * `entryAt` returns a chosen entry, if available locally, for advancing the copies to the same slot.
    */
   constructor(
     private readonly own: Replica,
@@ -47,19 +47,19 @@ export class StateComparator {
     this.#readable = others;
   }
 
-  /** The first known difference from the most common other state. */
+  /** The first known difference between this node's state and the most common state that differs from it. */
   get found(): StateDifference | undefined {
     return this.#stateDifference;
   }
 
-  /** The other learners that share one state, if they are a majority. */
+  /** The other learners that hold identical states, if they are a majority of all learners; otherwise undefined. */
   get majority(): readonly string[] | undefined {
     return this.#majority;
   }
 
   /** Requests the missing fragments. */
-  ask(): void {
-    for (const other of this.#readable) other.ask();
+  requestFragments(): void {
+    for (const other of this.#readable) other.requestNext();
   }
 
   received(fragment: SnapshotFragment, node: string): void {
@@ -67,46 +67,49 @@ export class StateComparator {
     if (sender !== undefined) this.#try(sender, () => sender.received(fragment));
   }
 
-  /** Returns the verdict on the majority's state, or undefined while it is not known. */
-  look(): MajorityVerdict | undefined {
+  /**
+   * Compares the states fetched so far with this node's. Returns whether the majority shares this node's state, or undefined if not known
+   * yet.
+   */
+  poll(): MajorityVerdict | undefined {
     if (this.#readable.length === 0) return 'cannot be told';
-    const whole = this.#readable.filter(({ isWhole }) => isWhole);
-    const slot = Math.max(this.own.next, ...whole.map(({ replica }) => replica.next));
-    if (!this.#goTo(this.own, slot)) return undefined;
-    const there = whole.filter((other) => this.#try(other, () => this.#goTo(other.replica, slot)) === true);
-    if (this.#last?.slot !== slot || this.#last.states !== there.length)
-      this.#last = { slot, states: there.length, holding: this.#compare(there) };
-    return this.#last.holding;
+    const complete = this.#readable.filter(({ isComplete }) => isComplete);
+    const slot = Math.max(this.own.next, ...complete.map(({ replica }) => replica.next));
+    if (!this.#advanceTo(this.own, slot)) return undefined;
+    const advanced = complete.filter((other) => this.#try(other, () => this.#advanceTo(other.replica, slot)) === true);
+    if (this.#cached?.slot !== slot || this.#cached.states !== advanced.length)
+      this.#cached = { slot, states: advanced.length, verdict: this.#compare(advanced) };
+    return this.#cached.verdict;
   }
 
-  #compare(there: readonly PeerStateFetcher[]): MajorityVerdict | undefined {
-    const [own, ...parties] = this.#partiesOf(there);
-    parties.sort((a, b) => b.nodes.length - a.nodes.length);
-    this.#stateDifference = parties.find(({ found }) => found !== undefined)?.found;
-    const isMost = ({ nodes }: SameStateGroup): boolean => nodes.length > this.learners / 2;
-    if (isMost(own)) return 'the same';
-    this.#majority = parties.find(isMost)?.nodes;
+  #compare(advanced: readonly PeerStateFetcher[]): MajorityVerdict | undefined {
+    const [own, ...groups] = this.#groupByState(advanced);
+    groups.sort((a, b) => b.nodes.length - a.nodes.length);
+    this.#stateDifference = groups.find(({ found }) => found !== undefined)?.found;
+    const isMajority = ({ nodes }: SameStateGroup): boolean => nodes.length > this.learners / 2;
+    if (isMajority(own)) return 'the same';
+    this.#majority = groups.find(isMajority)?.nodes;
     if (this.#majority !== undefined) return 'another state';
-    if (there.length < this.#readable.length) return undefined;
-    const compared = parties.reduce((sum, { nodes }) => sum + nodes.length, own.nodes.length - 1);
+    if (advanced.length < this.#readable.length) return undefined;
+    const compared = groups.reduce((sum, { nodes }) => sum + nodes.length, own.nodes.length - 1);
     return compared === this.others.length ? 'no state in common' : 'cannot be told';
   }
 
   /** Groups the learners by state. The first group is this node's, and includes it. A state that cannot be compared is in no group. */
-  #partiesOf(others: readonly PeerStateFetcher[]): readonly [SameStateGroup, ...SameStateGroup[]] {
-    const parties: [SameStateGroup, ...SameStateGroup[]] = [{ replica: this.own, nodes: ['this one'] }];
+  #groupByState(others: readonly PeerStateFetcher[]): readonly [SameStateGroup, ...SameStateGroup[]] {
+    const groups: [SameStateGroup, ...SameStateGroup[]] = [{ replica: this.own, nodes: ['this one'] }];
     for (const { node, replica } of others) {
-      const likenesses = parties.map((party) => party.replica.likenessTo(replica));
-      const same = likenesses.findIndex(({ is }) => is === 'same');
-      const first = likenesses[0]?.first;
-      if (same >= 0) parties[same]?.nodes.push(node);
-      else if (likenesses.every(({ is }) => is === 'other')) parties.push({ replica, nodes: [node], found: first && { ...first, node } });
+      const comparisons = groups.map((group) => group.replica.compareWith(replica));
+      const same = comparisons.findIndex(({ is }) => is === 'same');
+      const first = comparisons[0]?.first;
+      if (same >= 0) groups[same]?.nodes.push(node);
+      else if (comparisons.every(({ is }) => is === 'other')) groups.push({ replica, nodes: [node], found: first && { ...first, node } });
     }
-    return parties;
+    return groups;
   }
 
   /** Advances a replica to `slot`. Returns false if an entry is not available locally, or if the state machine throws on one. */
-  #goTo(replica: Replica, slot: number): boolean {
+  #advanceTo(replica: Replica, slot: number): boolean {
     while (replica.next < slot) {
       const entry = this.entryAt(replica.next);
       if (entry === undefined || replica.execute(entry)?.outcome === 'threw') return false;
@@ -115,8 +118,8 @@ export class StateComparator {
   }
 
   /**
-   * Runs `work`, in which application code reads a state that another program version may have written. If it throws, that state is
-   * excluded.
+   * Runs `work`, in which application code reads another learner's `state`. Another program version may have written that state, so an
+   * exception only excludes it from the comparison.
    */
   #try<Result>(state: PeerStateFetcher, work: () => Result): Result | undefined {
     try {

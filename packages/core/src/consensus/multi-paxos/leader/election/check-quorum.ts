@@ -1,17 +1,20 @@
-import { LastSeen } from '../../../election/last-seen.js';
-import type { Placement } from '../../placement.js';
+import { LastSeen } from '../../../election/check-quorum-tracker.js';
+import type { Placement } from '../../role-placement.js';
 
-/** Timeout for this node's own acceptor, as a multiple of the quorum's timeout, because its disk may only be busy. */
+/**
+ * A leader steps down if its own node's acceptor is silent for this multiple of the quorum's timeout. It is longer than that timeout,
+ * because the disk may only be busy.
+ */
 const LOCAL_DISK_TIMEOUT_FACTOR = 4;
 
-/** The dependency of a leader that has stopped responding. */
+/** What has stopped responding to a leader: a quorum of acceptors, or its own node's disk. */
 export type UnresponsiveDependency = 'quorum' | 'disk';
 
 /** Check-quorum: a leader steps down if no phase-2 quorum responds any more, or if its own node's disk does not. (`RULES.md` §9) */
 export class CheckQuorum {
   readonly #lastSeen: LastSeen;
 
-  /** `own` is the leader's node, and `now` is when it took office. */
+  /** `own` is the leader's node. `now` is when it became leader, from which each acceptor's silence is first measured. */
   constructor(
     private readonly own: string,
     private readonly placement: Pick<Placement, 'acceptors' | 'quorum'>,
@@ -21,8 +24,8 @@ export class CheckQuorum {
   }
 
   /** Records a reply from an acceptor. */
-  heard(node: string, now: number): void {
-    this.#lastSeen.heard(node, now);
+  markSeen(node: string, now: number): void {
+    this.#lastSeen.markSeen(node, now);
   }
 
   /** Returns the acceptors that have replied since `time`. */
@@ -30,11 +33,14 @@ export class CheckQuorum {
     return this.#lastSeen.since(time);
   }
 
-  /** Returns the dependency that has timed out, if any. `patience` is the quorum's timeout in ms. */
-  silent(now: number, patience: number): UnresponsiveDependency | undefined {
+  /**
+   * Returns why the leader must step down, if it must: no quorum has replied for `timeoutMs` ms, or its own acceptor (and so its disk) has
+   * been silent for several times as long.
+   */
+  unresponsive(now: number, timeoutMs: number): UnresponsiveDependency | undefined {
     const { quorum, acceptors } = this.placement;
-    if (!quorum.isPhase2(this.since(now - patience))) return 'quorum';
-    const heard = !acceptors.includes(this.own) || this.since(now - LOCAL_DISK_TIMEOUT_FACTOR * patience).has(this.own);
-    return heard ? undefined : 'disk';
+    if (!quorum.isPhase2(this.since(now - timeoutMs))) return 'quorum';
+    const diskResponds = !acceptors.includes(this.own) || this.since(now - LOCAL_DISK_TIMEOUT_FACTOR * timeoutMs).has(this.own);
+    return diskResponds ? undefined : 'disk';
   }
 }

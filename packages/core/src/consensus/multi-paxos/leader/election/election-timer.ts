@@ -2,18 +2,26 @@ import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
 import { randomBelow } from '../../../../actor/random.js';
 import type { TimeoutPolicy } from '../../../election/election-timeout.js';
-import { lagAllowanceMs } from '../../../lag-allowance.js';
+import { lagAllowanceMs } from '../../../lag-timeout-extension.js';
 import type { MultiPaxosMessage } from '../../messages.js';
 import type { MultiPaxosOptions } from '../../options.js';
 import { isNodeAlive } from './quiescence.js';
 
-/** Each node in the order of preferred leaders waits longer than the previous one, by `election.least` divided by this. */
+/**
+ * Staggers elections: each node in the order of preferred leaders waits longer than the previous one, by the min election timeout
+ * (`election.least`) divided by this.
+ */
 const STAGGER_DIVISOR = 4;
-/** Max number of times, and of election timeouts, that a node which has seen no leader postpones its campaign. */
+/**
+ * Limits how long a node that has seen no leader since it started postpones its campaign: at most this many times and, if the reason is its
+ * lag, for at most this many election timeouts.
+ */
 const MAX_POSTPONEMENTS = 10;
-/** Max number of these postponements in favour of a more preferred node. */
+/** Max number of times that a node postpones its first campaign in favour of a live node that is preferred as leader. */
 const MAX_PREFERENCE_POSTPONEMENTS = 3;
-/** Lag in ms above which a node is too busy with its running groups to campaign for another. */
+/**
+ * Processing lag in ms above which a node postpones its first campaign in a group, because it is too busy with the groups that already run.
+ */
 const MAX_CAMPAIGN_LAG_MS = 50;
 
 /**
@@ -22,11 +30,11 @@ const MAX_CAMPAIGN_LAG_MS = 50;
  */
 export class ElectionTimer {
   /** The node that led last. */
-  #gone: string | undefined;
-  /** The commit index at the end of the last period. */
+  #lastLeader: string | undefined;
+  /** The commit index when the election timer last fired, used to detect progress since then. */
   #commit = 0;
-  #waited = 0;
-  #waitsSince = 0;
+  #postponements = 0;
+  #postponedSince = 0;
 
   /** `preferred` returns the preferred leaders, best first, or an empty list if there is no preference. */
   constructor(
@@ -37,36 +45,45 @@ export class ElectionTimer {
     private readonly timeout: TimeoutPolicy,
   ) {}
 
-  /** The adaptive timeout in ms for a silent leader, election or quorum. */
-  get patience(): number {
+  /**
+   * The current election timeout in ms, plus this node's processing lag. It bounds the wait for a silent leader, an election or a quorum.
+   */
+  get timeoutMs(): number {
     return this.timeout.time + this.#lag;
   }
 
-  /** Starts the first period, of two heartbeats. An existing leader makes contact within that time, so this node need not campaign. */
+  /**
+   * Starts the election timer at node startup, with a short delay of about two heartbeats. An existing leader makes contact within that
+   * time, so this node need not campaign.
+   */
   begin(): void {
-    // Nodes start one after another, and the last is the first to learn that all are up. It must wait for the preferred nodes.
-    const turns = this.options.election.least * this.#turn;
-    this.endIn(2 * this.options.heartbeat + this.timeout.jittered() - this.timeout.time + turns);
+    // Delay the campaign by this node's rank among the preferred leaders. Otherwise the node that starts last would win, because it is the
+    // first to learn that all nodes are up.
+    const staggerMs = this.options.election.least * this.#rank;
+    this.expireIn(2 * this.options.heartbeat + this.timeout.jittered() - this.timeout.time + staggerMs);
   }
 
-  /** Restarts the full period, of which `silence` ms have already passed. */
+  /** Restarts the election timer with the full timeout, less the `silence` ms for which the leader has already been silent. */
   restart(silence = 0): void {
-    this.endIn(Math.max(0, this.timeout.jittered() - silence));
+    this.expireIn(Math.max(0, this.timeout.jittered() - silence));
   }
 
-  /** Extends the period, because the leader made contact `silence` ms ago. */
-  goOn(silence: number): void {
-    this.endIn(this.timeout.jittered() + this.#lag - silence);
+  /** Restarts the election timer to fire one timeout after the leader's last contact, which was `silence` ms ago. */
+  extend(silence: number): void {
+    this.expireIn(this.timeout.jittered() + this.#lag - silence);
   }
 
-  /** Schedules a short period to repeat the pre-vote, which disrupts no other node. It is long enough for this node to read the replies. */
+  /**
+   * Sets the election timer to a short delay, to repeat the pre-vote, which disrupts no other node. The delay is long enough for this node
+   * to read the replies.
+   */
   repeatSoon(): void {
     const { heartbeat } = this.options;
-    this.endIn(2 * (heartbeat + lagAllowanceMs(this.context)) + randomBelow(this.context.random, heartbeat));
+    this.expireIn(2 * (heartbeat + lagAllowanceMs(this.context)) + randomBelow(this.context.random, heartbeat));
   }
 
-  endIn(ms: number): void {
-    const delay = ms + (this.options.election.least / STAGGER_DIVISOR + lagAllowanceMs(this.context)) * this.#turn;
+  expireIn(ms: number): void {
+    const delay = ms + (this.options.election.least / STAGGER_DIVISOR + lagAllowanceMs(this.context)) * this.#rank;
     this.effects.startTimer('election', delay, { kind: 'electionTimer' });
   }
 
@@ -76,22 +93,25 @@ export class ElectionTimer {
 
   /** Records that another node leads. */
   follows(leader: string): void {
-    this.#gone = leader;
+    this.#lastLeader = leader;
   }
 
-  /** Handles the end of a period, and shortens the timeout if the commit index has advanced. */
+  /** Called when the election timer fires. Shortens the timeout if the commit index has advanced since the last time. */
   ended(commit: number): void {
     if (commit > this.#commit) this.timeout.progressed();
     this.#commit = commit;
   }
 
-  /** Reports the duration of a phase 1 in ms. A new leader gets its first replies from a quorum no sooner than that. */
+  /**
+   * Raises the election timeout above `ms`, the duration of a phase 1, because a new leader gets its first replies from a quorum no sooner
+   * than that.
+   */
   phase1Took(ms: number): void {
     this.timeout.answersTake(ms);
   }
 
-  /** Increases the timeout, which proved too short. */
-  allowMore(): void {
+  /** Increases the election timeout, after an election or a quorum took longer than it allowed. */
+  increaseTimeout(): void {
     this.timeout.preempted();
   }
 
@@ -99,28 +119,30 @@ export class ElectionTimer {
    * Returns true if this node, which has seen no leader since it started, should postpone its campaign once more. Thousands of groups may
    * have started together: a lagging node staggers its campaigns, and any node leaves a group to a live node that is preferred for it.
    */
-  waits(): boolean {
+  shouldPostpone(): boolean {
     const { context } = this;
     const { node } = context.self;
     const preferred = this.preferred();
-    if (this.#gone !== undefined || preferred.length === 0 || this.#waited >= MAX_POSTPONEMENTS) return false;
-    if (this.#waited === 0) this.#waitsSince = context.now();
-    const isLate = this.#lag > MAX_CAMPAIGN_LAG_MS && context.now() - this.#waitsSince < MAX_POSTPONEMENTS * this.options.election.least;
-    // Defer only a limited number of times, because a live node may be unable to lead.
-    const isLeft =
-      this.#waited < MAX_PREFERENCE_POSTPONEMENTS &&
+    if (this.#lastLeader !== undefined || preferred.length === 0 || this.#postponements >= MAX_POSTPONEMENTS) return false;
+    if (this.#postponements === 0) this.#postponedSince = context.now();
+    const isLagging =
+      this.#lag > MAX_CAMPAIGN_LAG_MS && context.now() - this.#postponedSince < MAX_POSTPONEMENTS * this.options.election.least;
+    // Leave the election to a live node that is preferred as leader, but only a few times, because that node may be unable to lead.
+    const defersToPreferred =
+      this.#postponements < MAX_PREFERENCE_POSTPONEMENTS &&
       preferred.slice(0, Math.max(0, preferred.indexOf(node))).some((other) => isNodeAlive(context, other));
-    if (!isLate && !isLeft) return false;
-    this.#waited++;
-    if (isLeft) this.restart();
-    // Wake any quiesced leader, so that it makes itself known.
-    if (!isLate) for (const other of preferred) if (other !== node) this.effects.send(context.address('leader', other), { kind: 'wake' });
+    if (!isLagging && !defersToPreferred) return false;
+    this.#postponements++;
+    if (defersToPreferred) this.restart();
+    // An existing leader may have stopped its heartbeats because the group is idle. Wake the possible leaders, so that it announces itself.
+    if (!isLagging)
+      for (const other of preferred) if (other !== node) this.effects.send(context.address('leader', other), { kind: 'wake' });
     return true;
   }
 
   /** The number of other nodes that are preferred to this one as leader. */
-  get #turn(): number {
-    const others = this.preferred().filter((node) => node !== this.#gone);
+  get #rank(): number {
+    const others = this.preferred().filter((node) => node !== this.#lastLeader);
     return Math.max(0, others.indexOf(this.context.self.node));
   }
 

@@ -1,7 +1,7 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import { randomBelow } from '../../../../actor/random.js';
 import { type Ballot, sameBallot } from '../../../ballot.js';
-import { lagAllowanceMs } from '../../../lag-allowance.js';
+import { lagAllowanceMs } from '../../../lag-timeout-extension.js';
 import type { MultiPaxosOptions } from '../../options.js';
 import type { ElectionTimer } from './election-timer.js';
 import { isNodeAlive, MAX_FOLLOWER_QUIESCE_MS } from './quiescence.js';
@@ -15,11 +15,11 @@ const MAX_MISSED_HEARTBEATS = 4;
  */
 export class Follower {
   readonly phase = 'passive';
-  #watched: { readonly ballot: Ballot; readonly leads: boolean; heardAt: number } | undefined;
-  /** True if the leader is quiesced, so that its node's heartbeats show that it is alive. */
-  #rests = false;
-  /** True if the connection to the watched ballot's node was lost, and no message has arrived from it since. */
-  #lost = false;
+  #watched: { readonly ballot: Ballot; readonly leads: boolean; lastSeenAt: number } | undefined;
+  /** True if the leader is idle and has stopped its own heartbeats. The node-level heartbeats of its node then show that it is alive. */
+  #isQuiesced = false;
+  /** True if the connection to the followed leader or candidate was lost, and no message has arrived from it since. */
+  #isDisconnected = false;
 
   constructor(
     private readonly context: ActorContext,
@@ -27,7 +27,7 @@ export class Follower {
     private readonly options: Pick<MultiPaxosOptions, 'heartbeat'>,
   ) {}
 
-  /** The watched ballot. Undefined if no other leader or candidate is known. */
+  /** The ballot of the leader or candidate that this node follows. Undefined if none is known. */
   get ballot(): Ballot | undefined {
     return this.#watched?.ballot;
   }
@@ -39,44 +39,53 @@ export class Follower {
 
   /** The leader's node, if it has recently shown that it is alive. */
   get freshLeader(): string | undefined {
-    if (this.#lost) return undefined;
-    return this.#rests || this.#silence() < MAX_MISSED_HEARTBEATS * this.options.heartbeat ? this.leader : undefined;
+    if (this.#isDisconnected) return undefined;
+    return this.#isQuiesced || this.#silence() < MAX_MISSED_HEARTBEATS * this.options.heartbeat ? this.leader : undefined;
   }
 
   /** Records that the leader of `ballot` is alive. Returns true if it was not the known leader until now. */
-  heard(ballot: Ballot): boolean {
+  onLeaderHeartbeat(ballot: Ballot): boolean {
     this.wake();
-    this.#lost = false;
-    const heardAt = this.context.now();
+    this.#isDisconnected = false;
+    const lastSeenAt = this.context.now();
     if (this.#watched?.leads && sameBallot(this.#watched.ballot, ballot)) {
-      this.#watched.heardAt = heardAt;
+      this.#watched.lastSeenAt = lastSeenAt;
       return false;
     }
-    this.#watched = { ballot, leads: true, heardAt };
+    this.#watched = { ballot, leads: true, lastSeenAt };
     this.timer.follows(ballot.node);
     return true;
   }
 
-  /** Notes that the leader which just sent a message is quiescing. */
+  /**
+   * Notes that the leader has announced that it is idle and will stop its heartbeats. This follower then relies on the heartbeats of the
+   * leader's node.
+   */
   rest(): void {
     if (this.leader === undefined || !isNodeAlive(this.context, this.leader)) return;
-    this.#rests = true;
-    this.timer.endIn(MAX_FOLLOWER_QUIESCE_MS);
+    this.#isQuiesced = true;
+    this.timer.expireIn(MAX_FOLLOWER_QUIESCE_MS);
   }
 
-  /** Ends quiescence: from now on only the leader's own messages count as signs of life. */
+  /**
+   * Ends the idle period in which the leader sent no heartbeats of its own. Restarts the election timer, and from now on no longer accepts
+   * node-level heartbeats as proof that the leader is alive.
+   */
   wake(): void {
-    if (!this.#rests) return;
-    this.#rests = false;
-    if (this.#watched !== undefined) this.#watched.heardAt = this.context.now();
+    if (!this.#isQuiesced) return;
+    this.#isQuiesced = false;
+    if (this.#watched !== undefined) this.#watched.lastSeenAt = this.context.now();
     this.timer.restart();
   }
 
-  /** Notes that no heartbeat has come from `node` since `at`. Returns true if it is the node of a quiesced leader. */
+  /**
+   * Notes that no node-level heartbeat has come from `node` since `at`. If that node is an idle leader, which sends no heartbeats of its
+   * own, restarts the election timer and returns true.
+   */
   nodeSilent(node: string, at: number): boolean {
-    if (!this.#rests || this.#watched?.ballot.node !== node) return false;
-    this.#rests = false;
-    this.#watched.heardAt = at;
+    if (!this.#isQuiesced || this.#watched?.ballot.node !== node) return false;
+    this.#isQuiesced = false;
+    this.#watched.lastSeenAt = at;
     this.timer.restart(this.#silence());
     return true;
   }
@@ -87,10 +96,10 @@ export class Follower {
    */
   nodeLost(node: string): void {
     if (this.#watched?.ballot.node !== node) return;
-    this.#rests = false;
-    this.#lost = true;
+    this.#isQuiesced = false;
+    this.#isDisconnected = true;
     const { heartbeat } = this.options;
-    this.timer.endIn(heartbeat + lagAllowanceMs(this.context) + randomBelow(this.context.random, heartbeat));
+    this.timer.expireIn(heartbeat + lagAllowanceMs(this.context) + randomBelow(this.context.random, heartbeat));
   }
 
   /**
@@ -99,26 +108,29 @@ export class Follower {
    */
   yieldTo(ballot: Ballot): void {
     this.wake();
-    this.#lost = false;
-    this.#watched = { ballot, leads: false, heardAt: this.context.now() };
+    this.#isDisconnected = false;
+    this.#watched = { ballot, leads: false, lastSeenAt: this.context.now() };
   }
 
-  /** Handles the election timer. Returns true, and stops watching, if the watched node has been silent for too long. */
+  /**
+   * Handles the election timer. Returns true, and stops following, if the leader or candidate that this node follows has been silent too
+   * long.
+   */
   expired(): boolean {
-    this.#rests = false;
+    this.#isQuiesced = false;
     const silence = this.#silence();
     // The timeout includes this node's lag, because the leader's message may be waiting in the local queue.
-    if (!this.#lost && silence < this.timer.patience) {
-      this.timer.goOn(silence);
+    if (!this.#isDisconnected && silence < this.timer.timeoutMs) {
+      this.timer.extend(silence);
       return false;
     }
     this.#watched = undefined;
-    this.#lost = false;
+    this.#isDisconnected = false;
     this.timer.repeatSoon();
     return true;
   }
 
   #silence(): number {
-    return this.context.now() - (this.#watched?.heardAt ?? Number.NEGATIVE_INFINITY);
+    return this.context.now() - (this.#watched?.lastSeenAt ?? Number.NEGATIVE_INFINITY);
   }
 }

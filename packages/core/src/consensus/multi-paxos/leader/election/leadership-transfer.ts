@@ -1,6 +1,6 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
-import { oneLine } from '../../../../text/one-line.js';
+import { oneLine } from '../../../../text/sanitize-line.js';
 import type { TransferBlockedReason, TransferLeadership } from '../../../../wiring/protocol.js';
 import type { MultiPaxosMessage } from '../../messages.js';
 import type { ActiveLeader } from '../active-leader.js';
@@ -18,83 +18,88 @@ const ELECTED_AGAIN = 'it was elected again';
 
 /** Leadership transfer: hands the active leader's role to another node, once one is ready to take over. */
 export class LeadershipTransfer {
-  /** The earliest time for the next transfer to the preferred leader, and the backoff that follows it. */
-  #inTurn = { at: Number.NEGATIVE_INFINITY, pause: TRANSFER_BACKOFF.first };
-  #awaited: PendingTransfer | undefined;
-  readonly #whyStays = new WeakMap<TransferLeadership, string>();
+  /** The earliest time (`at`) to offer leadership to the group's preferred node again, and the `pause` in ms to wait after that attempt. */
+  #rebalanceBackoff = { at: Number.NEGATIVE_INFINITY, pause: TRANSFER_BACKOFF.first };
+  #pending: PendingTransfer | undefined;
+  readonly #blockedReasons = new WeakMap<TransferLeadership, string>();
 
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly known: Pick<PeerTracker, 'roster' | 'learners' | 'truncation'>,
+    private readonly peerTracker: Pick<PeerTracker, 'roster' | 'learners' | 'truncation'>,
     /** Returns the preferred leaders, best first, or an empty list if there is no preference. */
     private readonly preferred: () => readonly string[],
     private readonly stepDown: (reason: string) => void,
   ) {}
 
-  readonly whyStays: TransferBlockedReason = (asked) => this.#whyStays.get(asked);
+  readonly whyStays: TransferBlockedReason = (transferRequest) => this.#blockedReasons.get(transferRequest);
 
   /**
    * Starts a transfer, at an operator's request or because this node is about to stop. This node keeps leading until the successor has
    * caught up, because the group would be unavailable in the meantime.
    */
-  handOver(leading: ActiveLeader | undefined, asked: TransferLeadership): void {
+  handOver(leading: ActiveLeader | undefined, transferRequest: TransferLeadership): void {
     this.#end('another leadership transfer was requested');
-    if (leading === undefined) return void this.#whyStays.set(asked, ELECTED_AGAIN);
-    this.#awaited = new PendingTransfer(leading, asked, this.context.now());
-    this.askAgain(leading);
+    if (leading === undefined) return void this.#blockedReasons.set(transferRequest, ELECTED_AGAIN);
+    this.#pending = new PendingTransfer(leading, transferRequest, this.context.now());
+    this.pollCandidates(leading);
   }
 
-  /** Ends the pending transfer. `whyStays` is the reason to report if this node still leads. */
-  #end(whyStays: string): void {
-    if (this.#awaited !== undefined) this.#whyStays.set(this.#awaited.asked, whyStays);
-    this.#awaited = undefined;
+  /** Ends the pending leadership transfer. `blockedReason` is the reason to report if this node still leads. */
+  #end(blockedReason: string): void {
+    if (this.#pending !== undefined) this.#blockedReasons.set(this.#pending.request, blockedReason);
+    this.#pending = undefined;
   }
 
-  /** Polls the candidates for their progress. Called with each heartbeat. */
-  askAgain(leading: ActiveLeader): void {
-    if (this.#awaited === undefined) return;
-    // Keep the group awake, or it might quiesce and stop polling.
+  /** Asks the possible successors of a pending leadership transfer how far they have executed the log. Called with each heartbeat. */
+  pollCandidates(leading: ActiveLeader): void {
+    if (this.#pending === undefined) return;
+    // Keep the leader's heartbeats running: an idle leader would stop them, and with them this polling of the successors.
     leading.wake();
-    this.look(leading);
-    if (this.#awaited === undefined) return;
-    for (const node of this.#candidates(this.#awaited.asked.to))
+    this.check(leading);
+    if (this.#pending === undefined) return;
+    for (const node of this.#candidates(this.#pending.request.to))
       this.effects.send(this.context.address('learner', node), { kind: 'howFar' });
   }
 
-  /** Completes or abandons the pending transfer if it is time. Called when a learner reports progress, and as time passes. */
-  look(leading: ActiveLeader): void {
-    const awaited = this.#awaited;
-    if (awaited === undefined) return;
-    if (awaited.leading !== leading) return this.#end(ELECTED_AGAIN);
-    const { to, otherwise } = awaited.asked;
+  /**
+   * Completes the pending leadership transfer if a successor is ready, or ends it at its timeout or if no candidate is left. Called when a
+   * learner reports progress, and as time passes.
+   */
+  check(leading: ActiveLeader): void {
+    const pending = this.#pending;
+    if (pending === undefined) return;
+    if (pending.leading !== leading) return this.#end(ELECTED_AGAIN);
+    const { to, otherwise } = pending.request;
     const now = this.context.now();
     const candidates = this.#candidates(to);
-    awaited.moveOn(now);
-    const isOver = awaited.isOver(now) || candidates.length === 0;
-    const near = candidates.filter((node) => this.#needsNothing(node) || awaited.isNear(this.known.learners.reportOf(node), now));
-    const next = this.#furthestOf(near) ?? (isOver && otherwise === 'leave' ? this.#furthestOf(candidates) : undefined);
+    pending.advanceGoal(now);
+    const isExpired = pending.isExpired(now) || candidates.length === 0;
+    const caughtUp = candidates.filter(
+      (node) => this.#hasNoLearner(node) || pending.isCaughtUp(this.peerTracker.learners.reportOf(node), now),
+    );
+    const next = this.#furthestOf(caughtUp) ?? (isExpired && otherwise === 'leave' ? this.#furthestOf(candidates) : undefined);
     if (next !== undefined) {
       this.#end(ELECTED_AGAIN);
-      this.#leaveTo(next, leading, `it was asked to transfer leadership to ${next}`);
-    } else if (isOver) this.#end(this.#whyNone(candidates, to, leading.commit));
+      this.#transferTo(next, leading, `it was asked to transfer leadership to ${next}`);
+    } else if (isExpired) this.#end(this.#noSuccessorReason(candidates, to, leading.commit));
   }
 
-  /** Hands over leadership once the era that removed this node is settled. */
+  /** Hands over leadership once the membership change that removed this node is complete. */
   retire(leading: ActiveLeader): void {
     const successor = this.#furthest;
-    this.#leaveTo(successor, leading, 'this node is no longer a member');
+    this.#transferTo(successor, leading, 'this node is no longer a member');
     // Redirect the local proposer, because no other node notifies a non-member.
     this.effects.send(this.context.address('proposer'), { kind: 'leaderIs', node: successor ?? '' });
   }
 
   /** Transfers leadership to the preferred node while the group is idle, so that leaders are spread over the nodes. */
-  giveWay(leading: ActiveLeader): void {
-    const next = this.#nextInTurn(leading.commit);
-    if (next !== undefined) this.#leaveTo(next, leading, `it is the turn of ${next}`);
+  rebalance(leading: ActiveLeader): void {
+    const next = this.#preferredSuccessor(leading.commit);
+    if (next !== undefined) this.#transferTo(next, leading, `it is the turn of ${next}`);
   }
 
-  #leaveTo(successor: string | undefined, leading: ActiveLeader, reason: string): void {
+  #transferTo(successor: string | undefined, leading: ActiveLeader, reason: string): void {
     const waiting = leading.takeRequests();
     this.stepDown(reason);
     if (successor === undefined) return;
@@ -104,14 +109,14 @@ export class LeadershipTransfer {
   }
 
   /** Returns the preferred leader, if it could take over immediately and was not offered leadership recently. */
-  #nextInTurn(commit: number): string | undefined {
+  #preferredSuccessor(commit: number): string | undefined {
     const { context } = this;
-    const { learners } = this.known;
+    const { learners } = this.peerTracker;
     const next = this.preferred().find((node) => isNodeAlive(context, node));
     if (next === undefined || next === context.self.node || learners.executedBy(next) < commit) return undefined;
-    const { at, pause } = this.#inTurn;
+    const { at, pause: delayMs } = this.#rebalanceBackoff;
     if (context.now() < at) return undefined;
-    this.#inTurn = { at: context.now() + pause, pause: TRANSFER_BACKOFF.times * pause };
+    this.#rebalanceBackoff = { at: context.now() + delayMs, pause: TRANSFER_BACKOFF.times * delayMs };
     return next;
   }
 
@@ -124,39 +129,39 @@ export class LeadershipTransfer {
 
   get #successors(): readonly string[] {
     const preferred = this.preferred();
-    return preferred.length > 0 ? preferred : this.known.roster.mayLead;
+    return preferred.length > 0 ? preferred : this.peerTracker.roster.mayLead;
   }
 
   /** Returns true if the node need not catch up, because it has no learner. */
-  #needsNothing(node: string): boolean {
-    return !this.known.roster.runs(node, 'learner');
+  #hasNoLearner(node: string): boolean {
+    return !this.peerTracker.roster.runs(node, 'learner');
   }
 
   #furthestOf([first, ...more]: readonly string[]): string | undefined {
-    const { learners } = this.known;
+    const { learners } = this.peerTracker;
     return more.reduce((best, node) => (learners.executedBy(node) > learners.executedBy(best as string) ? node : best), first);
   }
 
-  #whyNone(candidates: readonly string[], wanted: string | undefined, commit: number): string {
+  #noSuccessorReason(candidates: readonly string[], wanted: string | undefined, commit: number): string {
     if (candidates.length === 0) {
       if (wanted === undefined) return 'no other eligible node responds';
       return `${oneLine(wanted)} ${this.#successors.includes(wanted) ? 'does not respond' : 'is not eligible to lead'}`;
     }
-    const { learners, truncation } = this.known;
-    const lacks = candidates.map((node) => {
+    const { learners, truncation } = this.peerTracker;
+    const lagReports = candidates.map((node) => {
       const next = learners.executedBy(node);
       const megabytes = Math.floor(truncation.bytesFrom(next) / 1e6);
       return `${node} lacks ${Math.max(0, commit - next)} slots of the log${megabytes > 0 ? `, at least ${megabytes} MB` : ''}`;
     });
-    return `${lacks.join('; ')}. Wait until it is ready, and try again`;
+    return `${lagReports.join('; ')}. Wait until it is ready, and try again`;
   }
 
-  /** The successor of a removed leader: the other member that has executed the most. */
+  /** The node to which a leader that was removed from the cluster hands over: the eligible member that has executed the most of the log. */
   get #furthest(): string | undefined {
     const preferred = this.preferred();
-    const others = this.known.roster.leaders.filter(
+    const others = this.peerTracker.roster.leaders.filter(
       (node) => node !== this.context.self.node && (preferred.length === 0 || preferred.includes(node)),
     );
-    return others.sort((a, b) => this.known.learners.executedBy(b) - this.known.learners.executedBy(a))[0];
+    return others.sort((a, b) => this.peerTracker.learners.executedBy(b) - this.peerTracker.learners.executedBy(a))[0];
   }
 }

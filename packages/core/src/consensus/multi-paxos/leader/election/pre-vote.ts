@@ -1,9 +1,9 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
 import type { JointQuorum } from '../../../membership/joint-quorum.js';
-import type { Roster } from '../../members/roster.js';
+import type { Roster } from '../../members/membership-view.js';
 import type { MultiPaxosMessage } from '../../messages.js';
-import type { Ballots } from './ballots.js';
+import type { Ballots } from './ballot-allocator.js';
 
 /**
  * Pre-vote: before phase 1, a candidate asks the acceptors whether they would support it, which changes no state. It starts phase 1 only if
@@ -13,11 +13,11 @@ export class PreVoteRound {
   readonly #nonce: number;
   /** When each acceptor last reported that it would support this node. */
   readonly #support = new Map<string, number>();
-  /** The era of the upcoming ballot, as far as it is known. */
+  /** The era (configuration number) of the upcoming ballot, as far as it is known. It determines which acceptors are asked. */
   #era: number;
   #jointQuorum: JointQuorum;
-  #patience = 0;
-  #silence = 0;
+  #replyTtlMs = 0;
+  #silenceMs = 0;
 
   constructor(
     private readonly context: ActorContext,
@@ -31,24 +31,24 @@ export class PreVoteRound {
   }
 
   /**
-   * Asks the acceptors that do not support this node yet. A reply, to this call or an earlier one, counts for `patience` ms from its
+   * Asks the acceptors that do not support this node yet. A reply, to this call or an earlier one, counts for `replyTtlMs` ms from its
    * arrival, however long it was in transit: otherwise no leader could be elected on a slow network. `silence` is the time in ms without a
    * leader that an acceptor requires before it supports this node.
    */
-  ask(patience: number, silence: number): void {
-    this.#patience = patience;
-    this.#silence = silence;
+  ask(replyTtlMs: number, silence: number): void {
+    this.#replyTtlMs = replyTtlMs;
+    this.#silenceMs = silence;
     this.#era = this.ballots.era;
     this.#jointQuorum = this.roster.electorate(this.#era);
     const supporters = this.#supporters();
-    // Round the silence up, because the message carries an integer.
+    // Round up the time for which an acceptor must have had no leader contact, because the message encodes it as whole ms.
     const probe = { kind: 'probe', nonce: this.#nonce, silence: Math.ceil(silence), era: this.#era || undefined } as const;
     for (const node of this.#jointQuorum.nodes)
       if (!this.#jointQuorum.hasAnswered(node, supporters)) this.roster.ask(node, probe, this.context, this.effects);
   }
 
   /** Returns true if a reply with `nonce` belongs to this pre-vote. */
-  asks(nonce: number): boolean {
+  hasNonce(nonce: number): boolean {
     return this.#nonce === nonce;
   }
 
@@ -63,19 +63,19 @@ export class PreVoteRound {
    * Do not call this for a promise in an era that is not known here, which cannot be interpreted yet.
    */
   answered(voter: string, supports: boolean): boolean {
-    this.ballots.told.add(voter);
+    this.ballots.reportedVoters.add(voter);
     if (supports) this.#support.set(voter, this.context.now());
     else this.#support.delete(voter);
-    // Ask again if the era has changed, because other acceptors count there.
-    if (this.ballots.era !== this.#era) this.ask(this.#patience, this.#silence);
-    const { told, hasTaken } = this.ballots;
-    return this.#jointQuorum.isPhase1(this.#supporters()) && (hasTaken || this.#jointQuorum.meetsEveryPhase1(told));
+    // Repeat the pre-vote if this node now campaigns in another membership configuration (era), whose quorums have other acceptors.
+    if (this.ballots.era !== this.#era) this.ask(this.#replyTtlMs, this.#silenceMs);
+    const { reportedVoters, hasTaken } = this.ballots;
+    return this.#jointQuorum.isPhase1(this.#supporters()) && (hasTaken || this.#jointQuorum.meetsEveryPhase1(reportedVoters));
   }
 
   #supporters(): ReadonlySet<string> {
     const now = this.context.now();
     const nodes = new Set<string>();
-    for (const [node, at] of this.#support) if (now - at <= this.#patience) nodes.add(node);
+    for (const [node, at] of this.#support) if (now - at <= this.#replyTtlMs) nodes.add(node);
     return nodes;
   }
 }

@@ -7,12 +7,12 @@ import { hash32 } from '../../../../encoding/hash32.js';
  */
 export const preferredLeaders = (group: string, leaders: readonly string[]): readonly string[] => {
   const [, name = '', number = '0'] = /^(.*?)(\d*)$/.exec(group) ?? [];
-  let turn = hash32(name) + Number(number || 0);
-  const left = [...leaders].sort();
+  let rotation = hash32(name) + Number(number || 0);
+  const remaining = [...leaders].sort();
   const order: string[] = [];
-  while (left.length > 0) {
-    order.push(...left.splice(turn % left.length, 1));
-    turn = Math.floor(turn / (left.length + 1));
+  while (remaining.length > 0) {
+    order.push(...remaining.splice(rotation % remaining.length, 1));
+    rotation = Math.floor(rotation / (remaining.length + 1));
   }
   return order;
 };

@@ -1,12 +1,18 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { MultiPaxosOptions } from '../../options.js';
-import type { Placement } from '../../placement.js';
+import type { Placement } from '../../role-placement.js';
 
-/** Number of idle heartbeats after which a group may quiesce. */
+/** Number of heartbeat intervals without activity after which a leader may stop sending heartbeats (quiesce). */
 const QUIESCE_AFTER_HEARTBEATS = 8;
-/** Max time in ms that a group stays quiesced. Its leader then wakes for one heartbeat, and does all the work that goes with one. */
+/**
+ * Max time in ms that an idle leader sends no heartbeats. It then wakes for one heartbeat, and does all the periodic work that goes with
+ * one.
+ */
 const MAX_QUIESCE_MS = 300_000;
-/** Max time in ms that followers rely only on node heartbeats. Longer than `MAX_QUIESCE_MS`, in case the leader's heartbeat was lost. */
+/**
+ * Max time in ms that followers of an idle leader rely only on its node's heartbeats. Longer than `MAX_QUIESCE_MS`, in case the leader's
+ * occasional own heartbeat was lost.
+ */
 export const MAX_FOLLOWER_QUIESCE_MS = 2.5 * MAX_QUIESCE_MS;
 /** Time in ms for which a node heartbeat shows that its node is alive. Counted from `NodeHeartbeat.at`, which allows for announced pauses. */
 const NODE_HEARTBEAT_TTL_MS = 350;
@@ -26,13 +32,16 @@ export const isNodeAlive = (context: LivenessContext, node: string): boolean =>
  */
 export class Quiescence {
   #busyAt: number;
-  #invites = false;
-  /** The round of the first heartbeat that carried the invitation. */
+  #isInviting = false;
+  /**
+   * The number of the first heartbeat that announced that this leader will stop its heartbeats. A reply to it or a later one counts as
+   * agreement.
+   */
   #round: number | undefined;
-  /** The acceptors that have replied to the invitation. */
+  /** The acceptors that have acknowledged that this leader will stop its heartbeats. */
   readonly #agreed = new Set<string>();
-  #rests = false;
-  /** The slot after the last proposal, as of the last check. */
+  #isQuiesced = false;
+  /** The slot after the leader's last proposal, as of the previous heartbeat. A change shows that the group is not idle. */
   #next = 0;
 
   constructor(
@@ -44,68 +53,68 @@ export class Quiescence {
   }
 
   /** True while the leader is quiesced and sends no heartbeats. */
-  get isResting(): boolean {
-    return this.#rests;
+  get isQuiesced(): boolean {
+    return this.#isQuiesced;
   }
 
   /** Delay in ms until the leader's next heartbeat timer. */
-  get pause(): number {
-    return this.#rests ? MAX_QUIESCE_MS : this.options.heartbeat;
+  get heartbeatDelayMs(): number {
+    return this.#isQuiesced ? MAX_QUIESCE_MS : this.options.heartbeat;
   }
 
   /** The acceptors whose nodes are alive. */
-  get here(): ReadonlySet<string> {
+  get liveAcceptors(): ReadonlySet<string> {
     return new Set(this.placement.acceptors.filter((node) => isNodeAlive(this.context, node)));
   }
 
-  /** Records activity, which restarts the idle period. */
+  /** Records that the group is active: resumes heartbeats, and restarts the idle time after which the leader may stop them. */
   busy(): void {
     this.#busyAt = this.context.now();
-    this.#invites = false;
+    this.#isInviting = false;
     this.resume();
   }
 
   /** Ends quiescence, so that heartbeats are sent again. */
   resume(): void {
-    this.#rests = false;
+    this.#isQuiesced = false;
     this.#round = undefined;
     this.#agreed.clear();
   }
 
   /**
-   * Decides whether to quiesce. Called before each heartbeat, which is skipped if the leader is then quiesced. `next` is the slot after the
-   * last proposal, and `answers` returns whether a node has replied recently.
+   * Decides whether the leader stops its heartbeats because the group is idle. Called before each heartbeat, which is skipped in that case.
+   * `next` is the slot after the last proposal, and `isResponsive` returns whether a node has replied recently.
    */
-  look(isIdle: boolean, next: number, answers: (node: string) => boolean): void {
+  update(isIdle: boolean, next: number, isResponsive: (node: string) => boolean): void {
     if (!isIdle || next !== this.#next) this.busy();
     this.#next = next;
     const { context, options, placement } = this;
-    this.#invites = context.now() - this.#busyAt >= QUIESCE_AFTER_HEARTBEATS * options.heartbeat && this.#mayRest(answers);
-    if (!this.#invites) context.watchNodes?.();
-    this.#rests =
-      this.#invites && this.#round !== undefined && placement.acceptors.every((node) => this.#agreed.has(node) || !answers(node));
+    this.#isInviting = context.now() - this.#busyAt >= QUIESCE_AFTER_HEARTBEATS * options.heartbeat && this.#mayQuiesce(isResponsive);
+    if (!this.#isInviting) context.watchNodes?.();
+    this.#isQuiesced =
+      this.#isInviting && this.#round !== undefined && placement.acceptors.every((node) => this.#agreed.has(node) || !isResponsive(node));
   }
 
   /**
-   * Returns true if the node is invited to quiesce, otherwise undefined. For an acceptor, `round` is the heartbeat that carries the
-   * invitation.
+   * Returns true if a heartbeat to this node should announce that the leader is about to stop its heartbeats, otherwise undefined. For an
+   * acceptor, `round` is the number of that heartbeat.
    */
   invites(node: string, round?: number): true | undefined {
-    if (!this.#invites) return undefined;
+    if (!this.#isInviting) return undefined;
     this.#round ??= round;
     return isNodeAlive(this.context, node) || undefined;
   }
 
   /** Records an acceptor's reply to a heartbeat. */
-  heard(node: string, round: number): void {
+  onHeartbeatAck(node: string, round: number): void {
     if (this.#round !== undefined && round >= this.#round) this.#agreed.add(node);
   }
 
-  #mayRest(answers: (node: string) => boolean): boolean {
+  #mayQuiesce(isResponsive: (node: string) => boolean): boolean {
     const { acceptors, leaders, learners } = this.placement;
     // A leader without a local learner cannot quiesce, because it must monitor the learners of other nodes.
     if (this.context.pulseOf === undefined || !learners.includes(this.context.self.node)) return false;
-    // Query every node, without stopping early, because only queried nodes are sent node heartbeats.
-    return [...acceptors, ...leaders].filter((node) => !isNodeAlive(this.context, node) && answers(node)).length === 0;
+    // Check the liveness of every node, without stopping early, because node-level heartbeats are sent only to nodes that were checked.
+    return [...acceptors, ...leaders].filter((node) => !isNodeAlive(this.context, node) && isResponsive(node)).length === 0;
   }
 }

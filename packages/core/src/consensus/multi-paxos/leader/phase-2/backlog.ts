@@ -55,22 +55,25 @@ export class RequestQueue {
   }
 }
 
-/** Identifies a batch by its session and number, and a session opening by its node, which opens only one at a time. */
+/**
+ * Returns the key by which duplicate requests are recognized: the session and sequence number of a batch, or the sending node for a request
+ * that opens a session, since a node opens only one at a time.
+ */
 const keyOf = ({ origin, session, seq }: Request): string => (seq === 0 ? origin : `${session}:${seq}`);
 
 /** Bounded FIFO queue of reads, without duplicates. Reads that do not fit are dropped, because their proposers retry. */
 export class ReadQueue {
   readonly #reads = new Map<string, Read>();
 
-  /** `most` is the max number of waiting messages. */
-  constructor(private readonly most: number) {}
+  /** `maxSize` is the max number of `Read` messages that the queue holds. */
+  constructor(private readonly maxSize: number) {}
 
   get size(): number {
     return this.#reads.size;
   }
 
   add(read: Read): void {
-    if (this.#reads.size < this.most) this.#reads.set(`${read.origin}:${read.id}`, read);
+    if (this.#reads.size < this.maxSize) this.#reads.set(`${read.origin}:${read.id}`, read);
   }
 
   /** Removes and returns all reads. */
@@ -81,20 +84,23 @@ export class ReadQueue {
   }
 }
 
-/** Max size of the requests waiting for the window, in windows. Each proposer has at most one window in flight. */
+/**
+ * Max total size of the requests that wait to be proposed, as a multiple of `window.bytes`, the limit on proposals in flight. Each proposer
+ * has at most that limit outstanding.
+ */
 export const MAX_BACKLOG_WINDOWS = 4;
-/** Max number of read messages that wait for the barrier. */
+/** Max number of read messages that wait until a new leader's first entry (barrier) is chosen. */
 const MAX_QUEUED_READS = 16_384;
 
 /**
- * The active leader's queue of requests and reads that it has not started yet. It batches them by scheduling a flush at the end of the
- * turn, so all requests of a turn, from any proposer, share one Accept, and all reads share one heartbeat.
+ * The active leader's queue of requests and reads that it has not started yet. It schedules one flush behind the messages already queued,
+ * so requests that arrive together, from any proposer, share one Accept, and reads share one heartbeat.
  */
 export class Backlog {
   readonly #requests = new RequestQueue();
   readonly #reads = new ReadQueue(MAX_QUEUED_READS);
-  readonly brake = new ProposalThrottle();
-  #flushing = false;
+  readonly throttle = new ProposalThrottle();
+  #isFlushPending = false;
 
   constructor(
     private readonly self: Address,
@@ -106,7 +112,7 @@ export class Backlog {
     return this.#requests.size;
   }
 
-  /** True if the backlog is too large to accept more requests. */
+  /** True if the requests waiting to be proposed exceed their byte limit, so that the leader must refuse new ones. */
   get isFull(): boolean {
     return this.#requests.bytes > MAX_BACKLOG_WINDOWS * this.window.bytes;
   }
@@ -122,29 +128,35 @@ export class Backlog {
     this.#flushLater();
   }
 
-  /** Schedules another flush, because the window may have capacity or the barrier may be chosen. */
+  /**
+   * Schedules another flush of the waiting requests and reads, because earlier proposals, or the leader's first entry, may have been
+   * chosen.
+   */
   resume(): void {
     if (this.#requests.size > 0 || this.#reads.size > 0) this.#flushLater();
   }
 
-  /** Notes that the scheduled flush is running. */
+  /** Notes that the leader has started to process the queued requests and reads, so that the next one to arrive schedules another flush. */
   flushed(): void {
-    this.#flushing = false;
+    this.#isFlushPending = false;
   }
 
-  /** Removes and returns the oldest requests that fit into the window beside the open proposals, and that the throttle allows. */
+  /**
+   * Removes and returns the oldest requests that may be proposed now: as many as the limit on proposals in flight (`window`) and the rate
+   * limit during snapshot transfers allow.
+   */
   takeFitting({ openSlots, openBytes }: Pick<Phase2, 'openSlots' | 'openBytes'>, now: number): readonly Request[] {
     const taken: Request[] = [];
-    let room = this.brake.room(now);
+    let budgetBytes = this.throttle.availableBytes(now);
     let bytes = openBytes;
     for (let request = this.#requests.first; request !== undefined; request = this.#requests.first) {
       const size = sizeOfEntry(request);
-      if (openSlots + taken.length >= this.window.slots || (bytes > 0 && bytes + size > this.window.bytes) || room <= 0) break;
+      if (openSlots + taken.length >= this.window.slots || (bytes > 0 && bytes + size > this.window.bytes) || budgetBytes <= 0) break;
       this.#requests.remove(request);
       taken.push(request);
       bytes += size;
-      room -= size;
-      this.brake.proposed(size);
+      budgetBytes -= size;
+      this.throttle.proposed(size);
     }
     return taken;
   }
@@ -158,8 +170,8 @@ export class Backlog {
   }
 
   #flushLater(): void {
-    if (this.#flushing) return;
-    this.#flushing = true;
+    if (this.#isFlushPending) return;
+    this.#isFlushPending = true;
     this.effects.send(this.self, { kind: 'flush' });
   }
 }

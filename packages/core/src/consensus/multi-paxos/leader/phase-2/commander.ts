@@ -1,6 +1,6 @@
 import { type Entry, sizeOfEntry } from '../../../../replication/log/entry.js';
 import type { QuorumSystem } from '../../../quorum.js';
-import { BURST_BYTES, MESSAGE_CHUNK_BYTES } from '../../sizes.js';
+import { BURST_BYTES, MESSAGE_CHUNK_BYTES } from '../../message-size-limits.js';
 
 interface Proposal {
   readonly entry: Entry;
@@ -9,7 +9,7 @@ interface Proposal {
   sentAt: number;
 }
 
-/** Consecutive slots to propose again. */
+/** A run of proposals to resend to an acceptor: the `entries` of consecutive slots, starting at `first`. */
 export interface Range {
   readonly first: number;
   readonly entries: readonly Entry[];
@@ -23,7 +23,9 @@ export class Commander {
   #next: number;
   #bytes = 0;
 
-  /** All slots below `first` are chosen. */
+  /**
+   * `first` is the first slot that this ballot proposes in; all lower slots are chosen. `quorum` decides when a proposal has enough votes.
+   */
   constructor(
     first: number,
     private readonly quorum: QuorumSystem,
@@ -42,10 +44,11 @@ export class Commander {
     return this.#next;
   }
 
-  /** The number of proposals from `commit` on. `openBytes` is their size. */
+  /** The number of proposals in flight: those from the commit index on. */
   get openSlots(): number {
     return this.#open.size;
   }
+  /** The total size in bytes of the proposals in flight. */
   get openBytes(): number {
     return this.#bytes;
   }
@@ -57,7 +60,8 @@ export class Commander {
 
   /** Proposes `entry` in `slot`, by default the next one. This ballot never proposes another entry there. */
   propose(entry: Entry, now: number, slot = this.#next): void {
-    // propose: what phase 1 has found, and one value for a slot
+    // Record the only value that this ballot proposes in the slot. If phase 1 found an entry there, the caller must pass that entry.
+    // Spec rule "propose: what phase 1 has found, and one value for a slot"
     this.#put(slot, { entry, votes: new Set(), chosen: false, sentAt: now });
   }
 
@@ -66,7 +70,7 @@ export class Commander {
    */
   learn(slot: number, entry: Entry): readonly Entry[] {
     if (slot < this.#commit || this.#open.get(slot)?.chosen) return [];
-    this.#forget(slot);
+    this.#remove(slot);
     this.#put(slot, { entry, votes: new Set(), chosen: true, sentAt: 0 });
     return this.#advance();
   }
@@ -84,23 +88,24 @@ export class Commander {
     return proposal?.chosen ? undefined : proposal?.votes;
   }
 
-  /** Counts votes at this ballot. Returns the entries by which the commit index advances. */
+  /** Counts `node`'s votes for `count` slots from `first` on. Returns the newly chosen entries that the commit index has moved past. */
   accepted(node: string, first: number, count: number): readonly Entry[] {
     const end = Math.min(first + count, this.#next);
     for (let slot = first; slot < end; slot++) {
       const proposal = this.#open.get(slot);
       if (proposal === undefined || proposal.chosen) continue;
       proposal.votes.add(node);
-      // choose: a phase-2 quorum has voted for it, or an acceptor that follows this leader has let go of it
-      // Only the first case, a phase-2 quorum, occurs here.
+      // A proposal is chosen once a phase-2 quorum has voted for it. The rule's second case, truncation by an acceptor, does not occur
+      // here.
+      // Spec rule "choose: a phase-2 quorum has voted for it, or an acceptor that follows this leader has let go of it"
       proposal.chosen = this.quorum.isPhase2(proposal.votes);
     }
     return this.#advance();
   }
 
   /**
-   * Returns the proposals sent before `before` that lack this node's vote, as consecutive ranges, limited to the burst that a link can
-   * carry.
+   * Returns the proposals to resend to an acceptor: those sent before the time `before` that lack its vote. They are grouped into
+   * consecutive ranges, and limited to about `BURST_BYTES`, which a link can carry at once.
    */
   unanswered(node: string, before: number): readonly Range[] {
     const ranges: { first: number; entries: Entry[]; bytes: number }[] = [];
@@ -136,12 +141,12 @@ export class Commander {
     const chosen: Entry[] = [];
     for (let proposal = this.#open.get(this.#commit); proposal?.chosen; proposal = this.#open.get(this.#commit)) {
       chosen.push(proposal.entry);
-      this.#forget(this.#commit++);
+      this.#remove(this.#commit++);
     }
     return chosen;
   }
 
-  #forget(slot: number): void {
+  #remove(slot: number): void {
     const entry = this.#open.get(slot)?.entry;
     if (entry === undefined) return;
     this.#open.delete(slot);

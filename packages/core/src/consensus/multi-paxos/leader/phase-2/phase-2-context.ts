@@ -4,8 +4,8 @@ import type { Entry } from '../../../../replication/log/entry.js';
 import type { Ballot } from '../../../ballot.js';
 import type { MultiPaxosMessage, Request } from '../../messages.js';
 import type { MultiPaxosOptions } from '../../options.js';
-import type { Placement } from '../../placement.js';
-import type { Truncation } from '../../snapshots/truncation.js';
+import type { Placement } from '../../role-placement.js';
+import type { Truncation } from '../../snapshots/log-truncation-policy.js';
 
 /** The active leader's interface that phase 2 needs. */
 export interface Phase2Context {
@@ -15,17 +15,20 @@ export interface Phase2Context {
   readonly options: MultiPaxosOptions;
   readonly truncation: Truncation;
   readonly ballot: Ballot;
-  /** All slots below this one are chosen. */
+  /** The first slot that this leader proposes in. All lower slots are chosen. */
   readonly first: number;
   /**
    * Reports that `entries`, from slot `first` on, and all lower slots are chosen. If `answer` is true, the default, this node's learner
    * must reply to the proposers.
    */
   chosen(first: number, entries: readonly Entry[], answer?: boolean): void;
-  /** Handles a request as if it had just arrived. */
+  /** Passes a proposer's request to the leader, which handles it as if it had just arrived from the network. */
   request(request: Request): void;
-  /** Returns the current log time. */
+  /** Returns the timestamp for a new entry: the current log time. */
   stamp(): number;
-  /** Creates a tick entry of this leader. Always provided by a real leader; optional so that tests can build a partial context. */
+  /**
+   * Creates a tick, an entry that only advances log time. Always provided by a real leader; optional so that tests can build a partial
+   * context.
+   */
   tick?(time: number): Entry;
 }

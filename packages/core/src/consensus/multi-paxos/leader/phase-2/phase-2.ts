@@ -1,7 +1,7 @@
 import { type Entry, sizeOfEntry } from '../../../../replication/log/entry.js';
 import { type ConsensusEvent, tracesEntries } from '../../../trace-events.js';
+import { BURST_BYTES, MESSAGE_CHUNK_BYTES } from '../../message-size-limits.js';
 import type { Accept, Request } from '../../messages.js';
-import { BURST_BYTES, MESSAGE_CHUNK_BYTES } from '../../sizes.js';
 import { Commander, type Range } from './commander.js';
 import type { Phase2Context } from './phase-2-context.js';
 import { SpareAcceptors } from './spare-acceptors.js';
@@ -12,11 +12,13 @@ export interface Phase2 {
   readonly commit: number;
   /** The slot after the last one with a value. */
   readonly next: number;
-  /** The number of proposals from `commit` on. `openBytes` is their size. */
+  /** The number of proposals in flight: those from the commit index on. */
   readonly openSlots: number;
+  /** The total size in bytes of the proposals in flight. */
   readonly openBytes: number;
-  /** When the last proposal was sent (`proposedAt`), and the commit index in it (`carried`). */
+  /** When the last proposal was sent. Used to decide whether the commit index needs a message of its own. */
   readonly proposedAt: number;
+  /** The commit index that the last proposal carried to the acceptors. */
   readonly carried: number;
   /** Returns true if this batch is already proposed, so that the request is a duplicate. */
   isOpen(session: number, seq: number): boolean;
@@ -30,17 +32,21 @@ export interface Phase2 {
    */
   beat(now: number, alive: ReadonlySet<string>, knowsAll: boolean): void;
   /**
-   * Returns true if replies from these acceptors prove that no higher ballot is active, and cover everything that this ballot has chosen.
+   * Returns true if heartbeat replies from these acceptors suffice to confirm a linearizable read: they prove that no higher ballot is
+   * active, and cover everything that this ballot has chosen.
    */
   isReadQuorum(nodes: ReadonlySet<string>): boolean;
   /**
-   * Returns the read index. `commit` is the commit index when the read arrived, and `end` is the slot after the last vote of the acceptors
-   * that confirmed the read.
+   * Returns the read index, the slot below which a replica must have executed everything before it answers a linearizable read. `commit` is
+   * the commit index when the read arrived, and `end` is the slot after the last vote of the acceptors that confirmed the read.
    */
   readIndex(commit: number, end: number): number;
-  /** Requests whose proposals the next ballot's phase 1 may not find. Absent if there can be none. */
+  /**
+   * Requests that were proposed, but that the next leader's phase 1 may not find, so they are handed over to it. Absent if there can be
+   * none.
+   */
   readonly undecided?: readonly Request[];
-  /** Sends the spare acceptors the proposals held back for them. */
+  /** Timer handler: sends the proposals that were held back for the spare acceptors, those not needed for a quorum. */
   spareTimer?(): void;
   /** Called when the leader steps down. */
   end(): void;
@@ -54,7 +60,10 @@ export class Proposals implements Phase2 {
 
   readonly #spare: SpareAcceptors | undefined;
 
-  /** With `sparing`, acceptors that are not needed for a quorum may get proposals slightly later. */
+  /**
+   * Pass `sparing` for thrifty sending, in which the acceptors that are not needed for a quorum may get proposals slightly later, in
+   * batches.
+   */
   constructor(
     private readonly leader: Phase2Context,
     sparing?: 'sparing',
@@ -92,22 +101,22 @@ export class Proposals implements Phase2 {
     for (let at = 0; at < entries.length; ) {
       const first = this.commander.next;
       const isFirst = this.commander.openSlots === 0;
-      const part: Entry[] = [];
+      const chunk: Entry[] = [];
       for (let bytes = 0; at < entries.length && bytes < MESSAGE_CHUNK_BYTES; at++) {
         const entry = entries[at] as Entry;
         this.commander.propose(entry, now);
         const size = sizeOfEntry(entry);
-        truncation.proposed(first + part.length, size);
-        part.push(entry);
+        truncation.proposed(first + chunk.length, size);
+        chunk.push(entry);
         bytes += size;
       }
-      // After a long outage there may be more entries than a link can carry at once. Treat them as lost, so that retransmission sends them
-      // gradually.
+      // After a long outage, a new leader may have more entries to propose than a link can carry at once. Mark them as overdue without
+      // sending them, so that retransmission sends them gradually.
       if (this.commander.openBytes > BURST_BYTES && entries.length > options.window.slots) {
-        this.#spare?.share();
-        this.commander.sent(first, part.length, Number.NEGATIVE_INFINITY);
-      } else if (this.#spare === undefined) this.send(placement.acceptors, first, part);
-      else this.send(this.#spare.hold(first, part, now, isFirst), first, part);
+        this.#spare?.flush();
+        this.commander.sent(first, chunk.length, Number.NEGATIVE_INFINITY);
+      } else if (this.#spare === undefined) this.send(placement.acceptors, first, chunk);
+      else this.send(this.#spare.hold(first, chunk, now, isFirst), first, chunk);
     }
   }
 
@@ -123,7 +132,8 @@ export class Proposals implements Phase2 {
 
   #accept(nodes: readonly string[], first: number, entries: readonly Entry[]): void {
     const { truncation, ballot } = this.leader;
-    // Cap the truncation point, because an acceptor that truncated a slot of this Accept would not vote for the others.
+    // Let acceptors truncate only below this Accept's first slot. An acceptor that had truncated one of the Accept's slots would not vote
+    // in the others.
     const truncate = Math.min(truncation.below, first);
     this.deliver(nodes, { kind: 'accept', ballot, first, entries, commit: this.commander.commit, truncate });
   }
@@ -146,7 +156,7 @@ export class Proposals implements Phase2 {
   }
 
   beat(now: number, alive: ReadonlySet<string> = new Set()): void {
-    this.#spare?.look(now, alive);
+    this.#spare?.reselectIfDue(now, alive);
     const before = now - this.leader.options.retry;
     const sent: Range[] = [];
     for (const node of this.leader.placement.acceptors)

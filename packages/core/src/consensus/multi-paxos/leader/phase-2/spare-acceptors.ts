@@ -1,12 +1,12 @@
 import { type Entry, sizeOfEntry } from '../../../../replication/log/entry.js';
-import { MESSAGE_CHUNK_BYTES } from '../../sizes.js';
+import { MESSAGE_CHUNK_BYTES } from '../../message-size-limits.js';
 import type { Phase2Context } from './phase-2-context.js';
 
-/** Linger time in ms for which proposals are batched for the spare acceptors. */
+/** Time in ms for which proposals are held back and batched for the spare acceptors, those not needed for a quorum. */
 const SPARE_LINGER_MS = 5;
 /**
- * A lone proposal below this size in bytes goes to all acceptors at once. A larger one batches many callers, so the spares may get it
- * later.
+ * A single proposal below this size in bytes, with no other in flight, goes to all acceptors at once. A larger one batches many callers, so
+ * acceptors that are not needed for a quorum may get it later.
  */
 const MIN_DEFERRED_PROPOSAL_BYTES = 1024;
 /** Interval in ms after which acceptors that were too slow are tried again. */
@@ -26,20 +26,23 @@ export class SpareAcceptors {
   /** The acceptors that get every proposal immediately. All of them, until it is known which ones reply. */
   #quorum: readonly string[];
   #spare: readonly string[] = [];
-  /** When the quorum was selected. */
-  #chosenAt = Number.NEGATIVE_INFINITY;
-  /** The proposals not yet sent to the spares, from slot `#first` on. */
+  /** When the acceptors that get every proposal immediately were last selected. */
+  #selectedAt = Number.NEGATIVE_INFINITY;
+  /** The proposals held back for the acceptors outside the selected quorum, from slot `#first` on. */
   #held: Entry[] = [];
   #first = 0;
   #heldBytes = 0;
-  /** When the spares were last brought up to date. */
-  #sharedAt = Number.NEGATIVE_INFINITY;
-  /** The voters of a slot for which the quorum was too slow. */
-  #late: ReadonlySet<string> | undefined;
+  /** When the acceptors outside the selected quorum (the spares) were last sent all proposals. */
+  #flushedAt = Number.NEGATIVE_INFINITY;
+  /**
+   * The acceptors that have voted in a slot that the currently selected quorum was too slow to decide. The set grows as votes arrive, and
+   * once it holds a quorum, those faster acceptors get new proposals first.
+   */
+  #slowSlotVoters: ReadonlySet<string> | undefined;
 
   constructor(
     private readonly leader: Pick<Phase2Context, 'context' | 'effects' | 'placement'>,
-    /** Sends the spares the proposals that the quorum already has. */
+    /** Sends the held-back proposals to the acceptors outside the selected quorum. */
     private readonly send: Send,
     /** Returns the acceptors that have voted in a slot so far, or undefined if it is chosen. */
     private readonly votesIn: (slot: number) => ReadonlySet<string> | undefined,
@@ -53,9 +56,9 @@ export class SpareAcceptors {
    */
   hold(first: number, entries: readonly Entry[], now: number, isFirst: boolean): readonly string[] {
     const isLone = isFirst && entries.length === 1 && sizeOfEntry(entries[0] as Entry) < MIN_DEFERRED_PROPOSAL_BYTES;
-    if (isLone) this.share();
-    if (this.#held.length === 0 && (isLone || this.#spare.length === 0 || now - this.#sharedAt >= SPARE_LINGER_MS)) {
-      this.#sharedAt = now;
+    if (isLone) this.flush();
+    if (this.#held.length === 0 && (isLone || this.#spare.length === 0 || now - this.#flushedAt >= SPARE_LINGER_MS)) {
+      this.#flushedAt = now;
       return this.leader.placement.acceptors;
     }
     if (this.#held.length === 0) {
@@ -66,38 +69,43 @@ export class SpareAcceptors {
       this.#held.push(entry);
       this.#heldBytes += sizeOfEntry(entry);
     }
-    if (this.#heldBytes >= MESSAGE_CHUNK_BYTES) this.share();
+    if (this.#heldBytes >= MESSAGE_CHUNK_BYTES) this.flush();
     return this.#quorum;
   }
 
-  /** Sends the held proposals when the linger time expires. */
+  /**
+   * Timer handler: sends the held-back proposals to the remaining acceptors, and notes if the selected quorum was too slow to decide the
+   * first of them.
+   */
   timer(): void {
     if (this.#held.length === 0) return;
-    this.#late = this.votesIn(this.#first);
-    this.share();
+    this.#slowSlotVoters = this.votesIn(this.#first);
+    this.flush();
   }
 
-  /** Sends the held proposals to the spares. */
-  share(): void {
+  /** Sends the held-back proposals to the acceptors outside the selected quorum, in one Accept. */
+  flush(): void {
     if (this.#held.length === 0) return;
     const entries = this.#held;
     this.#held = [];
     this.#heldBytes = 0;
-    this.#sharedAt = this.leader.context.now();
+    this.#flushedAt = this.leader.context.now();
     this.send(this.#spare, this.#first, entries);
   }
 
-  /** Handles new votes: selects a new quorum if spares were faster than the current one. */
+  /**
+   * Handles new votes: selects other acceptors as the quorum that gets proposals immediately, if they voted faster than the current ones.
+   */
   voted(): void {
-    const late = this.#late;
-    if (late === undefined || !this.leader.placement.quorum.isPhase2(late)) return;
-    this.#late = undefined;
-    if (!this.#quorum.every((node) => late.has(node))) this.#choose(late);
+    const voters = this.#slowSlotVoters;
+    if (voters === undefined || !this.leader.placement.quorum.isPhase2(voters)) return;
+    this.#slowSlotVoters = undefined;
+    if (!this.#quorum.every((node) => voters.has(node))) this.#selectQuorum(voters);
   }
 
   /** Periodically selects the quorum again. Called with each heartbeat. `alive` lists the acceptors that replied recently. */
-  look(now: number, alive: ReadonlySet<string>): void {
-    if (now - this.#chosenAt >= SLOW_ACCEPTOR_RETRY_MS) this.#choose(alive);
+  reselectIfDue(now: number, alive: ReadonlySet<string>): void {
+    if (now - this.#selectedAt >= SLOW_ACCEPTOR_RETRY_MS) this.#selectQuorum(alive);
   }
 
   end(): void {
@@ -108,17 +116,17 @@ export class SpareAcceptors {
    * Selects just enough acceptors for a quorum, from `preferred` as far as possible. It starts with the leader's node and continues in list
    * order, so that the leaders of many groups use different acceptors.
    */
-  #choose(preferred: ReadonlySet<string>): void {
-    this.share();
+  #selectQuorum(preferred: ReadonlySet<string>): void {
+    this.flush();
     const { context, placement } = this.leader;
     const { acceptors, quorum } = placement;
     const own = Math.max(0, acceptors.indexOf(context.self.node));
-    const inTurn = [...acceptors.slice(own), ...acceptors.slice(0, own)];
-    const order = [...inTurn.filter((node) => preferred.has(node)), ...inTurn.filter((node) => !preferred.has(node))];
+    const rotated = [...acceptors.slice(own), ...acceptors.slice(0, own)];
+    const order = [...rotated.filter((node) => preferred.has(node)), ...rotated.filter((node) => !preferred.has(node))];
     let size = 1;
     while (size < order.length && !quorum.isPhase2(new Set(order.slice(0, size)))) size++;
     this.#quorum = order.slice(0, size);
     this.#spare = order.slice(size);
-    this.#chosenAt = context.now();
+    this.#selectedAt = context.now();
   }
 }

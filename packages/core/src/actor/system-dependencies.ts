@@ -1,0 +1,54 @@
+import type { SchedulerLike } from 'rxjs';
+import type { NodeHeartbeat } from './actor.js';
+import type { AddressBook } from './address.js';
+import type { Journal } from './durability-gate.js';
+import type { Envelope } from './envelope.js';
+import type { Logger } from './logger.js';
+import type { Meter } from './meter.js';
+import type { Random } from './random.js';
+import type { Tracer } from './tracer.js';
+import type { WorkerActors } from './worker-actors-interface.js';
+
+/** Buffers the messages for other nodes. */
+export interface Outbox {
+  push(envelope: Envelope): void;
+  /** Sends the buffered messages, as one frame per peer. Called after each round of message handling. */
+  flush(): void;
+}
+
+/** The dependencies of an `ActorSystem`. */
+export interface SystemParts {
+  readonly node: string;
+  readonly generation: string;
+  readonly addresses: AddressBook;
+  readonly scheduler: SchedulerLike;
+  readonly journal: Journal;
+  /** The position of the next record in the journal. */
+  readonly position: number;
+  readonly outbox: Outbox;
+  readonly random: Random;
+  readonly logger: Logger;
+  readonly wallClock: () => number;
+  readonly tracer: Tracer;
+  /** Returns the meter for the actors of a group. */
+  readonly meterOf?: (group: string) => Meter;
+  /** Called after each turn (one round of handling queued messages) with its duration in ms. */
+  readonly turned?: (ms: number) => void;
+  /**
+   * Called before a message handler that is predicted to be slow, so that deferred network sends and disk writes can start before it blocks
+   * the thread.
+   */
+  readonly beforeSlowHandler?: () => void;
+  /** Returns the last heartbeat from another node. Implements `ActorContext.lastHeartbeat` and `ActorContext.pulseOf`. */
+  readonly pulseOf?: (node: string) => NodeHeartbeat | undefined;
+  /** Requests fast failure detection for the next second. Implements `ActorContext.watchNodes`. */
+  readonly watchNodes?: () => void;
+  /** Returns the time at which the transport last lost its connection to `node`, if ever. Implements `ActorContext.lostAt`. */
+  readonly lostAt?: (node: string) => number | undefined;
+  /** Returns this node's current processing lag in ms. Implements `ActorContext.lag`. */
+  readonly lag?: () => number;
+  /** True if the outbox accepts messages for `EVERY_NODE`. */
+  readonly broadcasts?: boolean;
+  /** The node's actors in worker threads. Absent if all of its actors are in this system. */
+  readonly elsewhere?: WorkerActors | undefined;
+}

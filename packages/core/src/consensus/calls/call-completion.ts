@@ -1,0 +1,80 @@
+import { Observable, type Subscriber, type TeardownLogic } from 'rxjs';
+import { errorFrom, OverloadedError, RefusedError } from '../../errors.js';
+import { QueryError, ResultWithheldError } from '../../replication/client-types-and-errors.js';
+import type { Codec } from '../../replication/codec.js';
+import type { ClientPort } from '../../wiring/protocol.js';
+import { withUnavailableReason } from '../stop-errors.js';
+
+// Helpers for starting and settling calls, shared by the clients of all protocols.
+
+/** Settles a call with its result or an error. */
+export interface Settle<Value = unknown> {
+  resolve(value: Value): void;
+  reject(error: Error): void;
+}
+
+/** Creates an observable for a call that starts on subscription. `begin` returns the teardown to run when the caller stops waiting. */
+export const outcome$ = <Value>(begin: (settle: Settle<Value>) => TeardownLogic): Observable<Value> =>
+  new Observable((subscriber) => begin(settleOf(subscriber)));
+
+/** Adapts an RxJS subscriber to `Settle`. */
+export const settleOf = <Value>(subscriber: Subscriber<Value>): Settle<Value> => ({
+  resolve(value) {
+    subscriber.next(value);
+    subscriber.complete();
+  },
+  reject: (error) => subscriber.error(error),
+});
+
+/** Encodes a command or query. Throws `RefusedError` (`TOO_LARGE`) if it exceeds `maxBytes` bytes. */
+export const encodeWithinLimit = (codec: Codec<unknown>, value: unknown, maxBytes: number, what: string): Uint8Array => {
+  const bytes = codec.encode(value, maxBytes);
+  if (bytes.length <= maxBytes) return bytes;
+  throw new RefusedError('TOO_LARGE', `a ${what} of ${bytes.length} bytes exceeds the limit of ${maxBytes}. Nothing was sent`);
+};
+
+/** Settles a call with the result decoded from `bytes`. */
+export const resolveWith = <Value>(settle: Settle<Value>, codec: Codec<Value>, bytes: Uint8Array): void =>
+  resolveAs(settle, () => codec.decode(bytes));
+
+/** Settles a call with the result that `read` returns, or the error that it throws. */
+export const resolveAs = <Value>(settle: Settle<Value>, read: () => Value): void => {
+  let value: Value;
+  try {
+    value = read();
+  } catch (error) {
+    return settle.reject(errorFrom(error));
+  }
+  settle.resolve(value);
+};
+
+/**
+ * Why a call has no result:
+ * - `failed`: the state machine's `query` threw;
+ * - `withheld`: the call was executed, but its result is too large to send;
+ * - `threw`: the state machine threw on the command, which has no effect;
+ * - `unkept`: the command would have stored something that a snapshot cannot preserve, and has no effect;
+ * - `invalid`: no replica accepts the command, or knows whether it did;
+ * - `refused`, `overloaded`: the call had no effect.
+ */
+export type NoResult = 'failed' | 'withheld' | 'threw' | 'unkept' | 'invalid' | 'refused' | 'overloaded';
+
+/** Returns the error for the caller of a call without a result. */
+export const errorOf = (why: NoResult, reason: string, port: Pick<ClientPort, 'obstacle'>): Error => {
+  switch (why) {
+    case 'failed':
+      return new QueryError(reason);
+    case 'withheld':
+      return new ResultWithheldError(reason);
+    case 'threw':
+      return new RefusedError('COMMAND_THREW', reason);
+    case 'unkept':
+      return new RefusedError('NOT_PLAIN_DATA', reason);
+    case 'invalid':
+      return new RefusedError('COMMAND_REFUSED', reason);
+    case 'refused':
+      return new RefusedError('UNAVAILABLE', `${withUnavailableReason(reason, port)}; nothing happened`);
+    case 'overloaded':
+      return new OverloadedError(reason);
+  }
+};

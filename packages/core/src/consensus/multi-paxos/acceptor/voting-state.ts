@@ -1,0 +1,367 @@
+import type { ActorContext, RoleGauges } from '../../../actor/actor.js';
+import type { Address } from '../../../actor/address.js';
+import { lengthOf } from '../../../actor/byte-chunks.js';
+import type { Effects } from '../../../actor/effect.js';
+import { exposeGauges } from '../../../actor/expose-computed-gauges.js';
+import { assertionFailed } from '../../../assertion.js';
+import { type Entry, EntryType } from '../../../replication/log/entry.js';
+import { settledIn } from '../../../replication/log/member-entries.js';
+import type { Membership } from '../../../replication/log/membership-types-and-codecs.js';
+import {
+  type Ballot,
+  ballotOf,
+  beginOf,
+  compareBallots,
+  eraOf,
+  formatBallot,
+  higherBallot,
+  isPlausible,
+  NO_BALLOT,
+  type Step,
+  sameBallot,
+} from '../../ballot.js';
+import { Admission, NOT_ADMITTED } from '../../enrolment/voter-admission.js';
+import { noVoteReason } from '../../membership/no-vote-reason.js';
+import { type ConsensusEvent, tracesEntries } from '../../trace-events.js';
+import { LogVotingEligibility } from '../members/acceptor-voting-eligibility.js';
+import { Roster } from '../members/membership-view.js';
+import type { TimeSource } from '../messages/leader.js';
+import type { MultiPaxosMessage } from '../messages.js';
+import type { MultiPaxosOptions } from '../options.js';
+import { GrantedLease } from '../reads/granted-lease.js';
+import type { Placement } from '../role-placement.js';
+import { DiskHeadroom } from '../snapshots/disk-headroom.js';
+import { LogTimeEstimator } from '../time/log-time-estimator.js';
+import {
+  type AcceptorState,
+  acceptorCheckpoint,
+  entriesBackedBy,
+  headRecord,
+  isLarge,
+  leaseRecord,
+  membersRecord,
+  promiseRecord,
+  recoverAcceptor,
+  votesRecord,
+  votesRecordChunks,
+} from './acceptor-log.js';
+import type { VotedLog } from './voted-log.js';
+
+/** Time in ms without a vote after which the commit index is persisted in a write of its own. */
+const COMMIT_PERSIST_DELAY_MS = 500;
+/**
+ * Max size of the log, as a fraction of the `logBytes` option, up to which the acceptor delays truncation until this node's learner has its
+ * own snapshot. Even a large snapshot is due after half of that size, and the log keeps growing while it is written.
+ */
+const MAX_RETAINED_LOG_FRACTION = 0.5;
+/** When disk space is low, a checkpoint must free at least this many times its own size. */
+const MIN_CHECKPOINT_GAIN_FACTOR = 2;
+
+/**
+ * An acceptor's promise, its votes and its voting eligibility. The node's `DurabilityGate` ensures that every change is durable before the
+ * acceptor's next message is sent. This class handles no messages, so acceptors of other protocols can use it too.
+ */
+export class Voting {
+  readonly #state: AcceptorState;
+  readonly log: VotedLog;
+  readonly admission: Admission;
+  readonly rights: LogVotingEligibility;
+  readonly lease: GrantedLease;
+  private readonly roster: Roster;
+  readonly room: DiskHeadroom;
+  /** True once the node is stopping and has asked the acceptor to cast no more votes. */
+  isStopped = false;
+  /** Bytes that votes have added to the node's log since the last checkpoint. */
+  #loggedBytes: number;
+  #checkpointing = false;
+  readonly #time: LogTimeEstimator;
+  /** The last commit index that was persisted. */
+  #recordedCommit: number;
+  /** When this acceptor last voted, which also persisted the commit index. */
+  #votedAt = Number.NEGATIVE_INFINITY;
+  /** The last truncation point that a leader allowed, and that leader's ballot. */
+  #allowedTruncation = { below: 0, ballot: NO_BALLOT };
+  /**
+   * This node's learner has all slots below this one in a durable snapshot. Infinity if the node has no learner, so that truncation never
+   * waits for one.
+   */
+  #snapshottedBelow = Number.POSITIVE_INFINITY;
+
+  /**
+   * Recovers the acceptor's state. Throws `ConfigurationError` (`CHANGED_ACCEPTORS`), or `MalformedError` if the recovered data was not
+   * written by an acceptor.
+   */
+  constructor(
+    private readonly context: ActorContext,
+    private readonly effects: Effects<MultiPaxosMessage>,
+    placement: Pick<Placement, 'acceptors' | 'quorum'>,
+    private readonly options: Pick<MultiPaxosOptions, 'retry' | 'snapshot' | 'logBytes'>,
+  ) {
+    this.#state = recoverAcceptor(context.recovered);
+    this.log = this.#state.log;
+    this.#time = new LogTimeEstimator(context, effects, this.#state);
+    this.#loggedBytes = this.log.bytes;
+    this.#recordedCommit = this.log.commit;
+    this.room = new DiskHeadroom(context, options.snapshot);
+    this.lease = new GrantedLease(context, () => this.promised, this.#state.longestLease);
+    this.roster = Roster.of(placement);
+    const { roster } = this;
+    this.rights = new LogVotingEligibility(
+      context,
+      effects,
+      roster,
+      () => this.admission,
+      () => this.#state.admission.formed,
+    );
+    const log = { truncatedBelow: () => this.log.truncatedBelow, beginAt: (first: number) => this.#beginAt(first) };
+    this.admission = new Admission(context, effects, roster, options.retry, this.#state.admission, undefined, log, this.rights);
+    if (this.#state.membership !== undefined) this.rights.learn(this.#state.membership);
+    this.registerGauges(context.gauges);
+  }
+
+  /** This acceptor's estimate of the current log time. */
+  get logTime(): number {
+    return this.#time.now;
+  }
+
+  /** The vote from whose timestamp this acceptor extrapolates its estimate of the current log time (`logTime`), if it is known. */
+  get timeSource(): TimeSource | undefined {
+    return this.#time.source;
+  }
+
+  /** The timestamp of the last entry that this acceptor has voted for since it started, or 0 if there was none. */
+  get lastTime(): number {
+    return this.#time.last;
+  }
+
+  /** Adopts a newer membership decided by the log, and persists it before the next reply. */
+  learnMembers(membership: Membership): void {
+    const previousGeneration = this.rights.by;
+    if (!this.rights.learn(membership)) return;
+    if (previousGeneration === undefined && this.rights.by !== undefined) this.#resetEnrolmentRecords();
+    this.#state.membership = this.rights.membership;
+    this.effects.persist(membersRecord(this.rights.membership));
+    this.roster.shareMembership(this.context, this.effects);
+  }
+
+  /**
+   * Discards this acceptor's records of other nodes' data directories, which serve to detect data loss. Called when it becomes a member and
+   * others start to trust those records. Earlier ones are unreliable: its first contact with a node may have been a delayed request from a
+   * stale copy that the members had refused.
+   */
+  #resetEnrolmentRecords(): void {
+    this.#state.admission.enrolled.clear();
+    this.effects.persist(headRecord(this.#state));
+  }
+
+  /**
+   * The slot below which this acceptor reports its log as truncated to leaders. All lower slots are chosen, and any that this acceptor
+   * lacks are stored on other nodes.
+   */
+  get truncatedBelow(): number {
+    return Math.max(this.log.truncatedBelow, this.rights.membership.settled.floor);
+  }
+
+  /** The promised ballot. The acceptor never votes below it. */
+  get promised(): Ballot {
+    return this.#state.promised;
+  }
+
+  /**
+   * Returns true if the ballot must be rejected. Either it is below the promise, in which case its leader gets a `nack`, or it is too high
+   * for any correct node to have sent it.
+   */
+  refuses(message: string, ballot: Ballot, leader: Address): boolean {
+    const { promised } = this;
+    const { settled } = this.rights.membership;
+    if (eraOf(ballot) < settled.era) {
+      this.rights.sendMembership(leader);
+      this.effects.send(leader, {
+        kind: 'nack',
+        ballot,
+        promised: higherBallot(promised, { round: beginOf(settled.era), node: leader.node }),
+      });
+      return true;
+    }
+    if (!isPlausible(ballot, promised, this.rights.membership.newest.era)) {
+      this.ignore(message, 'an implausible leap of rounds');
+      return true;
+    }
+    if (compareBallots(ballot, promised) >= 0) return false;
+    this.rights.sendMembership(leader);
+    this.effects.send(leader, { kind: 'nack', ballot, promised });
+    return true;
+  }
+
+  /** Promises `ballot`, which must not be below the current promise. */
+  promise(ballot: Ballot): void {
+    this.rest(true);
+    this.#raisePromise(ballot);
+    this.effects.persist(promiseRecord(ballot));
+    this.admission.used();
+    if (this.context.tracing) this.effects.trace({ event: 'promise', ballot } satisfies ConsensusEvent);
+  }
+
+  #raisePromise(ballot: Ballot): void {
+    const { promised } = this;
+    if (compareBallots(ballot, promised) < 0) assertionFailed('a promise never decreases', { promised, ballot });
+    this.#state.promised = ballot;
+  }
+
+  /** Grants the leader of the promised ballot a lease: for the next `durationMs` ms, the acceptor promises no ballot of another node. */
+  grantLease(durationMs: number): void {
+    this.lease.grant(durationMs);
+    if (this.context.tracing) this.effects.trace({ event: 'grantLease', ballot: this.promised } satisfies ConsensusEvent);
+    if (durationMs <= (this.#state.longestLease ?? 0)) return;
+    this.#state.longestLease = durationMs;
+    this.effects.persist(leaseRecord(durationMs));
+    this.admission.used();
+  }
+
+  /** Votes for consecutive slots. A vote is also a promise, so the ballot must not be below the current promise. */
+  vote(at: Step, first: number, entries: readonly Entry[], commit: number): void {
+    if (!sameBallot(at, this.promised)) this.rest(true);
+    this.#raisePromise(ballotOf(at));
+    this.log.assertKeepsChosen(first, entries);
+    this.#time.observe(ballotOf(at), first, entries);
+    // If any entry is large, encode the votes' storage record as chunks that reuse the received payloads, to avoid copying them into one
+    // buffer.
+    const record = (entries.some(isLarge) ? votesRecordChunks : votesRecord)(at, first, entries, commit);
+    const storedEntries = record instanceof Uint8Array ? entriesBackedBy(record, at, entries) : entries;
+    for (let i = 0; i < storedEntries.length; i++) this.log.vote(at, first + i, storedEntries[i] as Entry);
+    this.#loggedBytes += lengthOf(record);
+    this.#recordedCommit = commit;
+    this.#votedAt = this.context.now();
+    // If an entry completes a reconfiguration, persist the new membership before the vote. A crash may keep only the first record, and an
+    // acceptor that voted for the entry must know that the reconfiguration is complete.
+    for (const entry of entries)
+      if (entry.type === EntryType.Settled) this.learnMembers({ ...this.rights.membership, settled: settledIn(entry) });
+    this.effects.persist(record);
+    this.admission.used();
+    if (tracesEntries(this.context, first, entries))
+      this.effects.trace({ event: 'vote', ballot: at, first, entries } satisfies ConsensusEvent);
+  }
+
+  /**
+   * Persists the commit index in a write of its own if no vote has done so for a while. The last votes are then known to be chosen after a
+   * restart, or to an offline reader (`readData`). `immediately` skips the delay, for an index that the leader will not repeat.
+   */
+  rest(immediately = false): void {
+    const { commit, commitBallot } = this.log;
+    if (commit <= this.#recordedCommit || (!immediately && this.context.now() - this.#votedAt < COMMIT_PERSIST_DELAY_MS)) return;
+    // The commit index is stored as an empty votes record, which recovery also treats as a promise of its ballot. So write none for a
+    // ballot that this acceptor has not promised.
+    if (compareBallots(commitBallot, this.promised) > 0) return;
+    this.#recordedCommit = commit;
+    this.effects.persist(votesRecord(commitBallot, commit, [], commit));
+  }
+
+  /**
+   * Adopts the commit index from the leader of `ballot`. An acceptor that missed that leader's phase 1 promises the ballot first. Without
+   * the promise, it might report slots that it has learned and truncated under this ballot to a leader with a lower one, and it could not
+   * confirm that no higher ballot is active.
+   */
+  follow(ballot: Ballot, commit: number): void {
+    if (!sameBallot(ballot, this.promised)) this.promise(ballot);
+    this.log.learnCommit(ballot, commit);
+  }
+
+  /** Truncates the log below `below`, as allowed by the leader of the promised ballot. */
+  truncate(below: number): void {
+    this.#allowedTruncation = { below, ballot: this.promised };
+    this.#truncateAllowed();
+  }
+
+  /** Notes that this node's learner has all slots below `next` in a durable snapshot. */
+  saved(next: number): void {
+    this.#snapshottedBelow = next;
+    this.#truncateAllowed();
+  }
+
+  #truncateAllowed(): void {
+    const { below, ballot } = this.#allowedTruncation;
+    // Truncate only if the leader that allowed it still holds this acceptor's promise.
+    // Spec rule "forget: it has promised that ballot"
+    if (sameBallot(ballot, this.promised)) this.#truncate(this.#retainsForLearner(below) ? this.#snapshottedBelow : below, ballot);
+  }
+
+  /**
+   * Returns true if the log should retain slots that other nodes have in snapshots, but this node's learner does not. Without them, the
+   * node would have to fetch the whole state after a restart.
+   */
+  #retainsForLearner(below: number): boolean {
+    const isUseful = this.log.truncatedBelow <= this.#snapshottedBelow && this.#snapshottedBelow < below;
+    return isUseful && this.log.bytes <= this.options.logBytes * MAX_RETAINED_LOG_FRACTION && !this.room.isLow;
+  }
+
+  #truncate(below: number, ballot?: Ballot): void {
+    if (this.log.truncate(below) && this.context.tracing) this.effects.trace({ event: 'truncate', below, ballot } satisfies ConsensusEvent);
+  }
+
+  #beginAt(first: number): void {
+    this.log.learnCommit(NO_BALLOT, first);
+    this.#truncate(first);
+    this.effects.persist(headRecord(this.#state));
+  }
+
+  /** Writes a checkpoint once the log has grown by the checkpoint's own size, so that the cost stays proportional to the votes. */
+  checkpointIfDue(): void {
+    if (this.#checkpointing || this.#loggedBytes < this.#checkpointThreshold) return;
+    if (this.log.truncatedBelow === 0) return;
+    this.#checkpointing = true;
+    this.#loggedBytes = 0;
+    this.effects.checkpoint(acceptorCheckpoint(this.#state), { kind: 'checkpointed' });
+  }
+
+  /**
+   * Min bytes that the acceptor must log after a checkpoint (a compact rewrite of its state) before it writes the next one. When disk space
+   * is low this is small, but still more than the next checkpoint's size.
+   */
+  get #checkpointThreshold(): number {
+    const { bytes } = this.log;
+    return this.room.isLow
+      ? Math.max(this.room.leastLogged, MIN_CHECKPOINT_GAIN_FACTOR * bytes)
+      : Math.max(this.options.snapshot.bytes / 2, bytes);
+  }
+
+  checkpointed(): void {
+    this.#checkpointing = false;
+    this.checkpointIfDue();
+  }
+
+  /**
+   * Returns true if this acceptor may promise or vote, as `needed`, in the membership configuration of `ballot`, or if that configuration
+   * is outdated (`refuses` rejects those ballots). Otherwise emits a trace event that the message is ignored.
+   */
+  has(needed: 'may promise' | 'may vote', message: string, ballot: Ballot, leader: Address): boolean {
+    const right = this.rights.at(eraOf(ballot));
+    if (right === 'past' || right === 'may vote' || right === needed) return true;
+    if (right === 'not a member') this.rights.sendMembership(leader);
+    this.ignore(message, right === 'not admitted' ? NOT_ADMITTED : right);
+    return false;
+  }
+
+  /** Emits a trace event that this acceptor ignored a message of the kind `message`, and why. */
+  ignore(message: string, reason: string): void {
+    if (this.context.tracing) this.effects.trace({ event: 'ignore', message, reason } satisfies ConsensusEvent);
+  }
+
+  /** Registers this acceptor's gauges: the values by which the node's status shows the acceptor's state. */
+  registerGauges(gauges: RoleGauges): void {
+    const { log, rights: eligibility, admission, context } = this;
+    const noVote = () => {
+      const { membership } = eligibility;
+      const counts = eligibility.at(membership.newest.era) !== 'not a member';
+      return counts ? admission.noVoteReason : noVoteReason(membership, context, this.promised.round > 0);
+    };
+    exposeGauges(gauges, {
+      promised: () => formatBallot(this.promised),
+      chosen: () => log.commit,
+      votes: () => log.size,
+      retainedBytes: () => log.bytes,
+      truncatedBelow: () => log.truncatedBelow,
+      noVote: () => noVote()?.text,
+      noVoteDiagnosis: () => noVote()?.diagnosis,
+    });
+  }
+}

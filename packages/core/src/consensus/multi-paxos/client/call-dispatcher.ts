@@ -1,0 +1,254 @@
+import { errorFrom } from '../../../errors.js';
+import type { QueryOptions, SubmitOptions } from '../../../replication/client-types-and-errors.js';
+import type { BatchCodec, Codec } from '../../../replication/codec.js';
+import { type Outcome, readResults } from '../../../replication/log/batch-encoding.js';
+import type { StateMachineCodecs } from '../../../replication/state-machine.js';
+import { isUndecodable } from '../../../replication/undecodable-calls.js';
+import { hasResult, outcomeFor, resultIn } from '../../../replication/values/lossless-results.js';
+import type { ClientPort } from '../../../wiring/protocol.js';
+import { type CallEnd, countCalls } from '../../call-meter.js';
+import { callDeadline, consistencyOf, positionOf } from '../../call-options.js';
+import { encodeWithinLimit, resolveAs, resolveWith, type Settle } from '../../calls/call-completion.js';
+import { type InDoubtOperation, unknownOutcome } from '../../calls/unknown-outcome.js';
+import type { StopErrors } from '../../stop-errors.js';
+import type { Ask, Retry, Settled, Submit } from '../messages.js';
+import { type FailedSettlement, failureError, refusalError } from './call-errors.js';
+import { CommandCall, PendingCalls, QueryCall } from './pending-call-set.js';
+
+/** The node interface that `LogCalls` needs. */
+interface LogCallsPort extends Pick<ClientPort, 'now' | 'soon' | 'obstacle' | 'failure' | 'meter'> {
+  send(message: Submit | Retry | Ask): void;
+}
+
+type Call = CommandCall | QueryCall;
+
+/**
+ * Turns callers' commands and queries into messages to this node's proposer, and its replies into results and typed errors. Calls made in
+ * the same synchronous run of code are batched into one message.
+ */
+export class LogCalls {
+  /** How far this node's callers have seen the log: every result returned to them comes from a slot below this one. */
+  position = 0;
+  readonly #waiting = new PendingCalls();
+  #commands: CommandCall[] = [];
+  #queries: QueryCall[] = [];
+
+  /** `validate` throws if a command must not be sent. `commandBytes` is the max size of an encoded command. */
+  constructor(
+    private readonly logCallsPort: LogCallsPort,
+    private readonly codecs: StateMachineCodecs,
+    private readonly validate: (command: unknown, now: number) => void,
+    private readonly commandBytes: number,
+    private readonly results: BatchCodec<unknown>,
+  ) {}
+
+  /** Settles calls with the outcome that the proposer reports. */
+  settled({ calls, settlement, seen }: Settled): void {
+    this.position = Math.max(this.position, seen);
+    this.#recordMetrics(calls, 'status' in settlement ? (settlement.status === 'unknown' ? 'unknown' : 'refused') : 'done');
+    if ('status' in settlement) this.#settleEach(calls, (call) => call.settle.reject(this.#errorOf(settlement, call)));
+    else if ('outcomes' in settlement) this.#settleOutcomes(calls, settlement.outcomes);
+    else this.#settleResults(calls, settlement.results);
+  }
+
+  /** Fails all pending calls, because the node is stopping or has failed. */
+  stop(errors: StopErrors): void {
+    const unsent = new Set<Call>([...this.#commands, ...this.#queries]);
+    this.#commands = [];
+    this.#queries = [];
+    for (const call of this.#waiting.removeAll()) {
+      if (unsent.has(call)) call.settle.reject(errors.stopped('before anything was sent. Retry on another node'));
+      else if (call instanceof QueryCall) call.settle.reject(errors.stopped('before it could answer'));
+      else call.settle.reject(errors.unknown('before the outcome was known; it may have happened'));
+    }
+  }
+
+  // ── requests ───────────────────────────────────────────────────────────────────────────────────────────────────────
+
+  submit(command: unknown, { deadline }: SubmitOptions = {}, settle: Settle): Call {
+    // Read the clock only once: a read costs half as much as everything else here.
+    const now = this.logCallsPort.now();
+    this.validate(command, now);
+    const call = new CommandCall(
+      encodeWithinLimit(this.codecs.command, command, this.commandBytes, 'command'),
+      callDeadline(now, deadline),
+      settle,
+    );
+    call.begun = now;
+    this.#sendSoon();
+    this.#commands.push(call);
+    this.#waiting.add(call);
+    return call;
+  }
+
+  query(query: unknown, { deadline, consistency = 'linearizable', atLeast }: QueryOptions = {}, settle: Settle): Call {
+    const now = this.logCallsPort.now();
+    const call = new QueryCall(
+      encodeWithinLimit(this.codecs.query, query, this.commandBytes, 'query'),
+      callDeadline(now, deadline),
+      settle,
+      consistencyOf(consistency),
+      positionOf(atLeast),
+    );
+    return this.#enqueueQuery(call, now);
+  }
+
+  /**
+   * Starts an internal linearizable read, such as for the active state machine version, that sees all slots below `slot`. `bytes` is the
+   * request, which differs from any application query, and `codec` decodes the answer.
+   */
+  read(bytes: Uint8Array, deadline: number | undefined, slot: number, settle: Settle, codec?: Codec<unknown>): Call {
+    const now = this.logCallsPort.now();
+    return this.#enqueueQuery(new QueryCall(bytes, callDeadline(now, deadline), settle, 'linearizable', slot, codec), now);
+  }
+
+  /** Stops waiting for `call`, so that its outcome is discarded. A command that was already sent may still be executed. */
+  leave(call: Call): void {
+    this.#waiting.remove(call);
+  }
+
+  #enqueueQuery(call: QueryCall, now: number): QueryCall {
+    call.begun = now;
+    this.#sendSoon();
+    this.#queries.push(call);
+    this.#waiting.add(call);
+    return call;
+  }
+
+  /** Schedules sending the queued calls after the current synchronous code, so that calls made together share one message. */
+  #sendSoon(): void {
+    if (this.#commands.length === 0 && this.#queries.length === 0) this.logCallsPort.soon(() => this.#send());
+  }
+
+  #send(): void {
+    const commands = this.#commands;
+    const queries = this.#queries;
+    this.#commands = [];
+    this.#queries = [];
+    if (commands.length > 0) this.#sendToProposer({ kind: 'submit', calls: commands });
+    if (queries.length > 0) this.#sendToProposer({ kind: 'ask', calls: queries });
+  }
+
+  #sendToProposer(message: Submit | Ask): void {
+    try {
+      this.logCallsPort.send(message);
+    } catch (error) {
+      this.#settleEach(message.calls, ({ settle }) => settle.reject(errorFrom(error)));
+    }
+  }
+
+  // ── replies ────────────────────────────────────────────────────────────────────────────────────────────────────────
+
+  /** Records the metrics of settled calls. The calls of one message are either all commands or all reads. */
+  #recordMetrics(calls: Settled['calls'], end: CallEnd): void {
+    const { meter } = this.logCallsPort;
+    if (meter === undefined) return;
+    const now = this.logCallsPort.now();
+    const callKind = calls.find((call) => call !== undefined) instanceof QueryCall ? 'read' : 'command';
+    let pendingCount = 0;
+    for (const call of calls) {
+      if (call === undefined || !this.#waiting.has(call)) continue;
+      pendingCount++;
+      meter.duration(callKind, now - call.begun);
+    }
+    if (pendingCount > 0) countCalls(meter, callKind, end, pendingCount);
+  }
+
+  #settleResults(calls: Settled['calls'], bytes: Uint8Array): void {
+    try {
+      const results = readResults(bytes);
+      if ('outcomes' in results) return this.#settleOutcomes(calls, results.outcomes);
+      const parts = this.results.split?.(results.together);
+      if (parts !== undefined)
+        return this.#settleEach(calls, ({ settle }, i) => resolveWith(settle, this.codecs.result, parts[i] as Uint8Array));
+      const values = this.results.decodeAll(results.together);
+      this.#settleEach(calls, ({ settle }, i) => settle.resolve(values[i]));
+    } catch (error) {
+      // The commands were executed, but this node's program cannot decode their results, so reject the calls with the decoding error.
+      this.#settleEach(calls, ({ settle }) => settle.reject(errorFrom(error)));
+    }
+  }
+
+  #settleOutcomes(calls: Settled['calls'], outcomes: readonly Outcome[]): void {
+    // A batch that could not be decoded has a single outcome and had no effect, so resend its commands one by one.
+    if (calls.length > outcomes.length) return this.#sendAlone(calls);
+    this.#settleEach(calls, (call, i) => {
+      const received = outcomes[i] as Outcome;
+      const isQuery = call instanceof QueryCall;
+      const codec = isQuery ? (call.codec ?? this.codecs.answer) : this.codecs.result;
+      const outcome = outcomeFor(codec, received);
+      if (hasResult(outcome)) resolveAs(call.settle, () => resultIn(outcome, codec));
+      else if (!this.#resendForOlderLog(call, outcome)) call.settle.reject(failureError(outcome, isQuery, this.logCallsPort));
+    });
+  }
+
+  /** Resends a call in an older encoding if it was refused only because the log has that older format. Returns true in that case. */
+  #resendForOlderLog(call: Call, outcome: Outcome): boolean {
+    const { olderLogs } = call instanceof QueryCall ? this.codecs.query : this.codecs.command;
+    if (!olderLogs?.cannotHold(call.bytes) || !isUndecodable(outcome)) return false;
+    try {
+      const bytes = olderLogs.downgrade(call.bytes);
+      if (call instanceof QueryCall)
+        this.#enqueueQuery(new QueryCall(bytes, call.deadline, call.settle, call.consistency, call.atLeast), call.begun);
+      else this.#sendAlone([this.#addPending(new CommandCall(bytes, call.deadline, call.settle), call.begun)]);
+    } catch (error) {
+      call.settle.reject(errorFrom(error));
+    }
+    return true;
+  }
+
+  #addPending(call: Call, startedAt: number): Call {
+    call.begun = startedAt;
+    this.#waiting.add(call);
+    return call;
+  }
+
+  #sendAlone(calls: Settled['calls']): void {
+    for (const call of calls) {
+      if (!(call instanceof CommandCall) || !this.#waiting.has(call)) continue;
+      call.isAlone = true;
+      this.#sendSoon();
+      this.#commands.push(call);
+    }
+  }
+
+  /** Calls `settle` for each call that is still pending. */
+  #settleEach(calls: Settled['calls'], settle: (call: Call, index: number) => void): void {
+    for (let i = 0; i < calls.length; i++) {
+      const call = calls[i];
+      if (call !== undefined && this.#waiting.remove(call)) settle(call, i);
+    }
+  }
+
+  #errorOf(failedSettlement: FailedSettlement, call: Call): Error {
+    return failedSettlement.status === 'unknown'
+      ? this.#unknownOutcomeError(failedSettlement.reason, call as CommandCall, failedSettlement.settledIn)
+      : refusalError(failedSettlement, call, this.logCallsPort);
+  }
+
+  /**
+   * Builds the `UnknownOutcomeError` for a command, whose `retry$` asks the proposer for the outcome of `call`. Each further retry refers
+   * to the previous one, whose outcome is also unknown.
+   */
+  #unknownOutcomeError(reason: string, call: CommandCall, settledIn?: number): Error {
+    let lastAttempt = call;
+    const later =
+      settledIn === undefined
+        ? ''
+        : `, or may within ${Math.ceil(settledIn / 1000)} s; after that it will not, if a majority was up meanwhile`;
+    const command: InDoubtOperation<unknown> = {
+      mayBe: `it may have happened${later}`,
+      settledIn,
+      ask: (settle, { deadline } = {}) => {
+        const now = this.logCallsPort.now();
+        const next = new CommandCall(call.bytes, callDeadline(now, deadline), settle);
+        next.begun = now;
+        this.logCallsPort.send({ kind: 'retry', call: next, unknown: lastAttempt });
+        this.#waiting.add(next);
+        lastAttempt = next;
+        return () => this.#waiting.remove(next);
+      },
+    };
+    return unknownOutcome(reason, command, this.logCallsPort);
+  }
+}

@@ -1,0 +1,39 @@
+import { RefusedError } from '../../../errors.js';
+import type { Outcome } from '../../../replication/log/batch-encoding.js';
+import type { ClientPort } from '../../../wiring/protocol.js';
+import { errorOf } from '../../calls/call-completion.js';
+import type { Settlement } from '../messages.js';
+import type { CommandCall, QueryCall } from './pending-call-set.js';
+
+/** The proposer's report that calls ended without a result, because they were refused or their outcome is unknown, with the reason. */
+export type FailedSettlement = Extract<Settlement, { readonly status: string }>;
+
+const utf8 = new TextDecoder();
+
+/**
+ * Returns the error for a call that reached a replica but produced no result: it threw, was invalid, or its result was too large to send.
+ */
+export const failureError = ({ bytes, withheld, threw, unkept }: Outcome, isQuery: boolean, port: Pick<ClientPort, 'obstacle'>): Error =>
+  errorOf(isQuery ? 'failed' : threw ? 'threw' : unkept ? 'unkept' : withheld ? 'withheld' : 'invalid', utf8.decode(bytes), port);
+
+/** Returns the error for a call that certainly had no effect. */
+export const refusalError = (
+  failedSettlement: FailedSettlement,
+  call: CommandCall | QueryCall,
+  port: Pick<ClientPort, 'obstacle'>,
+): Error => {
+  switch (failedSettlement.status) {
+    case 'no room':
+      return new RefusedError(
+        'NO_ROOM',
+        `the disks of ${failedSettlement.nodes.join(', ')} are nearly full, so new commands are refused; reads still work. Free disk space there, then try again. Nothing happened`,
+      );
+    case 'beyond the log':
+      return new RefusedError(
+        'BEYOND_THE_LOG',
+        `atLeast is ${(call as QueryCall).atLeast}, but the log ends at ${failedSettlement.end}. Pass a position returned by a client of this group`,
+      );
+    default:
+      return errorOf(failedSettlement.status === 'overloaded' ? 'overloaded' : 'refused', failedSettlement.reason, port);
+  }
+};

@@ -1,0 +1,74 @@
+import type { QueryOptions } from '../../../replication/client-types-and-errors.js';
+import type { Codec } from '../../../replication/codec.js';
+import type { Settle } from '../../calls/call-completion.js';
+
+const NO_INDEX = -1;
+
+/** A pending call. The client creates it, and the proposer returns the same object with the outcome. It never leaves the node. */
+abstract class Call {
+  /** The call's position in the array of `PendingCalls`, for fast removal. `NO_INDEX` while the call is not pending. */
+  place = NO_INDEX;
+  /** When the call was made, on this node's clock. */
+  begun = 0;
+
+  /** `bytes` is the encoded command or query. `deadline` is on this node's clock. */
+  constructor(
+    readonly bytes: Uint8Array,
+    readonly deadline: number,
+    readonly settle: Settle,
+  ) {}
+}
+
+export class CommandCall extends Call {
+  /**
+   * True if the command must be sent in a batch of its own. Its previous batch could not be decoded, possibly because of another command.
+   */
+  isAlone = false;
+}
+
+export class QueryCall extends Call {
+  constructor(
+    bytes: Uint8Array,
+    deadline: number,
+    settle: Settle,
+    readonly consistency: NonNullable<QueryOptions['consistency']>,
+    /** The query must be answered from a state in which all slots below this one are executed. */
+    readonly atLeast = 0,
+    /** The codec that decodes this query's answer, if the state machine's own codec does not apply. */
+    readonly codec?: Codec<unknown>,
+  ) {
+    super(bytes, deadline, settle);
+  }
+}
+
+/** The set of pending calls. Adding and removing cost only an array access, because both happen for every command. */
+export class PendingCalls {
+  readonly #calls: (CommandCall | QueryCall)[] = [];
+
+  add(call: CommandCall | QueryCall): void {
+    call.place = this.#calls.length;
+    this.#calls.push(call);
+  }
+
+  has(call: CommandCall | QueryCall): boolean {
+    return call.place !== NO_INDEX;
+  }
+
+  /** Removes a call. Returns false if it was not pending. */
+  remove(call: CommandCall | QueryCall): boolean {
+    if (call.place === NO_INDEX) return false;
+    const last = this.#calls.pop() as CommandCall | QueryCall;
+    if (last !== call) {
+      this.#calls[call.place] = last;
+      last.place = call.place;
+    }
+    call.place = NO_INDEX;
+    return true;
+  }
+
+  removeAll(): readonly (CommandCall | QueryCall)[] {
+    const calls = this.#calls.splice(0);
+    for (const call of calls) call.place = NO_INDEX;
+    return calls;
+  }
+}

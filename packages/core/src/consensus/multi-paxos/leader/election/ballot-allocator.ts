@@ -1,0 +1,68 @@
+import type { ActorContext } from '../../../../actor/actor.js';
+import type { Effects } from '../../../../actor/effect.js';
+import { type Ballot, beginOf, eraOf, higherBallot, isPlausible, NO_BALLOT } from '../../../ballot.js';
+import { RoundAllocator } from '../../../round-allocator.js';
+import type { Roster } from '../../members/membership-view.js';
+import type { MultiPaxosMessage } from '../../messages.js';
+import type { MultiPaxosOptions } from '../../options.js';
+
+/** Tracks the highest ballot that this node has seen, and allocates its own ballots above it. */
+export class Ballots {
+  readonly rounds: RoundAllocator;
+  /**
+   * The acceptors that have reported their promised ballot since this node started. Enough must have done so before its first ballot, so
+   * that it cannot reuse a round.
+   */
+  readonly reportedVoters = new Set<string>();
+  #highest: Ballot = NO_BALLOT;
+  #hasTaken = false;
+
+  constructor(
+    private readonly context: ActorContext,
+    effects: Effects<MultiPaxosMessage>,
+    private readonly roster: Roster,
+    { retry }: Pick<MultiPaxosOptions, 'retry'>,
+  ) {
+    this.rounds = new RoundAllocator(context, effects, roster.acceptors, retry);
+  }
+
+  /** The highest ballot seen. */
+  get highest(): Ballot {
+    return this.#highest;
+  }
+
+  /**
+   * The era (configuration number) in which this node campaigns: that of the highest ballot seen, or of the last completed reconfiguration
+   * if that is later. A reconfiguration that no leader has started thus does not block an election.
+   */
+  get era(): number {
+    return Math.max(eraOf(this.#highest), this.roster.membership.settled.era);
+  }
+
+  /** True if this node has allocated a ballot since it started. */
+  get hasTaken(): boolean {
+    return this.#hasTaken;
+  }
+
+  /**
+   * Records a ballot seen in a message, so that this node's next ballot is higher. Ignores it and returns false if it is implausibly high.
+   */
+  seen(ballot: Ballot): boolean {
+    if (!isPlausible(ballot, this.#highest, this.roster.membership.newest.era)) return false;
+    this.#highest = higherBallot(this.#highest, ballot);
+    return true;
+  }
+
+  /**
+   * Allocates this node's next ballot, in configuration number `era` or a later one. Returns undefined if that configuration's voters are
+   * unknown here.
+   */
+  take(era = 0): Ballot | undefined {
+    const seen = Math.max(this.#highest.round, beginOf(Math.max(era, this.era)));
+    // Take no ballot in an unknown configuration (era). After a restart, this node may not yet have relearned one in which it used ballots.
+    if (!this.roster.knows(eraOf({ round: Math.max(seen, this.rounds.last) }))) return undefined;
+    this.#highest = { round: this.rounds.take(seen), node: this.context.self.node };
+    this.#hasTaken = true;
+    return this.#highest;
+  }
+}

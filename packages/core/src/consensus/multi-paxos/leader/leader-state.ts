@@ -1,0 +1,430 @@
+import type { ActorContext } from '../../../actor/actor.js';
+import type { Effects } from '../../../actor/effect.js';
+import type { TransferBlockedReason, TransferLeadership } from '../../../wiring/protocol.js';
+import { type Ballot, compareBallots, eraOf, formatBallot, NO_BALLOT, sameBallot } from '../../ballot.js';
+import { voterKey } from '../../membership/joint-quorum.js';
+import type { ConsensusEvent } from '../../trace-events.js';
+import type { LeaderClock, MultiPaxosMessage, Nack, PreVoteAnswer, Promise1b } from '../messages.js';
+import type { MultiPaxosOptions } from '../options.js';
+import type { LeaderPartClass } from '../parts.js';
+import { ProposalDeadlines } from '../time/proposal-deadlines.js';
+import { ActiveLeader } from './active-leader.js';
+import { Ballots } from './election/ballot-allocator.js';
+import { ElectionTimer } from './election/election-timer.js';
+import { Follower } from './election/follower.js';
+import { LeadershipTransfer } from './election/leadership-transfer.js';
+import { PreVoteRound } from './election/pre-vote.js';
+import type { PeerTracker } from './peer-tracker.js';
+import { Phase1, type Phase1Result } from './phase-1/phase-1.js';
+import { RequestForwarder } from './request-forwarder.js';
+import { defaultStrategies, type LeaderStrategies } from './strategies.js';
+
+/**
+ * The candidate state: campaigns first with a pre-vote, then with a ballot. Until it leads, it still follows a leader that has asked it to
+ * take over. A node that led until now skips the pre-vote, and only waits for its learner's state.
+ */
+export class Candidate {
+  /**
+   * `step` is the stage of the campaign: the pre-vote or phase 1. A number means that a former leader waits for its learner's state, to
+   * campaign again in the configuration (era) with that number.
+   */
+  constructor(
+    readonly following: Follower,
+    readonly step: number | PreVoteRound | Phase1,
+  ) {}
+
+  get phase(): 'probing' | 'scouting' {
+    return this.step instanceof Phase1 ? 'scouting' : 'probing';
+  }
+
+  /** The candidate's ballot. Undefined before phase 1. */
+  get ballot(): Ballot | undefined {
+    return this.step instanceof Phase1 ? this.step.ballot : undefined;
+  }
+}
+
+export type State = Follower | Candidate | ActiveLeader;
+
+/**
+ * The leader role's state machine: the node is a follower (`Follower`), a candidate (`Candidate`) or the leader (`ActiveLeader`). All
+ * transitions are in this class. (Paxos Made Moderately Complex §2.2 and §3; `RULES.md` §4.4 and §9)
+ *
+ * ```
+ * Follower ─── the leader is silent, or transfers to this node ──▶ Candidate ── a quorum has promised ─▶ ActiveLeader
+ *     ▲                                                               │                                     │
+ *     └────────── another leads, or a higher ballot was promised ─────┴─────────────────────────────────────┘
+ * ```
+ */
+export class LeaderState {
+  readonly ballots: Ballots;
+  readonly forwarding: RequestForwarder;
+  #current: State;
+
+  // The fields below are kept when this node changes between follower, candidate and active leader.
+  readonly #strategies: Required<LeaderStrategies>;
+  /** Returns the preferred leaders, best first, or an empty list if there is no preference. */
+  readonly #preferred: () => readonly string[];
+  readonly #timer: ElectionTimer;
+  readonly #leadershipTransfer: LeadershipTransfer;
+  /** The highest commit index that this node knows. Not updated while it leads. */
+  #commit = 0;
+  /** The ballots and times in office that other leaders have reported. */
+  readonly #proposalDeadlines: ProposalDeadlines;
+  /** The last leader that was announced to the proposers, used to count leader changes. */
+  #announced: string | undefined;
+
+  constructor(
+    private readonly context: ActorContext,
+    private readonly effects: Effects<MultiPaxosMessage>,
+    private readonly options: MultiPaxosOptions,
+    private readonly known: PeerTracker,
+    private readonly overrides: LeaderStrategies,
+    private readonly parts: readonly LeaderPartClass[],
+  ) {
+    const { roster, learners } = known;
+    const { group } = context.self;
+    const executed = (node: string): number => learners.executedBy(node);
+    this.#strategies = { ...defaultStrategies(roster), ...overrides };
+    this.#preferred = () => this.#strategies.election({ group, nodes: roster.mayLead, executed });
+    this.#timer = new ElectionTimer(context, effects, options, this.#preferred, this.#strategies.backOff(options.election, context.random));
+    this.#leadershipTransfer = new LeadershipTransfer(context, effects, known, this.#preferred, (reason) => this.stepDown(reason));
+    this.#current = this.#newFollower();
+    this.ballots = new Ballots(context, effects, roster, options);
+    this.#proposalDeadlines = new ProposalDeadlines(options);
+    this.forwarding = new RequestForwarder(context, effects, this, roster);
+  }
+
+  start(): void {
+    this.ballots.rounds.start();
+    this.#timer.begin();
+  }
+
+  get now(): State {
+    return this.#current;
+  }
+
+  /** The active leader. Undefined while this node does not lead. */
+  get leading(): ActiveLeader | undefined {
+    return this.#current instanceof ActiveLeader ? this.#current : undefined;
+  }
+
+  /** Returns the active leader if this node leads under the given ballot. */
+  leadingAt(ballot: Ballot): ActiveLeader | undefined {
+    const { leading } = this;
+    return leading !== undefined && sameBallot(leading.ballot, ballot) ? leading : undefined;
+  }
+
+  /** The follower state, which a candidate also has. Undefined while this node leads. */
+  get following(): Follower | undefined {
+    return this.#current instanceof Candidate ? this.#current.following : this.#current instanceof Follower ? this.#current : undefined;
+  }
+
+  /**
+   * The ballot of the newest leader that reported its clock, and a lower bound on the time since its election. Used to check request
+   * deadlines.
+   */
+  get reign(): Omit<LeaderClock, 'kind'> | undefined {
+    return this.#proposalDeadlines.tenureAt(this.context.now());
+  }
+
+  reignIs(reign: LeaderClock): void {
+    this.#proposalDeadlines.record(reign, this.context.now());
+  }
+
+  get freshLeader(): string | undefined {
+    return this.following?.freshLeader;
+  }
+
+  /** This node's own ballot, while it leads or campaigns. */
+  get #ballot(): Ballot | undefined {
+    return this.#current instanceof Follower ? undefined : this.#current.ballot;
+  }
+
+  /** The highest commit index that this node knows. */
+  get commit(): number {
+    return this.leading?.commit ?? this.#commit;
+  }
+
+  /** Records that all slots below `commit` are chosen. */
+  chosen(commit: number): void {
+    this.#commit = Math.max(this.#commit, commit);
+  }
+
+  // ── Follower ───────────────────────────────────────────────────────────────────────────────────────────────────────
+
+  /** Records a ballot seen in a message, and steps down if it is above this leader's. Returns false if no correct node can have sent it. */
+  seen(ballot: Ballot): boolean {
+    if (!this.ballots.seen(ballot)) return false;
+    const { leading } = this;
+    if (leading !== undefined && compareBallots(this.ballots.highest, leading.ballot) > 0)
+      this.stepDown(`preempted by ${formatBallot(ballot)}`, ballot.node);
+    return true;
+  }
+
+  /** Handles a heartbeat from the leader of `ballot`, with its commit index. */
+  onLeaderHeartbeat(ballot: Ballot, commit: number, quiesces: boolean): void {
+    if (!this.seen(ballot)) return;
+    const { following } = this;
+    // Ignore the heartbeat only if its ballot is below this node's own, or below that of the node it follows. Any other ballot that this
+    // node has seen or tried may never have won an election.
+    if (following === undefined || compareBallots(ballot, this.#ballot ?? following.ballot ?? NO_BALLOT) < 0) return;
+    this.chosen(commit);
+    if (following.onLeaderHeartbeat(ballot)) {
+      this.#tracePreempted(ballot);
+      this.effects.stopTimer('scout');
+      this.#current = following;
+      this.known.learners.sendCommit(commit);
+      this.#announce(ballot.node);
+    }
+    this.forwarding.release();
+    if (quiesces) following.rest();
+  }
+
+  /** Handles an acceptor's refusal because of a higher ballot, whose owner then gets time to take office. */
+  nack({ ballot, promised }: Nack): void {
+    const ownBallot = this.#ballot;
+    this.seen(promised);
+    if (ownBallot === undefined || !sameBallot(ballot, ownBallot) || compareBallots(promised, ownBallot) <= 0) return;
+    this.#timer.increaseTimeout();
+    this.#tracePreempted(promised);
+    this.stepDown(`preempted by ${formatBallot(promised)}`, promised.node);
+    this.following?.yieldTo(promised);
+  }
+
+  #newFollower(): Follower {
+    return new Follower(this.context, this.#timer, this.options);
+  }
+
+  #tracePreempted(by: Ballot): void {
+    const ballot = this.#ballot;
+    if (this.context.tracing && ballot !== undefined) this.effects.trace({ event: 'preempted', ballot, by } satisfies ConsensusEvent);
+  }
+
+  /**
+   * Notifies this node's proposer of the leader. If this node is the leader, also notifies the proposers on nodes without a leader role,
+   * which would not learn of it otherwise.
+   */
+  #announce(leader: string): void {
+    if (leader !== this.#announced) this.context.meter?.count('leader.changes');
+    this.#announced = leader;
+    const { proposers, leaders } = this.known.roster;
+    const own = this.context.self.node;
+    for (const node of proposers)
+      if (node === own || (leader === own && !leaders.includes(node)))
+        this.effects.send(this.context.address('proposer', node), { kind: 'leaderIs', node: leader });
+    if (leader === own) return;
+    this.effects.notify({ event: 'following', leader, ballot: formatBallot(this.ballots.highest) });
+  }
+
+  // ── Candidate ──────────────────────────────────────────────────────────────────────────────────────────────────────
+
+  /** Campaigns if the followed leader has been silent for too long. Called by the election timer. */
+  electionTimer(): void {
+    const { following } = this;
+    if (following === undefined) return;
+    this.#timer.ended(this.commit);
+    if (!following.expired() || this.#timer.shouldPostpone()) return;
+    const { learners, nodeInfo } = this.known;
+    if (this.#mayCampaign && !learners.isCatchingUp(this.#timer.timeoutMs)) {
+      // If this node still holds a ballot, its phase 1 did not finish within the election timeout, so allow the next attempt more time.
+      if (this.#ballot !== undefined) this.#timer.increaseTimeout();
+      this.#preVote(following, this.options.election.least);
+      nodeInfo.refresh();
+    }
+    // Request the local learner's position now. It arrives before the acceptors' pre-vote replies, in time for phase 1.
+    learners.locate();
+  }
+
+  /** Accepts a leadership transfer from the leader of `ballot`: campaigns without waiting for an election timeout. */
+  takeOver(ballot: Ballot): void {
+    const { following } = this;
+    if (following === undefined || this.#ballot !== undefined || compareBallots(ballot, this.ballots.highest) < 0 || !this.#mayCampaign)
+      return;
+    this.known.learners.locate();
+    // Run a pre-vote even for a transfer: if this node's data is a stale copy, the replies reveal which ballots it has already used.
+    this.#preVote(following, 0);
+  }
+
+  get #mayCampaign(): boolean {
+    const preferred = this.#preferred();
+    const isWanted = preferred.length === 0 || preferred.includes(this.context.self.node);
+    return this.ballots.rounds.canAllocate && this.known.changes.mayLead && isWanted;
+  }
+
+  #preVote(following: Follower, silence: number): void {
+    const step = this.#preVoting ?? new PreVoteRound(this.context, this.effects, this.known.roster, this.ballots);
+    this.#current = new Candidate(following, step);
+    step.ask(this.#timer.timeoutMs, silence);
+  }
+
+  get #preVoting(): PreVoteRound | undefined {
+    return this.#current instanceof Candidate && this.#current.step instanceof PreVoteRound ? this.#current.step : undefined;
+  }
+
+  /** The phase 1 of this candidate's ballot, while it is in progress. */
+  get phase1(): Phase1 | undefined {
+    return this.#current instanceof Candidate && this.#current.step instanceof Phase1 ? this.#current.step : undefined;
+  }
+
+  /** Handles an acceptor's reply to a pre-vote. Returns false if it does not belong to the current election. */
+  preVoted({ nonce, silent, promised, by }: PreVoteAnswer, node: string): boolean {
+    const preVoting = this.#preVoting;
+    if (!preVoting?.hasNonce(nonce)) return false;
+    if (this.seen(promised) && preVoting.answered(voterKey(node, by), silent)) this.#startPhase1();
+    return true;
+  }
+
+  /** Starts phase 1 with a new ballot. `era` is the number of the earliest configuration that the ballot may belong to. */
+  #startPhase1(era?: number): void {
+    const { context, effects, options, following } = this;
+    const { roster, learners } = this.known;
+    const ballot = following && this.ballots.take(era);
+    if (!ballot) return;
+    const from = learners.executed;
+    if (context.tracing) effects.trace({ event: 'stand', ballot, from } satisfies ConsensusEvent);
+    context.meter?.count('ballots');
+    const phase1 = new Phase1(context, effects, roster, options, ballot, from, this.#strategies.picks);
+    this.#current = new Candidate(following, phase1);
+    phase1.prepare();
+    this.#timer.restart();
+  }
+
+  promise(message: Promise1b, node: string): void {
+    const { phase1 } = this;
+    if (phase1 === undefined || !sameBallot(message.ballot, phase1.ballot)) return;
+    // Phase 1 is making progress, so postpone the next campaign.
+    this.#timer.restart();
+    const result = phase1.promise(voterKey(node, message.by), message);
+    if (result === undefined) return;
+    this.#timer.phase1Took(phase1.elapsedMs);
+    this.#lead(message.ballot, result);
+  }
+
+  // ── ActiveLeader ───────────────────────────────────────────────────────────────────────────────────────────────────
+
+  /** Takes office after a successful phase 1. */
+  #lead(ballot: Ballot, phase1: Phase1Result): void {
+    const { context, effects, options } = this;
+    const { roster, truncation, changes } = this.known;
+    effects.stopTimer('scout');
+    this.#timer.stop();
+    effects.notify({ event: 'leading', ballot: formatBallot(ballot), from: phase1.first });
+    context.logger.info('leading', { group: context.self.group, ballot: formatBallot(ballot) });
+    const placement = changes.withAllLearners(roster.of(eraOf(ballot)));
+    if (context.tracing) {
+      const { first: from, votes, end, by } = phase1;
+      const found = { from, end, adopted: votes.size, gaps: end - from - votes.size };
+      const known = { acceptors: placement.acceptors, settled: roster.membership.settled.era };
+      effects.trace({ event: 'lead', ballot, ...found, by: [...by], ...known } satisfies ConsensusEvent);
+    }
+    truncation.setLearners(placement.snapshots);
+    const { version } = roster.configuration(eraOf(ballot));
+    // Only an `ActiveLeader` proposes, and it is created only here, after phase 1 has succeeded.
+    // Spec rule "propose: it leads"
+    const leading = new ActiveLeader(
+      context,
+      effects,
+      options,
+      this.known,
+      { ballot, placement, version },
+      phase1,
+      this.#strategies,
+      this.parts,
+    );
+    this.#current = leading;
+    this.#announce(context.self.node);
+    this.forwarding.release(leading);
+  }
+
+  /**
+   * Stops leading or campaigning, and returns the new follower state. Open proposals stay undecided here; their proposers resend them to
+   * the next leader.
+   */
+  stepDown(reason: string, preemptedBy?: string): Follower {
+    const { leading } = this;
+    this.effects.stopTimer('scout');
+    if (leading !== undefined) {
+      this.chosen(leading.commit);
+      const by = preemptedBy === undefined ? {} : { preemptedBy };
+      this.effects.notify({ event: 'stepped down', ballot: formatBallot(leading.ballot), reason, ...by });
+      this.context.logger.info('stepped down', { group: this.context.self.group, reason });
+      leading.end();
+    }
+    const following = this.following ?? this.#newFollower();
+    this.#current = following;
+    this.#timer.restart();
+    return following;
+  }
+
+  /**
+   * Handles a membership update. Steps down if this node's ballot belongs to a configuration that has been fully replaced, in which no
+   * acceptor votes any more.
+   */
+  onMembershipUpdate(): void {
+    const ballot = this.#ballot;
+    // Never lead or campaign in a configuration that a completed reconfiguration has replaced.
+    // Spec rule "lead: in no era that it knows to be over"
+    if (ballot !== undefined && eraOf(ballot) < this.known.roster.membership.settled.era) this.stepDown('its era has ended');
+  }
+
+  /** Sends heartbeats, and checks whether this node should keep leading. Called by the heartbeat timer. */
+  heartbeatTimer(): void {
+    const { leading } = this;
+    if (leading === undefined) return;
+    const { learners, changes } = this.known;
+    const silent = leading.heartbeatTimer(this.#timer.timeoutMs, this.overrides.phase2 === undefined);
+    if (silent !== undefined) {
+      // Increase the election timeout before stepping down, because the silent acceptors may only be slow.
+      this.#timer.increaseTimeout();
+      this.stepDown(silent === 'quorum' ? 'no quorum answers' : 'the disk of this node does not answer');
+    } else {
+      const stallReason = learners.stallReason(leading);
+      if (stallReason !== undefined) this.stepDown(stallReason);
+      else if (changes.isRetired) this.#leadershipTransfer.retire(leading);
+      else if (changes.advance(leading)) this.campaignAgain('the roles of the members have changed', leading.era);
+      else if (leading.isQuiesced) this.#leadershipTransfer.rebalance(leading);
+      else this.#leadershipTransfer.pollCandidates(leading);
+    }
+  }
+
+  /**
+   * Handles a learner's progress report, which may allow more truncation or a leadership transfer. It may arrive while this leader is idle
+   * and sends no heartbeats.
+   */
+  onLearnerProgress(): void {
+    const { leading } = this;
+    leading?.onLearnerProgress();
+    if (leading !== undefined) this.#leadershipTransfer.check(leading);
+    // Postpone transfers while this node lags: elections for a thousand groups can wait until it has caught up.
+    if (leading?.isQuiesced && (this.context.lag?.() ?? 0) < this.options.heartbeat) this.#leadershipTransfer.rebalance(leading);
+  }
+
+  /** Transfers leadership once a successor is ready, by default to the node that has executed the most. */
+  handOver(request: TransferLeadership): void {
+    this.#leadershipTransfer.handOver(this.leading, request);
+  }
+
+  get whyStays(): TransferBlockedReason {
+    return this.#leadershipTransfer.whyStays;
+  }
+
+  // ── re-election: to another ballot of this node ────────────────────────────────────────────────────────────────────
+
+  /** If this node leads, steps down and immediately campaigns with a higher ballot, by default in the same configuration (`era`). */
+  campaignAgain(reason: string, era = this.leading?.era): void {
+    const { leading } = this;
+    if (leading === undefined || era === undefined) return;
+    const waiting = leading.takeRequests();
+    this.#current = new Candidate(this.stepDown(reason), era);
+    // Ask the local learner for its position before campaigning. It has been sent all chosen entries, and phase 1 must start at its next
+    // slot.
+    if (!this.known.learners.locate()) this.resumeCampaign();
+    // Keep the waiting requests, because their proposers stay with this leader and would not resend them soon.
+    for (const request of waiting) this.forwarding.request(request);
+  }
+
+  /** Starts phase 1 if the campaign was waiting for the local learner's state, which is now known. */
+  resumeCampaign(): void {
+    if (this.#current instanceof Candidate && typeof this.#current.step === 'number') this.#startPhase1(this.#current.step);
+  }
+}

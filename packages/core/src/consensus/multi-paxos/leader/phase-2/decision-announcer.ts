@@ -1,0 +1,84 @@
+import type { Address } from '../../../../actor/address.js';
+import { SlowHandlers } from '../../../../actor/slow-handlers.js';
+import type { Entry } from '../../../../replication/log/entry.js';
+import { type ConsensusEvent, tracesEntries } from '../../../trace-events.js';
+import { NO_ANSWER } from '../../messages.js';
+import type { Backlog } from './backlog.js';
+import type { Phase2 } from './phase-2.js';
+import type { Phase2Context } from './phase-2-context.js';
+
+/**
+ * Announces chosen entries. This node's learner, and learners on nodes without an acceptor, get the entries immediately. Acceptors already
+ * have them and get only the commit index: with the next Accept or heartbeat, or after a short delay if there is neither.
+ *
+ * If execution is slow, acceptors get the index immediately, so that their nodes execute in parallel with this one rather than while the
+ * next proposal waits for their votes.
+ */
+export class Decisions {
+  /** This node's learner, if it has one. */
+  readonly #learner: Address | undefined;
+  readonly #slowHandlers: SlowHandlers | undefined;
+  /** The last commit index sent to the acceptors in a heartbeat, kept to avoid announcing the same index again. */
+  #announced: number;
+  #isTimerRunning = false;
+
+  constructor(
+    private readonly leader: Phase2Context,
+    private readonly phase2: Phase2,
+    private readonly backlog: Backlog,
+  ) {
+    const { context, placement } = leader;
+    this.#learner = placement.learners.includes(context.self.node) ? context.address('learner') : undefined;
+    this.#slowHandlers = context.shared?.(SlowHandlers);
+    this.#announced = leader.first;
+  }
+
+  /**
+   * Announces that `entries`, from slot `first` on, and all lower slots are chosen. If `answer` is true, this node's learner must reply to
+   * the proposers.
+   */
+  chosen(first: number, entries: readonly Entry[], answer = true): void {
+    const { context, effects, placement, ballot } = this.leader;
+    if (tracesEntries(context, first, entries)) effects.trace({ event: 'choose', ballot, first, entries } satisfies ConsensusEvent);
+    const learner = this.#learner;
+    if (learner !== undefined) effects.send(learner, { kind: 'decided', first, entries, answer });
+    for (const node of placement.remoteLearners)
+      if (node !== context.self.node) effects.send(context.address('learner', node), { kind: 'decided', first, entries, answer: false });
+    if (learner !== undefined && this.#slowHandlers?.isSlow(learner, 'decided')) this.announce();
+    else this.#announceLater();
+    this.backlog.resume();
+  }
+
+  /**
+   * Sends a heartbeat to the acceptors, whose replies echo `round`. `invitesToQuiesce` returns whether to announce to a node that the idle
+   * leader is about to stop its heartbeats.
+   */
+  heartbeat(round: number, commit: number, invitesToQuiesce: (node: string) => true | undefined = () => undefined): void {
+    this.#announced = commit;
+    const { context, effects, placement, truncation, ballot } = this.leader;
+    const heartbeat = { kind: 'heartbeat', ballot, round, commit, truncate: truncation.below } as const;
+    for (const node of placement.acceptors)
+      effects.send(context.address('acceptor', node), { ...heartbeat, rests: invitesToQuiesce(node) });
+  }
+
+  commitTimer(): void {
+    const { commit, carried, proposedAt } = this.phase2;
+    this.#isTimerRunning = false;
+    if (Math.max(this.#announced, carried) === commit) return;
+    // If a proposal was sent recently, wait for the next one to carry the commit index. Otherwise send the index in a heartbeat.
+    if (this.leader.context.now() - proposedAt < this.leader.options.commitDelay) this.#announceLater();
+    else this.heartbeat(NO_ANSWER, commit);
+  }
+
+  /** Sends the commit index to the acceptors now, if they do not have it yet. */
+  announce(): void {
+    const { commit, carried } = this.phase2;
+    if (Math.max(this.#announced, carried) < commit) this.heartbeat(NO_ANSWER, commit);
+  }
+
+  #announceLater(): void {
+    if (this.#isTimerRunning) return;
+    this.#isTimerRunning = true;
+    this.leader.effects.startTimer('commit', this.leader.options.commitDelay, { kind: 'commitTimer' });
+  }
+}

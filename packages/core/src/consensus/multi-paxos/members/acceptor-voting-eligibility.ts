@@ -1,0 +1,73 @@
+import type { ActorContext } from '../../../actor/actor.js';
+import type { Address } from '../../../actor/address.js';
+import type { Effects } from '../../../actor/effect.js';
+import type { Membership } from '../../../replication/log/membership-types-and-codecs.js';
+import type { Admission } from '../../enrolment/voter-admission.js';
+import { VotingEligibility } from '../../membership/voting-eligibility.js';
+import type { MultiPaxosMessage } from '../messages.js';
+import type { Roster } from './membership-view.js';
+
+export type { EraEligibility } from '../../membership/voting-eligibility.js';
+
+/** Interval in ms between announcements of an acceptor that is not a member. */
+const ANNOUNCE_INTERVAL_MS = 1000;
+
+/** Voting eligibility of a log's acceptor during reconfiguration. An acceptor that is not a member announces itself to the leaders. */
+export class LogVotingEligibility extends VotingEligibility {
+  #isRefused = false;
+
+  constructor(
+    context: ActorContext,
+    private readonly effects: Effects<MultiPaxosMessage>,
+    private readonly roster: Roster,
+    admission: () => Admission,
+    isFormed: () => boolean,
+  ) {
+    super(context, roster, admission, isFormed);
+  }
+
+  start(): void {
+    // Share a changed membership with this node's other roles. The learner's snapshot may predate the change, in which case it would not
+    // know which nodes to catch up from.
+    if (this.changes > 0) this.roster.shareMembership(this.context, this.effects);
+    this.announce();
+  }
+
+  override refused(): void {
+    if (this.#isRefused) return;
+    this.#isRefused = true;
+    this.announce();
+  }
+
+  admitted(): void {
+    if (this.roster.runs(this.context.self.node, 'learner')) this.effects.send(this.context.address('learner'), { kind: 'admitted' });
+  }
+
+  /** Announces this acceptor to the leaders, unless it is a voting member. */
+  announce(): void {
+    if (!this.roster.canChange || this.#isMember) return;
+    const { context, effects } = this;
+    for (const node of this.roster.mayLead)
+      effects.send(context.address('leader', node), { kind: 'newcomer', generation: context.generation });
+    // Only a non-member repeats its offer to become a voter. A member with other roles is prompted by the leader when it is to become one.
+    if (!this.isAmong(this.membership.newest.members)) effects.startTimer('newcomer', ANNOUNCE_INTERVAL_MS, { kind: 'newcomerTimer' });
+  }
+
+  override learn(membership: Membership): boolean {
+    const isNew = super.learn(membership);
+    const { obstacle } = this.roster;
+    if (isNew && obstacle !== undefined)
+      this.context.logger.warn(`node ${this.context.self.node} no longer votes or leads: ${obstacle}. Run a version that does`);
+    this.announce();
+    return isNew;
+  }
+
+  /** Sends the known membership to `to`, if the membership has ever changed. */
+  sendMembership(to: Address): void {
+    if (this.changes > 0) this.effects.send(to, { kind: 'members', membership: this.membership });
+  }
+
+  get #isMember(): boolean {
+    return this.isIn(this.membership.newest) && !(this.changes === 0 && this.#isRefused);
+  }
+}

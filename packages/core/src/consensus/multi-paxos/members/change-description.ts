@@ -1,0 +1,29 @@
+import type { Configuration, Membership } from '../../../replication/log/membership-types-and-codecs.js';
+
+/** A membership change as it is reported to operators and to the node. */
+interface MemberChange {
+  readonly version: number;
+  readonly members: readonly string[];
+  readonly left: readonly string[];
+  /** True if the membership change is complete, so that the removed members are no longer needed and may be shut down. */
+  readonly settled: boolean;
+  /** True if this node is being removed and must keep running until the change completes. */
+  readonly leaves: boolean;
+  /** The full membership, to be passed on to other nodes. */
+  readonly membership: Membership;
+}
+
+/**
+ * Describes a membership change from the viewpoint of node `self`, including which members have `left`. `self` is never listed there,
+ * because it may be a new machine with the name of a removed member; about itself, a node reports only whether it has a vote.
+ */
+export const changeOf = (membership: Membership, previous: Membership | undefined, self: string): MemberChange => {
+  const { newest, before, settled } = membership;
+  const names = (configuration: Configuration | undefined): readonly string[] => configuration?.members.map(({ node }) => node) ?? [];
+  const members = names(newest);
+  const earlier = new Set([...names(before), ...names(previous?.newest)]);
+  const left = [...earlier].filter((node) => node !== self && !members.includes(node));
+  const isSettled = settled.era === newest.era;
+  const leaves = !isSettled && !members.includes(self) && names(before).includes(self);
+  return { version: newest.version, members, left, settled: isSettled, leaves, membership };
+};

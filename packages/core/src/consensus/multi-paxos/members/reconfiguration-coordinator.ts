@@ -1,0 +1,302 @@
+import type { ActorContext } from '../../../actor/actor.js';
+import type { Address } from '../../../actor/address.js';
+import type { Effects } from '../../../actor/effect.js';
+import { formatOfMembers } from '../../../replication/log/entry.js';
+import { membersEntry, settledEntry } from '../../../replication/log/member-entries.js';
+import { type Configuration, FOUNDER_GENERATION, type Membership } from '../../../replication/log/membership-types-and-codecs.js';
+import { ballotName } from '../../ballot.js';
+import { hasRole, membersWithRole } from '../../membership/configuration-helpers.js';
+import { voterKey } from '../../membership/joint-quorum.js';
+import type { LearnerTracker } from '../leader/learner-tracker.js';
+import type { NodeInfoPoller } from '../leader/node-info-poller.js';
+import type { Peers } from '../leader/peer-table.js';
+import type { ChangeMembers, MultiPaxosMessage, Newcomer, PreVoteAnswer, Progress } from '../messages.js';
+import type { MultiPaxosOptions } from '../options.js';
+import type { Placement } from '../role-placement.js';
+import { ANNOUNCEMENT_TTL_MS, JoiningNodes, type ReplacementProbe, ReplacementProbes } from './joining-nodes.js';
+import { invalidRolesReason, type MemberChangeResponse, MemberChangeValidator, refused, waiting } from './member-change-validator.js';
+import type { Roster } from './membership-view.js';
+import { ReconfigurationReadiness } from './reconfiguration-readiness.js';
+import type { ReconfiguringLeader } from './reconfiguring-leader-interface.js';
+
+/**
+ * Leader-side reconfiguration (membership changes; `ConfChange` in etcd). Writes a change to the log if it is feasible, starts a ballot
+ * under the new configuration once its acceptors are ready, and records in the log when the old acceptors may be shut down.
+ * (`RULES.md` §4.5)
+ */
+export class MemberChanges {
+  readonly #joiningNodes: JoiningNodes;
+  #readiness: ReconfigurationReadiness | undefined;
+  /**
+   * The number (era) of the last configuration whose reconfiguration is complete, according to the log that learners have executed.
+   * Acceptors report completion earlier, as soon as they have voted for the entry that records it.
+   */
+  #settledEra = 0;
+  /**
+   * The last change written to the log, with its slot and leader. Avoids a duplicate when a proposer retries before the entry is chosen.
+   */
+  #written:
+    | { readonly by: ReconfiguringLeader; readonly slot: number; readonly onChangeRequest: ChangeMembers; readonly next: Configuration }
+    | undefined;
+  /**
+   * The id of each proposer's last membership change that took effect, so that a repeated request is answered as done even if another
+   * operator has since undone it. Otherwise two opposite changes could undo each other forever.
+   */
+  readonly #lastAppliedIds = new Map<string, number>();
+  readonly #replacementProbes: ReplacementProbes;
+  readonly #validator: MemberChangeValidator;
+  /**
+   * When the last membership change request was answered, and what it is waiting for, for the node's status. Cleared when the membership
+   * changes.
+   */
+  #lastResponse: { readonly at: number; readonly reason: string | undefined } | undefined;
+
+  constructor(
+    private readonly context: ActorContext,
+    private readonly effects: Effects<MultiPaxosMessage>,
+    private readonly roster: Roster,
+    private readonly learners: LearnerTracker,
+    private readonly nodeInfo: NodeInfoPoller,
+    private readonly options: Pick<MultiPaxosOptions, 'tail' | 'format'>,
+    peers: Peers,
+  ) {
+    this.#joiningNodes = new JoiningNodes(context, peers);
+    this.#replacementProbes = new ReplacementProbes(context, effects, roster);
+    this.#validator = new MemberChangeValidator(context, roster, learners, nodeInfo, this.#joiningNodes, options);
+  }
+
+  /** Handles an acceptor's announcement that it could join, because it is not a member with its current data directory. */
+  newcomer({ generation }: Newcomer, { node }: Address): void {
+    if (this.#joiningNodes.onAnnouncement(node, generation)) this.learners.onGenerationChange(node);
+  }
+
+  /**
+   * Returns a learner's progress report with `snapshot` set to 0 if that snapshot must not allow log truncation: the node has a voting
+   * member's name, but another data directory than the log lists. Reports of non-voting learners are unchanged: all their snapshots may be
+   * needed to complete a membership change, so a new machine may substitute for a lost one.
+   */
+  countable(node: string, progress: Progress): Progress {
+    const { by } = progress;
+    const member = this.roster.membership.newest.members.find((one) => one.node === node);
+    if (by === undefined || member === undefined || !hasRole(member, 'acceptor')) return progress;
+    return member.data === FOUNDER_GENERATION || member.data === by ? progress : { ...progress, snapshot: 0 };
+  }
+
+  /**
+   * Sends the membership to a lagging node that is not a member. A node that was removed while it was down receives nothing else, and does
+   * not ask to catch up until it knows of the change.
+   */
+  notifyLaggingNode(node: string): void {
+    const { membership } = this.roster;
+    if (membership.newest.members.some((member) => member.node === node) || !this.roster.runs(node, 'acceptor')) return;
+    this.effects.send(this.context.address('acceptor', node), { kind: 'members', membership });
+  }
+
+  /**
+   * Returns `placement` with additional learners: the local one, which may no longer be a member, and joining nodes, which receive
+   * decisions so that they keep up. Nodes that have been removed since receive nothing.
+   */
+  withAllLearners(placement: Placement): Placement {
+    const remote = (): readonly string[] => this.#joiningNodes.with(placement.remoteLearners, this.roster.membership.newest.members);
+    const { node } = this.context.self;
+    const { learners } = placement;
+    const { roster } = this;
+    return {
+      ...placement,
+      get leaders() {
+        return roster.mayLead;
+      },
+      learners: learners.includes(node) || !this.roster.runs(node, 'learner') ? learners : [...learners, node],
+      get remoteLearners() {
+        return remote();
+      },
+    };
+  }
+
+  /** Records the membership that a learner has reached by executing the log. */
+  executed({ newest, settled }: Membership): void {
+    this.#settledEra = Math.max(this.#settledEra, settled.era);
+    this.#lastResponse = undefined;
+    const { onChangeRequest: changeRequest, next } = this.#written ?? {};
+    if (changeRequest !== undefined && next !== undefined && isSame(newest, next))
+      this.#lastAppliedIds.set(changeRequest.origin, changeRequest.id);
+  }
+
+  /** True if the membership lists this node with the id of its current data directory, so that the loss of its data would be detected. */
+  get isListed(): boolean {
+    const { self, generation } = this.context;
+    return this.roster.membership.newest.members.some(({ node, data }) => node === self.node && data === generation);
+  }
+
+  /** True if this node may lead: it is a member with the leader role, or was one before a reconfiguration that is still in progress. */
+  get mayLead(): boolean {
+    const { newest, before, settled } = this.roster.membership;
+    const { self, generation } = this.context;
+    return [newest, settled.era < newest.era ? before : undefined].some(
+      (each) =>
+        each &&
+        membersWithRole(each, 'leader').some(
+          ({ node, data }) => node === self.node && (data === FOUNDER_GENERATION || data === generation),
+        ),
+    );
+  }
+
+  /** True if, according to the log, the cluster no longer needs this node. */
+  get isRetired(): boolean {
+    return !this.mayLead && this.#settledEra >= this.roster.membership.newest.era;
+  }
+
+  /**
+   * Advances a pending reconfiguration. Called on each heartbeat of an active leader. Returns true if the leader must start a new ballot
+   * immediately.
+   */
+  advance(activeLeader: ReconfiguringLeader): boolean {
+    const { newest } = this.roster.membership;
+    if (!activeLeader.barrier.isChosen || newest.version === 0) return false;
+    if (this.#settledEra < activeLeader.era) {
+      // Groups without a log of their own, such as registers, inherit this membership. Wait until they have moved their state to the new
+      // acceptors, because they need the old ones until then.
+      if (this.roster.followers?.haveMigrated(this.roster.membership) === false) return false;
+      this.#settle(activeLeader);
+      return false;
+    }
+    if (newest.version === activeLeader.version) return false;
+    if (newest.era === activeLeader.era) return true;
+    if (this.#readiness?.membership.newest.version !== newest.version)
+      this.#readiness = new ReconfigurationReadiness(
+        this.context,
+        this.effects,
+        this.roster.membership,
+        this.roster.voters(newest.era),
+        this.roster.voters(newest.era - 1),
+      );
+    this.#readiness.sendProbes();
+    return false;
+  }
+
+  /**
+   * Writes the entry that completes a reconfiguration, once enough learners have snapshots of all slots chosen under the previous
+   * configuration.
+   */
+  #settle(activeLeader: ReconfiguringLeader): void {
+    // Complete the reconfiguration only once this leader's first entry (barrier) is chosen, and snapshots cover all slots below it.
+    // Spec rule "propose: the end of an era once all that was chosen before it is known, and below its floor"
+    const settled = activeLeader.reconfigurationFinalizer.trySettle(activeLeader.era, activeLeader.barrier.slot, (node) =>
+      this.learners.snapshottedBelow(node),
+    );
+    if (settled !== undefined) activeLeader.write((time) => settledEntry(time, ballotName(activeLeader.ballot), settled));
+  }
+
+  /**
+   * Handles an acceptor's reply to the readiness probe of a reconfiguration. Returns true once enough acceptors are ready for a ballot in
+   * the new configuration.
+   */
+  probed({ nonce, by }: PreVoteAnswer, node: string): boolean {
+    if (this.#readiness?.hasNonce(nonce) !== true || !this.#readiness.answered(voterKey(node, by))) return false;
+    // Enough acceptors are ready, so end the readiness probe. Otherwise each later reply would trigger another ballot.
+    this.#readiness = undefined;
+    return true;
+  }
+
+  /** Records an acceptor's reply to the probe that checks whether a member named in `replace` already runs on the listed data directory. */
+  answered(answer: PreVoteAnswer, node: string): void {
+    this.#replacementProbes.answered(answer, node);
+  }
+
+  /** True if `nonce` belongs to the probe that checks whether the acceptors are ready for the new configuration. */
+  hasNonce(nonce: number): boolean {
+    return this.#readiness?.hasNonce(nonce) ?? false;
+  }
+
+  /**
+   * Handles an operator's membership change request, and replies with its status. The proposer repeats the request until it is reported as
+   * done.
+   */
+  onChangeRequest(changeRequest: ChangeMembers, activeLeader: ReconfiguringLeader): void {
+    const { newest } = this.roster.membership;
+    // Send the membership to the nodes named in the request, which prompts a non-member to announce itself and report its progress.
+    const { membership } = this.roster;
+    for (const node of nodesNamedIn(changeRequest))
+      for (const role of ['acceptor', 'learner'] as const)
+        if (this.roster.runs(node, role)) this.effects.send(this.context.address(role, node), { kind: 'members', membership });
+    const answer = this.#answer(changeRequest, activeLeader, this.#replacementProbes.sendProbes(changeRequest));
+    this.#lastResponse = { at: this.context.now(), reason: answer.status === 'waiting' ? answer.reason : undefined };
+    this.effects.send(this.context.address('proposer', changeRequest.origin), {
+      kind: 'membersAre',
+      id: changeRequest.id,
+      version: newest.version,
+      ...answer,
+    });
+  }
+
+  #answer(changeRequest: ChangeMembers, activeLeader: ReconfiguringLeader, memberProbe: ReplacementProbe): MemberChangeResponse {
+    if (!this.roster.canChange) return refused('the members of this group cannot change: its protocol does not support membership changes');
+    const format = formatOfMembers(changeRequest);
+    if (this.options.format < format)
+      return refused(
+        `multiPaxos({ format: ${this.options.format} }) keeps the log below format ${format}, in which ${changeRequest.quorums ? 'quorums' : 'members'} can change`,
+      );
+    const { membership } = this.roster;
+    const { newest, settled } = membership;
+    if (this.#settledEra < newest.era || newest.version > activeLeader.version) return waiting(this.#waitsFor(activeLeader));
+    // A leader that was removed reports the change as done only after handing over. If it were shut down earlier, the group would be
+    // unavailable until another node campaigned.
+    if (!this.mayLead) return waiting('leadership is moving to another node');
+    const wasApplied = this.#lastAppliedIds.get(changeRequest.origin) === changeRequest.id;
+    const obstacleOfRoles = invalidRolesReason(newest, changeRequest, this.roster);
+    if (obstacleOfRoles !== undefined) return wasApplied ? DONE : refused(obstacleOfRoles);
+    const next = this.#validator.nextConfiguration(newest, changeRequest, memberProbe);
+    if (typeof next === 'string') return waiting(next);
+    if (next === newest) {
+      const silent = nodesNamedIn(changeRequest).filter(
+        (node) => this.roster.acceptors.includes(node) && !activeLeader.hasReplied(node, activeLeader.since + 1),
+      );
+      return silent.length > 0 ? waiting(`${silent.join(', ')} must answer`) : DONE;
+    }
+    // Report a repeated request as done if its membership change took effect, even though a later change has overridden it.
+    if (wasApplied) return DONE;
+    const obstacle = this.#validator.obstacle(newest, next, changeRequest);
+    if (obstacle !== undefined) return obstacle;
+    const missing = activeLeader.missingFor(format, [...changeRequest.remove, ...changeRequest.replace]);
+    if (missing.length > 0)
+      return waiting(
+        `${missing.join(', ')} did not report support for changing the ${changeRequest.quorums ? 'quorums' : 'members'}: they run an older version`,
+      );
+    if (this.#written?.by !== activeLeader || this.#written.slot < activeLeader.commit) {
+      const before = next.era === newest.era ? membership.before : newest;
+      const slot = activeLeader.write((time) => membersEntry(time, ballotName(activeLeader.ballot), { newest: next, before, settled }));
+      if (slot !== undefined) this.#written = { by: activeLeader, slot, onChangeRequest: changeRequest, next };
+    }
+    return waiting('the change is being written to the log');
+  }
+
+  /** Returns a human-readable reason why a running or requested change is pending; undefined if there is no such change. */
+  waitsFor(activeLeader: ReconfiguringLeader): string | undefined {
+    const { newest } = this.roster.membership;
+    if (this.#settledEra < newest.era || newest.version > activeLeader.version) return this.#waitsFor(activeLeader);
+    const { at, reason } = this.#lastResponse ?? { at: 0 };
+    return this.context.now() - at < ANNOUNCEMENT_TTL_MS ? reason : undefined;
+  }
+
+  /** Returns a human-readable reason why the running change has not completed. */
+  #waitsFor(activeLeader: ReconfiguringLeader): string {
+    const { newest } = this.roster.membership;
+    if (newest.era > activeLeader.era)
+      return `voting nodes must answer: waiting for ${this.#readiness?.unresponsive((node) => this.nodeInfo.isResponsive(node)).join(', ') || 'them'}`;
+    const follower = this.roster.followers?.waitsFor(this.roster.membership);
+    if (follower !== undefined) return follower;
+    const learners = activeLeader.reconfigurationFinalizer.missing;
+    return learners.length > 0 ? `waiting until ${learners.join(', ')} hold the state on disk` : 'a change is in progress';
+  }
+}
+
+const DONE: MemberChangeResponse = { status: 'done', reason: '' };
+
+/** True if the configurations are equal. The version is not enough: a different change with the same version may have been chosen. */
+const isSame = (one: Configuration, other: Configuration): boolean =>
+  one.version === other.version && JSON.stringify([one.members, one.quorums]) === JSON.stringify([other.members, other.quorums]);
+
+/** Returns the nodes that a request adds, replaces or assigns roles to. */
+const nodesNamedIn = ({ add, replace, roles = [] }: ChangeMembers): readonly string[] => [
+  ...new Set([...add, ...replace, ...roles.map(({ node }) => node)]),
+];

@@ -1,0 +1,108 @@
+import type { ActorContext } from '../../../actor/actor.js';
+import type { Address } from '../../../actor/address.js';
+import type { Effects } from '../../../actor/effect.js';
+import type { Replica } from '../../../replication/replica.js';
+import type { Roster } from '../members/membership-view.js';
+import { MESSAGE_CHUNK_BYTES } from '../message-size-limits.js';
+import type { CatchUp, MultiPaxosMessage, SnapshotAhead, SnapshotRequest } from '../messages.js';
+import { SnapshotSender } from './fragment-sender-receiver.js';
+import type { LogTail } from './log-tail.js';
+import type { SnapshotWriter } from './snapshot-writer.js';
+
+/** Min interval in ms between the requests to throttle proposals that a learner sends to the leaders while it serves a snapshot. */
+const RATE_LIMIT_INTERVAL_MS = 250;
+
+/**
+ * The serving side of catch-up. Sends a lagging learner the entries that this learner still retains, or else a snapshot followed by the
+ * entries executed since. (`RULES.md` §4.2)
+ */
+export class Donor {
+  #sender: SnapshotSender;
+  #throttledAt = Number.NEGATIVE_INFINITY;
+  /** True if a `sendAhead` message to this learner itself is pending. */
+  #isSending = false;
+
+  constructor(
+    private readonly context: ActorContext,
+    private readonly effects: Effects<MultiPaxosMessage>,
+    private readonly replica: Replica,
+    private readonly tail: LogTail,
+    private readonly snapshots: Pick<SnapshotWriter, 'estimate'>,
+  ) {
+    this.#sender = new SnapshotSender(context.random);
+  }
+
+  /** Answers a learner that has all slots below `next`, with entries or a snapshot offer. */
+  catchUp({ next }: CatchUp, requester: Address): void {
+    const entries = next < this.tail.first ? [] : this.tail.from(next, MESSAGE_CHUNK_BYTES);
+    this.tail.onCatchUpRequest(requester.node, next, entries.length, this.context.now());
+    if (next >= this.replica.next) return;
+    if (entries.length === 0 && this.replica.isInDoubt) return;
+    if (entries.length === 0) return this.effects.send(requester, { kind: 'snapshotOffer', next: this.replica.next });
+    this.effects.send(requester, { kind: 'caughtUp', first: next, entries, commit: this.replica.next });
+  }
+
+  /** Sends the requested snapshot fragment. `read` creates a point-in-time view of the state. */
+  send({ transfer, fragment }: Omit<SnapshotRequest, 'kind'>, requester: Address, read = () => this.replica.snapshot()): void {
+    const now = this.context.now();
+    const found = this.#sender.fragment(requester.node, transfer, fragment, now, () => ({ next: this.replica.next, pieces: read() }));
+    if (found === undefined) return;
+    this.tail.retainFor(requester.node, found.next, now);
+    if (this.#sender.isAllowed(requester.node)) {
+      this.effects.send(requester, { kind: 'snapshotSize', transfer, bytes: Math.max(1, this.snapshots.estimate) });
+      this.#sendSoon();
+    }
+    this.effects.send(requester, found);
+  }
+
+  allow(ahead: SnapshotAhead, requester: Address): void {
+    const now = this.context.now();
+    if (!this.#sender.allow(requester.node, ahead, now))
+      return this.effects.send(requester, { kind: 'snapshotSize', transfer: ahead.transfer, bytes: 0 });
+    const next = this.#sender.nextOf(requester.node);
+    if (next !== undefined) this.tail.retainFor(requester.node, next, now);
+    this.#sendSoon();
+  }
+
+  /**
+   * Sends the next fragment that a receiver's window allows. Sending one at a time lets other messages be handled in between, without
+   * letting them starve the transfer.
+   */
+  sendAhead(): void {
+    this.#isSending = false;
+    const found = this.#sender.nextUnrequested();
+    if (found === undefined) return;
+    this.effects.send(this.context.address('learner', found.node), found.fragment);
+    this.#sendSoon();
+  }
+
+  #sendSoon(): void {
+    if (!this.#isSending) this.effects.send(this.context.self, { kind: 'sendAhead' });
+    this.#isSending = true;
+  }
+
+  /** Releases the snapshots and entries retained for idle receivers. Called periodically. */
+  releaseIdle(): void {
+    const now = this.context.now();
+    this.#sender.releaseIdle(now);
+    this.tail.releaseIdle(now);
+  }
+
+  /** Aborts all outgoing snapshot transfers. Receivers must start over. */
+  abortTransfers(): void {
+    this.#sender.endAll();
+    this.#sender = new SnapshotSender(this.context.random);
+  }
+
+  /**
+   * Asks the leaders to throttle proposals if the entries retained for snapshot receivers are approaching their limit. Call after executing
+   * entries.
+   */
+  throttleLeaders({ mayLead }: Pick<Roster, 'mayLead'>): void {
+    const now = this.context.now();
+    const bytes = this.tail.maxBytesPerSecond(now);
+    if (bytes === undefined || now < this.#throttledAt + RATE_LIMIT_INTERVAL_MS) return;
+    this.#throttledAt = now;
+    for (const node of mayLead) this.effects.send(this.context.address('leader', node), { kind: 'slower', bytes });
+  }
+}

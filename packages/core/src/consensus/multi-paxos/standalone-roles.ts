@@ -1,0 +1,97 @@
+import type { Observable } from 'rxjs';
+import type { Envelope, Message } from '../../actor/envelope.js';
+import { extended } from '../../actor/role-to-actor.js';
+import { type AgentOptions, agent } from '../../actor/standalone-role.js';
+import { ConfigurationError } from '../../errors.js';
+import { batchOf } from '../../replication/codec.js';
+import type { StateMachine } from '../../replication/state-machine.js';
+import { plainData } from '../../replication/values/plain-data-codec.js';
+import type { Topology } from '../../wiring/topology.js';
+import type { Quorums } from '../quorum.js';
+import { CommandCall, PendingCalls } from './client/pending-call-set.js';
+import type { ProposerMessage } from './messages.js';
+import { type MultiPaxosOptions, type MultiPaxosSettings, withDefaults } from './options.js';
+import { Proposer } from './proposer/proposer.js';
+import { multiPaxosLog } from './protocol.js';
+import { replicaOf, withCommonHandlers } from './replicated-log-assembly.js';
+import { type Placement, placementOf } from './role-placement.js';
+
+/** Options for running one Multi-Paxos role outside a node. */
+export interface LogAgent extends AgentOptions {
+  /**
+   * The role of each node, identical for every agent: `topology({ l: ['leader'], a: ['acceptor'], b: ['acceptor'], c: ['acceptor'], r:
+   * ['learner'] })`. Each node has exactly one role, because roles on the same node rely on each other's messages, which a network may
+   * lose.
+   */
+  readonly cluster: Topology;
+  /** The quorum rule. Default: `majority`. */
+  readonly quorums?: Quorums;
+  readonly settings?: MultiPaxosSettings;
+}
+
+type Create = (options: MultiPaxosOptions, placement: Placement) => Parameters<typeof withCommonHandlers>[1];
+
+/** Runs a Multi-Paxos role as a node does, but without storage. Throws `ConfigurationError` (`BAD_ROLE`). */
+const runAgent = (role: string, agentOptions: LogAgent, network$: Observable<Envelope>, create: Create): Observable<Envelope> => {
+  const { node, cluster, quorums, settings = {} } = agentOptions;
+  const roles = cluster.nodes.includes(node) ? cluster.roles(node) : [role];
+  if (roles.length !== 1 || roles[0] !== role)
+    throw new ConfigurationError(
+      'BAD_ROLE',
+      `the cluster assigns ${roles.join(', ')} to node ${node}, but an agent has exactly one role, here ${role}`,
+    );
+  const options = withDefaults(settings);
+  return agent<Message>(role, agentOptions, withCommonHandlers(options, create(options, placementOf(cluster, quorums))), network$);
+};
+
+/** Runs a leader, which campaigns when no other leader is active, and then proposes the requests that it receives. */
+export const leader = (agentOptions: LogAgent, network$: Observable<Envelope>): Observable<Envelope> =>
+  runAgent(
+    'leader',
+    agentOptions,
+    network$,
+    (options, placement) => (context, effects) => multiPaxosLog.leader(context, effects, placement, options),
+  );
+
+/**
+ * Runs an acceptor outside a node. It starts voting only after all other acceptors have answered its startup check (enrolment), which shows
+ * that none has lost a vote.
+ */
+export const acceptor = (agentOptions: LogAgent, network$: Observable<Envelope>): Observable<Envelope> =>
+  runAgent(
+    'acceptor',
+    agentOptions,
+    network$,
+    (options, placement) => (context, effects) => multiPaxosLog.acceptor(context, effects, placement, options),
+  );
+
+/** Runs a learner, which executes the chosen commands in order on `machine`. */
+export const learner = (
+  { machine, ...agentOptions }: LogAgent & { readonly machine: StateMachine },
+  network$: Observable<Envelope>,
+): Observable<Envelope> =>
+  runAgent('learner', agentOptions, network$, (options, placement) => (context, effects) => {
+    return multiPaxosLog.learner(context, effects, placement, options, replicaOf(machine, options));
+  });
+
+/**
+ * Runs a proposer that gets each of `commands` executed once. It need not be in the cluster. The outcomes are sent to the role `client` of
+ * its node.
+ */
+export const proposer = (
+  { commands, ...agentOptions }: LogAgent & { readonly commands: readonly unknown[] },
+  network$: Observable<Envelope>,
+): Observable<Envelope> =>
+  runAgent('proposer', agentOptions, network$, (options, placement) => (context, effects) => {
+    const codec = plainData<unknown>('the command');
+    const role = new Proposer(context, effects, placement, options, batchOf(codec).join);
+    // Add the commands to a set of pending calls, as a client would. Otherwise the proposer would drop them as abandoned by their callers.
+    const waiting = new PendingCalls();
+    const settle = { resolve: () => {}, reject: () => {} };
+    const start = (): void => {
+      const calls = commands.map((command) => new CommandCall(codec.encode(command), Number.POSITIVE_INFINITY, settle));
+      for (const call of calls) waiting.add(call);
+      role.submit({ kind: 'submit', calls });
+    };
+    return extended<ProposerMessage, never>(role, { start });
+  });

@@ -1,0 +1,48 @@
+import { type Fields, formatValue, type Phrasebook } from '../../tracing/message-templates.js';
+import type { Ballot } from '../ballot.js';
+import { decodeState, type RegisterState } from './state.js';
+
+const formatState = ({ state }: Fields): string => {
+  const { version, value }: RegisterState = decodeState(state as Uint8Array);
+  if (version === 0) return 'nothing';
+  return `version ${version}${value === undefined ? ', a tombstone' : ''}`;
+};
+
+const formatNext = ({ next }: Fields): string => ((next as Ballot).round === 0 ? '' : `, next ${formatValue(next)}`);
+
+/** Human-readable templates for register messages and events in transcripts, using the terms of the paper. `⊥` stands for no ballot. */
+export const registerPhrases: Phrasebook = {
+  messages: {
+    prepare: 'prepare {ballot} for {key}',
+    promise: (fields) =>
+      `promise ${formatValue(fields.ballot)} for ${fields.key}: voted at ${formatValue(fields.accepted)} for ${formatState(fields)}`,
+    accept: (fields) => `accept ${formatValue(fields.ballot)} for ${fields.key}: ${formatState(fields)}${formatNext(fields)}`,
+    accepted: (fields) => `accepted ${formatValue(fields.ballot)} for ${fields.key}${formatNext(fields)}`,
+    nack: 'nack {ballot} for {key}: promised {promised}',
+    outdated: 'outdated: you are {age}',
+    survey: 'which rounds are promised?',
+    surveyed: 'promised up to round {round}',
+    list: 'term {term} begins; which keys are there, from {from} on?',
+    listed: ({ keys, from, all }) => `${(keys as readonly string[]).length} keys from ${from} on, of ${all}`,
+    members: 'the members have changed',
+    takeStates: 'take over the states from the members before',
+    statesTaken: ({ waitsFor }) => (waitsFor === undefined ? 'the members before are needed no more' : `not yet: ${waitsFor}`),
+    forget: 'forget {key}, whose tombstone has {ballot}',
+    forgotten: 'forgot {key}, and am {age}',
+    erase: 'erase {key} if it is the tombstone of {ballot}',
+    erased: ({ key, gone }) => (gone ? `nothing is left of ${key}` : `something is left of ${key}`),
+    request: 'request {id}: {change} of {key}',
+    clockIs: 'my clock shows {clock}',
+    reply: 'reply to {id}: {status}',
+  },
+  events: {
+    promise: 'promises {ballot} for {key}',
+    vote: (fields) => `votes at ${formatValue(fields.ballot)} for ${fields.key}: ${formatState(fields)}${formatNext(fields)}`,
+    propose: (fields) => `proposes ${fields.key} at ${formatValue(fields.ballot)}: ${formatState(fields)}, made of version ${fields.from}`,
+    choose: (fields) => `knows that ${fields.key} is chosen at ${formatValue(fields.ballot)}: ${formatState(fields)}`,
+    erase: 'erases {key}, the tombstone of {ballot}',
+    end: 'answers no more in terms before {term}',
+    fence: 'forgets what it knew of {key}, whose tombstone has {ballot}',
+    ignore: 'ignores {message}: {reason}',
+  },
+};

@@ -1,0 +1,144 @@
+import { filter, map, type Observable } from 'rxjs';
+import type { Effects } from '../../actor/effect.js';
+import type { Envelope } from '../../actor/envelope.js';
+import { extended } from '../../actor/role-to-actor.js';
+import { type AgentOptions, agent } from '../../actor/standalone-role.js';
+import { plainData } from '../../replication/values/plain-data-codec.js';
+import { colocated } from '../../wiring/topology.js';
+import { type Ballot, higherBallot, NO_BALLOT } from '../ballot.js';
+import type { Quorums } from '../quorum.js';
+import { sendVote } from './acceptor/acceptor.js';
+import { AcceptorRules, type Triple } from './acceptor/rules.js';
+import { Inquiry } from './learner/decision-poller.js';
+import type {
+  Accept,
+  Accepted,
+  Ask,
+  AskTimer,
+  BackOffTimer,
+  Chosen,
+  Decided,
+  Nack,
+  Prepare,
+  Promise1b,
+  RetryTimer,
+  SynodMessage,
+} from './messages.js';
+import { DEFAULTS, type SynodOptions } from './options.js';
+import { type Placement, placementOf } from './placement.js';
+import { type BallotSource, Proposer } from './proposer/proposer.js';
+
+/** Options of a standalone participant (acceptor, proposer or learner) in a single decision. */
+export interface Agent extends AgentOptions, Partial<Pick<SynodOptions, 'retry' | 'backOff'>> {
+  /**
+   * Names of all acceptors; must be the same for every participant. Acceptors also send their votes to the learners that have these names.
+   */
+  readonly acceptors: readonly string[];
+  /** The quorum rule. Defaults to `majority`. */
+  readonly quorums?: Quorums;
+}
+
+const codec = plainData<unknown>('the value');
+
+const agentPlacement = ({ acceptors, quorums }: Agent): Placement => placementOf(colocated(acceptors), 'all', quorums);
+
+/**
+ * The acceptor of *Paxos Made Simple* as a stream transform, from network messages to replies. It keeps its state in memory only. In a node
+ * (`createNode(…, synod())`), the same rules run with durable storage.
+ */
+export const acceptor = (config: Agent, network$: Observable<Envelope>): Observable<Envelope> =>
+  agent<Prepare | Accept | Ask>(
+    'acceptor',
+    config,
+    (context, effects) => {
+      const learners = agentPlacement(config).learners.map((node) => context.address('learner', node));
+      const triple: Triple = { promised: NO_BALLOT, voted: NO_BALLOT, value: new Uint8Array(0) };
+      const rules = new AcceptorRules(context, effects, triple);
+      return {
+        prepare: (message, from) => rules.prepare(message, from),
+        accept: (message, from) => {
+          if (rules.accept(message, from)) sendVote(effects, { ballot: message.ballot, value: triple.value }, from, learners);
+        },
+        ask: (message, from) => rules.ask(message, from),
+      };
+    },
+    network$,
+  );
+
+/** A standalone proposer that proposes `value`, and tries successive ballots until some value is chosen. */
+export const proposer = ({ value, ...config }: Agent & { readonly value: unknown }, network$: Observable<Envelope>): Observable<Envelope> =>
+  agent<Promise1b | Accepted | Nack | RetryTimer | BackOffTimer>(
+    'proposer',
+    config,
+    (context, effects) => {
+      const { node } = context.self;
+      const options = { ...DEFAULTS, ...config };
+      const role = new Proposer(
+        context,
+        effects as Effects<SynodMessage>,
+        agentPlacement(config),
+        options,
+        () => new UnrestrictedBallots(node),
+      );
+      const start = (): void => role.request({ kind: 'request', origin: node, proposes: true, value: codec.encode(value) });
+      return extended<Promise1b | Accepted | Nack | RetryTimer | BackOffTimer, never>(role, { start });
+    },
+    network$,
+  );
+
+/**
+ * A standalone learner. It queries the acceptors for votes that it missed, and announces the chosen value (see `decisions`). It may start
+ * at any time, and need not be one of the acceptors.
+ */
+export const learner = (config: Agent, network$: Observable<Envelope>): Observable<Envelope> =>
+  agent<Accepted | Chosen | AskTimer>(
+    'learner',
+    config,
+    (context, effects: Effects<Ask | AskTimer | Decided>) => {
+      const onLearned = (value: Uint8Array): void => effects.send(context.address('client'), { kind: 'decided', value });
+      const inquiry = new Inquiry(context, effects, agentPlacement(config), config.retry ?? DEFAULTS.retry, onLearned);
+      return {
+        start: () => inquiry.start(),
+        accepted: (vote, from) => inquiry.accepted(vote, from),
+        chosen: (message) => inquiry.chosen(message),
+        askTimer: () => inquiry.askTimer(),
+      };
+    },
+    network$,
+  );
+
+/** Extracts the chosen values that learners announce from a stream of network messages. */
+export const decisions = <Value>(network$: Observable<Envelope>): Observable<{ readonly node: string; readonly value: Value }> =>
+  network$.pipe(
+    filter(({ message }) => message.kind === 'decided'),
+    map(({ from: { node }, message }) => ({ node, value: codec.decode((message as Decided).value) as Value })),
+  );
+
+/** Formats the encoded value of a Synod message or trace event as a string. */
+export const shownValue = (value: unknown): string => JSON.stringify(codec.decode(value as Uint8Array));
+
+/**
+ * The ballot source of a standalone proposer. It may always take a ballot, without consulting the acceptors first, and each is higher than
+ * all ballots seen.
+ */
+class UnrestrictedBallots implements BallotSource {
+  readonly mayTake = true;
+  readonly term = undefined;
+  highest = NO_BALLOT;
+
+  constructor(private readonly node: string) {}
+
+  take(): Ballot {
+    return (this.highest = { round: this.highest.round + 1, node: this.node });
+  }
+
+  seen(ballot: Ballot): void {
+    this.highest = higherBallot(this.highest, ballot);
+  }
+
+  learn(): boolean {
+    return false;
+  }
+
+  observeRound(): void {}
+}

@@ -1,0 +1,164 @@
+/** Thrown when bytes cannot be decoded. The frame or record that contains them is rejected. */
+export class MalformedError extends Error {
+  override readonly name = 'MalformedError';
+}
+
+const SLAB_BYTES = 64 * 1024;
+/**
+ * Max size in bytes of a message that is allocated from a shared slab, which is cheaper than its own allocation. A larger message gets its
+ * own buffer, so that it keeps no other data alive.
+ */
+const MAX_SLAB_MESSAGE_BYTES = 1024;
+let slab = new DataView(new ArrayBuffer(SLAB_BYTES));
+let slabUsed = 0;
+
+/** Binary encoder over a fixed-size buffer. A message is sized first and then written, so the buffer never grows or moves. */
+export class ByteWriter {
+  readonly bytes: Uint8Array;
+  readonly #view: DataView;
+  /** Offset in `#view` at which this writer's `bytes` begin. The view may span a slab that several writers share. */
+  readonly #start: number;
+  #offset = 0;
+
+  /**
+   * Allocates a buffer of `size` bytes. Set `longLived` if the bytes will be kept for long: they then get their own buffer, instead of
+   * keeping a whole shared slab in memory.
+   */
+  constructor(size: number, longLived = false) {
+    if (longLived || size > MAX_SLAB_MESSAGE_BYTES) {
+      this.bytes = new Uint8Array(size);
+      this.#view = new DataView(this.bytes.buffer);
+      this.#start = 0;
+      return;
+    }
+    if (slabUsed + size > SLAB_BYTES) {
+      slab = new DataView(new ArrayBuffer(SLAB_BYTES));
+      slabUsed = 0;
+    }
+    this.bytes = new Uint8Array(slab.buffer, slabUsed, size);
+    this.#view = slab;
+    this.#start = slabUsed;
+    slabUsed += size;
+  }
+
+  get length(): number {
+    return this.#offset;
+  }
+
+  u8(value: number): void {
+    this.bytes[this.#offset++] = value;
+  }
+
+  u32(value: number): void {
+    this.#view.setUint32(this.#start + this.#offset, value);
+    this.#offset += 4;
+  }
+
+  /** Writes any number as 8 bytes; integers are exact up to 2^53. */
+  f64(value: number): void {
+    this.#view.setFloat64(this.#start + this.#offset, value);
+    this.#offset += 8;
+  }
+
+  /** Writes a string of up to 255 ASCII characters. */
+  ascii(text: string): void {
+    this.bytes[this.#offset++] = text.length;
+    for (let i = 0; i < text.length; i++) this.bytes[this.#offset++] = text.charCodeAt(i);
+  }
+
+  /** Writes a u32 length, followed by the bytes. */
+  blob(bytes: Uint8Array): void {
+    this.u32(bytes.length);
+    this.bytes.set(bytes, this.#offset);
+    this.#offset += bytes.length;
+  }
+}
+
+export const sizeOfAscii = (text: string): number => 1 + text.length;
+export const sizeOfBlob = (bytes: Uint8Array): number => 4 + bytes.length;
+
+/** Scratch space for decoding a float. Creating a `DataView` for each message costs more than decoding the message. */
+const float = new DataView(new ArrayBuffer(8));
+
+const int32At = (bytes: Uint8Array, at: number): number =>
+  (bytes[at]! << 24) | (bytes[at + 1]! << 16) | (bytes[at + 2]! << 8) | bytes[at + 3]!;
+
+/** Binary decoder for the output of `ByteWriter`. Throws `MalformedError` on invalid input. Blobs are returned as views, not copies. */
+export class ByteReader {
+  #offset = 0;
+
+  private readonly bytes: Uint8Array;
+
+  constructor(bytes: Uint8Array) {
+    // Some transports and storages supply a Node `Buffer`. Convert it, or state machines would see a `Buffer` in their commands on only
+    // some replicas.
+    this.bytes = bytes.constructor === Uint8Array ? bytes : new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+  }
+
+  get remaining(): number {
+    return this.bytes.length - this.#offset;
+  }
+
+  u8(): number {
+    return this.bytes[this.#advance(1)] as number;
+  }
+
+  u32(): number {
+    return int32At(this.bytes, this.#advance(4)) >>> 0;
+  }
+
+  f64(): number {
+    const at = this.#advance(8);
+    float.setInt32(0, int32At(this.bytes, at));
+    float.setInt32(4, int32At(this.bytes, at + 4));
+    return float.getFloat64(0);
+  }
+
+  /** Reads an integer from 0 to 2^53 - 1, such as a slot, a round or a count. */
+  index(): number {
+    const value = this.f64();
+    if (!Number.isSafeInteger(value) || value < 0) throw new MalformedError(`expected a whole number from 0 to 2^53 - 1, found ${value}`);
+    return value;
+  }
+
+  ascii(): string {
+    const length = this.u8();
+    let at = this.#advance(length);
+    let text = '';
+    for (const end = at + length; at < end; at++) text += String.fromCharCode(this.bytes[at] as number);
+    return text;
+  }
+
+  blob(): Uint8Array {
+    const length = this.u32();
+    const at = this.#advance(length);
+    return this.bytes.subarray(at, at + length);
+  }
+
+  /**
+   * Reads the length of a list whose items take at least `minItemBytes` bytes each. An impossible length is rejected before anything is allocated.
+   */
+  count(minItemBytes: number): number {
+    const count = this.u32();
+    if (count * minItemBytes > this.remaining) throw new MalformedError(`${count} items announced, ${this.remaining} bytes left`);
+    return count;
+  }
+
+  end(): void {
+    if (this.remaining !== 0) throw new MalformedError(`${this.remaining} bytes too many`);
+  }
+
+  #advance(length: number): number {
+    const at = this.#offset;
+    if (at + length > this.bytes.length) throw new MalformedError(`${length} bytes expected, ${this.bytes.length - at} left`);
+    this.#offset = at + length;
+    return at;
+  }
+}
+
+/** True if the two arrays have the same contents. */
+export const sameBytes = (a: Uint8Array, b: Uint8Array): boolean => {
+  if (a.length !== b.length) return false;
+  for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return false;
+  return true;
+};

@@ -1,0 +1,26 @@
+import { BackupReader } from './backup-reader.js';
+
+/** One chunk of a group's snapshot in a backup. */
+export interface BackupPiece {
+  readonly group: string;
+  /** The position in the group's snapshot, from 0. */
+  readonly index: number;
+  readonly piece: Uint8Array;
+}
+
+/**
+ * Streams the chunks of a backup with bounded memory. Only the end of the iteration shows that the backup is complete. Fails with the
+ * `StorageError`s of `backupCopy`, or with the error of `bytes`.
+ */
+export async function* backupPieces(label: string, bytes: AsyncIterable<Uint8Array>): AsyncGenerator<BackupPiece, void, undefined> {
+  const reader = new BackupReader(label);
+  const counts = new Map<string, number>();
+  for await (const chunk of bytes)
+    for (const { name: group, pieces } of reader.add(chunk).takeChunks())
+      for (const piece of pieces) {
+        const index = counts.get(group) ?? 0;
+        counts.set(group, index + 1);
+        yield { group, index, piece };
+      }
+  reader.finish();
+}

@@ -1,0 +1,164 @@
+import {
+  catchError,
+  concat,
+  concatMap,
+  defer,
+  EMPTY,
+  filter,
+  ignoreElements,
+  map,
+  type Observable,
+  of,
+  repeat,
+  type SchedulerLike,
+  tap,
+  throwError,
+  timer,
+} from 'rxjs';
+import { CHANGE_TIMEOUT_MS } from '../../consensus/multi-paxos/members/member-change-client.js';
+import { RefusedError } from '../../errors.js';
+import { type ChangeProgress, fixedMembers, GroupRefusedError } from './change-progress-and-errors.js';
+import type { CatalogChannel } from './channel.js';
+import { type LocalView, type Survey, survey$ } from './collect-group-lists.js';
+import { type ChangeLocally, DelegateFailedError, type RemoteChanges } from './delegated-membership-changes.js';
+import { ChangePlanner, type Step } from './membership-change-planner.js';
+import type { PlainChanges } from './messages.js';
+
+/**
+ * Max time in ms to wait for a quorum of the members to list their groups. After it, the membership change reports that it is waiting for
+ * them.
+ */
+const SURVEY_TIMEOUT_MS = 2000;
+const REPLAN_DELAY_MS = 200;
+
+export interface ChangeContext {
+  readonly channel: CatalogChannel;
+  readonly remote: RemoteChanges;
+  readonly scheduler: SchedulerLike;
+  readonly view: LocalView;
+  readonly changeLocally: ChangeLocally;
+}
+
+/**
+ * One cluster-wide membership change (reconfiguration). Each round asks the members which groups they run, and applies the change to every
+ * group with a log that does not have it yet. The change is complete when a round finds no such group, so it includes groups that were
+ * deployed meanwhile.
+ */
+export class ClusterChange {
+  readonly #doneGroups = new Set<string>();
+  /** Nodes that were asked to run a group's membership change for this node, and failed. They are tried last. */
+  readonly #failedDelegates: string[] = [];
+  #isDone = false;
+  /** The last progress report, if it was about a wait. Used to suppress duplicates. */
+  #lastWait: ChangeProgress | undefined;
+  #stepDeadline: number;
+
+  /** `deadline` is the time by which all groups must be done. Without it, each group has its own timeout. */
+  constructor(
+    private readonly context: ChangeContext,
+    private readonly changes: PlainChanges,
+    private readonly deadline: number | undefined,
+  ) {
+    this.#stepDeadline = deadline ?? context.scheduler.now() + CHANGE_TIMEOUT_MS;
+  }
+
+  run$(): Observable<ChangeProgress> {
+    const { channel, scheduler, view } = this.context;
+    return defer(() =>
+      survey$(channel, scheduler, view, this.changes, Math.min(this.#stepDeadline, scheduler.now() + SURVEY_TIMEOUT_MS)),
+    ).pipe(
+      concatMap((survey) => this.#round$(survey)),
+      repeat({ delay: () => (this.#isDone ? EMPTY : of(0)) }),
+      filter(({ group, waitsFor }) => group !== this.#lastWait?.group || waitsFor !== this.#lastWait.waitsFor),
+      tap((progress) => {
+        this.#lastWait = progress.waitsFor === undefined ? undefined : progress;
+      }),
+    );
+  }
+
+  #round$({ catalogs, hasQuorum, silent }: Survey): Observable<ChangeProgress> {
+    const { view } = this.context;
+    const firstGroup = (): string => view.catalog().groups[0]?.name ?? '';
+    if (!hasQuorum) return this.#wait$(firstGroup(), `${silent.join(', ')} must answer first: too few of the voting nodes do`);
+    if (catalogs.size === 0) throw new GroupRefusedError(firstGroup(), oldNodesError());
+    const deciders = view.members().filter(({ roles }) => roles.includes('acceptor') || roles.includes('leader'));
+    const plan = new ChangePlanner(
+      view.identity().self,
+      catalogs,
+      deciders.map(({ node }) => node),
+      this.changes,
+    ).plan();
+    if (plan.kind === 'fixed') throw fixedMembers(plan.group, plan.reason, [...this.#doneGroups]);
+    if (plan.kind === 'wait') return this.#wait$(plan.group, plan.reason);
+    const remaining = plan.steps.filter(({ group }) => !this.#doneGroups.has(group));
+    // Postpone the tentative steps, which depend on which groups a joining node runs. The other steps wait for the joining nodes to
+    // respond, so the next planning round knows their groups.
+    const definite = remaining.filter(({ isTentative }) => !isTentative);
+    const steps = definite.length > 0 ? definite : remaining;
+    this.#isDone = steps.length === 0;
+    const local = new Set(view.catalog().groups.flatMap(({ name, type, acceptsCalls }) => (type === 'log' && acceptsCalls ? [name] : [])));
+    return concat(...steps.map((step) => this.#step$(step, local.has(step.group)))).pipe(
+      catchError((error) => (error instanceof DelegateFailedError ? this.#pause$() : throwError(() => error))),
+    );
+  }
+
+  #step$({ group, changes, delegates, waitsFor }: Step, isLocal: boolean): Observable<ChangeProgress> {
+    const { scheduler, remote, changeLocally } = this.context;
+    const delegate = delegates.toSorted((a, b) => this.#failedDelegates.lastIndexOf(a) - this.#failedDelegates.lastIndexOf(b))[0];
+    const change$ = defer(() => {
+      const timeoutMs = Math.max(0, this.#stepDeadline - scheduler.now());
+      if (isLocal) return changeLocally(group, changes, timeoutMs);
+      if (delegate === undefined)
+        return concat(
+          of('no node that accepts its calls answers'),
+          throwError(() => new DelegateFailedError()),
+        );
+      return remote.change$(delegate, group, changes, timeoutMs);
+    });
+    const done$ = defer(() => {
+      this.#doneGroups.add(group);
+      this.#stepDeadline = this.deadline ?? scheduler.now() + CHANGE_TIMEOUT_MS;
+      return of({ group });
+    });
+    return concat(
+      concat(waitsFor === undefined ? EMPTY : of(waitsFor), change$).pipe(map((waitsFor) => ({ group, waitsFor }))),
+      done$,
+    ).pipe(
+      catchError((error) => {
+        if (error instanceof DelegateFailedError) {
+          if (delegate !== undefined) this.#failedDelegates.push(delegate);
+          this.#checkDeadline(group, this.#lastWait?.waitsFor ?? 'no leader has answered');
+        }
+        throw error instanceof RefusedError ? new GroupRefusedError(group, error) : error;
+      }),
+    );
+  }
+
+  #wait$(group: string, waitsFor: string): Observable<ChangeProgress> {
+    return concat(
+      of({ group, waitsFor }),
+      defer(() => {
+        this.#checkDeadline(group, waitsFor);
+        return this.#pause$();
+      }),
+    );
+  }
+
+  #pause$(): Observable<never> {
+    return timer(REPLAN_DELAY_MS, this.context.scheduler).pipe(ignoreElements());
+  }
+
+  #checkDeadline(group: string, reason: string): void {
+    if (this.context.scheduler.now() < this.#stepDeadline) return;
+    throw new GroupRefusedError(
+      group,
+      new RefusedError('UNAVAILABLE', `the change is not done yet: ${reason}. Repeat the call to continue it`),
+    );
+  }
+}
+
+const oldNodesError = (): RefusedError =>
+  new RefusedError(
+    'OLD_NODES',
+    'the members run an older version of Synod, which cannot list the groups of the cluster for a client. Ask for the change at a member, or upgrade one first. Nothing was changed',
+  );

@@ -1,0 +1,95 @@
+import { defer, filter, map, merge, type Observable, of, type SchedulerLike, take, tap, timer } from 'rxjs';
+import type { NodeIdentity } from '../../wiring/injection-tokens.js';
+import { isMemberOrJoining } from '../startup/resolved-group.js';
+import type { CatalogChannel } from './channel.js';
+import type { Catalog, PlainChanges } from './messages.js';
+import { namedIn } from './serializable-changes.js';
+
+const RETRY_INTERVAL_MS = 200;
+
+/** Local knowledge of the cluster, from which a node starts when it asks the other members which groups they run. */
+export interface LocalView {
+  identity(): NodeIdentity;
+  catalog(): Catalog;
+  members(): readonly { readonly node: string; readonly roles: readonly string[] }[];
+  /**
+   * Returns the responsive nodes whose release is too old to list their groups. Returns undefined if this node has no peer discovery
+   * (`Directory`); such nodes then look like failed ones.
+   */
+  legacyNodes(): readonly string[] | undefined;
+}
+
+export interface Survey {
+  /**
+   * The list of groups (catalog) received from each node. A client's own list is excluded, because its program is no evidence of the
+   * cluster's groups.
+   */
+  readonly catalogs: ReadonlyMap<string, Catalog>;
+  /** True if a quorum of the nodes has reported which groups they run, which is enough to plan a membership change. */
+  readonly hasQuorum: boolean;
+  /** The members that have not responded. */
+  readonly silent: readonly string[];
+}
+
+/**
+ * Asks the members, and the nodes that the change names, for their lists of groups (catalogs). Emits once: when all have responded, when a
+ * quorum has responded and the rest missed one retry interval, or at the time `deadline`.
+ *
+ * The quorum is a majority of the voters, or of the voters that remain after the change. A membership change needs such a majority anyway.
+ * Without peer discovery, one member's answer is enough, because nodes of earlier releases never answer and would block the change.
+ */
+export const survey$ = (
+  channel: CatalogChannel,
+  scheduler: SchedulerLike,
+  view: LocalView,
+  changes: PlainChanges,
+  deadline: number,
+): Observable<Survey> =>
+  defer(() => {
+    const id = channel.nextId();
+    const start = scheduler.now();
+    const identity = view.identity();
+    const members = view.members();
+    const localCatalog = view.catalog();
+    const logMembers = new Set(localCatalog.groups.flatMap(({ type, members }) => (type === 'log' ? members : [])));
+    const voters = members
+      .filter(({ node, roles }) => roles.includes('acceptor') && (logMembers.size === 0 || logMembers.has(node)))
+      .map(({ node }) => node);
+    const staying = voters.filter((node) => !changes.remove.includes(node) && !changes.replace.includes(node));
+    const catalogs = new Map<string, Catalog>(isMemberOrJoining(identity) ? [[identity.self, localCatalog]] : []);
+    const targets = new Set([...members.map(({ node }) => node), ...namedIn(changes)]);
+    const hasResponded = (node: string): boolean => catalogs.has(node) || (view.legacyNodes()?.includes(node) ?? false);
+    // A client keeps asking nodes that it believes too old to answer, because an upgraded node notifies only the members of its restart.
+    const isPending = (node: string): boolean => (isMemberOrJoining(identity) ? !hasResponded(node) : !catalogs.has(node));
+    const pending = (): readonly string[] => [...targets].filter((node) => node !== identity.self && isPending(node));
+    const isMajority = (nodes: readonly string[]): boolean => 2 * nodes.filter(hasResponded).length > nodes.length;
+    const hasQuorum = (): boolean =>
+      voters.length === 0 || view.legacyNodes() === undefined
+        ? isMemberOrJoining(identity) || members.some(({ node }) => catalogs.has(node))
+        : isMajority(voters) || isMajority(staying);
+    const requestCatalogs = (nodes: readonly string[]): void => {
+      for (const node of nodes) channel.request(node, { kind: 'listGroups', id });
+    };
+    /** Adds the members of all groups in one node's answer to the nodes to ask, since they may share no group with this node. */
+    const addTargets = ({ groups, elsewhere }: Catalog): void => {
+      for (const { members } of [...groups, ...elsewhere]) for (const node of members) targets.add(node);
+    };
+    const responses$ = channel.received$('groupList').pipe(
+      filter(({ message }) => message.id === id),
+      tap(({ node, message }) => {
+        const previousTargets = new Set(targets);
+        catalogs.set(node, message);
+        addTargets(message);
+        requestCatalogs(pending().filter((target) => !previousTargets.has(target)));
+      }),
+    );
+    for (const catalog of catalogs.values()) addTargets(catalog);
+    const retries$ = merge(of(0), timer(RETRY_INTERVAL_MS, RETRY_INTERVAL_MS, scheduler)).pipe(tap(() => requestCatalogs(pending())));
+    return merge(responses$, retries$).pipe(
+      filter(
+        () => scheduler.now() >= deadline || (hasQuorum() && (pending().length === 0 || scheduler.now() - start >= RETRY_INTERVAL_MS)),
+      ),
+      take(1),
+      map(() => ({ catalogs, hasQuorum: hasQuorum(), silent: members.map(({ node }) => node).filter((node) => !hasResponded(node)) })),
+    );
+  });

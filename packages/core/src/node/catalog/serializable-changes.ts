@@ -1,0 +1,29 @@
+import { checkChanges } from '../../consensus/multi-paxos/members/member-change-client.js';
+import { RULES } from '../../consensus/quorums/built-in-rules.js';
+import { ruleOf } from '../../consensus/quorums/rule-serialization.js';
+import type { MemberChanges, MemberRole } from '../../replication/client-types-and-errors.js';
+import type { PlainChanges } from './messages.js';
+
+/** Validates a membership change and converts it to serializable form. Throws `RefusedError` (`BAD_CHANGE`). */
+export const toPlainChanges = (changes: MemberChanges): PlainChanges => {
+  const { roles = [], ...rest } = checkChanges(changes);
+  return { ...rest, roles };
+};
+
+/**
+ * Converts a serialized change back to `MemberChanges`. Throws `ConfigurationError` (`BAD_QUORUMS`) if this release does not know the
+ * quorum rule.
+ */
+export const fromPlainChanges = ({ add, remove, replace, roles, quorums, force }: PlainChanges): MemberChanges => ({
+  add,
+  remove,
+  replace,
+  force,
+  ...(roles.length > 0 && { roles: Object.fromEntries(roles.map(({ node, roles }) => [node, roles as readonly MemberRole[]])) }),
+  ...(quorums !== undefined && { quorums: ruleOf(quorums, RULES) }),
+});
+
+/** Returns every node that a membership change adds, removes, replaces or assigns roles to. */
+export const namedIn = ({ add, remove, replace, roles }: PlainChanges): readonly string[] => [
+  ...new Set([...add, ...remove, ...replace, ...roles.map(({ node }) => node)]),
+];

@@ -1,0 +1,148 @@
+import {
+  catchError,
+  concat,
+  concatMap,
+  defer,
+  EMPTY,
+  from,
+  ignoreElements,
+  map,
+  merge,
+  Observable,
+  type SchedulerLike,
+  take,
+  tap,
+  throwError,
+  timeout,
+  timer,
+} from 'rxjs';
+import { AddressBook } from '../../actor/address.js';
+import type { Logger } from '../../actor/logger.js';
+import { ConfigurationError, errorFrom, SynodError } from '../../errors.js';
+import { FrameCodec } from '../../transport/frame.js';
+import type { Transport } from '../../transport/transport.js';
+import type { NodeIdentity } from '../../wiring/injection-tokens.js';
+import { DIRECTORY, type DirectoryMessage, NODES, NODES_WIRE, type TopologyRequest, type TopologyResponse } from './messages.js';
+
+/** Max time in ms to keep trying the join addresses in turn. */
+const JOIN_TIMEOUT_MS = 30_000;
+/** Max time in ms to wait for one node's reply. */
+const REPLY_TIMEOUT_MS = 5_000;
+/** Time in ms after which the joining node logs that it is waiting, even if no reason is known yet. */
+const WAIT_LOG_DELAY_MS = 2_000;
+/** Delay in ms between join requests. */
+const RETRY_DELAY_MS = 1_000;
+
+/** A cluster's reply to a join request, with the node that sent it. */
+export interface JoinReply extends TopologyResponse {
+  readonly by: string;
+}
+
+/** The components that a node needs to send join requests. */
+export interface JoinComponents {
+  readonly identity: NodeIdentity;
+  readonly transport: Transport;
+  readonly scheduler: SchedulerLike;
+  readonly logger: Logger;
+}
+
+/**
+ * Starts the transport and fetches a running cluster's initial topology, which determines the number that identifies each group in frames.
+ * Fails with `ConfigurationError` (`BAD_ADDRESS`), or with `SynodError` (`CANNOT_JOIN`) if no node answers in time.
+ */
+export const fetchTopology$ = (parts: JoinComponents): Observable<JoinReply> =>
+  defer(() => {
+    const { identity, transport, scheduler, logger } = parts;
+    const { self, called = self, join = [] } = identity;
+    const deadline = scheduler.now() + JOIN_TIMEOUT_MS;
+    const failures = new Map<string, string>();
+    const round$: Observable<JoinReply> = defer(() =>
+      concat(
+        ...join.map((at) =>
+          requestAtAddress$(at, parts).pipe(
+            catchError((thrown) => {
+              const error = errorFrom(thrown);
+              if (error instanceof SynodError && error.code === 'BAD_ADDRESS')
+                return throwError(() => new ConfigurationError('BAD_ADDRESS', `join: ${error.message}`, { cause: error }));
+              if (failures.get(at) !== error.message) logger.warn(`node ${called} cannot join yet, and keeps trying: ${error.message}`);
+              failures.set(at, error.message);
+              return EMPTY;
+            }),
+          ),
+        ),
+        defer(() => {
+          if (scheduler.now() >= deadline) return throwError(() => cannotJoinError(identity, [...failures.values()]));
+          return timer(RETRY_DELAY_MS, scheduler).pipe(concatMap(() => round$));
+        }),
+      ),
+    );
+    const waitWarning$ = timer(WAIT_LOG_DELAY_MS, scheduler).pipe(
+      tap(() => {
+        if (failures.size === 0) logger.warn(`node ${self} is trying to join through ${join.join(', ')}, and has no response yet`);
+      }),
+      ignoreElements(),
+    );
+    return concat(from(transport.start()).pipe(ignoreElements()), merge(waitWarning$, round$)).pipe(take(1));
+  });
+
+const requestAtAddress$ = (at: string, parts: JoinComponents): Observable<JoinReply> =>
+  defer(() => from(parts.transport.whoIs?.(at) ?? EMPTY)).pipe(
+    take(1),
+    concatMap((node) => requestFromNode$(node, at, parts).pipe(map((cluster) => ({ ...cluster, by: node })))),
+  );
+
+const requestFromNode$ = (
+  node: string,
+  at: string,
+  { identity: { self, cluster }, transport, scheduler }: JoinComponents,
+): Observable<TopologyResponse> => {
+  if (node === self) return throwError(() => new SynodError('NOBODY_ANSWERS', `${at} is this node's own address`));
+  const addresses = new AddressBook();
+  const codec = new FrameCodec(self, cluster, addresses, [NODES_WIRE]);
+  const responses$ = new Observable<TopologyResponse>((subscriber) =>
+    transport.inbound$.subscribe((frame) =>
+      codec.decode(
+        frame,
+        ({ message }) => {
+          const received = message as DirectoryMessage;
+          if (received.kind === 'cluster') subscriber.next(received);
+        },
+        // Ignore undecodable messages: other nodes may already send ones that this node cannot understand yet.
+        () => {},
+      ),
+    ),
+  );
+  const message: TopologyRequest = { kind: 'askCluster' };
+  const request = { from: addresses.of(self, NODES, DIRECTORY), to: addresses.of(node, NODES, DIRECTORY), message };
+  const sendRequest = (): void =>
+    codec.encode(
+      node,
+      [request],
+      transport.capabilities.maxFrameBytes,
+      (frame) => transport.send(node, frame),
+      () => {},
+    );
+  transport.reach?.(node, at);
+  return merge(responses$, timer(0, RETRY_DELAY_MS, scheduler).pipe(tap(sendRequest), ignoreElements())).pipe(
+    take(1),
+    timeout({
+      first: REPLY_TIMEOUT_MS,
+      scheduler,
+      with: () =>
+        throwError(
+          () =>
+            new SynodError(
+              'NOBODY_ANSWERS',
+              `node ${node} at ${at} did not send its cluster's initial configuration. Check that the cluster is named ${JSON.stringify(cluster)}, that it has no running node ${self}, and that node ${node} has finished starting and does not run an older version`,
+            ),
+        ),
+    }),
+  );
+};
+
+const cannotJoinError = ({ self, called = self, cluster }: NodeIdentity, reasons: readonly string[]): SynodError =>
+  new SynodError(
+    'CANNOT_JOIN',
+    `node ${called} found no cluster ${JSON.stringify(cluster)} to join within ${JOIN_TIMEOUT_MS / 1000} s: set "join" to the address of a running member, and "name" to the name of its cluster. Attempts: ${reasons.join('; ')}`,
+    { diagnosis: { code: 'NO_CLUSTER_FOUND', cluster, attempts: reasons } },
+  );

@@ -1,0 +1,99 @@
+import type { NodeHeartbeat } from '../../actor/actor.js';
+import type { Address, AddressBook } from '../../actor/address.js';
+import { react } from '../../actor/role-to-actor.js';
+import type { ActorSystem } from '../../actor/system.js';
+import type { NodeIdentity } from '../../wiring/injection-tokens.js';
+import type { NodeLost } from '../../wiring/protocol.js';
+import { isMemberOrJoining, type ResolvedGroup, rolesOn } from '../startup/resolved-group.js';
+import { FailureDetector } from './failure-detector.js';
+import { FAILURE_DETECTOR, HEARTBEAT_GROUP, type HeartbeatMessage, type HeartbeatTimer } from './messages.js';
+
+/**
+ * Connects the heartbeat failure detector (`FailureDetector`) to the rest of its node. The detector runs only if some role of the node's
+ * groups monitors other nodes.
+ */
+export class NodeLiveness {
+  #failureDetector: FailureDetector | undefined;
+  #system: ActorSystem | undefined;
+  readonly #listeners: readonly Address[];
+  /** Called when a peer's last heartbeat, or the time since which the cluster has been busy, may have changed. */
+  onChange: () => void = () => {};
+
+  constructor(
+    private readonly addresses: AddressBook,
+    private readonly identity: NodeIdentity,
+    private readonly groups: readonly ResolvedGroup[],
+  ) {
+    this.#listeners = groups.flatMap(({ group, protocol }) =>
+      rolesOn(identity, protocol).flatMap(({ name, hearsOfNodes }) =>
+        hearsOfNodes ? [addresses.of(identity.self, group.name, name)] : [],
+      ),
+    );
+  }
+
+  begin(system: ActorSystem): void {
+    this.#system = system;
+    const { addresses, identity } = this;
+    const { self, topology } = identity;
+    // Send heartbeats if any role of any protocol monitors nodes, even a role that this node does not have: that role monitors this node
+    // from elsewhere.
+    const isNeeded = this.groups.some(({ protocol }) => protocol.roles.some(({ hearsOfNodes }) => hearsOfNodes));
+    if (!isMemberOrJoining(identity) || !isNeeded) return;
+    const actor = react<HeartbeatMessage | HeartbeatTimer>((context, effects) => {
+      this.#failureDetector = new FailureDetector(context, effects, topology.nodes, this.#listeners, () => this.onChange());
+      return this.#failureDetector;
+    });
+    // Heartbeats are urgent, or nodes would suspect each other whenever one of them is under heavy load.
+    system.add(addresses.of(self, HEARTBEAT_GROUP, FAILURE_DETECTOR), actor as Parameters<ActorSystem['add']>[1], undefined, 'urgent');
+  }
+
+  /** Handles a lost connection to `node`: speeds up failure detection, and sends `NodeLost` to the local roles that monitor other nodes. */
+  lost(node: string): void {
+    this.#failureDetector?.lost(node);
+    this.watch();
+    const message: NodeLost = { kind: 'nodeLost', node };
+    for (const listener of this.#listeners) this.#system?.deliver({ from: listener, to: listener, message });
+  }
+
+  /**
+   * Switches to fast heartbeats because this node has work, so that failures are detected quickly; implements `ActorContext.watchNodes`.
+   */
+  watch(): void {
+    if (this.#failureDetector?.watch() !== 'at once') return;
+    const detector = this.addresses.of(this.identity.self, HEARTBEAT_GROUP, FAILURE_DETECTOR);
+    this.#system?.deliver({ from: detector, to: detector, message: { kind: 'beatTimer' } });
+  }
+
+  /** Returns the last heartbeat received from a peer, if any; implements `ActorContext.lastHeartbeat`. */
+  of(node: string): NodeHeartbeat | undefined {
+    return this.#failureDetector?.pulseOf(node);
+  }
+
+  /**
+   * Returns each node's last heartbeat as raw data, from which the caller can evaluate liveness later; see
+   * `FailureDetector.lastHeartbeatOf`.
+   */
+  lastHeartbeats(nodes: readonly string[]): ReadonlyMap<string, readonly [life: number, at: number, stands: number]> {
+    return new Map(
+      nodes.flatMap((node) => {
+        const last = this.#failureDetector?.lastHeartbeatOf(node);
+        return last === undefined ? [] : [[node, last]];
+      }),
+    );
+  }
+
+  /**
+   * Time since which some node of the cluster has had work, so that heartbeats are expected at the fast rate. Undefined if all are idle.
+   */
+  get busySince(): number | undefined {
+    return this.#failureDetector?.busySince;
+  }
+
+  /**
+   * How far this node is behind, in ms: the lateness of its heartbeat timer or the wait in its message queue, whichever is larger.
+   * Implements `ActorContext.lag`.
+   */
+  get lag(): number {
+    return Math.max(this.#failureDetector?.lag ?? 0, this.#system?.delay ?? 0);
+  }
+}

@@ -1,0 +1,173 @@
+import type { SchedulerLike, Subject } from 'rxjs';
+import type { Address, AddressBook } from '../actor/address.js';
+import { DirectSubject } from '../actor/direct-subject.js';
+import type { Message } from '../actor/envelope.js';
+import type { Meter } from '../actor/meter.js';
+import type { ActorSystem } from '../actor/system.js';
+import { ConfigurationError, OverloadedError, RefusedError } from '../errors.js';
+import type { Group } from '../wiring/group.js';
+import { groupsIn } from '../wiring/group-like.js';
+import type { Memory, NodeIdentity } from '../wiring/injection-tokens.js';
+import { Partitioned, type PartitionedClient, partitionedClient } from '../wiring/partitioned.js';
+import { DeploymentMembers, type MembersContext } from './admin/members.js';
+import { takeBackup } from './backup/take-backup.js';
+import { CatalogChannel } from './catalog/channel.js';
+import type { BootstrapSet } from './identity/founding-nodes.js';
+import type { NamedGroups } from './node.js';
+import { nameOf, type ResolvedGroup } from './startup/resolved-group.js';
+
+/**
+ * A delay in ms that defers work to the next event-loop iteration. By then, all sockets that became readable together have been read, so
+ * their clients' requests share one frame and one sync. With a microtask, each would get its own.
+ */
+const NEXT_ITERATION_DELAY_MS = 0.001;
+
+/** The role name in the address of a group's client on this node. */
+const CLIENT = 'client';
+
+/** The view of the node that its group clients need. */
+export interface ClientHost extends MembersContext {
+  /** Returns the actor system. Throws `StoppedError` if the node is not running. */
+  running(): ActorSystem;
+  failure(): Error | undefined;
+  /** Returns a human-readable reason if peers report that this node's stored data belongs to a different cluster; otherwise undefined. */
+  doubt(): string | undefined;
+  /**
+   * Returns the id that distinguishes this cluster from others of the same name, and any ids that it may have had earlier. Empty until the
+   * id is known.
+   */
+  clusterIdentities(): readonly string[];
+  obstacle(group: ResolvedGroup): string | undefined;
+  meterOf(group: string): Meter;
+}
+
+/** Holds the client of each group, which `node.of(group)` returns, and routes messages between the clients and this node's actors. */
+export class Clients {
+  readonly members: DeploymentMembers;
+  readonly #catalog: CatalogChannel;
+  readonly #clients = new Map<Group<unknown>, unknown>();
+  readonly #partitionedClients = new Map<Partitioned<unknown>, PartitionedClient>();
+  /** Messages from roles to the clients of this node, by the client's address. */
+  readonly #replies = new Map<Address, Subject<Message>>();
+  readonly #onStart: (() => void)[] = [];
+
+  constructor(
+    private readonly identity: NodeIdentity,
+    private readonly groups: readonly ResolvedGroup[],
+    private readonly addresses: AddressBook,
+    private readonly scheduler: SchedulerLike,
+    private readonly node: ClientHost,
+    private readonly memory: Memory,
+  ) {
+    for (const resolved of groups) this.#clients.set(resolved.group, this.#createClient(resolved));
+    this.#catalog = new CatalogChannel(addresses, identity.self, () => node.running());
+    this.members = new DeploymentMembers(groups, (group) => this.#clients.get(group), scheduler, node, this.#catalog);
+  }
+
+  /** Returns the client of a group. Throws `ConfigurationError` (`UNKNOWN_GROUP`) if this node does not have the group. */
+  of<Client>(group: Group<Client> | Partitioned<Client>): Client {
+    if (group instanceof Partitioned) return this.#partitioned(group) as Client;
+    const client = this.#clients.get(group as Group<unknown>);
+    if (client === undefined) {
+      const hasSameName = [...this.#clients.keys()].some(({ name }) => name === group.name);
+      throw new ConfigurationError(
+        'UNKNOWN_GROUP',
+        `group ${JSON.stringify(group.name)} is not a part of node ${nameOf(this.identity)}; ${hasSameName ? 'another group of that name is: pass the same object that startNode was given' : 'pass it to startNode'}`,
+      );
+    }
+    return client as Client;
+  }
+
+  #partitioned(partitioned: Partitioned<unknown>): PartitionedClient {
+    let client = this.#partitionedClients.get(partitioned);
+    if (client === undefined)
+      this.#partitionedClients.set(
+        partitioned,
+        (client = partitionedClient(
+          partitioned.groups.map((each) => this.of(each)),
+          partitioned.partitions,
+        )),
+      );
+    return client;
+  }
+
+  /** Implements `Node.backup`. `time` is the wall-clock time. */
+  backup(time: number, bootstrapSet: BootstrapSet | undefined, groups: NamedGroups): AsyncIterable<Uint8Array> {
+    const named = new Set(
+      groups.flatMap((each): readonly Group<unknown>[] => {
+        if (typeof each === 'string') return [this.#groupByName(each)];
+        const found = groupsIn(each);
+        if (found.length > 0) return found;
+        throw new ConfigurationError('UNKNOWN_GROUP', 'node.backup was given a part without a group. Pass groups or group names');
+      }),
+    );
+    for (const each of named) this.of(each);
+    const chosen = this.groups.filter(({ group }) => named.size === 0 || named.has(group));
+    const { cluster, self: node } = this.identity;
+    return takeBackup(
+      { cluster, node, time: Math.floor(time) },
+      bootstrapSet,
+      chosen.map(({ group, protocol }) => ({ name: group.name, protocol, client: this.#clients.get(group) })),
+    );
+  }
+
+  #groupByName(name: string): Group<unknown> {
+    const found = this.groups.find(({ group }) => group.name === name);
+    if (found !== undefined) return found.group;
+    throw new ConfigurationError('UNKNOWN_GROUP', `node ${nameOf(this.identity)} has no group ${JSON.stringify(name)}`);
+  }
+
+  /** Connects the clients to the actor system, so that they receive the actors' replies. */
+  join(system: ActorSystem): void {
+    for (const [address, replies$] of this.#replies) system.addCaller(address, (message) => replies$.next(message));
+    this.#catalog.join(system);
+    for (const work of this.#onStart.splice(0)) work();
+  }
+
+  /** Completes the clients' reply streams, because the node has stopped or failed. */
+  stop(): void {
+    for (const replies$ of this.#replies.values()) replies$.complete();
+    this.members.stop();
+  }
+
+  #createClient(resolved: ResolvedGroup): unknown {
+    const { group, protocol } = resolved;
+    const { self, topology } = this.identity;
+    const { entry } = protocol;
+    const from = this.addresses.of(self, group.name, CLIENT);
+    const to = this.addresses.of(self, group.name, entry);
+    const onClients = protocol.roles.some(({ name, onClients }) => name === entry && onClients);
+    const alternatives = [...topology.playing(entry), ...(onClients ? ['a node outside the topology'] : [])].join(', ');
+    const replies$ = new DirectSubject<Message>();
+    this.#replies.set(from, replies$);
+    return protocol.client({
+      replies$,
+      onStart: (work) => void this.#onStart.push(work),
+      meter: this.node.meterOf(group.name),
+      now: () => this.scheduler.now(),
+      logs: () => this.node.clusterIdentities().map((cluster) => `${cluster}/${group.name}`),
+      obstacle: () => this.node.obstacle(resolved),
+      failure: () => this.node.failure(),
+      soon: (work) => {
+        this.node.running();
+        this.scheduler.schedule(work, NEXT_ITERATION_DELAY_MS);
+      },
+      isShortOfMemory: (now) => this.memory.isShort(now),
+      send: (message) => {
+        const system = this.node.running();
+        const doubt = this.node.doubt();
+        if (doubt !== undefined)
+          throw new RefusedError(
+            'OTHER_CLUSTER',
+            `node ${nameOf(this.identity)} refuses requests, because its data seems to belong to another cluster: ${doubt}. Nothing was sent`,
+          );
+        if (!system.has(to))
+          throw new RefusedError(
+            'NO_ENTRY_ROLE',
+            `node ${nameOf(this.identity)} does not have the role ${entry}, which accepts client requests for group ${group.name}. Send the request through ${alternatives}. Nothing was sent`,
+          );
+        if (!system.deliver({ from, to, message })) throw new OverloadedError(`the queue of node ${nameOf(this.identity)} is full`);
+      },
+    });
+  }
+}

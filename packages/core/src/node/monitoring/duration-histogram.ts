@@ -1,0 +1,51 @@
+import { finalize, from } from 'rxjs';
+import type { Journal } from '../../actor/durability-gate.js';
+
+/** Upper bounds in ms of the buckets of duration histograms. One final bucket is unbounded. */
+export const DURATION_BOUNDS: readonly number[] = [0.1, 0.2, 0.5, 1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000];
+
+/** A histogram of the durations recorded since the node started. */
+export interface Durations {
+  readonly count: number;
+  /** Sum of all durations, in ms. */
+  readonly sum: number;
+  /** The longest duration, in ms. */
+  readonly longest: number;
+  /**
+   * Count per bucket (not cumulative): up to the first of `DURATION_BOUNDS`, above that and up to the second, and so on. The final bucket
+   * counts durations above the last bound.
+   */
+  readonly ranges: readonly number[];
+}
+
+/** A fixed-bucket histogram of durations. */
+export class Histogram implements Durations {
+  count = 0;
+  sum = 0;
+  longest = 0;
+  readonly ranges: number[] = new Array(DURATION_BOUNDS.length + 1).fill(0);
+
+  add(ms: number): void {
+    this.count++;
+    this.sum += ms;
+    this.longest = Math.max(this.longest, ms);
+    let bucket = 0;
+    while (bucket < DURATION_BOUNDS.length && ms > DURATION_BOUNDS[bucket]!) bucket++;
+    this.ranges[bucket]!++;
+  }
+
+  copy(): Durations {
+    const { count, sum, longest, ranges } = this;
+    return { count, sum, longest, ranges: [...ranges] };
+  }
+}
+
+/** Wraps a journal so that `onDuration` is called with the duration of each append, in ms. */
+export const timedJournal = (journal: Journal, now: () => number, onDuration: (ms: number) => void): Journal => ({
+  append: (records) => {
+    const startedAt = now();
+    return from(journal.append(records)).pipe(finalize(() => onDuration(now() - startedAt)));
+  },
+  checkpoint: (role, covers, state) => journal.checkpoint(role, covers, state),
+  ...(journal.freeBytes !== undefined && { freeBytes: () => journal.freeBytes!() }),
+});

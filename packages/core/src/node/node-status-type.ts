@@ -1,0 +1,46 @@
+import type { ConnectionDiagnosis } from '../text/diagnosis-codes.js';
+import type { GroupStatus } from '../wiring/protocol.js';
+import type { KnownCertificate } from './monitoring/certificate-monitor.js';
+import type { NodeDurations } from './monitoring/metrics-registry.js';
+
+/** The status of a node and its groups. */
+export interface NodeStatus {
+  readonly node: string;
+  /** The version of Synod that the node runs. Always set by a real node; optional only so that tests can build a partial status. */
+  readonly version?: string;
+  /** The name of the cluster. */
+  readonly cluster?: string;
+  /** The cluster id, which distinguishes clusters of the same name: 16 random hex digits. Absent until all voting nodes have met once. */
+  readonly identity?: string;
+  readonly state: 'starting' | 'running' | 'stopped' | 'failed';
+  /** The kind of transport, such as "TCP"; absent if the transport does not report it. */
+  readonly transport?: string;
+  readonly groups: Readonly<Record<string, GroupStatus>>;
+  /** Number of messages that this node's actors have handled since the start. */
+  readonly handled: number;
+  /** Number of messages waiting in the node's queue. */
+  readonly queue: number;
+  /** Number of records that are not durable yet. */
+  readonly unsynced: number;
+  readonly peers: Readonly<Record<string, 'connected' | 'disconnected'>>;
+  /** A human-readable reason for each peer that is disconnected, if the transport knows it. */
+  readonly whyDisconnected?: Readonly<Record<string, string>>;
+  /** The machine-readable reason why each disconnected peer is unreachable, if the transport gives one. `whyDisconnected` has the text. */
+  readonly disconnectDiagnoses?: Readonly<Record<string, ConnectionDiagnosis>>;
+  /** The reason why the node rejected a frame, if it did so within the last ten seconds. */
+  readonly refusal?: string;
+  /** Approximate free disk space, in bytes; absent if the storage cannot report it. */
+  readonly freeBytes?: number;
+  /**
+   * Total size on disk of the newest snapshots, in bytes, which approximates the size of the groups' state. Absent if the storage cannot
+   * report it.
+   */
+  readonly stateBytes?: number;
+  /** The certificates that the node uses, if any, with their expiry times. */
+  readonly certificates?: readonly KnownCertificate[];
+  /** Event-loop lag: the time in ms by which the last status timer was late. */
+  readonly lag: number;
+  readonly counters: Readonly<Record<string, number>>;
+  /** The node's latency histograms. Always set by a real node; optional so that tests can build a partial status. */
+  readonly durations?: NodeDurations;
+}

@@ -1,0 +1,194 @@
+import type { Actor } from '../../actor/actor.js';
+import type { AddressBook } from '../../actor/address.js';
+import { ActorSystem, recoveredOf } from '../../actor/system.js';
+import type { Tracer } from '../../actor/tracer.js';
+import type { Recovered } from '../../storage/storage.js';
+import { NO_HANDSHAKE } from '../../transport/cluster-handshake-interface.js';
+import type { FrameCodec } from '../../transport/frame.js';
+import type { Scope } from '../../wiring/container-scope.js';
+import { LOGGER, type NodeIdentity, RANDOM, SCHEDULER, STORAGE, TRANSPORT, WALL_CLOCK } from '../../wiring/injection-tokens.js';
+import { PARTITIONED } from '../../wiring/partitioned.js';
+import { DirectoryBinding } from '../directory/directory-transport-bridge.js';
+import type { InitialTopology } from '../directory/initial-topology.js';
+import { NODES, NODES_WIRE } from '../directory/messages.js';
+import { MISSING_GROUPS } from '../directory/missing-groups-messages.js';
+import { addMissingGroupsProbe } from '../directory/missing-groups-probe.js';
+import { addNodeMetadata } from '../directory/node-metadata.js';
+import { NODE_METADATA } from '../directory/node-metadata-messages.js';
+import { NodeLiveness } from '../failure-detector/failure-detector-host.js';
+import { HEARTBEAT_WIRE } from '../failure-detector/messages.js';
+import { addClusterIdAnnouncer } from '../identity/cluster-id-announcer.js';
+import { ClusterIdentity } from '../identity/cluster-id-handshake.js';
+import { KnownVoters } from '../identity/known-voters.js';
+import { ANNOUNCER } from '../identity/messages.js';
+import { ResendBuffer, ResendingOutbox } from '../identity/resending-outbox.js';
+import { storedBootstrapSet } from '../identity/stored-identity.js';
+import { timedJournal } from '../monitoring/duration-histogram.js';
+import type { MetricsRegistry } from '../monitoring/metrics-registry.js';
+import { codecOf, type FrameRouter } from '../network/frame-router.js';
+import { SharedJournal } from '../threads/shared-journal.js';
+import type { OutboundFrame } from '../threads/worker-handle.js';
+import type { GroupThreads } from '../threads/worker-pool.js';
+import { ACTORS_WIRE } from '../user-actors/messages.js';
+import { explainRecoveryError, type Reader } from './explain-recovery-error.js';
+import { decorated, get } from './load-deployment.js';
+import { newGroupWarnings } from './new-group-warnings.js';
+import { claimReplicas } from './resolve-groups.js';
+import { isMemberOrJoining, type ResolvedGroup, rolesOn, type WiredGroup, withoutContainers } from './resolved-group.js';
+
+/** The startup context: the components that a node has before its storage is open. */
+export interface StartupContext {
+  readonly scope: Scope;
+  /**
+   * The node's name and cluster as the program configured them. For a node that joins by address, the cluster's initial topology is still
+   * missing.
+   */
+  readonly identity: NodeIdentity;
+  readonly groups: readonly WiredGroup[];
+  readonly addresses: AddressBook;
+  readonly traffic: FrameRouter;
+  readonly tracer: Tracer;
+  readonly counters: MetricsRegistry;
+  readonly threads: GroupThreads | undefined;
+}
+
+/** A node's actors, and the components that can be built only once the cluster's initial topology is known. */
+export interface Assembly {
+  readonly identity: NodeIdentity;
+  readonly groups: readonly ResolvedGroup[];
+  readonly system: ActorSystem;
+  readonly codec: FrameCodec;
+  /**
+   * Passes the addresses found by peer discovery (`Directory`) to the transport. Undefined if the transport can reach only the nodes that
+   * it was created with.
+   */
+  readonly directoryBinding: DirectoryBinding | undefined;
+  readonly clusterIdentity: ClusterIdentity;
+}
+
+/** Creates a node's actor system and its actors. `connect` is called before the first actor starts. */
+export const assemble = (
+  { scope, groups: wired, addresses, traffic, tracer, counters, threads, ...given }: StartupContext,
+  initialTopology: InitialTopology,
+  recovered: Recovered,
+  onFailure: (error: Error) => void,
+  connect: (assembly: Assembly) => void,
+): void => {
+  const { identity } = initialTopology;
+  const { self } = identity;
+  const { container } = scope;
+  const groups = withoutContainers(wired);
+  const [transport, logger, wallClock] = [get(container, TRANSPORT), get(container, LOGGER), get(container, WALL_CLOCK)];
+  const storedGroups = new Set([...recovered.roles.keys()].map((role) => role.slice(0, role.indexOf('/'))));
+  for (const each of container.isBound(PARTITIONED) ? container.getAll(PARTITIONED) : []) each.check(storedGroups);
+  for (const warning of newGroupWarnings(groups, storedGroups, initialTopology.before?.groups ?? [])) logger.warn(warning);
+  const liveness = new NodeLiveness(addresses, identity, groups);
+  const clusterIdentity = new ClusterIdentity(
+    { node: self, generation: recovered.generation, cluster: identity.cluster, named: given.identity.topology.nodes },
+    new KnownVoters(
+      identity.topology,
+      () => directoryBinding?.heard,
+      () => groups.map(({ group }) => system.gauges(addresses.of(self, group.name, 'learner')).format),
+    ),
+    storedBootstrapSet(recovered),
+  );
+  threads?.assign(identity, wired, addresses, scope);
+  claimReplicas(
+    scope,
+    identity,
+    wired.filter((group) => !threads?.runs(group)),
+  );
+  const codec = codecOf(identity, addresses, groups, [NODES_WIRE, HEARTBEAT_WIRE, ACTORS_WIRE], clusterIdentity, threads?.forward);
+  const outbox = new ResendingOutbox(traffic.outbox(codec), clusterIdentity);
+  clusterIdentity.onAdopted = () => outbox.sendAgain();
+  const scheduler = get(container, SCHEDULER);
+  const storage = get(container, STORAGE);
+  const journal = timedJournal(
+    storage,
+    () => scheduler.now(),
+    (ms) => counters.duration('sync', ms),
+  );
+  const shared = new SharedJournal(journal, recovered.position);
+  /** The group whose data is being recovered, for error messages. */
+  let reader: Reader | undefined;
+  const system = new ActorSystem(
+    {
+      node: self,
+      generation: recovered.generation,
+      addresses,
+      scheduler,
+      journal: threads === undefined ? journal : shared.mainThreadJournal(),
+      meterOf: (group) => counters.of(group),
+      turned: (ms) => counters.duration('turn', ms),
+      position: recovered.position,
+      outbox: threads?.withHeartbeatGate(outbox) ?? outbox,
+      random: get(container, RANDOM),
+      logger,
+      wallClock: () => wallClock.now(),
+      tracer,
+      pulseOf: (node) => liveness.of(node),
+      watchNodes: () => liveness.watch(),
+      lostAt: (node) => traffic.lostAt(node),
+      lag: () => liveness.lag,
+      broadcasts: transport.broadcast !== undefined,
+      elsewhere: threads,
+    },
+    (error) => onFailure(reader === undefined ? error : explainRecoveryError(error, reader)),
+  );
+  if (wired.some(({ protocol }) => rolesOn(identity, protocol).some(({ hearsBroadcasts }) => hearsBroadcasts)))
+    transport.hearBroadcasts?.();
+  const entries = new Map(groups.map(({ group, protocol }) => [group.name, protocol.entry]));
+  const directoryBinding =
+    transport.reach === undefined
+      ? undefined
+      : new DirectoryBinding(system, transport, addresses, self, entries, logger, (node) => traffic.forget(node));
+  connect({ identity, groups, system, codec, directoryBinding, clusterIdentity });
+  const directoryContext = {
+    topology: identity.topology,
+    given: [...given.identity.topology.nodes, ...(initialTopology.toldBy === undefined ? [] : [initialTopology.toldBy])],
+    groups: new Map(groups.map(({ group, topology }) => [group.name, topology.nodes])),
+    takesPart: isMemberOrJoining(identity),
+    joined: given.identity.join !== undefined,
+  };
+  directoryBinding?.begin(directoryContext, initialTopology, recovered);
+  // Add the cluster-id announcer only after peer discovery has started, because the announcer needs to know the current members.
+  addClusterIdAnnouncer(system, addresses.of(self, NODES, ANNOUNCER), clusterIdentity);
+  addNodeMetadata(system, addresses.of(self, NODES, NODE_METADATA), identity.remark ?? '');
+  addMissingGroupsProbe(system, addresses.of(self, NODES, MISSING_GROUPS), [...directoryContext.groups.keys()]);
+  liveness.begin(system);
+  traffic.onConnectionLost((node) => liveness.lost(node));
+  if (threads !== undefined) {
+    const inner = codecOf(identity, addresses, groups, [NODES_WIRE, HEARTBEAT_WIRE], NO_HANDSHAKE);
+    const resendBuffer = new ResendBuffer<OutboundFrame>(clusterIdentity);
+    const node = {
+      self,
+      system,
+      addresses,
+      codec,
+      inner,
+      transport,
+      journal: shared,
+      counters,
+      pulses: liveness,
+      traffic,
+      first: resendBuffer,
+      tracer,
+      logger,
+      wallClock,
+    };
+    clusterIdentity.onAdopted = () => {
+      outbox.sendAgain();
+      threads.sendAgain(node);
+    };
+    threads.begin(node, identity, recovered, storage.stateDirectory);
+  }
+  for (const { group, protocol, container: inner, actors } of wired)
+    for (const role of rolesOn(identity, protocol)) {
+      if (threads?.has(addresses.of(self, group.name, role.name))) continue;
+      // The cast is safe: an actor receives only the messages that its role declares.
+      const actor = decorated((actors?.get(role.name) ?? get(inner, role.actor)) as Actor, inner, role.name);
+      reader = { node: self, group: group.name, protocol: protocol.name };
+      system.add(addresses.of(self, group.name, role.name), actor, recoveredOf(recovered.roles, `${group.name}/${role.name}`));
+    }
+  reader = undefined;
+};

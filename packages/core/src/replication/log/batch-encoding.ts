@@ -1,0 +1,154 @@
+import { ByteReader, ByteWriter, MalformedError, sizeOfBlob } from '../../encoding/byte-reader-writer.js';
+
+/** Encodes the commands of a batch, in order, as the payload of a log entry. This format is persisted in logs on disk. */
+export const encodeCommands = (commands: readonly Uint8Array[]): Uint8Array => {
+  let size = 4;
+  for (const command of commands) size += sizeOfBlob(command);
+  const writer = new ByteWriter(size, true);
+  writer.u32(commands.length);
+  for (const command of commands) writer.blob(command);
+  return writer.bytes;
+};
+
+/** Decodes the payload of a batch. The commands are views of `payload`, not copies. Throws `MalformedError`. */
+export const decodeCommands = (payload: Uint8Array): readonly Uint8Array[] => {
+  const reader = new ByteReader(payload);
+  const commands = new Array<Uint8Array>(reader.count(4));
+  for (let i = 0; i < commands.length; i++) commands[i] = reader.blob();
+  reader.end();
+  return commands;
+};
+
+/** The outcome of one command or query at a replica. */
+export interface Outcome {
+  /** True on success. If false, there is no result and `bytes` holds the reason in UTF-8. */
+  readonly ok: boolean;
+  readonly bytes: Uint8Array;
+  /** True if the call was executed, but its result is too large for a message. */
+  readonly withheld?: true;
+  /** True if the state machine threw while applying the command. The command has no effect. */
+  readonly threw?: true;
+  /** True if the command has no effect because it would have stored a value that snapshots cannot preserve. */
+  readonly unkept?: true;
+  /** The result in a lossless encoding (`../values/lossless-results.ts`). Older releases cannot read this field, and use `bytes`. */
+  readonly exact?: Uint8Array;
+  /** The reason, in UTF-8, why the result is not plain data and so has no lossless encoding. Older releases cannot read this field. */
+  readonly noData?: Uint8Array;
+}
+
+/** Wire codes of outcomes. A version that does not know a code treats it as a refusal. */
+const OutcomeCode = {
+  Refused: 0,
+  Done: 1,
+  Withheld: 2,
+  Threw: 3,
+  Unkept: 4,
+  /**
+   * Marks an extra record that adds the lossless result to an outcome. Extra records follow all ordinary outcomes, so releases that do not
+   * know their codes take them for outcomes of nonexistent commands and skip them.
+   */
+  Exact: 5,
+  /** Marks a record after the ordinary outcomes that explains why a command's result is not plain data, and so has no lossless encoding. */
+  NoData: 6,
+} as const;
+
+export const encodeOutcomes = (outcomes: readonly Outcome[]): Uint8Array => {
+  let size = 4;
+  let count = outcomes.length;
+  for (const { bytes, exact, noData } of outcomes) {
+    size += 1 + sizeOfBlob(bytes);
+    const extension = exact ?? noData;
+    if (extension === undefined) continue;
+    size += 1 + sizeOfBlob(extension) + 4;
+    count++;
+  }
+  const writer = new ByteWriter(size);
+  writer.u32(count);
+  for (const { ok, bytes, withheld, threw, unkept } of outcomes) {
+    writer.u8(
+      ok
+        ? OutcomeCode.Done
+        : withheld
+          ? OutcomeCode.Withheld
+          : threw
+            ? OutcomeCode.Threw
+            : unkept
+              ? OutcomeCode.Unkept
+              : OutcomeCode.Refused,
+    );
+    writer.blob(bytes);
+  }
+  if (count > outcomes.length)
+    for (const [i, { exact, noData }] of outcomes.entries()) {
+      if (exact !== undefined) writeExtension(writer, OutcomeCode.Exact, i, exact);
+      else if (noData !== undefined) writeExtension(writer, OutcomeCode.NoData, i, noData);
+    }
+  return writer.bytes;
+};
+
+const writeExtension = (writer: ByteWriter, code: number, outcome: number, extension: Uint8Array): void => {
+  const bytes = new Uint8Array(4 + extension.length);
+  new DataView(bytes.buffer).setUint32(0, outcome);
+  bytes.set(extension, 4);
+  writer.u8(code);
+  writer.blob(bytes);
+};
+
+/** Decodes a list of one or more outcomes. Throws `MalformedError`. */
+export const decodeOutcomes = (payload: Uint8Array): readonly [Outcome, ...Outcome[]] => {
+  const reader = new ByteReader(payload);
+  const count = reader.count(5);
+  if (count === 0) throw new MalformedError('no outcome');
+  const outcomes: Outcome[] = [];
+  for (let i = 0; i < count; i++) {
+    const code = reader.u8();
+    const bytes = reader.blob();
+    if (code === OutcomeCode.Exact || code === OutcomeCode.NoData) {
+      readExtension(outcomes, code === OutcomeCode.Exact ? 'exact' : 'noData', bytes);
+      continue;
+    }
+    outcomes[i] = {
+      ok: code === OutcomeCode.Done,
+      bytes,
+      ...(code === OutcomeCode.Withheld && { withheld: true }),
+      ...(code === OutcomeCode.Threw && { threw: true }),
+      ...(code === OutcomeCode.Unkept && { unkept: true }),
+    };
+  }
+  reader.end();
+  return outcomes as [Outcome, ...Outcome[]];
+};
+
+const readExtension = (outcomes: Outcome[], what: 'exact' | 'noData', bytes: Uint8Array): void => {
+  const number = bytes.length < 4 ? outcomes.length : new DataView(bytes.buffer, bytes.byteOffset).getUint32(0);
+  const outcome = outcomes[number];
+  if (outcome === undefined) throw new MalformedError('details refer to an outcome that does not exist');
+  outcomes[number] = { ...outcome, [what]: bytes.subarray(4) };
+};
+
+/** Layout of the results of a batch: all encoded as one value or, if any result is missing, one outcome per command. */
+const ResultsLayout = { Together: 1, OneByOne: 0 } as const;
+
+export const encodeCombinedResults = (encoded: Uint8Array): Uint8Array => {
+  const bytes = new Uint8Array(1 + encoded.length);
+  bytes[0] = ResultsLayout.Together;
+  bytes.set(encoded, 1);
+  return bytes;
+};
+
+export const encodeSeparateResults = (outcomes: readonly Outcome[]): Uint8Array => {
+  const encoded = encodeOutcomes(outcomes);
+  const bytes = new Uint8Array(1 + encoded.length);
+  bytes.set(encoded, 1);
+  return bytes;
+};
+
+/** Reads the results of a batch in either layout. Throws `MalformedError`. */
+export const readResults = (
+  bytes: Uint8Array,
+): { readonly together: Uint8Array } | { readonly outcomes: readonly [Outcome, ...Outcome[]] } => {
+  const rest = bytes.subarray(1);
+  if (bytes[0] === ResultsLayout.Together) return { together: rest };
+  if (bytes[0] === ResultsLayout.OneByOne) return { outcomes: decodeOutcomes(rest) };
+  throw new MalformedError('unknown encoding of results');
+};

@@ -1,0 +1,32 @@
+import { ByteReader, ByteWriter } from '../../encoding/byte-reader-writer.js';
+import { blob, type Field, index, list, structure } from '../../encoding/field-codecs.js';
+
+/** Codec for a batch's timestamp in ms. The timestamp may be fractional, so it is stored as a 64-bit float. */
+const time: Field<number> = { size: () => 8, write: (value, writer) => writer.f64(value), read: (reader) => reader.f64() };
+const batches = list(structure<ExecutedBatch>({ slot: index, time, commands: blob, results: blob }), 24);
+
+/** Serializes a list of executed batches. */
+export const encodeBatches = (executed: readonly ExecutedBatch[]): Uint8Array => {
+  const writer = new ByteWriter(batches.size(executed), true);
+  batches.write(executed, writer);
+  return writer.bytes;
+};
+
+/** Decodes the output of `encodeBatches`. The result holds views of `bytes`. Throws `MalformedError`. */
+export const decodeBatches = (bytes: Uint8Array): readonly ExecutedBatch[] => {
+  const reader = new ByteReader(bytes);
+  const executed = batches.read(reader);
+  reader.end();
+  return executed;
+};
+
+/** A batch of commands that was executed. */
+export interface ExecutedBatch {
+  readonly slot: number;
+  /** Log time, in ms since the Unix epoch. */
+  readonly time: number;
+  /** The batch's commands, encoded as in the payload of its log entry. */
+  readonly commands: Uint8Array;
+  /** The results, encoded as they are sent to the callers. */
+  readonly results: Uint8Array;
+}

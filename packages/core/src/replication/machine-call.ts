@@ -1,0 +1,17 @@
+import type { ExecutionRules } from './execution-rules.js';
+import type { At } from './state-machine.js';
+
+/** One call to the state machine at a position in the log. */
+export interface MachineCall {
+  /** The encoded commands. Undefined if only the time or the version advanced. */
+  readonly payload: Uint8Array | undefined;
+  /** The state machine version that is active from this call on, if it changed. */
+  readonly version?: number;
+  readonly at: At;
+  /** The indexes of the batch's commands that are skipped, also in a replay, because the state machine threw on them. */
+  readonly passedOver: ReadonlySet<number> | undefined;
+  /** The execution rules that applied to these commands, which depend on the log format. A replay must use the same ones. */
+  readonly rules?: ExecutionRules;
+  /** The log format at the time of the call. Absent in calls read from a snapshot. */
+  readonly format?: number;
+}

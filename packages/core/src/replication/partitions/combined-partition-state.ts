@@ -1,0 +1,121 @@
+import { digestText, extendDigest } from '../../encoding/digest.js';
+import type { ManagedState, SlotTransaction } from '../values/managed-state.js';
+
+/** Combines the state digests of all partitions of a log into one. Returns undefined or '' if any partition's digest is undefined or ''. */
+export const combinedDigest = <Part>(parts: readonly Part[], digestOf: (part: Part) => string | undefined): string | undefined => {
+  let combined = 0;
+  for (const part of parts) {
+    const digest = digestOf(part);
+    if (digest === undefined || digest === '') return digest;
+    combined = extendDigest(combined, digestText(digest));
+  }
+  return combined.toString(16);
+};
+
+/** The values of a log's partitions, by partition number, so that a reported difference names its partition. */
+type ByPartition = Readonly<Record<number, unknown>>;
+
+/**
+ * Presents the replicated values of a shared log's partitions to the replica as one state. A slot's transaction spans only the partitions
+ * that the slot touches, so its cost does not depend on the number of partitions.
+ */
+export class SharedValues implements ManagedState<ByPartition> {
+  readonly legacy = undefined;
+  isWrapped = false;
+  /**
+   * One transaction for each partition that the current log slot has touched, in the order in which they began. Undefined between slots.
+   */
+  #transactions: SlotTransaction[] | undefined;
+  /** Counts the slot transactions begun so far, and so identifies the current one. It is not the slot's position in the log. */
+  #slot = 0;
+  /** For each partition, the slot counter of the last transaction that it joined, so that it joins each only once. */
+  readonly #enlistedIn: number[];
+  readonly #first: ManagedState<unknown>;
+  /** True if all partitions record their writes in an undo log. Cached, because it changes only with the log format. */
+  #isTracked: boolean | undefined;
+
+  constructor(
+    private readonly states: readonly ManagedState<unknown>[],
+    private readonly partitionAt: (index: number) => number,
+    readonly takeWriteDigest: () => number,
+  ) {
+    for (const state of states) state.isWrapped = true;
+    this.#enlistedIn = states.map(() => -1);
+    this.#first = states[0] as ManagedState<unknown>;
+  }
+
+  get value(): ByPartition {
+    return this.#byPartition(({ value }) => value);
+  }
+
+  get format(): number | undefined {
+    return this.#first.format;
+  }
+
+  get isTracked(): boolean {
+    return (this.#isTracked ??= this.states.every(({ isTracked }) => isTracked));
+  }
+
+  get migrationLoss(): string | undefined {
+    return this.states.find(({ migrationLoss }) => migrationLoss !== undefined)?.migrationLoss;
+  }
+
+  setFormat(format: number): void {
+    // The replica calls this for every slot, so visit the partitions only if the log format has changed. A partition that was restored
+    // meanwhile needs no call, because its value adopts the format on first use.
+    if (format === this.format) return;
+    for (const state of this.states) state.setFormat(format);
+    this.#isTracked = undefined;
+  }
+
+  useLegacyRules(): void {
+    for (const state of this.states) state.useLegacyRules();
+    this.#isTracked = undefined;
+  }
+
+  upgrade(): () => void {
+    const reverts = this.states.map((state) => state.upgrade());
+    this.#isTracked = undefined;
+    return () => {
+      for (const revert of reverts) revert();
+      this.#isTracked = undefined;
+    };
+  }
+
+  prepareInitial(): boolean {
+    return this.states.map((state) => state.prepareInitial()).includes(true);
+  }
+
+  beginSlot(): SlotTransaction | undefined {
+    if (!this.isTracked) return undefined;
+    const transactions: SlotTransaction[] = [];
+    this.#transactions = transactions;
+    this.#slot++;
+    // The partitions' transactions must end in reverse order, because each one wraps the global `structuredClone` until it ends.
+    const end = (how: keyof SlotTransaction) => (): void => {
+      this.#transactions = undefined;
+      while (transactions.length > 0) (transactions.pop() as SlotTransaction)[how]();
+    };
+    return { commit: end('commit'), rollback: end('rollback') };
+  }
+
+  /** Adds the partition at `index` to the open slot's transaction, if there is one. Call it before the partition is modified. */
+  enlist(index: number): void {
+    if (this.#transactions === undefined || this.#enlistedIn[index] === this.#slot) return;
+    this.#enlistedIn[index] = this.#slot;
+    const transaction = (this.states[index] as ManagedState<unknown>).beginSlot();
+    if (transaction !== undefined) this.#transactions.push(transaction);
+  }
+
+  copy(): ByPartition {
+    return this.#byPartition((state) => state.copy());
+  }
+
+  digest(): string | undefined {
+    return combinedDigest(this.states, (state) => state.digest());
+  }
+
+  #byPartition(read: (state: ManagedState<unknown>) => unknown): ByPartition {
+    return Object.fromEntries(this.states.map((state, index) => [this.partitionAt(index), read(state)]));
+  }
+}

@@ -1,0 +1,121 @@
+import { ArrayView } from './array-view.js';
+import { CollectionView } from './collection-view.js';
+import { type Leaf, LeafView } from './date-and-binary-view.js';
+import { kindOf } from './deep-copy.js';
+import { MAP, RECORD, SET } from './native-container-operations.js';
+import { RecordView, recordKeys } from './record-view.js';
+import { Owned, type TrackerFactory } from './tracked-object-marker.js';
+
+/** The kinds of containers in a replicated value. The numbers are persisted in snapshots. */
+export const Shape = {
+  Record: 0,
+  /** A plain object without a prototype, as made by `Object.create(null)`. */
+  Dictionary: 1,
+  Array: 2,
+  /** An array with holes or named properties, such as the result of `match`. Its contents have keys, the first of which is `length`. */
+  SparseArray: 3,
+  Map: 4,
+  Set: 5,
+} as const;
+export type Shape = (typeof Shape)[keyof typeof Shape];
+
+/** A shallow copy of a container. Arrays and sets have no keys. */
+export interface Contents {
+  readonly shape: Shape;
+  readonly keys: readonly unknown[] | undefined;
+  readonly values: readonly unknown[];
+}
+
+/**
+ * Returns an object's kind, which decides whether and how a replicated value can hold it. A `leaf` is a date or binary data, an `instance`
+ * is an object of a class, and an `opaque` object has inaccessible contents.
+ */
+export const classify = (value: object): Shape | 'leaf' | 'instance' | 'opaque' => {
+  const prototype: unknown = Object.getPrototypeOf(value);
+  if (prototype === Object.prototype) return Shape.Record;
+  if (Array.isArray(value)) return Shape.Array;
+  if (ArrayBuffer.isView(value)) return 'leaf';
+  switch (kindOf(value)) {
+    case 'Object':
+      if (prototype === null) return Shape.Dictionary;
+      // Also accept a plain object from another realm, such as the `vm` context of a test runner.
+      return Object.getPrototypeOf(prototype) === null ? Shape.Record : 'instance';
+    case 'Map':
+      return Shape.Map;
+    case 'Set':
+      return Shape.Set;
+    case 'Date':
+    case 'ArrayBuffer':
+      return 'leaf';
+    default:
+      return 'opaque';
+  }
+};
+
+const isDense = (items: readonly unknown[]): boolean => {
+  for (let i = 0; i < items.length; i++) if (items[i] === undefined && !(i in items)) return false;
+  return !Object.hasOwn(items, 'index');
+};
+
+/**
+ * Returns a shallow copy of a container's keys and values, including uncommitted changes. The container need not belong to a replicated
+ * value.
+ */
+export const contentsOf = (raw: object, shape: Shape): Contents => {
+  const table = Owned.table(raw);
+  switch (shape) {
+    case Shape.Array:
+    case Shape.SparseArray: {
+      const items = raw as unknown[];
+      if (isDense(items)) return { shape: Shape.Array, keys: undefined, values: Array.from(items) };
+      const keys = ['length', ...Object.keys(items)];
+      return { shape: Shape.SparseArray, keys, values: keys.map((key) => RECORD.get(raw, key)) };
+    }
+    case Shape.Set:
+      return { shape, keys: undefined, values: table?.keys() ?? [...(raw as Set<unknown>)] };
+    case Shape.Map: {
+      const map = raw as Map<unknown, unknown>;
+      if (table === undefined) return { shape, keys: [...map.keys()], values: [...map.values()] };
+      const keys = table.keys();
+      return { shape, keys, values: table.overlay === undefined ? [...Map.prototype.values.call(map)] : keys.map((key) => table.get(key)) };
+    }
+    default: {
+      const keys = recordKeys(raw, table);
+      return { shape, keys, values: keys.map((key) => (table === undefined ? RECORD.get(raw, key) : table.get(key))) };
+    }
+  }
+};
+
+export const emptyOf = (shape: Shape): object => {
+  switch (shape) {
+    case Shape.Record:
+      return {};
+    case Shape.Dictionary:
+      return Object.create(null);
+    case Shape.Map:
+      return new Map();
+    case Shape.Set:
+      return new Set();
+    default:
+      return [];
+  }
+};
+
+/** Adds `value` to a new array or `Set`, or stores it under `key` in a new object or `Map`, without tracking the write. */
+export const append = (raw: object, shape: Shape, key: unknown, value: unknown): void => {
+  if (shape === Shape.Array) (raw as unknown[]).push(value);
+  else if (shape === Shape.Set) SET.set(raw, value, value);
+  else (shape === Shape.Map ? MAP : RECORD).set(raw, key, value);
+};
+
+const trackRecord: TrackerFactory = (raw) => new RecordView(raw);
+const trackArray: TrackerFactory = (raw) => new ArrayView(raw);
+const trackCollection: TrackerFactory = (raw) => new CollectionView(raw);
+const trackLeaf: TrackerFactory = (raw) => new LeafView(raw);
+
+/** Creates an empty container that is owned by a replicated value. */
+export const ownedEmptyOf = (shape: Shape): object =>
+  new Owned(emptyOf(shape), shape <= Shape.Dictionary ? trackRecord : shape <= Shape.SparseArray ? trackArray : trackCollection);
+
+/** Marks a date or binary value as part of a replicated value, so that writes to it are tracked. */
+export const ownedLeaf = (leaf: Leaf): object => new Owned(leaf, trackLeaf);

@@ -1,0 +1,144 @@
+import { append, type Contents, classify, contentsOf, ownedEmptyOf, ownedLeaf, Shape } from './container-contents.js';
+import { digestOfImage, imageOf, type Leaf, leafOf, typeOfLeaf } from './date-and-binary-view.js';
+import { kindOf, NotPlainError } from './deep-copy.js';
+import { ABSENT, digestOfWrite } from './mutation-digest.js';
+import { stepTo } from './property-paths.js';
+import { isForeign, isObject, Owned, rawOf } from './tracked-object-marker.js';
+
+/**
+ * Max nesting depth of the data that one command stores. The limit also stops an endless chain of getters or `toJSON` methods, and applies
+ * even when no other data is refused.
+ */
+const MAX_DEPTH = 1000;
+
+const checkDepth = (depth: number): void => {
+  if (depth > MAX_DEPTH) throw new NotPlainError(` is nested more than ${MAX_DEPTH} levels deep`);
+};
+
+/**
+ * Configures whether an `Adopter`, which copies outside data into a replicated value, refuses or reports the parts that are not plain data.
+ */
+export interface AdoptionPolicy {
+  /**
+   * Returns the path from the root of the value to a part, for the error that refuses that part. Without this function nothing is refused,
+   * and non-data values become `undefined`.
+   */
+  readonly locate?: (part: unknown) => string;
+  /** Called for each non-data value that is replaced by `undefined`. */
+  readonly onLoss?: (part: unknown, problem: string) => void;
+  /** Called for each class instance, which loses its methods in the copy. */
+  readonly onInstance?: (instance: object) => void;
+}
+
+interface PendingCopy {
+  readonly copy: object;
+  readonly contents: Contents;
+  readonly depth: number;
+}
+
+/**
+ * Validates data from outside the state, and copies it into objects that the state owns. An object that one adopter encounters twice is
+ * copied once.
+ */
+export class Adopter {
+  /**
+   * A checksum of everything copied so far: the sum of `digestOfWrite` over all entries. Replicas compare such sums to detect divergence.
+   */
+  digest = 0;
+  readonly #copies = new Map<object, unknown>();
+  readonly #pendingCopies: PendingCopy[] = [];
+
+  constructor(private readonly policy: AdoptionPolicy = {}) {}
+
+  /**
+   * Returns a deep copy of `value` whose objects belong to the replicated value. Throws `NotPlainError` if the policy refuses it, or if it
+   * is nested endlessly.
+   */
+  adopt(value: unknown): unknown {
+    const root = this.#visit(value, 0);
+    for (let next = this.#pendingCopies.pop(); next !== undefined; next = this.#pendingCopies.pop()) {
+      const { shape, keys, values } = next.contents;
+      for (let i = 0; i < values.length; i++) {
+        const key = keys === undefined ? i : this.#visit(keys[i], next.depth);
+        const part = this.#visit(values[i], next.depth);
+        this.#record(key, part);
+        append(next.copy, shape, key, part);
+      }
+    }
+    return root;
+  }
+
+  #record(key: unknown, value: unknown): void {
+    this.digest = (this.digest + digestOfWrite(key, ABSENT, value)) | 0;
+  }
+
+  #visit(input: unknown, depth: number): unknown {
+    if (!isObject(input)) return isForeign(input) ? this.#drop(input, ` is a ${typeof input}`) : input;
+    const value = rawOf(input) as object;
+    const existing = Owned.has(value) ? value : this.#copies.get(value);
+    if (existing !== undefined) {
+      if (isObject(existing)) Owned.share(existing);
+      return existing;
+    }
+    if (this.policy.locate !== undefined) checkDepth(depth + 1);
+    const copy = this.#copy(value, depth + 1);
+    this.#copies.set(value, copy);
+    return copy;
+  }
+
+  #copy(value: object, depth: number): unknown {
+    const kind = classify(value);
+    if (kind === 'leaf') {
+      const image = imageOf(value as Leaf);
+      this.#record(undefined, digestOfImage(image));
+      return ownedLeaf(leafOf(typeOfLeaf(value as Leaf), image));
+    }
+    if (kind === 'instance' || kind === 'opaque') {
+      const toJSON: unknown = Reflect.get(value, 'toJSON');
+      const hidden = typeof toJSON === 'function' ? undefined : hiddenContents(value);
+      if (hidden !== undefined) return this.#drop(value, ` is ${hidden}`);
+      this.policy.onInstance?.(value);
+      if (typeof toJSON === 'function') {
+        checkDepth(depth);
+        return this.#visit(toJSON.call(value), depth);
+      }
+    }
+    const shape = typeof kind === 'string' ? Shape.Record : kind;
+    const contents = shape <= Shape.Dictionary ? this.#fieldsOf(value, shape, depth) : contentsOf(value, shape);
+    const copy = ownedEmptyOf(shape);
+    this.#pendingCopies.push({ copy, contents, depth });
+    return copy;
+  }
+
+  /**
+   * Returns the keys and values of a plain object that is being copied into the state. A getter is refused, because its copy would be a
+   * constant.
+   */
+  #fieldsOf(record: object, shape: Shape, depth: number): Contents {
+    const keys = Object.keys(record);
+    const values = keys.map((key) => {
+      const field = Object.getOwnPropertyDescriptor(record, key) as PropertyDescriptor;
+      if ('value' in field) return field.value;
+      this.#refuse(record, `${stepTo(key)} is a getter`);
+      checkDepth(depth);
+      return Reflect.get(record, key);
+    });
+    return { shape, keys, values };
+  }
+
+  #drop(part: unknown, problem: string): undefined {
+    this.#refuse(part, problem);
+    this.policy.onLoss?.(part, problem);
+  }
+
+  #refuse(part: unknown, problem: string): undefined {
+    if (this.policy.locate !== undefined) throw new NotPlainError(`${this.policy.locate(part)}${problem}`);
+  }
+}
+
+/** Describes an object whose contents are not its enumerable properties, such as a `Blob` or an iterator. Undefined for other objects. */
+export const hiddenContents = (value: object): string | undefined => {
+  const kind = kindOf(value);
+  if (kind !== 'Object') return `${/^[AEIO]/.test(kind) ? 'an' : 'a'} ${kind}`;
+  return Symbol.iterator in value && Object.keys(value).length === 0 ? 'an iterable object without data properties' : undefined;
+};

@@ -1,0 +1,97 @@
+import { sameBytes } from '../../encoding/byte-reader-writer.js';
+import { digestBytes } from '../../encoding/digest.js';
+import { areNative, native } from '../../encoding/native-bytes.js';
+import { kindOf } from './deep-copy.js';
+import { digestOfWrite } from './mutation-digest.js';
+import type { Tracker } from './tracked-object-marker.js';
+import { activeTransaction, type BeforeImage, type Transaction } from './transaction.js';
+
+/** A date or binary value. It is mutable but contains no other objects, so it is a leaf in the state's object graph. */
+export type Leaf = Date | ArrayBuffer | ArrayBufferView;
+
+/** The contents of a date or binary value: the timestamp of a `Date`, or else the bytes. */
+export type Image = number | Uint8Array;
+
+/**
+ * Returns the type name of a date or binary value: `Date`, `ArrayBuffer`, `Buffer`, or the name of a global class such as `Uint8Array`.
+ * These names are persisted in snapshots.
+ */
+export const typeOfLeaf = (leaf: Leaf): string => (ArrayBuffer.isView(leaf) && areNative(leaf) ? 'Buffer' : kindOf(leaf));
+
+const liveImageOf = (leaf: Leaf): Image => {
+  if (ArrayBuffer.isView(leaf)) return new Uint8Array(leaf.buffer, leaf.byteOffset, leaf.byteLength);
+  return 'getTime' in leaf ? leaf.getTime() : new Uint8Array(leaf);
+};
+
+/** Returns a copy of the contents of a date or binary value: its timestamp or its bytes. */
+export const imageOf = (leaf: Leaf): Image => {
+  const image = liveImageOf(leaf);
+  return typeof image === 'number' ? image : image.slice();
+};
+
+export const digestOfImage = (image: Image): number => (typeof image === 'number' ? image : digestBytes(image));
+
+/**
+ * Creates a date or binary value from its type name and contents. The result takes ownership of the buffer of `image`, which must hold
+ * nothing else.
+ */
+export const leafOf = (type: string, image: Image): Leaf => {
+  if (typeof image === 'number') return new Date(image);
+  if (type === 'ArrayBuffer') return image.buffer as ArrayBuffer;
+  if (type === 'Buffer') return native(image);
+  const View = Reflect.get(globalThis, type) as new (buffer: ArrayBufferLike) => ArrayBufferView;
+  return new View(image.buffer);
+};
+
+/**
+ * Tracks the writes to a date or binary value. Native code writes to it directly, so its contents are saved when a transaction first
+ * accesses it.
+ */
+export class LeafView implements Tracker {
+  /** The transaction that has already saved this value's contents for rollback, if any. */
+  #savedIn: Transaction | undefined;
+
+  constructor(private readonly leaf: Leaf) {
+    Object.preventExtensions(leaf);
+  }
+
+  expose(): object {
+    const transaction = activeTransaction();
+    if (transaction !== undefined && transaction !== this.#savedIn) this.#save(transaction);
+    return this.leaf;
+  }
+
+  #save(transaction: Transaction): void {
+    const outer = this.#savedIn;
+    const before = new LeafImage(this.leaf);
+    this.#savedIn = transaction;
+    transaction.preserve(this.leaf);
+    transaction.watch(before);
+    transaction.onCommit(() => {
+      this.#savedIn = undefined;
+    });
+    transaction.onRollback(() => {
+      this.#savedIn = outer;
+      before.restore();
+    });
+  }
+}
+
+class LeafImage implements BeforeImage {
+  readonly #image: Image;
+
+  constructor(private readonly leaf: Leaf) {
+    this.#image = imageOf(leaf);
+  }
+
+  changeDigest(): number | undefined {
+    const [before, now] = [this.#image, liveImageOf(this.leaf)];
+    const isSame = typeof before === 'number' ? Object.is(before, now) : sameBytes(before, now as Uint8Array);
+    return isSame ? undefined : digestOfWrite(undefined, undefined, digestOfImage(now));
+  }
+
+  restore(): void {
+    if (typeof this.#image === 'number') (this.leaf as Date).setTime(this.#image);
+    else (liveImageOf(this.leaf) as Uint8Array).set(this.#image);
+  }
+}

@@ -1,0 +1,89 @@
+/** Read access to a record, `Map` or `Set` that includes the running command's uncommitted changes. `Table` implements it. */
+export interface TableReader {
+  /**
+   * The deletions and insertions that are deferred until commit, and so are not in the underlying container yet. Undefined if there are
+   * none.
+   */
+  readonly overlay: object | undefined;
+  keys(): unknown[];
+  get(key: unknown): unknown;
+}
+
+/** Intercepts access to one object of a replicated value. */
+export interface Tracker {
+  /** Returns the object that commands and queries get in place of the underlying one, so that their writes are tracked. */
+  expose(): object;
+  /** Read access to a plain object, `Map` or `Set` that reflects the deletions which are deferred until commit. */
+  readonly table?: TableReader | undefined;
+}
+
+export type TrackerFactory = (raw: never) => Tracker;
+
+/** Reading this key from a tracking proxy returns the object behind the proxy. */
+export const RAW = Symbol('raw');
+
+export const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
+
+class Identity {
+  constructor(target: object) {
+    // biome-ignore lint/correctness/noConstructorReturn: the subclass then adds its private fields to `target`.
+    return target;
+  }
+}
+
+/**
+ * Marks the objects that belong to a replicated value. Private fields are invisible to programs and, unlike a `WeakMap` with millions of
+ * keys, never pause the process to rehash.
+ */
+export class Owned extends Identity {
+  /** The `Tracker` that intercepts access to this object or, until the first access, the function that creates it. */
+  #tracker: Tracker | TrackerFactory;
+  #mayBeShared = false;
+
+  constructor(raw: object, factory: TrackerFactory) {
+    super(raw);
+    this.#tracker = factory;
+  }
+
+  static has(value: object): boolean {
+    return #tracker in value;
+  }
+
+  /**
+   * Returns the `Tracker` that intercepts access to an object, creating it on first use. Returns undefined if the object is not part of a
+   * replicated value.
+   */
+  static tracker(value: object): Tracker | undefined {
+    if (!(#tracker in value)) return undefined;
+    const tracker = value.#tracker;
+    return typeof tracker === 'function' ? (value.#tracker = tracker(value as never)) : tracker;
+  }
+
+  static table(value: object): TableReader | undefined {
+    return #tracker in value && typeof value.#tracker !== 'function' ? value.#tracker.table : undefined;
+  }
+
+  /** Records that a command stored an object that is already in the state, so the state may now reference it more than once. */
+  static share(value: object): void {
+    if (#mayBeShared in value) value.#mayBeShared = true;
+  }
+
+  static mayBeShared(value: object): boolean {
+    return #mayBeShared in value && value.#mayBeShared;
+  }
+}
+
+/**
+ * Returns a part of a replicated value as commands see it, with its writes tracked. An object that the running command created is returned
+ * as is, so that `(v.carts[id] ??= []).push(x)` changes the stored array.
+ */
+export const expose = (value: unknown): unknown =>
+  typeof value === 'object' && value !== null ? (Owned.tracker(value)?.expose() ?? value) : value;
+
+/** Returns the object behind a tracking proxy, and any other value unchanged. The inverse of `expose`. */
+export const rawOf = (value: unknown): unknown =>
+  typeof value === 'object' && value !== null ? ((value as { [RAW]?: object })[RAW] ?? value) : value;
+
+/** Returns true if a value must be validated and copied before it becomes part of the state. */
+export const isForeign = (value: unknown): boolean =>
+  typeof value === 'object' ? value !== null && !Owned.has(value) : typeof value === 'function' || typeof value === 'symbol';

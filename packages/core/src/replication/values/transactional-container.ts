@@ -1,0 +1,176 @@
+import { ABSENT } from './mutation-digest.js';
+import type { CollectionStorage, Storage } from './native-container-operations.js';
+import { isForeign } from './tracked-object-marker.js';
+import { type Adopt, activeTransaction, beginWrite, type Container, type Transaction } from './transaction.js';
+
+/**
+ * A transaction's deletions from a container, and its later insertions. They are deferred until commit, because reinserting a deleted key
+ * on rollback would change the key order.
+ */
+interface Overlay {
+  readonly owner: Transaction;
+  /** Keys that the transaction has deleted, but that stay in the underlying container until commit. */
+  readonly deleted: Set<unknown>;
+  /** Inserted entries that are not in the underlying container yet. In iteration order, they follow its entries. */
+  appended: Map<unknown, unknown>;
+  /** True if the undo log has a full copy of the container. Deletions then need not be deferred. */
+  isSaved: boolean;
+  /** How often iterators have skipped a key whose deletion is deferred. After too many skips, the deletions are applied early. */
+  skipped: number;
+}
+
+/**
+ * Transactional access to a record, `Map` or `Set`: every write can be rolled back. Keys and values are the underlying objects, never
+ * tracking proxies.
+ */
+export class Table<Native extends Storage = Storage> implements Container {
+  overlay: Overlay | undefined;
+
+  constructor(
+    readonly raw: object,
+    readonly storage: Native,
+  ) {}
+
+  has(key: unknown): boolean {
+    const { overlay } = this;
+    if (overlay === undefined) return this.storage.has(this.raw, key);
+    return overlay.appended.has(key) || (!overlay.deleted.has(key) && this.storage.has(this.raw, key));
+  }
+
+  get(key: unknown): unknown {
+    const { overlay } = this;
+    if (overlay === undefined) return this.storage.get(this.raw, key);
+    if (overlay.appended.has(key)) return overlay.appended.get(key);
+    return overlay.deleted.has(key) ? undefined : this.storage.get(this.raw, key);
+  }
+
+  /** Returns the keys in insertion order. */
+  keys(): unknown[] {
+    const { overlay } = this;
+    const keys = this.storage.keys(this.raw);
+    return overlay === undefined ? keys : [...keys.filter((key) => !overlay.deleted.has(key)), ...overlay.appended.keys()];
+  }
+
+  set(key: unknown, value: unknown): void {
+    const { raw, storage } = this;
+    const transaction = beginWrite(raw);
+    // If the key is an object from outside the state, defer its insertion until commit (in the overlay). The key will be replaced by a
+    // tracked copy, which must take the same position in the iteration order.
+    const overlay = this.overlay !== undefined || isForeign(key) ? this.overlayOf(transaction) : undefined;
+    const isLogged = transaction.isLastLogged(raw, key) && overlay === undefined;
+    if (isLogged || (storage.has(raw, key) && !overlay?.deleted.has(key))) {
+      const old = storage.get(raw, key);
+      if (Object.is(old, value)) return;
+      transaction.record(key, old, value);
+      if (!isLogged) this.#logOverwrite(transaction, key, old);
+      storage.set(raw, key, value);
+    } else {
+      const old = overlay?.appended.has(key) ? overlay.appended.get(key) : ABSENT;
+      if (Object.is(old, value)) return;
+      transaction.record(key, old, value);
+      transaction.store(this, key, key);
+      if (overlay !== undefined) overlay.appended.set(key, value);
+      else {
+        this.#logInsert(transaction, key);
+        storage.set(raw, key, value);
+      }
+    }
+    transaction.store(this, key, value);
+  }
+
+  #logOverwrite(transaction: Transaction, key: unknown, old: unknown): void {
+    transaction.onRollback(() => this.storage.set(this.raw, key, old));
+    transaction.setLastLogged(this.raw, key);
+  }
+
+  #logInsert(transaction: Transaction, key: unknown): void {
+    transaction.onRollback(() => this.storage.delete(this.raw, key));
+  }
+
+  delete(key: unknown): boolean {
+    if (!this.has(key)) return false;
+    const transaction = beginWrite(this.raw);
+    transaction.record(key, this.get(key), ABSENT);
+    const overlay = this.overlayOf(transaction);
+    if (overlay.appended.delete(key)) return true;
+    if (overlay.isSaved) this.storage.delete(this.raw, key);
+    else overlay.deleted.add(key);
+    return true;
+  }
+
+  adopt(keys: readonly unknown[], adopt: Adopt): void {
+    const { raw, storage, overlay } = this;
+    for (const key of keys) {
+      if (!this.has(key)) continue;
+      const value = this.get(key);
+      if (!isForeign(value)) continue;
+      if (overlay?.appended.has(key)) overlay.appended.set(key, adopt(value));
+      else storage.set(raw, key, adopt(value));
+    }
+    if (overlay !== undefined && keys.some(isForeign))
+      overlay.appended = new Map(Array.from(overlay.appended, ([key, value]) => [isForeign(key) ? adopt(key) : key, value]));
+  }
+
+  /**
+   * Returns the deletions and insertions that the transaction `owner` defers until commit, creating the record if needed. A query that runs
+   * inside a slot's transaction gets its own copy of that slot's record.
+   */
+  protected overlayOf(owner: Transaction): Overlay {
+    const outer = this.overlay;
+    if (outer?.owner === owner) return outer;
+    const overlay = { owner, deleted: new Set(outer?.deleted), appended: new Map(outer?.appended), isSaved: false, skipped: 0 };
+    this.overlay = overlay;
+    owner.onRollback(() => {
+      this.overlay = outer;
+    });
+    owner.onCommit(() => {
+      for (const key of overlay.deleted) this.storage.delete(this.raw, key);
+      for (const [key, value] of overlay.appended) this.storage.set(this.raw, key, value);
+      this.overlay = undefined;
+    });
+    return overlay;
+  }
+}
+
+/** Transactional access to a `Map` or `Set`, which adds `size`, `clear` and support for iterators. */
+export class CollectionTable extends Table<CollectionStorage> {
+  get size(): number {
+    const { overlay } = this;
+    return this.storage.size(this.raw) + (overlay === undefined ? 0 : overlay.appended.size - overlay.deleted.size);
+  }
+
+  clear(): void {
+    if (this.size === 0) return;
+    const transaction = beginWrite(this.raw);
+    transaction.record(ABSENT, this.size, ABSENT);
+    const overlay = this.overlayOf(transaction);
+    this.#save(overlay);
+    this.storage.clear(this.raw);
+    overlay.appended.clear();
+  }
+
+  /** Returns true if an iterator must skip this key, because it was deleted but stays in the underlying container until commit. */
+  skips(key: unknown): boolean {
+    const { overlay } = this;
+    if (overlay === undefined || !overlay.deleted.has(key)) return false;
+    // Once iterators have skipped more deleted keys than the container has entries, apply the deferred deletions now. Otherwise draining a
+    // queue from its head would take quadratic time.
+    if (++overlay.skipped > this.storage.size(this.raw) && overlay.owner === activeTransaction()) this.#save(overlay);
+    return true;
+  }
+
+  /** Saves a full copy of the container in the undo log, and then applies the deferred deletions to the container. */
+  #save(overlay: Overlay): void {
+    if (overlay.isSaved) return;
+    const { raw, storage } = this;
+    const keys = storage.keys(raw);
+    const values = keys.map((key) => storage.get(raw, key));
+    overlay.owner.onRollback(() => {
+      storage.clear(raw);
+      for (const [i, key] of keys.entries()) storage.set(raw, key, values[i]);
+    });
+    overlay.isSaved = true;
+    for (const key of overlay.deleted) storage.delete(raw, key);
+    overlay.deleted.clear();
+  }
+}

@@ -1,0 +1,326 @@
+import { ByteReader, ByteWriter } from '../encoding/byte-reader-writer.js';
+import { ConfigurationError, StorageError } from '../errors.js';
+import type { Codec } from './codec.js';
+import { forwardCapabilities } from './machine-forwarding.js';
+import type { MachineVersions, Restoring, StateMachine, StateOnDisk } from './state-machine.js';
+import type { ManagedState } from './values/managed-state.js';
+import { managedStateOf } from './values/value-machine.js';
+import { isValueSnapshot, valueSnapshot, wrappedBy } from './values/wrapper-registry.js';
+import type { Version } from './version-definition.js';
+import { VersionDirectories } from './version-directories.js';
+
+/** Validates a version number. Throws `ConfigurationError` (`BAD_VERSION`) unless it is a 32-bit integer above `before`. */
+export const checkVersion = (version: number, before = 1): number => {
+  if (Number.isInteger(version) && version > before && version <= 0xffff_ffff) return version;
+  throw new ConfigurationError(
+    'BAD_VERSION',
+    `version is ${typeof version === 'string' ? JSON.stringify(version) : String(version)}, and the previous version is ${before}. Use a higher integer`,
+  );
+};
+
+/**
+ * Validates the options of a state machine that names no previous version (`before`). Throws `ConfigurationError` (`BAD_VERSION`) if they
+ * set `migrate`, or a `version` other than 1.
+ */
+export const checkFirst = (options: object): void => {
+  const { version = 1 } = options as { readonly version?: unknown };
+  if (version === 1 && !('migrate' in options)) return;
+  throw new ConfigurationError(
+    'BAD_VERSION',
+    `${version === 1 ? '"migrate" is set' : `version is ${String(version)}`}, but "before" is missing. Pass the definition of the previous version, which is needed until all nodes support the new one`,
+  );
+};
+
+/**
+ * The bytes that precede the state machine's version number in the first chunk of a snapshot. Snapshots of version 1 have no such chunk.
+ */
+const VERSION_MARKER = new TextEncoder().encode('\u0000state machine version\u0000');
+
+const markOf = (version: number): Uint8Array => {
+  const writer = new ByteWriter(VERSION_MARKER.length + 4);
+  for (const byte of VERSION_MARKER) writer.u8(byte);
+  writer.u32(version);
+  return writer.bytes;
+};
+
+/**
+ * Returns the state machine version that the first chunk of a snapshot names. Returns undefined for a snapshot of version 1, which names
+ * none.
+ */
+export const versionIn = (chunk: Uint8Array): number | undefined =>
+  chunk.length === VERSION_MARKER.length + 4 && VERSION_MARKER.every((byte, i) => chunk[i] === byte)
+    ? new ByteReader(chunk.subarray(VERSION_MARKER.length)).u32()
+    : undefined;
+
+/** The internal query that asks for the active version. No codec encodes a query as these bytes. */
+export const VERSION_QUERY = new TextEncoder().encode('\u0000which version is in force\u0000');
+
+/** The codec for the answer to `VERSION_QUERY`. */
+export const VERSION_CODEC: Codec<unknown> = {
+  encode(version) {
+    const writer = new ByteWriter(4);
+    writer.u32(version as number);
+    return writer.bytes;
+  },
+  decode: (bytes) => new ByteReader(bytes).u32(),
+};
+
+const isVersionQuery = (query: Uint8Array): boolean =>
+  query.length === VERSION_QUERY.length && VERSION_QUERY.every((byte, i) => query[i] === byte);
+
+/** Answers the `VERSION_QUERY` query. Returns undefined for any other query. */
+export const answerVersionQuery = (query: Uint8Array, machine: StateMachine): Uint8Array | undefined => {
+  if (!isVersionQuery(query)) return undefined;
+  return VERSION_CODEC.encode(machine.versions?.inForce ?? 1);
+};
+
+/**
+ * Throws `StorageError` if the machine does not support `version`: `OLDER_PROGRAM`, or `MISSING_VERSION` if it supports a later one. `what`
+ * names the data that has this version.
+ */
+export const checkKnown = (machine: StateMachine, what: string, version: number): void => {
+  const supported = machine.versions?.known ?? [1];
+  if (supported.includes(version)) return;
+  const newest = Math.max(...supported);
+  const prefix = `${what} has version ${version} of your state machine, but this program supports`;
+  if (version > newest)
+    throw new StorageError(
+      'OLDER_PROGRAM',
+      `${prefix} version ${newest} at most. Downgrades are not possible. Start this node with the program that the other nodes run. Its data is unchanged`,
+    );
+  throw new StorageError(
+    'MISSING_VERSION',
+    `${prefix} only ${supported.join(', ')}. Put version ${version} back into the chain of "before". The data of this node is unchanged`,
+  );
+};
+
+/** Throws `StorageError`, like `checkKnown`, if the machine does not support the version of the snapshot whose first chunk is `first`. */
+export const checkState = (machine: StateMachine, first: Uint8Array): void => checkKnown(machine, 'the state', versionIn(first) ?? 1);
+
+/**
+ * Returns the state of a machine created by `state` or `replicated`, even if a user's wrapper surrounds it. Returns undefined for any other
+ * machine.
+ */
+export const unwrapManagedState = (machine: object): ManagedState<unknown> | undefined => {
+  const direct = machine instanceof VersionedMachine ? machine.managedState : managedStateOf(machine);
+  const inner = direct === undefined ? wrappedBy(machine) : undefined;
+  if (inner === undefined) return direct;
+  const managed = unwrapManagedState(inner);
+  // Record on every call that a user's wrapper surrounds the state, because a versioned machine creates a new state object for each version
+  // and each restore.
+  if (managed !== undefined) managed.isWrapped = true;
+  return managed;
+};
+
+/**
+ * Returns a digest of a state machine's whole state, for comparing replicas. Returns undefined if the machine provides no digest or its
+ * state is too large, and '' while the digest is unknown.
+ */
+export const digestOf = (machine: StateMachine): string | undefined =>
+  machine.digest?.() ?? (machine instanceof VersionedMachine ? machine.digestOfValue : managedStateOf(machine)?.digest());
+
+/**
+ * A state machine that delegates to the active version, and migrates to another version on request. It starts with the first version that
+ * it supports.
+ */
+export class VersionedMachine implements StateMachine, MachineVersions {
+  readonly versions = this;
+  #machine: StateMachine;
+  #activeVersion = 1;
+  /** A spare instance of the state machine's newest version, which serves the calls that do not depend on the state. */
+  readonly #newest: StateMachine;
+  /** Manages one directory for each version of a state machine that keeps its state on disk. Undefined if the state is in memory. */
+  readonly #directories: VersionDirectories | undefined;
+  readonly onDisk: StateOnDisk | undefined;
+  readonly undo?: (command: unknown) => () => void;
+  readonly digest?: () => string;
+  readonly codecs?: NonNullable<StateMachine['codecs']>;
+
+  constructor(private readonly chain: readonly [Version, ...Version[]]) {
+    const newest = chain.at(-1) as Version;
+    this.#machine = this.#createAt(1);
+    this.#newest = this.#createAt(newest.version);
+    const { undo, digest, codecs } = this.#newest;
+    if (undo !== undefined) this.undo = (command) => (this.#machine.undo as NonNullable<typeof undo>)(command);
+    if (digest !== undefined) this.digest = () => this.#prefixDigest(this.#machine.digest?.() ?? '');
+    if (codecs !== undefined) this.codecs = codecs;
+    if (this.#machine.onDisk !== undefined) {
+      this.#release(this.#machine);
+      this.#directories = new VersionDirectories(
+        chain,
+        () => this.#activeVersion,
+        (chunks) => this.#withVersion(chunks),
+      );
+      this.#machine = this.#directories.open(1);
+      this.onDisk = this.#directories.onDisk;
+    }
+    forwardCapabilities(this, () => this.#machine);
+  }
+
+  get waits(): boolean {
+    return this.chain.at(-1)?.waits === true;
+  }
+
+  get known(): readonly number[] {
+    return this.chain.map(({ version }) => version);
+  }
+
+  get inForce(): number {
+    return this.#activeVersion;
+  }
+
+  /** The active version's state, if that version was created by `state` or `replicated`. See `managedStateOf`. */
+  get managedState(): ManagedState<unknown> | undefined {
+    return managedStateOf(this.#machine);
+  }
+
+  /**
+   * The digest of the state, prefixed with the active version number if that is above 1. Undefined unless the active version of the state
+   * machine was created by `state` or `replicated`.
+   */
+  get digestOfValue(): string | undefined {
+    const digest = this.managedState?.digest();
+    return digest && this.#prefixDigest(digest);
+  }
+
+  /** Prefixes a digest with the active version. Version 1 has no prefix, to match programs that support only the first version. */
+  #prefixDigest(digest: string): string {
+    return this.#activeVersion === 1 || digest === '' ? digest : `${this.#activeVersion} ${digest}`;
+  }
+
+  switchTo(version: number): void {
+    if (version === this.#activeVersion) return;
+    const directories = this.#directories;
+    const migrate = (next: Version, before: StateMachine): StateMachine =>
+      directories !== undefined && next.version === version ? directories.migrate(before, version) : next.create(before);
+    this.#replace(this.#migrateSteps(this.#machine, this.#activeVersion, version, migrate), version);
+  }
+
+  /** Dry-runs the migration to the newest version on a copy of the current state. */
+  tryNewest(): void {
+    const copy = this.#createAt(this.#activeVersion);
+    copy.restore(this.#machine.snapshot());
+    const migrated = this.#migrateSteps(copy, this.#activeVersion, (this.chain.at(-1) as Version).version);
+    const loss = managedStateOf(migrated)?.migrationLoss;
+    if (loss !== undefined)
+      throw new ConfigurationError(
+        'BAD_STATE_MACHINE',
+        `"migrate" returned something that is not data: ${loss}. Convert it to data, or leave it out`,
+      );
+    // Read a whole snapshot of the migrated state and discard it, so that the dry run throws if that state cannot be serialized.
+    for (const _ of migrated.snapshot());
+    this.#release(migrated);
+  }
+
+  needs(command: unknown): number {
+    return this.chain.findLast(({ isNew }) => isNew?.(command))?.version ?? 1;
+  }
+
+  apply(command: unknown, at: Parameters<StateMachine['apply']>[1]): unknown {
+    return this.#machine.apply(command, at);
+  }
+
+  query(query: unknown): unknown {
+    return this.#machine.query(query);
+  }
+
+  validate(command: unknown): void {
+    this.#newest.validate?.(command);
+  }
+
+  removes(command: unknown): boolean {
+    return this.#newest.removes?.(command) ?? false;
+  }
+
+  deadline(): number | undefined {
+    return this.#machine.deadline?.();
+  }
+
+  advance(time: number): void {
+    this.#machine.advance?.(time);
+  }
+
+  snapshot(): Iterable<Uint8Array> {
+    return this.#withVersion(this.#machine.snapshot());
+  }
+
+  #withVersion(chunks: Iterable<Uint8Array>): Iterable<Uint8Array> {
+    if (this.#activeVersion === 1) return chunks;
+    const mark = markOf(this.#activeVersion);
+    const marked = (function* () {
+      yield mark;
+      yield* chunks;
+    })();
+    return isValueSnapshot(chunks) ? valueSnapshot(marked) : marked;
+  }
+
+  restore(chunks: Iterable<Uint8Array>): void {
+    const state = this.restoring();
+    for (const chunk of chunks) state.add(chunk);
+    state.finish();
+  }
+
+  restoring(): Restoring {
+    let target: { readonly version: number; readonly machine: StateMachine; readonly state: Restoring } | undefined;
+    const begin = (version: number): NonNullable<typeof target> => {
+      checkKnown(this, 'the log', version);
+      const machine = this.#directories?.open(version) ?? this.#createAt(version);
+      const chunks: Uint8Array[] = [];
+      const state = machine.restoring?.() ?? { add: (chunk) => chunks.push(chunk), finish: () => machine.restore(chunks) };
+      return { version, machine, state };
+    };
+    return {
+      add: (chunk) => {
+        if (target !== undefined) return target.state.add(chunk);
+        const version = versionIn(chunk);
+        target = begin(version ?? 1);
+        if (version === undefined) target.state.add(chunk);
+      },
+      finish: () => {
+        const { version, machine, state } = target ?? begin(1);
+        state.finish();
+        this.#replace(machine, version);
+      },
+    };
+  }
+
+  /** Creates a state machine of `version` by migrating a fresh one of the first version. The caller will replace its state. */
+  #createAt(version: number): StateMachine {
+    return this.#migrateSteps(this.chain[0].create(), 1, version);
+  }
+
+  /**
+   * Migrates `machine` from `fromVersion` to `version`, one version at a time. Each machine is released once its state is migrated, unless
+   * it is the active one.
+   */
+  #migrateSteps(
+    machine: StateMachine,
+    fromVersion: number,
+    version: number,
+    migrate = (next: Version, before: StateMachine) => next.create(before),
+  ): StateMachine {
+    checkKnown(this, 'the log', version);
+    return this.chain
+      .filter((next) => next.version > fromVersion && next.version <= version)
+      .reduce((before, next) => {
+        const after = migrate(next, before);
+        if ((before.onDisk === undefined) !== (after.onDisk === undefined))
+          throw new ConfigurationError(
+            'BAD_VERSION',
+            `version ${next.version} of the state machine differs from the previous version in "onDisk". Keep all versions on disk, or all in memory`,
+          );
+        if (before !== this.#machine) this.#release(before);
+        return after;
+      }, machine);
+  }
+
+  #replace(machine: StateMachine, version: number): void {
+    if (this.#directories === undefined && machine !== this.#machine) this.#release(this.#machine);
+    this.#machine = machine;
+    this.#activeVersion = version;
+  }
+
+  #release(machine: StateMachine): void {
+    this.chain[0].release?.(machine);
+  }
+}

@@ -1,0 +1,247 @@
+import { type Ballot, eraOf, type Step } from '../../../consensus/ballot.js';
+import { genesis, membersWithRole } from '../../../consensus/membership/configuration-helpers.js';
+import type { QuorumSystem } from '../../../consensus/quorum.js';
+import type { GroupQuorums } from '../../../consensus/quorums/rule-serialization.js';
+import { type Observer, overrideObserver } from '../../../consensus/simulation-observer-types.js';
+import type { ApplyEvent } from '../../../consensus/trace-events.js';
+import { EntryType } from '../../../replication/log/entry.js';
+import { membershipAfter } from '../../../replication/log/member-entries.js';
+import { type Configuration, FOUNDER_GENERATION, type Membership } from '../../../replication/log/membership-types-and-codecs.js';
+import type { Topology } from '../../../wiring/topology.js';
+import type { Told } from './acceptor-evidence.js';
+import { BY_NAME, type Owners } from './acceptor-identity.js';
+import { AcceptorSets } from './acceptor-sets.js';
+
+/** Describes a group with reconfiguration: its initial members, and the rule that builds the quorums of later configurations. */
+export interface ChangingMembers {
+  readonly topology: Pick<Topology, 'nodes' | 'roles'>;
+  readonly quorums: GroupQuorums;
+}
+
+/** The voters and quorums of one era, the period between two membership changes. */
+export interface EraVoters {
+  readonly members: readonly string[];
+  readonly proposers: readonly string[];
+  isPhase1(acceptors: ReadonlySet<string>): boolean;
+  isPhase2(acceptors: ReadonlySet<string>, step?: number): boolean;
+}
+
+/**
+ * Tracks, for checkers, the members that a group's log decides for each era (the period between two membership changes), with their
+ * generations (data directory IDs). An era is known as soon as a learner has executed its membership entry, which precedes every ballot of
+ * that era. (`RULES.md` §4.5)
+ */
+export class MembersInLog implements Owners {
+  readonly #eras = new Map<number, { readonly configuration: Configuration; readonly quorum: QuorumSystem }>();
+  readonly #electorates = new Map<number, EraVoters>();
+  /** For each node, the ID (generation) of its current data directory. */
+  readonly #currentGenerations = new Map<string, string>();
+  /** For each node, the ID (generation) of the first data directory that it had. */
+  readonly #firstGenerations = new Map<string, string>();
+  /** The first log slot that no learner has executed yet. Membership entries below it have already been processed. */
+  #next = 0;
+  #membership: Membership | undefined;
+
+  constructor(
+    { topology, quorums }: ChangingMembers,
+    private readonly onEraStart: (quorum: QuorumSystem) => void = () => {},
+  ) {
+    this.quorums = quorums;
+    this.#startEra(genesis(topology).newest);
+  }
+
+  readonly quorums: GroupQuorums;
+
+  /**
+   * Returns the voters of an era (one membership configuration). Acceptors are identified by the ID of their data directory, so a node that
+   * lost its data is a different voter.
+   */
+  electorate(era: number): EraVoters {
+    let voters = this.#electorates.get(era);
+    if (voters === undefined) this.#electorates.set(era, (voters = this.#electorateIn(era)));
+    return voters;
+  }
+
+  #electorateIn(era: number): EraVoters {
+    const configuration = this.configuration(era);
+    const quorum = this.quorum(era);
+    if (configuration === undefined || quorum === undefined) throw new Error(`the log has not decided on the members of era ${era}`);
+    const nodes = new Map(quorum.members.map((node) => [this.generationOf(era, 'acceptor', node) ?? node, node]));
+    const toNodes = (of: ReadonlySet<string>): ReadonlySet<string> => new Set([...of].flatMap((data) => nodes.get(data) ?? []));
+    return {
+      members: [...nodes.keys()],
+      proposers: membersWithRole(configuration, 'proposer').map(({ node }) => node),
+      isPhase1: (of) => quorum.isPhase1(toNodes(of)),
+      isPhase2: (of, step) => quorum.isPhase2(toNodes(of), step),
+    };
+  }
+
+  /** The number (era) of the latest membership configuration that the log has decided. */
+  get newest(): number {
+    return this.#membership?.newest.era ?? 0;
+  }
+
+  /**
+   * The number (era) of the latest configuration whose membership change is complete, so that the previous members are no longer needed.
+   */
+  get settled(): number {
+    return this.#membership?.settled.era ?? 0;
+  }
+
+  applied({ slot, entry, late }: ApplyEvent): void {
+    if (slot !== this.#next) return;
+    this.#next++;
+    if (late || (entry.type !== EntryType.Members && entry.type !== EntryType.Settled)) return;
+    const membership = membershipAfter(entry, this.#membership);
+    if (membership === undefined) return;
+    this.#membership = membership;
+    if (!this.#eras.has(membership.newest.era)) this.#startEra(membership.newest);
+  }
+
+  booted(node: string, generation: string): void {
+    this.#currentGenerations.set(node, generation);
+    if (!this.#firstGenerations.has(node)) this.#firstGenerations.set(node, generation);
+  }
+
+  configuration(era: number): Configuration | undefined {
+    return this.#eras.get(era)?.configuration;
+  }
+
+  quorum(era: number): QuorumSystem | undefined {
+    return this.#eras.get(era)?.quorum;
+  }
+
+  /** Returns true if the membership configuration `era` lists the node in this role, with this generation (data directory ID). */
+  lists(era: number, role: string, node: string, generation: string): boolean {
+    return this.generationOf(era, role, node) === generation;
+  }
+
+  present(node: string): string {
+    return this.#currentGenerations.get(node) ?? node;
+  }
+
+  author(node: string, { ballot, by }: Told): string {
+    return by === undefined ? this.listed(node, ballot) : this.#resolveGeneration(node, by);
+  }
+
+  listed(node: string, ballot: Ballot): string {
+    return this.generationOf(eraOf(ballot), 'acceptor', node) ?? this.present(node);
+  }
+
+  /**
+   * Returns the generation (data directory ID) with which the membership configuration `era` lists the node in this role, or undefined if
+   * it does not list it.
+   */
+  generationOf(era: number, role: string, node: string): string | undefined {
+    const configuration = this.configuration(era);
+    const member = configuration && membersWithRole(configuration, role).find((one) => one.node === node);
+    return member && this.#resolveGeneration(node, member.data);
+  }
+
+  /**
+   * Returns the actual generation (data directory ID) of a listed member. A founding member is listed only by name, which stands for the
+   * first generation that the node had.
+   */
+  #resolveGeneration(node: string, generation: string): string {
+    return generation === FOUNDER_GENERATION ? (this.#firstGenerations.get(node) ?? node) : generation;
+  }
+
+  #startEra(configuration: Configuration): void {
+    const quorum = this.quorums(
+      membersWithRole(configuration, 'acceptor').map(({ node }) => node),
+      configuration.quorums,
+    );
+    this.#eras.set(configuration.era, { configuration, quorum });
+    this.onEraStart(quorum);
+  }
+}
+
+/**
+ * Represents sets of acceptors as bitmasks in a group whose membership changes. The configuration number (era) in a ballot determines which
+ * acceptors form its quorums.
+ */
+class SetsByEra extends AcceptorSets {
+  override readonly owners: Owners;
+  override readonly areFixed = false;
+  readonly #names: string[] = [];
+  /**
+   * Caches whether a set of acceptors is a phase-2 quorum, keyed by the ballot's era (configuration number) and step, and then by the set's
+   * bitmask.
+   */
+  readonly #phase2Cache = new Map<string, Map<number, boolean>>();
+
+  constructor(private readonly membersInLog: MembersInLog) {
+    super(membersInLog.quorum(0) as QuorumSystem);
+    this.owners = membersInLog;
+  }
+
+  /**
+   * Returns the node's bit, assigning one on first use. Even non-members get one, because `isPhase2` counts only the members of the
+   * ballot's configuration.
+   */
+  override bitOf(node: string): number {
+    let at = this.#names.indexOf(node);
+    if (at < 0) at = this.#names.push(node) - 1;
+    return 1 << at;
+  }
+
+  override isPhase2(set: number, ballot: Step): boolean {
+    const { step = 0 } = ballot;
+    const era = eraOf(ballot);
+    const key = `${era} ${step}`;
+    let cache = this.#phase2Cache.get(key);
+    if (cache === undefined) this.#phase2Cache.set(key, (cache = new Map()));
+    let isQuorum = cache.get(set);
+    if (isQuorum === undefined)
+      cache.set(set, (isQuorum = this.membersInLog.quorum(era)?.isPhase2(new Set(this.members(set)), step) ?? false));
+    return isQuorum;
+  }
+
+  override votersAt(ballot: Ballot): readonly string[] {
+    return this.membersInLog.quorum(eraOf(ballot))?.members ?? [];
+  }
+
+  override members(set: number): readonly string[] {
+    return this.#names.filter((_, at) => (set & (1 << at)) !== 0);
+  }
+}
+
+/**
+ * Builds an observer with `make`, passing it the acceptors whose votes count: the fixed members of `quorum` or, if `changes` is given, the
+ * members that the log's membership entries list.
+ */
+export const voteCountingObserver = (
+  quorum: QuorumSystem,
+  changes: ChangingMembers | undefined,
+  make: (acceptors: AcceptorSets) => Observer,
+): Observer => {
+  if (changes === undefined) return make(new AcceptorSets(quorum));
+  const members = new MembersInLog(changes);
+  return following(members, make(new SetsByEra(members)));
+};
+
+/**
+ * Builds an observer with `make`, passing it the `Owners` that identify which acceptor made a promise: by node name or, with `changes`, by
+ * data directory ID.
+ */
+export const promiseOwnerObserver = (changes: ChangingMembers | undefined, make: (owners: Owners) => Observer): Observer => {
+  if (changes === undefined) return make(BY_NAME);
+  const members = new MembersInLog(changes);
+  return following(members, make(members));
+};
+
+/** Wraps an observer so that it also keeps `members` up to date. */
+export const following = (members: MembersInLog, observer: Observer): Observer => {
+  const { traces } = observer;
+  return overrideObserver(observer, {
+    ...(traces && { traces: [...new Set([...traces, 'apply'])] }),
+    recovered: (actor, recovered, generation) => {
+      if (generation !== undefined) members.booted(actor.node, generation);
+      observer.recovered?.(actor, recovered, generation);
+    },
+    traced: (node, event) => {
+      if (event.event === 'apply') members.applied(event as ApplyEvent);
+      if (traces?.includes(event.event) ?? true) observer.traced?.(node, event);
+    },
+  });
+};

@@ -1,0 +1,30 @@
+import type { RecoveredRole } from '../../../actor/actor.js';
+import type { Message } from '../../../actor/envelope.js';
+import { recoverAcceptor } from '../../../consensus/multi-paxos/acceptor/acceptor-log.js';
+import type { MultiPaxosMessage } from '../../../consensus/multi-paxos/messages.js';
+import { FOUNDER_GENERATION } from '../../../replication/log/membership-types-and-codecs.js';
+import type { AcceptorEvidence, Memory, Told } from '../ballots/acceptor-evidence.js';
+
+/** Cache of the last recovery, because several checkers ask for the same data in turn. */
+let last: { readonly recovered: RecoveredRole; readonly memory: Memory } | undefined;
+
+/** Interprets the messages and persisted data of Multi-Paxos acceptors for the checkers. */
+export const evidence: AcceptorEvidence = {
+  acceptor: 'acceptor',
+  hearers: ['leader'],
+  kinds: ['accepted', 'heard', 'promise'],
+  told: (message: Message): Told | undefined => {
+    const typed = message as MultiPaxosMessage;
+    if (typed.kind === 'promise') return { ballot: typed.ballot, by: typed.by ?? FOUNDER_GENERATION };
+    return typed.kind === 'accepted' || typed.kind === 'heard' ? typed : undefined;
+  },
+  began: (recovered: RecoveredRole): Memory => {
+    if (last?.recovered !== recovered) {
+      const { promised, log, membership, ahead } = recoverAcceptor(recovered);
+      const { truncatedBelow } = log;
+      const settledBelow = Math.max(truncatedBelow, membership?.settled.floor ?? 0);
+      last = { recovered, memory: { promised, votes: [...log.votes], truncatedBelow, settledBelow, ahead } };
+    }
+    return last.memory;
+  },
+};

@@ -1,0 +1,13 @@
+/** Separate from `log-protocol-adapter.ts`, so that the playground bundles of other protocols do not contain Multi-Paxos and its invariants. */
+import { multiPaxosPhrases } from '../../consensus/multi-paxos/messages/transcript-templates.js';
+import { multiPaxos } from '../../consensus/multi-paxos/protocol.js';
+import { multiPaxosInvariants } from '../invariants/multi-paxos/index.js';
+import { logStage } from './log-protocol-adapter.js';
+import type { ProtocolAdapter } from './protocol-adapter.js';
+
+/** The playground adapter for Multi-Paxos. */
+export const multiPaxosStage: ProtocolAdapter = logStage(
+  { name: 'multi-paxos', title: 'Multi-Paxos', place: 2, phrasebook: multiPaxosPhrases, changesMembers: true },
+  () => multiPaxos(),
+  (topology, rule) => multiPaxosInvariants({ topology, changing: true, ...(rule && { quorums: rule }) }),
+);

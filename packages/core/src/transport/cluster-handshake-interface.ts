@@ -1,0 +1,39 @@
+/**
+ * The reason why the cluster id check rejects the messages of a frame. Messages marked `MessageCodec.forStrangers` are accepted from any
+ * cluster, even then.
+ */
+export interface HandshakeRejection {
+  readonly why: 'cluster' | 'introduction';
+  readonly detail: string;
+}
+
+/**
+ * The message at the start of a frame that identifies the sender's cluster, as its group number and body. Its role and kind numbers are 0.
+ */
+export interface HandshakeMessage {
+  readonly group: number;
+  readonly bytes: Uint8Array;
+}
+
+/** Cluster id handshake: distinguishes the nodes of this cluster from nodes of other clusters with the same name. */
+export interface ClusterIdHandshake {
+  /** Returns the message that identifies this node's cluster at the start of a frame to `node`, which may be `EVERY_NODE`. */
+  messageFor(node: string): HandshakeMessage | undefined;
+  /**
+   * Returns the bytes that identify the sender's cluster (its introduction), read from the first message of a frame. Returns undefined if
+   * that message is of another kind. Throws `MalformedError`.
+   */
+  introductionIn(handshakeMessage: HandshakeMessage): Uint8Array | undefined;
+  /**
+   * Checks the cluster identification (`introduction`) in a frame from node `from`, and returns the reason for rejecting the frame, if any.
+   * `introduction` is undefined if the sender runs an older version that sends none.
+   */
+  checkIntroduction(from: string, introduction: Uint8Array | undefined): HandshakeRejection | undefined;
+}
+
+/** Disables the handshake: sends no cluster id and accepts every sender. */
+export const NO_HANDSHAKE: ClusterIdHandshake = {
+  messageFor: () => undefined,
+  introductionIn: () => undefined,
+  checkIntroduction: () => undefined,
+};

@@ -1,0 +1,17 @@
+import { type Random, randomHex, systemRandom } from '../actor/random.js';
+import type { NodeIdentity } from './injection-tokens.js';
+
+/** Max length of a node name. */
+const MAX_NODE_NAME_LENGTH = 64;
+
+/**
+ * Returns the node's identity on the network (`Transport.self`). Several clients may have the same name, such as replicas of a program that
+ * share a configuration. Each client therefore appends random digits, so that it never receives messages meant for another. Members keep
+ * their names.
+ */
+export const onNetwork = (identity: NodeIdentity, random: Random = systemRandom()): NodeIdentity => {
+  const { self, topology, joins = false } = identity;
+  if (joins || topology.nodes.includes(self)) return identity;
+  const digits = randomHex(random, 4);
+  return { ...identity, self: `${self.slice(0, MAX_NODE_NAME_LENGTH - digits.length - 1)}-${digits}` };
+};

@@ -1,0 +1,130 @@
+import { msgpack, type Random, type StateMachine, silentLogger, type Topology } from '@synod/core';
+import type { Actor, Address, AddressBook, Envelope, Message, Role, TraceEvent } from '@synod/core/consensus';
+import { type SchedulerLike, tap } from 'rxjs';
+import type { Notice } from '../../../packages/core/src/actor/effect.js';
+import { ActorSystem } from '../../../packages/core/src/actor/system.js';
+import { Tracer } from '../../../packages/core/src/actor/tracer.js';
+import { MultiPaxosClient } from '../../../packages/core/src/consensus/multi-paxos/client.js';
+import type { LogProtocol } from '../../../packages/core/src/consensus/multi-paxos/log-protocol-interface.js';
+import { Roster } from '../../../packages/core/src/consensus/multi-paxos/members/membership-view.js';
+import type { ChangeTold, Settled, Upgraded } from '../../../packages/core/src/consensus/multi-paxos/messages.js';
+import type { MultiPaxosOptions } from '../../../packages/core/src/consensus/multi-paxos/options.js';
+import { multiPaxosLog } from '../../../packages/core/src/consensus/multi-paxos/protocol.js';
+import { actor } from '../../../packages/core/src/consensus/multi-paxos/replicated-log-assembly.js';
+import { placed } from '../../../packages/core/src/consensus/multi-paxos/role-placement.js';
+import { groupQuorums } from '../../../packages/core/src/consensus/quorums/rule-serialization.js';
+import { encodeCommands } from '../../../packages/core/src/replication/log/batch-encoding.js';
+import { Replica } from '../../../packages/core/src/replication/replica.js';
+import type { Observers } from '../../../packages/core/src/simulation/observer-dispatcher.js';
+import type { Disk } from './disk.js';
+import { Listing, versionedListing } from './list-machine.js';
+
+const GROUP = 'log';
+const ROLES = ['proposer', 'leader', 'acceptor', 'learner'] as const;
+export type RoleName = (typeof ROLES)[number];
+const CODECS = { command: msgpack(), result: msgpack(), query: msgpack(), answer: msgpack() };
+
+export const addressIn = (book: AddressBook, node: string, role: RoleName | 'client'): Address => book.of(node, GROUP, role);
+
+/** What a life of a node touches. */
+export interface World {
+  readonly addresses: AddressBook;
+  readonly scheduler: SchedulerLike;
+  readonly disk: Disk;
+  readonly wallClock: () => number;
+  readonly random: Random;
+  /** Members change, and this node is or is not one of those that the cluster begins with; undefined where they never do. */
+  readonly joins?: boolean | undefined;
+  /** The newest version of the state machine that its program knows. */
+  readonly program: number;
+  /** Whether the state machine throws at a command. */
+  isBad(command: string): boolean;
+  /** They see what the roles recover and receive. */
+  readonly observers: Pick<Observers, 'received' | 'recovered'>;
+  say(envelope: Envelope): void;
+  notice(notice: Notice): void;
+  /** Throws if what happened must not. */
+  watch(event: TraceEvent): void;
+}
+
+/** One life of a node: the real roles on a real actor system, from what its disk holds to its crash. */
+export class Life {
+  readonly system: ActorSystem;
+  readonly machine: StateMachine;
+  readonly client: MultiPaxosClient;
+  readonly failures: Error[] = [];
+
+  constructor(
+    readonly node: string,
+    topology: Topology,
+    options: MultiPaxosOptions,
+    { addresses, scheduler, disk, wallClock, random, joins, observers, program, isBad, say, notice, watch }: World,
+    protocol: LogProtocol = multiPaxosLog,
+  ) {
+    this.machine = program > 1 ? versionedListing(program) : (new Listing(isBad) as StateMachine);
+    const now = (): number => scheduler.now();
+    const tracer = new Tracer(node, 'rules', now);
+    this.system = new ActorSystem(
+      {
+        node,
+        generation: disk.generation,
+        addresses,
+        scheduler,
+        journal: disk,
+        position: disk.position,
+        outbox: { push: say, flush: () => {} },
+        random,
+        logger: silentLogger,
+        wallClock,
+        tracer,
+      },
+      (error) => this.failures.push(error),
+    );
+    const [client, proposer] = [addressIn(addresses, node, 'client'), addressIn(addresses, node, 'proposer')];
+    const send = (message: Message): void => {
+      this.system.deliver({ from: client, to: proposer, message });
+    };
+    const soon = (work: () => void): unknown => scheduler.schedule(work, 0);
+    this.client = new MultiPaxosClient({ send, now, soon }, CODECS, () => {}, 1 << 20);
+    this.system.addCaller(client, (message) => {
+      this.client.onResponse(message as Settled | Upgraded | ChangeTold);
+    });
+    this.system.notices$.subscribe((noticed) => notice(noticed.notice));
+    tracer.events$.subscribe((event) => {
+      try {
+        watch(event);
+      } catch (error) {
+        this.failures.push(error as Error);
+        this.system.halt();
+      }
+    });
+    const actors = this.#actors(topology, options, protocol, joins);
+    for (const role of ROLES)
+      if (topology.plays(node, role) || joins)
+        this.system.add(
+          addressIn(addresses, node, role),
+          (mailbox$, context) => {
+            observers.recovered(context.self, context.recovered, context.generation);
+            return actors[role](mailbox$.pipe(tap((envelope) => observers.received(envelope))), context);
+          },
+          disk.recovered(`${GROUP}/${role}`),
+        );
+  }
+
+  #actors(topology: Topology, options: MultiPaxosOptions, protocol: LogProtocol, joins?: boolean): Record<RoleName, Actor> {
+    const first = placed(topology, protocol.quorumsOf);
+    // Each role learns by itself of other members.
+    const placement = () =>
+      joins === undefined ? first : new Roster(first, topology, groupQuorums(protocol.quorumsOf, protocol.rules ?? {}), joins);
+    const replica = new Replica(this.machine, CODECS, options.sessions);
+    const given = { proposer: [encodeCommands], leader: [], acceptor: [], learner: [replica] } as const;
+    const make = (role: RoleName): Actor =>
+      actor(
+        options,
+        (context, effects) => (protocol[role] as AnyRole)(context, effects, placement(), options, ...given[role]) as Role<never>,
+      );
+    return { proposer: make('proposer'), leader: make('leader'), acceptor: make('acceptor'), learner: make('learner') };
+  }
+}
+
+type AnyRole = (...given: readonly unknown[]) => Role<Message>;

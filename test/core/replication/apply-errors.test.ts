@@ -1,0 +1,36 @@
+import { silentLogger } from '@synod/core';
+import { expect, test } from 'vitest';
+import { reportCommandFailures, rollBackAfterThrow } from '../../../packages/core/src/replication/apply-errors.js';
+
+test('of a batch that throws again and again for one reason, a single line is written', () => {
+  const said: string[] = [];
+  const notices: unknown[] = [];
+  const threw = [3, 4, 7, 9].map((command) => ({ command, cause: new Error(command === 7 ? 'no money' : 'no such tenant') }));
+  reportCommandFailures(
+    { logger: { ...silentLogger, warn: (message) => void said.push(message) } },
+    { notify: (notice: unknown) => void notices.push(notice) } as never,
+    12,
+    threw,
+  );
+  expect(said).toEqual([
+    expect.stringMatching(
+      /^the state machine threw at slot 12, command 3 of its batch, and at 2 more of that batch: Error: no such tenant\. /,
+    ),
+    expect.stringMatching(/^the state machine threw at slot 12, command 7 of its batch: Error: no money\. /),
+  ]);
+  expect(notices).toHaveLength(2);
+});
+
+test('where a command cannot be repeated, it is said what such a thing comes from', () => {
+  const history = {
+    rollback: () => {
+      throw new Error('no such file');
+    },
+  };
+  expect(() => rollBackAfterThrow(history, 'slot 3 ("x")', new Error('cannot'))).toThrow(
+    expect.objectContaining({
+      code: 'NOT_REPEATABLE',
+      message: expect.stringMatching(/slot 3 \("x"\).*no such file\. .*Keep all data in the state/),
+    }),
+  );
+});

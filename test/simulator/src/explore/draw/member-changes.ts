@@ -1,0 +1,96 @@
+import type { Step } from '../step.js';
+import { one, type Sight, some, type View, weighted } from './cluster-view.js';
+
+export const ask = ({ random, nodes, few }: View, node: string, what?: 'command' | 'other'): Extract<Step, { do: 'ask' }> => {
+  const deadline = random.pick([300, 2000, 5000, 30_000]);
+  const times = weighted(random, [
+    [60, 1],
+    [20, 2],
+    [few ? 0 : 12, 12],
+    [few ? 0 : 6, 45],
+  ]);
+  const besides = random.chance(250) ? nodes.filter((other) => other !== node && random.chance(500)) : [];
+  return {
+    do: 'ask',
+    node,
+    ...(besides.length > 0 && { besides }),
+    what: what ?? (random.chance(800) ? 'command' : 'other'),
+    times,
+    apart: random.pick([0, 0.05, 1]),
+    deadline,
+    ...(times > 1 && random.chance(500) && { others: random.pick([300, 5000]) }),
+    ...(random.chance(100) && { again: 1 }),
+  };
+};
+
+/** A single caller asks for a command. */
+export const command = (node: string, deadline = 30_000): Step => ({ do: 'ask', node, what: 'command', times: 1, apart: 0, deadline });
+
+/** With so many events a millisecond until now a cluster never rests, and long times are dear. */
+const RESTLESS = 0.2;
+
+export const pass = ({ random, world }: View): Step => {
+  const rests = world.scheduler.executed < RESTLESS * world.now();
+  return {
+    do: 'pass',
+    ms: weighted(random, [
+      [20, 1],
+      [10, 12],
+      [10, 50],
+      [15, 400],
+      [15, 1500],
+      [rests ? 20 : 5, 7000],
+      [rests ? 4 : 0, 60_000],
+    ]),
+  };
+};
+
+/** What a node is asked for: commands, and where members can change often that. */
+export const wish = (view: Sight, node: string): readonly Step[] =>
+  view.newcomers !== undefined && view.random.chance(350) ? members(view, node) : [ask(view, node)];
+
+export type Played = ('acceptor' | 'leader' | 'learner' | 'proposer' | '*')[];
+/** What a node may be asked to play. */
+export const LESS: readonly Played[] = [['leader', 'learner', 'proposer'], ['learner', 'proposer'], ['*']];
+
+/** The members change, or ought to. At least two of those that the cluster began with stay, and vote. */
+export const members = (view: Sight, node: string, deadline?: number): readonly Step[] => {
+  const { random, world, members: now } = view;
+  const outside = [...new Set([...world.members, ...(view.newcomers ?? [])])].filter((id) => !now.includes(id));
+  const may = now.filter((id) => !world.members.slice(0, 2).includes(id));
+  const wish = { add: [] as string[], remove: [] as string[], replace: [] as string[], roles: {} };
+  const lost = now.filter((id) => world.wiped.has(id));
+  const kind = random.below(5);
+  if (lost.length > 0 && random.chance(700)) wish.replace.push(random.pick(lost));
+  else if (kind <= 1 && outside.length > 0) {
+    // If most were new, a leader would refuse it.
+    wish.add = some(view, outside, 1).slice(0, Math.max(1, now.length - 1));
+    if (random.chance(300)) wish.roles = { [wish.add[0] as string]: random.pick(LESS) };
+  } else if (kind <= 3 && may.length > 0) wish.remove = random.chance(500) ? [one(view, may)] : some(view, may, 1);
+  else if (may.length > 0) wish.roles = { [one(view, may)]: random.pick(LESS) };
+  const until = { deadline: deadline ?? random.pick([300, 5000, 600_000]), waits: random.pick([0, 20, 300, 300, 5000]) };
+  return [{ do: 'members', ...wish, node, ...until }];
+};
+
+/** Nobody gives up what was asked for, and it is waited for. */
+export const carriedOut = (steps: readonly Step[]): readonly Step[] =>
+  steps.map((step) => (step.do === 'members' ? { ...step, deadline: 600_000, waits: 5000 } : step));
+
+/** What was asked for goes on, and nobody waits for it. */
+export const atOnce = (steps: readonly Step[]): readonly Step[] =>
+  steps.map((step) => (step.do === 'members' ? { ...step, waits: 0 } : step));
+
+/** These nodes, and those that come with these steps. */
+export const thereAfter = (nodes: readonly string[], steps: readonly Step[]): string[] => [
+  ...new Set([...nodes, ...steps.flatMap((step) => (step.do === 'members' ? step.add : []))]),
+];
+
+/** The members without whom the others can go on and carry this change out: of two that would be left, neither is one. */
+export const notNeeded = ({ members: now, nodes }: Sight, steps: readonly Step[]): readonly string[] => {
+  const leaving = new Set(steps.flatMap((step) => (step.do === 'members' ? [...step.remove, ...voteless(step.roles)] : [])));
+  const left = thereAfter(now, steps).filter((node) => !leaving.has(node));
+  return left.length > 2 || leaving.size === 0 ? nodes : [...leaving];
+};
+
+const voteless = (roles: Extract<Step, { do: 'members' }>['roles']): readonly string[] =>
+  Object.keys(roles).filter((node) => !roles[node]?.some((role) => role === '*' || role === 'acceptor'));

@@ -1,0 +1,29 @@
+import { describeStep, span } from './step.js';
+import type { Finding, Schedule } from './task.js';
+
+/** What was found, for people: the steps in words, then a test that repeats them. */
+export const storyOf = ({ rule, what, schedule, before, took, mayBeLonger, saved }: Finding, planted?: string): string => {
+  const { protocol, nodes, steps } = schedule;
+  return [
+    `FOUND after ${span(Math.round(took / 1000) * 1000)}: ${what}`,
+    '',
+    `${protocol} on ${nodes} nodes, ${steps.length} of ${before} steps${mayBeLonger ? ' (fewer may do: there was no time to try that)' : ''}:`,
+    ...steps.map((step, i) => `${String(i + 1).padStart(4)}. ${describeStep(step)}`),
+    '',
+    ...(saved === undefined ? [] : [saved, '']),
+    `As a test, for test/simulation${planted === undefined ? '' : `; it fails with ${planted} planted`}:`,
+    '',
+    testOf(schedule, rule),
+  ].join('\n');
+};
+
+const testOf = ({ protocol, nodes, seed, steps }: Schedule, rule: string): string => `import { expect, test } from 'vitest';
+import { played } from '../simulator/src/explore/replay-schedule.js';
+import type { Step } from '../simulator/src/explore/step.js';
+
+test('${rule} holds in this schedule', async () => {
+  const steps: readonly Step[] = [
+${steps.map((step) => `    ${JSON.stringify(step)},`).join('\n')}
+  ];
+  expect(await played({ protocol: '${protocol}', nodes: ${nodes}, seed: ${seed}, steps })).toBeUndefined();
+});`;

@@ -1,0 +1,92 @@
+import type { Mutant } from './mutant.js';
+
+const outcome = 'packages/core/src/consensus/calls/unknown-outcome.ts';
+
+/** Bugs in what callers are told, of every protocol. */
+export const toldMutants: readonly Mutant[] = [
+  {
+    name: 'refused-question-told-as-refusal',
+    file: outcome,
+    find: "return this.resolverPort.soon(() => this.#settleWaiters((settle) => settle.reject(this.unknown('no node could be queried for the outcome', error))));",
+    replace: 'return this.resolverPort.soon(() => this.#settleWaiters((settle) => settle.reject(error)));',
+    breaks: 'that a question is refused says nothing of what it asks about',
+    protocol: 'register',
+  },
+  {
+    name: 'register-begun-after-its-last-moment',
+    file: 'packages/core/src/consensus/register/proposer/request-deduplicator.ts',
+    find: 'if (until <= now)',
+    replace: 'if (false)',
+    also: {
+      file: 'packages/core/src/consensus/register/proposer/remote-request-handler.ts',
+      find: 'const { until: deadline = now + patience } = request;',
+      replace: 'const deadline = now + patience;',
+    },
+    breaks: 'a proposer begins no change whose caller has given up',
+    protocol: 'register',
+  },
+  {
+    name: 'batch-shares-its-fate',
+    file: 'packages/core/src/consensus/calls/batched-calls.ts',
+    find: 'return this.#requeue(batch);',
+    replace: 'return this.ended(batch.first, new Array(batch.size).fill(TOO_LATE));',
+    breaks: 'who gives up ends no other call that travels with his',
+    protocol: 'epaxos',
+  },
+  {
+    name: 'epaxos-sequential-read-of-what-is-here',
+    file: 'packages/epaxos/src/leader/leader.ts',
+    find: 'if (this.#isMember && !this.#callersAheadTracker.isAhead)',
+    replace: 'if (this.#isMember)',
+    breaks: 'a sequential read sees what callers of this node were told, also where others lead its commands',
+    protocol: 'epaxos',
+  },
+  {
+    name: 'epaxos-held-up-by-one-who-hears-nobody',
+    file: 'packages/epaxos/src/acceptor/acceptor.ts',
+    find: 'if (ballot > promised && leader.node !== this.context.self.node)',
+    replace:
+      'this.#recoveryTimers.restart(instance, this.context.now());\n        if (ballot > promised && leader.node !== this.context.self.node)',
+    breaks: 'that somebody asks once more is no news, so others go on without him',
+    protocol: 'epaxos',
+  },
+  {
+    name: 'speculative-held-up-by-one-who-hears-nobody',
+    file: 'packages/speculative-paxos/src/acceptor/view-change.ts',
+    find: "this.effects.send(candidate, { kind: 'reported', view, ...this.log.reportFrom(first) });",
+    replace: "this.resetElectionTimer();\n        this.effects.send(candidate, { kind: 'reported', view, ...this.log.reportFrom(first) });",
+    breaks: 'that somebody asks once more gives him no more time: he may hear no answers',
+    protocol: 'speculative-paxos',
+  },
+  {
+    name: 'speculative-time-of-one-clock',
+    file: 'packages/speculative-paxos/src/proposer/median-clock.ts',
+    find: 'return Math.floor(lowerMedian(clocks))',
+    replace: 'return this.context.wallClock()',
+    breaks: 'commands get the lower median of the clocks of the members',
+    protocol: 'speculative-paxos',
+  },
+  {
+    name: 'format-switches-by-itself',
+    file: 'packages/core/src/consensus/multi-paxos/leader/phase-2/leader-first-entry.ts',
+    find: 'if (end === 0 && this.#format < options.format)',
+    replace: 'if (this.#format < options.format)',
+    breaks: 'a log keeps its format until somebody asks for another',
+    protocol: 'multi-paxos-upgraded',
+  },
+  {
+    name: 'outage-forgotten',
+    file: 'packages/core/src/consensus/multi-paxos/time/log-time-estimator.ts',
+    find: 'this.context.wallClock() + (this.state.ahead ?? 0)',
+    replace: '0',
+    breaks: 'log time goes on while nodes are down',
+  },
+  {
+    name: 'fast-vote-after-the-last-moment',
+    file: 'packages/fast-paxos/src/log/acceptor.ts',
+    find: "if (role === 'proposer' && entries.some(({ until }) => until !== undefined && until < this.voting.logTime))",
+    replace: 'if (false)',
+    breaks: 'an acceptor votes for nothing that comes after its last moment, also while nobody leads',
+    protocol: 'fast-paxos',
+  },
+];

@@ -1,0 +1,49 @@
+import { type Choice, Cluster, type Counters, evenly, groupOf as groupFor, ONE_WAY, quantile } from '@synod/playground/regions';
+
+const CHOICES = {
+  multiPaxos: { protocol: 'multiPaxos' },
+  fastPaxos: { protocol: 'fastPaxos' },
+  epaxos: { protocol: 'epaxos' },
+  speculativePaxos: { protocol: 'speculativePaxos' },
+  'speculativePaxos (broker)': { protocol: 'speculativePaxos' },
+} as const satisfies Readonly<Record<string, Choice>>;
+export type Compared = keyof typeof CHOICES;
+export const groupOf = (protocol: Compared): Counters => groupFor(CHOICES[protocol]);
+export const COMPARED = Object.keys(CHOICES) as Compared[];
+
+/** What a protocol costs on a quiet network. */
+export interface Costs {
+  /** Message delays that a command takes, the median: at the node that leads, or serves best, and at the others. */
+  readonly best: number;
+  readonly others: number;
+  /** The same at the others while all nodes write the same key at the same time. */
+  readonly contended: number;
+  /** For each command of a lone caller who does not sit at the leader, of all nodes together. */
+  readonly frames: number;
+  readonly syncs: number;
+  /** ms for which callers of the others wait at most when the machine of any one node dies. */
+  readonly outage: number;
+}
+
+const delays = (waits: readonly number[]): number => quantile(waits, 0.5) / ONE_WAY;
+
+export const costsOf = (protocol: Compared, size: number): Costs => {
+  const nodes = ['a', 'b', 'c', 'd', 'e', 'f', 'g'].slice(0, size);
+  const start = (): Cluster => new Cluster(evenly(nodes, protocol === 'speculativePaxos (broker)'), CHOICES[protocol]);
+  const cluster = start();
+  const own = (node: string): string => node;
+  const alone = nodes.map((node) => ({ node, delays: delays(cluster.ask([node], own).get(node) ?? []) }));
+  const [first, ...rest] = alone.toSorted((one, other) => one.delays - other.delays) as [(typeof alone)[0], ...typeof alone];
+  const cost = cluster.costAt(rest[0]?.node as string);
+  const contended = cluster.ask(nodes, () => 'everybody');
+  return {
+    best: first.delays,
+    others: quantile(
+      rest.map((each) => each.delays),
+      0.5,
+    ),
+    contended: delays(rest.flatMap(({ node }) => contended.get(node) ?? [])),
+    ...cost,
+    outage: Math.max(...nodes.flatMap((node) => [...start().measureOutage(node, own).values()])),
+  };
+};

@@ -1,0 +1,158 @@
+import {
+  group,
+  multiPaxos,
+  RefusedError,
+  type SubmitOptions,
+  type SynodError,
+  stateMachine,
+  type Topology,
+  UnknownOutcomeError,
+} from '@synod/core';
+import { type ApplyEvent, versionOf } from '@synod/core/consensus';
+import {
+  ChangingPrograms,
+  type Coverage,
+  eventCoverage,
+  type ListClient,
+  listWorkload,
+  type NodeParts,
+  type Subject,
+  type Workload,
+  type World,
+} from '@synod/core/simulation';
+import { legacyText } from '@synod/core/text';
+import { catchError, map, type Observable } from 'rxjs';
+import { NoPlaceError, RuledList } from '../versioned-list.js';
+import { small } from './common.js';
+import { listOn } from './lists.js';
+
+/** One of so many commands makes the rules of a version throw: another one in each. */
+const ONE_OF = 16;
+
+const throwsIn =
+  (version: number) =>
+  (op: string): boolean =>
+    [...op].reduce((sum, letter) => sum + letter.charCodeAt(0), 0) % ONE_OF === version;
+
+const commandThrew: Coverage = {
+  name: 'command threw',
+  watch: (seen) => ({
+    answered: ({ reason }) => {
+      if (reason !== undefined && legacyText.isCommandThrew(reason)) seen();
+    },
+  }),
+};
+
+/** The answer of rules that were repaired: they refuse a command at which they threw before. */
+const REFUSED = -1;
+
+/** Ends a refused command as an error that promises the same as the rules: nothing happened. */
+const refusing = (answer$: Observable<unknown>): Observable<unknown> =>
+  answer$.pipe(
+    map((place) => {
+      if (place === REFUSED) throw new RefusedError('REFUSED', 'the rules refuse it');
+      return place;
+    }),
+    catchError((error) => {
+      if (error instanceof UnknownOutcomeError) {
+        const retry$ = error.retry$.bind(error);
+        Object.defineProperty(error, 'retry$', { value: (options?: SubmitOptions) => refusing(retry$(options)) });
+      }
+      throw error;
+    }),
+  );
+
+/**
+ * Programs with such rules. If a node stops because it throws at a command that another one has executed, the rules are repaired for that command
+ * before the node starts again.
+ */
+class Programs {
+  readonly #repaired = new Set<string>();
+
+  list({ life, recorder }: NodeParts, version: number): RuledList {
+    // The first lives belong to another history.
+    if (life === 1) this.#repaired.clear();
+    const repaired = new Set(this.#repaired);
+    return new RuledList(recorder, version, { throwsAt: throwsIn(version), refuses: (op) => repaired.has(op), refusal: REFUSED });
+  }
+
+  readonly workload: Workload<ListClient> = {
+    ...listWorkload(),
+    ask: (...asked) => refusing(listWorkload().ask(...asked)),
+  };
+
+  readonly mayFail = (error: Error): boolean => {
+    if (error.cause instanceof NoPlaceError) this.#repaired.add(error.cause.op);
+    // A node with repaired rules may be the first to execute such a command.
+    return error.cause instanceof NoPlaceError || (error as Partial<SynodError>).code === 'EXECUTED_ALONE';
+  };
+}
+
+const OPERATOR_INTERVAL_MS = 1000;
+
+/**
+ * Acts as docs/operate.md instructs: if nodes died before they recorded a throw, they quarantine the command, and the operator skips it. A
+ * quarantine for any other reason is left alone, so it still counts as a lack of progress.
+ */
+const skipThrowingCommands = (world: World): undefined => {
+  const check = (): void => {
+    for (const id of world.up) {
+      const { node, running, paused } = world.host(id);
+      const quarantined = running && !paused ? node?.status().groups.list?.quarantined : undefined;
+      if (quarantined?.threw === undefined) continue;
+      // A refused skip is tried again at the next check.
+      node?.skip({ group: 'list', slot: quarantined.slot }).catch(() => {});
+    }
+    world.scheduler.schedule(check, OPERATOR_INTERVAL_MS);
+  };
+  world.scheduler.schedule(check, OPERATOR_INTERVAL_MS);
+};
+
+const throwing = (placed: Topology, programs: Programs): Subject<ListClient> => {
+  const subject = listOn(placed);
+  return {
+    ...subject,
+    group: (life) =>
+      group(
+        'list',
+        multiPaxos(small(placed)),
+        stateMachine(() => programs.list(life, 1)),
+      ),
+    workload: programs.workload,
+    mayFail: programs.mayFail,
+    operate: skipThrowingCommands,
+    coverage: [...(subject.coverage ?? []), commandThrew],
+  };
+};
+
+/** The list, with rules that throw at some commands. */
+export const throwingListOn = (placed: Topology): Subject<ListClient> => throwing(placed, new Programs());
+
+/** The same, while nodes get a program that has the next version of the rules, and some of them go back. */
+export const versionedListOn = (placed: Topology): Subject<ListClient> => {
+  const programs = new Programs();
+  const changing = new ChangingPrograms();
+  const subject = throwing(placed, programs);
+  return {
+    ...subject,
+    group: (life) => {
+      const first = stateMachine(() => programs.list(life, 1));
+      const next = () =>
+        stateMachine(() => programs.list(life, 2), {
+          version: 2,
+          before: first,
+          migrate: (before, now: RuledList) => now.goOnFrom(before),
+        });
+      return group('list', multiPaxos(small(placed)), changing.runsNext(life) ? next() : first);
+    },
+    coverage: [
+      ...(subject.coverage ?? []),
+      eventCoverage<ApplyEvent>('next version in force', 'apply', ({ entry, late }) => !late && versionOf(entry) === 2),
+    ],
+    programs: changing,
+    operate: (world) => {
+      skipThrowingCommands(world);
+      return changing.operate(world);
+    },
+  };
+};
