@@ -50,14 +50,14 @@ test('commands whose order matters, though their keys have nothing in common, ar
   expect(await tried(both, ...payments)).toBe('x has 0');
   const forgetful: Keys<Transfer, string> = { command: ({ from }) => from, query: () => EVERY_KEY };
   expect(await tried(forgetful, ...payments)).toContain(
-    'the keys say that {"from":"bank","to":"x"} and {"from":"x","to":"y"} do not touch each other, and yet it matters which comes first: {"from":"x","to":"y"} answers true, or false',
+    'according to the keys, {"from":"bank","to":"x"} and {"from":"x","to":"y"} do not interfere, but their order matters: {"from":"x","to":"y"} answers true, or false',
   );
 });
 
-test('a command that changes what a query reads, though the keys say that it does not, is named with it', async () => {
+test('a command that changes what a query reads, though according to the keys, it does not, is named with it', async () => {
   const payer = { command: ({ from }: Transfer) => from, query };
   expect(await tried(payer, ...payments)).toContain(
-    'the command {"from":"bank","to":"x"} touches nothing which the query "x" reads, and it changes the answer from 0 to 1',
+    'the command {"from":"bank","to":"x"} writes nothing that the query "x" reads, but it changes the answer from 0 to 1',
   );
 });
 

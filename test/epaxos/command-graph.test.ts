@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type Command, NO_OP } from '../../packages/epaxos/src/command.js';
-import { emptyPrefixes, extendTo, type Prefixes } from '../../packages/epaxos/src/instances.js';
+import { emptyPrefixes, extendTo, type Prefixes } from '../../packages/epaxos/src/instance-numbering.js';
 import { CommandGraph } from '../../packages/epaxos/src/learner/command-graph.js';
 
 const MEMBERS = 3;
@@ -72,7 +72,7 @@ test('a state that is taken over has what it says, and what was decided besides 
   expect(executedOf([decision(3, 1, 0, 0), decision(5, 0, 0, 1)], graph)).toEqual([]);
   graph.restore([1, 0, 0], [5]);
   const executed: number[] = [];
-  graph.goOn((instance) => executed.push(instance));
+  graph.resume((instance) => executed.push(instance));
   expect(executed).toEqual([3]);
   expect(graph.executed).toEqual([2, 0, 0]);
   expect(graph.beyond).toEqual([5]);
@@ -122,7 +122,7 @@ test('and who takes over the state of another on the way executes the rest in th
       executedOf(known, own);
       const executed = [...executedOf(some(), other)];
       own.restore(other.executed, other.beyond);
-      own.goOn(
+      own.resume(
         (instance) => executed.push(instance),
         known.map(({ instance, dependencies }) => [instance, { command, dependencies }]),
       );

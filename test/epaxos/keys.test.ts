@@ -1,6 +1,6 @@
 import { EVERY_KEY } from '@synod/epaxos';
 import { expect, test } from 'vitest';
-import { classesOf, union, WILDCARD_CLASS } from '../../packages/epaxos/src/keys.js';
+import { classesOf, union, WILDCARD_CLASS } from '../../packages/epaxos/src/conflict-keys.js';
 
 const named = (count: number): readonly string[] => Array.from({ length: count }, (_, i) => `key ${i}`);
 

@@ -1,6 +1,6 @@
 import { CommandExecutor, codecsOf } from '@synod/core/consensus';
 import { expect, test } from 'vitest';
-import type { Prefixes } from '../../packages/epaxos/src/instances.js';
+import type { Prefixes } from '../../packages/epaxos/src/instance-numbering.js';
 import { CommandGraph } from '../../packages/epaxos/src/learner/command-graph.js';
 import { snapshotOf } from '../../packages/epaxos/src/learner/snapshot.js';
 import { utf8 } from '../core/synod/scripted-roles.js';
@@ -37,7 +37,7 @@ test('while a state is on its way the node says that it is catching up, unless t
   const lacks = (): unknown => s.gauges('A', 'learner').catchingUp;
   expect(lacks()).toBeUndefined();
   s.say('A', 'learner', { kind: 'part', snapshot: 1, part: 0, bytes: new Uint8Array(2e6), ends: 'piece' });
-  expect(lacks()).toBe('it fetches the state of another node, and has 2 MB of it');
+  expect(lacks()).toBe('it is fetching the state of another node, and has 2 MB of it');
   s.now += 60_000;
   expect(lacks()).toBeUndefined();
 });

@@ -1,7 +1,7 @@
 import { ConfigurationError } from '@synod/core';
 import type { RecoveredGroupData } from '@synod/core/consensus';
 import { expect, test } from 'vitest';
-import { StateSalvage } from '../../packages/epaxos/src/salvage.js';
+import { StateSalvage } from '../../packages/epaxos/src/offline-state-recovery.js';
 import { utf8 } from '../core/synod/scripted-roles.js';
 import { Schedule } from './schedule.js';
 

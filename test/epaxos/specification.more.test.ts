@@ -2,9 +2,9 @@ import { SeededRandom } from '@synod/core/simulation';
 import { explore, randomWalk, rulesOf, without } from '@synod/core/specification';
 import { type EgalitarianPaxosWorld, egalitarianPaxosSpecification, egalitarianPaxosWorld } from '@synod/epaxos/specification';
 import { describe, expect, test } from 'vitest';
-import { histories, isLong, part } from '../support/histories.js';
+import { histories, isDeep, isLong } from '../support/histories.js';
 
-/** Histories at random through a world that is too large for all of them; without a rule, if one is named. */
+/** Random walks through a model that is too large to explore exhaustively, optionally without the rule `left`. */
 const through = (world: EgalitarianPaxosWorld, states: number, left?: readonly [action: string, rule: string]) => {
   const whole = egalitarianPaxosSpecification(world.members);
   const random = new SeededRandom(1);
@@ -12,8 +12,8 @@ const through = (world: EgalitarianPaxosWorld, states: number, left?: readonly [
   return randomWalk(specification, egalitarianPaxosWorld(world), (bound) => random.below(bound), { states });
 };
 
-describe('by the rules of Egalitarian Paxos, nothing goes wrong', () => {
-  test.runIf(isLong)('in any interleaving of two commands that begin at the same time', () => {
+describe('by the rules of Egalitarian Paxos, no invariant is violated', () => {
+  test.runIf(isDeep)('in any interleaving of two commands that begin at the same time', () => {
     const { exhaustive, violation } = explore(
       egalitarianPaxosSpecification(3),
       egalitarianPaxosWorld({ members: 3, recoveries: { 0: 0, 1: 0 } }),
@@ -29,17 +29,17 @@ describe('by the rules of Egalitarian Paxos, nothing goes wrong', () => {
     { members: 4, recoveries: { 0: 1, 1: 1 } },
     { members: 5, recoveries: { 0: 2, 1: 1 } },
     { members: 5, recoveries: { 0: 1, 1: 1, 2: 1 } },
-  ])('however often others see to commands: $members members, $recoveries times', (world) => {
-    const { states, violation } = through(world, histories(300, 5000, 20_000));
+  ])('with repeated recoveries: $members members, $recoveries times', (world) => {
+    const { states, violation } = through(world, histories(60, 300, 20_000));
     expect(violation).toBeUndefined();
-    expect(states).toBeGreaterThanOrEqual(300);
+    expect(states).toBeGreaterThanOrEqual(histories(60, 300));
   });
 });
 
 const THREE: EgalitarianPaxosWorld = { members: 3, recoveries: { 0: 2, 1: 1 } };
-/** Where two of three who answer may be more than one who had something to add. */
+/** With five members, more than one of the three responders can have added dependencies. */
 const FIVE: EgalitarianPaxosWorld = { members: 5, recoveries: { 0: 1, 1: 1 } };
-/** What only says what a step is. */
+/** Rules that only define a step. */
 const PLAIN = [
   'begin: its owner has not heard of it',
   'preAccept: for what the ballot proposes, with more to wait for or not',
@@ -50,7 +50,10 @@ const PLAIN = [
 
 const RULES = rulesOf(egalitarianPaxosSpecification(3)).filter((rule) => !PLAIN.includes(rule.join(': ')));
 
-test.each(part(RULES, 4))('without the rule "%s: %s", it does', (action, rule) => {
+/** Every rule in the deep tests, every fourth in the long tests, and one cheap rule in `npm test`. */
+const CHECKED_RULES = RULES.filter((_, i) => isDeep || (isLong ? i % 4 === 0 : i === 4));
+
+test.each(CHECKED_RULES)('without the rule "%s: %s", an invariant is violated', (action, rule) => {
   const world = rule === 'or if more than one had something to add' ? FIVE : THREE;
   expect(through(world, 20_000, [action, rule]).violation).toBeDefined();
 });

@@ -1,7 +1,7 @@
 import { group, state } from '@synod/core';
 import { EVERY_KEY, epaxos } from '@synod/epaxos';
 import { expect, test } from 'vitest';
-import { classesOf, type Keys, touchedBy } from '../../packages/epaxos/src/keys.js';
+import { classesOf, type Keys, touchedBy } from '../../packages/epaxos/src/conflict-keys.js';
 
 const counter = state({ initial: { total: 0 }, apply: (value, add: number) => (value.total += add), query: ({ total }) => total });
 

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { ConflictIndex } from '../../packages/epaxos/src/acceptor/conflict-index.js';
 import { InstanceTable } from '../../packages/epaxos/src/acceptor/instance-table.js';
 import { NO_OP } from '../../packages/epaxos/src/command.js';
-import { WILDCARD_CLASS } from '../../packages/epaxos/src/keys.js';
+import { WILDCARD_CLASS } from '../../packages/epaxos/src/conflict-keys.js';
 import type { PreAccept, Prepare } from '../../packages/epaxos/src/messages.js';
 import { Schedule } from './schedule.js';
 
@@ -99,8 +99,8 @@ test('a no-op waits for nothing, and nothing waits for it', () => {
   const all = { ...NO_OP, type: 'command', classes: [WILDCARD_CLASS] } as const;
   const interference = new ConflictIndex(2);
   interference.add(0, NO_OP, [0, 0]);
-  expect(interference.before(all)).toEqual([0, 0]);
+  expect(interference.dependenciesOf(all)).toEqual([0, 0]);
   interference.add(1, all, [0, 0]);
-  expect(interference.before(NO_OP)).toEqual([0, 0]);
-  expect(interference.before(all)).toEqual([0, 1]);
+  expect(interference.dependenciesOf(NO_OP)).toEqual([0, 0]);
+  expect(interference.dependenciesOf(all)).toEqual([0, 1]);
 });

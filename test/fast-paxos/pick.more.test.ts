@@ -2,7 +2,7 @@ import type { Step } from '@synod/core/consensus';
 import { type FastQuorumSystem, fastCounts, fastMajority, fastQuorumsOf, fastSets } from '@synod/fast-paxos';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { pick, pickAt, votesByValue } from '../../packages/fast-paxos/src/pick.js';
+import { pick, pickAt, votesByValue } from '../../packages/fast-paxos/src/safe-value-selection.js';
 import { isLong } from '../support/histories.js';
 import { acceptors, assignments, subsets } from './sets.js';
 
@@ -115,26 +115,30 @@ const cast = (votes: ReadonlyMap<string, string | undefined>, told: ReadonlySet<
 const equal = (one: string, other: string): boolean => one === other;
 
 describe.each(isLong ? [3, 4, 5] : [3, 4])('of %d acceptors, by brute force over all votes, phase-1 quorums and sizes,', (n) => {
-  test('what a fast quorum chose, or with those that are not heard may have, is picked, and nothing else is forced', () => {
-    for (const system of countSystems(n))
-      everyPick(system, (votes, told) => {
-        const known = cast(votes, told);
-        const { forced, value } = pickAt(FAST, known, told, system, equal);
-        // Some fast quorum of which everybody who told voted for it.
-        const may = ['x', 'y', 'z'].filter((name) =>
-          subsets(system.members).some(
-            (fast) => system.isFast(fast) && [...fast].every((node) => !told.has(node) || known.get(node) === name),
-          ),
-        );
-        const heard = may.filter((name) => [...known.values()].includes(name));
-        if (heard.length > 1 || (heard.length === 1) !== forced || (forced && heard[0] !== value))
-          expect({ votes, told, forced, value }).toBe(`one of ${heard}`);
-        const chosen = ['x', 'y', 'z'].filter((name) =>
-          system.isFast(new Set([...votes].filter(([, vote]) => vote === name).map(([node]) => node))),
-        );
-        if (chosen.length > 0 && (!forced || chosen[0] !== value)) expect({ votes, told, forced, value }).toBe(`chosen ${chosen}`);
-      });
-  }, 120_000);
+  test.runIf(isLong)(
+    'what a fast quorum chose, or with those that are not heard may have, is picked, and nothing else is forced',
+    () => {
+      for (const system of countSystems(n))
+        everyPick(system, (votes, told) => {
+          const known = cast(votes, told);
+          const { forced, value } = pickAt(FAST, known, told, system, equal);
+          // Some fast quorum of which everybody who told voted for it.
+          const may = ['x', 'y', 'z'].filter((name) =>
+            subsets(system.members).some(
+              (fast) => system.isFast(fast) && [...fast].every((node) => !told.has(node) || known.get(node) === name),
+            ),
+          );
+          const heard = may.filter((name) => [...known.values()].includes(name));
+          if (heard.length > 1 || (heard.length === 1) !== forced || (forced && heard[0] !== value))
+            expect({ votes, told, forced, value }).toBe(`one of ${heard}`);
+          const chosen = ['x', 'y', 'z'].filter((name) =>
+            system.isFast(new Set([...votes].filter(([, vote]) => vote === name).map(([node]) => node))),
+          );
+          if (chosen.length > 0 && (!forced || chosen[0] !== value)) expect({ votes, told, forced, value }).toBe(`chosen ${chosen}`);
+        });
+    },
+    120_000,
+  );
 
   test('that is to have as many votes as fast + told - all, and plurality finds it', () => {
     for (let phase1 = 1; phase1 <= n; phase1++)

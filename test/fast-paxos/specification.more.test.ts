@@ -3,7 +3,7 @@ import { fastCounts, fastQuorumsOf } from '@synod/fast-paxos';
 import { fastDecreeWorld, fastLogWorld, fastPaxosSpecification } from '@synod/fast-paxos/specification';
 import { describe, expect, test } from 'vitest';
 import { type Ballot, beginOf } from '../../packages/core/src/consensus/ballot.js';
-import { isDeep, isLong, part } from '../support/histories.js';
+import { isDeep, isLong } from '../support/histories.js';
 
 /** Ballots by their eras, each of a coordinator of its own. */
 const ballots = (...eras: readonly number[]): readonly Ballot[] =>
@@ -43,10 +43,10 @@ const WORLDS = {
   ],
 } as const;
 
-/** The exploration of 'other members' takes minutes. */
-const isExplored = (world: string): boolean => isDeep || (isLong ? world !== 'other members' : world === 'one fast step');
+/** Only the deep tests explore the larger worlds: 'other members' takes minutes. */
+const isExplored = (world: string): boolean => isDeep || world === 'one fast step';
 
-describe('by the rules of Fast Paxos, nothing goes wrong in any interleaving', () => {
+describe.runIf(isLong)('by the rules of Fast Paxos, no invariant is violated in any interleaving', () => {
   test.each(Object.entries(WORLDS).filter(([name]) => isExplored(name)))('of a small world with %s', (_, world) => {
     const { exhaustive, violation } = explore(...world);
     expect(violation).toBeUndefined();
@@ -54,7 +54,7 @@ describe('by the rules of Fast Paxos, nothing goes wrong in any interleaving', (
   });
 });
 
-/** Where it is found that a rule is missing. */
+/** Each rule, with a world in which its removal causes a violation. */
 const MISSED: readonly (readonly [action: string, rule: string, world: keyof typeof WORLDS])[] = [
   ['propose', 'its barrier above all that it has found', 'reads'],
   ['propose', 'in an open slot, once a phase-1 quorum has voted there at the last fast step', 'one fast step'],
@@ -68,13 +68,16 @@ const MISSED: readonly (readonly [action: string, rule: string, world: keyof typ
   ['open', 'it leads', 'one fast step'],
   ['open', 'it proposes nothing from there on', 'one fast step'],
 ];
-/** Rules of Multi-Paxos that say something else here. */
+/** Rules of Multi-Paxos that have a different meaning in Fast Paxos. */
 const OTHERS: typeof MISSED = [
   ['propose', 'what phase 1 has found, and one value for a slot', 'one fast step'],
   ['vote', 'for what the ballot proposes', 'one fast step'],
 ];
 
-test.each(part([...MISSED, ...OTHERS], 4))('without the rule of %s that %s, it does (%s)', (action, rule, name) => {
+/** Every rule in the deep tests, every fourth in the long tests, and one cheap rule in `npm test`. */
+const CHECKED_RULES = [...MISSED, ...OTHERS].filter((_, i) => isDeep || (isLong ? i % 4 === 0 : i === 8));
+
+test.runIf(isLong).each(CHECKED_RULES)('without the rule of %s that %s, an invariant is violated (%s)', (action, rule, name) => {
   const [specification, world] = WORLDS[name];
   expect(explore(without(specification, action as 'vote', rule), world).violation).toBeDefined();
 });

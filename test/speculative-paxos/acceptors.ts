@@ -1,12 +1,12 @@
 import { silentLogger } from '@synod/core';
 import { admitted, type Effect, Effects, type Message, type TraceEvent } from '@synod/core/consensus';
 import { Acceptor } from '../../packages/speculative-paxos/src/acceptor/acceptor.js';
-import { EMPTY_LOG_HASH, hashesFrom } from '../../packages/speculative-paxos/src/acceptor/history.js';
-import { Log } from '../../packages/speculative-paxos/src/acceptor/log.js';
+import { EMPTY_LOG_HASH, hashesFrom } from '../../packages/speculative-paxos/src/acceptor/hash-chained-log.js';
+import { Log } from '../../packages/speculative-paxos/src/acceptor/speculative-log.js';
 import type { Command } from '../../packages/speculative-paxos/src/command.js';
 import type { AcceptorMessage } from '../../packages/speculative-paxos/src/messages.js';
 import { type SpeculativePaxosSettings, withDefaults } from '../../packages/speculative-paxos/src/options.js';
-import { placementOf } from '../../packages/speculative-paxos/src/placement.js';
+import { placementOf } from '../../packages/speculative-paxos/src/quorums-and-leader-rotation.js';
 import { ScriptedRoles, utf8 } from '../core/synod/scripted-roles.js';
 
 const codec = { encode: (value: unknown) => utf8.encode(String(value)), decode: utf8.decode };

@@ -1,7 +1,7 @@
 import { colocated, RefusedError, type Topology } from '@synod/core';
 import { type SpeculativePaxosSettings, speculativePaxos } from '@synod/speculative-paxos';
 import { expect, test } from 'vitest';
-import { tellsCallers } from '../support/tells-callers.js';
+import { tellsCallers } from '../support/call-outcome-suite.js';
 import { ONE_WAY, TotalsCluster, totals } from '../support/totals-cluster.js';
 
 const THREE = colocated(['a', 'b', 'c']);

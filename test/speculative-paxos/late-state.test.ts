@@ -1,8 +1,8 @@
 import type { Effect } from '@synod/core/consensus';
 import { describe, expect, test } from 'vitest';
 import { recoverState } from '../../packages/speculative-paxos/src/acceptor/acceptor-log.js';
-import type { Log } from '../../packages/speculative-paxos/src/acceptor/log.js';
 import { SnapshotRollback } from '../../packages/speculative-paxos/src/acceptor/snapshot-rollback.js';
+import type { Log } from '../../packages/speculative-paxos/src/acceptor/speculative-log.js';
 import { UndoRollback } from '../../packages/speculative-paxos/src/acceptor/undo-rollback.js';
 import { logOf, stateAfter } from './acceptors.js';
 
@@ -68,5 +68,5 @@ test('an acceptor does not begin on what none has written', () => {
 
 test.each([SnapshotRollback, UndoRollback])('a state machine goes back behind nothing that is chosen: the node stops (%o)', (Way) => {
   const way = new Way({ length: 2 } as never);
-  expect(() => way.back(1, logOf('xy').history)).toThrow('cannot be rolled back to slot 1');
+  expect(() => way.rollBack(1, logOf('xy').history)).toThrow('cannot be rolled back to slot 1');
 });

@@ -1,9 +1,9 @@
 import type { TraceEvent } from '@synod/core/consensus';
 import { describe, expect, test } from 'vitest';
-import { EMPTY_LOG_HASH } from '../../packages/speculative-paxos/src/acceptor/history.js';
-import type { Order } from '../../packages/speculative-paxos/src/acceptor/pick.js';
+import { EMPTY_LOG_HASH } from '../../packages/speculative-paxos/src/acceptor/hash-chained-log.js';
+import type { Order } from '../../packages/speculative-paxos/src/acceptor/log-merge.js';
 import { ProgressTracker } from '../../packages/speculative-paxos/src/acceptor/progress-tracker.js';
-import { placementOf } from '../../packages/speculative-paxos/src/placement.js';
+import { placementOf } from '../../packages/speculative-paxos/src/quorums-and-leader-rotation.js';
 import { Acceptors, commandsOf, hashOf, logOf } from './acceptors.js';
 
 describe('a leader', () => {
@@ -30,25 +30,25 @@ describe('a leader', () => {
 
   test('takes for chosen what a majority has of that with which the view began, though the network orders what follows', () => {
     const leadership = leads('ABC', 1);
-    leadership.heard('B', 2, hashOf('xy'), 0);
-    leadership.heard('C', 2, hashOf('xz'), 0);
+    leadership.recordReply('B', 2, hashOf('xy'), 0);
+    leadership.recordReply('C', 2, hashOf('xz'), 0);
     expect(leadership.chosen).toBe(1);
   });
 
   test('sends commands again to who lacks them: not to who has them, or has executed others', () => {
     const leadership = leads('ABCDE', 0);
-    const heard = (node: string, log: string): void => leadership.heard(node, log.length, hashOf(log), 0);
+    const heard = (node: string, log: string): void => leadership.recordReply(node, log.length, hashOf(log), 0);
     heard('B', 'x');
     heard('C', 'xy');
     heard('D', 'x');
     heard('D', 'xz');
-    expect([[...leadership.behind()], [...leadership.behind()]]).toEqual([[], ['B']]);
+    expect([[...leadership.laggingNodes()], [...leadership.laggingNodes()]]).toEqual([[], ['B']]);
   });
 
   test('does not take a late answer, of slots that it knows no more, for one of another log', () => {
     const leadership = leads('ABCDE', 0);
-    leadership.heard('B', 7, hashOf('x'), 0);
-    expect(leadership.heardOf).toBe(1);
+    leadership.recordReply('B', 7, hashOf('x'), 0);
+    expect(leadership.respondentCount).toBe(1);
   });
 
   test('leaves the lead to others if it has lost its data', () => {

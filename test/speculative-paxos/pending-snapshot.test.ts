@@ -2,7 +2,7 @@ import { silentLogger } from '@synod/core';
 import { codecsOf, type Effect, Effects } from '@synod/core/consensus';
 import { expect, test } from 'vitest';
 import { valueMachine } from '../../packages/core/src/replication/values/value-machine.js';
-import { Log } from '../../packages/speculative-paxos/src/acceptor/log.js';
+import { Log } from '../../packages/speculative-paxos/src/acceptor/speculative-log.js';
 import { UPGRADE } from '../../packages/speculative-paxos/src/command.js';
 import { withDefaults } from '../../packages/speculative-paxos/src/options.js';
 import { commandsOf } from './acceptors.js';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { EMPTY_LOG_HASH, hashesFrom } from '../../packages/speculative-paxos/src/acceptor/history.js';
-import { pick, type Report } from '../../packages/speculative-paxos/src/acceptor/pick.js';
+import { EMPTY_LOG_HASH, hashesFrom } from '../../packages/speculative-paxos/src/acceptor/hash-chained-log.js';
+import { pick, type Report } from '../../packages/speculative-paxos/src/acceptor/log-merge.js';
 import type { Command } from '../../packages/speculative-paxos/src/command.js';
 
 const commandOf = (name: string): Command => ({

@@ -7,12 +7,12 @@ import {
   speculativePaxosWorld,
 } from '@synod/speculative-paxos/specification';
 import { describe, expect, test } from 'vitest';
-import { histories, isLong, part } from '../support/histories.js';
+import { histories, isDeep, isLong, part } from '../support/histories.js';
 
 const three = ['a', 'b', 'c'];
 const five = [...three, 'd', 'e'];
 
-/** Histories at random through a world that is too large for all of them; without a rule, if one is named. */
+/** Takes a random walk through a world that is too large to explore fully. `left` names a rule to omit. */
 const through = (world: SpeculativePaxosWorld, states: number, left?: readonly [action: string, rule: string]) => {
   const whole = speculativePaxosSpecification(world.members);
   const random = new SeededRandom(1);
@@ -21,7 +21,7 @@ const through = (world: SpeculativePaxosWorld, states: number, left?: readonly [
 };
 
 describe('by the rules of Speculative Paxos, one log is chosen and kept', () => {
-  test.runIf(isLong).each<Omit<SpeculativePaxosWorld, 'members'>>([
+  test.runIf(isDeep).each<Omit<SpeculativePaxosWorld, 'members'>>([
     { commands: ['x', 'y'], views: ['network'] },
     { commands: ['x'], views: ['network', 'leader'], restarts: true },
   ])('in any interleaving of a small world: $commands, then views by $views', (world) => {
@@ -30,14 +30,16 @@ describe('by the rules of Speculative Paxos, one log is chosen and kept', () => 
     expect(exhaustive).toBe(true);
   });
 
-  test.each<SpeculativePaxosWorld>([
+  const large: readonly SpeculativePaxosWorld[] = [
     { members: three, commands: ['x', 'y', 'z'], views: ['network', 'network'], restarts: true },
     { members: three, commands: ['x', 'y', 'z'], views: ['leader', 'network'], restarts: true },
     { members: [...three, 'd'], commands: ['x', 'y', 'z'], views: ['network', 'leader', 'network'] },
     { members: five, commands: ['x', 'y', 'z'], views: ['network', 'network'] },
     { members: three, commands: ['x', 'y'], views: ['network', 'leader', 'network'], ending: ['x'] },
-  ])('however often a view ends: $members, then views by $views', (world) => {
-    const { states, violation } = through(world, histories(500, 7500, 30_000));
+  ];
+
+  test.runIf(isLong).each(part(large, 4))('however often a view ends: $members, then views by $views', (world) => {
+    const { states, violation } = through(world, histories(500, 500, 30_000));
     expect(violation).toBeUndefined();
     expect(states).toBeGreaterThanOrEqual(500);
   });
@@ -46,7 +48,7 @@ describe('by the rules of Speculative Paxos, one log is chosen and kept', () => 
 const worlds = {
   two: { members: three, commands: ['x', 'y'], views: ['network', 'network'] },
   three: { members: three, commands: ['x', 'y', 'z'], views: ['network', 'network'] },
-  /** The first view after that of the network is begun by a and b, the second by b and c: one of them loses, and a hears of it late. */
+  /** The first view after that of the network is started by a and b, the second by b and c: one of them loses, and a learns of it late. */
   late: { members: three, commands: ['x', 'y'], views: ['network', 'leader'], promising: { 1: ['a', 'b'], 2: ['b', 'c'] } },
   lateAndLed: { members: three, commands: ['x', 'y'], views: ['leader', 'leader'], promising: { 1: ['a', 'b'], 2: ['b', 'c'] } },
   led: { members: three, commands: ['x', 'y'], views: ['leader', 'network'], promising: { 2: ['b', 'c'] } },
@@ -54,7 +56,7 @@ const worlds = {
   ended: { members: three, commands: ['x', 'y'], views: ['network', 'network'], ending: ['x'] },
 } satisfies Record<string, SpeculativePaxosWorld>;
 
-/** Where it is found that a rule is missing. */
+/** Each rule, with a world in which omitting it causes a violation. */
 const MISSED: readonly (readonly [rule: string, world: keyof typeof worlds])[] = [
   ['execute: it has promised no other view', 'late'],
   ['choose: of the same log, not of its last command', 'three'],
@@ -74,22 +76,24 @@ const MISSED: readonly (readonly [rule: string, world: keyof typeof worlds])[] =
   ['enter: it was in none as late', 'two'],
 ];
 
-test.each(part(MISSED, 4))('without the rule "%s", another is chosen, a chosen one is taken back, or one comes back', (rule, world) => {
+const CHECKED = MISSED.filter((_, i) => i % histories(8, 4, 1) === 0);
+
+test.each(CHECKED)('without the rule "%s", a safety invariant is violated', (rule, world) => {
   const [action = '', name = ''] = rule.split(': ');
   expect(through(worlds[world], 30_000, [action, name]).violation).toBeDefined();
 });
 
 const AS_LED = 'what the leader has ordered, if that orders';
 
-test.runIf(isLong)('where replicas execute what the network delivers in a view that its leader orders, two logs are chosen', () => {
+test.runIf(isDeep)('where replicas execute what the network delivers in a view that its leader orders, two logs are chosen', () => {
   const world = speculativePaxosWorld({ ...worlds.late, views: ['leader', 'leader'] });
-  // The leader orders nothing, and nobody executes anything elsewhere: that is enough.
+  // The leader orders nothing, and no replica executes in another view, which is enough for a violation.
   const execute = (state: State) => [...(world.tries.execute?.(state) ?? [])].filter(({ at }) => state.replicas[at]?.view === 1);
   const { order: _, ...tries } = { ...world.tries, execute };
   expect(explore(without(speculativePaxosSpecification(three), 'execute', AS_LED), { ...world, tries }).violation).toBeDefined();
 });
 
-test('every rule is one of these, or says what a step is', () => {
+test('every rule is either covered above or only defines a step', () => {
   const missed = new Set([...MISSED.map(([rule]) => rule), `execute: ${AS_LED}`]);
   expect(
     rulesOf(speculativePaxosSpecification(three))

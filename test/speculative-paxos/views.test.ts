@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { EMPTY_LOG_HASH } from '../../packages/speculative-paxos/src/acceptor/history.js';
+import { EMPTY_LOG_HASH } from '../../packages/speculative-paxos/src/acceptor/hash-chained-log.js';
 import { type Command, sizeOf } from '../../packages/speculative-paxos/src/command.js';
 import { Acceptors, commandsOf, hashOf } from './acceptors.js';
 

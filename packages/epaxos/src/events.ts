@@ -1,7 +1,7 @@
 import type { InstanceState } from './acceptor/instance-table.js';
 import type { Command } from './command.js';
-import type { Prefixes } from './instances.js';
-import type { Choice } from './leader/pick.js';
+import type { Prefixes } from './instance-numbering.js';
+import type { Choice } from './leader/recovery-value-picker.js';
 import type { Accept } from './messages.js';
 
 /** The events that EPaxos roles trace, for transcripts and for the invariants. */
@@ -14,7 +14,9 @@ export type EPaxosEvent =
   | { readonly event: 'commit'; readonly instance: number; readonly command: Command; readonly dependencies: Prefixes }
   /** The owner commits an instance on the fast path. */
   | { readonly event: 'fast path'; readonly instance: number }
-  /** A leader starts the accept phase with the dependencies reported by the members at the indexes in `by`. */
+  /**
+   * A leader takes the slow path: it starts the accept phase with the dependencies that the acceptors in `by` (member indexes) reported.
+   */
   | ({ readonly event: 'slow path'; readonly by: readonly number[] } & Omit<Accept, 'kind'>)
   /**
    * A leader that recovers an instance has picked the value to propose. `voted` holds the ballot of each member's last vote, by member
@@ -26,7 +28,7 @@ export type EPaxosEvent =
       readonly ballot: number;
       readonly voted: Readonly<Record<number, number>>;
     } & Choice)
-  /** A leader leads a command that was forwarded by a node that cannot lead it. */
+  /** This node's leader proposes a command on behalf of another node, which forwarded it because it may not vote or is not a member. */
   | { readonly event: 'carry'; readonly command: Command }
   | { readonly event: 'execute'; readonly instance: number; readonly command: Command; readonly circle: number }
   /** A learner has installed another node's snapshot. */

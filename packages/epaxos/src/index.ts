@@ -1,5 +1,5 @@
 /** `@synod/epaxos`: Egalitarian Paxos for Synod. */
-export { EVERY_KEY, type Keys, type TouchedKeys } from './keys.js';
+export { EVERY_KEY, type Keys, type TouchedKeys } from './conflict-keys.js';
 export type { EPaxosOptions, EPaxosSettings } from './options.js';
-export { epaxosPhrases } from './phrases.js';
 export { epaxos } from './protocol.js';
+export { epaxosPhrases } from './transcript-templates.js';

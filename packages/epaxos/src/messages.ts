@@ -14,7 +14,7 @@ import type {
   SupportedFormat,
 } from '@synod/core/consensus';
 import type { Command } from './command.js';
-import type { Prefixes } from './instances.js';
+import type { Prefixes } from './instance-numbering.js';
 
 /** The possible statuses of an instance at an acceptor. */
 export const STATUSES = ['unknown', 'pre-accepted', 'accepted', 'committed'] as const;
@@ -46,7 +46,10 @@ export interface Prepare {
   readonly instance: number;
   readonly ballot: number;
 }
-/** Asks which instances have touched the given key classes. `call` is the first call in the batch of reads. */
+/**
+ * Asks an acceptor which instances have touched the given key classes (hash buckets of keys), so that a read can wait for them. `call` is
+ * the number of the first call in the batch of reads.
+ */
 export interface DependencyQuery {
   readonly kind: 'survey';
   readonly life: number;
@@ -63,7 +66,10 @@ export interface CommitFast {
   readonly kind: 'commitFast';
   readonly instance: number;
 }
-/** Notifies this node's acceptor that an acceptor has promised a higher ballot. */
+/**
+ * Notifies this node's acceptor that the leader's proposal was rejected, because some acceptor has promised a higher ballot for the
+ * instance.
+ */
 export interface Outbid {
   readonly kind: 'outbid';
   readonly instance: number;
@@ -72,13 +78,19 @@ export interface Outbid {
 
 // ── between acceptors ──────────────────────────────────────────────────────────────────────────────────────────────────
 
-/** Gossip: the sender's decided prefixes, and the prefixes that its durable snapshot covers. */
+/**
+ * Gossip between acceptors. For each member, it gives how many of its first instances the sender knows to be decided (`committed`), and how
+ * many the sender's durable snapshot covers (`saved`).
+ */
 export interface Progress {
   readonly kind: 'progress';
   readonly committed: Prefixes;
   readonly saved: Prefixes;
 }
-/** Sent by this node's learner after it has received a peer's snapshot, to ask for the decisions beyond that snapshot. */
+/**
+ * Asks this node's acceptor for the decisions that a snapshot received from a peer does not cover. The learner needs them to install that
+ * snapshot without losing commands that it has executed.
+ */
 export interface DecisionsRequest {
   readonly kind: 'recall';
   readonly state: readonly Uint8Array[];
@@ -92,8 +104,8 @@ export interface MoreDecisions {
 // ── to leaders ─────────────────────────────────────────────────────────────────────────────────────────────────────────
 
 /**
- * The reply to `PreAccept`. `unchanged` is true if, at the owner's ballot, the acceptor knows of no interfering instance that the owner
- * omitted.
+ * The reply to `PreAccept`. `unchanged` is true if this is the instance's first ballot and the acceptor had no dependencies to add, so that
+ * the vote counts toward the fast path.
  */
 export interface PreAccepted {
   readonly kind: 'preAccepted';
@@ -108,8 +120,8 @@ export interface Accepted {
   readonly ballot: number;
 }
 /**
- * The reply to `Prepare`. `voted` is the ballot of the last vote, which a promise leaves unchanged. The command, dependencies and status
- * describe that vote.
+ * An acceptor's promise, in reply to a recovering leader's `Prepare`. It reports the acceptor's last vote in the instance: its ballot
+ * (`voted`, not the promised ballot), command, dependencies and status.
  */
 export interface Promised extends Proposal {
   readonly kind: 'promised';
@@ -122,7 +134,10 @@ export interface Refused {
   readonly instance: number;
   readonly promised: number;
 }
-/** The reply to `DependencyQuery`: the instances that touched the key classes, and their dependencies. */
+/**
+ * The reply to `DependencyQuery`: the instances that touched the keys of a read, and their dependencies. The read waits until they are
+ * executed.
+ */
 export interface DependencyReply {
   readonly kind: 'surveyed';
   readonly life: number;
@@ -144,7 +159,10 @@ export interface Recover {
   readonly instance: number;
   readonly ballot: number;
 }
-/** Notifies the leader that an instance is decided. It is a no-op if the node that recovered it found no command. */
+/**
+ * Notifies the leader that an instance is decided. `isNoOp` is true if it was decided as a no-op, because the node that recovered it found
+ * no command.
+ */
 export interface Decided {
   readonly kind: 'decided';
   readonly instance: number;
@@ -169,7 +187,7 @@ export interface ReadResults {
 export interface SnapshotInstalled {
   readonly kind: 'skipped';
   readonly executed: Prefixes;
-  /** Further instances that the snapshot covers, beyond the `executed` prefixes. */
+  /** Further instances that the snapshot covers: those executed out of order, which the per-member counts in `executed` do not include. */
   readonly beyond: readonly number[];
 }
 
@@ -178,26 +196,38 @@ export interface SnapshotInstalled {
 export interface ForwardHello {
   readonly kind: 'greet';
 }
-/** The host's current clock reading, in ms. Each incarnation has a different clock. */
+/**
+ * The current clock reading, in ms, of a member that accepts forwarded commands. The forwarding node uses it to express deadlines on that
+ * clock, which differs after each restart.
+ */
 export interface ClockReading {
   readonly kind: 'clockIs';
   readonly life: number;
   readonly clock: number;
 }
-/** The reply to `ForwardHello`. `guest` is the number by which this incarnation of the host identifies the guest. */
+/**
+ * The reply to `ForwardHello`: the member is ready to accept forwarded commands. `guest` is the number by which it identifies the
+ * forwarding node until it restarts.
+ */
 export interface ForwardHelloReply {
   readonly kind: 'greeted';
   readonly life: number;
   readonly guest: number;
 }
-/** Asks the host to lead a command for the guest. The guest knows the outcomes of all calls below `floor`. */
+/**
+ * Asks a member to propose a command on behalf of the sender, which may not vote or is not a member. The sender knows the outcomes of all
+ * calls below `floor`, so the member may discard them.
+ */
 export interface Forward {
   readonly kind: 'carry';
   readonly life: number;
   readonly guest: number;
   readonly floor: number;
   readonly command: Command;
-  /** The callers' deadline on the host's clock. Undefined if the host has never reported its clock. */
+  /**
+   * When the forwarded command's callers stop waiting, in ms on the receiver's clock. Undefined if the receiver has never reported its
+   * clock.
+   */
   readonly until?: number | undefined;
 }
 export interface ForwardResult {
@@ -208,8 +238,8 @@ export interface ForwardResult {
   readonly outcomes: readonly CallOutcome[];
 }
 /**
- * The host's refusal of a `Forward`. With `isLost`, the host does not know whether an earlier incarnation led the command. Otherwise it has
- * not led the command, and never will.
+ * A member's refusal of a forwarded command (`Forward`). With `isLost`, it does not know whether it proposed the command earlier, such as
+ * before a restart. Otherwise it has not proposed the command, and never will.
  */
 export interface ForwardRefused {
   readonly kind: 'notCarried';
@@ -258,7 +288,10 @@ export interface Timer {
 export interface Checkpointed {
   readonly kind: 'checkpointed';
 }
-/** Notifies the acceptor that the learner's snapshot of the `executed` prefixes is durable. */
+/**
+ * Notifies the acceptor that the learner's snapshot is durable, which may allow log compaction. `executed` gives the instances that it
+ * covers, as one count per member.
+ */
 export interface SnapshotSaved {
   readonly kind: 'saved';
   readonly executed: Prefixes;
@@ -266,7 +299,7 @@ export interface SnapshotSaved {
 
 type Only<Kind extends Timer['kind']> = { readonly kind: Kind };
 
-/** A call together with the key classes that it touches. */
+/** A client call together with the keys that it touches, hashed into buckets (key classes). */
 export type KeyedCall = Call<readonly number[]>;
 export type Submit = SubmitCall<readonly number[]>;
 export type RetryCall = AskAgain<readonly number[]>;

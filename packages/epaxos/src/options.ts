@@ -8,20 +8,23 @@ export interface EPaxosOptions {
   readonly patience: number;
   /** Max number of calls on one node that may wait for an outcome. */
   readonly callers: number;
-  /** Max number of calls from one turn that are batched together. */
+  /** Max number of calls in one batch. A batch holds calls that the node takes from its message queue together. */
   readonly batch: number;
   /** Max size in bytes of an encoded command or query. Capped at half of the transport's max frame size. */
   readonly commandBytes: number;
   /** Max number of instances that a node executes between two snapshots, and that it retains for lagging peers. */
   readonly snapshot: number;
   /**
-   * Bytes of executed commands after which a node writes a snapshot even if `snapshot` is not reached. Also the bytes that its acceptor
-   * writes between two checkpoints.
+   * Total size in bytes of executed commands after which a node writes a snapshot, even if it has executed fewer than `snapshot` instances.
+   * Also the number of bytes that its acceptor writes between two checkpoints.
    */
   readonly logBytes: number;
   /** Whether a node refuses or accepts a log replay that gives different results from the first execution. */
   readonly changedReplay: 'refuse' | 'accept';
-  /** `never` keeps a replicated value in format 7, which earlier releases can run, unless it has been upgraded already. */
+  /**
+   * Whether a state machine defined with `replicated` or `state` is upgraded to data format 8 automatically. `never` keeps it in format 7,
+   * which earlier releases can run, unless it has been upgraded already.
+   */
   readonly upgrade: 'automatic' | 'never';
 }
 

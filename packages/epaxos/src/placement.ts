@@ -9,7 +9,10 @@ export interface Placement {
 
 const ROLES = ['leader', 'acceptor', 'learner'];
 
-/** Derives the placement from a topology. Throws `ConfigurationError` (`BAD_QUORUMS`) if a custom quorum rule is given. */
+/**
+ * Derives the group's members and quorum system from a topology. Throws `ConfigurationError` (`BAD_QUORUMS`) if a custom quorum rule is
+ * given.
+ */
 export const placementOf = (topology: Pick<Topology, 'playing'>, rule?: Quorums): Placement => {
   if (rule !== undefined)
     throw new ConfigurationError(
@@ -25,12 +28,12 @@ export const checkRoles = (topology: Pick<Topology, 'playing'>): void => {
   const members = topology.playing('acceptor');
   if (members.length === 0) throw new ConfigurationError('MISSING_ROLE', 'no node of the topology has the role acceptor');
   for (const role of ROLES) {
-    const playing = topology.playing(role);
-    const without = members.find((node) => !playing.includes(node)) ?? playing.find((node) => !members.includes(node));
-    if (without !== undefined)
+    const withRole = topology.playing(role);
+    const incomplete = members.find((node) => !withRole.includes(node)) ?? withRole.find((node) => !members.includes(node));
+    if (incomplete !== undefined)
       throw new ConfigurationError(
         'MISSING_ROLE',
-        `node ${without} must have all of the roles ${ROLES.join(', ')}, or none: all EPaxos members are equal`,
+        `node ${incomplete} must have all of the roles ${ROLES.join(', ')}, or none: all EPaxos members are equal`,
       );
   }
 };

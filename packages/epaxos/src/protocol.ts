@@ -11,13 +11,13 @@ import {
   supportedFormatWire,
 } from '@synod/core/consensus';
 import { Acceptor } from './acceptor/acceptor.js';
-import { checkKeys, KEYS, type Keys, touchedBy } from './keys.js';
+import { checkKeys, KEYS, type Keys, touchedBy } from './conflict-keys.js';
 import { Leader } from './leader/leader.js';
 import { Learner } from './learner/learner.js';
 import type { AcceptorMessage, Settled } from './messages.js';
+import { StateSalvage } from './offline-state-recovery.js';
 import { type EPaxosSettings, fitToFrameSize, withDefaults } from './options.js';
 import { checkRoles, placementOf } from './placement.js';
-import { StateSalvage } from './salvage.js';
 import { acceptorWire, laterLeaderWire, leaderWire, learnerWire } from './wire.js';
 
 /** The default key functions: every operation touches the same key. */
@@ -45,7 +45,7 @@ export function epaxos(...given: readonly unknown[]): ProtocolPart<unknown> {
   const [keys, settings = {}] = (machine === undefined ? given : given.slice(1)) as [Keys?, EPaxosSettings?];
   const checked = withDefaults(settings);
   if (keys !== undefined) checkKeys(keys as Partial<Keys>);
-  const touched = keys ?? ONE_KEY;
+  const keyFunctions = keys ?? ONE_KEY;
   const part = machineProtocolPart(machine ?? 'of the group', {
     scope: '@synod/epaxos',
     placement: placementOf,
@@ -73,7 +73,7 @@ export function epaxos(...given: readonly unknown[]): ProtocolPart<unknown> {
           const client = new CallClient(port, codecsOf(replicated), {
             validate: checkOf(port, replicated),
             commandBytes,
-            details: (type, value) => touchedBy(type, touched, value),
+            details: (type, value) => touchedBy(type, keyFunctions, value),
             mayLook: true,
           });
           port.replies$.subscribe({ next: (message) => client.settled(message as Settled), complete: () => client.stop() });
@@ -97,13 +97,13 @@ export function epaxos(...given: readonly unknown[]): ProtocolPart<unknown> {
   });
   return new ProtocolPart((module) => {
     part.load(module);
-    module.bind(KEYS).toConstantValue(touched);
+    module.bind(KEYS).toConstantValue(keyFunctions);
   });
 }
 
 /**
- * Stands in for the machine when an untyped caller passes keys but an undefined machine. It is then rejected like any other invalid
- * machine.
+ * A placeholder for the state machine argument, used when an untyped caller passes keys but no machine. Validation then rejects it like any
+ * other invalid machine.
  */
 const MISSING_MACHINE = {} as StateMachinePart<unknown, unknown, unknown, unknown>;
 
@@ -112,6 +112,9 @@ const isKeys = (given: unknown): boolean => typeof given === 'object' && given !
 /** A call of a `replicated` value: the name of the command or read, and its argument. */
 type NamedCall = readonly [name: string, argument?: unknown];
 
-/** Recognizes a part by its shape, so that parts from another copy of the package are accepted too. */
+/**
+ * Returns true if the argument is a state machine module. Checks its shape instead of its class, so that modules from another copy of the
+ * package are accepted too.
+ */
 const isPart = (given: unknown): given is StateMachinePart<unknown, unknown, unknown, unknown> =>
   typeof given === 'object' && given !== null && 'load' in given;

@@ -22,12 +22,12 @@ import {
   STATUSES,
 } from './messages.js';
 
-const place = { instance: fields.index, ballot: fields.index };
+const instanceAndBallot = { instance: fields.index, ballot: fields.index };
 export const prefixesField = fields.list(fields.index, 8);
 const decision = { instance: fields.index, command: commandField, dependencies: prefixesField };
 const reads = { life: fields.index, call: fields.index };
 const carry = { life: fields.index, guest: fields.index, floor: fields.index, command: commandField };
-const proposal = { ...place, command: commandField, dependencies: prefixesField };
+const proposal = { ...instanceAndBallot, command: commandField, dependencies: prefixesField };
 
 /**
  * Codecs for the messages that each role accepts from other nodes. Their order is part of the wire format. Other messages never leave a
@@ -39,7 +39,7 @@ export const acceptorWire: WireMessages<
   preAccept: fields.message<PreAccept>('preAccept', proposal),
   accept: fields.message<Accept>('accept', proposal),
   commit: fields.message<Commit>('commit', decision),
-  prepare: fields.message<Prepare>('prepare', place),
+  prepare: fields.message<Prepare>('prepare', instanceAndBallot),
   survey: fields.message<DependencyQuery>('survey', { ...reads, classes: classesField }),
   progress: fields.message<Progress>('progress', { committed: prefixesField, saved: prefixesField }),
   more: fields.message<MoreDecisions>('more', {}),
@@ -58,8 +58,8 @@ export const leaderWire: WireMessages<
   | ForwardResult
   | ForwardRefused
 > = {
-  preAccepted: fields.message<PreAccepted>('preAccepted', { ...place, dependencies: prefixesField, unchanged: fields.flag }),
-  accepted: fields.message<Accepted>('accepted', place),
+  preAccepted: fields.message<PreAccepted>('preAccepted', { ...instanceAndBallot, dependencies: prefixesField, unchanged: fields.flag }),
+  accepted: fields.message<Accepted>('accepted', instanceAndBallot),
   promised: fields.message<Promised>('promised', {
     ...proposal,
     voted: fields.index,
@@ -86,7 +86,8 @@ export const leaderWire: WireMessages<
 };
 
 /**
- * Message kinds that older versions do not know. Only ever append, with a version number that no release has used: `fields.since(9, …)`.
+ * Codecs for the leader's message kinds that older versions do not know. Only ever append, with a version number that no release has used:
+ * `fields.since(10, …)`.
  */
 export const laterLeaderWire = {
   clockIs: fields.since(7, fields.message<ClockReading>('clockIs', { life: fields.index, clock: fields.index })),

@@ -1,8 +1,7 @@
-export { CollisionRate } from './log/collision-rate.js';
+export { CollisionRate } from './log/collision-rate-policy.js';
 export type { FastAccepted } from './log/messages.js';
 export type { FastOptions, FastSettings } from './log/options.js';
 export { FastPhase2 } from './log/phase-2.js';
-export { fastPaxosPhrases } from './log/phrases.js';
 export { type FastPaxosSettings, fastPaxos } from './log/protocol.js';
 export {
   type Collision,
@@ -18,7 +17,7 @@ export {
   type RecoveryRule,
   recovery,
 } from './log/strategies.js';
-export type { VotesFor } from './pick.js';
+export { fastPaxosPhrases } from './log/transcript-templates.js';
 export {
   type CrashesTolerated,
   crashesTolerated,
@@ -32,6 +31,7 @@ export {
   fastSets,
   twoThirds,
 } from './quorums.js';
+export type { VotesFor } from './safe-value-selection.js';
 export type { FastSynodOptions, FastSynodSettings, Recovery } from './synod/options.js';
-export { fastSynodPhrases } from './synod/phrases.js';
 export { fastSynod } from './synod/protocol.js';
+export { fastSynodPhrases } from './synod/transcript-templates.js';

@@ -7,7 +7,7 @@ export interface UnsafeTriple {
   readonly fast: readonly [readonly string[], readonly string[]];
 }
 
-/** The subset of a quorum system's interface that the check uses. */
+/** The parts of a quorum system needed to check that any phase-1 quorum and any two fast quorums share an acceptor. */
 interface CheckedQuorums {
   readonly members: readonly string[];
   isPhase1(nodes: ReadonlySet<string>): boolean;
@@ -15,9 +15,9 @@ interface CheckedQuorums {
 }
 
 export const describeTriple = ({ phase1, fast: [one, other] }: UnsafeTriple): string =>
-  `the phase-1 quorum ${named(phase1)} and the fast quorums ${named(one)} and ${named(other)} have no acceptor in common`;
+  `the phase-1 quorum ${formatNodes(phase1)} and the fast quorums ${formatNodes(one)} and ${formatNodes(other)} have no acceptor in common`;
 
-const named = (nodes: readonly string[]): string => nodes.join(', ') || 'of nobody';
+const formatNodes = (nodes: readonly string[]): string => nodes.join(', ') || 'of nobody';
 
 /**
  * Finds three quorums that make the system unsafe. Returns undefined if there are none, or if there are more than `MAX_ENUMERATED_ACCEPTORS`
@@ -30,24 +30,26 @@ export const findUnsafeTriple = ({ members, isPhase1, isFast }: CheckedQuorums):
   if (members.length > MAX_ENUMERATED_ACCEPTORS) return undefined;
   const all = (1 << members.length) - 1;
   const nodesOf = (set: number): readonly string[] => members.filter((_, i) => (set & (1 << i)) !== 0);
-  const asked = (is: (nodes: ReadonlySet<string>) => boolean): readonly boolean[] =>
-    Array.from({ length: all + 1 }, (_, set) => is(new Set(nodesOf(set))));
-  const phase1 = asked(isPhase1);
-  const fast = asked(isFast);
+  const tabulate = (predicate: (nodes: ReadonlySet<string>) => boolean): readonly boolean[] =>
+    Array.from({ length: all + 1 }, (_, set) => predicate(new Set(nodesOf(set))));
+  const phase1 = tabulate(isPhase1);
+  const fast = tabulate(isFast);
   for (let set = 0; set <= all; set++) {
     if (!phase1[set] || members.some((_, i) => (set & (1 << i)) !== 0 && phase1[set & ~(1 << i)])) continue;
     for (let missed = set; ; missed = (missed - 1) & set) {
       const [one, other] = [all & ~missed, all & ~(set & ~missed)];
       if (fast[one] && fast[other])
-        return { phase1: nodesOf(set), fast: [nodesOf(least(one, fast, members.length)), nodesOf(least(other, fast, members.length))] };
+        return { phase1: nodesOf(set), fast: [nodesOf(minimal(one, fast, members.length)), nodesOf(minimal(other, fast, members.length))] };
       if (missed === 0) break;
     }
   }
   return undefined;
 };
 
-/** Shrinks a set to a minimal quorum by removing nodes. */
-const least = (set: number, isQuorum: readonly boolean[], bits: number): number => {
+/**
+ * Shrinks a quorum, given as a bit mask of acceptors, until no acceptor can be removed. `isQuorum` is a lookup table indexed by such masks.
+ */
+const minimal = (set: number, isQuorum: readonly boolean[], bits: number): number => {
   let kept = set;
   for (let i = 0; i < bits; i++) if (isQuorum[kept & ~(1 << i)]) kept &= ~(1 << i);
   return kept;
@@ -56,12 +58,12 @@ const least = (set: number, isQuorum: readonly boolean[], bits: number): number 
 /**
  * Returns the smallest number of `members` whose loss makes `enough` false, or undefined if there are too many members to try every subset.
  */
-export const minFatalLosses = (members: readonly string[], enough: (rest: ReadonlySet<string>) => boolean): number | undefined => {
+export const minFatalLosses = (members: readonly string[], enough: (survivors: ReadonlySet<string>) => boolean): number | undefined => {
   if (members.length > MAX_ENUMERATED_ACCEPTORS) return undefined;
-  let least = members.length;
+  let minimal = members.length;
   for (let lost = 0; lost < 1 << members.length; lost++) {
-    const rest = members.filter((_, i) => (lost & (1 << i)) === 0);
-    if (members.length - rest.length < least && !enough(new Set(rest))) least = members.length - rest.length;
+    const survivors = members.filter((_, i) => (lost & (1 << i)) === 0);
+    if (members.length - survivors.length < minimal && !enough(new Set(survivors))) minimal = members.length - survivors.length;
   }
-  return least;
+  return minimal;
 };

@@ -6,7 +6,7 @@ import { describeTriple, findUnsafeTriple, minFatalLosses } from './quorum-inter
  * A Fast Paxos quorum system. Any two fast quorums and any phase-1 quorum share an acceptor, so phase 1 can find the single value that a
  * fast quorum may have chosen. (Lamport, Fast Paxos §2.2, "Quorum Requirement")
  *
- * At steps below 0, `isPhase2` requires a fast quorum.
+ * For fast rounds, which have step numbers below 0, `isPhase2` requires a fast quorum.
  */
 export interface FastQuorumSystem extends QuorumSystem {
   /** Returns true if the votes of `nodes` at one fast step suffice to choose a value. */
@@ -18,7 +18,11 @@ export type FastQuorums = (members: readonly string[]) => FastQuorumSystem;
 
 type QuorumPredicates = Pick<FastQuorumSystem, 'isPhase1' | 'isPhase2' | 'isFast'>;
 
-const system = (members: readonly string[], { isPhase1, isPhase2, isFast }: QuorumPredicates, fingerprint: string): FastQuorumSystem => ({
+const createSystem = (
+  members: readonly string[],
+  { isPhase1, isPhase2, isFast }: QuorumPredicates,
+  fingerprint: string,
+): FastQuorumSystem => ({
   members,
   isPhase1,
   isPhase2: (nodes, step = 0) => (step < 0 ? isFast(nodes) : isPhase2(nodes)),
@@ -33,13 +37,13 @@ const moreThanHalf = (length: number): number => Math.floor(length / 2) + 1;
 const threeQuarters = (length: number): number => Math.ceil((3 * length) / 4);
 
 /**
- * Quorums of more than half for both phases of a classic step, and of three quarters for a fast step. This tolerates the most crashes
- * overall, but the fewest while staying fast. (Lamport, Fast Paxos §2.2, the first of two choices)
+ * Quorums of more than half of the acceptors for both phases of a classic round, and of three quarters for a fast round. Of the paper's two
+ * choices, this first one tolerates more crashes overall, but fewer on the fast path. (Lamport, Fast Paxos §2.2)
  */
 export const fastMajority: FastQuorums = (members) => {
   const classic = atLeast(members, moreThanHalf(members.length));
   const isFast = atLeast(members, threeQuarters(members.length));
-  return system(members, { isPhase1: classic, isPhase2: classic, isFast }, `fastMajority(${sorted(members)})`);
+  return createSystem(members, { isPhase1: classic, isPhase2: classic, isFast }, `fastMajority(${sorted(members)})`);
 };
 
 /**
@@ -48,7 +52,7 @@ export const fastMajority: FastQuorums = (members) => {
  */
 export const twoThirds: FastQuorums = (members) => {
   const enough = atLeast(members, Math.floor((2 * members.length) / 3) + 1);
-  return system(members, { isPhase1: enough, isPhase2: enough, isFast: enough }, `twoThirds(${sorted(members)})`);
+  return createSystem(members, { isPhase1: enough, isPhase2: enough, isFast: enough }, `twoThirds(${sorted(members)})`);
 };
 
 /** Quorum sizes, as numbers of acceptors. */
@@ -79,7 +83,7 @@ export const fastCounts =
       });
     if (phase1 + 2 * fast <= 2 * length) {
       const missed = length - fast;
-      // Build a counterexample: two fast quorums that each omit a different part of the phase-1 quorum, as large as possible.
+      // The sizes are unsafe. For the error message, build two fast quorums that have no acceptor in common within one phase-1 quorum.
       const one = members.slice(missed);
       const other = [...members.slice(0, missed), ...members.slice(2 * missed)].slice(0, fast);
       const triple = { phase1: members.slice(0, phase1), fast: [one, other] } as const;
@@ -88,7 +92,7 @@ export const fastCounts =
         { code: 'FAST_QUORUMS_DISJOINT', ...triple },
       );
     }
-    return system(
+    return createSystem(
       members,
       { isPhase1: atLeast(members, phase1), isPhase2: atLeast(members, phase2), isFast: atLeast(members, fast) },
       `fastCounts(${phase1},${phase2},${fast};${sorted(members)})`,
@@ -130,23 +134,23 @@ export const fastSets =
               { code: 'FAST_QUORUMS_DISJOINT', phase1: one, fast: [two, three] },
             );
     }
-    const holdsOne = (quorums: FastSets['fast']) => (nodes: ReadonlySet<string>) =>
+    const containsQuorum = (quorums: FastSets['fast']) => (nodes: ReadonlySet<string>) =>
       quorums.some((quorum) => quorum.every((node) => nodes.has(node)));
-    return system(
+    return createSystem(
       members,
-      { isPhase1: holdsOne(phase1), isPhase2: holdsOne(phase2), isFast: holdsOne(fast) },
-      `fastSets(${textOf(phase1)}|${textOf(phase2)}|${textOf(fast)};${sorted(members)})`,
+      { isPhase1: containsQuorum(phase1), isPhase2: containsQuorum(phase2), isFast: containsQuorum(fast) },
+      `fastSets(${canonicalString(phase1)}|${canonicalString(phase2)}|${canonicalString(fast)};${sorted(members)})`,
     );
   };
 
 /** Returns a canonical string for a list of quorums, independent of their order. */
-const textOf = (quorums: FastSets['fast']): string =>
+const canonicalString = (quorums: FastSets['fast']): string =>
   quorums
     .map((quorum) => sorted([...new Set(quorum)]))
     .sort()
     .join(';');
 
-const isFastSystem = (made: QuorumSystem): made is FastQuorumSystem => typeof (made as Partial<FastQuorumSystem>).isFast === 'function';
+const isFastSystem = (built: QuorumSystem): built is FastQuorumSystem => typeof (built as Partial<FastQuorumSystem>).isFast === 'function';
 
 /**
  * Builds and validates the quorum system for these acceptors. Throws `ConfigurationError` (`BAD_QUORUMS`), including when a custom rule
@@ -154,24 +158,24 @@ const isFastSystem = (made: QuorumSystem): made is FastQuorumSystem => typeof (m
  * step.
  */
 export const fastQuorumsOf = (acceptors: readonly string[], rule: Quorums = fastMajority): FastQuorumSystem => {
-  const made = quorumsOf(acceptors, rule);
-  if (!isFastSystem(made))
+  const built = quorumsOf(acceptors, rule);
+  if (!isFastSystem(built))
     return refuse(
-      `${made.fingerprint} has no fast quorums, which Fast Paxos needs; pass fastMajority, twoThirds, fastCounts(...) or fastSets(...) to quorums(...)`,
+      `${built.fingerprint} has no fast quorums, which Fast Paxos needs; pass fastMajority, twoThirds, fastCounts(...) or fastSets(...) to quorums(...)`,
     );
-  // An empty set of acceptors is reported elsewhere.
-  if (acceptors.length === 0) return made;
+  // Skip the quorum checks if there are no acceptors: the check of the group's roles reports that with a clearer error.
+  if (acceptors.length === 0) return built;
   const all = new Set(acceptors);
   for (const [what, enough] of [
-    ['phase-1', made.isPhase1(all)],
-    ['phase-2', made.isPhase2(all)],
-    ['fast', made.isFast(all)],
+    ['phase-1', built.isPhase1(all)],
+    ['phase-2', built.isPhase2(all)],
+    ['fast', built.isFast(all)],
   ] as const)
-    if (!enough) refuse(`${made.fingerprint}: all acceptors together are not a ${what} quorum, so nothing could ever be chosen`);
-  const triple = findUnsafeTriple(made);
+    if (!enough) refuse(`${built.fingerprint}: all acceptors together are not a ${what} quorum, so nothing could ever be chosen`);
+  const triple = findUnsafeTriple(built);
   if (triple !== undefined)
-    refuse(`${made.fingerprint}: ${describeTriple(triple)}; a leader that asks the first cannot determine which of two values was chosen`);
-  return system(made.members, made, made.fingerprint);
+    refuse(`${built.fingerprint}: ${describeTriple(triple)}; a leader that asks the first cannot determine which of two values was chosen`);
+  return createSystem(built.members, built, built.fingerprint);
 };
 
 /**

@@ -1,9 +1,12 @@
 import { compareSteps, NO_BALLOT, type Step } from '@synod/core/consensus';
-import type { ValueEquality, VotesFor } from './pick.js';
+import { FastTally } from './fast-vote-tally.js';
 import type { FastQuorumSystem } from './quorums.js';
-import { FastTally } from './tally.js';
+import type { ValueEquality, VotesFor } from './safe-value-selection.js';
 
-/** A step at which an acceptor may vote without the coordinator, for any of the values that collided at the previous step. */
+/**
+ * An acceptor's options for voting again after a collision (a split vote), without the coordinator: the ballot's next voting round, and the
+ * values that collided, any of which it may vote for.
+ */
 export interface NextStep<Value> {
   readonly at: Step;
   /** The value with the most votes. */
@@ -22,7 +25,10 @@ export class UncoordinatedRecovery<Value> {
 
   constructor(private readonly valueEquality: ValueEquality<Value>) {}
 
-  /** Records a vote at a step that is followed by another fast step. `quorum` is the quorum system of the vote's ballot. */
+  /**
+   * Records an acceptor's vote, unless a later step (voting round) has been seen. Call it only for steps that are followed by another fast
+   * step. `quorum` is the quorum system of the vote's ballot.
+   */
   add(node: string, at: Step, value: Value, quorum: FastQuorumSystem): void {
     const order = compareSteps(at, this.#at);
     if (order > 0) {
@@ -32,14 +38,14 @@ export class UncoordinatedRecovery<Value> {
     if (order >= 0) this.#tally?.add(node, value);
   }
 
-  /** True if all acceptors have voted at the highest step seen. */
-  get heardAll(): boolean {
-    return this.#tally?.heardAll === true;
+  /** True if every acceptor's vote in the latest voting round has arrived, so that recovery from a collision need not wait any longer. */
+  get hasAllVotes(): boolean {
+    return this.#tally?.hasAllVotes === true;
   }
 
   /**
-   * The step and value to vote for next. Undefined while a value may still be chosen at the highest step seen, or too few votes have
-   * arrived.
+   * The vote to cast after a collision: the next step (voting round) and its value. Undefined while a value may still be chosen at the
+   * latest step seen, or too few votes have arrived.
    */
   get next(): NextStep<Value> | undefined {
     const tally = this.#tally;

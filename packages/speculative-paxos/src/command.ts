@@ -2,13 +2,14 @@ import { fields, type LoggedEntry } from '@synod/core/consensus';
 
 /** A log entry: one batch of calls from a proposer. */
 export interface Command extends LoggedEntry {
-  /** The node of the proposer. */
+  /** The id of the node whose proposer submitted this command, and to which acceptors send the results. */
   readonly origin: string;
 }
 
 /**
- * The command that switches a replicated value to format 8. All acceptors propose it under one name, so their logs have the same hash.
- * Earlier releases cannot decode its type, so they never execute the commands after it.
+ * The command that upgrades a state machine defined with `replicated` or `state` to data format 8, the current one. All acceptors propose
+ * it with the same id, so their logs have the same hash. Earlier releases cannot decode its type, so they never execute the commands after
+ * it.
  */
 export const UPGRADE: Command = { type: 'upgrade', life: 0, number: 0, floor: 0, since: 0, origin: '', time: 0, payloads: [] };
 
@@ -24,7 +25,7 @@ export const commandField = fields.structure<Command>({
 });
 export const commandsField = fields.list(commandField, 46);
 
-/** Returns the name that identifies a command in a log. */
+/** Returns a command's unique id in the log, which consists of its proposer's incarnation (`life`) and its number. */
 export const nameOf = ({ life, number }: Pick<Command, 'life' | 'number'>): string => `${life}:${number}`;
 
 /** Returns the command with copied payloads. Decoded payloads are views of their frame, and would keep all of it in memory. */

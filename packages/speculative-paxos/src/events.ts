@@ -1,5 +1,5 @@
-import type { Hash } from './acceptor/history.js';
-import type { Order } from './acceptor/pick.js';
+import type { Hash } from './acceptor/hash-chained-log.js';
+import type { Order } from './acceptor/log-merge.js';
 import type { Command } from './command.js';
 
 /**
@@ -9,7 +9,7 @@ import type { Command } from './command.js';
 export type SpeculativeEvent =
   /** An acceptor starts, in a group with these members. */
   | { readonly event: 'start'; readonly members: readonly string[] }
-  /** An acceptor campaigns to lead this view. */
+  /** An acceptor starts a view change, as the candidate to lead `view`. */
   | { readonly event: 'stand'; readonly view: number }
   | { readonly event: 'promise'; readonly view: number }
   | {
@@ -17,7 +17,7 @@ export type SpeculativeEvent =
       readonly view: number;
       readonly order: Order;
       readonly length: number;
-      /** The slot at which `commands`, the rest of the acceptor's log, start. */
+      /** The slot of the first of `commands`, which run from there to the end of the acceptor's log. */
       readonly from: number;
       readonly commands: readonly Command[];
     }
@@ -43,11 +43,14 @@ export type SpeculativeEvent =
   /** An acceptor learns that the commands from slot `from` on are chosen. `hashes` has the log's hash after each. */
   | { readonly event: 'choose'; readonly from: number; readonly hashes: readonly Hash[]; readonly commands: readonly Command[] }
   /**
-   * A leader counts other acceptors as sharing its log beyond the chosen prefix. Each comes with the hash of the shared prefix, which its
-   * log must contain.
+   * A leader believes that the acceptors in `same` share its log beyond the chosen prefix. Each comes with the hash of the shared prefix,
+   * so that an invariant can check that its log really contains it.
    */
   | { readonly event: 'count'; readonly view: number; readonly same: readonly AcceptorMatch[] }
-  /** A proposer has received matching replies for one view from the acceptors in `by`. */
+  /**
+   * A proposer has accepted a command's outcome: the acceptors in `by` reported the same view, slot and log hash, and form the quorum that
+   * `needs` names.
+   */
   | {
       readonly event: 'told';
       readonly view: number;
@@ -58,7 +61,7 @@ export type SpeculativeEvent =
     }
   | { readonly event: 'install'; readonly length: number; readonly hash: Hash };
 
-/** An acceptor that a leader counts, with the hash of the log prefix that they share. */
+/** An acceptor whose log the leader believes to match its own, with the hash of the prefix that they share. */
 export interface AcceptorMatch {
   readonly node: string;
   readonly hash: Hash | undefined;

@@ -1,3 +1,3 @@
 export type { SpeculativePaxosOptions, SpeculativePaxosSettings } from './options.js';
-export { speculativePaxosPhrases } from './phrases.js';
 export { speculativePaxos } from './protocol.js';
+export { speculativePaxosPhrases } from './transcript-templates.js';

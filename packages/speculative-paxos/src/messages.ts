@@ -11,8 +11,8 @@ import type {
   SubmitCall,
   SupportedFormat,
 } from '@synod/core/consensus';
-import type { Hash } from './acceptor/history.js';
-import type { Order, Report } from './acceptor/pick.js';
+import type { Hash } from './acceptor/hash-chained-log.js';
+import type { Order, Report } from './acceptor/log-merge.js';
 import type { Command } from './command.js';
 
 // ── from proposers to acceptors ────────────────────────────────────────────────────────────────────────────────────────
@@ -43,12 +43,17 @@ export interface Probe {
 
 // ── from acceptors to proposers ────────────────────────────────────────────────────────────────────────────────────────
 
-/** The sender's clock, in ms since 1970. Sent just before `greeted`. */
+/**
+ * An acceptor's wall clock time, in ms since 1970, from which proposers derive the timestamps of commands. Sent just before `HelloReply`.
+ */
 export interface ClockReading {
   readonly kind: 'timeIs';
   readonly time: number;
 }
-/** The reply to `hello`. `chosen` is a lower bound on the length of the log. */
+/**
+ * An acceptor's reply to a proposer's `hello`: its view, and the number of commands that it knows to be chosen, which is a lower bound on
+ * the log's length.
+ */
 export interface HelloReply {
   readonly kind: 'greeted';
   readonly view: number;
@@ -73,7 +78,10 @@ export interface ProbeReply {
   readonly kind: 'heard';
   readonly number: number;
 }
-/** The quorums of matching replies that an `Executed` can require. */
+/**
+ * How many matching replies an `Executed` message can require before the proposer may use its outcome. `nobody else` means that this one
+ * reply is enough.
+ */
 export const REPLY_QUORUMS = ['fast quorum', 'majority', 'nobody else'] as const;
 
 // ── between acceptors ──────────────────────────────────────────────────────────────────────────────────────────────────
@@ -86,7 +94,10 @@ export interface Sync {
   readonly chosen: number;
   readonly hash: Hash;
 }
-/** The reply to `sync`: the hash of the sender's first `length` commands. */
+/**
+ * An acceptor's reply to the leader's periodic poll (`sync`): the hash of its first `length` commands, for comparison with the leader's
+ * log.
+ */
 export interface SyncReply {
   readonly kind: 'synced';
   readonly view: number;
@@ -111,14 +122,17 @@ export interface CatchUpResponse {
   readonly before: Hash;
   readonly commands: readonly Command[];
 }
-/** The log of the leader of `view` from slot `first` on. */
+/** Sent by the leader of `view` to bring an acceptor into that view or up to date. It carries the leader's log from slot `first` on. */
 export interface StartView extends Omit<CatchUpResponse, 'kind'> {
   readonly kind: 'enter';
   readonly view: number;
   readonly order: Order;
   readonly began: number;
 }
-/** The next command in the leader's order, in a view that the leader orders. */
+/**
+ * Sent by the leader to have an acceptor execute this command next. Used in views in which the leader, and not the network, orders the
+ * commands.
+ */
 export interface OrderedCommand {
   readonly kind: 'follow';
   readonly view: number;
@@ -135,12 +149,15 @@ export interface StartViewChange {
   readonly view: number;
   readonly first: number;
 }
-/** The reply to `begin` (phase 1b): a promise, with the sender's log. */
+/** The reply to `StartViewChange` (phase 1b): a promise, with the sender's log. */
 export interface ViewChangeReply extends Report {
   readonly kind: 'reported';
   readonly view: number;
 }
-/** Rejects `begin` because the sender has truncated its log past `first`. A candidate that lags this far cannot lead. */
+/**
+ * Rejects a `StartViewChange`, because the sender has already truncated slots that the candidate asked for. A candidate that lags this far
+ * cannot lead.
+ */
 export interface LogTruncated {
   readonly kind: 'tooFar';
   readonly view: number;

@@ -8,28 +8,35 @@ export interface SpeculativePaxosOptions {
   readonly sync: number;
   /** Timeout in ms for a silent leader, or for a command that is executed but not chosen, after which a view change starts. */
   readonly patience: number;
-  /** Time in ms for which a leader orders the commands after network order has failed. It grows with repeated failures. */
+  /**
+   * Time in ms for which a leader orders the commands, after the network has failed to deliver them to the acceptors in the same order. It
+   * grows with repeated failures.
+   */
   readonly calm: number;
   /** Max number of calls per node that may wait for an outcome. */
   readonly callers: number;
-  /** Max number of calls of one turn that are batched into one command. */
+  /** Max number of calls that are batched into one command, among those that a node submits at the same time. */
   readonly batch: number;
   /** Max encoded size of a command or query, in bytes. At most an eighth of the transport's max frame size. */
   readonly commandBytes: number;
   /** Max total size of a command's results, in bytes. At most half of the transport's max frame size. */
   readonly resultBytes: number;
-  /** Max number of commands that may be executed before they are chosen. `windowBytes` limits their total size. */
+  /** Max number of commands that may be executed before they are chosen. */
   readonly window: number;
+  /** Max total size in bytes of the commands that may be executed before they are chosen. */
   readonly windowBytes: number;
   /** Number of chosen commands that are kept for lagging acceptors. */
   readonly tail: number;
   /** Bytes that an acceptor persists between two checkpoints. */
   readonly logBytes: number;
-  /** Whether a node refuses or accepts a replay of its log that gives different results from the first execution. */
+  /**
+   * Whether a restarting node refuses or accepts a replay of its log that gives different results from the first execution, as after a
+   * change to the program.
+   */
   readonly changedReplay: 'refuse' | 'accept';
   /**
-   * `never` keeps a replicated value in format 7, which earlier releases can run, unless it has been upgraded already. It is the default
-   * for a value with `undo`.
+   * Whether a state machine defined with `replicated` or `state` is upgraded to data format 8 automatically. `never` keeps it in format 7,
+   * which earlier releases can run, unless it has been upgraded already. `never` is the default for a state machine with `undo`.
    */
   readonly upgrade: 'automatic' | 'never';
 }
@@ -38,7 +45,10 @@ export interface SpeculativePaxosOptions {
 export interface SpeculativePaxosSettings extends Partial<SpeculativePaxosOptions> {
   /** Timeout in ms for a silent leader, or for a command that is executed but not chosen, after which a view change starts. */
   readonly timeout?: number;
-  /** Time in ms for which a leader orders the commands after network order has failed. It grows with repeated failures. */
+  /**
+   * Time in ms for which a leader orders the commands, after the network has failed to deliver them to the acceptors in the same order. It
+   * grows with repeated failures.
+   */
   readonly cooldown?: number;
   /** @deprecated Use `timeout`. */
   readonly patience?: number;
@@ -71,7 +81,7 @@ const check = new SettingsCheck('speculativePaxos', ['retry', 'sync', 'patience'
 /** Validates the settings and applies the defaults. Throws `ConfigurationError` (`BAD_OPTION`). */
 export const withDefaults = (settings: SpeculativePaxosSettings): SpeculativePaxosOptions => check.merged(settings, DEFAULTS);
 
-/** Max bytes of a message in addition to its commands. */
+/** Max size in bytes of a message's fields other than its commands. This much of each transport frame is reserved for them. */
 const MAX_ENVELOPE_BYTES = 4096;
 
 /**
@@ -79,12 +89,12 @@ const MAX_ENVELOPE_BYTES = 4096;
  * commands of all `members`.
  */
 export const fitToFrameSize = (options: SpeculativePaxosOptions, maxFrameBytes: number, members: number): SpeculativePaxosOptions => {
-  const room = Math.max(8, maxFrameBytes - MAX_ENVELOPE_BYTES);
-  const windowBytes = Math.min(options.windowBytes, Math.floor(room / (2 * members)));
+  const capacity = Math.max(8, maxFrameBytes - MAX_ENVELOPE_BYTES);
+  const windowBytes = Math.min(options.windowBytes, Math.floor(capacity / (2 * members)));
   return {
     ...options,
     windowBytes,
     commandBytes: Math.min(options.commandBytes, Math.max(1, Math.floor(windowBytes / 2))),
-    resultBytes: Math.min(options.resultBytes, Math.floor(room / 2)),
+    resultBytes: Math.min(options.resultBytes, Math.floor(capacity / 2)),
   };
 };

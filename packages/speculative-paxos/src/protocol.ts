@@ -12,8 +12,8 @@ import {
 import { Acceptor } from './acceptor/acceptor.js';
 import type { AcceptorMessage } from './messages.js';
 import { fitToFrameSize, type SpeculativePaxosSettings, withDefaults } from './options.js';
-import { checkRoles, type Placement, placementOf } from './placement.js';
 import { Proposer } from './proposer/proposer.js';
+import { checkRoles, type Placement, placementOf } from './quorums-and-leader-rotation.js';
 import { acceptorWire, laterWire, proposerWire } from './wire.js';
 
 /**
@@ -35,7 +35,8 @@ export const speculativePaxos = <Command, Result, Query, Answer>(
     roles: {
       proposer: (context, effects, placement, options) => new Proposer(context, effects, placement, options),
       acceptor: (context, effects, placement, options, replicated) => {
-        // An `undo` that finds objects by identity would diverge silently in format 8, so its author must ask for the switch.
+        // Upgrade a state machine that defines `undo` to write tracking (data format 8) only if the user asks for it. In that format, an
+        // `undo` that finds objects by identity would make replicas diverge silently.
         const upgrade = settings.upgrade ?? (replicated.undo === undefined ? options.upgrade : 'never');
         const acceptor = new Acceptor(context, effects, placement, { ...options, upgrade }, replicated, codecsOf(replicated));
         return admitted<AcceptorMessage>(acceptor);
@@ -80,7 +81,8 @@ export const speculativePaxos = <Command, Result, Query, Answer>(
           return client;
         },
         status: ({ proposer, acceptor: { silence, saving: _, saveProgress: __, ...acceptor } = {} }) => {
-          // Every view has a leader, even one that cannot choose anything, so hide the leader while the group is unavailable.
+          // Omit the leader from the node's status while the group is unavailable. Every view names a leader, even a view that cannot
+          // choose any command.
           const obstacle = acceptor.obstacle ?? silence;
           return { ...proposer, ...acceptor, ...(obstacle !== undefined && { obstacle, leader: undefined }) };
         },

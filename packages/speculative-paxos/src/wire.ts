@@ -11,7 +11,7 @@ import {
   supportedFormatWire,
   type WireMessages,
 } from '@synod/core/consensus';
-import { ORDERS } from './acceptor/pick.js';
+import { ORDERS } from './acceptor/log-merge.js';
 import { commandField, commandsField } from './command.js';
 import {
   type CatchUpRequest,
@@ -100,7 +100,7 @@ export const proposerWire: WireMessages<HelloReply | Executed> = {
 };
 
 /**
- * Message kinds that older versions do not know. Only ever append, with a version number that no release has used: `fields.since(9, …)`.
+ * Message kinds that older versions do not know. Only ever append, with a version number that no release has used: `fields.since(10, …)`.
  */
 export const laterWire = {
   acceptor: { probe: fields.message<Probe>('probe', { number: fields.index }), ...supportedFormatWire } satisfies WireMessages<

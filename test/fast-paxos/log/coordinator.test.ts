@@ -1,8 +1,8 @@
 import { type Entry, EntryType, emptyEntry, type Message } from '@synod/core/consensus';
 import { describe, expect, test } from 'vitest';
-import { CollisionRate } from '../../../packages/fast-paxos/src/log/collision-rate.js';
+import { CollisionRate } from '../../../packages/fast-paxos/src/log/collision-rate-policy.js';
 import type { FastPaxosMessage } from '../../../packages/fast-paxos/src/log/messages.js';
-import type { Transcript } from '../../core/consensus/transcript.js';
+import type { Transcript } from '../../core/consensus/scripted-cluster.js';
 import { everywhere, executed, FIVE, happened, opened } from './opened.js';
 
 const BALLOT = { round: 1, node: 'A' };

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { FastAccepted } from '../../../packages/fast-paxos/src/log/messages.js';
-import type { Transcript } from '../../core/consensus/transcript.js';
+import type { Transcript } from '../../core/consensus/scripted-cluster.js';
 import { happened, opened } from './opened.js';
 
 /** Longer than a caller is told to wait for what came of its command. */

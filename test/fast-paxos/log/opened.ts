@@ -2,7 +2,7 @@ import { colocated } from '@synod/core';
 import type { LogProtocol, MultiPaxosOptions } from '@synod/core/multi-paxos';
 import type { FastOptions, FastStrategies } from '@synod/fast-paxos';
 import { fastPaxosLog } from '../../../packages/fast-paxos/src/log/protocol.js';
-import { Transcript } from '../../core/consensus/transcript.js';
+import { Transcript } from '../../core/consensus/scripted-cluster.js';
 
 export const FIVE = ['A', 'B', 'C', 'D', 'E'];
 

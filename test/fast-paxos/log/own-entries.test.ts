@@ -3,7 +3,7 @@ import { AddressBook, Effects, EntryType, emptyEntry } from '@synod/core/consens
 import { type CoordinatorContext, FastPhase2, fastMajority } from '@synod/fast-paxos';
 import { expect, test } from 'vitest';
 import { DEFAULTS } from '../../../packages/core/src/consensus/multi-paxos/options.js';
-import { placementOf } from '../../../packages/core/src/consensus/multi-paxos/placement.js';
+import { placementOf } from '../../../packages/core/src/consensus/multi-paxos/role-placement.js';
 import type { FastPropose } from '../../../packages/fast-paxos/src/log/messages.js';
 
 const NODES = ['a', 'b', 'c', 'd'];

@@ -3,7 +3,7 @@ import { EntryType, emptyEntry } from '@synod/core/consensus';
 import { simulate } from '@synod/core/simulation';
 import { coordinator, type FastAccepted, FastPhase2, type FastStrategies, recovery } from '@synod/fast-paxos';
 import { describe, expect, test } from 'vitest';
-import type { Transcript } from '../../core/consensus/transcript.js';
+import type { Transcript } from '../../core/consensus/scripted-cluster.js';
 import { counterAt } from '../../core/node/cluster.js';
 import { fastListOn } from '../../simulator/src/subjects/fast-lists.js';
 import { CountsRivals, favouring, UntilTheFirst } from '../../simulator/src/subjects/replaced-fast-parts.js';

@@ -3,7 +3,7 @@ import { EntryType, emptyEntry, type VoteEvent } from '@synod/core/consensus';
 import type { FastOptions } from '@synod/fast-paxos';
 import { describe, expect, test } from 'vitest';
 import { fastPaxosLog } from '../../../packages/fast-paxos/src/log/protocol.js';
-import { Transcript } from '../../core/consensus/transcript.js';
+import { Transcript } from '../../core/consensus/scripted-cluster.js';
 import { collisions, everywhere, executed, FIVE, happened, opened } from './opened.js';
 
 const BALLOT = { round: 1, node: 'A' };

@@ -12,7 +12,7 @@ import {
   writeAdmission,
 } from '@synod/core/consensus';
 import { commandField, withCopiedPayloads } from '../command.js';
-import type { Prefixes } from '../instances.js';
+import type { Prefixes } from '../instance-numbering.js';
 import { STATUSES } from '../messages.js';
 import { prefixesField } from '../wire.js';
 import type { KeyClassAccesses } from './conflict-index.js';
@@ -24,7 +24,9 @@ export interface DurableState {
   readonly admission: AdmissionState;
 }
 
-/** Record types, stored in the first byte of a record. Admission records use 3, 4, 7 and 8. */
+/**
+ * Record types, stored in the first byte of a record. Types 3, 4, 7 and 8 are taken by `Admission`, which tracks whether nodes may vote.
+ */
 const RecordKind = { Vote: 1, Head: 2, Promise: 5, Decided: 6, Classes: 9 } as const;
 
 interface VoteRecord extends InstanceState {
@@ -67,19 +69,22 @@ export const voteRecord = (instance: number, state: InstanceState): Uint8Array =
 export const promiseRecord = (instance: number, ballot: number): Uint8Array =>
   recordOf(RecordKind.Promise, promiseField, { instance, ballot });
 
-/** Encodes a record that marks the instance's last vote as decided. */
+/**
+ * Encodes a storage record stating that the instance was decided with the value that this acceptor last voted for, without repeating that
+ * value.
+ */
 export const decidedRecord = (instance: number): Uint8Array => recordOf(RecordKind.Decided, fields.index, instance);
 
 /** Captures the acceptor's current state as a checkpoint. The chunks are encoded lazily, as they are pulled. */
 export const checkpointOf = ({ table, admission }: DurableState): Iterable<Uint8Array> => {
-  const head = new ByteWriter(1 + prefixesField.size(table.forgotten) + sizeOfAdmission(admission));
+  const head = new ByteWriter(1 + prefixesField.size(table.compacted) + sizeOfAdmission(admission));
   head.u8(RecordKind.Head);
-  prefixesField.write(table.forgotten, head);
+  prefixesField.write(table.compacted, head);
   writeAdmission(admission, head);
   const classes = recordOf(
     RecordKind.Classes,
     classesField,
-    Array.from(table.interference.classes, ([name, touched]) => ({ name, ...touched })),
+    Array.from(table.interference.classes, ([name, accesses]) => ({ name, ...accesses })),
   );
   const states = [...table.states];
   return {
@@ -130,10 +135,10 @@ const replay = ({ table, admission }: DurableState, bytes: Uint8Array): void => 
       return table.set(instance, { ...table.get(instance), status: 'committed' });
     }
     case RecordKind.Head:
-      table.forget(prefixesField.read(reader) as Prefixes);
+      table.compact(prefixesField.read(reader) as Prefixes);
       return readAdmission(admission, reader);
     case RecordKind.Classes:
-      for (const { name, ...touched } of classesField.read(reader)) table.interference.restore(name, touched);
+      for (const { name, ...accesses } of classesField.read(reader)) table.interference.restore(name, accesses);
       return;
     default:
       if (!replayAdmission(admission, kind, reader)) throw unknownRecord(kind);

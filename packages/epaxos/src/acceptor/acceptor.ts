@@ -10,7 +10,7 @@ import {
 } from '@synod/core/consensus';
 import { NO_BALLOT, OWNERS_BALLOT, ownBallotAbove } from '../ballots.js';
 import { type Command, sameCommand, UPGRADE, withCopiedPayloads } from '../command.js';
-import { covers, isWithin, ownerOf, type Prefixes, union } from '../instances.js';
+import { covers, isWithin, ownerOf, type Prefixes, union } from '../instance-numbering.js';
 import type {
   Accept,
   AcceptorMessage,
@@ -37,15 +37,15 @@ import type { InstanceState, InstanceTable } from './instance-table.js';
 import { RecoveryTimers } from './recovery-timers.js';
 
 /**
- * Max number of undecided instances per member that are watched for recovery at a time. Timers for further instances start only once these
- * are decided. The limit is thus above the number that a node has in flight, and below the number that it misses in a long absence.
+ * Max number of each member's undecided instances that this acceptor watches for recovery at once. It exceeds what one node has in flight,
+ * but keeps a node that returns after a long absence from recovering everything that it missed at the same time.
  */
 const MAX_WATCHED_INSTANCES = 256;
 
 /**
  * The EPaxos acceptor. It votes on the commands of all members, reports their dependencies and stores decisions. It assigns instances to
- * its own node's commands, and starts recovery of instances that stay undecided. The gate ensures that its state is durable before its
- * messages leave. (`RULES.md`)
+ * its own node's commands, and starts recovery of instances that stay undecided. The runtime holds back its messages until its state is
+ * durable. (`RULES.md`)
  */
 export class Acceptor implements Admitting<AcceptorMessage> {
   readonly admission: UpgradingAdmission;
@@ -55,16 +55,22 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   readonly #recoveryTimers: RecoveryTimers;
   readonly #self: number;
   /** For each undecided instance, the highest ballot that other acceptors reported having promised. */
-  readonly #outbid = new Map<number, number>();
-  /** Undecided instances that this node's leader is driving. The leader retries them until it is outbid. */
-  readonly #attended = new Set<number>();
+  readonly #outbidBallots = new Map<number, number>();
+  /**
+   * Undecided instances that this node's leader role is still working on. The acceptor starts no recovery for them, because the leader
+   * keeps retrying each one until a higher ballot preempts it.
+   */
+  readonly #ledLocally = new Set<number>();
   /** Bytes persisted since the last checkpoint started. */
-  #written = 0;
+  #bytesSinceCheckpoint = 0;
   #checkpointing = false;
-  /** The instance in which this acceptor proposed `UPGRADE`, or 'done' once its learner has executed one. */
+  /** The instance in which this acceptor proposed the data format upgrade (`UPGRADE`), or 'done' once this node has executed an upgrade. */
   #upgrade: number | 'done' | undefined;
 
-  /** `isValue` is true if the state machine is a replicated value, which needs an `UPGRADE`. */
+  /**
+   * `isValue` is true if the state machine was defined with `replicated` or `state`. Only such a machine needs the data format upgrade
+   * (`UPGRADE`).
+   */
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<EPaxosMessage>,
@@ -91,29 +97,29 @@ export class Acceptor implements Admitting<AcceptorMessage> {
 
   start(): void {
     if (this.context.tracing) this.effects.trace({ event: 'start', members: this.placement.members });
-    for (const [instance, { command, dependencies }] of this.#table.decidedBeyond(this.#table.forgotten))
-      this.#tellLearner(instance, command, dependencies);
+    for (const [instance, { command, dependencies }] of this.#table.decidedBeyond(this.#table.compacted))
+      this.#sendToLearner(instance, command, dependencies);
     // A previous incarnation of this node led these instances, so they have no leader. Recover them without delay.
     for (const instance of this.#table.undecided(Number.POSITIVE_INFINITY))
-      if (ownerOf(instance, this.placement.members.length) === this.#self) this.#recoveryTimers.end(instance);
-    this.#show();
+      if (ownerOf(instance, this.placement.members.length) === this.#self) this.#recoveryTimers.expire(instance);
+    this.#updateGauges();
     this.watch();
     this.tell();
   }
 
   /** Assigns this node's next instance to one of its commands. */
   lead({ command }: AssignInstance): void {
-    if (!this.admission.mayVote) return this.#tellLeader({ kind: 'notLed', command });
+    if (!this.admission.mayVote) return this.#sendToLeader({ kind: 'notLed', command });
     const instance = this.#table.next(this.#self);
-    const dependencies = this.#table.interference.before(command);
+    const dependencies = this.#table.interference.dependenciesOf(command);
     const vote = { promised: NO_BALLOT, voted: OWNERS_BALLOT, status: 'pre-accepted', command, dependencies, unchanged: true } as const;
     this.#vote(instance, vote);
-    this.#attended.add(instance);
-    this.#tellLeader({ kind: 'led', instance, command, dependencies });
+    this.#ledLocally.add(instance);
+    this.#sendToLeader({ kind: 'led', instance, command, dependencies });
   }
 
   preAccept({ instance, ballot, command, dependencies }: PreAccept, leader: Address): void {
-    const before = this.#mayVote(instance, ballot, leader);
+    const before = this.#checkBallot(instance, ballot, leader);
     if (before === undefined) return;
     if (before.voted < ballot) {
       const own = this.#interfering(instance, command);
@@ -128,7 +134,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   }
 
   accept({ instance, ballot, command, dependencies }: Accept, leader: Address): void {
-    const before = this.#mayVote(instance, ballot, leader);
+    const before = this.#checkBallot(instance, ballot, leader);
     if (before === undefined) return;
     if (before.voted < ballot || before.status !== 'accepted')
       this.#vote(instance, {
@@ -155,15 +161,15 @@ export class Acceptor implements Admitting<AcceptorMessage> {
    * lost in a crash.
    */
   survey({ life, call, classes }: DependencyQuery, leader: Address): void {
-    // An acceptor that has lost its data does not know all of its earlier votes.
+    // Reply only if this acceptor may vote. Otherwise it may have lost its data, and would omit instances that the read must wait for.
     const knowsAll = this.admission.mayVote;
     if (!knowsAll) return;
-    const dependencies = this.#table.interference.before({ type: 'query', classes });
+    const dependencies = this.#table.interference.dependenciesOf({ type: 'query', classes });
     this.effects.send(leader, { kind: 'surveyed', life, call, dependencies });
   }
 
   read(message: Read): void {
-    this.#table.hearOf(message.dependencies);
+    this.#table.markKnown(message.dependencies);
     this.effects.send(this.context.address('learner'), message);
   }
 
@@ -178,42 +184,45 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   }
 
   prepare({ instance, ballot }: Prepare, leader: Address): void {
-    const before = this.#mayVote(instance, ballot, leader);
+    const before = this.#checkBallot(instance, ballot, leader);
     if (before === undefined) return;
     if (before.promised < ballot) this.#promise(instance, ballot);
     this.effects.send(leader, { kind: 'promised', instance, ballot, ...reportOf(before) });
   }
 
   outbid({ instance, promised }: Outbid): void {
-    this.#outbid.set(instance, promised);
-    this.#attended.delete(instance);
-    this.#recoveryTimers.news(instance, this.context.now());
+    this.#outbidBallots.set(instance, promised);
+    this.#ledLocally.delete(instance);
+    this.#recoveryTimers.restart(instance, this.context.now());
   }
 
-  /** Starts recovery of instances that have been undecided for too long. */
+  /**
+   * Periodic timer: starts recovery of the instances that have been undecided for too long, and proposes the data format upgrade if it is
+   * due.
+   */
   watch(): void {
     const now = this.context.now();
     if (this.admission.mayVote)
       for (const instance of this.#table.undecided(MAX_WATCHED_INSTANCES))
-        if (!this.#attended.has(instance) && this.#recoveryTimers.isOver(instance, now)) this.#recover(instance);
+        if (!this.#ledLocally.has(instance) && this.#recoveryTimers.checkExpired(instance, now)) this.#recover(instance);
     this.#proposeUpgrade();
     this.effects.startTimer('watch', this.options.patience / 2, { kind: 'watch' });
   }
 
   tell(): void {
-    this.#gossip.tell();
+    this.#gossip.tick();
   }
 
-  progress(message: Progress, other: Address): void {
-    if (this.#gossip.progress(message, other)) this.#forgot();
+  progress(message: Progress, peer: Address): void {
+    if (this.#gossip.onProgress(message, peer)) this.#afterCompaction();
   }
 
-  more(message: MoreDecisions, other: Address): void {
-    this.#gossip.more(message, other);
+  more(message: MoreDecisions, peer: Address): void {
+    this.#gossip.onMore(message, peer);
   }
 
   saved(message: SnapshotSaved): void {
-    if (this.#gossip.saved(message)) this.#forgot();
+    if (this.#gossip.onSnapshotSaved(message)) this.#afterCompaction();
   }
 
   checkpointed(): void {
@@ -224,7 +233,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.admission.announced(message, from);
   }
 
-  /** Handles the report from this node's learner that it has executed an upgrade. */
+  /** Records that this node's learner has executed the data format upgrade (`UPGRADE`), so that it is not proposed again. */
   upgraded(): void {
     this.#upgrade = 'done';
   }
@@ -232,25 +241,27 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   #proposeUpgrade(): void {
     const last = this.#upgrade;
     if (last === 'done' || !this.admission.mayUpgrade) return;
-    // Propose the upgrade again only if a recovery may have replaced it with a no-op.
+    // If this node has already proposed the data format upgrade, repeat it only if recovery may have decided that instance as a no-op
+    // instead.
     if (last !== undefined && !isWithin(last, this.#table.skipped) && this.#table.get(last).command.type === 'upgrade') return;
     this.#upgrade = this.#table.next(this.#self);
     this.lead({ kind: 'lead', command: UPGRADE });
   }
 
-  #forgot(): void {
+  #afterCompaction(): void {
     const isOpen = (instance: number): boolean => !isWithin(instance, this.#table.skipped);
-    this.#recoveryTimers.keep(isOpen);
-    for (const seen of [this.#outbid, this.#attended]) for (const instance of seen.keys()) if (!isOpen(instance)) seen.delete(instance);
-    this.#show();
+    this.#recoveryTimers.retain(isOpen);
+    for (const seen of [this.#outbidBallots, this.#ledLocally])
+      for (const instance of seen.keys()) if (!isOpen(instance)) seen.delete(instance);
+    this.#updateGauges();
   }
 
   /**
    * Returns the instance's state if the acceptor may vote or promise at this ballot. Otherwise returns undefined, after replying with the
    * decision or the higher promise if there is one.
    */
-  #mayVote(instance: number, ballot: number, leader: Address): InstanceState | undefined {
-    if (!this.admission.mayVote || isWithin(instance, this.#table.forgotten)) return undefined;
+  #checkBallot(instance: number, ballot: number, leader: Address): InstanceState | undefined {
+    if (!this.admission.mayVote || isWithin(instance, this.#table.compacted)) return undefined;
     const state = this.#table.get(instance);
     const { promised, status, command, dependencies } = state;
     if (status === 'committed') {
@@ -261,35 +272,35 @@ export class Acceptor implements Admitting<AcceptorMessage> {
       this.effects.send(leader, { kind: 'refused', instance, promised });
       return undefined;
     }
-    if (ballot > promised && leader.node !== this.context.self.node) this.#attended.delete(instance);
+    if (ballot > promised && leader.node !== this.context.self.node) this.#ledLocally.delete(instance);
     return state;
   }
 
   /**
-   * Returns the instances that interfere with the command, except the owner's own. The owner knew its earlier instances when it proposed
-   * this one, and its later ones depend on this one.
+   * Returns the dependencies that this acceptor adds to a command: the known instances that interfere with it. Instances of the same owner
+   * are left out, because an owner already makes each of its commands depend on its earlier ones.
    */
   #interfering(instance: number, command: Command): Prefixes {
     const owner = ownerOf(instance, this.placement.members.length);
-    return this.#table.interference.before(command).map((count, place) => (place === owner ? 0 : count));
+    return this.#table.interference.dependenciesOf(command).map((count, memberIndex) => (memberIndex === owner ? 0 : count));
   }
 
   #recover(instance: number): void {
     const before = this.#table.get(instance);
-    const seen = Math.max(before.promised, this.#outbid.get(instance) ?? NO_BALLOT);
+    const seen = Math.max(before.promised, this.#outbidBallots.get(instance) ?? NO_BALLOT);
     const ballot = ownBallotAbove(seen, this.#self, this.placement.members.length);
     // Persist this acceptor's own promise first, so that no later incarnation of this node reuses the ballot.
     this.#promise(instance, ballot);
-    this.#attended.add(instance);
-    this.#tellLeader({ kind: 'recover', instance, ballot });
-    this.#tellLeader({ kind: 'promised', instance, ballot, ...reportOf(before) });
+    this.#ledLocally.add(instance);
+    this.#sendToLeader({ kind: 'recover', instance, ballot });
+    this.#sendToLeader({ kind: 'promised', instance, ballot, ...reportOf(before) });
   }
 
   #promise(instance: number, ballot: number): void {
     const { promised } = this.#table.get(instance);
     if (ballot < promised) assertionFailed('a promise never decreases', { instance, promised, ballot });
     this.#table.promise(instance, ballot);
-    this.#recoveryTimers.news(instance, this.context.now());
+    this.#recoveryTimers.restart(instance, this.context.now());
     this.#persist(promiseRecord(instance, ballot));
     this.admission.used();
     if (this.context.tracing) this.effects.trace({ event: 'promise', instance, ballot });
@@ -300,52 +311,52 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     if (vote.promised < promised) assertionFailed('a promise never decreases', { instance, promised, ballot: vote.promised });
     if (status === 'committed') assertionFailed('a committed instance never changes', { instance, ballot: vote.voted });
     this.#table.set(instance, vote);
-    this.#recoveryTimers.news(instance, this.context.now());
+    this.#recoveryTimers.restart(instance, this.context.now());
     this.#persist(voteRecord(instance, vote));
     this.admission.used();
     if (tracesAt(this.context, instance)) this.effects.trace({ event: 'vote', instance, ...vote });
   }
 
-  #commit(instance: number, command: Command, dependencies: Prefixes, tellsOthers: boolean): void {
+  #commit(instance: number, command: Command, dependencies: Prefixes, broadcast: boolean): void {
     const before = this.#table.get(instance);
-    if (before.status === 'committed' || isWithin(instance, this.#table.forgotten)) return;
-    const isVote =
+    if (before.status === 'committed' || isWithin(instance, this.#table.compacted)) return;
+    const matchesVote =
       sameCommand(before.command, command) && covers(before.dependencies, dependencies) && covers(dependencies, before.dependencies);
     const state: InstanceState = { ...before, status: 'committed', command, dependencies };
     this.#table.set(instance, state);
-    this.#persist(isVote && before.status !== 'unknown' ? decidedRecord(instance) : voteRecord(instance, state));
+    this.#persist(matchesVote && before.status !== 'unknown' ? decidedRecord(instance) : voteRecord(instance, state));
     if (tracesAt(this.context, instance)) this.effects.trace({ event: 'commit', instance, command, dependencies });
-    this.#recoveryTimers.decided(instance);
-    this.#outbid.delete(instance);
-    this.#attended.delete(instance);
+    this.#recoveryTimers.cancel(instance);
+    this.#outbidBallots.delete(instance);
+    this.#ledLocally.delete(instance);
     // The decision is persisted above, so it is durable before any message reveals it. Recovery relies on that.
-    if (tellsOthers)
+    if (broadcast)
       for (const node of this.placement.members)
         if (node !== this.context.self.node)
           this.effects.send(this.context.address('acceptor', node), { kind: 'commit', instance, command, dependencies });
-    this.#tellLeader({ kind: 'decided', instance, isNoOp: command.type === 'no-op' });
-    this.#tellLearner(instance, command, dependencies);
-    this.#show();
+    this.#sendToLeader({ kind: 'decided', instance, isNoOp: command.type === 'no-op' });
+    this.#sendToLearner(instance, command, dependencies);
+    this.#updateGauges();
   }
 
   #persist(record: Uint8Array): void {
     this.effects.persist(record);
-    this.#written += record.length;
-    if (this.#checkpointing || this.#written < this.options.logBytes) return;
+    this.#bytesSinceCheckpoint += record.length;
+    if (this.#checkpointing || this.#bytesSinceCheckpoint < this.options.logBytes) return;
     this.#checkpointing = true;
-    this.#written = 0;
+    this.#bytesSinceCheckpoint = 0;
     this.effects.checkpoint(checkpointOf(this.#durableState), { kind: 'checkpointed' });
   }
 
-  #tellLeader(message: LeaderMessage): void {
+  #sendToLeader(message: LeaderMessage): void {
     this.effects.send(this.context.address('leader'), message);
   }
 
-  #tellLearner(instance: number, command: Command, dependencies: Prefixes): void {
+  #sendToLearner(instance: number, command: Command, dependencies: Prefixes): void {
     this.effects.send(this.context.address('learner'), { kind: 'learn', instance, command, dependencies });
   }
 
-  #show(): void {
+  #updateGauges(): void {
     const { decided, known, size } = this.#table;
     const sum = (prefixes: Prefixes): number => prefixes.reduce((all, count) => all + count, 0);
     this.context.gauges.chosen = sum(decided);

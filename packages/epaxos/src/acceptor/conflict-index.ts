@@ -1,21 +1,24 @@
 import { accessOf, type Command } from '../command.js';
-import { emptyPrefixes, extend, extendTo, type Prefixes } from '../instances.js';
-import { WILDCARD_CLASS } from '../keys.js';
+import { WILDCARD_CLASS } from '../conflict-keys.js';
+import { emptyPrefixes, extend, extendTo, type Prefixes } from '../instance-numbering.js';
 
-/** The instances that have touched a key class, and all of their dependencies. */
+/**
+ * The instances that have touched one key class (a hash bucket of keys), and all of their dependencies. Commands and queries are tracked
+ * separately, because queries do not interfere with each other.
+ */
 export interface KeyClassAccesses {
   readonly commands: number[];
   readonly queries: number[];
 }
 
 /**
- * Conflict index: finds the known instances that a command interferes with. It over-approximates, by including all of an owner's instances
- * up to the last one that interferes. Extra dependencies are always safe. (Moraru, Andersen and Kaminsky, There Is More Consensus in
+ * Finds the known instances that interfere with a command, which become its dependencies. For compactness it returns each member's
+ * instances up to the last interfering one; extra dependencies are always safe. (Moraru, Andersen and Kaminsky, There Is More Consensus in
  * Egalitarian Parliaments, §4.2 and §4.8)
  */
 export class ConflictIndex {
   readonly classes = new Map<number, KeyClassAccesses>();
-  /** The union of the entries of all key classes. */
+  /** The instances that have touched any key at all. They are the dependencies of a command that declares `EVERY_KEY`. */
   readonly #all: KeyClassAccesses;
 
   constructor(private readonly members: number) {
@@ -23,40 +26,41 @@ export class ConflictIndex {
   }
 
   /** Returns the command's dependencies: the instances that must be executed before it or together with it. */
-  before({ type: given, classes }: Pick<Command, 'type' | 'classes'>): Prefixes {
+  dependenciesOf({ type: given, classes }: Pick<Command, 'type' | 'classes'>): Prefixes {
     const type = accessOf(given);
-    const found = emptyPrefixes(this.members);
-    const touched = classes.includes(WILDCARD_CLASS) ? [this.#all] : [WILDCARD_CLASS, ...classes].map((one) => this.classes.get(one));
-    for (const one of touched) {
+    const dependencies = emptyPrefixes(this.members);
+    const accesses = classes.includes(WILDCARD_CLASS) ? [this.#all] : [WILDCARD_CLASS, ...classes].map((one) => this.classes.get(one));
+    for (const one of accesses) {
       if (one === undefined || type === 'no-op') continue;
-      extend(found, one.commands);
-      if (type === 'command') extend(found, one.queries);
+      extend(dependencies, one.commands);
+      if (type === 'command') extend(dependencies, one.queries);
     }
-    return found;
+    return dependencies;
   }
 
   /** Registers an instance, so that later interfering commands depend on it. */
   add(instance: number, { type, classes }: Command, dependencies: Prefixes): void {
     if (type === 'no-op') return;
-    for (const touched of [this.#all, ...classes.map((one) => this.of(one))]) {
-      // Include the dependencies, so that nodes that know different instances converge on the same dependencies for the next command.
-      extend(touched.commands, dependencies);
-      extendTo(accessOf(type) === 'command' ? touched.commands : touched.queries, instance);
+    for (const accesses of [this.#all, ...classes.map((keyClass) => this.of(keyClass))]) {
+      // Record the command's dependencies too, so that nodes that know different instances converge on the same dependencies for the next
+      // command.
+      extend(accesses.commands, dependencies);
+      extendTo(accessOf(type) === 'command' ? accesses.commands : accesses.queries, instance);
     }
   }
 
-  /** Restores the entry of one key class from a checkpoint. */
-  restore(one: number, { commands, queries }: KeyClassAccesses): void {
-    for (const touched of [this.#all, this.of(one)]) {
-      extend(touched.commands, commands);
-      extend(touched.queries, queries);
+  /** Restores the recorded accesses to one key class (a hash bucket of keys) from a checkpoint. */
+  restore(keyClass: number, { commands, queries }: KeyClassAccesses): void {
+    for (const accesses of [this.#all, this.of(keyClass)]) {
+      extend(accesses.commands, commands);
+      extend(accesses.queries, queries);
     }
   }
 
-  of(one: number): KeyClassAccesses {
-    let touched = this.classes.get(one);
-    if (touched === undefined)
-      this.classes.set(one, (touched = { commands: emptyPrefixes(this.members), queries: emptyPrefixes(this.members) }));
-    return touched;
+  of(keyClass: number): KeyClassAccesses {
+    let accesses = this.classes.get(keyClass);
+    if (accesses === undefined)
+      this.classes.set(keyClass, (accesses = { commands: emptyPrefixes(this.members), queries: emptyPrefixes(this.members) }));
+    return accesses;
   }
 }

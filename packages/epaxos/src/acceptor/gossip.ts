@@ -1,6 +1,6 @@
 import type { ActorContext, Address, Effects } from '@synod/core/consensus';
 import { sizeOfPayloads } from '../command.js';
-import { covers, emptyPrefixes, type Prefixes } from '../instances.js';
+import { covers, emptyPrefixes, type Prefixes } from '../instance-numbering.js';
 import type { EPaxosMessage, MoreDecisions, Progress, SnapshotSaved } from '../messages.js';
 import type { EPaxosOptions } from '../options.js';
 import { majorityOf, type Placement } from '../placement.js';
@@ -9,7 +9,7 @@ import type { InstanceTable } from './instance-table.js';
 /** Max number of decisions in one catch-up response, and max total size of their payloads in bytes. */
 const CATCH_UP_LIMITS = { instances: 256, bytes: 256 * 1024 };
 
-/** The gossip interval while nothing is undecided, as a multiple of `retry`. */
+/** The gossip interval while all known instances are decided, as a multiple of the retransmission interval (`retry`). */
 const IDLE_INTERVAL_FACTOR = 10;
 
 /**
@@ -23,20 +23,26 @@ const IDLE_INTERVAL_FACTOR = 10;
  * counting a third node. If that node died, neither could install the other's state. The rule prevents this because two majorities share a
  * node, and a node's later snapshot covers its earlier ones.
  *
- * An acceptor that is not admitted only catches up. It may be running on an old copy of its data, which will be discarded, so it reports no
+ * An acceptor that may not vote only catches up. It may be running on an old copy of its data, which will be discarded, so it reports no
  * decisions and no snapshot.
  */
 export class Gossip {
-  readonly #others: readonly Address[];
-  /** The instances in each node's durable snapshot. Holds only snapshots that this node's own snapshot covers. */
-  readonly #saved = new Map<string, Prefixes>();
-  /** Peer snapshots that this node's own snapshot does not cover yet. Each moves to `#saved` once it is covered. */
-  readonly #ahead = new Map<string, Prefixes>();
-  /** The decided prefixes last reported to each peer. */
-  readonly #told = new Map<string, Prefixes>();
-  #turn = 0;
+  readonly #peers: readonly Address[];
+  /**
+   * The instances in each node's durable snapshot, by node. A peer's snapshot is entered only once this node's own includes all of its
+   * instances, because only then may it count toward log compaction.
+   */
+  readonly #snapshots = new Map<string, Prefixes>();
+  /**
+   * The instances in each peer's snapshot, by node, if that snapshot has instances that this node's own lacks. It cannot justify discarding
+   * log entries until this node's snapshot has caught up; it then moves to `#snapshots`.
+   */
+  readonly #uncoveredSnapshots = new Map<string, Prefixes>();
+  /** The decided instances that this node last reported to each peer, as the length of each member's gap-free prefix of instances. */
+  readonly #lastReported = new Map<string, Prefixes>();
+  #nextPeer = 0;
   /** The time in ms of the last progress message from each peer. */
-  readonly #heard = new Map<string, number>();
+  readonly #lastSeenAt = new Map<string, number>();
 
   constructor(
     private readonly context: ActorContext,
@@ -46,109 +52,116 @@ export class Gossip {
     private readonly options: EPaxosOptions,
     private readonly admission: { readonly mayVote: boolean },
   ) {
-    this.#others = placement.members.filter((node) => node !== context.self.node).map((node) => context.address('acceptor', node));
-    this.#saved.set(context.self.node, table.forgotten.slice());
-    for (const { node } of this.#others) this.#heard.set(node, context.now());
+    this.#peers = placement.members.filter((node) => node !== context.self.node).map((node) => context.address('acceptor', node));
+    this.#snapshots.set(context.self.node, table.compacted.slice());
+    for (const { node } of this.#peers) this.#lastSeenAt.set(node, context.now());
   }
 
   /** Sends a progress message to the next peer in round-robin order, and restarts the timer. */
-  tell(): void {
-    const next = this.#others[this.#turn++ % this.#others.length];
-    if (next !== undefined) this.#tell(next);
-    // Do not use the `obstacle` gauge: enrolment resets it on every retry.
-    this.context.gauges.silence = this.#obstacle();
-    const waits = !covers(this.table.decided, this.table.known);
-    this.effects.startTimer('tell', waits ? this.options.retry : IDLE_INTERVAL_FACTOR * this.options.retry, { kind: 'tell' });
+  tick(): void {
+    const next = this.#peers[this.#nextPeer++ % this.#peers.length];
+    if (next !== undefined) this.#sendProgress(next);
+    // Publish in the node's status whether too many peers are silent. This needs a field of its own, because the general `obstacle` field
+    // is reset whenever this node retries its registration as a voter.
+    this.context.gauges.silence = this.#unavailableReason();
+    const hasUndecided = !covers(this.table.decided, this.table.known);
+    this.effects.startTimer('tell', hasUndecided ? this.options.retry : IDLE_INTERVAL_FACTOR * this.options.retry, { kind: 'tell' });
   }
 
   /**
-   * Returns the reason why the group is unavailable, if any. Every peer gossips to this node in rotation, so a long silence suggests that
-   * it is down.
+   * Returns a status text if too many peers seem to be down for the group to be available. Each peer gossips to this node regularly, so a
+   * peer that has been silent for long is presumed down.
    */
-  #obstacle(): string | undefined {
-    const patience = 2 * IDLE_INTERVAL_FACTOR * this.options.retry * this.#others.length;
-    const isSilent = ([, heard]: readonly [string, number]): boolean => this.context.now() - heard > patience;
+  #unavailableReason(): string | undefined {
+    const timeoutMs = 2 * IDLE_INTERVAL_FACTOR * this.options.retry * this.#peers.length;
+    const isSilent = ([, lastSeenAt]: readonly [string, number]): boolean => this.context.now() - lastSeenAt > timeoutMs;
     // A peer that has lost its data still gossips, but does not vote.
     const withoutVote = Object.keys((this.context.gauges.refuses as Readonly<Record<string, string>> | undefined) ?? {});
-    const silent = [...this.#heard].filter((each) => isSilent(each) || withoutVote.includes(each[0])).map(([node]) => node);
+    const silent = [...this.#lastSeenAt].filter((each) => isSilent(each) || withoutVote.includes(each[0])).map(([node]) => node);
     const { members } = this.placement;
     if (members.length - silent.length >= majorityOf(members.length)) return undefined;
     return `${majorityOf(members.length)} of ${members.length} members must answer, and no vote can come from ${silent.join(', ')}`;
   }
 
-  #tell(other: Address): void {
+  #sendProgress(peer: Address): void {
     const saved = this.admission.mayVote
-      ? (this.#saved.get(this.context.self.node) as Prefixes)
+      ? (this.#snapshots.get(this.context.self.node) as Prefixes)
       : emptyPrefixes(this.placement.members.length);
     const committed = this.table.decided.slice();
-    this.#told.set(other.node, committed);
-    this.effects.send(other, { kind: 'progress', committed, saved });
+    this.#lastReported.set(peer.node, committed);
+    this.effects.send(peer, { kind: 'progress', committed, saved });
   }
 
-  /** Handles a peer's progress message. Returns true if instances were discarded as a result. */
-  progress({ committed, saved }: Progress, other: Address): boolean {
-    this.#heard.set(other.node, this.context.now());
-    if (this.admission.mayVote) this.#sendMissing(committed, other);
-    this.#heardOf(other.node, saved);
-    return this.#forget();
+  /** Handles a peer's gossip: sends it the decisions that it lacks, and notes its snapshot. Returns true if that allowed log compaction. */
+  onProgress({ committed, saved }: Progress, peer: Address): boolean {
+    this.#lastSeenAt.set(peer.node, this.context.now());
+    if (this.admission.mayVote) this.#sendMissing(committed, peer);
+    this.#recordPeerSnapshot(peer.node, saved);
+    return this.#compact();
   }
 
-  #sendMissing(committed: Prefixes, other: Address): void {
-    // The peer lacks decisions that this acceptor does not have, so it needs a snapshot.
-    if (!covers(committed, this.table.skipped)) this.effects.send(this.context.address('learner'), { kind: 'help', node: other.node });
+  #sendMissing(committed: Prefixes, peer: Address): void {
+    // The peer lacks instances that this node got only through a snapshot and holds no decisions for, so have the learner send it a
+    // snapshot.
+    if (!covers(committed, this.table.skipped)) this.effects.send(this.context.address('learner'), { kind: 'help', node: peer.node });
     let left = CATCH_UP_LIMITS.instances;
     let bytes = CATCH_UP_LIMITS.bytes;
     for (const [instance, { command, dependencies }] of this.table.decidedBeyond(committed)) {
-      this.effects.send(other, { kind: 'commit', instance, command, dependencies });
+      this.effects.send(peer, { kind: 'commit', instance, command, dependencies });
       bytes -= sizeOfPayloads(command);
       if (--left > 0 && bytes > 0) continue;
-      this.effects.send(other, { kind: 'more' });
+      this.effects.send(peer, { kind: 'more' });
       break;
     }
   }
 
-  #heardOf(node: string, saved: Prefixes): void {
-    const before = this.#ahead.get(node);
-    const last = before ?? this.#saved.get(node) ?? [];
+  #recordPeerSnapshot(node: string, saved: Prefixes): void {
+    const before = this.#uncoveredSnapshots.get(node);
+    const last = before ?? this.#snapshots.get(node) ?? [];
     // The peer's snapshot has regressed, so it has lost its data.
-    if (!covers(saved, last)) this.#saved.delete(node);
-    // Keep the pending snapshot: if newer ones kept replacing it, this node might never catch up with any.
+    if (!covers(saved, last)) this.#snapshots.delete(node);
+    // Ignore the peer's newer snapshot until this node's own has caught up with the one already recorded. Compaction counts only peer
+    // snapshots that this node has caught up with, and a target that kept moving might never be reached.
     else if (before !== undefined) return;
-    this.#ahead.set(node, saved);
+    this.#uncoveredSnapshots.set(node, saved);
   }
 
-  more(_: MoreDecisions, other: Address): void {
-    // Ask for more only after making progress. Otherwise the peer also lacks the first missing decision, or has discarded it, and would
-    // repeat the same response forever.
-    if (!covers(this.#told.get(other.node) ?? [], this.table.decided)) this.#tell(other);
+  onMore(_: MoreDecisions, peer: Address): void {
+    // Request the peer's next batch of decisions only if the last batch filled this node's first gap. Otherwise the peer lacks or has
+    // discarded that decision too, and would send the same batch forever.
+    if (!covers(this.#lastReported.get(peer.node) ?? [], this.table.decided)) this.#sendProgress(peer);
   }
 
-  /** Records a durable snapshot of this node's learner. Returns true if instances were skipped or discarded. */
-  saved({ executed }: SnapshotSaved): boolean {
-    this.#saved.set(this.context.self.node, executed);
-    // If the snapshot covers instances that are not decided here, it was installed from another node.
+  /**
+   * Called when this node's snapshot of executed commands is durable. Discards the instances that are no longer needed. Returns true if any
+   * were discarded, or were marked as decided because the snapshot came from a peer.
+   */
+  onSnapshotSaved({ executed }: SnapshotSaved): boolean {
+    this.#snapshots.set(this.context.self.node, executed);
+    // A snapshot that includes instances whose decisions this acceptor lacks must have come from a peer. Mark those instances as executed.
     const skips = !covers(this.table.decided, executed);
     if (skips) this.table.skip(executed);
-    return this.#forget() || skips;
+    return this.#compact() || skips;
   }
 
-  #forget(): boolean {
+  #compact(): boolean {
     const { members } = this.placement;
-    const own = this.#saved.get(this.context.self.node) as Prefixes;
-    for (const [node, saved] of this.#ahead)
+    const own = this.#snapshots.get(this.context.self.node) as Prefixes;
+    for (const [node, saved] of this.#uncoveredSnapshots)
       if (covers(own, saved)) {
-        this.#saved.set(node, saved);
-        this.#ahead.delete(node);
+        this.#snapshots.set(node, saved);
+        this.#uncoveredSnapshots.delete(node);
       }
-    // Keep the most recent instances for peers that were briefly away, unless they take too much space.
+    // Retain recent instances even if snapshots include them, so that a briefly absent peer can catch up without a snapshot transfer.
+    // Retain none if the log exceeds its size limit.
     const tail = this.table.bytes > this.options.logBytes ? 0 : this.options.snapshot;
-    const forgettable = own.map((saved, owner) => {
-      const all = members.map((node) => this.#saved.get(node)?.[owner] ?? 0).sort((a, b) => b - a);
+    const compactable = own.map((saved, owner) => {
+      const all = members.map((node) => this.#snapshots.get(node)?.[owner] ?? 0).sort((a, b) => b - a);
       const byMajority = all[majorityOf(members.length) - 1] as number;
-      return Math.max(this.table.forgotten[owner] as number, Math.min(saved, byMajority) - tail);
+      return Math.max(this.table.compacted[owner] as number, Math.min(saved, byMajority) - tail);
     });
-    if (covers(this.table.forgotten, forgettable)) return false;
-    this.table.forget(forgettable);
+    if (covers(this.table.compacted, compactable)) return false;
+    this.table.compact(compactable);
     return true;
   }
 }

@@ -2,7 +2,7 @@ import { type Random, randomBelow } from '@synod/core';
 
 interface RecoveryTimer {
   until: number;
-  /** Min duration in ms of the next wait. */
+  /** Min duration in ms of the next wait before the instance is recovered. It doubles after each timeout, up to a limit. */
   wait: number;
 }
 
@@ -14,51 +14,50 @@ const MAX_BACKOFF_FACTOR = 4;
  * it to others. Timeouts are randomized and back off exponentially, so that nodes do not outbid each other forever.
  */
 export class RecoveryTimers {
-  readonly #waiting = new Map<number, RecoveryTimer>();
+  readonly #timers = new Map<number, RecoveryTimer>();
 
-  /** `patience` is the base timeout in ms. */
   constructor(
-    private readonly patience: number,
+    private readonly baseTimeoutMs: number,
     private readonly random: Random,
   ) {}
 
   /**
-   * Restarts the timer because the instance has made progress. A retransmission is not progress: its sender may be receiving no replies,
-   * and would block the decision for as long as it retries.
+   * Restarts an instance's recovery timer, because the instance has made progress. Do not call it for a retransmission: a sender that
+   * receives no replies would then postpone recovery for as long as it retries.
    */
-  news(instance: number, now: number): void {
-    const waiting = this.#waiting.get(instance);
-    if (waiting !== undefined) waiting.until = this.#until(now, waiting.wait);
+  restart(instance: number, now: number): void {
+    const timer = this.#timers.get(instance);
+    if (timer !== undefined) timer.until = this.#randomDeadline(now, timer.wait);
   }
 
   /** Returns true if the instance's timer has expired, and in that case restarts it with a longer timeout. */
-  isOver(instance: number, now: number): boolean {
-    let waiting = this.#waiting.get(instance);
-    if (waiting === undefined) {
-      waiting = { until: this.#until(now, this.patience), wait: this.patience };
-      this.#waiting.set(instance, waiting);
+  checkExpired(instance: number, now: number): boolean {
+    let timer = this.#timers.get(instance);
+    if (timer === undefined) {
+      timer = { until: this.#randomDeadline(now, this.baseTimeoutMs), wait: this.baseTimeoutMs };
+      this.#timers.set(instance, timer);
     }
-    if (now < waiting.until) return false;
-    waiting.wait = Math.min(2 * waiting.wait, MAX_BACKOFF_FACTOR * this.patience);
-    waiting.until = this.#until(now, waiting.wait);
+    if (now < timer.until) return false;
+    timer.wait = Math.min(2 * timer.wait, MAX_BACKOFF_FACTOR * this.baseTimeoutMs);
+    timer.until = this.#randomDeadline(now, timer.wait);
     return true;
   }
 
-  /** Expires the instance's timer, so that the first recovery starts without a wait. */
-  end(instance: number): void {
-    this.#waiting.set(instance, { until: Number.NEGATIVE_INFINITY, wait: this.patience });
+  /** Makes the instance due for recovery immediately, instead of after the usual timeout. */
+  expire(instance: number): void {
+    this.#timers.set(instance, { until: Number.NEGATIVE_INFINITY, wait: this.baseTimeoutMs });
   }
 
-  decided(instance: number): void {
-    this.#waiting.delete(instance);
+  cancel(instance: number): void {
+    this.#timers.delete(instance);
   }
 
-  /** Drops the timers of all instances except the open ones, which can still be decided. */
-  keep(isOpen: (instance: number) => boolean): void {
-    for (const instance of this.#waiting.keys()) if (!isOpen(instance)) this.#waiting.delete(instance);
+  /** Cancels the recovery timers of all instances for which `isOpen` is false, since those no longer await a decision. */
+  retain(isOpen: (instance: number) => boolean): void {
+    for (const instance of this.#timers.keys()) if (!isOpen(instance)) this.#timers.delete(instance);
   }
 
-  #until(now: number, wait: number): number {
-    return now + wait + randomBelow(this.random, Math.ceil(wait) + 1);
+  #randomDeadline(now: number, timeoutMs: number): number {
+    return now + timeoutMs + randomBelow(this.random, Math.ceil(timeoutMs) + 1);
   }
 }

@@ -4,7 +4,7 @@ import { TraceValidator } from '@synod/core/specification';
 import { recoverState } from '../acceptor/acceptor-log.js';
 import { OWNERS_BALLOT } from '../ballots.js';
 import type { EPaxosEvent } from '../events.js';
-import { isWithin, ownerOf } from '../instances.js';
+import { isWithin, ownerOf } from '../instance-numbering.js';
 import type { Learn } from '../messages.js';
 import {
   egalitarianPaxosSpecification,
@@ -35,8 +35,8 @@ class AsSpecified implements Observer {
   constructor(private readonly report: Report) {}
 
   /**
-   * Resets the acceptor's model state to its recovered state. Anything lost in the crash must not have been sent, or some node will later
-   * learn a value that is not decided.
+   * When an acceptor restarts, resets its state in the specification to what it recovered from disk. If the crash lost a vote that it had
+   * already sent, the invariant fails later, when a node learns a value that the specification has not decided.
    */
   recovered({ node }: Address, role: RecoveredRole): void {
     const at = this.#members.indexOf(node);
@@ -44,14 +44,16 @@ class AsSpecified implements Observer {
     const { table } = recoverState(role, this.#members.length);
     const { instances } = this.#traceValidator.state;
     for (const [name, instance] of Object.entries(instances)) {
-      if (isWithin(Number(name), table.forgotten)) continue;
+      if (isWithin(Number(name), table.compacted)) continue;
       const { [at]: _, ...acceptors } = instance.acceptors;
       const state = table.states.get(Number(name));
       instances[Number(name)] = { ...instance, acceptors: { ...acceptors, ...(state !== undefined && { [at]: state }) } };
     }
   }
 
-  /** Records a decision when a learner receives it, at which point it is durable at its source. */
+  /**
+   * Marks an instance as decided in the specification once a learner receives the decision, which the deciding node has persisted by then.
+   */
   received({ to: { node }, message }: Envelope): void {
     this.#decide(node, message as Learn);
   }
@@ -66,30 +68,31 @@ class AsSpecified implements Observer {
         this.#traceValidator = new TraceValidator(egalitarianPaxosSpecification(event.members.length));
         return;
       case 'promise':
-        return this.#take(node, 'promise', { at, instance: event.instance, ballot: event.ballot });
+        return this.#validateStep(node, 'promise', { at, instance: event.instance, ballot: event.ballot });
       case 'vote': {
         const { instance, voted: ballot, status, command, dependencies, unchanged } = event;
         const vote = { at, instance, ballot, command, dependencies };
-        if (status === 'accepted') return this.#take(node, 'accept', vote);
-        if (ballot === OWNERS_BALLOT && at === ownerOf(instance, this.#members.length)) return this.#take(node, 'begin', vote);
-        return this.#take(node, 'preAccept', { ...vote, unchanged });
+        if (status === 'accepted') return this.#validateStep(node, 'accept', vote);
+        if (ballot === OWNERS_BALLOT && at === ownerOf(instance, this.#members.length)) return this.#validateStep(node, 'begin', vote);
+        return this.#validateStep(node, 'preAccept', { ...vote, unchanged });
       }
       case 'fast path':
-        return this.#take(node, 'commitFast', { instance: event.instance });
+        return this.#validateStep(node, 'commitFast', { instance: event.instance });
       case 'slow path': {
         const { event: _, ...step } = event;
-        return this.#take(node, 'propose', step);
+        return this.#validateStep(node, 'propose', step);
       }
       case 'pick': {
         const { event: _, rule: _rule, ...step } = event;
-        return this.#take(node, 'recover', step);
+        return this.#validateStep(node, 'recover', step);
       }
       case 'commit': {
         const { instance, command, dependencies } = event;
-        // The owner has just recorded this commit in its fast-path step.
+        // Skip this commit event if the specification already shows the acceptor as committed, as it does after the owner's fast-path
+        // commit.
         if (instanceOf(this.#state, instance).acceptors[at]?.status === 'committed') return;
         this.#decide(node, event);
-        return this.#take(node, 'learn', { at, instance, command, dependencies });
+        return this.#validateStep(node, 'learn', { at, instance, command, dependencies });
       }
     }
   }
@@ -101,11 +104,11 @@ class AsSpecified implements Observer {
   #decide(node: string, { instance, command, dependencies }: { readonly instance: number } & Proposal): void {
     const proposal = { command, dependencies };
     if (instanceOf(this.#state, instance).decided.some((one) => sameProposal(one, proposal))) return;
-    this.#take(node, 'decide', { instance, ...proposal });
+    this.#validateStep(node, 'decide', { instance, ...proposal });
   }
 
-  #take<Kind extends keyof Steps>(node: string, action: Kind, step: Steps[Kind]): void {
-    const wrong = this.#traceValidator.take(action, step);
-    if (wrong !== undefined) this.report(`${node}: ${wrong}`);
+  #validateStep<Kind extends keyof Steps>(node: string, action: Kind, step: Steps[Kind]): void {
+    const violation = this.#traceValidator.take(action, step);
+    if (violation !== undefined) this.report(`${node}: ${violation}`);
   }
 }

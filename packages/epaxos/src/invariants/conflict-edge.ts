@@ -1,8 +1,8 @@
 import type { Envelope } from '@synod/core/consensus';
 import type { Invariant, Observer, Report } from '@synod/core/simulation';
-import { isWithin } from '../instances.js';
+import { isWithin } from '../instance-numbering.js';
 import type { Learn } from '../messages.js';
-import { interferes } from './interferes.js';
+import { interferes } from './command-helpers.js';
 
 /**
  * ConflictEdge: of any two interfering commands, at least one depends on the other. Otherwise nodes could execute them in different orders.

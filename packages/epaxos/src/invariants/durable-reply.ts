@@ -4,7 +4,7 @@ import { recoverState } from '../acceptor/acceptor-log.js';
 import type { InstanceState } from '../acceptor/instance-table.js';
 import { NO_BALLOT } from '../ballots.js';
 import type { EPaxosEvent } from '../events.js';
-import { isWithin } from '../instances.js';
+import { isWithin } from '../instance-numbering.js';
 import { type Accepted, type Commit, type PreAccepted, type Promised, STATUSES } from '../messages.js';
 
 /**
@@ -18,25 +18,25 @@ export const durableReply: Invariant = {
   watch: (report) => new DurableReply(report),
 };
 
-/** An acceptor's progress on one instance. */
+/** What an acceptor must remember about one instance across restarts: its promised ballot, the ballot of its last vote, and the status. */
 type InstanceProgress = Pick<InstanceState, 'promised' | 'voted' | 'status'>;
 
 const NO_PROGRESS: InstanceProgress = { promised: NO_BALLOT, voted: NO_BALLOT, status: 'unknown' };
 
-const isBehind = (known: InstanceProgress, told: InstanceProgress): boolean =>
+const isBehind = (known: InstanceProgress, reported: InstanceProgress): boolean =>
   known.status !== 'committed' &&
-  (told.status === 'committed' ||
-    known.promised < told.promised ||
-    known.voted < told.voted ||
-    (known.voted === told.voted && STATUSES.indexOf(known.status) < STATUSES.indexOf(told.status)));
+  (reported.status === 'committed' ||
+    known.promised < reported.promised ||
+    known.voted < reported.voted ||
+    (known.voted === reported.voted && STATUSES.indexOf(known.status) < STATUSES.indexOf(reported.status)));
 
 class DurableReply implements Observer {
   readonly traces = ['start', 'promise', 'vote'];
   readonly hears = ['promised', 'preAccepted', 'accepted', 'commit'];
   #members = 0;
   /** The progress that each acceptor has reported to other nodes, by acceptor and instance. */
-  readonly #told = new Map<string, Map<number, InstanceProgress>>();
-  /** For each acceptor, a description of the state that its current incarnation lacked at startup. */
+  readonly #reported = new Map<string, Map<number, InstanceProgress>>();
+  /** For each acceptor that restarted without a promise, vote or decision that it had sent earlier, a description of what it lost. */
   readonly #missing = new Map<string, string>();
 
   constructor(private readonly report: Report) {}
@@ -45,14 +45,14 @@ class DurableReply implements Observer {
     const answer = message as Promised | PreAccepted | Accepted | Commit;
     // Ignore messages within a node, because a crash erases them along with the node's other volatile state.
     if (role !== 'acceptor' || to.node === node) return;
-    const told = this.#toldBy(node);
-    const { promised, voted, status } = told.get(answer.instance) ?? NO_PROGRESS;
+    const reported = this.#reportedBy(node);
+    const { promised, voted, status } = reported.get(answer.instance) ?? NO_PROGRESS;
     if (status === 'committed') return;
-    if (answer.kind === 'commit') told.set(answer.instance, { promised, voted, status: 'committed' });
-    else if (answer.kind === 'promised') told.set(answer.instance, { promised: Math.max(promised, answer.ballot), voted, status });
+    if (answer.kind === 'commit') reported.set(answer.instance, { promised, voted, status: 'committed' });
+    else if (answer.kind === 'promised') reported.set(answer.instance, { promised: Math.max(promised, answer.ballot), voted, status });
     else if (answer.ballot >= voted) {
       const next = answer.kind === 'accepted' || (answer.ballot === voted && status === 'accepted') ? 'accepted' : 'pre-accepted';
-      told.set(answer.instance, { promised: Math.max(promised, answer.ballot), voted: answer.ballot, status: next });
+      reported.set(answer.instance, { promised: Math.max(promised, answer.ballot), voted: answer.ballot, status: next });
     }
   }
 
@@ -60,11 +60,14 @@ class DurableReply implements Observer {
     this.#missing.delete(node);
     if (this.#members === 0) return;
     const { table } = recoverState(role, this.#members);
-    for (const [instance, told] of this.#toldBy(node)) {
-      if (isWithin(instance, table.forgotten)) continue;
+    for (const [instance, reported] of this.#reportedBy(node)) {
+      if (isWithin(instance, table.compacted)) continue;
       const known = table.states.get(instance) ?? NO_PROGRESS;
-      if (isBehind(known, told))
-        this.#missing.set(node, `${node} reported ${words(instance, told)}, but restarts with ${words(instance, known)}`);
+      if (isBehind(known, reported))
+        this.#missing.set(
+          node,
+          `${node} reported ${describeProgress(instance, reported)}, but restarts with ${describeProgress(instance, known)}`,
+        );
     }
   }
 
@@ -78,12 +81,12 @@ class DurableReply implements Observer {
     if (missing !== undefined) this.report(`${missing}; yet it ${event.event}s`);
   }
 
-  #toldBy(node: string): Map<number, InstanceProgress> {
-    let told = this.#told.get(node);
-    if (told === undefined) this.#told.set(node, (told = new Map()));
-    return told;
+  #reportedBy(node: string): Map<number, InstanceProgress> {
+    let reported = this.#reported.get(node);
+    if (reported === undefined) this.#reported.set(node, (reported = new Map()));
+    return reported;
   }
 }
 
-const words = (instance: number, { promised, voted, status }: InstanceProgress): string =>
+const describeProgress = (instance: number, { promised, voted, status }: InstanceProgress): string =>
   `instance ${instance} ${status} at ballot ${voted}, and ballot ${promised} promised`;

@@ -4,9 +4,9 @@ import type { EPaxosEvent } from '../events.js';
 import { asSpecified } from './as-specified.js';
 import { conflictEdge } from './conflict-edge.js';
 import { durableReply } from './durable-reply.js';
-import { execSame } from './exec-same.js';
 import { instanceAgree } from './instance-agree.js';
-import { vbalHonest } from './vbal-honest.js';
+import { vbalHonest } from './reported-vote-honesty.js';
+import { execSame } from './same-execution-order.js';
 
 /** The invariants of Egalitarian Paxos, which hold for any state machine. */
 export const epaxosInvariants: readonly Invariant[] = [asSpecified, instanceAgree, conflictEdge, execSame, vbalHonest, durableReply];

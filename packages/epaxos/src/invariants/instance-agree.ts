@@ -2,7 +2,7 @@ import type { Envelope } from '@synod/core/consensus';
 import type { Invariant, Observer, Report } from '@synod/core/simulation';
 import { sameCommand } from '../command.js';
 import type { Learn } from '../messages.js';
-import { describeCommand } from './interferes.js';
+import { describeCommand } from './command-helpers.js';
 
 /**
  * InstanceAgree: all commits of an instance have the same command and the same dependencies. A commit counts once a learner receives it,

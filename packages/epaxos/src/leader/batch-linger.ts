@@ -9,21 +9,21 @@ export const MAX_LINGER_MS = 2;
  * which yields fewer and larger batches. Each batch costs a sync and a message to every node, however many calls it has.
  */
 export class BatchLinger {
-  /** The number of the first call in the latest batch. */
-  #last = 0;
-  #begun = Number.NEGATIVE_INFINITY;
+  /** The number of the first call in the latest batch. It identifies that batch, whose completion ends the wait for the next one. */
+  #lastCall = 0;
+  #startedAt = Number.NEGATIVE_INFINITY;
 
   /** Returns the time in ms until the next batch may start, unless the previous batch ends sooner. */
-  left(now: number): number {
-    return Math.max(0, this.#begun + MAX_LINGER_MS - now);
+  remainingMs(now: number): number {
+    return Math.max(0, this.#startedAt + MAX_LINGER_MS - now);
   }
 
-  begin(call: number, now: number): void {
-    this.#last = call;
-    this.#begun = now;
+  start(call: number, now: number): void {
+    this.#lastCall = call;
+    this.#startedAt = now;
   }
 
   end(call: number): void {
-    if (call === this.#last) this.#begun = Number.NEGATIVE_INFINITY;
+    if (call === this.#lastCall) this.#startedAt = Number.NEGATIVE_INFINITY;
   }
 }

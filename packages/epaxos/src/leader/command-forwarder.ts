@@ -1,14 +1,20 @@
 import { type ActorContext, type Address, type Effects, isFresh, type RemoteClock, remoteDeadline } from '@synod/core/consensus';
 import type { Command } from '../command.js';
 import type { ClockReading, EPaxosMessage, ForwardHelloReply, ForwardRefused, ForwardResult } from '../messages.js';
-import type { Calls } from './calls.js';
+import type { Calls } from './call-batcher.js';
 
-/** One incarnation of a member that leads commands for this node. */
+/**
+ * The member to which this node forwards its commands (the host), in one particular run of that member. `guest` is the number that it
+ * assigned to this node.
+ */
 interface ForwardTarget {
   readonly address: Address;
   readonly life: number;
   readonly guest: number;
-  /** The host's clock, or undefined if the host runs an older version that does not report it. */
+  /**
+   * The last clock reading of the member that commands are forwarded to, for converting deadlines. Undefined if it runs an older version
+   * that does not report its clock.
+   */
   clock: RemoteClock | undefined;
 }
 
@@ -17,7 +23,7 @@ interface PendingForward {
   readonly host: ForwardTarget;
 }
 
-/** Number of unanswered retransmissions after which another host is chosen. */
+/** Number of unanswered retransmissions after which new commands are forwarded to another member. */
 const MAX_RETRANSMISSIONS = 3;
 
 /**
@@ -26,22 +32,22 @@ const MAX_RETRANSMISSIONS = 3;
  * once, and its outcome is unknown if that incarnation ends.
  */
 export class CommandForwarder {
-  /** Commands that have not been forwarded to a host yet. */
-  readonly #waiting = new Map<number, Command>();
-  /** Forwarded commands in the order of forwarding, by the call number that the host knows. */
-  readonly #carried = new Map<number, PendingForward>();
+  /** Commands that have not been forwarded to a member yet. */
+  readonly #unsent = new Map<number, Command>();
+  /** Forwarded commands in the order of forwarding, by the call number under which they were sent. */
+  readonly #forwarded = new Map<number, PendingForward>();
   /**
-   * Number of calls forwarded so far. A command that moves to another host is renumbered, so each host can discard everything below its
-   * oldest open call.
+   * Counter from which forwarded calls get their numbers. A command that is redirected to another member gets a new number, so that each
+   * member sees ascending numbers and can discard the outcomes below its oldest unanswered call.
    */
-  #given = 0;
+  #forwardedCallCount = 0;
   readonly #members: readonly Address[];
   #forwardTarget: ForwardTarget | undefined;
-  /** The most recent clock reading reported by any member. */
+  /** The last clock reading received from any member, for expressing the deadlines of forwarded commands on that member's clock. */
   #clock: RemoteClock | undefined;
-  /** Number of retransmissions since the host's last reply. */
-  #asked = 0;
-  #turn: number;
+  /** Number of retransmissions since the last reply from the member that commands are forwarded to. */
+  #retransmissions = 0;
+  #nextMember: number;
 
   constructor(
     private readonly context: ActorContext,
@@ -50,113 +56,116 @@ export class CommandForwarder {
     private readonly calls: Calls,
   ) {
     this.#members = members.filter((node) => node !== context.self.node).map((node) => context.address('leader', node));
-    this.#turn = context.random.uint32() % Math.max(1, this.#members.length);
+    this.#nextMember = context.random.uint32() % Math.max(1, this.#members.length);
   }
 
   lead(command: Command): void {
     if (this.#forwardTarget !== undefined && this.#isClockKnown(this.#forwardTarget, command))
-      return this.#give(command, this.#forwardTarget);
+      return this.#forward(command, this.#forwardTarget);
     this.#forwardTarget = undefined;
-    this.#waiting.set(command.call, command);
-    if (this.#waiting.size === 1) this.#greet();
+    this.#unsent.set(command.call, command);
+    if (this.#unsent.size === 1) this.#sendHello();
   }
 
   giveUp(call: number): boolean {
-    return this.#waiting.delete(call);
+    return this.#unsent.delete(call);
   }
 
-  clockIs({ life, clock }: ClockReading): void {
+  onClockReading({ life, clock }: ClockReading): void {
     this.#clock = { life, clock, at: this.context.now() };
     if (this.#forwardTarget?.life === life) this.#forwardTarget.clock = this.#clock;
   }
 
-  greeted({ life, guest }: ForwardHelloReply, address: Address): void {
-    this.#asked = 0;
+  onHelloReply({ life, guest }: ForwardHelloReply, address: Address): void {
+    this.#retransmissions = 0;
     if (this.#forwardTarget !== undefined) return;
     this.#forwardTarget = { address, life, guest, clock: this.#clock?.life === life ? this.#clock : undefined };
-    for (const command of this.takeWaiting()) this.#give(command, this.#forwardTarget);
+    for (const command of this.takeWaiting()) this.#forward(command, this.#forwardTarget);
   }
 
-  carried({ life, guest, call, outcomes }: ForwardResult): void {
-    const carried = this.#carried.get(call);
-    // Ignore a reply meant for an earlier incarnation of this node, or sent by a previous host.
-    if (carried?.host.life !== life || carried.host.guest !== guest) return;
-    this.#asked = 0;
-    this.#carried.delete(call);
-    const { command } = carried;
-    // Copy the values, because they are views into the frame.
+  onResult({ life, guest, call, outcomes }: ForwardResult): void {
+    const pending = this.#forwarded.get(call);
+    // Ignore a reply meant for an earlier run of this node, or sent by a member that no longer has the command.
+    if (pending?.host.life !== life || pending.host.guest !== guest) return;
+    this.#retransmissions = 0;
+    this.#forwarded.delete(call);
+    const { command } = pending;
+    // Copy the result bytes before passing them on, because they are views into the received network frame.
     this.calls.ended(
       command,
       outcomes.map(({ outcome, value }) => ({ outcome, value: value.slice() })),
     );
   }
 
-  notCarried({ life, guest, call, isLost }: ForwardRefused): void {
-    const carried = this.#carried.get(call);
-    // A late reply from another host does not apply to the host that currently has the command.
-    if (carried?.host.life !== life || carried.host.guest !== guest) return;
-    this.#carried.delete(call);
-    const { command, host } = carried;
+  onRefused({ life, guest, call, isLost }: ForwardRefused): void {
+    const pending = this.#forwarded.get(call);
+    // Ignore a late refusal from a member other than the one that currently has the command.
+    if (pending?.host.life !== life || pending.host.guest !== guest) return;
+    this.#forwarded.delete(call);
+    const { command, host } = pending;
     if (this.#forwardTarget === host) this.#forwardTarget = undefined;
-    if (isLost) this.calls.unknown(command);
-    else if (this.calls.awaitedUntil(command) > this.context.now()) this.#waiting.set(command.call, command);
-    else this.calls.never(command);
+    if (isLost) this.calls.outcomeUnknown(command);
+    else if (this.calls.awaitedUntil(command) > this.context.now()) this.#unsent.set(command.call, command);
+    else this.calls.refuse(command);
   }
 
   /** Removes and returns the commands that have not been forwarded. The caller becomes responsible for them. */
   takeWaiting(): readonly Command[] {
-    this.#drop();
-    const commands = [...this.#waiting.values()];
-    this.#waiting.clear();
+    this.#dropAbandoned();
+    const commands = [...this.#unsent.values()];
+    this.#unsent.clear();
     return commands;
   }
 
-  /** Retransmits unanswered commands and greetings. */
+  /** Retransmits unanswered `Forward` and `ForwardHello` messages. */
   resend(): void {
-    this.#drop();
-    if (this.#carried.size > 0 && this.#asked++ >= MAX_RETRANSMISSIONS) this.#forwardTarget = undefined;
-    for (const [call, given] of this.#carried) this.#carry(call, given);
-    if (this.#forwardTarget === undefined && this.#waiting.size > 0) this.#greet();
+    this.#dropAbandoned();
+    if (this.#forwarded.size > 0 && this.#retransmissions++ >= MAX_RETRANSMISSIONS) this.#forwardTarget = undefined;
+    for (const [call, pending] of this.#forwarded) this.#sendForward(call, pending);
+    if (this.#forwardTarget === undefined && this.#unsent.size > 0) this.#sendHello();
   }
 
   /** Drops queries that no caller waits for. They would otherwise accumulate for as long as no host replies. */
-  #drop(): void {
-    for (const [call, command] of this.#waiting) if (this.calls.isPointless(command)) this.#waiting.delete(call);
-    for (const [call, { command }] of this.#carried) if (this.calls.isPointless(command)) this.#carried.delete(call);
+  #dropAbandoned(): void {
+    for (const [call, command] of this.#unsent) if (this.calls.isAbandoned(command)) this.#unsent.delete(call);
+    for (const [call, { command }] of this.#forwarded) if (this.calls.isAbandoned(command)) this.#forwarded.delete(call);
   }
 
-  #greet(): void {
-    const next = this.#members[this.#turn++ % this.#members.length];
+  #sendHello(): void {
+    const next = this.#members[this.#nextMember++ % this.#members.length];
     if (next !== undefined) this.effects.send(next, { kind: 'greet' });
   }
 
   /**
-   * Forwards a command under a new call number. A delayed duplicate of `greeted` may give this incarnation the guest number of the previous
-   * one. Each incarnation therefore uses different call numbers, so that it cannot mistake an earlier incarnation's outcome for its own.
+   * Forwards a command to a member under a new call number, offset by the id of this process run. The offset keeps this node from accepting
+   * an outcome meant for its previous run, which the member may know under the same sender id after a duplicated `ForwardHelloReply`.
    */
-  #give(command: Command, host: ForwardTarget): void {
-    const call = command.life + this.#given + 1;
-    this.#given += command.payloads.length;
-    const given = { command, host };
-    this.#carried.set(call, given);
-    this.#carry(call, given);
+  #forward(command: Command, host: ForwardTarget): void {
+    const call = command.life + this.#forwardedCallCount + 1;
+    this.#forwardedCallCount += command.payloads.length;
+    const pending = { command, host };
+    this.#forwarded.set(call, pending);
+    this.#sendForward(call, pending);
   }
 
-  #carry(call: number, { command, host }: PendingForward): void {
+  #sendForward(call: number, { command, host }: PendingForward): void {
     const { address, life, guest, clock } = host;
     // Queries need no deadline, because they change nothing however late they run.
     const until = clock && command.type === 'command' ? remoteDeadline(clock, this.calls.awaitedUntil(command)) : undefined;
     this.effects.send(address, { kind: 'carry', life, guest, floor: this.#floorOf(host), command: { ...command, call }, until });
   }
 
-  /** Returns true if the reading of the host's clock is recent enough to express this command's deadline in that clock. */
+  /** Returns true if the target member's last clock reading is recent enough to express this command's deadline on that clock. */
   #isClockKnown({ clock }: ForwardTarget, command: Command): boolean {
     return clock === undefined || command.type !== 'command' || isFresh(clock, this.calls.awaitedUntil(command), this.context.now());
   }
 
-  /** Returns the lowest call number whose outcome the host may still have to report. */
+  /**
+   * Returns the number of the oldest call forwarded to this member that is still unanswered, or 0 if there is none. It is sent along with
+   * commands, so that the member can discard its stored outcomes of earlier calls.
+   */
   #floorOf({ life, guest }: ForwardTarget): number {
-    for (const [call, { host }] of this.#carried) if (host.life === life && host.guest === guest) return call;
+    for (const [call, { host }] of this.#forwarded) if (host.life === life && host.guest === guest) return call;
     return 0;
   }
 }

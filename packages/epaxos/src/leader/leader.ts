@@ -1,6 +1,6 @@
 import type { ActorContext, Address, CallOutcome, CallTooLate, Effects, Role } from '@synod/core/consensus';
 import type { Command } from '../command.js';
-import { isWithin } from '../instances.js';
+import { isWithin } from '../instance-numbering.js';
 import type {
   Accepted,
   AssignRefused,
@@ -28,22 +28,22 @@ import type {
 } from '../messages.js';
 import type { EPaxosOptions } from '../options.js';
 import type { Placement } from '../placement.js';
-import { Attempts } from './attempts.js';
-import { CallersAheadTracker } from './callers-ahead-tracker.js';
-import { Calls } from './calls.js';
+import { Calls } from './call-batcher.js';
 import { CommandForwarder } from './command-forwarder.js';
-import { ForwardedCommands } from './forwarded-commands.js';
-import { Reads } from './reads.js';
+import { ForwardedCommands } from './forwarded-command-handler.js';
+import { Attempts } from './phase-runner.js';
+import { Reads } from './quorum-reads.js';
+import { CallersAheadTracker } from './stale-read-guard.js';
 
 /**
- * The EPaxos command leader. It leads its own node's commands and commands forwarded by guests, and recovers stalled instances of other
- * nodes. (`RULES.md`)
+ * The EPaxos command leader. It proposes its own node's commands and commands that other nodes forward to it, and recovers stalled
+ * instances of other nodes. (`RULES.md`)
  *
- * It keeps no durable state. It also runs on nodes outside the group, which act as guests.
+ * It keeps no durable state. It also runs on nodes outside the group, where it forwards commands to a member.
  */
 export class Leader implements Role<LeaderMessage> {
   readonly #isMember: boolean;
-  readonly #life: number;
+  readonly #incarnation: number;
   readonly #attempts: Attempts;
   readonly #calls: Calls;
   readonly #commandForwarder: CommandForwarder;
@@ -61,18 +61,18 @@ export class Leader implements Role<LeaderMessage> {
   ) {
     const { members } = placement;
     this.#isMember = members.includes(context.self.node);
-    this.#life = (context.random.uint32() % 2 ** 20) * 2 ** 32 + context.random.uint32();
+    this.#incarnation = (context.random.uint32() % 2 ** 20) * 2 ** 32 + context.random.uint32();
     this.#attempts = new Attempts(context, effects, placement, options);
     this.#reads = new Reads(context, effects, placement, options.callers);
-    this.#callersAheadTracker = new CallersAheadTracker(this.#life);
-    const way = {
+    this.#callersAheadTracker = new CallersAheadTracker(this.#incarnation);
+    const route = {
       lead: (command: Command) => this.#lead(command),
       isFull: () => this.#isFull,
       giveUp: (call: number) => this.#commandForwarder.giveUp(call),
     };
-    this.#calls = new Calls(context, effects, options, this.#life, way);
+    this.#calls = new Calls(context, effects, options, this.#incarnation, route);
     this.#commandForwarder = new CommandForwarder(context, effects, members, this.#calls);
-    this.#forwardedCommands = new ForwardedCommands(context, effects, this.#life, options.commandBytes, (command) => {
+    this.#forwardedCommands = new ForwardedCommands(context, effects, this.#incarnation, options.commandBytes, (command) => {
       if (context.tracing) effects.trace({ event: 'carry', command });
       this.#lead(command);
     });
@@ -110,34 +110,34 @@ export class Leader implements Role<LeaderMessage> {
   }
 
   greet(_: ForwardHello, guest: Address): void {
-    if (this.#isMember) this.#forwardedCommands.greet(guest);
+    if (this.#isMember) this.#forwardedCommands.onHello(guest);
   }
 
   clockIs(message: ClockReading): void {
-    this.#commandForwarder.clockIs(message);
+    this.#commandForwarder.onClockReading(message);
   }
 
   greeted(message: ForwardHelloReply, host: Address): void {
-    this.#commandForwarder.greeted(message, host);
+    this.#commandForwarder.onHelloReply(message, host);
   }
 
   carry(message: Forward, guest: Address): void {
-    if (!this.#isFull) this.#forwardedCommands.carry(message, guest);
+    if (!this.#isFull) this.#forwardedCommands.onForward(message, guest);
   }
 
   carried(message: ForwardResult): void {
-    this.#callersAheadTracker.told();
-    this.#commandForwarder.carried(message);
+    this.#callersAheadTracker.markAhead();
+    this.#commandForwarder.onResult(message);
   }
 
   notCarried(message: ForwardRefused): void {
-    this.#commandForwarder.notCarried(message);
+    this.#commandForwarder.onRefused(message);
   }
 
   // ── instances ──────────────────────────────────────────────────────────────────────────────────────────────────────
 
   led(message: InstanceAssigned): void {
-    // An upgrade has no caller, and the acceptor retries it.
+    // Do not track a data format upgrade: no caller waits for it, and the acceptor retries it if necessary.
     if (message.command.type !== 'upgrade') this.#led.set(message.instance, message.command);
     this.#attempts.led(message);
   }
@@ -172,23 +172,23 @@ export class Leader implements Role<LeaderMessage> {
     const command = this.#led.get(instance);
     if (command === undefined || !isNoOp) return;
     this.#led.delete(instance);
-    if (this.#isOwn(command)) this.#calls.lost(command);
+    if (this.#isOwn(command)) this.#calls.retryOrRefuse(command);
     else this.#forwardedCommands.leadAgain(command);
   }
 
   executed({ instance, command, outcomes }: Executed): void {
     if (!this.#led.delete(instance)) return;
-    this.#tell(command, outcomes);
+    this.#deliverOutcomes(command, outcomes);
   }
 
   surveyed(message: DependencyReply, from: Address): void {
-    const read = this.#reads.surveyed(message, from);
+    const read = this.#reads.onReply(message, from);
     if (read !== undefined) this.effects.send(this.context.address('acceptor'), { kind: 'read', ...read });
   }
 
   answered({ command, outcomes }: ReadResults): void {
     this.#callersAheadTracker.answered(command);
-    this.#tell(command, outcomes);
+    this.#deliverOutcomes(command, outcomes);
   }
 
   skipped({ executed, beyond }: SnapshotInstalled): void {
@@ -196,7 +196,7 @@ export class Leader implements Role<LeaderMessage> {
     for (const [instance, command] of this.#led) {
       if (!isWithin(instance, executed) && !beyond.includes(instance)) continue;
       this.#led.delete(instance);
-      if (this.#isOwn(command)) this.#calls.unknown(command);
+      if (this.#isOwn(command)) this.#calls.outcomeUnknown(command);
       else this.#forwardedCommands.notLed(command, true);
     }
   }
@@ -204,11 +204,11 @@ export class Leader implements Role<LeaderMessage> {
   resend(): void {
     this.#attempts.resend();
     this.#reads.resend(
-      (command) => this.#isOwn(command) && !this.#callersAheadTracker.isSurvey(command) && this.#calls.isPointless(command),
+      (command) => this.#isOwn(command) && !this.#callersAheadTracker.isCatchUpRead(command) && this.#calls.isAbandoned(command),
     );
-    const survey = this.#isMember ? this.#callersAheadTracker.survey() : undefined;
-    if (survey !== undefined) this.#reads.begin(survey);
-    // This node may have gained its vote, so try to lead the waiting commands locally.
+    const catchUpRead = this.#isMember ? this.#callersAheadTracker.nextCatchUpRead() : undefined;
+    if (catchUpRead !== undefined) this.#reads.start(catchUpRead);
+    // This node may have gained the right to vote, so try to propose the commands that await forwarding itself.
     if (this.#isMember) for (const command of this.#commandForwarder.takeWaiting()) this.#lead(command);
     this.#commandForwarder.resend();
     this.#calls.flush();
@@ -218,24 +218,24 @@ export class Leader implements Role<LeaderMessage> {
   }
 
   /**
-   * True if no further instance may start. The limit on calls is not enough: callers of queries can time out and retry while their
-   * instances remain undecided.
+   * True if no further instance may start (backpressure): too many are unfinished, or peers have stopped replying. Limiting the waiting
+   * calls is not enough, because callers of queries can time out and retry while their instances remain undecided.
    */
   get #isFull(): boolean {
-    return this.#led.size >= this.options.callers || this.#attempts.isUnheard;
+    return this.#led.size >= this.options.callers || this.#attempts.isIsolated;
   }
 
   #isOwn({ life }: Command): boolean {
-    return life === this.#life;
+    return life === this.#incarnation;
   }
 
   #lead(command: Command): void {
     if (!this.#isMember) this.#commandForwarder.lead(command);
-    else if (command.type === 'read') this.#reads.begin(command);
+    else if (command.type === 'read') this.#reads.start(command);
     else this.effects.send(this.context.address('acceptor'), { kind: 'lead', command });
   }
 
-  #tell(command: Command, outcomes: readonly CallOutcome[]): void {
+  #deliverOutcomes(command: Command, outcomes: readonly CallOutcome[]): void {
     if (this.#isOwn(command)) this.#calls.ended(command, outcomes);
     else this.#forwardedCommands.ended(command, outcomes);
   }

@@ -1,5 +1,5 @@
 import type { Command } from '../command.js';
-import { emptyPrefixes, extend, extendTo, indexOf, instanceOf, isWithin, ownerOf, type Prefixes } from '../instances.js';
+import { emptyPrefixes, extend, extendTo, indexOf, instanceOf, isWithin, ownerOf, type Prefixes } from '../instance-numbering.js';
 
 export interface Decision {
   readonly command: Command;
@@ -7,11 +7,12 @@ export interface Decision {
 }
 
 /**
- * The progress of a reachability search from one instance: `all` is reachable so far, and everything in `lookedAt` is visited and decided.
+ * The saved progress of a search through one instance's transitive dependencies. `all` holds the instances found so far, and `visited`
+ * those already examined, which are all decided. Each is stored as a prefix length of every member's instances.
  */
 interface ReachabilitySearch {
   readonly all: number[];
-  readonly lookedAt: number[];
+  readonly visited: number[];
 }
 
 /**
@@ -27,7 +28,7 @@ interface SearchFrame {
   /** The instance's discovery index. */
   readonly found: number;
   /** Tarjan's low-link: the lowest discovery index of an unexecuted instance that is reachable from this one. */
-  lowest: number;
+  lowLink: number;
   owner: number;
 }
 
@@ -38,59 +39,69 @@ interface SearchFrame {
  * Algorithms.)
  */
 export class CommandGraph {
-  /** Prefixes in which every instance is executed. */
+  /** For each member, by index: how many of the instances that it owns are executed, counted from its first one up to the first gap. */
   readonly executed: number[];
-  /** Instances executed out of order, beyond the `executed` prefixes. */
-  readonly #beyond = new Set<number>();
+  /**
+   * Instances that were executed while an earlier instance of the same member was not, and that `executed` therefore does not count yet.
+   */
+  readonly #outOfOrder = new Set<number>();
   readonly #waiting = new Map<number, Decision>();
   /** For each undecided instance, the instances that were found to be blocked on it. */
   readonly #blocked = new Map<number, number[]>();
-  /** The saved search progress of each blocked instance. */
-  readonly #reaches = new Map<number, ReachabilitySearch>();
-  /** For each waiting instance, the later instances of the same owner to examine once it is executed. */
-  readonly #behind = new Map<number, number[]>();
-  /** Instances to examine next, because the instance that they were queued on has been executed. */
-  #freed: number[] = [];
+  /**
+   * For each instance that is blocked on an undecided dependency, the progress of the search through its dependencies, so that the search
+   * can resume.
+   */
+  readonly #searches = new Map<number, ReachabilitySearch>();
+  /**
+   * For each decided but unexecuted instance, the later instances of the same member that depend on it. They are examined only once it is
+   * executed, which avoids quadratic search time.
+   */
+  readonly #queuedAfter = new Map<number, number[]>();
+  /**
+   * Decided instances to examine next for execution, because the same member's earlier instance that held them back has now been executed.
+   */
+  #unblocked: number[] = [];
 
   constructor(private readonly members: number) {
     this.executed = emptyPrefixes(members);
   }
 
-  /** The instances executed out of order, sorted for a snapshot. */
+  /** The instances that were executed ahead of an earlier instance of the same member, sorted for inclusion in a snapshot. */
   get beyond(): readonly number[] {
-    return [...this.#beyond].sort((a, b) => a - b);
+    return [...this.#outOfOrder].sort((a, b) => a - b);
   }
 
-  /** Number of decided instances that are waiting for others. */
+  /** Number of decided instances that cannot be executed yet, because they are waiting for their dependencies. */
   get waiting(): number {
     return this.#waiting.size;
   }
 
-  /** Replaces the set of executed instances with that of a snapshot. Decisions beyond the snapshot are kept, and are executed by `goOn`. */
+  /** Marks exactly the instances in a snapshot as executed. Pending decisions that the snapshot lacks are kept, for `resume` to execute. */
   restore(executed: Prefixes, beyond: Iterable<number>): void {
     executed.forEach((count, owner) => {
       this.executed[owner] = count;
     });
-    this.#beyond.clear();
-    for (const instance of beyond) this.#beyond.add(instance);
+    this.#outOfOrder.clear();
+    for (const instance of beyond) this.#outOfOrder.add(instance);
     for (const instance of this.#waiting.keys()) if (this.#isExecuted(instance)) this.#waiting.delete(instance);
     this.#blocked.clear();
-    this.#reaches.clear();
-    this.#behind.clear();
+    this.#searches.clear();
+    this.#queuedAfter.clear();
   }
 
-  /** Yields the executed instances beyond `prefixes`. */
+  /** Yields the executed instances that lie outside `prefixes`, a set given as the number of leading instances of each member. */
   *executedBeyond(prefixes: Prefixes): Iterable<number> {
     for (let owner = 0; owner < this.members; owner++)
       for (let index = prefixes[owner] as number; index < (this.executed[owner] as number); index++)
         yield instanceOf(owner, index, this.members);
-    yield* this.#beyond;
+    yield* this.#outOfOrder;
   }
 
   /** Resumes execution after `restore`, with `decisions` as additional decided instances. */
-  goOn(execute: Execute, decisions: Iterable<readonly [instance: number, decision: Decision]> = []): void {
+  resume(execute: Execute, decisions: Iterable<readonly [instance: number, decision: Decision]> = []): void {
     for (const [instance, decision] of decisions) if (!this.#isExecuted(instance)) this.#waiting.set(instance, decision);
-    for (const instance of [...this.#waiting.keys()]) this.#begin(instance, execute);
+    for (const instance of [...this.#waiting.keys()]) this.#tryExecute(instance, execute);
   }
 
   /** Adds a decision, and calls `execute` for each command that becomes executable. */
@@ -100,31 +111,31 @@ export class CommandGraph {
     const roots = this.#blocked.get(instance) ?? [];
     this.#blocked.delete(instance);
     this.#visitAll(roots, execute);
-    this.#begin(instance, execute);
+    this.#tryExecute(instance, execute);
   }
 
   #isExecuted(instance: number): boolean {
-    return isWithin(instance, this.executed) || this.#beyond.has(instance);
+    return isWithin(instance, this.executed) || this.#outOfOrder.has(instance);
   }
 
-  #begin(instance: number, execute: Execute): void {
-    if (!this.#isExecuted(instance) && !this.#isBehind(instance)) this.#visitAll([instance], execute);
+  #tryExecute(instance: number, execute: Execute): void {
+    if (!this.#isExecuted(instance) && !this.#queueAfterPredecessor(instance)) this.#visitAll([instance], execute);
   }
 
   #visitAll(roots: readonly number[], execute: Execute): void {
     for (let next = roots; next.length > 0; ) {
       for (const root of next) this.#visit(root, execute);
-      next = this.#freed;
-      this.#freed = [];
+      next = this.#unblocked;
+      this.#unblocked = [];
     }
   }
 
   #visit(root: number, execute: Execute): void {
     if (this.#isExecuted(root)) return;
-    const reached = this.#reach(root);
+    const reached = this.#searchReachable(root);
     if (typeof reached === 'number') return this.#block(root, reached);
     this.#executeAll(reached, execute);
-    // The root is in no cycle, and all of its dependencies have been executed.
+    // The instance `root` ran along with its dependencies only if it is in a cycle with them. Otherwise execute it now, after them.
     if (!this.#isExecuted(root)) this.#execute([root], execute);
   }
 
@@ -134,15 +145,15 @@ export class CommandGraph {
    *
    * Call this only once per instance, before anything waits for it, or two instances could wait for each other.
    */
-  #isBehind(instance: number): boolean {
+  #queueAfterPredecessor(instance: number): boolean {
     const owner = ownerOf(instance, this.members);
     const { dependencies } = this.#waiting.get(instance) as Decision;
     const count = Math.min(dependencies[owner] as number, indexOf(instance, this.members));
     const before = instanceOf(owner, count - 1, this.members);
     if (count === 0 || !this.#waiting.has(before)) return false;
-    const behind = this.#behind.get(before);
-    if (behind === undefined) this.#behind.set(before, [instance]);
-    else behind.push(instance);
+    const queued = this.#queuedAfter.get(before);
+    if (queued === undefined) this.#queuedAfter.set(before, [instance]);
+    else queued.push(instance);
     return true;
   }
 
@@ -155,41 +166,42 @@ export class CommandGraph {
   #executeAll(all: Prefixes, execute: Execute): void {
     const stack: number[] = [];
     const path: SearchFrame[] = [];
-    const foundAt = new Map<number, number>();
-    const unfound = this.executed.slice();
+    const discoveryIndexes = new Map<number, number>();
+    const undiscovered = this.executed.slice();
     const oldest = this.executed.slice();
     const enter = (owner: number): void => {
-      const instance = instanceOf(owner, (unfound[owner] as number)++, this.members);
-      const found = foundAt.size;
-      foundAt.set(instance, found);
+      const instance = instanceOf(owner, (undiscovered[owner] as number)++, this.members);
+      const found = discoveryIndexes.size;
+      discoveryIndexes.set(instance, found);
       stack.push(instance);
-      path.push({ instance, dependencies: (this.#waiting.get(instance) as Decision).dependencies, found, lowest: found, owner: 0 });
+      path.push({ instance, dependencies: (this.#waiting.get(instance) as Decision).dependencies, found, lowLink: found, owner: 0 });
     };
     for (let owner = 0; owner < this.members; owner++)
-      while (this.#skip(unfound, owner) < (all[owner] as number)) {
+      while (this.#skipExecuted(undiscovered, owner) < (all[owner] as number)) {
         enter(owner);
         for (let step = path.at(-1); step !== undefined; step = path.at(-1)) {
           if (step.owner < this.members) {
             const end = step.dependencies[step.owner] as number;
-            if (this.#skip(unfound, step.owner) < end) {
+            if (this.#skipExecuted(undiscovered, step.owner) < end) {
               enter(step.owner);
               continue;
             }
-            const first = this.#skip(oldest, step.owner);
-            if (first < end) step.lowest = Math.min(step.lowest, foundAt.get(instanceOf(step.owner, first, this.members)) as number);
+            const first = this.#skipExecuted(oldest, step.owner);
+            if (first < end)
+              step.lowLink = Math.min(step.lowLink, discoveryIndexes.get(instanceOf(step.owner, first, this.members)) as number);
             step.owner++;
             continue;
           }
           path.pop();
           const before = path.at(-1);
-          if (before !== undefined) before.lowest = Math.min(before.lowest, step.lowest);
-          if (step.lowest === step.found) this.#execute(stack.splice(stack.lastIndexOf(step.instance)), execute);
+          if (before !== undefined) before.lowLink = Math.min(before.lowLink, step.lowLink);
+          if (step.lowLink === step.found) this.#execute(stack.splice(stack.lastIndexOf(step.instance)), execute);
         }
       }
   }
 
-  /** Advances the cursor `at` to the owner's next unexecuted instance, and returns its index. */
-  #skip(at: number[], owner: number): number {
+  /** Advances the cursor `at[owner]` past that member's executed instances, and returns the index of its next unexecuted one. */
+  #skipExecuted(at: number[], owner: number): number {
     while (this.#isExecuted(instanceOf(owner, at[owner] as number, this.members))) (at[owner] as number)++;
     return at[owner] as number;
   }
@@ -199,74 +211,75 @@ export class CommandGraph {
     if (blocked === undefined) this.#blocked.set(missing, (blocked = []));
     const last = blocked.at(-1);
     // If the root is in a cycle with the last blocked instance, they will be executed together, so searching from one of them is enough.
-    if (last !== undefined && this.#leads(last, root) && this.#leads(root, last)) this.#reaches.delete(root);
+    if (last !== undefined && this.#isKnownToReach(last, root) && this.#isKnownToReach(root, last)) this.#searches.delete(root);
     else blocked.push(root);
   }
 
-  #leads(from: number, to: number): boolean {
-    const reach = this.#reaches.get(from);
-    return reach !== undefined && isWithin(to, reach.all);
+  #isKnownToReach(from: number, to: number): boolean {
+    const search = this.#searches.get(from);
+    return search !== undefined && isWithin(to, search.all);
   }
 
   /**
-   * Returns the first undecided instance reachable from `root`, or all reachable instances if every one is decided. Resumes the previous
-   * search, or many mutually dependent commands would be traversed again after each decision.
+   * Searches the transitive dependencies of `root`. Returns the first undecided instance found, or all of them if every one is decided.
+   * Resumes the previous search, so that many mutually dependent commands are not traversed again after each decision.
    */
-  #reach(root: number): number | Prefixes {
+  #searchReachable(root: number): number | Prefixes {
     const { dependencies } = this.#waiting.get(root) as Decision;
-    let reach = this.#reaches.get(root);
-    if (reach === undefined) {
-      reach = { all: [...dependencies], lookedAt: this.executed.slice() };
+    let search = this.#searches.get(root);
+    if (search === undefined) {
+      search = { all: [...dependencies], visited: this.executed.slice() };
       // Shortcut: a dependency that already blocks other instances is known to be undecided.
       for (const missing of this.#blocked.keys()) {
         if (!isWithin(missing, dependencies)) continue;
-        this.#reaches.set(root, reach);
+        this.#searches.set(root, search);
         return missing;
       }
     }
     for (let owner = 0; owner < this.members; owner++) {
-      while ((reach.lookedAt[owner] as number) < (reach.all[owner] as number)) {
-        const instance = instanceOf(owner, reach.lookedAt[owner] as number, this.members);
+      while ((search.visited[owner] as number) < (search.all[owner] as number)) {
+        const instance = instanceOf(owner, search.visited[owner] as number, this.members);
         const decision = this.#waiting.get(instance);
         if (decision === undefined && !this.#isExecuted(instance)) {
-          this.#reaches.set(root, reach);
+          this.#searches.set(root, search);
           return instance;
         }
-        (reach.lookedAt[owner] as number)++;
+        (search.visited[owner] as number)++;
         if (decision === undefined) continue;
-        extend(reach.all, decision.dependencies);
-        // The new dependencies may add instances of owners that were already scanned.
-        if (reach.all.some((count, before) => before < owner && count > (reach.lookedAt[before] as number))) owner = 0;
+        extend(search.all, decision.dependencies);
+        // The search visits dependencies member by member. Restart at the first member if this decision added some to a member already
+        // visited.
+        if (search.all.some((count, before) => before < owner && count > (search.visited[before] as number))) owner = 0;
       }
     }
-    this.#reaches.delete(root);
-    return reach.all;
+    this.#searches.delete(root);
+    return search.all;
   }
 
-  #execute(circle: readonly number[], execute: Execute): void {
-    for (const instance of [...circle].sort((a, b) => a - b)) {
+  #execute(cycle: readonly number[], execute: Execute): void {
+    for (const instance of [...cycle].sort((a, b) => a - b)) {
       const { command } = this.#waiting.get(instance) as Decision;
       this.#waiting.delete(instance);
-      this.#reaches.delete(instance);
-      this.#beyond.add(instance);
-      this.#count(ownerOf(instance, this.members));
-      this.#freed.push(...(this.#behind.get(instance) ?? []));
-      this.#behind.delete(instance);
-      execute(instance, command, circle.length);
+      this.#searches.delete(instance);
+      this.#outOfOrder.add(instance);
+      this.#advanceExecuted(ownerOf(instance, this.members));
+      this.#unblocked.push(...(this.#queuedAfter.get(instance) ?? []));
+      this.#queuedAfter.delete(instance);
+      execute(instance, command, cycle.length);
     }
   }
 
-  #count(owner: number): void {
+  #advanceExecuted(owner: number): void {
     for (;;) {
       const next = instanceOf(owner, this.executed[owner] as number, this.members);
-      if (!this.#beyond.delete(next)) return;
+      if (!this.#outOfOrder.delete(next)) return;
       extendTo(this.executed, next);
     }
   }
 
   /** Number of executed instances. */
   get count(): number {
-    return this.executed.reduce((all, count) => all + count, this.#beyond.size);
+    return this.executed.reduce((all, count) => all + count, this.#outOfOrder.size);
   }
 
   /** Human-readable names of the undecided instances that block others. */

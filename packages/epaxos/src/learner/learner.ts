@@ -13,7 +13,7 @@ import {
   tracesAt,
 } from '@synod/core/consensus';
 import { sizeOfPayloads } from '../command.js';
-import { covers, isWithin, ownerOf } from '../instances.js';
+import { covers, isWithin, ownerOf } from '../instance-numbering.js';
 import type { DecisionsResponse, EPaxosMessage, Learn, LearnerMessage, LocalRead, Read, SendSnapshot } from '../messages.js';
 import type { EPaxosOptions } from '../options.js';
 import type { Placement } from '../placement.js';
@@ -25,24 +25,30 @@ import { headOf, restore, snapshotOf } from './snapshot.js';
  */
 export class Learner implements Role<LearnerMessage> {
   readonly #graph: CommandGraph;
-  readonly #called: CommandExecutor;
+  readonly #executor: CommandExecutor;
   readonly #transfers: StateTransfers;
   readonly #digests: ExecutionDigests;
   readonly #isValue: boolean;
   /** Reads that are waiting for their dependencies to be executed. */
   readonly #reads = new Set<Read>();
   readonly #self: number;
-  /** Number of instances executed since the last snapshot started, and the size of their commands in bytes. */
-  #since = 0;
-  #bytes = 0;
-  /** The executed prefixes of the snapshot that is being written. */
+  /** Number of instances executed since the last snapshot started. */
+  #instancesSinceSnapshot = 0;
+  /** Total size in bytes of the commands executed since the last snapshot started. */
+  #bytesSinceSnapshot = 0;
+  /** The instances covered by the snapshot that is being written, as one count per member. Undefined if none is being written. */
   #saving: readonly number[] | undefined;
-  /** True if another snapshot must be written as soon as the current one is done. */
+  /** True if a snapshot was requested while one was already being written, so that another must start when that write finishes. */
   #saveAgain = false;
-  /** True while the node is stopping. The state then stays equal to its final snapshot. */
+  /**
+   * True while the node is stopping. The learner then executes and installs nothing, so that its state stays equal to its final snapshot.
+   */
   #isFrozen = false;
 
-  /** `hasKeys` is true if some commands may be executed in either order. */
+  /**
+   * `hasKeys` is true if the application declares which keys its commands touch, so that replicas may execute unrelated commands in
+   * different orders.
+   */
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<EPaxosMessage>,
@@ -55,43 +61,43 @@ export class Learner implements Role<LearnerMessage> {
     this.#isValue = isReplicatedValue(machine);
     this.#digests = new ExecutionDigests(context, effects, { changedReplay: options.changedReplay, comparesWrites: !hasKeys });
     this.#graph = new CommandGraph(members.length);
-    this.#called = new CommandExecutor(machine, codecs, 'instance');
+    this.#executor = new CommandExecutor(machine, codecs, 'instance');
     this.#transfers = new StateTransfers(context, effects, options.retry);
     this.#self = members.indexOf(context.self.node);
     const { checkpoint } = context.recovered;
-    if (checkpoint !== undefined) restore(this.#graph, this.#called, checkpoint);
+    if (checkpoint !== undefined) restore(this.#graph, this.#executor, checkpoint);
   }
 
   start(): void {
     this.context.gauges.saving = true;
-    this.#tellSaved(this.#graph.executed.slice());
+    this.#reportSnapshotSaved(this.#graph.executed.slice());
     this.#reportFormat();
-    this.#show();
+    this.#updateGauges();
   }
 
   learn({ instance, command, dependencies }: Learn): void {
     if (this.#isFrozen) return;
     this.#graph.decided(instance, { command, dependencies }, this.#execute);
-    this.#answer();
-    if (this.#since >= this.options.snapshot || this.#bytes >= this.options.logBytes) this.#save();
-    this.#show();
+    this.#answerReads();
+    if (this.#instancesSinceSnapshot >= this.options.snapshot || this.#bytesSinceSnapshot >= this.options.logBytes) this.#saveSnapshot();
+    this.#updateGauges();
   }
 
   read(message: Read): void {
     this.#reads.add(message);
     const [oldest] = this.#reads;
-    // Drop the oldest read, whose caller has timed out.
+    // If more reads wait here than a node may have pending calls, the oldest one's caller must have timed out, so drop that read.
     if (this.#reads.size > this.options.callers && oldest !== undefined) this.#reads.delete(oldest);
-    this.#answer();
+    this.#answerReads();
   }
 
   look({ call }: LocalRead): void {
-    this.effects.send(this.context.address('client'), { kind: 'settled', call, answer: this.#called.query(call.payload) });
+    this.effects.send(this.context.address('client'), { kind: 'settled', call, answer: this.#executor.query(call.payload) });
   }
 
   /** Starts a snapshot transfer to a node that lacks instances that this node has discarded. */
   help({ node }: SendSnapshot): void {
-    this.#transfers.help(this.context.address('learner', node), () => snapshotOf(this.#graph, this.#called));
+    this.#transfers.sendSnapshot(this.context.address('learner', node), () => snapshotOf(this.#graph, this.#executor));
   }
 
   nextPart(message: NextStatePart, from: Address): void {
@@ -99,49 +105,53 @@ export class Learner implements Role<LearnerMessage> {
   }
 
   part(message: StatePart, from: Address): void {
-    const pieces = this.#transfers.part(message, from);
-    const [head] = pieces ?? [];
-    if (pieces === undefined || head === undefined) return;
-    this.effects.send(this.context.address('acceptor'), { kind: 'recall', state: pieces, executed: headOf(head).executed });
+    const chunks = this.#transfers.part(message, from);
+    const [head] = chunks ?? [];
+    if (chunks === undefined || head === undefined) return;
+    this.effects.send(this.context.address('acceptor'), { kind: 'recall', state: chunks, executed: headOf(head).executed });
   }
 
   /**
-   * Installs another node's snapshot, and re-executes on top of it the instances that only this node had executed. These do not interfere
-   * with any that only the other node executed, since one of two interfering commands waits for the other. A node can therefore catch up
-   * under any load.
+   * Installs another node's snapshot, and re-executes on top of it the instances that this node had executed but the snapshot lacks. That
+   * is safe: they cannot interfere with instances that only the snapshot has, since one of two interfering commands waits for the other. A
+   * node can therefore catch up under any load, without waiting for a snapshot that includes its whole state.
    */
   recalled({ state, decisions }: DecisionsResponse): void {
     if (this.#isFrozen) return;
     const { executed, beyond } = headOf(state[0] as Uint8Array);
-    // This node has caught up in the meantime.
+    // Ignore the snapshot if this node has caught up in the meantime.
     if (covers(this.#graph.executed, executed)) return;
     const known = new Set([...beyond, ...decisions.keys()]);
-    // Discarded instances cannot be re-executed, and a node's state must never regress. Wait for a later snapshot that includes them.
+    // The node's state must never regress. If the snapshot lacks an executed instance whose decision was discarded, that instance cannot be
+    // re-executed, so wait for a later snapshot.
     for (const instance of this.#graph.executedBeyond(executed)) if (!isWithin(instance, executed) && !known.has(instance)) return;
-    restore(this.#graph, this.#called, state);
+    restore(this.#graph, this.#executor, state);
     this.#reportFormat();
     if (this.context.tracing) this.effects.trace({ event: 'install', executed });
     this.effects.send(this.context.address('leader'), { kind: 'skipped', executed, beyond });
-    this.#graph.goOn(this.#execute, decisions);
-    this.#answer();
-    this.#save();
-    this.#show();
+    this.#graph.resume(this.#execute, decisions);
+    this.#answerReads();
+    this.#saveSnapshot();
+    this.#updateGauges();
   }
 
   /** Handles the notification that the snapshot is durable. */
   checkpointed(): void {
     const saved = this.#saving ?? [];
-    this.#tellSaved(saved);
+    this.#reportSnapshotSaved(saved);
     this.#digests.compact((instance) => isWithin(instance, saved));
     this.#saving = undefined;
-    if (this.#saveAgain) this.#save();
+    if (this.#saveAgain) this.#saveSnapshot();
     else if (this.#isFrozen) this.context.gauges.saving = false;
   }
 
-  /** Writes a final snapshot on graceful shutdown, so that the next start, possibly of a different program, replays nothing. */
+  /**
+   * Writes a final snapshot on graceful shutdown, so that the next start replays no commands, which changed application code might run
+   * differently.
+   */
   saveState(): void {
     this.#isFrozen = true;
-    if (this.#since > 0) this.#save();
+    if (this.#instancesSinceSnapshot > 0) this.#saveSnapshot();
     this.context.gauges.saving = this.#saving !== undefined;
   }
 
@@ -151,63 +161,63 @@ export class Learner implements Role<LearnerMessage> {
 
   digestsSynced(): void {}
 
-  readonly #execute: Execute = (instance, command, circle) => {
-    this.#since++;
-    this.#bytes += sizeOfPayloads(command);
-    if (tracesAt(this.context, instance)) this.effects.trace({ event: 'execute', instance, command, circle });
+  readonly #execute: Execute = (instance, command, cycleSize) => {
+    this.#instancesSinceSnapshot++;
+    this.#bytesSinceSnapshot += sizeOfPayloads(command);
+    if (tracesAt(this.context, instance)) this.effects.trace({ event: 'execute', instance, command, circle: cycleSize });
     if (command.type === 'upgrade') {
-      this.#called.upgrade();
+      this.#executor.upgrade();
       return this.#reportFormat();
     }
     const isOwn = ownerOf(instance, this.#graph.executed.length) === this.#self;
     if (command.type === 'no-op' || (command.type === 'query' && !isOwn)) return;
     const { type, payloads, time } = command;
-    const outcomes = this.#called.run({ type: type === 'query' ? type : 'command', payloads }, { index: instance, time });
-    const digest = type === 'command' ? this.#called.digest : undefined;
-    if (digest !== undefined) this.#digests.executed(instance, 0, digest, () => this.#called.describe(payloads, instance));
+    const outcomes = this.#executor.run({ type: type === 'query' ? type : 'command', payloads }, { index: instance, time });
+    const digest = type === 'command' ? this.#executor.digest : undefined;
+    if (digest !== undefined) this.#digests.executed(instance, 0, digest, () => this.#executor.describe(payloads, instance));
     if (isOwn) this.effects.send(this.context.address('leader'), { kind: 'executed', instance, command, outcomes });
   };
 
-  #answer(): void {
+  #answerReads(): void {
     for (const read of this.#reads) {
       const { command, dependencies } = read;
       if (!covers(this.#graph.executed, dependencies)) continue;
       this.#reads.delete(read);
-      const outcomes = command.payloads.map((payload) => this.#called.query(payload));
+      const outcomes = command.payloads.map((payload) => this.#executor.query(payload));
       this.effects.send(this.context.address('leader'), { kind: 'answered', command, outcomes });
     }
   }
 
-  #save(): void {
+  #saveSnapshot(): void {
     this.#saveAgain = this.#saving !== undefined;
     if (this.#saveAgain) return;
-    this.#since = 0;
-    this.#bytes = 0;
+    this.#instancesSinceSnapshot = 0;
+    this.#bytesSinceSnapshot = 0;
     this.#saving = this.#graph.executed.slice();
-    // The state is captured lazily, when the storage has space for the snapshot and starts writing it.
-    const state = { [Symbol.iterator]: () => this.#metered(snapshotOf(this.#graph, this.#called)) };
+    // Pass the snapshot as a lazy iterable, so that the state is captured only when the storage has space for it and starts writing.
+    const state = { [Symbol.iterator]: () => this.#trackSaveProgress(snapshotOf(this.#graph, this.#executor)) };
     this.effects.checkpoint(state, { kind: 'checkpointed' });
   }
 
-  *#metered(pieces: Iterable<Uint8Array>): Generator<Uint8Array> {
+  *#trackSaveProgress(chunks: Iterable<Uint8Array>): Generator<Uint8Array> {
     const { gauges } = this.context;
-    for (const piece of pieces) {
-      gauges.saveProgress = Number(gauges.saveProgress ?? 0) + piece.length;
-      yield piece;
+    for (const chunk of chunks) {
+      gauges.saveProgress = Number(gauges.saveProgress ?? 0) + chunk.length;
+      yield chunk;
     }
   }
 
-  #tellSaved(executed: readonly number[]): void {
+  #reportSnapshotSaved(executed: readonly number[]): void {
     this.effects.send(this.context.address('acceptor'), { kind: 'saved', executed });
   }
 
   #reportFormat(): void {
     if (!this.#isValue) return;
-    this.context.gauges.valueFormat = this.#called.isUpgraded ? 8 : 7;
-    if (this.#called.isUpgraded) this.effects.send(this.context.address('acceptor'), { kind: 'upgraded' });
+    this.context.gauges.valueFormat = this.#executor.isUpgraded ? 8 : 7;
+    if (this.#executor.isUpgraded) this.effects.send(this.context.address('acceptor'), { kind: 'upgraded' });
   }
 
-  #show(): void {
+  #updateGauges(): void {
     this.context.gauges.applied = this.#graph.count;
     this.context.gauges.blocked = this.#graph.waiting;
   }

@@ -1,9 +1,9 @@
 import { ByteReader, ByteWriter, type CommandExecutor, fields } from '@synod/core/consensus';
-import type { Prefixes } from '../instances.js';
+import type { Prefixes } from '../instance-numbering.js';
 import { prefixesField } from '../wire.js';
 import type { CommandGraph } from './command-graph.js';
 
-/** The first chunk of a snapshot, which lists the instances that it covers. */
+/** Codec for a snapshot's first chunk, which lists the executed instances: a prefix of each member's, plus those executed out of order. */
 const headField = fields.structure<{ readonly executed: Prefixes; readonly beyond: readonly number[] }>({
   executed: prefixesField,
   beyond: fields.list(fields.index, 8),
@@ -17,7 +17,7 @@ export const snapshotOf = (graph: CommandGraph, machine: Pick<CommandExecutor, '
 };
 
 /** Decodes the first chunk of a snapshot. Throws `MalformedError`. */
-export const headOf = (piece: Uint8Array) => headField.read(new ByteReader(piece));
+export const headOf = (chunk: Uint8Array) => headField.read(new ByteReader(chunk));
 
 /** Replaces the state with that of a snapshot. Throws `MalformedError`. */
 export const restore = (graph: CommandGraph, machine: CommandExecutor, snapshot: Iterable<Uint8Array>): void => {

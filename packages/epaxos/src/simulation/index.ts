@@ -1,4 +1,4 @@
 /** `@synod/epaxos/simulation`: the invariants and coverage goals of Egalitarian Paxos, and a checker for an application's key functions. */
 export { epaxosCoverage, epaxosInvariants } from '../invariants/index.js';
-export { checkedKeys } from './checked-keys.js';
-export { epaxosStage } from './stage.js';
+export { checkedKeys } from './commutativity-check.js';
+export { epaxosStage } from './playground-adapter.js';

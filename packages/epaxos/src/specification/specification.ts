@@ -2,8 +2,8 @@ import type { Specification } from '@synod/core/specification';
 import type { InstanceState } from '../acceptor/instance-table.js';
 import { NO_BALLOT, OWNERS_BALLOT } from '../ballots.js';
 import { type Command, NO_OP, sameCommand } from '../command.js';
-import { covers, emptyPrefixes, isWithin, ownerOf, type Prefixes } from '../instances.js';
-import { interferes } from '../invariants/interferes.js';
+import { covers, emptyPrefixes, isWithin, ownerOf, type Prefixes } from '../instance-numbering.js';
+import { interferes } from '../invariants/command-helpers.js';
 import { fastQuorumOf, majorityOf } from '../placement.js';
 
 /** A value for an instance: a command and its dependencies, which are executed before it or together with it. */
@@ -16,7 +16,9 @@ export interface Proposal {
 export interface Round {
   /** The pre-accept proposal, to which acceptors may add dependencies. */
   readonly preAccept?: Proposal;
-  /** The final proposal. It must be accepted, unless the owner commits it on the fast path. */
+  /**
+   * The proposal with its final dependencies. It goes through the accept phase, unless the instance's owner commits it on the fast path.
+   */
   readonly accept?: Proposal;
   /** Each acceptor's state at the time of its promise. */
   readonly promises: Readonly<Record<number, InstanceState>>;
@@ -46,9 +48,9 @@ export interface Steps {
   /** The owner of an instance pre-accepts one of its own commands in it. */
   readonly begin: { readonly instance: number } & Proposal;
   readonly preAccept: At & Proposal & { readonly unchanged: boolean };
-  /** The owner persists a fast-path commit, before it announces the decision. */
+  /** Action: an instance's owner commits its command on the fast path, and persists that before it announces the decision. */
   readonly commitFast: { readonly instance: number };
-  /** A leader proposes the union of the dependencies with which the acceptors in `by` pre-accepted the command. */
+  /** Action: a leader starts the accept phase, with the union of the dependencies that the acceptors in `by` reported in pre-accept. */
   readonly propose: For & { readonly by: readonly number[] };
   readonly accept: At & Proposal;
   readonly promise: At;
@@ -81,9 +83,15 @@ export interface VoteSummary {
   /** The votes at the highest ballot at which any of the acceptors voted. */
   readonly newest: readonly InstanceState[];
   readonly accepted?: Proposal | undefined;
-  /** True if all acceptors, with at most one exception, pre-accepted the owner's proposal unchanged. */
+  /**
+   * True if all acceptors that answered the recovery, or all but one, had pre-accepted the owner's proposal without adding dependencies.
+   * That proposal may then have been committed on the fast path.
+   */
   readonly areUnchanged: boolean;
-  /** The value that the owner, which has not replied, may have committed on the fast path. */
+  /**
+   * The value that the instance's owner may have committed on the fast path. Undefined if the votes rule that out, or the owner itself has
+   * replied.
+   */
   readonly fast?: Proposal | undefined;
 }
 
@@ -93,21 +101,21 @@ export interface VoteSummary {
  * Parliaments, §4; Sutra, On the correctness of Egalitarian Paxos; `RULES.md` describes the differences)
  */
 export const egalitarianPaxosSpecification = (members: number): Specification<State, Steps> => {
-  const NOTHING: InstanceState = freeze({
+  const UNKNOWN_STATE: InstanceState = freeze({
     ...{ promised: NO_BALLOT, voted: NO_BALLOT, status: 'unknown', command: NO_OP, dependencies: emptyPrefixes(members), unchanged: false },
   });
   const acceptorOf = (state: State, { at, instance }: Pick<At, 'at' | 'instance'>): InstanceState =>
-    instanceOf(state, instance).acceptors[at] ?? NOTHING;
-  const ownersOf = (state: State, { instance }: { readonly instance: number }): InstanceState =>
+    instanceOf(state, instance).acceptors[at] ?? UNKNOWN_STATE;
+  const ownerState = (state: State, { instance }: { readonly instance: number }): InstanceState =>
     acceptorOf(state, { at: ownerOf(instance, members), instance });
 
-  const change = (state: State, instance: number, changed: Partial<Instance>): void => {
+  const updateInstance = (state: State, instance: number, changed: Partial<Instance>): void => {
     state.instances[instance] = freeze({ ...instanceOf(state, instance), ...changed });
   };
-  const know = (state: State, { at, instance }: Pick<At, 'at' | 'instance'>, known: InstanceState): void =>
-    change(state, instance, { acceptors: freeze({ ...instanceOf(state, instance).acceptors, [at]: freeze(known) }) });
-  const answer = (state: State, { instance, ballot }: Pick<At, 'instance' | 'ballot'>, changed: Partial<Round>): void =>
-    change(state, instance, {
+  const setAcceptor = (state: State, { at, instance }: Pick<At, 'at' | 'instance'>, known: InstanceState): void =>
+    updateInstance(state, instance, { acceptors: freeze({ ...instanceOf(state, instance).acceptors, [at]: freeze(known) }) });
+  const updateRound = (state: State, { instance, ballot }: Pick<At, 'instance' | 'ballot'>, changed: Partial<Round>): void =>
+    updateInstance(state, instance, {
       rounds: freeze({
         ...instanceOf(state, instance).rounds,
         [ballot]: freeze({ ...roundOf(state, instance, ballot), ...changed }),
@@ -115,9 +123,10 @@ export const egalitarianPaxosSpecification = (members: number): Specification<St
     });
 
   /**
-   * Returns true if the dependencies include every interfering instance that the acceptor knows, among the instances selected by `counts`.
+   * Returns true if a proposal's dependencies include every interfering instance that the acceptor `at` knows of. Only instances for which
+   * `counts` returns true are checked.
    */
-  const isAfter = (
+  const coversConflicts = (
     state: State,
     { at, instance, command, dependencies }: { readonly at: number; readonly instance: number } & Proposal,
     counts: (known: InstanceState, other: number) => boolean,
@@ -131,17 +140,21 @@ export const egalitarianPaxosSpecification = (members: number): Specification<St
     return true;
   };
   /**
-   * Returns true if two instances have different owners. Instances of one owner are already ordered by the dependencies that it proposed.
+   * Returns true if two instances belong to different members. Acceptors need to order only such pairs, because a member orders its own
+   * instances through the dependencies that it proposes.
    */
-  const isOfAnother = (instance: number, other: number): boolean => ownerOf(instance, members) !== ownerOf(other, members);
+  const haveDifferentOwners = (instance: number, other: number): boolean => ownerOf(instance, members) !== ownerOf(other, members);
 
   const hasPromisedNoHigher = (state: State, step: At): boolean => acceptorOf(state, step).promised <= step.ballot;
 
-  const foundIn = (state: State, { instance, ballot, voted }: Pick<Steps['recover'], 'instance' | 'ballot' | 'voted'>): VoteSummary => {
+  const summarizeVotes = (
+    state: State,
+    { instance, ballot, voted }: Pick<Steps['recover'], 'instance' | 'ballot' | 'voted'>,
+  ): VoteSummary => {
     const { promises } = roundOf(state, instance, ballot);
     const by = Object.keys(voted).map(Number);
     const highest = Math.max(...Object.values(voted));
-    const newest = by.filter((at) => voted[at] === highest).map((at) => promises[at] ?? NOTHING);
+    const newest = by.filter((at) => voted[at] === highest).map((at) => promises[at] ?? UNKNOWN_STATE);
     const unchanged = newest.filter((one) => one.unchanged);
     const areUnchanged = highest === OWNERS_BALLOT && unchanged.length >= by.length - 1;
     return {
@@ -151,9 +164,11 @@ export const egalitarianPaxosSpecification = (members: number): Specification<St
       fast: areUnchanged && !by.includes(ownerOf(instance, members)) ? unchanged[0] : undefined,
     };
   };
-  /** Returns true if the reported votes determine the value without a further pre-accept round. */
+  /**
+   * Returns true if a recovery can skip pre-accept and go to the accept phase: some acceptor reported an accepted value, or none has voted.
+   */
   const isFinal = (state: State, step: Steps['recover']): boolean => {
-    const { newest, accepted } = foundIn(state, step);
+    const { newest, accepted } = summarizeVotes(state, step);
     return accepted !== undefined || newest.length === 0;
   };
 
@@ -164,17 +179,17 @@ export const egalitarianPaxosSpecification = (members: number): Specification<St
     actions: {
       begin: {
         when: {
-          'its owner has not heard of it': (state, step) => ownersOf(state, step) === NOTHING,
+          'its owner has not heard of it': (state, step) => ownerState(state, step) === UNKNOWN_STATE,
           'after all that its owner knows to interfere with it': (state, step) =>
-            isAfter(state, { ...step, at: ownerOf(step.instance, members) }, () => true),
+            coversConflicts(state, { ...step, at: ownerOf(step.instance, members) }, () => true),
         },
         does: (state, { instance, command, dependencies }) => {
           const [at, ballot] = [ownerOf(instance, members), OWNERS_BALLOT];
           const vote = freeze({
             ...{ promised: NO_BALLOT, voted: ballot, status: 'pre-accepted', command, dependencies, unchanged: true },
           } as const);
-          know(state, { at, instance }, vote);
-          answer(state, { instance, ballot }, { preAccept: freeze({ command, dependencies }), preAccepted: freeze({ [at]: vote }) });
+          setAcceptor(state, { at, instance }, vote);
+          updateRound(state, { instance, ballot }, { preAccept: freeze({ command, dependencies }), preAccepted: freeze({ [at]: vote }) });
         },
       },
 
@@ -187,9 +202,9 @@ export const egalitarianPaxosSpecification = (members: number): Specification<St
             return preAccept !== undefined && sameCommand(preAccept.command, command) && covers(dependencies, preAccept.dependencies);
           },
           'after all that interferes with it and that it has pre-accepted': (state, step) =>
-            isAfter(state, step, ({ status }, other) => status === 'pre-accepted' && isOfAnother(step.instance, other)),
+            coversConflicts(state, step, ({ status }, other) => status === 'pre-accepted' && haveDifferentOwners(step.instance, other)),
           'after all that interferes with it and of which it knows more': (state, step) =>
-            isAfter(state, step, ({ status }, other) => status !== 'pre-accepted' && isOfAnother(step.instance, other)),
+            coversConflicts(state, step, ({ status }, other) => status !== 'pre-accepted' && haveDifferentOwners(step.instance, other)),
           'unchanged if its owner asks, and there is nothing to add': (state, { instance, ballot, unchanged, ...proposal }) =>
             !unchanged || (ballot === OWNERS_BALLOT && sameProposal(roundOf(state, instance, ballot).preAccept, proposal)),
         },
@@ -197,8 +212,12 @@ export const egalitarianPaxosSpecification = (members: number): Specification<St
           const vote = freeze({
             ...{ promised: ballot, voted: ballot, status: 'pre-accepted', command, dependencies, unchanged },
           } as const);
-          know(state, { at, instance }, vote);
-          answer(state, { instance, ballot }, { preAccepted: freeze({ ...roundOf(state, instance, ballot).preAccepted, [at]: vote }) });
+          setAcceptor(state, { at, instance }, vote);
+          updateRound(
+            state,
+            { instance, ballot },
+            { preAccepted: freeze({ ...roundOf(state, instance, ballot).preAccepted, [at]: vote }) },
+          );
         },
       },
 
@@ -207,14 +226,14 @@ export const egalitarianPaxosSpecification = (members: number): Specification<St
           'all but one have nothing to add': (state, { instance }) =>
             Object.values(roundOf(state, instance, OWNERS_BALLOT).preAccepted).filter(({ unchanged }) => unchanged).length >=
             fastQuorumOf(members),
-          'its owner has promised it to nobody': (state, step) => ownersOf(state, step).promised <= OWNERS_BALLOT,
+          'its owner has promised it to nobody': (state, step) => ownerState(state, step).promised <= OWNERS_BALLOT,
           'nothing else was proposed at its ballot': (state, { instance }) => roundOf(state, instance, OWNERS_BALLOT).accept === undefined,
         },
         does: (state, step) => {
           const { instance } = step;
-          know(state, { at: ownerOf(instance, members), instance }, { ...ownersOf(state, step), status: 'committed' });
+          setAcceptor(state, { at: ownerOf(instance, members), instance }, { ...ownerState(state, step), status: 'committed' });
           const { preAccept } = roundOf(state, instance, OWNERS_BALLOT);
-          if (preAccept !== undefined) answer(state, { instance, ballot: OWNERS_BALLOT }, { accept: preAccept });
+          if (preAccept !== undefined) updateRound(state, { instance, ballot: OWNERS_BALLOT }, { accept: preAccept });
         },
       },
 
@@ -227,7 +246,7 @@ export const egalitarianPaxosSpecification = (members: number): Specification<St
             by.every((at) => covers(dependencies, roundOf(state, instance, ballot).preAccepted[at]?.dependencies ?? [])),
         },
         does: (state, { instance, ballot, command, dependencies }) =>
-          answer(state, { instance, ballot }, { accept: freeze({ command, dependencies }) }),
+          updateRound(state, { instance, ballot }, { accept: freeze({ command, dependencies }) }),
       },
 
       accept: {
@@ -237,13 +256,13 @@ export const egalitarianPaxosSpecification = (members: number): Specification<St
             sameProposal(roundOf(state, instance, ballot).accept, proposal),
         },
         does: (state, { at, instance, ballot, command, dependencies }) => {
-          know(
+          setAcceptor(
             state,
             { at, instance },
             { ...{ promised: ballot, voted: ballot, status: 'accepted', command, dependencies, unchanged: false } },
           );
           const { accepted } = roundOf(state, instance, ballot);
-          if (!accepted.includes(at)) answer(state, { instance, ballot }, { accepted: freeze([...accepted, at].sort()) });
+          if (!accepted.includes(at)) updateRound(state, { instance, ballot }, { accepted: freeze([...accepted, at].sort()) });
         },
       },
 
@@ -255,9 +274,9 @@ export const egalitarianPaxosSpecification = (members: number): Specification<St
         does: (state, step) => {
           const { at, instance, ballot } = step;
           const before = acceptorOf(state, step);
-          // The vote keeps its original ballot, or an old vote would look new.
-          know(state, step, { ...before, promised: ballot });
-          answer(state, step, { promises: freeze({ ...roundOf(state, instance, ballot).promises, [at]: before }) });
+          // Raise only the promise. Changing the ballot of the last vote would make an old vote look new.
+          setAcceptor(state, step, { ...before, promised: ballot });
+          updateRound(state, step, { promises: freeze({ ...roundOf(state, instance, ballot).promises, [at]: before }) });
         },
       },
 
@@ -270,7 +289,7 @@ export const egalitarianPaxosSpecification = (members: number): Specification<St
             );
           },
           'they have told at which ballots they voted, not what they promised': (state, { instance, ballot, voted }) =>
-            Object.entries(voted).every(([at, told]) => told === roundOf(state, instance, ballot).promises[Number(at)]?.voted),
+            Object.entries(voted).every(([at, reported]) => reported === roundOf(state, instance, ballot).promises[Number(at)]?.voted),
           'what its owner has begun, or nothing': (state, { instance, command }) =>
             command.type === 'no-op' || sameCommand(command, roundOf(state, instance, OWNERS_BALLOT).preAccept?.command ?? NO_OP),
           'one thing at a ballot': (state, { instance, ballot }) => {
@@ -278,31 +297,31 @@ export const egalitarianPaxosSpecification = (members: number): Specification<St
             return preAccept === undefined && accept === undefined;
           },
           'what was accepted last, if anything was': (state, step) => {
-            const { accepted } = foundIn(state, step);
+            const { accepted } = summarizeVotes(state, step);
             return accepted === undefined || (step.phase === 'accept' && sameProposal(accepted, step));
           },
           'what its owner may have decided alone': (state, step) => {
-            const { fast, accepted } = foundIn(state, step);
+            const { fast, accepted } = summarizeVotes(state, step);
             return accepted !== undefined || fast === undefined || (step.phase === 'accept' && sameProposal(fast, step));
           },
           'otherwise to be pre-accepted, if its owner has told': (state, step) =>
             step.phase === 'pre-accept' || isFinal(state, step) || step.voted[ownerOf(step.instance, members)] === undefined,
           'or if more than one had something to add': (state, step) =>
-            step.phase === 'pre-accept' || isFinal(state, step) || foundIn(state, step).areUnchanged,
+            step.phase === 'pre-accept' || isFinal(state, step) || summarizeVotes(state, step).areUnchanged,
           'nothing, if they have heard of no command': (state, step) =>
-            foundIn(state, step).newest.length > 0 || step.command.type === 'no-op',
+            summarizeVotes(state, step).newest.length > 0 || step.command.type === 'no-op',
         },
         does: (state, { instance, ballot, phase, command, dependencies }) =>
-          answer(state, { instance, ballot }, { [phase === 'accept' ? 'accept' : 'preAccept']: freeze({ command, dependencies }) }),
+          updateRound(state, { instance, ballot }, { [phase === 'accept' ? 'accept' : 'preAccept']: freeze({ command, dependencies }) }),
       },
 
       decide: {
         when: {
           'a majority has accepted it, or its owner has written that it is decided': (state, step) => {
             const { instance, ...proposal } = step;
-            const owners = ownersOf(state, step);
+            const ownerVote = ownerState(state, step);
             return (
-              (owners.status === 'committed' && sameProposal(owners, proposal)) ||
+              (ownerVote.status === 'committed' && sameProposal(ownerVote, proposal)) ||
               Object.values(instanceOf(state, instance).rounds).some(
                 ({ accept, accepted }) => sameProposal(accept, proposal) && accepted.length >= majorityOf(members),
               )
@@ -311,7 +330,7 @@ export const egalitarianPaxosSpecification = (members: number): Specification<St
         },
         does: (state, { instance, command, dependencies }) => {
           const { decided } = instanceOf(state, instance);
-          change(state, instance, { decided: freeze([...decided, freeze({ command, dependencies })]) });
+          updateInstance(state, instance, { decided: freeze([...decided, freeze({ command, dependencies })]) });
         },
       },
 
@@ -322,7 +341,7 @@ export const egalitarianPaxosSpecification = (members: number): Specification<St
         },
         does: (state, step) => {
           const { command, dependencies } = step;
-          know(state, step, { ...acceptorOf(state, step), status: 'committed', command, dependencies });
+          setAcceptor(state, step, { ...acceptorOf(state, step), status: 'committed', command, dependencies });
         },
       },
     },

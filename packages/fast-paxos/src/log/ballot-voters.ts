@@ -9,8 +9,8 @@ export interface BallotVoters {
 }
 
 /**
- * Returns the acceptors and quorums of the ballot's era. Votes are never counted with the quorums of another era. Returns undefined if the
- * era is unknown to this node, or obsolete. (`RULES.md` of core, §4.5)
+ * Returns the acceptors and quorums by which votes at this ballot must be counted: those of the membership configuration that the ballot
+ * belongs to. Undefined if that configuration is unknown to this node, or obsolete. (`RULES.md` of core, §4.5)
  */
 export const votersAt = (roster: Pick<Roster, 'voting'>, ballot: Ballot): BallotVoters | undefined =>
   // The cast is safe, because the protocol's `quorumsOf` created every era's quorum system.

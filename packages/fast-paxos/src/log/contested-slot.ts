@@ -1,18 +1,21 @@
 import { type Entry, sizeOfEntry } from '@synod/core/consensus';
+import { FastTallies } from '../fast-vote-tally.js';
 import type { FastQuorumSystem } from '../quorums.js';
-import { FastTallies } from '../tally.js';
-import { sameValue } from './value.js';
+import { sameValue } from './entry-helpers.js';
 
-/** The coordinator's view of one undecided slot that is open to proposers. */
+/** The proposals and votes that the coordinator has seen for one undecided log slot, in which proposers compete on the fast path. */
 export class ContestedSlot {
   readonly votes: FastTallies<Entry>;
   /** All entries that were proposed or voted for in the slot. */
   readonly #values: Entry[] = [];
   #bytes = 0;
   /** Number of times that the coordinator has asked all acceptors to vote in the slot. */
-  nudges = 0;
+  retries = 0;
 
-  /** `since` is the time of the slot's first proposal or vote, or of the coordinator's last action on it. */
+  /**
+   * `since` is when the coordinator's timeout for this slot began: at the slot's first proposal or vote, or the coordinator's last action
+   * on it.
+   */
   constructor(
     quorum: FastQuorumSystem,
     public since: number,
@@ -24,13 +27,13 @@ export class ContestedSlot {
     return this.#values;
   }
 
-  /** Total size of the values in bytes. */
+  /** Total size in bytes of the distinct entries that compete for this slot. */
   get bytes(): number {
     return this.#bytes;
   }
 
-  /** Adds a value if it is new, and returns the number of bytes added. */
-  proposed(value: Entry): number {
+  /** Adds an entry to those that compete for this slot. Returns its size in bytes, or 0 if it was already among them. */
+  addValue(value: Entry): number {
     if (this.#values.some((known) => sameValue(known, value))) return 0;
     const bytes = sizeOfEntry(value);
     this.#values.push(value);

@@ -21,8 +21,8 @@ export interface FastChooseEvent extends TraceEvent {
 }
 
 /**
- * A fast quorum is impossible in the slot or did not form in time, so the coordinator proposes the entry at the classic step. `forced` is
- * true if no other entry was safe to propose.
+ * Trace event: a fast quorum is impossible in the slot or did not form in time, so the coordinator proposes the entry in a classic round.
+ * `forced` is true if no other entry was safe to propose.
  */
 export interface CollidedEvent extends TraceEvent {
   readonly event: 'collided';
@@ -38,7 +38,10 @@ export interface LostEvent extends TraceEvent {
   readonly entry: Entry;
 }
 
-/** The coordinator abandons its ballot, and starts a new one that is closed to proposers. (Fast Paxos §3.3) */
+/**
+ * Trace event: the coordinator falls back to classic Paxos. It abandons its ballot, and starts a new one in which proposers may not send
+ * directly to the acceptors. (Fast Paxos §3.3)
+ */
 export interface FallBackEvent extends TraceEvent {
   readonly event: 'fallBack';
   readonly ballot: Ballot;

@@ -1,35 +1,40 @@
 import { compareSteps, type Entry, eraOf, type Step } from '@synod/core/consensus';
 import type { JointQuorum, Picks, Vote } from '@synod/core/multi-paxos';
-import { type LastVote, pickAt, votesByValue } from '../pick.js';
 import type { FastQuorumSystem } from '../quorums.js';
-import { sameValue } from './value.js';
+import { type LastVote, pickAt, votesByValue } from '../safe-value-selection.js';
+import { sameValue } from './entry-helpers.js';
 
-/** The acceptors of one era, and their quorum system. */
+/** The acceptors of one membership configuration (era), and their quorum system. */
 interface EraQuorums {
   readonly quorum: FastQuorumSystem;
-  /**
-   * Returns the names of the era's acceptors that are in `counted`. `keyOf` maps a name to the key under which that acceptor is counted.
-   */
+  /** Returns the names of this configuration's acceptors that are in `counted`, a set of voter keys (node name and data directory id). */
   among(counted: ReadonlySet<string>): ReadonlySet<string>;
   keyOf(node: string): string;
 }
 
 /**
- * Picks the values to propose after phase 1, when acceptors may have voted for different entries at one step. (Fast Paxos §2.2, "O4")
+ * Picks the values to propose after phase 1, when acceptors may have voted for different entries in one fast round (step). (Fast Paxos
+ * §2.2, "O4")
  *
- * Whether a value may have been chosen at a step is determined by the quorums of that step's era, and only from the replies of that era's
- * acceptors. (`RULES.md` of core, §4.5, P3)
+ * Whether a value may have been chosen at a step is judged by the membership configuration (era) that the step belongs to: by its quorums,
+ * and only from the replies of its acceptors. (`RULES.md` of core, §4.5, P3)
  */
 export class FastValuePicker implements Picks {
   /** The last vote of each acceptor, by slot. */
   readonly #slots = new Map<number, Map<string, LastVote<Entry>>>();
 
-  /** `askedIn` returns undefined for an era in which nothing more can be chosen in the slots that phase 1 covers. */
-  constructor(private readonly askedIn: (era: number) => EraQuorums | undefined) {}
+  /**
+   * `quorumsOfEra` returns the acceptors and quorums of the membership configuration with the given number. It returns undefined for an old
+   * configuration that can no longer choose a value in the slots that this phase 1 asks about.
+   */
+  constructor(private readonly quorumsOfEra: (era: number) => EraQuorums | undefined) {}
 
-  /** Creates the picks for the phase 1 of a ballot that the acceptors in `electorate` promise. */
+  /**
+   * Creates the picker for one phase 1. `electorate` provides the acceptors and quorums of each membership configuration that takes part in
+   * it.
+   */
   static after(electorate: Pick<JointQuorum, 'of'>): FastValuePicker {
-    // The cast is safe, because the protocol's `quorumsOf` created these quorum systems.
+    // The cast is safe: in a Fast Paxos group, every configuration's quorum system is built with fast quorums (`quorumsOf`).
     return new FastValuePicker((era) => electorate.of(era) as EraQuorums | undefined);
   }
 
@@ -40,31 +45,32 @@ export class FastValuePicker implements Picks {
     if (before === undefined || compareSteps(at, before.at) > 0) votes.set(node, { at, value });
   }
 
-  made(told: ReadonlySet<string>): ReadonlyMap<number, Entry> {
+  made(replied: ReadonlySet<string>): ReadonlyMap<number, Entry> {
     const picks = new Map<number, Entry>();
     for (const [slot, votes] of this.#slots) {
-      // Count only acceptors whose reply is complete. For the others it is unknown whether they voted.
-      const answers = new Map([...votes].filter(([node]) => told.has(node)));
-      const value = this.#pick(answers, told);
+      // Use only the votes of acceptors whose phase-1 reply has arrived in full. A partial reply does not show in which slots its sender
+      // voted.
+      const answers = new Map([...votes].filter(([node]) => replied.has(node)));
+      const value = this.#pick(answers, replied);
       if (value !== undefined) picks.set(slot, value);
     }
     return picks;
   }
 
-  #pick(votes: ReadonlyMap<string, LastVote<Entry>>, told: ReadonlySet<string>): Entry | undefined {
+  #pick(votes: ReadonlyMap<string, LastVote<Entry>>, replied: ReadonlySet<string>): Entry | undefined {
     const highest = highestOf(votes.values());
     if (highest === undefined) return undefined;
     const last = new Map<string, Entry>();
     for (const [node, { at, value }] of votes) if (compareSteps(at, highest) === 0) last.set(node, value);
-    const asked = this.askedIn(eraOf(highest));
-    if (asked === undefined) return votesByValue(last, sameValue)[0]?.value;
-    const names = asked.among(told);
-    const named = new Map<string, Entry>();
+    const eraQuorums = this.quorumsOfEra(eraOf(highest));
+    if (eraQuorums === undefined) return votesByValue(last, sameValue)[0]?.value;
+    const names = eraQuorums.among(replied);
+    const votesByName = new Map<string, Entry>();
     for (const node of names) {
-      const value = last.get(asked.keyOf(node));
-      if (value !== undefined) named.set(node, value);
+      const value = last.get(eraQuorums.keyOf(node));
+      if (value !== undefined) votesByName.set(node, value);
     }
-    return pickAt(highest, named, names, asked.quorum, sameValue).value;
+    return pickAt(highest, votesByName, names, eraQuorums.quorum, sameValue).value;
   }
 }
 

@@ -1,13 +1,13 @@
 import type { Ballot, Entry, Step } from '@synod/core/consensus';
 import type { MultiPaxosMessage } from '@synod/core/multi-paxos';
 
-/** The messages that Fast Paxos adds to Multi-Paxos; see `RULES.md`. Messages marked local never leave a node. */
+/** The messages that Fast Paxos adds to those of Multi-Paxos; see `RULES.md`. Those whose comment says "local" stay within one node. */
 
 // ── to the acceptor ──────────────────────────────────────────────────────────────────────────────────────────────────
 
 /**
- * The coordinator's permission to vote, at the first step of `ballot`, for any proposer's entry in slots from `from` on. (Fast Paxos §2.2,
- * "any")
+ * The coordinator's "any" message, which opens the fast path: in slots from `from` on, the acceptor may vote for any proposer's entry in
+ * the first fast round of `ballot`. (Fast Paxos §2.2)
  */
 export interface Any {
   readonly kind: 'any';
@@ -28,7 +28,10 @@ export interface FastPropose {
 
 // ── to the coordinator, the learners and, where they recover by themselves, the acceptors ─────────────────────────────
 
-/** Phase 2b at a fast step: votes for consecutive slots, including their entries. */
+/**
+ * Phase 2b of a fast round (step): an acceptor's votes for consecutive slots. It includes the entries, because acceptors may have voted for
+ * different ones.
+ */
 export interface FastAccepted {
   readonly kind: 'fastAccepted';
   readonly at: Step;
@@ -46,8 +49,8 @@ export interface FallBack {
 // ── to the proposer ──────────────────────────────────────────────────────────────────────────────────────────────────
 
 /**
- * Sent by the coordinator to proposers with each heartbeat: `ballot` is open, slots from `next` on appear free, and all slots below
- * `commit` are chosen. `time` is the log time.
+ * Sent by the coordinator to proposers with each heartbeat while they may send directly to the acceptors at `ballot`. Slots from `next` on
+ * appear free, and all slots below `commit` are chosen. `time` is the coordinator's current timestamp for log entries.
  */
 export interface BallotOpened {
   readonly kind: 'opened';
@@ -57,7 +60,10 @@ export interface BallotOpened {
   readonly time: number;
 }
 
-/** Local, from the learner to the proposer: slots below `next` have votes at `ballot`. */
+/**
+ * Local message from the learner to the proposer: slots below `next` already have votes at `ballot`, so the next proposal should use `next`
+ * or a later slot.
+ */
 export interface SlotsTaken {
   readonly kind: 'taken';
   readonly ballot: Ballot;

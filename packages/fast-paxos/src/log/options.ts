@@ -10,14 +10,14 @@ export interface FastOptions {
   /** Max collision rate over recent slots, above 0 and up to 1. Above this rate, only the coordinator proposes for a while. */
   readonly collisions: number;
   /**
-   * Time in ms for which only the coordinator proposes before it opens a ballot again. Doubles each time that the pause did not help, up to
-   * a factor of sixteen.
+   * Time in ms for which the fast path stays disabled after a fallback, so that only the coordinator proposes. Doubles each time that the
+   * pause did not help, up to a factor of sixteen.
    */
   readonly holdOff: number;
   /**
-   * Number of fast steps per ballot, from 1 to 8. Must be the same on all nodes. The first step is open to proposers. After a collision,
-   * acceptors try to resolve it themselves at each further step, before the coordinator does (uncoordinated recovery, Fast Paxos §3.2).
-   * That saves a message delay if all acceptors receive the same votes, and costs a message for each pair of acceptors.
+   * Number of fast rounds (steps) per ballot, from 1 to 8. Must be the same on all nodes. In the first, acceptors vote for proposers'
+   * entries. In each further one, they try to resolve a collision themselves, before the coordinator does (uncoordinated recovery, Fast
+   * Paxos §3.2). That saves a message delay if all acceptors receive the same votes, and costs a message for each pair of acceptors.
    */
   readonly steps: number;
 }
@@ -38,8 +38,8 @@ const check = new SettingsCheck('fastPaxos.fast', ['patience', 'collisions', 'ho
 
 /** Validates the options and applies the defaults. Throws `ConfigurationError` (`BAD_OPTION`), naming the invalid option. */
 export const withFastDefaults = (given: FastSettings): FastOptions => {
-  const whole = check.merged(given, FAST_DEFAULTS) as FastOptions;
-  if (whole.collisions > 1) check.refuse(`collisions is ${whole.collisions}; it must be a fraction above 0 and at most 1`);
-  if (whole.steps > MAX_STEPS) check.refuse(`steps is ${whole.steps}; it must be a whole number from 1 to ${MAX_STEPS}`);
-  return whole;
+  const merged = check.merged(given, FAST_DEFAULTS) as FastOptions;
+  if (merged.collisions > 1) check.refuse(`collisions is ${merged.collisions}; it must be a fraction above 0 and at most 1`);
+  if (merged.steps > MAX_STEPS) check.refuse(`steps is ${merged.steps}; it must be a whole number from 1 to ${MAX_STEPS}`);
+  return merged;
 };

@@ -2,13 +2,13 @@ import { type Ballot, type Entry, EntryType, emptyEntry, sizeOfEntry, tracesEntr
 import { Proposals, type Request } from '@synod/core/multi-paxos';
 import type { FastQuorumSystem } from '../quorums.js';
 import type { ContestedSlot } from './contested-slot.js';
-import { ContestedSlots } from './contested-slots.js';
+import { ContestedSlots } from './contested-slot-table.js';
+import { hasWaitingProposer, requestOf } from './entry-helpers.js';
 import type { FastEvent } from './events.js';
+import { OpenBallot } from './fast-path-controller.js';
 import type { FastAccepted, FastPropose } from './messages.js';
-import { OpenBallot } from './open-ballot.js';
-import { CHUNK_BYTES } from './sizes.js';
+import { CHUNK_BYTES } from './size-limits.js';
 import { type Coordinator, type CoordinatorContext, resolveCollision } from './strategies.js';
-import { hasWaitingProposer, requestOf } from './value.js';
 
 /**
  * Max number of times that all acceptors are asked to vote in a stalled slot, with exponential backoff. After that the leader starts a new
@@ -22,30 +22,36 @@ const MAX_STALLED_SLOT_RETRIES = 3;
  * §2.2, §3.2 and §3.3)
  */
 export class FastPhase2 implements Coordinator {
-  /** The quorum system of the acceptors in the ballot's era. */
+  /** The quorum system of the membership configuration that this ballot belongs to. */
   readonly #quorum: FastQuorumSystem;
   readonly #classic: Proposals;
-  readonly #opening: OpenBallot;
+  readonly #openBallot: OpenBallot;
   /** The slot after the last one with a known proposal or vote. */
-  #heardBelow = 0;
+  #seenBelow = 0;
   readonly #slots: ContestedSlots;
   /**
-   * Slots above `commit` that a fast quorum has chosen. Learners know these decisions too, and the learner that an entry names replies to
-   * its proposer.
+   * Slots that a fast quorum has chosen but that are not yet part of the gap-free decided prefix. The leader need not ask a learner to
+   * reply to their proposers: learners count the same votes, and the one named in each entry replies unasked.
    */
   readonly #chosenFast = new Set<number>();
-  /** The leader's own entries that have no slot or have lost it. No proposer would resend them. */
-  #own: readonly Entry[] = [];
-  /** The latest log time in the log, or in an entry that this leader has proposed. */
+  /**
+   * Entries that the leader itself created, and that still need a slot because none was free or another entry won it. They are retried with
+   * the next heartbeat, since no proposer would resend them.
+   */
+  #ownPending: readonly Entry[] = [];
+  /**
+   * The latest timestamp in the log, including ticks (entries that only advance the log's clock) that this leader has proposed. The next
+   * tick is due once it is too old.
+   */
   #time = 0;
 
   constructor(private readonly leader: CoordinatorContext) {
-    // The cast is safe, because the protocol's `quorumsOf` created this quorum system.
+    // The cast is safe: in a Fast Paxos group, the quorum system is always built with fast quorums (`quorumsOf`).
     const quorum = leader.placement.quorum as FastQuorumSystem;
     this.#quorum = quorum;
     this.#classic = new Proposals({ ...leader, chosen: (first, entries) => this.#chosen(first, entries) });
     this.#slots = new ContestedSlots(quorum);
-    this.#opening = new OpenBallot(leader, this, quorum);
+    this.#openBallot = new OpenBallot(leader, this, quorum);
   }
 
   get #learner(): string {
@@ -61,9 +67,12 @@ export class FastPhase2 implements Coordinator {
     return this.#classic.commit;
   }
   get next(): number {
-    return Math.max(this.#classic.next, this.#heardBelow);
+    return Math.max(this.#classic.next, this.#seenBelow);
   }
-  /** Number of slots in flight. Includes slots without a known proposal, since the window is counted from `commit`. */
+  /**
+   * Number of slots from the first undecided one to the last one in use, which counts against the limit on slots in flight. It includes
+   * slots in between that have no known proposal.
+   */
   get openSlots(): number {
     return this.next - this.commit;
   }
@@ -82,23 +91,24 @@ export class FastPhase2 implements Coordinator {
   }
 
   propose(entries: readonly Entry[]): void {
-    if (this.#opening.from === undefined) return this.#classic.propose(entries);
-    // Propose only the entries that fit the window, since acceptors would not vote for the rest. The ballot may have opened beyond the
-    // window.
+    if (this.#openBallot.from === undefined) return this.#classic.propose(entries);
+    // Propose only the entries that fit the window of in-flight slots, since acceptors would not vote for the rest. The first fast-path
+    // slot may itself lie beyond that window.
     const fitting = Math.max(0, Math.min(entries.length, this.#windowEnd - this.next));
     for (let at = 0; at < fitting; ) {
       const first = this.next;
-      const part: Entry[] = [];
+      const chunk: Entry[] = [];
       for (let bytes = 0; at < fitting && bytes < CHUNK_BYTES; at++) {
         const entry = entries[at] as Entry;
-        // Learners may know the decision before this coordinator does, so the entry must name the learner that replies.
-        part.push(entry.learner === '' ? { ...entry, learner: this.#learner } : entry);
+        // Make the entry name the learner that replies to its proposer, because learners count fast votes and may decide it before this
+        // coordinator.
+        chunk.push(entry.learner === '' ? { ...entry, learner: this.#learner } : entry);
         bytes += sizeOfEntry(entry);
       }
-      for (const [i, entry] of part.entries()) this.#propose(first + i, entry);
-      this.#send({ kind: 'fastPropose', ballot: this.ballot, first, entries: part });
+      for (const [i, entry] of chunk.entries()) this.#propose(first + i, entry);
+      this.#send({ kind: 'fastPropose', ballot: this.ballot, first, entries: chunk });
     }
-    for (const entry of entries.slice(fitting)) this.#lost(entry);
+    for (const entry of entries.slice(fitting)) this.#repropose(entry);
   }
 
   accepted(node: string, first: number, count: number): void {
@@ -107,8 +117,9 @@ export class FastPhase2 implements Coordinator {
 
   isReadQuorum(nodes: ReadonlySet<string>): boolean {
     if (!this.#quorum.isPhase2(nodes)) return false;
-    if (this.#opening.from === undefined) return true;
-    // While the ballot is open, the nodes must also intersect every fast quorum.
+    if (this.#openBallot.from === undefined) return true;
+    // While the fast path is on, the acceptors that confirm a read must also intersect every fast quorum, or the read could miss a chosen
+    // value.
     return !this.#quorum.isFast(new Set(this.#quorum.members.filter((member) => !nodes.has(member))));
   }
 
@@ -117,18 +128,19 @@ export class FastPhase2 implements Coordinator {
    * slots with votes.
    */
   readIndex(commit: number, end: number): number {
-    if (this.#opening.from === undefined) return commit;
-    // Track these slots, so that the coordinator decides them itself if it never learns of a decision.
-    this.#heardBelow = Math.max(this.#heardBelow, Math.min(end, this.#windowEnd));
+    if (this.#openBallot.from === undefined) return commit;
+    // Treat the slots that the read waits for as in use, so that this coordinator recovers them after a timeout if it sees no decision.
+    this.#seenBelow = Math.max(this.#seenBelow, Math.min(end, this.#windowEnd));
     return Math.max(commit, end);
   }
 
   end(): void {
-    this.#opening.end();
+    this.#openBallot.end();
   }
 
   /**
-   * The undecided requests. The next phase 1 finds only entries with votes, so these are kept to save their proposers from resending them.
+   * The requests that were proposed directly to the acceptors and are still undecided. The next phase 1 finds only entries with votes, so
+   * these are kept when the ballot ends, to save their proposers from resending them.
    */
   get undecided(): readonly Request[] {
     return this.#slots.undecided.map(requestOf);
@@ -146,7 +158,7 @@ export class FastPhase2 implements Coordinator {
       const slot = first + i;
       if (this.#isDecided(slot) || slot >= this.#windowEnd) continue;
       const contested = this.#contestedAt(slot);
-      this.#slots.heard(contested, entry);
+      this.#slots.addValue(contested, entry);
       const tally = contested.votes.at(at);
       tally.add(node, entry);
       if (tally.chosen !== undefined) this.#learn(slot, tally.chosen.value);
@@ -154,41 +166,47 @@ export class FastPhase2 implements Coordinator {
     }
   }
 
-  /** Records a message from the proposer of `node`, which may be outside the topology. */
+  /**
+   * Records that the proposer on `node` is active, so that it keeps being notified that it may use the fast path even if it is outside the
+   * topology.
+   */
   guest(node: string): void {
-    this.#opening.announcer.heard(node);
+    this.#openBallot.announcer.recordActivity(node);
   }
 
   // ── with each heartbeat ────────────────────────────────────────────────────────────────────────────────────────────
 
   beat(now: number, alive: ReadonlySet<string>, knowsAll: boolean): void {
     this.#classic.beat(now);
-    if (!this.#opening.beat(now, alive, knowsAll)) return;
+    if (!this.#openBallot.beat(now, alive, knowsAll)) return;
     this.#proposeOwn();
-    this.#keepTime();
-    this.#seeToStalled(now);
+    this.#advanceLogTime();
+    this.#retryStalledSlots(now);
   }
 
   #proposeOwn(): void {
-    const own = this.#own;
-    this.#own = [];
-    // Entries that do not fit the window are put back into `#own`.
+    const own = this.#ownPending;
+    this.#ownPending = [];
+    // Retry the leader's own entries. `propose` queues again any that still exceed the limit on slots in flight.
     this.propose(own);
   }
 
   /**
-   * Proposes a tick if log time has not advanced recently. Acceptors may hold votes or receive proposals that this coordinator never sees.
-   * Such an entry takes effect if it enters the log while log time is before its deadline, so log time must not stall. (`RULES.md`)
+   * Proposes an empty entry with a new timestamp (a tick) if the log has had none recently. Replicas check deadlines against the log's
+   * timestamps, so without ticks an expired entry that only acceptors have seen could still take effect later. (`RULES.md`)
    */
-  #keepTime(): void {
+  #advanceLogTime(): void {
     const time = this.leader.stamp();
     if (time - this.#time < this.leader.options.election.most) return;
     this.#time = time;
     this.propose([this.leader.tick?.(time) ?? emptyEntry(EntryType.Tick, time)]);
   }
 
-  /** Handles slots that were not decided in time: asks all acceptors to vote in them, and later decides them from these votes. */
-  #seeToStalled(now: number): void {
+  /**
+   * Recovers fast-path slots that were not decided in time: asks all acceptors to vote in them, so that their votes can settle each slot
+   * later.
+   */
+  #retryStalledSlots(now: number): void {
     let first = 0;
     let fillers: Entry[] = [];
     let bytes = 0;
@@ -197,8 +215,8 @@ export class FastPhase2 implements Coordinator {
       fillers = [];
       bytes = 0;
     };
-    for (let slot = this.commit; slot < this.#heardBelow; slot++) {
-      const filler = this.#seeTo(slot, now);
+    for (let slot = this.commit; slot < this.#seenBelow; slot++) {
+      const filler = this.#checkStalledSlot(slot, now);
       if (filler === undefined || bytes >= CHUNK_BYTES) send();
       if (filler === undefined) continue;
       if (fillers.length === 0) first = slot;
@@ -211,54 +229,54 @@ export class FastPhase2 implements Coordinator {
   /**
    * Handles one slot that may have stalled. Returns the entry that all acceptors must be asked to vote for, if the slot needs more votes.
    */
-  #seeTo(slot: number, now: number): Entry | undefined {
+  #checkStalledSlot(slot: number, now: number): Entry | undefined {
     if (this.#isDecided(slot)) return undefined;
     const contested = this.#contestedAt(slot);
-    if (now - contested.since < this.leader.fast.patience * 2 ** contested.nudges) return undefined;
+    if (now - contested.since < this.leader.fast.patience * 2 ** contested.retries) return undefined;
     contested.since = now;
     if (this.#recover(slot, contested)) return undefined;
     const filler = contested.values[0] ?? emptyEntry(EntryType.Noop, this.leader.stamp());
-    this.#slots.heard(contested, filler);
-    if (++contested.nudges <= MAX_STALLED_SLOT_RETRIES) return filler;
-    this.#opening.fallBack(`slot ${slot} does not settle`);
+    this.#slots.addValue(contested, filler);
+    if (++contested.retries <= MAX_STALLED_SLOT_RETRIES) return filler;
+    this.#openBallot.fallBack(`slot ${slot} does not settle`);
     return undefined;
   }
 
   // ── deciding ───────────────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** The end of the window: acceptors vote only for slots below it. */
+  /** The first slot beyond the window of slots that may be in flight. Acceptors vote only for slots below it. */
   get #windowEnd(): number {
     return this.commit + this.leader.options.window.slots;
   }
 
   #isDecided(slot: number): boolean {
-    return slot < (this.#opening.from ?? Number.POSITIVE_INFINITY) || this.#classic.commander.has(slot);
+    return slot < (this.#openBallot.from ?? Number.POSITIVE_INFINITY) || this.#classic.commander.has(slot);
   }
 
   #propose(slot: number, entry: Entry): void {
-    if (this.#isDecided(slot) || slot >= this.#windowEnd) return this.#lost(entry);
-    this.#slots.proposed(this.#contestedAt(slot), entry);
+    if (this.#isDecided(slot) || slot >= this.#windowEnd) return this.#repropose(entry);
+    this.#slots.addProposal(this.#contestedAt(slot), entry);
   }
 
   #contestedAt(slot: number): ContestedSlot {
-    this.#heardBelow = Math.max(this.#heardBelow, slot + 1);
+    this.#seenBelow = Math.max(this.#seenBelow, slot + 1);
     return this.#slots.at(slot, this.leader.context.now());
   }
 
-  /** Records that a fast quorum has chosen the entry. */
+  /** Records that a fast quorum has chosen `entry` in `slot`, and proposes the entries that lost this slot again in other slots. */
   #learn(slot: number, entry: Entry): void {
     const before = this.commit;
     const prefix = this.#classic.commander.learn(slot, entry);
-    this.#settle(slot, entry);
+    this.#reproposeLosers(slot, entry);
     this.#chosenFast.add(slot);
     if (tracesEntries(this.leader.context, slot, [entry])) this.#trace({ event: 'fastChoose', ballot: this.ballot, slot, entry });
-    this.#opening.decided('fast');
+    this.#openBallot.decided('fast');
     if (prefix.length > 0) this.#chosen(before, prefix);
   }
 
   /**
-   * Coordinated recovery: treats the votes of the last fast step as phase 1, and proposes at the classic step the value that may have been
-   * chosen. Returns false if there are too few votes, or the recovery rule picks no value.
+   * Coordinated recovery from a collision: treats the votes of the last fast round as phase-1 replies, and proposes in a classic round the
+   * value that may have been chosen. Returns false if there are too few votes, or the recovery rule picks no value.
    */
   #recover(slot: number, contested: ContestedSlot): boolean {
     const { context, placement, ballot, recovery } = this.leader;
@@ -270,39 +288,40 @@ export class FastPhase2 implements Coordinator {
     this.#trace({ event: 'collided', ballot, slot, entry: value, forced });
     this.#classic.commander.propose(value, context.now(), slot);
     this.#classic.send(placement.acceptors, slot, [value]);
-    this.#settle(slot, value);
-    this.#opening.decided('after a collision');
+    this.#reproposeLosers(slot, value);
+    this.#openBallot.decided('after a collision');
     return true;
   }
 
   /** Records that the slot is decided for `value`. Other entries that were proposed in it are proposed again in other slots. */
-  #settle(slot: number, value: Entry): void {
-    for (const loser of this.#slots.settle(slot, value)) this.#lost(loser);
+  #reproposeLosers(slot: number, value: Entry): void {
+    for (const loser of this.#slots.decide(slot, value)) this.#repropose(loser);
   }
 
-  #lost(entry: Entry): void {
+  #repropose(entry: Entry): void {
     if (!hasWaitingProposer(entry)) {
-      if (entry.type !== EntryType.Noop) this.#own = [...this.#own, entry];
+      if (entry.type !== EntryType.Noop) this.#ownPending = [...this.#ownPending, entry];
       return;
     }
-    // One batch may have been proposed in several slots.
+    // Do not propose the batch again if it has already won another slot.
     if (this.#slots.wasDecided(entry)) return;
     this.#trace({ event: 'lost', entry });
     this.leader.request(requestOf(entry));
-    this.#opening.announcer.tell(entry.origin);
+    this.#openBallot.announcer.announceTo(entry.origin);
   }
 
   #chosen(first: number, entries: readonly Entry[]): void {
-    let answer = false;
+    let mustReply = false;
     const now = this.leader.stamp();
     for (const [i, entry] of entries.entries()) {
       const slot = first + i;
-      if (!this.#chosenFast.delete(slot)) answer = true;
-      // Replicas ignore the time of no-ops, and of superseded entries, which may be later than this leader's.
+      if (!this.#chosenFast.delete(slot)) mustReply = true;
+      // Track the latest log timestamp that replicas honour, to know when to propose a newer one. They ignore the timestamps of no-ops and
+      // of superseded leaders, whose clocks may be ahead, so cap the value at this leader's time.
       this.#time = Math.max(this.#time, entry.type === EntryType.Noop ? 0 : Math.min(entry.time, now));
-      if (slot >= (this.#opening.from ?? Number.POSITIVE_INFINITY)) this.leader.truncation.proposed(slot, sizeOfEntry(entry));
+      if (slot >= (this.#openBallot.from ?? Number.POSITIVE_INFINITY)) this.leader.truncation.proposed(slot, sizeOfEntry(entry));
     }
-    this.leader.chosen(first, entries, answer);
+    this.leader.chosen(first, entries, mustReply);
   }
 
   #trace(event: FastEvent): void {

@@ -43,19 +43,19 @@ export const fastPaxosLog = (given: FastSettings = {}): LogProtocol => {
   return {
     name: NAME,
     proposer: (context, effects, placement, options, join) => {
-      const more = new FastProposer(context, effects, Roster.of(placement), options, join);
-      return extended(more.proposer, more);
+      const extension = new FastProposer(context, effects, Roster.of(placement), options, join);
+      return extended(extension.proposer, extension);
     },
-    leader: (context, effects, placement, options, ways?: FastStrategies) => {
-      const more = new FastLeader(context, effects, Roster.of(placement), options, fast, ways);
-      return extended(more.leader, more);
+    leader: (context, effects, placement, options, strategies?: FastStrategies) => {
+      const extension = new FastLeader(context, effects, Roster.of(placement), options, fast, strategies);
+      return extended(extension.leader, extension);
     },
     acceptor: (context, effects, placement, options, { recovery = mostVotes }: FastStrategies = {}) => {
       const roster = Roster.of(placement);
       const voting = new Voting(context, effects, roster, options);
       const acceptor = new Acceptor(context, effects, roster, voting);
-      const more = new FastAcceptor(context, effects, roster, options, fast, recovery, voting, acceptor);
-      return extended(admitted<AcceptorMessage>(acceptor), more);
+      const extension = new FastAcceptor(context, effects, roster, options, fast, recovery, voting, acceptor);
+      return extended(admitted<AcceptorMessage>(acceptor), extension);
     },
     learner: (context, effects, placement, options, replica) => {
       const roster = Roster.of(placement);

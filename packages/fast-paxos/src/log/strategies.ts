@@ -1,15 +1,15 @@
 import type { ActorContext, Effects, Entry, Step } from '@synod/core/consensus';
 import { defineStrategy, type LeaderStrategies, type Phase2, type Phase2Context, type Roster } from '@synod/core/multi-paxos';
-import type { VotesFor } from '../pick.js';
+import type { VotesFor } from '../safe-value-selection.js';
 import type { FastAccepted, FastPaxosMessage } from './messages.js';
 import type { FastOptions } from './options.js';
 
-/** A slot in which no entry can be chosen at a fast step any more, because acceptors have voted for different entries. */
+/** A collision: acceptors have voted for different entries in a slot, so that none of them can reach a fast quorum in that round. */
 export interface Collision {
   readonly slot: number;
   /**
-   * The step at which voting continues. At a negative step, each acceptor votes for the result of its own rule. After that the coordinator
-   * proposes.
+   * The step (round within the ballot) at which voting continues. At a fast step, which has a negative number, each acceptor applies the
+   * recovery rule itself. At the classic step, the coordinator does.
    */
   readonly at: Step;
   /**
@@ -38,19 +38,28 @@ export interface FastMode {
    * heartbeat and after each decision. If it returns a reason while a ballot is open, the coordinator starts a new ballot.
    */
   reasonToClose(now: number): string | undefined;
-  /** Called when a slot of an open ballot is decided. */
+  /**
+   * Called when a slot is decided while the fast path is enabled. `how` states whether a fast quorum chose the entry, or recovery was
+   * needed.
+   */
   decided(how: 'fast' | 'after a collision'): void;
-  /** Called when an open ballot is closed, whether because of `reasonToClose` or for another reason, such as the lack of a fast quorum. */
+  /**
+   * Called when the coordinator falls back to classic Paxos, whether because of `reasonToClose` or for another reason, such as the lack of
+   * a fast quorum.
+   */
   closed(now: number): void;
 }
 
-/** Phase 2 of a leader whose slots are also open to proposers. */
+/** Phase 2 of a Fast Paxos leader, in whose slots proposers may also send entries directly to the acceptors. */
 export interface Coordinator extends Phase2 {
   /** Called when a proposer has proposed these entries in consecutive slots. */
   proposed(first: number, entries: readonly Entry[]): void;
   /** Called when an acceptor has voted at a fast step. */
   voted(node: string, vote: FastAccepted): void;
-  /** Called for a message from the proposer of `node`, which may be outside the topology. */
+  /**
+   * Called for each message from the proposer on `node`, so that proposers outside the topology can also be notified that the fast path is
+   * open.
+   */
   guest(node: string): void;
 }
 
@@ -65,11 +74,11 @@ export interface CoordinatorContext extends Phase2Context {
 
 /** The Fast Paxos strategies that a group can replace, in addition to the election strategies. */
 export interface FastStrategies extends LeaderStrategies {
-  /** Creates the coordinator of a ballot. Default: `FastPhase2`. */
+  /** Creates the object that runs phase 2 for one of the leader's ballots, including recovery from collisions. Default: `FastPhase2`. */
   readonly coordinator?: (term: CoordinatorContext) => Coordinator;
   /** The rule that resolves collisions. Default: `mostVotes`. */
   readonly recovery?: RecoveryRule;
-  /** Creates the policy for opening and closing ballots. Default: `CollisionRate`. */
+  /** Creates the policy that decides when proposers may use the fast path. Default: `CollisionRate`. */
   readonly fastMode?: (options: FastOptions) => FastMode;
 }
 
@@ -83,8 +92,8 @@ export interface FastStrategies extends LeaderStrategies {
 export const coordinator = defineStrategy<NonNullable<FastStrategies['coordinator']>>('coordinator');
 
 /**
- * A group part that replaces the rule for recovering from collisions. The option `fast.steps` sets how many steps acceptors have for
- * recovery.
+ * Replaces a group's rule for picking the winner of a collision. The option `fast.steps` sets in how many fast rounds acceptors may apply
+ * it themselves before the coordinator does.
  */
 export const recovery = defineStrategy<RecoveryRule>('recovery');
 
@@ -92,9 +101,9 @@ export const recovery = defineStrategy<RecoveryRule>('recovery');
 export const fastMode = defineStrategy<NonNullable<FastStrategies['fastMode']>>('fastMode');
 
 /** The default recovery rule, which picks the value with the most votes. */
-export const mostVotes: RecoveryRule = ({ votes: [most] }) => most;
+export const mostVotes: RecoveryRule = ({ votes: [top] }) => top;
 
-/** The actors that have already warned about an invalid result of their rule. */
+/** The actors that have already logged a warning about an invalid result of the recovery rule, so that each warns only once. */
 const warned = new WeakSet<ActorContext>();
 
 /**

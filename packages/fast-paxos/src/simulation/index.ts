@@ -2,4 +2,4 @@ export { fastQuorumValid } from '../invariants/fast-quorum-valid.js';
 export { fastPaxosCoverage } from '../log/invariants/coverage.js';
 export { type FastPaxosInvariantsOptions, fastPaxosInvariants } from '../log/invariants/index.js';
 export { type FastSynodInvariantsOptions, fastSynodCoverage, fastSynodInvariants } from '../synod/invariants/index.js';
-export { fastPaxosStage } from './stage.js';
+export { fastPaxosStage } from './playground-adapter.js';

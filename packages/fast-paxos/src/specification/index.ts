@@ -3,5 +3,5 @@
  * (`@synod/core/specification`)
  */
 
+export { type FastDecreeWorld, fastDecreeWorld, fastLogWorld } from './models.js';
 export { fastPaxosSpecification, type Steps as FastPaxosSteps } from './specification.js';
-export { type FastDecreeWorld, fastDecreeWorld, fastLogWorld } from './worlds.js';

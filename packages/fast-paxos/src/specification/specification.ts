@@ -15,11 +15,14 @@ import {
 } from '@synod/core/specification';
 
 export interface Steps extends MultiPaxosSteps {
-  /** Phase 2a without a value ("any"): at the fast steps, acceptors may vote for any proposer's value in slots from `from` on. */
+  /**
+   * Action: the coordinator sends "any" (phase 2a without a value), so that acceptors may vote for any proposer's value in slots from
+   * `from` on.
+   */
   readonly open: { readonly ballot: Ballot; readonly from: number };
   /**
-   * The acceptors in `by` have confirmed the ballot, and reported the slots in which they had voted. The leader waits until it knows the
-   * chosen values below `index`.
+   * A leader serves a linearizable read: the acceptors in `by` have confirmed its ballot, and reported the slots in which they had voted.
+   * The leader waits until it knows the chosen values below `index`.
    */
   readonly read: { readonly ballot: Ballot; readonly by?: readonly string[] | undefined; readonly index?: number };
 }
@@ -38,7 +41,7 @@ const lastFast = ({ round, node }: Ballot): Step => ({ round, node, step: -1 });
 const isOpen = (state: MultiPaxosState, { ballot, slot }: Pick<Vote, 'ballot' | 'slot'>): boolean =>
   slot >= ((leaderOf(state, ballot) as Coordinator | undefined)?.open ?? Number.POSITIVE_INFINITY);
 
-/** Returns true if the ballot has a classic-step proposal in any slot from `from` on. */
+/** Returns true if the ballot's coordinator has proposed a value in a classic round, in any slot from `from` on. */
 const isProposedFrom = (state: MultiPaxosState, ballot: Ballot, from: number): boolean =>
   Object.keys(state.slots).some((slot) => Number(slot) >= from && proposalsOf(state, ballot, Number(slot)).length > 0);
 
@@ -64,23 +67,26 @@ export const fastPaxosSpecification = (electorate: (era: number) => Electorate, 
   const { lead, propose, vote, read } = classic.actions;
 
   /**
-   * Returns the value that may be chosen at a step at which the acceptors in `told` cast no more votes. Its voters, together with the
-   * acceptors that did not reply, form a quorum.
+   * Returns the value that may still be chosen at step `at`, given that the acceptors in `replied` cast no more votes there. That is a
+   * value whose voters, together with the acceptors that did not reply, form a quorum.
    */
-  const mayBeChosen = (state: MultiPaxosState, at: Step, slot: number, told: readonly string[]): Value | undefined => {
+  const mayBeChosen = (state: MultiPaxosState, at: Step, slot: number, replied: readonly string[]): Value | undefined => {
     const { members, isPhase2 } = electorate(eraOf(at));
-    const untold = members.filter((one) => !told.includes(one));
-    return proposalsOf(state, at, slot).find(({ by }) => isPhase2(new Set([...by.filter((one) => told.includes(one)), ...untold]), at.step))
-      ?.value;
+    const notReplied = members.filter((one) => !replied.includes(one));
+    return proposalsOf(state, at, slot).find(({ by }) =>
+      isPhase2(new Set([...by.filter((one) => replied.includes(one)), ...notReplied]), at.step),
+    )?.value;
   };
 
   /**
-   * Rule O4: returns the value that may be chosen below `ballot` according to the last votes of the acceptors in `by`, or undefined if any
-   * value is safe. If the last votes are at a classic step, returns that step's single value, whether it was chosen or not.
+   * Rule O4 of the Fast Paxos paper: returns the value that may be chosen below `ballot` according to the last votes of the acceptors in
+   * `by`, or undefined if any value is safe. If the last votes are from a classic round, returns that round's single value, whether it was
+   * chosen or not.
    */
-  const found = (state: MultiPaxosState, ballot: Ballot, slot: number, by: readonly string[]): Value | undefined => {
+  const pickedValue = (state: MultiPaxosState, ballot: Ballot, slot: number, by: readonly string[]): Value | undefined => {
     const last = state.slots[slot]?.findLast((one) => compareSteps(one.ballot, ballot) < 0 && one.by.some((at) => by.includes(at)));
-    // Every value that was chosen before the settled era lies below that era's floor.
+    // Treat any value as safe if the last vote predates the last completed membership change: all values chosen before that change lie in
+    // slots below those that this phase 1 asks about.
     if (last === undefined || eraOf(last.ballot) < state.settled.era) return undefined;
     return (last.ballot.step ?? 0) === 0 ? last.value : mayBeChosen(state, last.ballot, slot, by);
   };
@@ -96,7 +102,7 @@ export const fastPaxosSpecification = (electorate: (era: number) => Electorate, 
         does: (state, { ballot, by, from }) => {
           state.leaders[ballotName(ballot)] = Object.freeze({ ballot, from });
           for (const slot of Object.keys(state.slots).map(Number)) {
-            const value = found(state, ballot, slot, by);
+            const value = pickedValue(state, ballot, slot, by);
             if (slot >= from && value !== undefined) put(state, { ballot, slot, value });
           }
         },
@@ -127,7 +133,7 @@ export const fastPaxosSpecification = (electorate: (era: number) => Electorate, 
           'in an open slot, what may be chosen there': (state, step) => {
             const { ballot, slot, value } = step;
             const voters = votersAt(state, lastFast(ballot), slot);
-            return !isOpen(state, step) || [undefined, value.id].includes(found(state, ballot, slot, voters)?.id);
+            return !isOpen(state, step) || [undefined, value.id].includes(pickedValue(state, ballot, slot, voters)?.id);
           },
         },
       },
@@ -139,7 +145,8 @@ export const fastPaxosSpecification = (electorate: (era: number) => Electorate, 
           'for what the ballot proposes': (state, step) => isFast(step) || isProposed(state, step),
           'for one value at a step': (state, { at, ballot, slot, value }) =>
             proposalsOf(state, ballot, slot).every(({ value: { id }, by }) => id === value.id || !by.includes(at)),
-          // A proposal that was delayed for this long has no effect, because log time keeps advancing. (`RULES.md`)
+          // The specification forbids a fast vote for a new proposal whose client has given up. Real acceptors may cast one, but the
+          // proposal then has no effect, because the log's timestamps have passed its deadline. (`RULES.md`)
           'at a fast step, for nothing new that was given up': (state, step) =>
             !isFast(step) || isProposed(state, step) || !state.never.includes(step.value.command ?? ''),
           'at a fast step, in open slots only': (state, step) => !isFast(step) || isOpen(state, step),
@@ -168,7 +175,8 @@ export const fastPaxosSpecification = (electorate: (era: number) => Electorate, 
         does: (state, step) => {
           read.does(state, step);
           const { ballot, index = 0 } = step;
-          // Learners reply to callers before the leader learns that a value is chosen.
+          // The read is stale if it misses a value chosen in a fast round: learners may have replied to its caller before the leader learns
+          // of it.
           if (votedFast(state, ballot).some(({ slot, proposal }) => proposal.isChosen && slot >= index)) state.isStale = true;
         },
       },

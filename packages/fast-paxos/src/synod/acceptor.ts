@@ -18,7 +18,7 @@ import type { Accepted, AcceptorMessage, Any, FastSynodMessage, Proposal } from 
 import type { FastSynodOptions } from './options.js';
 import type { Placement } from './placement.js';
 
-/** Time that acceptors wait for more votes after a collision, as a fraction of `retry`. */
+/** Time that acceptors wait for more votes after a collision, as a fraction of the retransmission interval (`retry`). */
 const VOTE_WAIT_FRACTION = 1 / 10;
 
 interface PendingProposal {
@@ -38,9 +38,12 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   readonly #voter: Voter;
   readonly #collisions = new UncoordinatedRecovery<Uint8Array>(sameBytes);
   readonly #firstStep: number;
-  /** The ballot whose first step is open to proposers. */
-  #open = NO_BALLOT;
-  /** A proposal that arrived while no ballot was open. */
+  /**
+   * The ballot for which the coordinator has sent "any", which lets this acceptor vote for a proposer's value. `NO_BALLOT` if there is
+   * none.
+   */
+  #openBallot = NO_BALLOT;
+  /** A proposer's value that arrived before the coordinator allowed fast votes. It is kept until a ballot is opened. */
   #pendingProposal: PendingProposal | undefined;
 
   constructor(
@@ -56,7 +59,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   }
 
   start(): void {
-    this.#voter.show();
+    this.#voter.updateGauges();
   }
 
   /** Handles phase 1a. */
@@ -66,14 +69,14 @@ export class Acceptor implements Admitting<AcceptorMessage> {
 
   /** Handles phase 2a of a classic step. */
   accept(message: Accept, coordinator: Address): void {
-    // A repeated message triggers the vote to be sent to all again, since a recipient may have missed it.
-    if (this.#voter.accept(message, coordinator)) this.#tell();
+    // Broadcast the vote even if this Accept is a duplicate, since a recipient may have missed the first broadcast.
+    if (this.#voter.accept(message, coordinator)) this.#broadcastVote();
   }
 
   /** Handles the "any" message, which starts phase 2 of a fast step. */
   any({ ballot }: Any, coordinator: Address): void {
     if (!this.#voter.promise('any', ballot, coordinator)) return;
-    this.#open = ballot;
+    this.#openBallot = ballot;
     const waiting = this.#pendingProposal;
     this.#pendingProposal = undefined;
     if (waiting !== undefined) this.#propose(waiting);
@@ -84,12 +87,12 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   }
 
   /**
-   * Handles another acceptor's vote at a step that is followed by another fast step. If such votes collide, each acceptor picks the value
-   * to vote for next.
+   * Handles another acceptor's vote, for uncoordinated recovery. If the votes of a fast round collide and the ballot has another fast
+   * round, each acceptor picks the value to vote for in it.
    */
   accepted({ ballot: at, value }: Accepted, { node }: Address): void {
     if ((at.step ?? 0) >= -1 || !isPlausible(at, this.#voter.state.promised)) return;
-    this.#heard(node, at, value);
+    this.#countVote(node, at, value);
   }
 
   gatherTimer(): void {
@@ -108,23 +111,26 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.#voter.checkpointed();
   }
 
-  /** Votes for the first value that arrives. Proposers of later values are sent that vote. */
+  /**
+   * Votes for the first value that a proposer sends while the ballot is open. A proposer whose value arrives later is sent the existing
+   * vote instead.
+   */
   #propose({ value, proposer }: PendingProposal): void {
     const { promised, voted } = this.#voter.state;
-    if (sameBallot(this.#open, NO_BALLOT) || !sameBallot(this.#open, promised)) {
+    if (sameBallot(this.#openBallot, NO_BALLOT) || !sameBallot(this.#openBallot, promised)) {
       this.#pendingProposal = { value: value.slice(), proposer };
       return this.#voter.ignore('proposal', 'no fast step is open');
     }
     const at: Step = { ...promised, step: this.#firstStep };
     if (compareSteps(at, voted) > 0) {
       this.#voter.vote(at, value);
-      this.#tell(proposer);
+      this.#broadcastVote(proposer);
     } else this.ask({ kind: 'ask' }, this.context.address('learner', proposer));
   }
 
-  #heard(voter: string, at: Step, value: Uint8Array): void {
+  #countVote(voter: string, at: Step, value: Uint8Array): void {
     this.#collisions.add(voter, at, value.slice(), this.placement.quorum);
-    if (this.#collisions.heardAll) this.#recover();
+    if (this.#collisions.hasAllVotes) this.#recover();
     else if (this.#collisions.next !== undefined)
       this.effects.startTimer('gather', this.options.retry * VOTE_WAIT_FRACTION, { kind: 'gatherTimer' });
   }
@@ -137,14 +143,14 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     const { promised, voted } = this.#voter.state;
     if (compareBallots(next.at, promised) < 0 || compareSteps(next.at, voted) <= 0) return;
     this.#voter.vote(next.at, next.value);
-    this.#tell();
+    this.#broadcastVote();
   }
 
   /**
    * Sends the last vote to the ballot's coordinator, the learners, the given proposer, and the other acceptors if they may have to recover
    * from a collision.
    */
-  #tell(proposer?: string): void {
+  #broadcastVote(proposer?: string): void {
     const { context, effects, placement } = this;
     const { voted, value } = this.#voter.state;
     const vote: Accepted = { kind: 'accepted', ballot: voted, value };
@@ -153,7 +159,8 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     if (proposer !== undefined && !placement.learners.includes(proposer)) effects.send(context.address('learner', proposer), vote);
     if ((voted.step ?? 0) >= -1) return;
     for (const node of placement.acceptors) if (node !== context.self.node) effects.send(context.address('acceptor', node), vote);
-    // Count this acceptor's own vote immediately. Any resulting vote is sent only once it is durable, and then this one is durable too.
-    this.#heard(context.self.node, voted, value);
+    // Count this acceptor's own vote toward collision recovery before it is durable. That is safe: any follow-up vote that results is sent
+    // only once both votes are on disk.
+    this.#countVote(context.self.node, voted, value);
   }
 }

@@ -10,7 +10,7 @@ import {
 } from '@synod/core/consensus';
 import { entryOf, type Nack, OwnBallots, type OwningBallots, type Request, Requests, SLOT } from '@synod/core/synod';
 import type { FastEvent } from '../log/events.js';
-import { Attempt } from './attempt.js';
+import { Attempt } from './ballot-attempt.js';
 import type { Accepted, CoordinatorMessage, FastSynodMessage, Promise1b } from './messages.js';
 import type { FastSynodOptions } from './options.js';
 import type { Placement } from './placement.js';
@@ -27,11 +27,14 @@ export class Coordinator implements OwningBallots<CoordinatorMessage> {
   readonly ballots: OwnBallots;
   readonly #requests: Requests;
   readonly #backOff: BackOff;
-  readonly #openings: BackOff;
-  /** True if this is the first coordinator, and it has not started a ballot in this incarnation. */
-  #opens: boolean;
-  /** True if a decision is needed, because a request or a vote has arrived. */
-  #wanted = false;
+  readonly #anyResendBackOff: BackOff;
+  /**
+   * True if this coordinator should start a ballot on its own initiative, to enable the fast path. That holds for the first coordinator in
+   * the topology, until it starts its first ballot since startup.
+   */
+  #shouldOpen: boolean;
+  /** True once a proposer's request or an acceptor's vote has arrived, so that this coordinator must see to it that a value is decided. */
+  #needsDecision = false;
   #attempt: Attempt | undefined;
 
   constructor(
@@ -41,22 +44,22 @@ export class Coordinator implements OwningBallots<CoordinatorMessage> {
     private readonly options: Pick<FastSynodOptions, 'retry' | 'backOff'>,
   ) {
     const { retry, backOff } = options;
-    this.ballots = new OwnBallots(context, effects, placement, retry, () => this.#beginIfDue());
+    this.ballots = new OwnBallots(context, effects, placement, retry, () => this.#startBallotIfDue());
     this.#requests = new Requests(context, effects, 'proposer');
     this.#backOff = new BackOff(backOff.least, backOff.most, context.random);
-    this.#openings = new BackOff(retry, MAX_ANY_RESEND_INTERVAL_MS, context.random);
-    this.#opens = placement.coordinators[0] === context.self.node;
+    this.#anyResendBackOff = new BackOff(retry, MAX_ANY_RESEND_INTERVAL_MS, context.random);
+    this.#shouldOpen = placement.coordinators[0] === context.self.node;
   }
 
   start(): void {
-    this.#show();
+    this.#updateGauges();
   }
 
   /** Handles the request of a proposer that got no decision from the acceptors. */
   request(request: Request): void {
     if (!this.#requests.add(request)) return;
-    this.#wanted = true;
-    if (this.#attempt === undefined) this.#begin();
+    this.#needsDecision = true;
+    if (this.#attempt === undefined) this.#startBallot();
     else if (this.#attempt.phase === 'open' && !this.#attempt.preempted) this.#recover(this.#attempt);
   }
 
@@ -69,9 +72,9 @@ export class Coordinator implements OwningBallots<CoordinatorMessage> {
     if (picked === undefined) return;
     const { value } = picked;
     if (this.context.tracing) this.effects.trace(leadEvent(attempt, value === undefined ? 0 : 1));
-    if (value !== undefined && !this.#wanted) return this.#stop();
+    if (value !== undefined && !this.#needsDecision) return this.#abandon();
     if (value !== undefined) this.#propose(attempt, value);
-    else if (this.#requests.own !== undefined) this.#propose(attempt, this.#requests.own);
+    else if (this.#requests.proposedValue !== undefined) this.#propose(attempt, this.#requests.proposedValue);
     else this.#open(attempt);
   }
 
@@ -83,8 +86,8 @@ export class Coordinator implements OwningBallots<CoordinatorMessage> {
     const chosen = attempt.accepted(node, at, value);
     if (chosen !== undefined) return this.#decide(at, chosen);
     if (attempt.phase !== 'open') return;
-    if (!this.#wanted) this.effects.startTimer('recover', this.options.retry, { kind: 'recoverTimer' });
-    this.#wanted = true;
+    if (!this.#needsDecision) this.effects.startTimer('recover', this.options.retry, { kind: 'recoverTimer' });
+    this.#needsDecision = true;
     if (attempt.collided && !attempt.preempted) this.#recover(attempt);
   }
 
@@ -94,7 +97,10 @@ export class Coordinator implements OwningBallots<CoordinatorMessage> {
 
   // ── both ───────────────────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** Handles a Nack. The ballot may still succeed after one, so its votes are counted until this coordinator starts a higher ballot. */
+  /**
+   * Handles an acceptor's rejection of the current ballot. A quorum may still accept that ballot, so its votes are counted until this
+   * coordinator starts a higher one.
+   */
   nack({ ballot, promised }: Nack): void {
     this.ballots.seen(promised);
     const attempt = this.#attempt;
@@ -102,10 +108,10 @@ export class Coordinator implements OwningBallots<CoordinatorMessage> {
     attempt.preempted = true;
     if (this.context.tracing) this.effects.trace({ event: 'preempted', ballot, by: promised } satisfies ConsensusEvent);
     this.effects.stopTimer('retry');
-    if (!this.#wanted) return this.#stop();
+    if (!this.#needsDecision) return this.#abandon();
     this.effects.startTimer('backOff', this.#backOff.next(), { kind: 'backOffTimer' });
     this.#requests.preempted(promised);
-    this.#show();
+    this.#updateGauges();
   }
 
   retryTimer(): void {
@@ -113,17 +119,17 @@ export class Coordinator implements OwningBallots<CoordinatorMessage> {
   }
 
   backOffTimer(): void {
-    this.#begin();
+    this.#startBallot();
   }
 
-  #beginIfDue(): void {
-    if ((this.#opens || this.#requests.size > 0) && this.#attempt === undefined) this.#begin();
+  #startBallotIfDue(): void {
+    if ((this.#shouldOpen || this.#requests.size > 0) && this.#attempt === undefined) this.#startBallot();
   }
 
   /** Starts a ballot above every ballot seen so far. */
-  #begin(): void {
+  #startBallot(): void {
     if (!this.ballots.mayTake || this.#requests.decided !== undefined) return;
-    this.#opens = false;
+    this.#shouldOpen = false;
     this.#attempt = new Attempt(this.ballots.take(), this.context.random.uint32(), this.placement.quorum);
     this.#send(this.#attempt);
   }
@@ -131,8 +137,8 @@ export class Coordinator implements OwningBallots<CoordinatorMessage> {
   /** Lets acceptors vote for proposers' values. Called when phase 1 found no vote and there is no value to propose. */
   #open(attempt: Attempt): void {
     attempt.open();
-    this.#wanted = false;
-    this.#openings.reset();
+    this.#needsDecision = false;
+    this.#anyResendBackOff.reset();
     if (this.context.tracing) this.effects.trace({ event: 'open', ballot: attempt.ballot, from: SLOT } satisfies FastEvent);
     this.#send(attempt);
   }
@@ -140,8 +146,8 @@ export class Coordinator implements OwningBallots<CoordinatorMessage> {
   /** Performs coordinated recovery if there are enough votes. Otherwise starts a new ballot with a phase 1. */
   #recover(attempt: Attempt): void {
     this.effects.stopTimer('recover');
-    const value = attempt.recovered?.value;
-    if (value === undefined) this.#begin();
+    const value = attempt.recoveryPick?.value;
+    if (value === undefined) this.#startBallot();
     else this.#propose(attempt, value);
   }
 
@@ -166,28 +172,28 @@ export class Coordinator implements OwningBallots<CoordinatorMessage> {
           ? ({ kind: 'any', ballot } as const)
           : ({ kind: 'accept', ballot, value } as const);
     for (const node of this.placement.acceptors) if (!attempt.has(node)) this.effects.send(this.context.address('acceptor', node), message);
-    this.effects.startTimer('retry', phase === 'open' ? this.#openings.next() : this.options.retry, { kind: 'retryTimer' });
-    this.#show();
+    this.effects.startTimer('retry', phase === 'open' ? this.#anyResendBackOff.next() : this.options.retry, { kind: 'retryTimer' });
+    this.#updateGauges();
   }
 
-  /** Abandons the attempt, because no node needs a decision. */
-  #stop(): void {
-    this.#end();
+  /** Gives up the current ballot and stops its timers, because no node is waiting for a decision. */
+  #abandon(): void {
+    this.#stopTimers();
     this.#attempt = undefined;
-    this.#show();
+    this.#updateGauges();
   }
 
   #decide(at: Step, value: Uint8Array): void {
-    this.#end();
+    this.#stopTimers();
     this.#requests.decide(at, value);
-    this.#show();
+    this.#updateGauges();
   }
 
-  #end(): void {
+  #stopTimers(): void {
     for (const timer of ['retry', 'recover', 'backOff']) this.effects.stopTimer(timer);
   }
 
-  #show(): void {
+  #updateGauges(): void {
     const { gauges } = this.context;
     const attempt = this.#attempt;
     gauges.ballot = formatBallot(attempt?.ballot ?? this.ballots.highest);

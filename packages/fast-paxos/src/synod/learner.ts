@@ -5,8 +5,8 @@ import type { FastSynodOptions } from './options.js';
 import type { Placement } from './placement.js';
 
 /**
- * The single-decree learner. It finds the decided value (`Inquiry`) from the votes of a quorum at one step, and notifies its node's
- * proposer. (Lamport, Fast Paxos §2.2; `RULES.md`, rule 4)
+ * The single-decree learner. It determines the decided value from the votes of a quorum in one round, querying the acceptors if necessary
+ * (`Inquiry`), and notifies its node's proposer. (Lamport, Fast Paxos §2.2; `RULES.md`, rule 4)
  */
 export class Learner implements Role<LearnerMessage> {
   readonly #inquiry: Inquiry;
@@ -22,7 +22,7 @@ export class Learner implements Role<LearnerMessage> {
     private readonly placement: Placement,
     { retry }: Pick<FastSynodOptions, 'retry'>,
   ) {
-    this.#inquiry = new Inquiry(context, effects, placement, retry, (value) => this.#tell(value));
+    this.#inquiry = new Inquiry(context, effects, placement, retry, (value) => this.#notifyProposer(value));
     const proposes = placement.proposers.includes(context.self.node) || !this.#isListed;
     this.#proposer = proposes ? context.address('proposer') : undefined;
     const { coordinators } = placement;
@@ -31,8 +31,8 @@ export class Learner implements Role<LearnerMessage> {
 
   start(): void {
     // Acceptors do not notify a learner outside the topology. It starts asking once a caller on its node wants the decision.
-    if (this.#isListed) this.#inquiry.begin();
-    this.#inquiry.show();
+    if (this.#isListed) this.#inquiry.start();
+    this.#inquiry.updateGauges();
   }
 
   /** True if the topology lists this learner. Nodes outside the topology also run a learner. */
@@ -42,9 +42,9 @@ export class Learner implements Role<LearnerMessage> {
 
   seek({ soon, watches }: SeekDecision): void {
     this.#isWatched ||= watches;
-    if (this.#inquiry.value !== undefined) this.#tell(this.#inquiry.value);
-    else if (soon) this.#inquiry.hasten();
-    else this.#inquiry.begin();
+    if (this.#inquiry.value !== undefined) this.#notifyProposer(this.#inquiry.value);
+    else if (soon) this.#inquiry.queryNow();
+    else this.#inquiry.start();
   }
 
   accepted(vote: Accepted, acceptor: Address): void {
@@ -61,7 +61,7 @@ export class Learner implements Role<LearnerMessage> {
       this.effects.send(this.context.address('coordinator', this.#belief.next()), finishing(this.context.self.node));
   }
 
-  #tell(value: Uint8Array): void {
+  #notifyProposer(value: Uint8Array): void {
     if (this.#proposer !== undefined) this.effects.send(this.#proposer, { kind: 'decided', value });
   }
 }

@@ -20,8 +20,8 @@ import type {
 } from '@synod/core/synod';
 
 /**
- * The messages that are specific to single-decree Fast Paxos; see `RULES.md`. All others come from the Synod protocol, whose ballot-owning
- * proposer is called the coordinator here. Messages marked local never leave a node.
+ * The messages that single-decree Fast Paxos adds to classic single-decree Paxos (the Synod); see `RULES.md`. The Synod's proposer role is
+ * called the coordinator here. Messages whose comment says "local" stay within one node.
  */
 
 // ── to the acceptor ──────────────────────────────────────────────────────────────────────────────────────────────────
@@ -38,14 +38,17 @@ export interface Proposal {
   readonly value: Uint8Array;
 }
 
-/** Local timer: stop waiting for more votes at a step with a collision. */
+/** Local timer for uncoordinated recovery: after a collision, the acceptor stops waiting for more votes and picks a value. */
 export interface GatherTimer {
   readonly kind: 'gatherTimer';
 }
 
 // ── to the coordinator ───────────────────────────────────────────────────────────────────────────────────────────────
 
-/** Phase 1b, with the acceptor's last vote, if any: `voted` is its step and `value` its value. */
+/**
+ * Phase 1b, with the acceptor's last vote, if any: `voted` is the ballot and step (round within the ballot) of that vote, and `value` is
+ * its value.
+ */
 export interface Promise1b {
   readonly kind: 'promise';
   readonly ballot: Ballot;
@@ -66,7 +69,7 @@ export interface Accepted {
   readonly value: Uint8Array;
 }
 
-/** Local timer: the votes at a fast step have not led to a decision in time. */
+/** The coordinator's local timer: the votes of a fast round have not decided a value in time, so it starts recovery. */
 export interface RecoverTimer {
   readonly kind: 'recoverTimer';
 }
@@ -85,7 +88,10 @@ export interface SeekDecision {
 export type AcceptorMessage = Prepare | Accept | Any | Proposal | Accepted | Ask | Probe | GatherTimer | Checkpointed | AdmissionMessage;
 export type CoordinatorMessage = Promise1b | Accepted | Nack | Request | RetryTimer | RecoverTimer | BackOffTimer | BallotMessage;
 export type LearnerMessage = Accepted | Chosen | SeekDecision | AskTimer;
-/** The messages that the proposer accepts. The learner reuses the `decided` kind of `ClientMessage` to notify the proposer. */
+/**
+ * The messages that the proposer accepts. They include `decided` from `ClientMessage`, which the learner reuses to report the decision to
+ * the proposer.
+ */
 export type ProposerMessage = Propose | Learn | Watch | LeaderIs | LookTimer | Extract<ClientMessage, { kind: 'decided' }>;
 
 export type FastSynodMessage = AcceptorMessage | CoordinatorMessage | LearnerMessage | ProposerMessage | ClientMessage;

@@ -7,7 +7,10 @@ export const NAME = 'fast-synod/1';
 
 /** The nodes that have each role in this group. Identical on every node. */
 export interface Placement {
-  /** The coordinators. The first opens a ballot on its own; the others start one only on request. */
+  /**
+   * The nodes with the coordinator role. The first one opens a ballot for the fast path without being asked; the others start a ballot only
+   * on request.
+   */
   readonly coordinators: readonly string[];
   readonly acceptors: readonly string[];
   readonly learners: readonly string[];
@@ -15,7 +18,7 @@ export interface Placement {
   readonly quorum: FastQuorumSystem;
 }
 
-/** Derives the placement from a topology. Throws `ConfigurationError` (`BAD_QUORUMS`). */
+/** Derives the nodes of each role, and the quorum system, from a topology. Throws `ConfigurationError` (`BAD_QUORUMS`). */
 export const placementOf = (topology: Pick<Topology, 'playing'>, quorums?: Quorums): Placement => {
   const acceptors = topology.playing('acceptor');
   return {

@@ -38,14 +38,15 @@ export class Proposer implements Role<ProposerMessage> {
       role: 'coordinator',
       belief: new ProposerBelief(coordinators[0] as string, coordinators, context.random),
       pauses: new BackOff(retry, MAX_BACKOFF_FACTOR * retry, context.random),
-      // Acceptors that missed the value, or had no open ballot, may still vote for it. A coordinator does not depend on their votes.
-      propose: (value) => this.#toAcceptors(value),
+      // Resend the value to the acceptors with each request: those that missed it, or could not cast a fast vote yet, may still vote for
+      // it. A coordinator does not depend on their votes.
+      propose: (value) => this.#sendToAcceptors(value),
     });
     this.#learner = context.address('learner');
   }
 
   start(): void {
-    this.#callers.show();
+    this.#callers.updateGauges();
   }
 
   // ── from the client ────────────────────────────────────────────────────────────────────────────────────────────────
@@ -61,7 +62,7 @@ export class Proposer implements Role<ProposerMessage> {
   }
 
   watch(_watch: Watch): void {
-    if (this.#decided !== undefined) this.#callers.tell(this.#decided);
+    if (this.#decided !== undefined) this.#callers.notifyClient(this.#decided);
     else this.#seek({ soon: false, watches: true });
   }
 
@@ -84,7 +85,7 @@ export class Proposer implements Role<ProposerMessage> {
     if (this.#decided === undefined) this.effects.send(this.#learner, { kind: 'seek', ...how });
   }
 
-  #toAcceptors(value: Uint8Array): void {
+  #sendToAcceptors(value: Uint8Array): void {
     for (const node of this.placement.acceptors) this.effects.send(this.context.address('acceptor', node), { kind: 'proposal', value });
   }
 }

@@ -14,9 +14,9 @@ import {
   writeAdmission,
 } from '@synod/core/consensus';
 import { type Command, commandField, commandsField, withCopiedPayloads } from '../command.js';
-import type { Execution } from './execution.js';
-import { History } from './history.js';
-import { ORDERS, type Order } from './pick.js';
+import { History } from './hash-chained-log.js';
+import { ORDERS, type Order } from './log-merge.js';
+import type { Execution } from './speculative-execution.js';
 
 /** An acceptor's view state: its promise, and its current view. */
 export interface ViewState {
@@ -28,7 +28,10 @@ export interface ViewState {
   readonly began: number;
 }
 
-/** The initial view, which starts with an empty log. */
+/**
+ * The state of a new acceptor: it is in view 0, which starts with an empty log and takes commands in the order that the network delivers
+ * them.
+ */
 const INITIAL_VIEW: ViewState = { promised: 0, view: 0, order: 'network', began: 0 };
 
 /** The durable state of an acceptor. */
@@ -38,10 +41,13 @@ export interface DurableState {
   readonly admission: AdmissionState;
 }
 
-/** Record types, stored in the first byte. Admission records use 3, 4, 7 and 8. */
+/**
+ * The types of the acceptor's storage records, stored in the first byte. Types 3, 4, 7 and 8 are taken by the records of `Admission`, which
+ * tracks whether the acceptor may vote.
+ */
 const RecordKind = { Append: 1, Head: 2, Promise: 5, Replace: 6 } as const;
 
-const placeField = fields.structure<ViewState>({
+const viewStateField = fields.structure<ViewState>({
   promised: fields.index,
   view: fields.index,
   order: fields.oneOf(...ORDERS),
@@ -53,7 +59,7 @@ interface ReplaceRecord {
   readonly keep: number;
   readonly commands: readonly Command[];
 }
-const replacedField = fields.structure<ReplaceRecord>({ place: placeField, keep: fields.index, commands: commandsField });
+const replacedField = fields.structure<ReplaceRecord>({ place: viewStateField, keep: fields.index, commands: commandsField });
 
 const recordOf = <T>(kind: number, field: fields.Field<T>, value: T): Uint8Array => {
   const writer = new ByteWriter(1 + field.size(value));
@@ -67,14 +73,17 @@ export const promiseRecord = (view: number): Uint8Array => recordOf(RecordKind.P
 /** Encodes a record that truncates the log to its first `keep` commands, and appends `commands`. */
 export const replaceRecord = (replaced: ReplaceRecord): Uint8Array => recordOf(RecordKind.Replace, replacedField, replaced);
 
-/** Encodes a checkpoint of the acceptor's current durable state, with a frozen state machine whose log is chosen. */
+/**
+ * Encodes a checkpoint of the acceptor: its current durable state, followed by a snapshot of the state machine. The snapshot must contain
+ * only chosen commands.
+ */
 export const checkpointOf = ({ place, history, admission }: DurableState, { length, pieces }: FrozenLog): Iterable<Uint8Array> => {
-  const later = history.from(length);
-  const head = new ByteWriter(1 + placeField.size(place) + sizeOfAdmission(admission) + commandsField.size(later));
+  const laterCommands = history.from(length);
+  const head = new ByteWriter(1 + viewStateField.size(place) + sizeOfAdmission(admission) + commandsField.size(laterCommands));
   head.u8(RecordKind.Head);
-  placeField.write(place, head);
+  viewStateField.write(place, head);
   writeAdmission(admission, head);
-  commandsField.write(later, head);
+  commandsField.write(laterCommands, head);
   return (function* () {
     yield head.bytes;
     yield* pieces;
@@ -92,12 +101,12 @@ export const recoverState = ({ checkpoint = [], records }: RecoveredRole, execut
   if (!head.done) {
     const reader = new ByteReader(head.value);
     if (reader.u8() !== RecordKind.Head) throw new MalformedError('a checkpoint does not start with its header record');
-    durableState.place = placeField.read(reader);
+    durableState.place = viewStateField.read(reader);
     readAdmission(durableState.admission, reader);
-    const later = commandsField.read(reader).map(withCopiedPayloads);
+    const laterCommands = commandsField.read(reader).map(withCopiedPayloads);
     const { length, hash } = execution.restore({ [Symbol.iterator]: () => pieces });
     durableState.history.reset(length, hash);
-    for (const command of later) durableState.history.push(command);
+    for (const command of laterCommands) durableState.history.push(command);
   }
   for (const record of records) replay(durableState, record);
   return durableState;
@@ -115,7 +124,7 @@ const replay = (durableState: DurableState, bytes: Uint8Array): void => {
     case RecordKind.Replace: {
       const { place, keep, commands } = replacedField.read(reader);
       durableState.place = place;
-      durableState.history.cut(keep);
+      durableState.history.truncateFrom(keep);
       for (const command of commands) durableState.history.push(withCopiedPayloads(command));
       return;
     }

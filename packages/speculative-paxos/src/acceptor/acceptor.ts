@@ -29,14 +29,14 @@ import type {
   ViewChangeReply,
 } from '../messages.js';
 import type { SpeculativePaxosOptions } from '../options.js';
-import { leaderOf, othersOf, type Placement } from '../placement.js';
+import { leaderOf, othersOf, type Placement } from '../quorums-and-leader-rotation.js';
 import type { ViewState } from './acceptor-log.js';
 import { CatchUp } from './catch-up.js';
 import { updateGauges, updateSilenceGauge } from './gauges.js';
-import { type Hash, hashesFrom } from './history.js';
-import { Log } from './log.js';
+import { type Hash, hashesFrom } from './hash-chained-log.js';
 import { ProgressTracker } from './progress-tracker.js';
 import { ReplySender } from './reply-sender.js';
+import { Log } from './speculative-log.js';
 import { ViewChange, type ViewStart } from './view-change.js';
 
 /**
@@ -50,12 +50,12 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   readonly #log: Log;
   readonly #replySender: ReplySender;
   readonly #catchUp: CatchUp;
-  readonly #change: ViewChange;
+  readonly #viewChange: ViewChange;
   readonly #others: readonly Address[];
-  /** The leader state of the current view, if this acceptor leads it. */
-  #led: ProgressTracker | undefined;
-  /** Length of the log when the leader's last `sync` arrived. */
-  #hadAtSync = 0;
+  /** The leader's record of how far the other acceptors' logs match its own. Set only if this acceptor leads the current view. */
+  #progressTracker: ProgressTracker | undefined;
+  /** Length of this acceptor's log when the leader's previous poll (`sync`) arrived. Used to detect commands that the leader has missed. */
+  #lengthAtLastSync = 0;
 
   constructor(
     private readonly context: ActorContext,
@@ -73,18 +73,18 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.#isValue = isReplicatedValue(machine);
     const upgrader = this.#isValue && options.upgrade === 'automatic' ? { proposeUpgrade: () => this.#proposeUpgrade() } : undefined;
     this.admission = new UpgradingAdmission(context, effects, { acceptors, quorum }, options.retry, this.#log.admission, upgrader);
-    this.#change = new ViewChange(context, effects, placement, options, this.#log, this.admission);
+    this.#viewChange = new ViewChange(context, effects, placement, options, this.#log, this.admission);
   }
 
   start(): void {
     if (this.context.tracing) this.effects.trace({ event: 'start', members: this.placement.members });
     this.#log.start();
-    this.#change.entered();
-    // A leader that restarts has lost its knowledge of the other logs, but continues to lead its view.
-    if (leaderOf(this.placement, this.#log.place.view) === this.context.self.node) this.#lead();
-    this.#change.heard();
+    this.#viewChange.onViewEntered();
+    // A leader that restarts continues to lead its view, although it must learn again how far the other acceptors' logs match its own.
+    if (leaderOf(this.placement, this.#log.viewState.view) === this.context.self.node) this.#becomeLeader();
+    this.#viewChange.resetElectionTimer();
     this.tell();
-    this.#show();
+    this.#updateGauges();
   }
 
   // ── commands ───────────────────────────────────────────────────────────────────────────────────────────────────────
@@ -95,31 +95,31 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   }
 
   deliver({ command }: Deliver): void {
-    const { history, place, chosen } = this.#log;
+    const { history, viewState, chosen } = this.#log;
     const slot = history.slotOf(command);
-    if (slot !== undefined) return this.#replySender.tell(slot);
-    if (this.#log.outcomesOf(command) !== undefined) return this.#replySender.tellForgotten(command);
-    if (this.#log.isStale(command) || !this.#mayExecute || (place.order === 'leader' && this.#leadership === undefined)) return;
+    if (slot !== undefined) return this.#replySender.sendOutcome(slot);
+    if (this.#log.outcomesOf(command) !== undefined) return this.#replySender.sendCompactedOutcome(command);
+    if (this.#log.isStale(command) || !this.#mayExecute || (viewState.order === 'leader' && this.#leadership === undefined)) return;
     if (history.length - chosen >= this.options.window || history.bytesFrom(chosen) + sizeOf(command) > this.options.windowBytes) return;
     const before = history.hash;
     this.#execute(command);
-    if (place.order !== 'leader') return;
+    if (viewState.order !== 'leader') return;
     for (const other of this.#others)
-      this.effects.send(other, { kind: 'follow', view: place.view, slot: history.length - 1, before, command });
+      this.effects.send(other, { kind: 'follow', view: viewState.view, slot: history.length - 1, before, command });
     this.#learnAsLeader();
   }
 
   follow({ view, slot, before, command }: OrderedCommand, leader: Address): void {
-    const { history, place } = this.#log;
-    if (view !== place.view || !this.#mayExecute) return;
+    const { history, viewState } = this.#log;
+    if (view !== viewState.view || !this.#mayExecute) return;
     if (before === history.hash) this.#execute(command);
-    else if (slot > history.length) this.#catchUp.ask(leader);
+    else if (slot > history.length) this.#catchUp.request(leader);
   }
 
   hello(_message: unknown, proposer: Address): void {
-    const { place, chosen } = this.#log;
+    const { viewState, chosen } = this.#log;
     this.effects.send(proposer, { kind: 'timeIs', time: Math.max(0, Math.floor(this.context.wallClock())) });
-    this.effects.send(proposer, { kind: 'greeted', view: place.view, chosen });
+    this.effects.send(proposer, { kind: 'greeted', view: viewState.view, chosen });
   }
 
   probe({ number }: Probe, proposer: Address): void {
@@ -131,80 +131,82 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   }
 
   /**
-   * Proposes the format upgrade if it is due. Also called on a timer, because a view change may roll the upgrade back, or the message may
-   * be lost.
+   * Proposes the command that upgrades the state machine to data format 8, once all members support it. Also called on a timer, because a
+   * view change may roll the upgrade back, or the message may be lost.
    */
   #proposeUpgrade(): void {
     if (!this.#log.isUpgraded && this.admission.mayUpgrade) this.request({ kind: 'request', command: UPGRADE });
   }
 
   get #mayExecute(): boolean {
-    const { place, isInstalling, isStopping } = this.#log;
-    return this.admission.mayVote && place.promised === place.view && !isInstalling && !isStopping;
+    const { viewState, isInstalling, isStopping } = this.#log;
+    return this.admission.mayVote && viewState.promised === viewState.view && !isInstalling && !isStopping;
   }
 
   #execute(command: Command): void {
     this.admission.used();
     this.#log.append(command);
-    const { history, place } = this.#log;
+    const { history, viewState } = this.#log;
     const slot = history.length - 1;
     if (tracesAt(this.context, slot))
-      this.effects.trace({ event: 'execute', view: place.view, order: place.order, slot, hash: history.hash, command });
-    this.#replySender.tell(slot);
-    this.#show();
+      this.effects.trace({ event: 'execute', view: viewState.view, order: viewState.order, slot, hash: history.hash, command });
+    this.#replySender.sendOutcome(slot);
+    this.#updateGauges();
   }
 
   // ── chosen entries ─────────────────────────────────────────────────────────────────────────────────────────────────
 
   sync({ view, length, chosen, hash }: Sync, leader: Address): void {
-    const { history, place } = this.#log;
-    if (view < place.promised) return this.effects.send(leader, { kind: 'outdated', promised: place.promised });
-    this.#change.heard();
+    const { history, viewState } = this.#log;
+    if (view < viewState.promised) return this.effects.send(leader, { kind: 'outdated', promised: viewState.promised });
+    this.#viewChange.resetElectionTimer();
     if (this.#log.isInstalling) return;
-    // A chosen prefix is valid regardless of the view.
+    // If the local log contains the leader's chosen prefix, mark that prefix as chosen. This holds in any view.
     if (history.hashAt(chosen) === hash) this.#learn(chosen);
     const { mayVote } = this.admission;
-    // An acceptor that may not vote enters no view, and only fetches chosen commands.
-    if (view > place.view && (mayVote || chosen > this.#log.chosen)) return this.#catchUp.ask(leader, mayVote ? place.view : view);
-    if (chosen > this.#log.chosen) this.#catchUp.ask(leader);
-    const asked = Math.min(length, history.length);
-    const own = history.hashAt(asked);
-    if (own === undefined || !mayVote) return;
-    this.effects.send(leader, { kind: 'synced', view, length: asked, hash: own });
-    // The leader lacks commands that were already here at its last `sync`. It cannot notice that, because its whole log is chosen, so send
-    // them.
-    if (length < Math.min(this.#hadAtSync, history.length)) this.effects.send(leader, this.#log.enterFrom(length));
-    this.#hadAtSync = history.length;
+    // The leader is in a newer view, so request its log. An acceptor that may not vote, as after losing its disk, does not enter that view
+    // and only fetches the chosen commands that it lacks.
+    if (view > viewState.view && (mayVote || chosen > this.#log.chosen))
+      return this.#catchUp.request(leader, mayVote ? viewState.view : view);
+    if (chosen > this.#log.chosen) this.#catchUp.request(leader);
+    const comparedLength = Math.min(length, history.length);
+    const localHash = history.hashAt(comparedLength);
+    if (localHash === undefined || !mayVote) return;
+    this.effects.send(leader, { kind: 'synced', view, length: comparedLength, hash: localHash });
+    // If the leader still lacks commands that this acceptor already had at the previous poll, send them. The leader cannot notice the gap
+    // itself, because its whole log is chosen.
+    if (length < Math.min(this.#lengthAtLastSync, history.length)) this.effects.send(leader, this.#log.enterFrom(length));
+    this.#lengthAtLastSync = history.length;
   }
 
   synced({ view, length, hash }: SyncReply, { node }: Address): void {
-    if (view !== this.#log.place.view) return;
-    this.#leadership?.heard(node, length, hash, this.context.now());
-    this.#showSilence();
+    if (view !== this.#log.viewState.view) return;
+    this.#leadership?.recordReply(node, length, hash, this.context.now());
+    this.#updateSilenceGauge();
     this.#learnAsLeader();
   }
 
-  lack(message: CatchUpRequest, asker: Address): void {
-    this.#catchUp.help(message, asker, this.#leadership !== undefined);
+  lack(message: CatchUpRequest, requester: Address): void {
+    this.#catchUp.serve(message, requester, this.#leadership !== undefined);
   }
 
   facts(message: CatchUpResponse, from: Address): void {
-    this.#hearOfChosen(() => this.#catchUp.facts(message, from));
+    this.#handleCatchUp(() => this.#catchUp.onResponse(message, from));
   }
 
   part(message: StatePart, from: Address): void {
-    this.#hearOfChosen(() => this.#catchUp.part(message, from));
+    this.#handleCatchUp(() => this.#catchUp.part(message, from));
   }
 
   /**
-   * Handles catch-up data. If more commands become chosen, that happened in a later view, so the leader state is dropped: it describes
-   * another log.
+   * Runs `handle`, which applies commands or a snapshot from another acceptor. If more commands become chosen as a result, a later view
+   * chose them, so this acceptor stops acting as the leader of its own view.
    */
-  #hearOfChosen(hear: () => void): void {
+  #handleCatchUp(handle: () => void): void {
     const { chosen } = this.#log;
-    hear();
-    if (this.#log.chosen > chosen) this.#led = undefined;
-    this.#show();
+    handle();
+    if (this.#log.chosen > chosen) this.#progressTracker = undefined;
+    this.#updateGauges();
   }
 
   nextPart(message: NextStatePart, from: Address): void {
@@ -228,22 +230,26 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     if (this.#leadership !== undefined) this.tell();
   }
 
-  /** Timeout of a graceful stop: saves without waiting for the unconfirmed rest of the log, which the next start replays. */
+  /**
+   * Called when a graceful stop times out. Writes the final snapshot without waiting for the remaining commands to be chosen; the next
+   * start replays them.
+   */
   saveNow(): void {
     this.#log.stopWaiting();
   }
 
   #learn(length: number): void {
     this.#log.learn(length);
-    this.#show();
+    this.#updateGauges();
   }
 
   #learnAsLeader(): void {
     const leadership = this.#leadership;
     if (leadership === undefined || leadership.chosen <= this.#log.chosen) return;
-    leadership.progressed(this.context.now());
+    leadership.recordProgress(this.context.now());
     this.#learn(leadership.chosen);
-    // Send `sync` at once: the others may be stopping too, and this node may be gone before its next round.
+    // During shutdown, announce the chosen prefix at once: the other acceptors may be stopping too, and this node may be gone before its
+    // next periodic `sync`.
     if (this.#log.isStopping) this.tell();
   }
 
@@ -252,116 +258,119 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   /** Periodic tick. The leader polls the other acceptors' logs, and decides whether to start a view change. */
   tell(): void {
     this.effects.startTimer('tell', this.options.sync, { kind: 'tell' });
-    this.#showSilence();
+    this.#updateSilenceGauge();
     this.#proposeUpgrade();
-    if (this.#change.isUnderWay) return this.#begins(this.#change.goOn());
+    if (this.#viewChange.isInProgress) return this.#startView(this.#viewChange.continueCampaign());
     const leadership = this.#leadership;
     if (leadership === undefined) return;
-    const { history, place, chosen } = this.#log;
-    if (this.#change.isOutdated) {
-      this.#led = undefined;
-      return this.#change.heard();
+    const { history, viewState, chosen } = this.#log;
+    if (this.#viewChange.isOutdated) {
+      this.#progressTracker = undefined;
+      return this.#viewChange.resetElectionTimer();
     }
     this.#learnAsLeader();
     const { length } = history;
     for (const other of this.#others)
-      this.effects.send(other, { kind: 'sync', view: place.view, length, chosen, hash: history.hashAt(chosen) as Hash });
-    for (const node of leadership.behind()) this.effects.send(this.context.address('acceptor', node), this.#log.enterFrom(chosen));
+      this.effects.send(other, { kind: 'sync', view: viewState.view, length, chosen, hash: history.hashAt(chosen) as Hash });
+    for (const node of leadership.laggingNodes()) this.effects.send(this.context.address('acceptor', node), this.#log.enterFrom(chosen));
     const now = this.context.now();
-    const ordersLong =
-      place.order === 'leader' && now - leadership.begunAt > this.#change.calm && leadership.heardOf >= this.placement.fast;
-    if (leadership.isStuck(now, this.options.patience) || ordersLong) this.#begins(this.#change.stand());
+    const mayReturnToNetworkOrder =
+      viewState.order === 'leader' &&
+      now - leadership.startedAt > this.#viewChange.cooldownMs &&
+      leadership.respondentCount >= this.placement.fast;
+    if (leadership.isStuck(now, this.options.patience) || mayReturnToNetworkOrder) this.#startView(this.#viewChange.campaign());
   }
 
   /** Election timeout: campaigns for the next view, because the leader was silent for too long. */
   watch(): void {
-    this.#change.heard();
-    if (this.#leadership === undefined) this.#begins(this.#change.stand());
+    this.#viewChange.resetElectionTimer();
+    if (this.#leadership === undefined) this.#startView(this.#viewChange.campaign());
   }
 
   begin(message: StartViewChange, candidate: Address): void {
-    this.#change.begin(message, candidate);
+    this.#viewChange.onStartViewChange(message, candidate);
   }
 
   reported(message: ViewChangeReply, from: Address): void {
-    this.#begins(this.#change.reported(message, from));
+    this.#startView(this.#viewChange.onReport(message, from));
   }
 
   tooFar(_message: unknown, ahead: Address): void {
-    this.#change.tooFar();
-    this.#catchUp.ask(ahead);
+    this.#viewChange.abandonCampaign();
+    this.#catchUp.request(ahead);
   }
 
   outdated({ promised }: Outdated, { node }: Address): void {
-    this.#change.outdated(promised, node);
+    this.#viewChange.onOutdated(promised, node);
   }
 
   enter({ view, order, began, first, before, commands }: StartView, leader: Address): void {
-    const { history, place, isInstalling, chosen } = this.#log;
-    if (view < place.promised) return this.effects.send(leader, { kind: 'outdated', promised: place.promised });
+    const { history, viewState, isInstalling, chosen } = this.#log;
+    if (view < viewState.promised) return this.effects.send(leader, { kind: 'outdated', promised: viewState.promised });
     if (isInstalling || !this.admission.mayVote) return;
-    this.#change.heard();
+    this.#viewChange.resetElectionTimer();
     if (history.hashAt(first) !== before) {
-      // If `first` is within the chosen prefix, the message is stale and that part was only truncated here. Do not ask again: the reply
-      // might be stale too, in an endless loop.
-      if (first > chosen) this.#catchUp.ask(leader);
+      // The leader's commands do not connect to the local log, so request the missing ones. Do not if they start within the chosen prefix:
+      // the message is then stale and that part was merely truncated here, and the reply could be stale too, in an endless loop.
+      if (first > chosen) this.#catchUp.request(leader);
       return;
     }
-    if (view > place.view) {
-      // The message is stale: either its view has advanced since, or it was superseded by another view that has chosen commands.
-      if (!this.#log.keepsChosen(first, commands)) return this.#catchUp.ask(leader);
+    if (view > viewState.view) {
+      // Do not enter the view with a log that would overwrite chosen commands; request the leader's current log instead. Such a message is
+      // stale: its view has advanced since, or a later view has chosen other commands.
+      if (!this.#log.keepsChosen(first, commands)) return this.#catchUp.request(leader);
       return this.#enter({ promised: view, view, order, began }, first, commands);
     }
-    // Within the same view, accept only commands that extend this acceptor's own log.
+    // The message is for the view that this acceptor is already in, so execute its commands only if they extend the local log.
     const hashes = hashesFrom(before, commands);
-    const known = history.length - first;
-    if (hashes[known] === history.hash) for (const command of commands.slice(known)) this.#execute(command);
+    const overlap = history.length - first;
+    if (hashes[overlap] === history.hash) for (const command of commands.slice(overlap)) this.#execute(command);
   }
 
-  #begins(viewStart: ViewStart | undefined): void {
+  #startView(viewStart: ViewStart | undefined): void {
     if (viewStart === undefined) return;
-    const { place, first, commands } = viewStart;
-    this.#enter(place, first, commands);
+    const { place: viewState, first, commands } = viewStart;
+    this.#enter(viewState, first, commands);
     for (const other of this.#others) this.effects.send(other, this.#log.enterFrom(first));
   }
 
-  #enter(place: ViewState, first: number, commands: readonly Command[]): void {
-    this.#change.entered();
+  #enter(viewState: ViewState, first: number, commands: readonly Command[]): void {
+    this.#viewChange.onViewEntered();
     this.admission.used();
-    this.#log.replace(place, first, commands);
+    this.#log.replace(viewState, first, commands);
     const { history, chosen } = this.#log;
     if (this.context.tracing)
-      this.effects.trace({ event: 'enter', view: place.view, order: place.order, length: history.length, from: first, commands });
-    this.#led = undefined;
-    if (leaderOf(this.placement, place.view) === this.context.self.node) this.#lead();
-    for (let slot = chosen; slot < history.length; slot++) this.#replySender.tell(slot);
+      this.effects.trace({ event: 'enter', view: viewState.view, order: viewState.order, length: history.length, from: first, commands });
+    this.#progressTracker = undefined;
+    if (leaderOf(this.placement, viewState.view) === this.context.self.node) this.#becomeLeader();
+    for (let slot = chosen; slot < history.length; slot++) this.#replySender.sendOutcome(slot);
     this.#learnAsLeader();
-    this.#show();
+    this.#updateGauges();
   }
 
-  #lead(): void {
-    this.#led = new ProgressTracker(this.placement, this.#log, this.context.self.node, this.context.now());
+  #becomeLeader(): void {
+    this.#progressTracker = new ProgressTracker(this.placement, this.#log, this.context.self.node, this.context.now());
   }
 
   /**
-   * The leader state, or undefined once this acceptor has promised another view or while it may not vote. After the loss of its disk that
-   * is permanent, and the others must not wait for it.
+   * The leader's progress tracker, or undefined if this acceptor does not lead, has promised a later view, or may not vote. An acceptor
+   * that has lost its disk may never vote again, so it must not stay the leader that the others wait for.
    */
   get #leadership(): ProgressTracker | undefined {
-    const { promised, view } = this.#log.place;
-    return promised === view && this.admission.mayVote ? this.#led : undefined;
+    const { promised, view } = this.#log.viewState;
+    return promised === view && this.admission.mayVote ? this.#progressTracker : undefined;
   }
 
-  #showSilence(): void {
-    const silent = this.#leadership?.silentSince(this.context.now() - 2 * this.options.patience) ?? this.#change.silent;
+  #updateSilenceGauge(): void {
+    const silent = this.#leadership?.silentSince(this.context.now() - 2 * this.options.patience) ?? this.#viewChange.silentMembers;
     if (silent !== undefined) updateSilenceGauge(this.context.gauges, this.placement, silent);
   }
 
-  #show(): void {
+  #updateGauges(): void {
     updateGauges(this.context.gauges, this.placement, this.#log);
     if (this.#isValue) this.context.gauges.valueFormat = this.#log.isUpgraded ? 8 : 7;
     if (!this.context.tracing) return;
-    const same = this.#leadership?.counted ?? [];
-    if (same.length > 0) this.effects.trace({ event: 'count', view: this.#log.place.view, same });
+    const same = this.#leadership?.matchesBeyondChosen ?? [];
+    if (same.length > 0) this.effects.trace({ event: 'count', view: this.#log.viewState.view, same });
   }
 }

@@ -2,8 +2,8 @@ import { type ActorContext, type Address, type Effects, type NextStatePart, type
 import { type Command, sizeOf } from '../command.js';
 import type { CatchUpRequest, CatchUpResponse, SpeculativeMessage } from '../messages.js';
 import type { SpeculativePaxosOptions } from '../options.js';
-import { hashesFrom } from './history.js';
-import type { Log } from './log.js';
+import { hashesFrom } from './hash-chained-log.js';
+import type { Log } from './speculative-log.js';
 
 /** Catch-up for lagging acceptors: sends the chosen commands that they lack, or a snapshot if these commands have been truncated. */
 export class CatchUp {
@@ -19,32 +19,33 @@ export class CatchUp {
   }
 
   /** Requests the commands after the local chosen prefix. `view` is the view that this acceptor reports being in. */
-  ask(of: Address, view = this.log.place.view): void {
-    this.effects.send(of, { kind: 'lack', view, chosen: this.log.chosen });
+  request(peer: Address, view = this.log.viewState.view): void {
+    this.effects.send(peer, { kind: 'lack', view, chosen: this.log.chosen });
   }
 
-  /** Answers a catch-up request. If this acceptor `leads` its view, it may also send commands that are not chosen yet. */
-  help({ view, chosen: first }: CatchUpRequest, asker: Address, leads: boolean): void {
-    const { history, place, chosen } = this.log;
-    if (first < history.first) return this.#transfers.help(asker, () => this.log.freeze().pieces);
+  /** Answers a catch-up request. The leader of the view may also send commands that are not chosen yet. */
+  serve({ view, chosen: first }: CatchUpRequest, requester: Address, isLeader: boolean): void {
+    const { history, viewState, chosen } = this.log;
+    if (first < history.first) return this.#transfers.sendSnapshot(requester, () => this.log.freeze().pieces);
     const before = history.hashAt(first);
     if (before === undefined) return;
-    if (first < chosen && (!leads || view === place.view || history.bytesFrom(first) > this.options.windowBytes)) {
+    if (first < chosen && (!isLeader || view === viewState.view || history.bytesFrom(first) > this.options.windowBytes)) {
       const commands = history.from(first).slice(0, chosen - first);
-      return this.effects.send(asker, { kind: 'facts', first, before, commands: someOf(commands, this.options.windowBytes) });
+      return this.effects.send(requester, { kind: 'facts', first, before, commands: prefixThatFits(commands, this.options.windowBytes) });
     }
-    if (leads) this.effects.send(asker, this.log.enterFrom(first));
+    if (isLeader) this.effects.send(requester, this.log.enterFrom(first));
   }
 
-  facts({ first, before, commands }: CatchUpResponse, from: Address): void {
-    const { history, place, isInstalling } = this.log;
+  onResponse({ first, before, commands }: CatchUpResponse, from: Address): void {
+    const { history, viewState, isInstalling } = this.log;
     if (isInstalling || history.hashAt(first) !== before) return;
     const end = first + commands.length;
-    // Ignore a stale reply, since the rest was already requested. With two requests in flight, everything would arrive twice.
+    // Ignore a reply with no new commands, without requesting more: a request is already in flight, and a second one would make everything
+    // arrive twice.
     if (end <= this.log.chosen) return;
-    if (history.hashAt(end) !== hashesFrom(before, commands).at(-1)) this.log.replace(place, first, commands);
+    if (history.hashAt(end) !== hashesFrom(before, commands).at(-1)) this.log.replace(viewState, first, commands);
     this.log.learn(end);
-    this.ask(from);
+    this.request(from);
   }
 
   part(message: StatePart, from: Address): void {
@@ -58,7 +59,7 @@ export class CatchUp {
 }
 
 /** Returns the leading commands that fit in `bytes`, but at least one. */
-const someOf = (commands: readonly Command[], bytes: number): readonly Command[] => {
+const prefixThatFits = (commands: readonly Command[], bytes: number): readonly Command[] => {
   let left = bytes;
   const end = commands.findIndex((command) => (left -= sizeOf(command)) < 0);
   return end < 0 ? commands : commands.slice(0, Math.max(1, end));

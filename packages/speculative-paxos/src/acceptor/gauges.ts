@@ -1,13 +1,15 @@
-import { leaderOf, type Placement } from '../placement.js';
-import type { Log } from './log.js';
+import { leaderOf, type Placement } from '../quorums-and-leader-rotation.js';
+import type { Log } from './speculative-log.js';
 
 type Gauges = Record<string, unknown>;
 
-/** Updates the gauges for the log's progress and the view's leader. */
-export const updateGauges = (gauges: Gauges, placement: Placement, { history, place, chosen, takenBack }: Log): void => {
-  gauges.leader = leaderOf(placement, place.view);
-  gauges.view = place.view;
-  gauges.order = place.order;
+/**
+ * Updates the acceptor's status values (gauges): its view and leader, and how many commands are chosen, executed, retained and rolled back.
+ */
+export const updateGauges = (gauges: Gauges, placement: Placement, { history, viewState, chosen, takenBack }: Log): void => {
+  gauges.leader = leaderOf(placement, viewState.view);
+  gauges.view = viewState.view;
+  gauges.order = viewState.order;
   gauges.chosen = chosen;
   gauges.applied = chosen;
   gauges.executed = history.length;

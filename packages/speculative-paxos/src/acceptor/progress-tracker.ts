@@ -1,92 +1,98 @@
 import type { AcceptorMatch } from '../events.js';
-import type { Placement } from '../placement.js';
-import type { Log } from './log.js';
+import type { Placement } from '../quorums-and-leader-rotation.js';
+import type { Log } from './speculative-log.js';
 
 /** The leader's progress tracker: how far each acceptor's log matches its own in the current view. */
 export class ProgressTracker {
   /** For each node, the length of the prefix that it shares with the leader's log. */
-  readonly #same = new Map<string, number>();
+  readonly #matchLengths = new Map<string, number>();
   /** Nodes whose logs have diverged from the leader's. */
-  readonly #other = new Set<string>();
+  readonly #diverged = new Set<string>();
   /** For each node, the time of its last reply, in ms. */
-  readonly #heardAt = new Map<string, number>();
-  /** Length of the log at the last `sync`. */
-  #asked = 0;
-  /** The last time at which more commands were chosen or none were pending, in ms. */
+  readonly #lastReplyAt = new Map<string, number>();
+  /** Length of the leader's log when it last polled the other acceptors (`sync`). */
+  #lengthAtLastSync = 0;
+  /**
+   * The last time in ms at which the view made progress: more commands were chosen, or none were waiting to be. Used to detect a stalled
+   * view.
+   */
   #progressAt: number;
 
   constructor(
     private readonly placement: Placement,
     private readonly log: Log,
     private readonly self: string,
-    readonly begunAt: number,
+    readonly startedAt: number,
   ) {
-    this.#progressAt = begunAt;
+    this.#progressAt = startedAt;
   }
 
   /** Records a node's reply to `sync`: its first `length` commands have this `hash`. `now` is in ms. */
-  heard(node: string, length: number, hash: number, now: number): void {
-    this.#heardAt.set(node, now);
-    const own = this.log.history.hashAt(length);
-    if (own === undefined) return;
-    if (own === hash) {
-      this.#same.set(node, length);
-      this.#other.delete(node);
-    } else this.#other.add(node);
+  recordReply(node: string, length: number, hash: number, now: number): void {
+    this.#lastReplyAt.set(node, now);
+    const localHash = this.log.history.hashAt(length);
+    if (localHash === undefined) return;
+    if (localHash === hash) {
+      this.#matchLengths.set(node, length);
+      this.#diverged.delete(node);
+    } else this.#diverged.add(node);
   }
 
   /** Number of commands that are chosen, according to the reported logs. */
   get chosen(): number {
     const { majority, fast } = this.placement;
-    const { place, history } = this.log;
-    // The local log counts even where it is not durable yet: all messages wait for durability, including the `sync` that the others have
-    // answered.
-    const lengths = [history.length, ...this.#same.values()].sort((a, b) => b - a);
+    const { viewState, history } = this.log;
+    // Count the leader's whole log toward the quorum, even the part that is not on disk yet. This is safe because outgoing messages wait
+    // for the disk, so any part that other acceptors have confirmed is durable here too.
+    const lengths = [history.length, ...this.#matchLengths.values()].sort((a, b) => b - a);
     const byMajority = lengths[majority - 1] ?? 0;
     const byNetwork = lengths[fast - 1] ?? 0;
-    return Math.max(Math.min(byMajority, place.began), place.order === 'leader' ? byMajority : byNetwork);
+    return Math.max(Math.min(byMajority, viewState.began), viewState.order === 'leader' ? byMajority : byNetwork);
   }
 
-  /** The nodes that share more of this log than is known to be chosen. */
-  get counted(): readonly AcceptorMatch[] {
+  /**
+   * For trace events: the acceptors that share commands with the leader that are not chosen yet, each with the hash of the shared log
+   * prefix.
+   */
+  get matchesBeyondChosen(): readonly AcceptorMatch[] {
     const { chosen, history } = this.log;
-    return [...this.#same].flatMap(([node, length]) => (length > chosen ? [{ node, hash: history.hashAt(length) }] : []));
+    return [...this.#matchLengths].flatMap(([node, length]) => (length > chosen ? [{ node, hash: history.hashAt(length) }] : []));
   }
 
-  /** Yields the nodes that still lack commands that the previous `sync` covered. */
-  *behind(): Iterable<string> {
-    for (const [node, length] of this.#same) if (length < this.#asked && !this.#other.has(node)) yield node;
-    this.#asked = this.log.history.length;
+  /** Yields the nodes that still lack commands that the leader already had at its previous poll (`sync`). */
+  *laggingNodes(): Iterable<string> {
+    for (const [node, length] of this.#matchLengths) if (length < this.#lengthAtLastSync && !this.#diverged.has(node)) yield node;
+    this.#lengthAtLastSync = this.log.history.length;
   }
 
-  get heardOf(): number {
-    return 1 + new Set([...this.#same.keys(), ...this.#other]).size;
+  get respondentCount(): number {
+    return 1 + new Set([...this.#matchLengths.keys(), ...this.#diverged]).size;
   }
 
   /** Returns the nodes that have not replied since the given time, in ms. */
   silentSince(since: number): readonly string[] {
     const { members } = this.placement;
-    return members.filter((node) => node !== this.self && (this.#heardAt.get(node) ?? this.begunAt) < since);
+    return members.filter((node) => node !== this.self && (this.#lastReplyAt.get(node) ?? this.startedAt) < since);
   }
 
   /**
-   * True if a view change is needed: pending commands cannot be chosen in this view or made no progress for `patience` ms, or no majority
-   * has replied for that long. In the last case the others may still receive this leader's messages and follow it, although it gets none of
-   * their commands.
+   * True if a view change is needed: pending commands cannot be chosen in this view or made no progress for `timeoutMs` ms, or no majority
+   * has replied for that long. The last case covers a leader that can send but not receive: the others would keep following it, although it
+   * gets none of their commands.
    */
-  isStuck(now: number, patience: number): boolean {
+  isStuck(now: number, timeoutMs: number): boolean {
     const { members, majority } = this.placement;
-    if (members.length - this.silentSince(now - patience).length < majority) return true;
-    const { chosen, history, place } = this.log;
+    if (members.length - this.silentSince(now - timeoutMs).length < majority) return true;
+    const { chosen, history, viewState } = this.log;
     if (chosen === history.length) {
       this.#progressAt = now;
       return false;
     }
-    const needed = place.order === 'leader' || chosen < place.began ? this.placement.majority : this.placement.fast;
-    return this.placement.members.length - this.#other.size < needed || now - this.#progressAt > patience;
+    const needed = viewState.order === 'leader' || chosen < viewState.began ? this.placement.majority : this.placement.fast;
+    return this.placement.members.length - this.#diverged.size < needed || now - this.#progressAt > timeoutMs;
   }
 
-  progressed(now: number): void {
+  recordProgress(now: number): void {
     this.#progressAt = now;
   }
 }

@@ -1,10 +1,13 @@
 import type { ActorContext, Effects } from '@synod/core/consensus';
 import type { Command } from '../command.js';
 import type { SpeculativeMessage } from '../messages.js';
-import type { Hash } from './history.js';
-import type { Log } from './log.js';
+import type { Hash } from './hash-chained-log.js';
+import type { Log } from './speculative-log.js';
 
-/** Sends proposers the outcomes of their commands, with the quorum of matching replies that each needs. */
+/**
+ * Sends proposers the outcomes of their commands. Each reply says how many matching replies the proposer needs before it may use the
+ * outcome.
+ */
 export class ReplySender {
   constructor(
     private readonly context: ActorContext,
@@ -12,25 +15,28 @@ export class ReplySender {
     private readonly log: Log,
   ) {}
 
-  /** Sends the outcome of the executed command in `slot` to its proposer. */
-  tell(slot: number): void {
-    const { history, place, chosen } = this.log;
+  /**
+   * Sends the results of the command executed in `slot` to its proposer, with the quorum of matching replies that the proposer must wait
+   * for.
+   */
+  sendOutcome(slot: number): void {
+    const { history, viewState, chosen } = this.log;
     const command = history.at(slot);
     const outcomes = this.log.answerTo(command);
     if (outcomes === undefined) return;
-    const byMajority = place.order === 'leader' || slot < place.began;
+    const byMajority = viewState.order === 'leader' || slot < viewState.began;
     const needs = slot < chosen ? 'nobody else' : byMajority ? 'majority' : 'fast quorum';
     const { life, number, origin } = command;
     const hash = history.hashAt(slot + 1) as Hash;
     const proposer = this.context.address('proposer', origin);
-    this.effects.send(proposer, { kind: 'executed', life, number, view: place.view, slot, hash, needs, outcomes });
+    this.effects.send(proposer, { kind: 'executed', life, number, view: viewState.view, slot, hash, needs, outcomes });
   }
 
   /** Sends the outcome of a command that was chosen so long ago that its slot has been truncated. */
-  tellForgotten({ life, number, origin }: Command): void {
+  sendCompactedOutcome({ life, number, origin }: Command): void {
     const outcomes = this.log.outcomesOf({ life, number }) ?? [];
     const proposer = this.context.address('proposer', origin);
-    const { view } = this.log.place;
+    const { view } = this.log.viewState;
     this.effects.send(proposer, { kind: 'executed', life, number, view, slot: 0, hash: 0, needs: 'nobody else', outcomes });
   }
 }

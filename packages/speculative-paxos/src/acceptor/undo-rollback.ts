@@ -1,5 +1,5 @@
 import type { FrozenLog, LogExecutor } from '@synod/core/consensus';
-import type { Hash, History } from './history.js';
+import type { Hash, History } from './hash-chained-log.js';
 import { type RollbackStrategy, rollbackError } from './rollback-strategy.js';
 
 /** Rollback by undo log, for state machines with `undo`: reverts commands one by one, the last one first. */
@@ -14,10 +14,10 @@ export class UndoRollback implements RollbackStrategy {
   }
 
   step(history: History): void {
-    this.#undos.push(this.executor.runForNow(history.at(this.executor.length)));
+    this.#undos.push(this.executor.runSpeculatively(history.at(this.executor.length)));
   }
 
-  back(length: number): void {
+  rollBack(length: number): void {
     while (this.executor.length > length) {
       try {
         (this.#undos.pop() as () => void)();
@@ -28,19 +28,19 @@ export class UndoRollback implements RollbackStrategy {
     this.executor.sessions.order();
   }
 
-  chosen(length: number): void {
+  markChosen(length: number): void {
     this.#undos.splice(0, length - this.first);
   }
 
   freeze(chosen: number, history: History): FrozenLog {
     const { length } = this.executor;
-    this.back(chosen);
+    this.rollBack(chosen);
     const frozen = this.executor.freeze(history.hashAt(chosen) as Hash);
     while (this.executor.length < length) this.step(history);
     return frozen;
   }
 
-  forget(): void {
+  clear(): void {
     this.#undos = [];
   }
 }

@@ -2,7 +2,7 @@ import { type Address, placeOfLog, type RecoveredRole, type TraceEvent } from '@
 import type { Invariant, Observer, Report } from '@synod/core/simulation';
 import { TraceValidator } from '@synod/core/specification';
 import { recoverState } from '../acceptor/acceptor-log.js';
-import { EMPTY_LOG_HASH, type Hash, hashesFrom } from '../acceptor/history.js';
+import { EMPTY_LOG_HASH, type Hash, hashesFrom } from '../acceptor/hash-chained-log.js';
 import { type Command, nameOf } from '../command.js';
 import type { SpeculativeEvent } from '../events.js';
 import { append, hasPrefix, type Log, prefixOf } from '../specification/log.js';
@@ -24,17 +24,21 @@ class AsSpecified implements Observer {
 
   constructor(private readonly report: Report) {}
 
-  /** Resets an acceptor in the specification to its recovered state. Anything that it lost in a crash was never visible to others. */
+  /**
+   * After a restart, sets the specification's model of the acceptor to the state recovered from disk. This is sound because anything that
+   * the acceptor lost in a crash was never visible to other nodes.
+   */
   recovered({ node }: Address, role: RecoveredRole): void {
     const { replicas, views } = this.#traceValidator.state;
     if (replicas[node] === undefined) return;
     const { place, history } = recoverState(role, { restore: ([head]) => placeOfLog(head as Uint8Array) });
     const known = this.#logOf(history.hashAt(history.first) as Hash);
-    const log = this.#longer(known, history.from(history.first));
+    const log = this.#extend(known, history.from(history.first));
     replicas[node] = { promised: place.promised, view: place.view, log, known };
-    // A restarted leader continues ordering from the log that it recovered.
+    // If this acceptor leads a view in which the leader orders the commands, it continues from its recovered log, so reset the view's
+    // ordered log to that.
     const view = views[place.view];
-    if (view?.order === 'leader' && this.#leads(node, place.view)) views[place.view] = { ...view, ordered: log };
+    if (view?.order === 'leader' && this.#isLeader(node, place.view)) views[place.view] = { ...view, ordered: log };
   }
 
   traced(node: string, traced: TraceEvent): void {
@@ -44,66 +48,68 @@ class AsSpecified implements Observer {
         if (this.#members.length === 0) this.#start(event.members);
         return;
       case 'promise':
-        return this.#take(node, 'promise', { at: node, view: event.view });
+        return this.#checkStep(node, 'promise', { at: node, view: event.view });
       case 'begin': {
         const { view, order, by, from, commands } = event;
-        return this.#take(node, 'begin', { view, order, by, log: this.#longer(prefixOf(this.#replica(node).log, from), commands) });
+        return this.#checkStep(node, 'begin', { view, order, by, log: this.#extend(prefixOf(this.#replica(node).log, from), commands) });
       }
       case 'enter': {
-        const log = this.#longer(prefixOf(this.#replica(node).log, event.from), event.commands);
-        return this.#take(node, 'enter', { at: node, view: event.view, log });
+        const log = this.#extend(prefixOf(this.#replica(node).log, event.from), event.commands);
+        return this.#checkStep(node, 'enter', { at: node, view: event.view, log });
       }
       case 'execute':
         return this.#execute(node, event.view, event.command);
       case 'choose': {
         const { view, known } = this.#replica(node);
-        const log = this.#longer(prefixOf(known, event.from), event.commands);
+        const log = this.#extend(prefixOf(known, event.from), event.commands);
         if (!this.#isChosen(log)) this.#choose(node, view, log, this.#members);
-        return this.#take(node, 'learn', { at: node, log });
+        return this.#checkStep(node, 'learn', { at: node, log });
       }
       case 'count':
         for (const { node: of, hash } of event.same)
-          if (hash === undefined || !this.#hasSaid(of, event.view, this.#logOf(hash)))
+          if (hash === undefined || !this.#hasExecuted(of, event.view, this.#logOf(hash)))
             this.report(`${node} counts ${of} in view ${event.view} for a log that ${of} does not have there`);
         return;
       case 'told':
-        // A single acceptor that knows the command to be chosen is enough, and it may have truncated the slot.
+        // Check that a quorum has executed the log, unless the proposer needed only one reply. The replying acceptor then already knew the
+        // command to be chosen, and may have truncated its slot.
         if (event.needs !== 'nobody else') this.#choose(node, event.view, this.#logOf(event.hash), event.by);
         return;
       case 'install':
-        return this.#take(node, 'learn', { at: node, log: this.#logOf(event.hash) });
+        return this.#checkStep(node, 'learn', { at: node, log: this.#logOf(event.hash) });
     }
   }
 
   #start(members: readonly string[]): void {
     this.#members = members;
     this.#traceValidator = new TraceValidator(speculativePaxosSpecification(members));
-    this.#name(this.#replica(members[0] as string).log, EMPTY_LOG_HASH);
+    this.#registerHash(this.#replica(members[0] as string).log, EMPTY_LOG_HASH);
   }
 
   #execute(node: string, view: number, command: Command): void {
     const { log } = this.#replica(node);
-    this.#longer(log, [command]);
+    this.#extend(log, [command]);
     const { order, ordered } = this.#traceValidator.state.views[view] as View;
-    if (order === 'leader' && this.#leads(node, view) && ordered === log) this.#take(node, 'order', { view, command: nameOf(command) });
-    this.#take(node, 'execute', { at: node, command: nameOf(command) });
+    if (order === 'leader' && this.#isLeader(node, view) && ordered === log)
+      this.#checkStep(node, 'order', { view, command: nameOf(command) });
+    this.#checkStep(node, 'execute', { at: node, command: nameOf(command) });
   }
 
   /** Takes the specification's `choose` step, with the nodes in `by` that have reported having this log. */
   #choose(node: string, view: number, log: Log, by: readonly string[]): void {
-    const same = by.filter((at) => this.#hasSaid(at, view, log));
-    this.#take(node, 'choose', { view, log, by: Object.fromEntries(same.map((at) => [at, { view, log }])) });
+    const matching = by.filter((at) => this.#hasExecuted(at, view, log));
+    this.#checkStep(node, 'choose', { view, log, by: Object.fromEntries(matching.map((at) => [at, { view, log }])) });
   }
 
-  #hasSaid(at: string, view: number, log: Log): boolean {
-    return this.#traceValidator.state.answers[view]?.[at]?.some((said) => hasPrefix(said, log)) === true;
+  #hasExecuted(at: string, view: number, log: Log): boolean {
+    return this.#traceValidator.state.answers[view]?.[at]?.some((executed) => hasPrefix(executed, log)) === true;
   }
 
   #isChosen(log: Log): boolean {
     return this.#traceValidator.state.chosen.some((one) => hasPrefix(one, log));
   }
 
-  #leads(node: string, view: number): boolean {
+  #isLeader(node: string, view: number): boolean {
     return this.#members[view % this.#members.length] === node;
   }
 
@@ -115,23 +121,23 @@ class AsSpecified implements Observer {
     return this.#logs.get(hash) as Log;
   }
 
-  #longer(log: Log, commands: readonly Command[]): Log {
-    let longer = log;
+  #extend(log: Log, commands: readonly Command[]): Log {
+    let extended = log;
     for (const command of commands) {
-      const next = append(longer, nameOf(command));
-      if (!this.#hashes.has(next)) this.#name(next, hashesFrom(this.#hashes.get(longer) as Hash, [command])[1] as Hash);
-      longer = next;
+      const next = append(extended, nameOf(command));
+      if (!this.#hashes.has(next)) this.#registerHash(next, hashesFrom(this.#hashes.get(extended) as Hash, [command])[1] as Hash);
+      extended = next;
     }
-    return longer;
+    return extended;
   }
 
-  #name(log: Log, hash: Hash): void {
+  #registerHash(log: Log, hash: Hash): void {
     this.#hashes.set(log, hash);
     this.#logs.set(hash, log);
   }
 
-  #take<Kind extends keyof Steps>(node: string, action: Kind, step: Steps[Kind]): void {
-    const wrong = this.#traceValidator.take(action, step);
-    if (wrong !== undefined) this.report(`${node}: ${wrong}`);
+  #checkStep<Kind extends keyof Steps>(node: string, action: Kind, step: Steps[Kind]): void {
+    const violation = this.#traceValidator.take(action, step);
+    if (violation !== undefined) this.report(`${node}: ${violation}`);
   }
 }

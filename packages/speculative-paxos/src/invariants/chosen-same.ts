@@ -1,6 +1,6 @@
 import type { TraceEvent } from '@synod/core/consensus';
 import type { Invariant, Observer, Report } from '@synod/core/simulation';
-import type { Hash } from '../acceptor/history.js';
+import type { Hash } from '../acceptor/hash-chained-log.js';
 import type { SpeculativeEvent } from '../events.js';
 
 /**
@@ -11,45 +11,45 @@ export const chosenSame: Invariant = { name: 'ChosenSame', watch: (report) => ne
 
 class ChosenSame implements Observer {
   readonly traces = ['choose', 'told', 'install', 'take back'];
-  /** The hash of the log after each slot. */
+  /** The first hash reported for the chosen log up to each slot. All later reports for that slot must agree with it. */
   readonly #hashes = new Map<number, Hash>();
   /** Number of commands that each acceptor knows to be chosen, in its current incarnation. */
-  readonly #known = new Map<string, number>();
+  readonly #chosenLengths = new Map<string, number>();
 
   constructor(private readonly report: Report) {}
 
   booted(node: string): void {
-    this.#known.delete(node);
+    this.#chosenLengths.delete(node);
   }
 
   traced(node: string, event: TraceEvent): void {
-    const told = event as SpeculativeEvent;
-    switch (told.event) {
+    const typedEvent = event as SpeculativeEvent;
+    switch (typedEvent.event) {
       case 'choose':
-        for (const [i, hash] of told.hashes.entries()) this.#check(node, told.from + i, hash);
-        this.#known.set(node, told.from + told.hashes.length);
+        for (const [i, hash] of typedEvent.hashes.entries()) this.#check(node, typedEvent.from + i, hash);
+        this.#chosenLengths.set(node, typedEvent.from + typedEvent.hashes.length);
         break;
       case 'install':
-        this.#check(node, told.length - 1, told.hash);
-        this.#known.set(node, told.length);
+        this.#check(node, typedEvent.length - 1, typedEvent.hash);
+        this.#chosenLengths.set(node, typedEvent.length);
         break;
       case 'told':
         // A hash of 0 marks a command that was chosen so long ago that its slot is truncated.
-        if (told.hash !== 0) this.#check(node, told.slot, told.hash);
+        if (typedEvent.hash !== 0) this.#check(node, typedEvent.slot, typedEvent.hash);
         break;
       case 'take back':
-        this.#keeps(node, told.from);
+        this.#checkRollback(node, typedEvent.from);
     }
   }
 
-  #keeps(node: string, from: number): void {
-    const chosen = this.#known.get(node) ?? 0;
+  #checkRollback(node: string, from: number): void {
+    const chosen = this.#chosenLengths.get(node) ?? 0;
     if (from < chosen) this.report(`${node} rolls back its log from slot ${from}, although it knows that ${chosen} commands are chosen`);
   }
 
   #check(node: string, slot: number, hash: Hash): void {
-    const known = this.#hashes.get(slot);
-    if (known === undefined) this.#hashes.set(slot, hash);
-    else if (known !== hash) this.report(`${node} considers log ${hash} chosen up to slot ${slot}, but ${known} was chosen before`);
+    const previous = this.#hashes.get(slot);
+    if (previous === undefined) this.#hashes.set(slot, hash);
+    else if (previous !== hash) this.report(`${node} considers log ${hash} chosen up to slot ${slot}, but ${previous} was chosen before`);
   }
 }

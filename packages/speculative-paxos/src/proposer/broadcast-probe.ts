@@ -1,7 +1,7 @@
 import type { ActorContext, Address, Effects } from '@synod/core/consensus';
 import type { ProbeReply, SpeculativeMessage } from '../messages.js';
 
-/** The probe interval, as a multiple of the reply timeout. */
+/** The interval between two tests of whether broadcasts reach all acceptors, as a multiple of the timeout for the acceptors' replies. */
 const PROBE_INTERVAL_FACTOR = 5;
 
 /**
@@ -9,68 +9,70 @@ const PROBE_INTERVAL_FACTOR = 5;
  * since an acceptor may lose its connection to the broker, or restart with an older version.
  */
 export class BroadcastProbe {
-  readonly #everywhere: Address | undefined;
-  /** Sequence number of the last probe. */
-  #number = 0;
-  #askedAt = Number.NEGATIVE_INFINITY;
-  readonly #heardBy = new Set<string>();
-  #areHeard = false;
+  readonly #broadcastAddress: Address | undefined;
+  /** Sequence number of the last test broadcast (probe), which the acceptors echo in their replies. */
+  #sequence = 0;
+  #probedAt = Number.NEGATIVE_INFINITY;
+  readonly #repliedNodes = new Set<string>();
+  #isBroadcastUsable = false;
 
-  /** `patience` is the reply timeout in ms. */
+  /** `timeoutMs` is how long to wait for all acceptors in `members` to answer a test broadcast (probe). */
   constructor(
     private readonly context: Pick<ActorContext, 'now' | 'everywhere'>,
     private readonly effects: Effects<SpeculativeMessage>,
     private readonly members: readonly string[],
-    private readonly patience: number,
+    private readonly timeoutMs: number,
   ) {
-    // A single member needs no broker to order its commands.
-    if (members.length > 1) this.#everywhere = context.everywhere?.('acceptor');
+    // Commands are broadcast through a message broker so that all acceptors receive them in the same order. A single acceptor needs no
+    // broadcast.
+    if (members.length > 1) this.#broadcastAddress = context.everywhere?.('acceptor');
   }
 
   /** The broadcast address of the acceptors, or undefined unless every acceptor receives broadcasts. */
   get address(): Address | undefined {
-    if (!this.#isAnswered && this.#age >= this.patience) this.#areHeard = false;
-    return this.#areHeard ? this.#everywhere : undefined;
+    if (!this.#isAnswered && this.#ageMs >= this.timeoutMs) this.#isBroadcastUsable = false;
+    return this.#isBroadcastUsable ? this.#broadcastAddress : undefined;
   }
 
   /**
-   * True while replies to the first probe are pending. Commands wait for them, because using two routes at once would produce two orders.
+   * True while replies to the first probe are pending. Commands wait until then, because sending some by broadcast and others through the
+   * leader would make acceptors receive them in different orders.
    */
-  get isUnclear(): boolean {
-    return this.#number === 1 && !this.#isAnswered && this.#age < this.patience;
+  get isFirstProbePending(): boolean {
+    return this.#sequence === 1 && !this.#isAnswered && this.#ageMs < this.timeoutMs;
   }
 
   /** Sends a probe if one is due. Call this while there are commands to send. */
   probe(): void {
-    if (this.#age >= PROBE_INTERVAL_FACTOR * this.patience) this.#ask();
+    if (this.#ageMs >= PROBE_INTERVAL_FACTOR * this.timeoutMs) this.#sendProbe();
   }
 
   /** Probes again because a command timed out, unless the last probe is still unanswered. */
-  doubt(): void {
-    if (this.#isAnswered) this.#ask();
+  reprobe(): void {
+    if (this.#isAnswered) this.#sendProbe();
   }
 
-  heard({ number }: ProbeReply, node: string): void {
-    if (number !== this.#number) return;
-    this.#heardBy.add(node);
-    if (this.#isAnswered) this.#areHeard = true;
+  onReply({ number }: ProbeReply, node: string): void {
+    if (number !== this.#sequence) return;
+    this.#repliedNodes.add(node);
+    if (this.#isAnswered) this.#isBroadcastUsable = true;
   }
 
-  #ask(): void {
-    if (this.#everywhere === undefined) return;
-    // If broadcasts are in use, keep using them until this probe times out.
-    this.#areHeard = this.address !== undefined;
-    this.#heardBy.clear();
-    this.#askedAt = this.context.now();
-    this.effects.send(this.#everywhere, { kind: 'probe', number: ++this.#number });
+  #sendProbe(): void {
+    if (this.#broadcastAddress === undefined) return;
+    // If commands are currently sent by broadcast, continue that until this new probe times out.
+    this.#isBroadcastUsable = this.address !== undefined;
+    this.#repliedNodes.clear();
+    this.#probedAt = this.context.now();
+    this.effects.send(this.#broadcastAddress, { kind: 'probe', number: ++this.#sequence });
   }
 
   get #isAnswered(): boolean {
-    return this.#heardBy.size === this.members.length;
+    return this.#repliedNodes.size === this.members.length;
   }
 
-  /** Time in ms since the last probe. */
-  get #age(): number {
-    return this.context.now() - this.#askedAt;
+  /** Time in ms since the last test broadcast (probe) was sent to the acceptors. */
+  get #ageMs(): number {
+    return this.context.now() - this.#probedAt;
   }
 }

@@ -3,7 +3,7 @@ import { type ActorContext, lowerMedian } from '@synod/core/consensus';
 interface ClockSample {
   /** The member's wall clock reading, in ms since 1970. */
   readonly time: number;
-  /** The time at which the reading arrived, on this node's monotonic clock. */
+  /** When the member's clock reading arrived here, in ms on this node's monotonic clock. */
   readonly at: number;
 }
 
@@ -12,29 +12,31 @@ interface ClockSample {
  * goes back, so a single fast clock would otherwise advance it permanently for all nodes.
  */
 export class MedianClock {
-  readonly #told = new Map<string, ClockSample>();
+  readonly #samples = new Map<string, ClockSample>();
   readonly #answered = new Set<string>();
 
-  /** `majority` is the size of a majority of the members. */
+  /** `majority` is the number of members that must reply before this clock is ready to timestamp commands. */
   constructor(
     private readonly context: Pick<ActorContext, 'now' | 'wallClock'>,
     private readonly majority: number,
   ) {}
 
-  /** Records that a member has replied, even if it did not report its clock. */
-  answered(node: string): void {
+  /**
+   * Records that a member has answered the proposer's `hello`. That counts toward `isReady`, even if the member did not report its clock.
+   */
+  recordReply(node: string): void {
     this.#answered.add(node);
   }
 
-  told(node: string, time: number): void {
-    this.#told.set(node, { time, at: this.context.now() });
+  recordClock(node: string, time: number): void {
+    this.#samples.set(node, { time, at: this.context.now() });
   }
 
   /**
    * True once a majority has replied. Commands and queries wait for that indefinitely, since they could not get a result without a majority
    * anyway.
    */
-  get isKnown(): boolean {
+  get isReady(): boolean {
     return this.#answered.size >= this.majority;
   }
 
@@ -44,7 +46,7 @@ export class MedianClock {
    */
   now(): number {
     const now = this.context.now();
-    const clocks = Array.from(this.#told.values(), ({ time, at }) => time + now - at);
+    const clocks = Array.from(this.#samples.values(), ({ time, at }) => time + now - at);
     if (clocks.length < this.majority) clocks.push(this.context.wallClock());
     return Math.floor(lowerMedian(clocks) as number);
   }

@@ -1,24 +1,24 @@
 import type { Command } from '../command.js';
 import type { Executed } from '../messages.js';
-import type { Placement } from '../placement.js';
+import type { Placement } from '../quorums-and-leader-rotation.js';
 
 /** A command in flight, and the replies received for it. */
 export class PendingCommand {
   /** The acceptors that have replied, grouped by the view, slot and log hash that they reported. */
-  readonly #answers = new Map<string, Set<string>>();
+  readonly #replies = new Map<string, Set<string>>();
   /** Number of times that the command has been sent. */
-  sent = 0;
-  /** Time of the last send, in ms. */
+  sendCount = 0;
+  /** When the proposer last sent this command to the acceptors, in ms. */
   sentAt = 0;
 
   constructor(readonly command: Command) {}
 
   /** Records a reply. Returns the acceptors with matching replies if they form the required quorum. */
-  answered({ view, slot, hash, needs }: Executed, node: string, { majority, fast }: Placement): readonly string[] | undefined {
+  recordReply({ view, slot, hash, needs }: Executed, node: string, { majority, fast }: Placement): readonly string[] | undefined {
     if (needs === 'nobody else') return [node];
     const key = `${view} ${slot} ${hash}`;
-    let nodes = this.#answers.get(key);
-    if (nodes === undefined) this.#answers.set(key, (nodes = new Set()));
+    let nodes = this.#replies.get(key);
+    if (nodes === undefined) this.#replies.set(key, (nodes = new Set()));
     nodes.add(node);
     return nodes.size >= (needs === 'majority' ? majority : fast) ? [...nodes] : undefined;
   }

@@ -13,7 +13,7 @@ import {
 import type { Command } from '../command.js';
 import type { ClockReading, Executed, HelloReply, ProbeReply, ProposerMessage, SpeculativeMessage } from '../messages.js';
 import type { SpeculativePaxosOptions } from '../options.js';
-import { leaderOf, type Placement } from '../placement.js';
+import { leaderOf, type Placement } from '../quorums-and-leader-rotation.js';
 import { BroadcastProbe } from './broadcast-probe.js';
 import { MedianClock } from './median-clock.js';
 import { PendingCommand } from './pending-command.js';
@@ -26,17 +26,20 @@ const CLOCK_POLL_INTERVAL_MS = 10_000;
  * result once a quorum has executed the same log. It resends a command under the same number until it has an outcome.
  */
 export class Proposer implements Role<ProposerMessage> {
-  #life: number;
-  /** The length of the chosen log when this incarnation started. Undefined until an acceptor has reported it. */
-  #since: number | undefined;
+  #incarnation: number;
+  /**
+   * The length of the chosen log when this proposer started under its current id (incarnation). Undefined until an acceptor has reported
+   * it.
+   */
+  #startSlot: number | undefined;
   #view = 0;
   /** The commands in flight, by number. */
-  readonly #asked = new Map<number, PendingCommand>();
+  readonly #pending = new Map<number, PendingCommand>();
   readonly #calls: BatchedCalls;
   #helloAt = Number.NEGATIVE_INFINITY;
   readonly #acceptors: readonly Address[];
   readonly #broadcastProbe: BroadcastProbe;
-  readonly #time: MedianClock;
+  readonly #clock: MedianClock;
 
   constructor(
     private readonly context: ActorContext,
@@ -45,13 +48,13 @@ export class Proposer implements Role<ProposerMessage> {
     private readonly options: SpeculativePaxosOptions,
   ) {
     this.#broadcastProbe = new BroadcastProbe(context, effects, placement.members, options.retry);
-    this.#time = new MedianClock(context, placement.majority);
+    this.#clock = new MedianClock(context, placement.majority);
     this.#acceptors = placement.members.map((node) => context.address('acceptor', node));
     this.#calls = new BatchedCalls(context, effects, options, {
       typeOf: ({ type }) => type,
       begin: (type, { first }, calls) => this.#propose(type, first, calls),
     });
-    this.#life = this.#newLife();
+    this.#incarnation = this.#randomIncarnation();
   }
 
   start(): void {
@@ -64,7 +67,7 @@ export class Proposer implements Role<ProposerMessage> {
 
   again(message: AskAgain): void {
     this.#calls.again(message);
-    this.#lookLater();
+    this.#scheduleRetryCheck();
   }
 
   tooLate(): void {
@@ -72,28 +75,28 @@ export class Proposer implements Role<ProposerMessage> {
   }
 
   timeIs({ time }: ClockReading, { node }: Address): void {
-    this.#time.told(node, time);
+    this.#clock.recordClock(node, time);
   }
 
   greeted({ view, chosen }: HelloReply, { node }: Address): void {
-    this.#sees(view);
-    this.#time.answered(node);
-    this.#since ??= chosen;
+    this.#observeView(view);
+    this.#clock.recordReply(node);
+    this.#startSlot ??= chosen;
     this.#calls.flushSoon();
   }
 
   executed(message: Executed, { node }: Address): void {
     const { life, number, view, slot, hash, needs, outcomes } = message;
-    this.#sees(view);
-    const asked = life === this.#life ? this.#asked.get(number) : undefined;
+    this.#observeView(view);
+    const pending = life === this.#incarnation ? this.#pending.get(number) : undefined;
     const isLost = outcomes.some(({ outcome }) => outcome === 'lost');
-    if (asked === undefined || !(isLost || outcomes.length === asked.command.payloads.length)) return;
-    const by = asked.answered(message, node, this.placement);
+    if (pending === undefined || !(isLost || outcomes.length === pending.command.payloads.length)) return;
+    const by = pending.recordReply(message, node, this.placement);
     if (by === undefined) return;
     if (tracesAt(this.context, slot)) this.effects.trace({ event: 'told', view, slot, hash, needs, by });
-    if (isLost) return this.#beginAgain();
-    this.#asked.delete(number);
-    // Copy the values, because they are views into the frame.
+    if (isLost) return this.#startNewIncarnation();
+    this.#pending.delete(number);
+    // Copy the encoded results before passing them to the callers, because they are views into the received network frame.
     this.#calls.ended(
       number,
       outcomes.map(({ outcome, value }) => ({ outcome, value: value.slice() })),
@@ -101,88 +104,92 @@ export class Proposer implements Role<ProposerMessage> {
   }
 
   heard(message: ProbeReply, { node }: Address): void {
-    this.#broadcastProbe.heard(message, node);
+    this.#broadcastProbe.onReply(message, node);
     this.#calls.flushSoon();
   }
 
   flush(): void {
     this.#broadcastProbe.probe();
-    // Queries wait for the clocks too, because they also get a timestamp and advance log time.
-    const mayBegin = this.#since !== undefined && !this.#broadcastProbe.isUnclear && this.#time.isKnown;
-    this.#calls.flush(() => mayBegin);
-    this.#hello(this.#since === undefined || !this.#time.isKnown ? this.options.retry : CLOCK_POLL_INTERVAL_MS);
-    this.#lookLater();
+    // Queries wait for the members' clock readings like commands do, because they also get a timestamp that advances the state machine's
+    // clock.
+    const mayPropose = this.#startSlot !== undefined && !this.#broadcastProbe.isFirstProbePending && this.#clock.isReady;
+    this.#calls.flush(() => mayPropose);
+    this.#sendHello(this.#startSlot === undefined || !this.#clock.isReady ? this.options.retry : CLOCK_POLL_INTERVAL_MS);
+    this.#scheduleRetryCheck();
   }
 
   look(): void {
     const now = this.context.now();
-    for (const [number, asked] of this.#asked) {
-      if (asked.command.type === 'query' && !this.#calls.isAwaited(batchOf(asked.command))) this.#asked.delete(number);
-      else if (now - asked.sentAt >= this.options.retry) this.#send(asked);
+    for (const [number, pending] of this.#pending) {
+      if (pending.command.type === 'query' && !this.#calls.isAwaited(batchOf(pending.command))) this.#pending.delete(number);
+      else if (now - pending.sentAt >= this.options.retry) this.#send(pending);
     }
     this.#calls.flushSoon();
-    this.#lookLater();
+    this.#scheduleRetryCheck();
   }
 
   #propose(type: Command['type'], number: number, calls: readonly Call[]): void {
     const command: Command = {
       type,
-      life: this.#life,
+      life: this.#incarnation,
       number,
       floor: this.#calls.floor,
-      since: this.#since as number,
+      since: this.#startSlot as number,
       origin: this.context.self.node,
-      time: this.#time.now(),
+      time: this.#clock.now(),
       payloads: calls.map(({ payload }) => payload),
     };
-    const asked = new PendingCommand(command);
-    this.#asked.set(number, asked);
-    this.#send(asked);
+    const pending = new PendingCommand(command);
+    this.#pending.set(number, pending);
+    this.#send(pending);
   }
 
   /**
    * Sends a command by broadcast if all acceptors receive broadcasts, and otherwise through the leader. Retries go through the other
    * acceptors in rotation.
    */
-  #send(asked: PendingCommand): void {
+  #send(pending: PendingCommand): void {
     const { members } = this.placement;
-    if (asked.sent > 0) this.#broadcastProbe.doubt();
-    const everywhere = asked.sent === 0 ? this.#broadcastProbe.address : undefined;
-    const through = members[(members.indexOf(leaderOf(this.placement, this.#view)) + asked.sent) % members.length] as string;
-    asked.sent++;
-    asked.sentAt = this.context.now();
-    const { command } = asked;
-    if (everywhere !== undefined) this.effects.send(everywhere, { kind: 'deliver', command });
-    else this.effects.send(this.context.address('acceptor', through), { kind: 'request', command });
+    if (pending.sendCount > 0) this.#broadcastProbe.reprobe();
+    const broadcastAddress = pending.sendCount === 0 ? this.#broadcastProbe.address : undefined;
+    const relay = members[(members.indexOf(leaderOf(this.placement, this.#view)) + pending.sendCount) % members.length] as string;
+    pending.sendCount++;
+    pending.sentAt = this.context.now();
+    const { command } = pending;
+    if (broadcastAddress !== undefined) this.effects.send(broadcastAddress, { kind: 'deliver', command });
+    else this.effects.send(this.context.address('acceptor', relay), { kind: 'request', command });
   }
 
-  /** Starts a new incarnation, because the replicas have evicted the current one and the outcomes of its commands. */
-  #beginAgain(): void {
-    for (const { command } of this.#asked.values()) this.#calls.lost(batchOf(command));
-    this.#asked.clear();
-    this.#life = this.#newLife();
-    this.#since = undefined;
-    this.#lookLater();
+  /**
+   * Restarts this proposer under a new random id, because the replicas have evicted its session with the stored outcomes of its commands.
+   * The calls in flight are reported as lost.
+   */
+  #startNewIncarnation(): void {
+    for (const { command } of this.#pending.values()) this.#calls.lost(batchOf(command));
+    this.#pending.clear();
+    this.#incarnation = this.#randomIncarnation();
+    this.#startSlot = undefined;
+    this.#scheduleRetryCheck();
   }
 
-  #newLife(): number {
+  #randomIncarnation(): number {
     return this.context.random.uint32() * 2 ** 20 + (this.context.random.uint32() >>> 12);
   }
 
-  /** Sends `hello` to all acceptors, at most once per `every` ms. */
-  #hello(every: number): void {
-    if (this.context.now() - this.#helloAt < every) return;
+  /** Sends `hello` to all acceptors, at most once per `intervalMs` ms. */
+  #sendHello(intervalMs: number): void {
+    if (this.context.now() - this.#helloAt < intervalMs) return;
     this.#helloAt = this.context.now();
     for (const acceptor of this.#acceptors) this.effects.send(acceptor, { kind: 'hello' });
   }
 
-  #lookLater(): void {
+  #scheduleRetryCheck(): void {
     const { size } = this.#calls;
     this.context.gauges.waiting = size;
     if (size > 0) this.effects.startTimer('look', this.options.retry / 4, { kind: 'look' });
   }
 
-  #sees(view: number): void {
+  #observeView(view: number): void {
     this.#view = Math.max(this.#view, view);
   }
 }

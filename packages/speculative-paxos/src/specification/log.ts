@@ -9,16 +9,18 @@ export interface Log {
 }
 
 /** The intern table: for each log, its extensions by one command. */
-const longer = new WeakMap<Log, Map<string, Log>>();
+const extensions = new WeakMap<Log, Map<string, Log>>();
 
-/** Creates the empty log from which all logs of a history grow. */
+/**
+ * Creates the empty log. All logs of one run of the specification must extend the same empty log, so that equal logs are the same object.
+ */
 export const emptyLog = (): Log => Object.freeze({ length: 0 });
 
 export const append = (before: Log, last: string): Log => {
-  let known = longer.get(before);
-  if (known === undefined) longer.set(before, (known = new Map()));
-  let log = known.get(last);
-  if (log === undefined) known.set(last, (log = Object.freeze({ length: before.length + 1, last, before })));
+  let byCommand = extensions.get(before);
+  if (byCommand === undefined) extensions.set(before, (byCommand = new Map()));
+  let log = byCommand.get(last);
+  if (log === undefined) byCommand.set(last, (log = Object.freeze({ length: before.length + 1, last, before })));
   return log;
 };
 
@@ -29,8 +31,8 @@ export const prefixOf = (log: Log, length: number): Log => {
   return at;
 };
 
-/** Returns true if `beginning` is a prefix of `log`. */
-export const hasPrefix = (log: Log, beginning: Log): boolean => prefixOf(log, beginning.length) === beginning;
+/** Returns true if `prefix` is a prefix of `log`. */
+export const hasPrefix = (log: Log, prefix: Log): boolean => prefixOf(log, prefix.length) === prefix;
 
 export const commandsOf = (log: Log): readonly string[] => {
   const commands: string[] = [];

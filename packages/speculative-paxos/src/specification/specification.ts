@@ -1,6 +1,6 @@
 import type { Specification } from '@synod/core/specification';
-import type { Order } from '../acceptor/pick.js';
-import { quorumSizes } from '../placement.js';
+import type { Order } from '../acceptor/log-merge.js';
+import { quorumSizes } from '../quorums-and-leader-rotation.js';
 import { append, commandsOf, emptyLog, hasPrefix, type Log, longestOf, prefixOf } from './log.js';
 
 export interface Replica {
@@ -32,9 +32,9 @@ export interface State {
   readonly reports: Record<number, Readonly<Record<string, ReplicaReport>>>;
   /** The logs that each replica has ever executed, by view and replica. Only maximal logs are stored; their prefixes are implied. */
   readonly answers: Record<number, Readonly<Record<string, readonly Log[]>>>;
-  /** The maximal chosen logs. There is exactly one if the protocol is correct. */
+  /** The chosen logs that are not a prefix of another chosen log. There is exactly one if the protocol is correct. */
   chosen: readonly Log[];
-  /** For each command that is no longer being sent, the commands that had started by then. */
+  /** For each command whose proposer has stopped sending it, the commands that were already in some log at that moment. */
   ended: Readonly<Record<string, readonly string[]>>;
 }
 
@@ -43,7 +43,9 @@ export interface Steps {
   readonly execute: { readonly at: string; readonly command: string };
   /** The leader of a view orders a command. */
   readonly order: { readonly view: number; readonly command: string };
-  /** A node compares replies. `by` holds the view and log of each replica's reply. */
+  /**
+   * A node finds that a quorum has executed `log` in `view`, so that log is chosen. `by` holds the view and log of each replica's reply.
+   */
   readonly choose: { readonly view: number; readonly log: Log; readonly by: Readonly<Record<string, ReplicaReport>> };
   /** A replica learns a chosen log, and rolls back any commands that diverge from it. */
   readonly learn: { readonly at: string; readonly log: Log };
@@ -52,9 +54,9 @@ export interface Steps {
   readonly begin: { readonly view: number; readonly order: Order; readonly by: readonly string[]; readonly log: Log };
   /** A replica enters a view, with the view's initial log or one that another replica has reached in it. */
   readonly enter: { readonly at: string; readonly view: number; readonly log: Log };
-  /** A replica restarts, and loses its knowledge of which prefix is chosen. */
+  /** A replica restarts with `log`, and forgets which prefix of that log is chosen. */
   readonly restart: { readonly at: string; readonly log: Log };
-  /** The node that a command came from has stopped, and no message with the command is in flight. */
+  /** The node that proposed `command` has stopped, and no message that carries the command is still in flight. */
   readonly end: { readonly command: string };
 }
 
@@ -74,14 +76,16 @@ export const speculativePaxosSpecification = (members: readonly string[]): Speci
 
   /** Records that a replica has executed its log in its view, and so may reply with that log. */
   const answer = ({ answers }: State, at: string, { view, log }: Replica): void => {
-    const said = answers[view] ?? {};
-    answers[view] = freeze({ ...said, [at]: freeze(longestOf([...(said[at] ?? []), log])) });
+    const replies = answers[view] ?? {};
+    answers[view] = freeze({ ...replies, [at]: freeze(longestOf([...(replies[at] ?? []), log])) });
   };
 
   const hasPromised = ({ reports }: State, view: number, by: readonly string[]): boolean =>
     by.every((at) => reports[view]?.[at] !== undefined);
 
-  /** Returns the newest view among the reports, and the logs of the replicas that were in that view. */
+  /**
+   * For a view change, returns the newest view that any replica in `by` reported being in, with the logs of the replicas that were in it.
+   */
   const newestOf = ({ reports, views }: State, { view, by }: Steps['begin']): View & { readonly logs: readonly Log[] } => {
     const all = by.flatMap((at) => reports[view]?.[at] ?? []);
     const newest = Math.max(...all.map((one) => one.view));
@@ -121,15 +125,15 @@ export const speculativePaxosSpecification = (members: readonly string[]): Speci
       order: {
         when: { 'its leader orders': ({ views }, { view }) => views[view]?.order === 'leader' },
         does: ({ views }, { view, command }) => {
-          const led = views[view] as View;
-          views[view] = freeze({ ...led, ordered: append(led.ordered, command) });
+          const leaderView = views[view] as View;
+          views[view] = freeze({ ...leaderView, ordered: append(leaderView.ordered, command) });
         },
       },
 
       choose: {
         when: {
           'each has said that': ({ answers }, { by }) =>
-            Object.entries(by).every(([at, { view, log }]) => answers[view]?.[at]?.some((said) => hasPrefix(said, log)) === true),
+            Object.entries(by).every(([at, { view, log }]) => answers[view]?.[at]?.some((replies) => hasPrefix(replies, log)) === true),
           'of the same log, not of its last command': (_, { log, by }) => Object.values(by).every((one) => one.log === log),
           'in the same view': (_, { view, by }) => Object.values(by).every((one) => one.view === view),
           'they are a majority': (_, { by }) => Object.keys(by).length >= majority,
@@ -173,7 +177,8 @@ export const speculativePaxosSpecification = (members: readonly string[]): Speci
             const length = Math.max(...logs.map((log) => log.length));
             return order === 'network' || logs.some((log) => log.length === length && hasPrefix(step.log, log));
           },
-          // Proposers that still need the other commands resend them.
+          // The new view starts with no commands beyond those that may have been chosen. Proposers that still need other commands resend
+          // them.
           'with nothing else': (state, step) => {
             const { order, beginning, logs } = newestOf(state, step);
             const known = order === 'leader' ? logs : logs.map((log) => longestChosen(log, logs, step.by));
@@ -190,7 +195,8 @@ export const speculativePaxosSpecification = (members: readonly string[]): Speci
           'it has promised no later view': (state, { at, view }) => replicaOf(state, at).promised <= view,
           'it was in none as late': (state, { at, view }) => replicaOf(state, at).view < view,
           'with what the view began with, or somebody has there': ({ views, answers }, { view, log }) =>
-            views[view]?.beginning === log || Object.values(answers[view] ?? {}).some((said) => said.some((one) => hasPrefix(one, log))),
+            views[view]?.beginning === log ||
+            Object.values(answers[view] ?? {}).some((replies) => replies.some((one) => hasPrefix(one, log))),
           'with as many commands as it knows to be chosen': (state, { at, log }) => log.length >= replicaOf(state, at).known.length,
           'and with the same ones': (state, { at, log }) => {
             const { known } = replicaOf(state, at);
@@ -212,7 +218,7 @@ export const speculativePaxosSpecification = (members: readonly string[]): Speci
         does: (state, { command }) => {
           const { answers, views, ended } = state;
           const logs = [
-            ...Object.values(answers).flatMap((said) => Object.values(said).flat()),
+            ...Object.values(answers).flatMap((replies) => Object.values(replies).flat()),
             ...Object.values(views).map(({ ordered }) => ordered),
           ];
           state.ended = freeze({ ...ended, [command]: freeze([...new Set(logs.flatMap(commandsOf))].sort()) });

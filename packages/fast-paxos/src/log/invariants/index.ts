@@ -1,8 +1,8 @@
 import type { Topology } from '@synod/core';
 import { logOptions, placed } from '@synod/core/multi-paxos';
 import { type AcceptorEvidence, asSpecified, type Invariant, logInvariants, multiPaxosEvidence } from '@synod/core/simulation';
+import { specifiedWith } from '../../invariants/checked-specification.js';
 import { fastQuorumValid } from '../../invariants/fast-quorum-valid.js';
-import { specifiedWith } from '../../invariants/specified.js';
 import { type FastQuorumSystem, type FastQuorums, fastQuorumsOf } from '../../quorums.js';
 import type { FastMessage } from '../messages.js';
 import { withFastDefaults } from '../options.js';
@@ -19,7 +19,10 @@ export interface FastPaxosInvariantsOptions {
   readonly changing?: boolean;
 }
 
-/** Describes the messages and durable state of Fast Paxos acceptors to the invariants. A vote at a step implies a promise of its ballot. */
+/**
+ * Describes to the invariant checkers how to read promises and votes from the messages and durable state of Fast Paxos acceptors. A vote in
+ * any round (step) of a ballot implies a promise of that ballot.
+ */
 const evidence: AcceptorEvidence = {
   ...multiPaxosEvidence,
   hearers: ['leader', 'learner'],

@@ -2,7 +2,7 @@ import { type ChooseEvent, formatBallot, type ProposeEvent, type TraceEvent, typ
 import { type Coverage, digestOf, eventCoverage } from '@synod/core/simulation';
 import { SLOT } from '@synod/core/synod';
 
-/** Coverage goal: a fast quorum chooses a value, at the proposers' step or at a step of uncoordinated recovery. */
+/** Coverage goal: a fast quorum chooses a value, either directly from a proposer or during uncoordinated recovery. */
 const chosenFast = eventCoverage<ChooseEvent>('chosen at a fast step', 'choose', ({ ballot: { step = 0 } }) => step < 0);
 
 /** Coverage goal: two different values receive votes at one fast step. */
@@ -23,7 +23,7 @@ const collision: Coverage = {
   },
 };
 
-/** Coverage goal: a coordinator opens a ballot, and then proposes at that ballot itself. */
+/** Coverage goal for coordinated recovery: a coordinator opens a ballot to proposers, and then proposes a value at that ballot itself. */
 const coordinated: Coverage = {
   name: 'coordinated recovery',
   watch: (seen) => {

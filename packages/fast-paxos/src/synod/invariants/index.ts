@@ -1,9 +1,9 @@
 import type { Quorums, Topology } from '@synod/core';
 import { asSpecified, ballotInvariants, type Invariant, oneDecision, validity } from '@synod/core/simulation';
+import { specifiedWith } from '../../invariants/checked-specification.js';
 import { fastQuorumValid } from '../../invariants/fast-quorum-valid.js';
-import { specifiedWith } from '../../invariants/specified.js';
 import { fastQuorumsOf } from '../../quorums.js';
-import { evidence } from './evidence.js';
+import { evidence } from './acceptor-evidence.js';
 
 export { fastSynodCoverage } from './coverage.js';
 
@@ -17,8 +17,8 @@ export interface FastSynodInvariantsOptions {
 }
 
 /**
- * Returns the invariants for every history of one group, whose operations record their proposed value as `arg`. Throws `ConfigurationError`
- * (`BAD_QUORUMS`).
+ * Returns the invariants to check in simulations of one `fastSynod` group. The history's operations must record their proposed value as
+ * `arg`. Throws `ConfigurationError` (`BAD_QUORUMS`).
  */
 export const fastSynodInvariants = ({ topology, quorums, uncoordinated = 0 }: FastSynodInvariantsOptions): readonly Invariant[] => {
   const quorum = fastQuorumsOf(topology.playing('acceptor'), quorums);

@@ -1,0 +1,13 @@
+import { accessOf, type Command } from '../command.js';
+import { interfere } from '../conflict-keys.js';
+
+/** Returns true if the execution order of the two commands matters. */
+export const interferes = (a: Command, b: Command): boolean =>
+  a.type !== 'no-op' &&
+  b.type !== 'no-op' &&
+  (accessOf(a.type) === 'command' || accessOf(b.type) === 'command') &&
+  interfere(a.classes, b.classes);
+
+/** Returns a human-readable description of a command. */
+export const describeCommand = ({ type, life, call }: Command): string =>
+  type === 'no-op' ? 'a no-op' : `${type} ${call} of life ${life}`;

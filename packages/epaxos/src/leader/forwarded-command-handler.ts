@@ -1,0 +1,176 @@
+import { type ActorContext, type Address, type CallOutcome, clockNow, type Effects, withinBytes } from '@synod/core/consensus';
+import { type Command, withCopiedPayloads } from '../command.js';
+import type { EPaxosMessage, Forward } from '../messages.js';
+
+interface ForwardedBatch {
+  /** Number of calls in the batch. */
+  readonly calls: number;
+  /** The time on this node's clock, in ms, after which the batch's callers stop waiting. The batch is not started after that. */
+  until?: number | undefined;
+  /** The outcomes of the calls, once known. */
+  outcomes?: readonly CallOutcome[];
+  /**
+   * Set once this node has refused the forwarded command: `lost` if it may have been executed, `declined` if not. It is then never proposed
+   * here again, since it may already have run, or its sender may have forwarded it elsewhere.
+   */
+  refused?: 'declined' | 'lost';
+}
+
+interface ForwardingNode {
+  readonly address: Address;
+  /**
+   * The id of the forwarding node's process run, taken from its first command. Later commands must match it, because a duplicated
+   * `ForwardHelloReply` can give a restarted node the same sender id as its previous run.
+   */
+  life?: number;
+  /** True if the forwarding node runs a version that sends deadlines, and so understands `ClockReading` messages. */
+  sendsDeadlines?: boolean;
+  /** The forwarding node knows the outcomes of all calls numbered below this, so they need not be kept. */
+  floor: number;
+  /** The batches that the node has forwarded, by the number of their first call. */
+  readonly commands: Map<number, ForwardedBatch>;
+}
+
+/**
+ * Max number of nodes whose forwarded commands this leader tracks. Beyond it the least recently active node is forgotten, and its
+ * unfinished commands end with an unknown outcome.
+ */
+const MAX_FORWARDING_NODES = 1000;
+/** Max total size in bytes of the outcomes that are kept to answer retransmissions of forwarded commands. */
+const MAX_OUTCOME_BYTES = 64 * 1024 * 1024;
+
+const sizeOf = ({ outcomes = [] }: ForwardedBatch): number => outcomes.reduce((sum, { value }) => sum + value.length, 0);
+
+/** Host side of command forwarding: leads commands on behalf of guests, which are nodes that cannot lead their own. */
+export class ForwardedCommands {
+  readonly #guests = new Map<number, ForwardingNode>();
+  /**
+   * Maps each unfinished forwarded command to the number of the node (guest) that waits for it. The key is that node's incarnation and the
+   * call number.
+   */
+  readonly #open = new Map<string, number>();
+  #lastGuestNumber = 0;
+  /** Total size in bytes of the retained outcomes. */
+  #outcomeBytes = 0;
+
+  /** `life` identifies this leader's incarnation. `resultBytes` is the max size of a reply. */
+  constructor(
+    private readonly context: Pick<ActorContext, 'now'>,
+    private readonly effects: Effects<EPaxosMessage>,
+    private readonly life: number,
+    private readonly resultBytes: number,
+    private readonly lead: (command: Command) => void,
+  ) {}
+
+  onHello(address: Address): void {
+    const guest = ++this.#lastGuestNumber;
+    this.#guests.set(guest, { address, floor: 0, commands: new Map() });
+    this.#evictIdleGuests();
+    this.#sendClock(address);
+    this.effects.send(address, { kind: 'greeted', life: this.life, guest });
+  }
+
+  onForward({ life, guest: number, floor, command, until }: Forward, address: Address): void {
+    // Accept the command only if it is addressed to this run of the leader, which cannot know what an earlier run has proposed.
+    // Spec rule "begin: in the life that the request names"
+    const guest = life === this.life ? this.#guests.get(number) : undefined;
+    if (guest === undefined || (guest.life ??= command.life) !== command.life)
+      return this.effects.send(address, { kind: 'notCarried', life, guest: number, call: command.call, isLost: true });
+    // Reinsert the guest at the end, so that less recently active guests are evicted first.
+    this.#guests.delete(number);
+    this.#guests.set(number, guest);
+    // Never lower the call number below which outcomes may be discarded: a delayed duplicate carries an older one.
+    guest.floor = Math.max(guest.floor, floor);
+    guest.sendsDeadlines ||= until !== undefined;
+    for (const [call, batch] of guest.commands) if (call + batch.calls <= guest.floor) this.#drop(guest, call, batch);
+    const { call, payloads } = command;
+    if (call + payloads.length <= guest.floor) return;
+    const batch = guest.commands.get(call);
+    if (batch?.outcomes !== undefined) return this.#sendResult(guest, number, call, batch.outcomes);
+    if (batch?.refused !== undefined) return this.#refuse(guest, number, call, batch.refused);
+    if (batch !== undefined) {
+      // Keep the latest deadline: a caller may be waiting again, and a delayed duplicate carries an older deadline.
+      if (until !== undefined) batch.until = Math.max(until, batch.until ?? until);
+      return;
+    }
+    guest.commands.set(call, { calls: payloads.length, until });
+    this.#open.set(commandKey(command), number);
+    this.leadAgain(withCopiedPayloads(command));
+  }
+
+  /**
+   * Proposes a forwarded command, or refuses it if its deadline has passed. Call it only for a command that has no instance yet, or whose
+   * instance was decided as a no-op.
+   */
+  leadAgain(command: Command): void {
+    const until = this.#guests.get(this.#open.get(commandKey(command)) ?? 0)?.commands.get(command.call)?.until;
+    // Never propose a command after its deadline, which is given on this node's clock.
+    // Spec rule "begin: until the moment that it names, by its own clock"
+    if (until !== undefined && until <= this.context.now()) this.notLed(command, false);
+    else this.lead(command);
+  }
+
+  ended(command: Command, outcomes: readonly CallOutcome[]): void {
+    const number = this.#removeOpen(command);
+    const guest = this.#guests.get(number);
+    if (guest === undefined) return;
+    const limited = withinBytes(outcomes, this.resultBytes);
+    const batch = { calls: limited.length, outcomes: limited };
+    guest.commands.set(command.call, batch);
+    this.#sendResult(guest, number, command.call, limited);
+    this.#outcomeBytes += sizeOf(batch);
+    this.#evictIdleGuests();
+  }
+
+  /**
+   * Forgets the least recently active forwarding nodes (guests), until their number and the size of their outcomes are within the limits.
+   */
+  #evictIdleGuests(): void {
+    for (const [number, guest] of this.#guests) {
+      if (this.#guests.size <= MAX_FORWARDING_NODES && this.#outcomeBytes <= MAX_OUTCOME_BYTES) return;
+      for (const [call, batch] of guest.commands) this.#drop(guest, call, batch);
+      this.#guests.delete(number);
+    }
+  }
+
+  #drop({ commands }: ForwardingNode, call: number, batch: ForwardedBatch): void {
+    this.#outcomeBytes -= sizeOf(batch);
+    commands.delete(call);
+  }
+
+  /**
+   * Notifies the node that forwarded a command that this node will not propose it. With `isLost`, the command may have been executed.
+   * Otherwise it was not, and never will be through this node.
+   */
+  notLed(command: Command, isLost: boolean): void {
+    const number = this.#removeOpen(command);
+    const guest = this.#guests.get(number);
+    if (guest === undefined) return;
+    const { call, payloads } = command;
+    const refused = isLost ? 'lost' : 'declined';
+    guest.commands.set(call, { calls: payloads.length, refused });
+    this.#refuse(guest, number, call, refused);
+  }
+
+  /** Stops tracking a forwarded command as unfinished. Returns the number of the node (guest) that forwarded it, or 0 if there is none. */
+  #removeOpen(command: Command): number {
+    const number = this.#open.get(commandKey(command)) ?? 0;
+    this.#open.delete(commandKey(command));
+    return number;
+  }
+
+  #refuse({ address }: ForwardingNode, guest: number, call: number, refused: 'declined' | 'lost'): void {
+    this.effects.send(address, { kind: 'notCarried', life: this.life, guest, call, isLost: refused === 'lost' });
+  }
+
+  #sendClock(address: Address): void {
+    this.effects.send(address, { kind: 'clockIs', life: this.life, clock: clockNow(this.context) });
+  }
+
+  #sendResult({ address, sendsDeadlines }: ForwardingNode, guest: number, call: number, outcomes: readonly CallOutcome[]): void {
+    if (sendsDeadlines) this.#sendClock(address);
+    this.effects.send(address, { kind: 'carried', life: this.life, guest, call, outcomes });
+  }
+}
+
+const commandKey = ({ life, call }: Command): string => `${life} ${call}`;

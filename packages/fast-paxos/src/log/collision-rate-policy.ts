@@ -1,0 +1,43 @@
+import type { FastOptions } from './options.js';
+import type { FastMode } from './strategies.js';
+
+/** Number of decided slots over which the collision rate is computed. */
+const SAMPLE_SLOTS = 32;
+const MAX_BACKOFF_FACTOR = 16;
+
+/**
+ * The default policy for using the fast path (`FastMode`). It falls back to classic Paxos if too many slots have colliding proposals, and
+ * backs off exponentially before it allows the fast path again.
+ */
+export class CollisionRate implements FastMode {
+  /** The time in ms until which the fast path stays disabled, so that only the coordinator proposes. */
+  #closedUntil = Number.NEGATIVE_INFINITY;
+  #backoffFactor = 1;
+  #decided = 0;
+  #collided = 0;
+  #isOverLimit = false;
+
+  constructor(private readonly options: Pick<FastOptions, 'collisions' | 'holdOff'>) {}
+
+  reasonToClose(now: number): string | undefined {
+    return this.#isOverLimit || now < this.#closedUntil ? 'too much collides' : undefined;
+  }
+
+  decided(how: 'fast' | 'after a collision'): void {
+    this.#decided++;
+    if (how === 'after a collision') this.#collided++;
+    if (this.#decided < SAMPLE_SLOTS) return;
+    this.#isOverLimit = this.#collided > this.options.collisions * this.#decided;
+    if (!this.#isOverLimit) this.#backoffFactor = 1;
+    this.#decided = 0;
+    this.#collided = 0;
+  }
+
+  closed(now: number): void {
+    this.#closedUntil = now + this.options.holdOff * this.#backoffFactor;
+    this.#backoffFactor = Math.min(2 * this.#backoffFactor, MAX_BACKOFF_FACTOR);
+    this.#isOverLimit = false;
+    this.#decided = 0;
+    this.#collided = 0;
+  }
+}

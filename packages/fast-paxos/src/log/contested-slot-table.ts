@@ -1,0 +1,77 @@
+import { type Entry, EntryType } from '@synod/core/consensus';
+import type { FastQuorumSystem } from '../quorums.js';
+import { ContestedSlot } from './contested-slot.js';
+import { hasWaitingProposer, keyOf, sameValue } from './entry-helpers.js';
+
+/**
+ * Max number of decided batches to remember, so that the coordinator does not find another slot for a batch whose proposal arrives after it
+ * was decided.
+ */
+const MAX_DECIDED_BATCHES = 4096;
+
+/**
+ * The coordinator's table of the undecided slots in which proposers compete on the fast path, and of the batches proposed in them. The
+ * table has no size limit of its own, so the coordinator must bound the number of slots.
+ */
+export class ContestedSlots {
+  readonly #slots = new Map<number, ContestedSlot>();
+  /** Keys of the batches that are proposed but not decided. */
+  readonly #open = new Set<string>();
+  readonly #decided = new Set<string>();
+  #bytes = 0;
+
+  constructor(private readonly quorum: FastQuorumSystem) {}
+
+  /** Total size in bytes of the entries proposed in the undecided slots. */
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  /** The entries in undecided slots whose proposers are still waiting for an outcome. */
+  get undecided(): readonly Entry[] {
+    return [...this.#slots.values()].flatMap(({ values }) => values.filter(hasWaitingProposer));
+  }
+
+  isOpen(session: number, seq: number): boolean {
+    return this.#open.has(keyOf({ session, seq }));
+  }
+
+  wasDecided(entry: Entry): boolean {
+    return this.#decided.has(keyOf(entry));
+  }
+
+  /** Returns the state of a slot, creating it with the start time `now` if necessary. */
+  at(slot: number, now: number): ContestedSlot {
+    let contested = this.#slots.get(slot);
+    if (contested === undefined) this.#slots.set(slot, (contested = new ContestedSlot(this.quorum, now)));
+    return contested;
+  }
+
+  /** Records a proposal of an entry in a slot, and marks the entry as in flight (`isOpen`) until that slot is decided. */
+  addProposal(contested: ContestedSlot, entry: Entry): void {
+    this.addValue(contested, entry);
+    this.#open.add(keyOf(entry));
+  }
+
+  /**
+   * Adds an entry to a slot's candidate values, such as one seen in a vote. Unlike `addProposal`, it does not mark the entry as in flight.
+   */
+  addValue(contested: ContestedSlot, entry: Entry): void {
+    this.#bytes += contested.addValue(entry);
+  }
+
+  /** Removes a slot that was decided for `value`, and returns the other entries that competed for it. */
+  decide(slot: number, value: Entry): readonly Entry[] {
+    const { values, bytes } = this.#slots.get(slot) ?? { values: [], bytes: 0 };
+    this.#slots.delete(slot);
+    this.#bytes -= bytes;
+    if (value.type === EntryType.Batch) this.#rememberDecided(keyOf(value));
+    for (const one of values) this.#open.delete(keyOf(one));
+    return values.filter((one) => !sameValue(one, value));
+  }
+
+  #rememberDecided(key: string): void {
+    this.#decided.add(key);
+    if (this.#decided.size > MAX_DECIDED_BATCHES) this.#decided.delete(this.#decided.values().next().value as string);
+  }
+}

@@ -1,0 +1,100 @@
+import type { Phase2 } from '@synod/core/multi-paxos';
+import type { FastQuorumSystem } from '../quorums.js';
+import type { FastEvent } from './events.js';
+import { BallotAnnouncer } from './fast-path-announcer.js';
+import type { BallotOpened } from './messages.js';
+import type { CoordinatorContext } from './strategies.js';
+
+/**
+ * Controls when a ballot is open, which means that proposers may send entries directly to the acceptors. A ballot starts closed. Once
+ * everything that earlier ballots may have chosen is decided, and a fast quorum responds, all slots from the next one on are opened. They
+ * close only when the ballot ends: the leader campaigns again, and its next ballot starts closed.
+ */
+export class OpenBallot {
+  readonly announcer: BallotAnnouncer;
+  #from: number | undefined;
+  /** True once the fallback to classic Paxos has started: the leader has been asked to campaign for a new ballot. */
+  #closing = false;
+
+  constructor(
+    private readonly leader: CoordinatorContext,
+    private readonly phase2: Pick<Phase2, 'next' | 'commit'>,
+    private readonly quorum: FastQuorumSystem,
+  ) {
+    const { context, effects, placement, roster } = leader;
+    this.announcer = new BallotAnnouncer(context, effects, placement.proposers, roster, () => this.#announcement);
+    context.gauges.fast = false;
+  }
+
+  /** The first slot that is open to proposers, or undefined while the ballot is closed. */
+  get from(): number | undefined {
+    return this.#from;
+  }
+
+  /** The announcement of the open ballot for proposers, or undefined while the ballot is closed. */
+  get #announcement(): BallotOpened | undefined {
+    if (this.#from === undefined) return undefined;
+    const { next, commit } = this.phase2;
+    return { kind: 'opened', ballot: this.leader.ballot, next, commit, time: this.leader.stamp() };
+  }
+
+  /**
+   * Runs on each heartbeat: opens the ballot to proposers, announces it again, or falls back to classic Paxos. Returns true if the ballot
+   * is open and stays so. `alive` lists the acceptors that replied recently, and `knowsAll` is true if everything that earlier ballots may
+   * have chosen is known.
+   */
+  beat(now: number, alive: ReadonlySet<string>, knowsAll: boolean): boolean {
+    const { context, effects, placement, ballot } = this.leader;
+    const reason = this.#reasonToClose(now, alive);
+    if (reason !== undefined) {
+      if (this.#from !== undefined) this.fallBack(reason);
+      return false;
+    }
+    if (this.#from === undefined) {
+      if (!knowsAll) return false;
+      this.#from = this.phase2.next;
+      context.gauges.fast = true;
+      this.#trace({ event: 'open', ballot, from: this.#from });
+    }
+    for (const node of placement.acceptors) effects.send(context.address('acceptor', node), { kind: 'any', ballot, from: this.#from });
+    this.announcer.announceToAll(now);
+    return true;
+  }
+
+  #reasonToClose(now: number, alive: ReadonlySet<string>): string | undefined {
+    if (!this.quorum.isFast(alive)) return 'no fast quorum answers';
+    if (this.leader.truncation.bytes > this.leader.options.logBytes / 2) return 'the log is full';
+    return this.leader.fastMode.reasonToClose(now);
+  }
+
+  /** Reports a decided slot to the fast-path policy (`FastMode`), and falls back to classic Paxos if the policy then asks for that. */
+  decided(how: 'fast' | 'after a collision'): void {
+    if (this.#closing) return;
+    const { context, fastMode } = this.leader;
+    fastMode.decided(how);
+    const reason = fastMode.reasonToClose(context.now());
+    if (reason !== undefined) this.fallBack(reason);
+  }
+
+  /**
+   * Turns the fast path off by making the leader campaign for a new ballot, in which at first only the leader proposes, as in classic
+   * Paxos.
+   */
+  fallBack(reason: string): void {
+    if (this.#closing) return;
+    this.#closing = true;
+    const { context, effects, ballot, fastMode } = this.leader;
+    this.#trace({ event: 'fallBack', ballot, reason });
+    fastMode.closed(context.now());
+    effects.send(context.self, { kind: 'fallBack', ballot, reason });
+  }
+
+  /** Clears the gauge that reports the fast path as active. Called when the leader steps down. */
+  end(): void {
+    this.leader.context.gauges.fast = false;
+  }
+
+  #trace(event: FastEvent): void {
+    if (this.leader.context.tracing) this.leader.effects.trace(event);
+  }
+}

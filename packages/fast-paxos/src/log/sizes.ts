@@ -1,5 +1,0 @@
-/** Size in bytes of the entries in one message, at which a new message is started. */
-export const CHUNK_BYTES = 64 * 1024;
-
-/** Max number of slots beyond the executed ones for which a learner counts votes. It requests any that it misses. */
-export const MAX_COUNTED_SLOTS = 8192;

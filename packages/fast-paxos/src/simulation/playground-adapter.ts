@@ -1,0 +1,12 @@
+import { logStage, type ProtocolAdapter } from '@synod/core/simulation';
+import { fastPaxosInvariants } from '../log/invariants/index.js';
+import { fastPaxos } from '../log/protocol.js';
+import { fastPaxosPhrases } from '../log/transcript-templates.js';
+import type { FastQuorums } from '../quorums.js';
+
+/** The playground adapter for Fast Paxos. */
+export const fastPaxosStage: ProtocolAdapter = logStage(
+  { name: 'fast-paxos', title: 'Fast Paxos', place: 3, phrasebook: fastPaxosPhrases, changesMembers: true },
+  () => fastPaxos(),
+  (topology, rule) => fastPaxosInvariants({ topology, changing: true, ...(rule && { quorums: rule as FastQuorums }) }),
+);

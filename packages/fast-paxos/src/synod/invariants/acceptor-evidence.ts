@@ -1,0 +1,7 @@
+import { type AcceptorEvidence, synodEvidence } from '@synod/core/simulation';
+
+/**
+ * Describes to the invariant checkers how to read promises and votes from the acceptors' messages and durable state. These are as in the
+ * Synod protocol, but acceptors send to coordinators instead of proposers, and to each other.
+ */
+export const evidence: AcceptorEvidence = { ...synodEvidence, hearers: ['coordinator', 'learner', 'acceptor'] };

@@ -1,0 +1,111 @@
+import { type ActorContext, admitted, type CallOutcome, type Effects, type Role } from '@synod/core/consensus';
+import { SeededRandom } from '@synod/core/simulation';
+import { speculativePaxosInvariants } from '@synod/speculative-paxos/simulation';
+import { Acceptor } from '../../packages/speculative-paxos/src/acceptor/acceptor.js';
+import type { AcceptorMessage } from '../../packages/speculative-paxos/src/messages.js';
+import { withDefaults } from '../../packages/speculative-paxos/src/options.js';
+import { Proposer } from '../../packages/speculative-paxos/src/proposer/proposer.js';
+import { placementOf } from '../../packages/speculative-paxos/src/quorums-and-leader-rotation.js';
+import { ScriptedRoles, utf8 } from '../core/synod/scripted-roles.js';
+import { watched } from '../core/synod/watched.js';
+import { codecs } from './acceptors.js';
+
+/** What happens on the way. */
+export interface Walk {
+  readonly nodes: string;
+  readonly commands: number;
+  /** So many things happen, one at a time. */
+  readonly steps: number;
+  /** Chosen commands that acceptors keep for others. */
+  readonly tail: number;
+}
+
+/** A list that tells each command its place. */
+class List {
+  #all: string[] = [];
+  apply(command: unknown): number {
+    return this.#all.push(String(command)) - 1;
+  }
+  query(): number {
+    return this.#all.length;
+  }
+  snapshot(): readonly Uint8Array[] {
+    return [utf8.encode(this.#all.join())];
+  }
+  restore([piece]: Iterable<Uint8Array>): void {
+    const text = utf8.decode(piece as Uint8Array);
+    this.#all = text === '' ? [] : text.split(',');
+  }
+  get text(): string {
+    return this.#all.join();
+  }
+}
+
+/**
+ * The roles of Speculative Paxos on a random way: messages come in any order, twice or never, timers fire early, and nodes die and begin again. Then
+ * they are left in peace. Throws if an invariant is violated, or if they do not all come to the same list, with every command where its caller was told.
+ */
+export const wander = (seed: number, { nodes, commands, steps, tail }: Walk): void => {
+  const random = new SeededRandom(seed);
+  const members = [...nodes];
+  const placement = placementOf({ playing: () => members });
+  const options = withDefaults({ tail, logBytes: 100 * tail, window: 6 });
+  const lists = new Map<string, List>();
+  const make = (role: string, context: ActorContext, effects: Effects): Role<never> => {
+    if (role === 'proposer') return new Proposer(context, effects, placement, options);
+    const list = new List();
+    lists.set(context.self.node, list);
+    return admitted<AcceptorMessage>(new Acceptor(context, effects, placement, options, list, codecs));
+  };
+  const s = new ScriptedRoles({
+    ...watched(speculativePaxosInvariants, 'acceptor'),
+    roles: Object.fromEntries(members.map((node) => [node, ['acceptor', 'proposer']])),
+    make,
+  });
+  const told = new Map<string, number>();
+  let submitted = 0;
+  const submit = (node: string): void => {
+    const command = `c${submitted++}`;
+    const settle = ({ outcome, value }: CallOutcome) => outcome === 'done' && told.set(command, Number(utf8.decode(value)));
+    const call = { type: 'command', details: undefined, payload: utf8.encode(command), deadline: 1e9, settle, stopped: () => {} };
+    s.say(node, 'proposer', { kind: 'submit', call });
+  };
+  const submitSome = (): void => {
+    if (submitted < commands) submit(random.pick(members));
+  };
+  /** Nothing reaches or leaves it for a while. */
+  let away: string | undefined;
+  const deliver = (): void => {
+    const arriving = s.wire.filter(({ from, to }) => from.node === to.node || (from.node !== away && to.node !== away));
+    const said = arriving[random.below(Math.min(arriving.length, 12))];
+    if (said === undefined) return submitSome();
+    if (!random.chance(100)) s.take((one) => one === said);
+    if (said.from.node === said.to.node || !random.chance(100)) s.hand(said);
+  };
+  for (let step = 0; step < steps; step++) {
+    const what = random.below(100);
+    if (what < 75) deliver();
+    else if (what < 82) submitSome();
+    else if (what < 86) away = random.chance(300) ? undefined : random.pick(members);
+    else if (what < 98) {
+      s.now += random.below(120);
+      s.fire(random.pick(members), random.chance(800) ? 'tell' : 'watch', 'acceptor');
+    } else {
+      const node = random.pick(members);
+      s.take(({ from, to }) => from.node === node && to.node === node);
+      s.restart(node);
+    }
+  }
+  const last = members.map((_, i) => `c${submitted + i}`);
+  for (const node of members) submit(node);
+  const end = s.now + 60_000;
+  const texts = (): Set<string> => new Set([...lists.values()].map(({ text }) => text));
+  do s.live(500);
+  while ((texts().size > 1 || !last.every((command) => told.has(command))) && s.now < end);
+  const [text = '', other] = texts();
+  if (other !== undefined) throw new Error(`EventualProgress: one has ${text}, another ${other}`);
+  const list = text.split(',');
+  if (new Set(list).size < list.length) throw new Error(`ExactlyOnce: ${text}`);
+  for (const [command, place] of told) if (list[place] !== command) throw new Error(`${command} was told place ${place}: ${text}`);
+  for (const command of last) if (!told.has(command)) throw new Error(`EventualProgress: nobody answers ${command}`);
+};
