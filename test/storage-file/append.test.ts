@@ -1,6 +1,6 @@
 import { StoppedError, StorageError } from '@synod/core';
 import { expect, test } from 'vitest';
-import { withChunks } from '../../packages/core/src/actor/chunks.js';
+import { withChunks } from '../../packages/core/src/actor/byte-chunks.js';
 import { MemoryDisk } from './memory-disk.js';
 import { checkpointOf, contents, failure, follow, IDENTITY, now, pieces, record, segment, storageOn } from './support.js';
 

@@ -1,6 +1,6 @@
 import type { Storage } from '@synod/core/storage';
 import { expect, test } from 'vitest';
-import { histories } from '../support/histories.js';
+import { histories, isLong } from '../support/histories.js';
 import { MemoryDisk, type Survives } from './memory-disk.js';
 import { Model } from './model.js';
 import { chance, follow, IDENTITY, record, storageOn } from './support.js';
@@ -10,7 +10,7 @@ import { chance, follow, IDENTITY, record, storageOn } from './support.js';
  * opened again, which is cut off too.
  */
 
-/** One life of a node. Leaves off where the disk stops. */
+/** The steps of one run of a node. A step returns false if it did not complete. */
 function* life(storage: Storage, model: Model, idle: () => void, name: string): Generator<() => boolean> {
   const append =
     (...records: [role: string, content: string][]) =>
@@ -49,7 +49,7 @@ function* life(storage: Storage, model: Model, idle: () => void, name: string): 
   yield () => follow(storage.close()).state === 'done';
 }
 
-/** Opens the disk, checks what is found, and lives until the disk stops. Whether it got to the end. */
+/** Opens the disk, checks the recovered data, and runs until the disk crashes. Returns whether the run completed. */
 const run = (disk: MemoryDisk, model: Model, name: string): boolean => {
   const { storage, idle } = storageOn(disk);
   const opened = follow(storage.open(IDENTITY));
@@ -60,11 +60,11 @@ const run = (disk: MemoryDisk, model: Model, name: string): boolean => {
   return !disk.crashed;
 };
 
-const fates: [string, (seed: number) => Survives][] = [
-  ['nothing that was not synced survives', () => () => false],
-  ['all that was not synced survives', () => () => true],
-  ...[1, 2, 3].slice(0, histories(1, 3)).map((round): [string, (seed: number) => Survives] => [
-    `any part of what was not synced survives (${round})`,
+const allFates: [string, (seed: number) => Survives][] = [
+  ['no unsynced write survives', () => () => false],
+  ['all unsynced writes survive', () => () => true],
+  ...[1, 2, 3].slice(0, histories(1, 1, 3)).map((round): [string, (seed: number) => Survives] => [
+    `a random subset of unsynced writes survives (${round})`,
     (seed) => {
       const draw = chance(seed * 31 + round);
       return () => draw() < 0.5;
@@ -72,8 +72,11 @@ const fates: [string, (seed: number) => Survives][] = [
   ]),
 ];
 
-/** How many operations lie between two at which the disk stops. */
-const EVERY = histories(3, 1);
+/** `npm test` runs only the random fate, which mixes the other two. */
+const fates = isLong ? allFates : allFates.slice(-1);
+
+/** The number of operations between two crash points. */
+const EVERY = histories(10, 3, 1);
 
 const operationsOf = (lives: number): number => {
   const disk = new MemoryDisk();
@@ -88,31 +91,34 @@ const operationsOf = (lives: number): number => {
   return operations;
 };
 
-test.each(fates)('after a crash at any operation of the first life, every acknowledged record is found and nothing else: %s', (_, fate) => {
-  const operations = operationsOf(1);
-  expect(operations).toBeGreaterThan(100);
-  for (let crashAt = 1; crashAt <= operations; crashAt += EVERY) {
-    const model = new Model();
-    const disk = new MemoryDisk();
-    disk.crashAt = crashAt;
-    try {
-      expect(run(disk, model, 'first')).toBe(false);
-      const second = disk.afterCrash(fate(crashAt));
-      expect(run(second, model, 'second')).toBe(true);
-      expect(
-        run(
-          second.afterCrash(() => false),
-          model,
-          'third',
-        ),
-      ).toBe(true);
-    } catch (error) {
-      throw new Error(`crash at operation ${crashAt}, ${disk.history.at(-1)}`, { cause: error });
+test.runIf(isLong).each(fates)(
+  'after a crash at any operation of the first run, every acknowledged record is found and nothing else: %s',
+  (_, fate) => {
+    const operations = operationsOf(1);
+    expect(operations).toBeGreaterThan(100);
+    for (let crashAt = 1; crashAt <= operations; crashAt += EVERY) {
+      const model = new Model();
+      const disk = new MemoryDisk();
+      disk.crashAt = crashAt;
+      try {
+        expect(run(disk, model, 'first')).toBe(false);
+        const second = disk.afterCrash(fate(crashAt));
+        expect(run(second, model, 'second')).toBe(true);
+        expect(
+          run(
+            second.afterCrash(() => false),
+            model,
+            'third',
+          ),
+        ).toBe(true);
+      } catch (error) {
+        throw new Error(`crash at operation ${crashAt}, ${disk.history.at(-1)}`, { cause: error });
+      }
     }
-  }
-});
+  },
+);
 
-test.each(fates)('a crash at any operation of the recovery from a crash loses and invents nothing: %s', (_, fate) => {
+test.runIf(isLong).each(fates)('a crash at any operation of the recovery from a crash loses and invents nothing: %s', (_, fate) => {
   const operations = operationsOf(1);
   for (let crashAt = 5; crashAt <= operations; crashAt += 7 * EVERY) {
     for (let again = 1 + (crashAt % 3); again < 40; again += 3) {
@@ -132,7 +138,7 @@ test.each(fates)('a crash at any operation of the recovery from a crash loses an
   }
 });
 
-test.each(fates)('of a process that is killed at any operation all that it had written is found, and is there for good: %s', (_, fate) => {
+test.each(fates)('after a process is killed at any operation, all its writes are recovered and made durable: %s', (_, fate) => {
   const operations = operationsOf(1);
   for (let crashAt = 1; crashAt <= operations; crashAt += EVERY) {
     for (const again of [12, 40]) {
@@ -140,7 +146,7 @@ test.each(fates)('of a process that is killed at any operation all that it had w
       const disk = new MemoryDisk();
       disk.crashAt = crashAt;
       run(disk, model, 'first');
-      // What the page cache shows must be on the disk before it counts: so the second life ends in a power cut.
+      // Data recovered from the page cache must be synced before it is used, so the second run ends in a power cut.
       const second = disk.afterKill();
       second.crashAt = again + (crashAt % 11);
       try {
@@ -153,60 +159,63 @@ test.each(fates)('of a process that is killed at any operation all that it had w
   }
 });
 
-test('a copy that was made file by file while the node ran is refused, or has all that was acknowledged when it was begun', () => {
-  const outcomes = { whole: 0, refused: 0 };
-  for (let seed = 0; seed < histories(100, 3_000); seed++) {
-    const draw = chance(seed);
-    const disk = new MemoryDisk();
-    const model = new Model();
-    const { storage, idle } = storageOn(disk);
-    follow(storage.open(IDENTITY));
-    const steps = [...life(storage, model, idle, 'first')];
-    const begin = Math.floor(draw() * steps.length);
-    const copy = new MemoryDisk();
-    let left: (() => void)[] | undefined;
-    const least = new Model();
-    for (const [at, step] of steps.entries()) {
-      if (at === begin) {
-        least.acknowledged = model.acknowledged;
-        for (const [role, made] of model.checkpoints)
-          least.checkpoints.set(
-            role,
-            made.map((one) => ({ ...one })),
-          );
-        left = copying(disk, copy, draw);
+test.runIf(isLong)(
+  'a copy that was made file by file while the node ran is refused, or has every record acknowledged before it started',
+  () => {
+    const outcomes = { whole: 0, refused: 0 };
+    for (let seed = 0; seed < histories(100, 100, 3_000); seed++) {
+      const draw = chance(seed);
+      const disk = new MemoryDisk();
+      const model = new Model();
+      const { storage, idle } = storageOn(disk);
+      follow(storage.open(IDENTITY));
+      const steps = [...life(storage, model, idle, 'first')];
+      const begin = Math.floor(draw() * steps.length);
+      const copy = new MemoryDisk();
+      let left: (() => void)[] | undefined;
+      const least = new Model();
+      for (const [at, step] of steps.entries()) {
+        if (at === begin) {
+          least.acknowledged = model.acknowledged;
+          for (const [role, made] of model.checkpoints)
+            least.checkpoints.set(
+              role,
+              made.map((one) => ({ ...one })),
+            );
+          left = copying(disk, copy, draw);
+        }
+        step();
+        while (left?.length && draw() < 0.7) left.shift()?.();
       }
-      step();
-      while (left?.length && draw() < 0.7) left.shift()?.();
-    }
-    for (const next of left ?? []) next();
-    least.appended.push(...model.appended);
-    for (const [role, made] of model.checkpoints) {
-      const before = least.checkpoints.get(role) ?? [];
-      least.checkpoints.set(role, [...before, ...made.slice(before.length).map((one) => ({ ...one, acknowledged: false }))]);
-    }
-    const found = follow(storageOn(copy).storage.open(IDENTITY));
-    if (found.value) {
-      outcomes.whole++;
-      try {
-        least.check(found.value);
-      } catch (error) {
-        throw new Error(`seed ${seed}, begun before step ${begin}`, { cause: error });
+      for (const next of left ?? []) next();
+      least.appended.push(...model.appended);
+      for (const [role, made] of model.checkpoints) {
+        const before = least.checkpoints.get(role) ?? [];
+        least.checkpoints.set(role, [...before, ...made.slice(before.length).map((one) => ({ ...one, acknowledged: false }))]);
       }
-    } else {
-      outcomes.refused++;
-      expect(found.error?.code, `seed ${seed}`).toMatch(/^DAMAGED_/);
+      const found = follow(storageOn(copy).storage.open(IDENTITY));
+      if (found.value) {
+        outcomes.whole++;
+        try {
+          least.check(found.value);
+        } catch (error) {
+          throw new Error(`seed ${seed}, begun before step ${begin}`, { cause: error });
+        }
+      } else {
+        outcomes.refused++;
+        expect(found.error?.code, `seed ${seed}`).toMatch(/^DAMAGED_/);
+      }
     }
-  }
-  expect(outcomes.whole).toBeGreaterThan(5);
-  expect(outcomes.refused).toBeGreaterThan(5);
-});
+    expect(outcomes.whole).toBeGreaterThan(5);
+    expect(outcomes.refused).toBeGreaterThan(5);
+  },
+);
 
 /** As `cp -r` does: the names at once, in any order; then the files, each from its front, while they are written. */
 const copying = (from: MemoryDisk, to: MemoryDisk, draw: () => number): (() => void)[] => {
   const names = [...from.names.keys()].map((name) => ({ name, at: draw() })).sort((a, b) => a.at - b.at);
   return names.flatMap(({ name }) => {
-    // What is open stays there, also if it is removed or replaced.
+    // An open file stays readable even if it is removed or replaced.
     let file: { readonly current: Uint8Array } | undefined;
     let front = new Uint8Array(0);
     return [

@@ -59,7 +59,7 @@ test('logStorage runs on any disk, and warns through the logger of the deploymen
   after.put(segment(1), after.contents(segment(1)).slice(0, 50));
   const restarted = new Container();
   restarted.bind(LOGGER).toConstantValue({ warn: (message: string) => warnings.push(message) });
-  restarted.load(logStorage({ disk: after }));
+  restarted.load(logStorage({ disk: after, segmentBytes: 4096 }));
   now(restarted.get<Storage>(STORAGE).open(IDENTITY));
   expect(warnings).toEqual([expect.stringContaining('truncated a torn tail')]);
 });

@@ -50,6 +50,6 @@ test('nothing is removed from a copy that took the place of the directory', asyn
 
 test('a file on another disk is another one, though it has the same number, as in a copy of the whole disk', async () => {
   const { dev, ino } = statSync(parent, { bigint: true });
-  expect(await new InodeGuard(parent, { dev, ino }).look()).toBeUndefined();
-  expect(await new InodeGuard(parent, { dev: dev + 1n, ino }).look()).toMatchObject({ code: 'DATA_MOVED' });
+  expect(await new InodeGuard(parent, { dev, ino }).check()).toBeUndefined();
+  expect(await new InodeGuard(parent, { dev: dev + 1n, ino }).check()).toMatchObject({ code: 'DATA_MOVED' });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { saltOf } from '../../packages/storage-file/src/log/frame.js';
-import { lastNonZero } from '../../packages/storage-file/src/log/scan.js';
+import { lastNonZero } from '../../packages/storage-file/src/log/segment-scan.js';
 import { MemoryDisk } from './memory-disk.js';
 import { diskAfter, frameAt, long, NAMES, oldFrame, QUARTER, single, spoil, table } from './recovery-table.js';
 import { checkpointOf, contents, failure, follow, IDENTITY, identityOfFormat, now, pieces, record, segment, storageOn } from './support.js';

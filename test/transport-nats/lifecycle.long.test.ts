@@ -55,6 +55,18 @@ test('of nodes of one id that start at the same time one does', async () => {
   }
 });
 
+test('a starting node yields its id to a lower incarnation that starts later and never answers', async () => {
+  const server = await runningNatsServer();
+  const rival = await connect({ servers: server.url, noEcho: true });
+  onTestFinished(() => rival.close());
+  // The rival subscribed too late to answer the node's request. It sends its own while the node is waiting for an answer.
+  const incarnation = '0'.repeat(32);
+  const sendRequest = (): void => rival.publish('synod.test.a.here', bytes(incarnation), { reply: `synod.test.a.here.${incarnation}` });
+  rival.subscribe('synod.test.a.here', { callback: sendRequest });
+  await rival.flush();
+  await expect(probe('a', { servers: server.url }).transport.start()).rejects.toMatchObject({ code: 'DUPLICATE_NODE' });
+});
+
 const life = (url: string, text: string) => `
   import { colocated } from '@synod/core';
   import { NatsTransport } from '@synod/transport-nats';

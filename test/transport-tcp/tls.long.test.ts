@@ -59,7 +59,7 @@ test('whoever has a certificate of another authority, or none, is not let in, an
     reason: expect.stringMatching(/closes them before the handshake; if it is a node, check its log/),
   });
   await started('till', { peers }, ['a']);
-  await refused(a, /^from 127\.0\.0\.1: it does not use TLS, but this node does: all nodes and clients have it, or none$/);
+  await refused(a, /^from 127\.0\.0\.1: it does not use TLS, but this node does: enable TLS on all nodes and clients, or on none$/);
   const nameless = connectSecurely({ port: Number(peers.a.split(':')[1]), host: '127.0.0.1', rejectUnauthorized: false });
   await closed(nameless.on('error', () => {}));
   await refused(a, /no trusted certificate: UNABLE_TO_GET_ISSUER_CERT/);
@@ -72,7 +72,7 @@ test('a node of another authority, or without TLS, learns nothing of who connect
   const plain = await alone('b');
   const tls = await signed(ours, 'shop');
   const shop = await started('shop', { peers: { a: placeOf(impostor), b: placeOf(plain) }, tls }, ['a', 'b']);
-  for (const [node, reason] of Object.entries({ a: /^no trust between/, b: /does not use TLS, but this node does: .* or none$/ }))
+  for (const [node, reason] of Object.entries({ a: /^no trust between/, b: /does not use TLS, but this node does: .* or on none$/ }))
     expect(await told(shop, 'disconnected', (event) => event.node === node)).toMatchObject({ reason: expect.stringMatching(reason) });
   await expect(shop.transport.whoIs(placeOf(impostor))).rejects.toMatchObject({
     code: 'NOBODY_ANSWERS',
@@ -178,7 +178,7 @@ test('who goes before he has shown a certificate is told by his address, and a n
   const plain = await alone('b');
   await expect(plain.transport.whoIs(placeOf(a))).rejects.toMatchObject({
     code: 'NOBODY_ANSWERS',
-    message: expect.stringMatching(/It may use TLS, which this node does not: all nodes and clients have it, or none/),
+    message: expect.stringMatching(/It may use TLS, which this node does not: enable TLS on all nodes and clients, or on none/),
   });
 });
 

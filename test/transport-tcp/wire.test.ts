@@ -28,7 +28,7 @@ test('a frame that came in one piece is not copied', () => {
 test('before the hello no more than a hello is taken, and never what is longer than any frame', () => {
   expect(() => [...new FrameReader().read(prefix(1_025))]).toThrow(WireError);
   const later = new FrameReader();
-  later.allow(5_000);
+  later.setLimit(5_000);
   expect(() => [...later.read(prefix(1024 ** 3 + 1))]).toThrow(WireError);
 });
 
@@ -37,7 +37,7 @@ test('of a frame over the limit nothing is kept, and those around it come out, h
   for (let size = 1; size <= stream.length; size++) {
     const reader = new FrameReader();
     let tooLong = 0;
-    reader.allow(50, () => tooLong++);
+    reader.setLimit(50, () => tooLong++);
     const chunks = Array.from({ length: Math.ceil(stream.length / size) }, (_, i) => stream.subarray(i * size, (i + 1) * size));
     expect(readAll(reader, chunks).map(String)).toEqual(['before', '\0'.repeat(50), 'between', 'after']);
     expect(tooLong).toBe(2);

@@ -1,7 +1,7 @@
 import { type Logger, silentLogger } from '@synod/core';
 import { DropCounter } from '@synod/core/transport';
 import { expect, test } from 'vitest';
-import { Refusals } from '../../packages/transport-zmq/src/refusals.js';
+import { Refusals } from '../../packages/transport-zmq/src/refusal-log.js';
 
 const made = () => {
   const reported: unknown[] = [];
@@ -13,7 +13,7 @@ const made = () => {
 
 test('a refusal is counted each time, and logged once for each reason and key', () => {
   const { refusals, tally, reported, lines } = made();
-  for (let i = 0; i < 10; i++) for (const key of ['one', 'two']) refusals.tell('at door: a key', key);
+  for (let i = 0; i < 10; i++) for (const key of ['one', 'two']) refusals.record('at door: a key', key);
   tally.close();
   expect(reported).toEqual([{ status: 'refused', reason: 'at door: a key (20 times)', repeated: { reason: 'at door: a key', count: 20 } }]);
   expect(lines).toEqual(Array(2).fill('transport-zmq: refused at door: a key'));
@@ -21,7 +21,7 @@ test('a refusal is counted each time, and logged once for each reason and key', 
 
 test('whoever comes under ever new keys fills neither the log nor the memory', () => {
   const { refusals, tally, reported, lines } = made();
-  for (let i = 0; i < 5_000; i++) refusals.tell('at door: a key', `${i}`);
+  for (let i = 0; i < 5_000; i++) refusals.record('at door: a key', `${i}`);
   tally.close();
   expect(reported).toEqual([
     { status: 'refused', reason: 'at door: a key (5000 times)', repeated: { reason: 'at door: a key', count: 5000 } },

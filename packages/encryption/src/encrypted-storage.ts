@@ -2,24 +2,26 @@ import { type Logger, silentLogger } from '@synod/core';
 import type { LogRecord, Recovered, Storage, StorageCapabilities, StorageIdentity } from '@synod/core/storage';
 import { catchError, concat, concatMap, EMPTY, from, ignoreElements, type Observable, type ObservableInput, of, throwError } from 'rxjs';
 import { Cipher } from './cipher.js';
-import { chunkAssociatedData, decryptedRoles, type Owner, recordAssociatedData } from './decrypted-roles.js';
+import { chunkAssociatedData, decryptedRoles, type Owner, recordAssociatedData } from './decrypt-recovered-data.js';
 import type { KeySource } from './keys.js';
 
 /** Encryption at rest: wraps another storage and encrypts all data passed to it. Role names, sizes and times remain visible there. */
 export class EncryptedStorage implements Storage {
   readonly #cipher: Cipher;
   #owner: Owner = { cluster: '', node: '' };
-  /** Absent if the wrapped storage does not report it. */
+  /** Returns the free disk space in bytes. Absent if the wrapped storage does not report it. */
   readonly freeBytes?: () => number;
   readonly stateBytes?: () => number;
 
-  /** Throws `ConfigurationError` (`BAD_KEYS`). */
+  /** Throws `ConfigurationError` (`BAD_KEYS`) if the keys are invalid. */
   constructor(
     private readonly storage: Storage,
     keys: KeySource,
     logger: Logger = silentLogger,
   ) {
-    this.#cipher = new Cipher(keys, (why) => logger.error(`encryption: cannot reload the keys, and keeps using the current ones: ${why}`));
+    this.#cipher = new Cipher(keys, (reason) =>
+      logger.error(`encryption: cannot reload the keys, and keeps using the current ones: ${reason}`),
+    );
     if (storage.freeBytes !== undefined) this.freeBytes = () => storage.freeBytes?.() ?? Number.POSITIVE_INFINITY;
     if (storage.stateBytes !== undefined) this.stateBytes = () => storage.stateBytes?.() ?? 0;
   }
@@ -64,10 +66,10 @@ export class EncryptedStorage implements Storage {
     const [cipher, owner] = [this.#cipher, this.#owner];
     const encrypted = function* (): Generator<Uint8Array> {
       let index = 0;
-      for (const piece of state) yield cipher.encrypt(piece, chunkAssociatedData(owner, role, index++));
+      for (const chunk of state) yield cipher.encrypt(chunk, chunkAssociatedData(owner, role, index++));
     };
-    // The storage may restart a checkpoint if its state can be iterated repeatedly. A one-shot iterator must still look like one after
-    // wrapping, because a second pass would find it empty.
+    // The storage may restart a checkpoint if `state` can be iterated repeatedly. So wrap a one-shot iterator in a one-shot iterator: a
+    // second iteration would write an empty checkpoint.
     return this.storage.checkpoint(role, covers, 'next' in state ? encrypted() : { [Symbol.iterator]: encrypted });
   }
 

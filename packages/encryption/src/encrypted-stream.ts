@@ -8,8 +8,11 @@ const LENGTH_PREFIX_BYTES = 4;
 /** Max size in bytes of one chunk after encryption. */
 const MAX_ENCRYPTED_CHUNK_BYTES = MAX_PLAINTEXT_CHUNK_BYTES + 1024;
 
-/** Returns the associated data for a chunk. The end marker is a chunk too, so that truncation is detected. */
-const placeOf = (index: number, isLast: boolean): string => `${isLast ? 'the end, ' : ''}part ${index} of the stream`;
+/**
+ * Returns the AES-GCM associated data for a chunk of a stream, which authenticates its index and whether it is the last. The end marker is
+ * a chunk too, so that truncation is detected.
+ */
+const associatedData = (index: number, isLast: boolean): string => `${isLast ? 'the end, ' : ''}part ${index} of the stream`;
 
 type Bytes = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 
@@ -18,49 +21,49 @@ type Bytes = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
  *
  *     await writeFile('shop.backup', encryptedStream(node.backup(), keys));
  */
-export const encryptedStream = (bytes: Bytes, keys: KeySource): AsyncIterable<Uint8Array> => encrypting(bytes, new Cipher(keys));
+export const encryptedStream = (bytes: Bytes, keys: KeySource): AsyncIterable<Uint8Array> => encryptChunks(bytes, new Cipher(keys));
 
 /**
  * Decrypts the output of `encryptedStream`. Fails with `StorageError`: `UNKNOWN_KEY`, `WRONG_KEY`, `NOT_ENCRYPTED` or `STREAM_TRUNCATED`.
  */
-export const decryptedStream = (bytes: Bytes, keys: KeySource): AsyncIterable<Uint8Array> => decrypting(bytes, new Cipher(keys));
+export const decryptedStream = (bytes: Bytes, keys: KeySource): AsyncIterable<Uint8Array> => decryptChunks(bytes, new Cipher(keys));
 
-async function* encrypting(bytes: Bytes, cipher: Cipher): AsyncGenerator<Uint8Array> {
+async function* encryptChunks(bytes: Bytes, cipher: Cipher): AsyncGenerator<Uint8Array> {
   let index = 0;
   for await (const chunk of bytes)
     for (let at = 0; at < chunk.length; at += MAX_PLAINTEXT_CHUNK_BYTES)
-      yield framed(cipher.encrypt(chunk.subarray(at, at + MAX_PLAINTEXT_CHUNK_BYTES), placeOf(index++, false)));
-  yield framed(cipher.encrypt(new Uint8Array(0), placeOf(index, true)));
+      yield withLengthPrefix(cipher.encrypt(chunk.subarray(at, at + MAX_PLAINTEXT_CHUNK_BYTES), associatedData(index++, false)));
+  yield withLengthPrefix(cipher.encrypt(new Uint8Array(0), associatedData(index, true)));
 }
 
-async function* decrypting(bytes: Bytes, cipher: Cipher): AsyncGenerator<Uint8Array> {
+async function* decryptChunks(bytes: Bytes, cipher: Cipher): AsyncGenerator<Uint8Array> {
   let index = 0;
-  let rest: Uint8Array = new Uint8Array(0);
-  let isWhole = false;
+  let buffered: Uint8Array = new Uint8Array(0);
+  let isComplete = false;
   for await (const chunk of bytes) {
-    rest = rest.length === 0 ? chunk : Buffer.concat([rest, chunk]);
-    for (let length = lengthIn(rest); rest.length >= LENGTH_PREFIX_BYTES + length; length = lengthIn(rest)) {
-      if (isWhole) throw new StorageError('STREAM_TRUNCATED', 'unexpected data after the end of the encrypted stream');
-      const part = rest.subarray(LENGTH_PREFIX_BYTES, LENGTH_PREFIX_BYTES + length);
-      rest = rest.subarray(LENGTH_PREFIX_BYTES + length);
+    buffered = buffered.length === 0 ? chunk : Buffer.concat([buffered, chunk]);
+    for (let length = readLengthPrefix(buffered); buffered.length >= LENGTH_PREFIX_BYTES + length; length = readLengthPrefix(buffered)) {
+      if (isComplete) throw new StorageError('STREAM_TRUNCATED', 'unexpected data after the end of the encrypted stream');
+      const ciphertext = buffered.subarray(LENGTH_PREFIX_BYTES, LENGTH_PREFIX_BYTES + length);
+      buffered = buffered.subarray(LENGTH_PREFIX_BYTES + length);
       // The end marker is the only empty chunk.
-      isWhole = cipher.isEmpty(part);
-      const plain = cipher.decrypt(part, placeOf(index++, isWhole));
-      if (!isWhole) yield plain;
+      isComplete = cipher.isEmpty(ciphertext);
+      const plain = cipher.decrypt(ciphertext, associatedData(index++, isComplete));
+      if (!isComplete) yield plain;
     }
   }
-  if (!isWhole || rest.length > 0) throw new StorageError('STREAM_TRUNCATED', 'the encrypted stream is truncated');
+  if (!isComplete || buffered.length > 0) throw new StorageError('STREAM_TRUNCATED', 'the encrypted stream is truncated');
 }
 
-const framed = (part: Uint8Array): Uint8Array => {
-  const whole = new Uint8Array(LENGTH_PREFIX_BYTES + part.length);
-  new DataView(whole.buffer).setUint32(0, part.length);
-  whole.set(part, LENGTH_PREFIX_BYTES);
-  return whole;
+const withLengthPrefix = (ciphertext: Uint8Array): Uint8Array => {
+  const frame = new Uint8Array(LENGTH_PREFIX_BYTES + ciphertext.length);
+  new DataView(frame.buffer).setUint32(0, ciphertext.length);
+  frame.set(ciphertext, LENGTH_PREFIX_BYTES);
+  return frame;
 };
 
 /** Reads the length prefix of the next chunk. Returns Infinity if the prefix has not fully arrived. */
-const lengthIn = (bytes: Uint8Array): number => {
+const readLengthPrefix = (bytes: Uint8Array): number => {
   if (bytes.length < LENGTH_PREFIX_BYTES) return Number.POSITIVE_INFINITY;
   const length = new DataView(bytes.buffer, bytes.byteOffset).getUint32(0);
   if (length > MAX_ENCRYPTED_CHUNK_BYTES) throw new StorageError('NOT_ENCRYPTED', 'cannot decrypt the stream: it is not encrypted');

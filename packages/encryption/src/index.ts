@@ -1,5 +1,5 @@
-export { decryptedCopy, encrypted } from './encrypted.js';
 export { EncryptedStorage } from './encrypted-storage.js';
+export { decryptedCopy, encrypted } from './encrypted-storage-module.js';
 export { decryptedStream, encryptedStream } from './encrypted-stream.js';
 export type { KeySource, Keys } from './keys.js';
 export { streamKeyName } from './stream-key-name.js';

@@ -18,12 +18,14 @@ export type KeySource = Keys | (() => Keys);
 export const keysOf = (source: KeySource): Keys => {
   const given = typeof source === 'function' ? source() : source;
   if (typeof given?.keys !== 'object' || given.keys === null)
-    return refuse(`the keys are ${found(given)}. Pass { current: 'NAME', keys: { NAME: … } }`);
+    return refuse(`the keys are ${describeValue(given)}. Pass { current: 'NAME', keys: { NAME: … } }`);
   for (const [name, key] of Object.entries(given.keys)) {
     if (!/^[\x21-\x7e]+$/.test(name) || name.length > MAX_KEY_NAME_CHARS)
       refuse(`invalid key name ${JSON.stringify(name)}. Use 1 to ${MAX_KEY_NAME_CHARS} ASCII characters without spaces`);
     if (!(key instanceof Uint8Array))
-      refuse(`key ${name} is ${found(key)}; it must be ${KEY_BYTES} random bytes. To decode a string, use Buffer.from(text, 'base64')`);
+      refuse(
+        `key ${name} is ${describeValue(key)}; it must be ${KEY_BYTES} random bytes. To decode a string, use Buffer.from(text, 'base64')`,
+      );
     if (key.length !== KEY_BYTES)
       refuse(`key ${name} has ${key.length} bytes; it must be ${KEY_BYTES} random bytes, such as randomBytes(${KEY_BYTES})`);
   }
@@ -34,12 +36,12 @@ export const keysOf = (source: KeySource): Keys => {
   return given;
 };
 
-const found = (given: unknown): string => {
+const describeValue = (given: unknown): string => {
   if (given === null || given === undefined) return String(given);
   if (typeof given !== 'object') return `a ${typeof given}`;
   return `an object with ${Object.keys(given).join(', ') || 'nothing in it'}`;
 };
 
-const refuse = (what: string): never => {
-  throw new ConfigurationError('BAD_KEYS', what);
+const refuse = (message: string): never => {
+  throw new ConfigurationError('BAD_KEYS', message);
 };

@@ -1,8 +1,8 @@
 import { access, chmod, constants, open, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { StorageError } from '@synod/core';
-import type { FileLock } from './held-lock.js';
-import { lockByKeeper } from './lock-keeper.js';
+import type { FileLock } from './file-lock-types.js';
+import { lockByKeeper } from './lock-helper-process.js';
 import { PRIVATE_FILE_MODE } from './node-file.js';
 
 type NativeLocks = typeof import('fs-native-extensions').default;
@@ -12,14 +12,14 @@ interface Sqlite {
   readonly DatabaseSync: new (path: string) => { exec(statements: string): void; close(): void };
 }
 
-/** The byte range to lock. Windows locks also block readers, so there the lock covers one byte beyond the end of any file. */
+/** The byte range to lock. On Windows a lock also blocks readers, so there it covers only one byte, at an offset that no file reaches. */
 const LOCK_BYTE_RANGE: readonly number[] = process.platform === 'win32' ? [2 ** 52, 1] : [];
 
 /**
  * Loads the prebuilt locking addon where one exists: Node on glibc, macOS and Windows. Skipped on Bun and Deno, which abort the process
  * when the addon calls libuv.
  */
-const native = async (): Promise<NativeLocks | undefined> =>
+const loadNativeLocks = async (): Promise<NativeLocks | undefined> =>
   'bun' in process.versions || 'deno' in process.versions
     ? undefined
     : import('fs-native-extensions').then(
@@ -35,8 +35,8 @@ const lockNatively = async (locks: NativeLocks, path: string): Promise<FileLock 
         await file.close();
         return undefined;
       }
-      const [own, there] = await Promise.all([file.stat({ bigint: true }), stat(path, { bigint: true }).catch(() => undefined)]);
-      if (there?.ino === own.ino) return { add: (fd) => locks.tryLock(fd, ...LOCK_BYTE_RANGE), release: () => file.close() };
+      const [opened, atPath] = await Promise.all([file.stat({ bigint: true }), stat(path, { bigint: true }).catch(() => undefined)]);
+      if (atPath?.ino === opened.ino) return { add: (fd) => locks.tryLock(fd, ...LOCK_BYTE_RANGE), release: () => file.close() };
     } catch (error) {
       await file.close();
       throw error;
@@ -54,7 +54,7 @@ const lockNatively = async (locks: NativeLocks, path: string): Promise<FileLock 
  * among its own connections.
  */
 const lockWithSqlite = async ({ DatabaseSync }: Sqlite, path: string): Promise<FileLock | undefined> => {
-  const isThere = await stat(path).then(
+  const existed = await stat(path).then(
     () => true,
     () => false,
   );
@@ -62,7 +62,7 @@ const lockWithSqlite = async ({ DatabaseSync }: Sqlite, path: string): Promise<F
   try {
     database.exec('PRAGMA journal_mode = MEMORY; PRAGMA locking_mode = EXCLUSIVE; BEGIN EXCLUSIVE');
     // SQLite creates the file readable by other users, so restrict it.
-    if (!isThere) await chmod(path, PRIVATE_FILE_MODE);
+    if (!existed) await chmod(path, PRIVATE_FILE_MODE);
   } catch (error) {
     database.close();
     if (error instanceof Error && error.message.includes('database is locked')) return undefined;
@@ -72,15 +72,15 @@ const lockWithSqlite = async ({ DatabaseSync }: Sqlite, path: string): Promise<F
 };
 
 /**
- * Throws the OS error if this user may not write or create the file. SQLite's error would be less specific, and opening the file here could
- * drop a lock.
+ * Throws the OS error if this user may not write or create the lock file; SQLite's own error would be less specific. The file is not opened
+ * here, because closing it again could drop this process's POSIX lock on it.
  */
 const checkWritable = async (path: string): Promise<void> => {
-  const place = await stat(path).then(
+  const target = await stat(path).then(
     () => path,
     () => dirname(path),
   );
-  await access(place, constants.R_OK | constants.W_OK);
+  await access(target, constants.R_OK | constants.W_OK);
 };
 
 /** True if this module was bundled. Bundlers move it into a file with another name, and omit the addon's binary. */
@@ -94,18 +94,18 @@ const whyNoAddon = (): string =>
       "no SQLite. Run Node 22.13 or later, or an image with glibc (Debian's, not Alpine's)";
 
 /**
- * Locks the file, creating it if needed. Returns undefined if the lock is already held, by another process or by this one. `lose` is called
+ * Locks the file, creating it if needed. Returns undefined if the lock is already held, by another process or by this one. `onLost` is called
  * if the lock is lost before it is released.
  *
  * Without the addon, a helper process holds the lock using the runtime's built-in SQLite. That lock also excludes processes that use the
  * addon, but it cannot lock additional files.
  */
-export const lockFile = async (path: string, lose: (error: StorageError) => void): Promise<FileLock | undefined> => {
-  const locks = await native();
+export const lockFile = async (path: string, onLost: (error: StorageError) => void): Promise<FileLock | undefined> => {
+  const locks = await loadNativeLocks();
   if (locks) return lockNatively(locks, path);
   const sqlite = process.getBuiltinModule?.('node:sqlite') as Sqlite | undefined;
   if (sqlite === undefined) throw new StorageError('NO_LOCK', `${path} cannot be locked: ${whyNoAddon()}`);
   await checkWritable(path);
-  const kept = process.platform === 'win32' ? 'impossible' : await lockByKeeper(path, lose);
-  return kept === 'impossible' ? lockWithSqlite(sqlite, path) : kept;
+  const helperLock = process.platform === 'win32' ? 'impossible' : await lockByKeeper(path, onLost);
+  return helperLock === 'impossible' ? lockWithSqlite(sqlite, path) : helperLock;
 };

@@ -1,5 +1,3 @@
-export { blockBytes } from './block-bytes.js';
-export { fileCopy } from './file-copy.js';
 export {
   type Attempt,
   adviceOn,
@@ -26,3 +24,5 @@ export {
 export { fileStorage } from './module.js';
 export { NodeDisk } from './node-disk.js';
 export type { NodeFile } from './node-file.js';
+export { fileCopy } from './open-stopped-node-files.js';
+export { blockBytes } from './statfs-block-size.js';

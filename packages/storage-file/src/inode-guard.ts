@@ -14,12 +14,12 @@ interface Inode {
  * copy while in use. Writes would then keep succeeding, but the next start would not find them.
  */
 export class InodeGuard {
-  #lookedAt = performance.now();
+  #checkedAt = performance.now();
   #path: string;
-  /** The rename that the file's owner has in progress, if any. */
+  /** The pending rename of the guarded file, if any. Checks wait for it, so that it is not mistaken for an outside move. */
   #renaming: Promise<void> | undefined;
-  /** The reason why the file must not be used any more, regardless of its location. */
-  #lost: Error | undefined;
+  /** The error that was passed to `fail`. Every later check returns that error, even if the file is still at its path. */
+  #failure: Error | undefined;
 
   constructor(
     path: string,
@@ -38,7 +38,7 @@ export class InodeGuard {
   }
 
   /** Runs `rename`, which moves the file to `path`, and then tracks the new path. */
-  async renamed(path: string, rename: () => Promise<void>): Promise<void> {
+  async trackRename(path: string, rename: () => Promise<void>): Promise<void> {
     this.#renaming = rename().then(() => {
       this.#path = path;
     });
@@ -50,38 +50,38 @@ export class InodeGuard {
   }
 
   /** Makes every later check return this error. */
-  lose(error: Error): void {
-    this.#lost = error;
+  fail(error: Error): void {
+    this.#failure = error;
   }
 
   /** Checks the path. Resolves to an error if the file has been moved, replaced or removed. */
-  async look(): Promise<Error | undefined> {
-    if (this.#lost) return this.#lost;
-    // A failed rename is reported to its own caller.
+  async check(): Promise<Error | undefined> {
+    if (this.#failure) return this.#failure;
+    // Wait for any pending rename of the file. Ignore its error, which the caller of `trackRename` receives.
     await this.#renaming?.catch(() => {});
-    this.#lookedAt = performance.now();
+    this.#checkedAt = performance.now();
     const path = this.#path;
-    const found = await this.#lookAt(path);
+    const found = await this.#checkPath(path);
     // Check again if the owner renamed the file while this check was in flight.
-    return found !== undefined && (this.#renaming !== undefined || this.#path !== path) ? this.look() : found;
+    return found !== undefined && (this.#renaming !== undefined || this.#path !== path) ? this.check() : found;
   }
 
-  async #lookAt(path: string): Promise<Error | undefined> {
+  async #checkPath(path: string): Promise<Error | undefined> {
     try {
       const { dev, ino } = await stat(path, { bigint: true });
-      return dev === this.opened.dev && ino === this.opened.ino ? undefined : this.#moved('a different one is there');
+      return dev === this.opened.dev && ino === this.opened.ino ? undefined : this.#movedError('a different one is there');
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
-      return code === 'ENOENT' || code === 'ENOTDIR' ? this.#moved('nothing is there') : (error as Error);
+      return code === 'ENOENT' || code === 'ENOTDIR' ? this.#movedError('nothing is there') : (error as Error);
     }
   }
 
-  /** Like `look`, but returns undefined if the last check is recent enough. */
-  lookAgain(): Promise<Error | undefined> | undefined {
-    return this.#lost === undefined && performance.now() - this.#lookedAt < INODE_CHECK_TTL_MS ? undefined : this.look();
+  /** Like `check`, but returns undefined if the last check is recent enough. */
+  checkIfDue(): Promise<Error | undefined> | undefined {
+    return this.#failure === undefined && performance.now() - this.#checkedAt < INODE_CHECK_TTL_MS ? undefined : this.check();
   }
 
-  #moved(found: string): StorageError {
+  #movedError(found: string): StorageError {
     return new StorageError(
       'DATA_MOVED',
       `${this.path} was moved, replaced or removed while the node used it: ${found} now. The node is stopping, because its writes would be ` +

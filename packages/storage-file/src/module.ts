@@ -8,8 +8,8 @@ import { NodeDisk } from './node-disk.js';
  *
  *     startNode({ self: 'a', cluster }, zmqTransport({ … }), fileStorage({ directory: './data/a' }), counters);
  */
-export const fileStorage = (given: { readonly directory: string } & FileStorageOptions): ContainerModule => {
-  const { directory, ...options } = given ?? {};
+export const fileStorage = (config: { readonly directory: string } & FileStorageOptions): ContainerModule => {
+  const { directory, ...options } = config ?? {};
   const disk = new NodeDisk(directory);
   return logStorage({ disk, label: disk.directory, ...options });
 };

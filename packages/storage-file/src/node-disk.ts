@@ -5,11 +5,11 @@ import { promisify } from 'node:util';
 import { ConfigurationError, StorageError } from '@synod/core';
 import type { Disk } from '@synod/core/storage';
 import { defer, lastValueFrom, type Observable } from 'rxjs';
-import { blockBytes } from './block-bytes.js';
 import { lockFile } from './file-lock.js';
-import type { FileLock } from './held-lock.js';
+import type { FileLock } from './file-lock-types.js';
 import { InodeGuard } from './inode-guard.js';
 import { NodeFile, PRIVATE_DIRECTORY_MODE, withPathInError } from './node-file.js';
+import { blockBytes } from './statfs-block-size.js';
 
 /** Opens a directory for syncing. Returns undefined on Windows, which cannot open directories and makes their entries durable by itself. */
 const openDirectory = async (directory: string): Promise<FileHandle | undefined> =>
@@ -30,7 +30,7 @@ const syncDirectory = async (directory: string): Promise<void> => {
  * Creates `directory` and its missing parents, and resolves to the topmost one created. Node's recursive `mkdir` is not used, because it
  * loops forever where directories cannot be created and the OS reports `ENOENT`, such as below `/proc`.
  */
-const makeAll = async (directory: string): Promise<string | undefined> => {
+const mkdirRecursive = async (directory: string): Promise<string | undefined> => {
   const make = (): Promise<string | undefined> =>
     mkdir(directory, PRIVATE_DIRECTORY_MODE).then(
       () => directory,
@@ -43,7 +43,7 @@ const makeAll = async (directory: string): Promise<string | undefined> => {
     return await make();
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT' || directory === dirname(directory)) throw error;
-    const topmost = await makeAll(dirname(directory));
+    const topmost = await mkdirRecursive(dirname(directory));
     const made = await make();
     return topmost ?? made;
   }
@@ -54,7 +54,7 @@ const makeAll = async (directory: string): Promise<string | undefined> => {
  * an interrupted start may have left them unsynced.
  */
 const makeDirectory = async (directory: string): Promise<void> => {
-  let topmost = await makeAll(directory);
+  let topmost = await mkdirRecursive(directory);
   for (let made = directory; made !== dirname(made); made = dirname(made)) {
     const syncing = syncDirectory(dirname(made));
     // Ignore errors for directories that this call did not create, since this user may not have access to them.
@@ -80,7 +80,7 @@ export class NodeDisk implements Disk {
    */
   #handle: FileHandle | undefined;
   /** Inode guards of the opened files, by name, so that a file can be renamed while it is open. */
-  readonly #places = new Map<string, InodeGuard>();
+  readonly #fileGuards = new Map<string, InodeGuard>();
 
   /** `lockName` is the name of the directory's lock file, which `list` omits. */
   constructor(
@@ -102,7 +102,7 @@ export class NodeDisk implements Disk {
       // Open the directory before taking the lock, so that running out of file descriptors here does not leave the lock held.
       const handle = await openDirectory(this.directory);
       try {
-        this.#lock = await lockFile(this.#path(this.lockName), (error) => this.#lose(error));
+        this.#lock = await lockFile(this.#path(this.lockName), (error) => this.#onLockLost(error));
       } finally {
         if (this.#lock) this.#handle = handle;
         else await handle?.close();
@@ -123,44 +123,44 @@ export class NodeDisk implements Disk {
   }
 
   list(): Observable<readonly string[]> {
-    return this.#inPlace(async () => (await readdir(this.directory)).filter((name) => name !== this.lockName).sort());
+    return this.#guarded(async () => (await readdir(this.directory)).filter((name) => name !== this.lockName).sort());
   }
 
   open(name: string, mode: 'create' | 'existing'): Observable<NodeFile> {
     const path = this.#path(name);
-    return this.#inPlace(async () => {
-      const file = await NodeFile.open(path, mode, (fd) => this.#admit(fd, path));
-      // Check again, because the directory may have been replaced between the first check and the open.
-      const moved = await this.#moved();
+    return this.#guarded(async () => {
+      const file = await NodeFile.open(path, mode, (fd) => this.#lockOpenedFile(fd, path));
+      // Check again that the data directory is still at its path, because it may have been replaced while the file was being opened.
+      const moved = await this.#checkMoved();
       if (moved !== undefined) {
         await lastValueFrom(file.close());
         throw moved;
       }
-      this.#places.set(name, file.place);
+      this.#fileGuards.set(name, file.place);
       return file;
     });
   }
 
   rename(from: string, to: string): Observable<void> {
-    return this.#inPlace(async () => {
+    return this.#guarded(async () => {
       const path = this.#path(to);
-      const place = this.#places.get(from);
-      if (place === undefined) return rename(this.#path(from), path);
-      await place.renamed(path, () => rename(this.#path(from), path));
-      this.#places.delete(from);
-      this.#places.set(to, place);
+      const guard = this.#fileGuards.get(from);
+      if (guard === undefined) return rename(this.#path(from), path);
+      await guard.trackRename(path, () => rename(this.#path(from), path));
+      this.#fileGuards.delete(from);
+      this.#fileGuards.set(to, guard);
     });
   }
 
   remove(name: string): Observable<void> {
-    return this.#inPlace(async () => {
+    return this.#guarded(async () => {
       await unlink(this.#path(name));
-      this.#places.delete(name);
+      this.#fileGuards.delete(name);
     });
   }
 
   syncDirectory(): Observable<void> {
-    return this.#inPlace(() => (this.#handle ? sync(this.#handle, this.directory) : syncDirectory(this.directory)));
+    return this.#guarded(() => (this.#handle ? sync(this.#handle, this.directory) : syncDirectory(this.directory)));
   }
 
   readNow(name: string): Uint8Array {
@@ -170,7 +170,7 @@ export class NodeDisk implements Disk {
   }
 
   space(): Observable<{ free: number; total: number }> {
-    return this.#inPlace(async () => {
+    return this.#guarded(async () => {
       const found = await statfs(this.directory);
       const bytes = blockBytes(found);
       return { free: found.bavail * bytes, total: found.blocks * bytes };
@@ -180,29 +180,32 @@ export class NodeDisk implements Disk {
   /**
    * Runs `work` only if the locked directory is still at its path. A directory that has replaced it may be a copy, and must not be touched.
    */
-  #inPlace<T>(work: () => Promise<T>): Observable<T> {
+  #guarded<T>(work: () => Promise<T>): Observable<T> {
     return defer(async () => {
-      const moved = await this.#moved();
+      const moved = await this.#checkMoved();
       if (moved) throw moved;
       try {
         return await work();
       } catch (error) {
         // If the directory was moved in the meantime, report that as the real cause.
-        throw (await this.#moved()) ?? error;
+        throw (await this.#checkMoved()) ?? error;
       }
     });
   }
 
-  async #moved(): Promise<Error | undefined> {
-    return this.#lock && this.#inodeGuard?.look();
+  async #checkMoved(): Promise<Error | undefined> {
+    return this.#lock && this.#inodeGuard?.check();
   }
 
-  /** Fails all files after the lock is lost. Another process may be using the directory, so later writes must not be acknowledged. */
-  #lose(error: Error): void {
-    for (const place of [this.#inodeGuard, ...this.#places.values()]) place?.lose(error);
+  /**
+   * Makes later syncs and durable writes of all open files fail, after the directory lock is lost. Another process may be using the
+   * directory, so these writes must not be acknowledged.
+   */
+  #onLockLost(error: Error): void {
+    for (const guard of [this.#inodeGuard, ...this.#fileGuards.values()]) guard?.fail(error);
   }
 
-  #admit(fd: number, path: string): void {
+  #lockOpenedFile(fd: number, path: string): void {
     if (this.#lock === undefined || this.#lock.add(fd)) return;
     throw new StorageError(
       'STORAGE_LOCKED',

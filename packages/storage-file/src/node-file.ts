@@ -53,10 +53,10 @@ const readAll = (fd: number, bytes: Uint8Array, filled: number, position: number
 const openFile = promisify(fs.open);
 
 /**
- * Opens the second descriptor, or returns undefined if the process is out of descriptors, which client connections may have used up.
- * Durable writes then take two trips through the thread pool.
+ * Opens the file's second descriptor, which makes a write durable without a separate sync. Returns undefined if the process is out of
+ * descriptors, which client connections may have used up. Durable writes then take two trips through the thread pool.
  */
-const openAnother = (path: string, flags: number): Promise<number | undefined> =>
+const openSecondDescriptor = (path: string, flags: number): Promise<number | undefined> =>
   openFile(path, flags).catch((error: Error) => {
     if (hasTooManyFiles(error)) return undefined;
     throw error;
@@ -64,7 +64,7 @@ const openAnother = (path: string, flags: number): Promise<number | undefined> =
 
 /** An open file. Syncs and durable writes also check that the file is still at its path, and fail if it is not. */
 export class NodeFile implements DiskFile {
-  /** True if the plain descriptor may have unsynced writes. */
+  /** True if writes through `fd`, the descriptor without `O_DSYNC`, may not be synced yet. */
   #dirty = false;
 
   private constructor(
@@ -80,7 +80,7 @@ export class NodeFile implements DiskFile {
     try {
       admit(fd);
       const stats = await promisify(fs.fstat)(fd, { bigint: true });
-      const durableFd = DURABLE_WRITE_FLAGS === undefined ? undefined : await openAnother(path, DURABLE_WRITE_FLAGS);
+      const durableFd = DURABLE_WRITE_FLAGS === undefined ? undefined : await openSecondDescriptor(path, DURABLE_WRITE_FLAGS);
       return new NodeFile(fd, durableFd, Number(stats.size), new InodeGuard(path, stats));
     } catch (error) {
       await promisify(fs.close)(fd);
@@ -107,7 +107,7 @@ export class NodeFile implements DiskFile {
   }
 
   sync(): Observable<void> {
-    return this.#inPlace((done) => {
+    return this.#guarded((done) => {
       // Clear the flag before syncing, because this sync may not cover later writes.
       this.#dirty = false;
       fs.fdatasync(this.fd, (error) => {
@@ -118,7 +118,7 @@ export class NodeFile implements DiskFile {
   }
 
   writeDurably(position: number, bytes: Uint8Array): Observable<void> {
-    return this.#inPlace((done) => {
+    return this.#guarded((done) => {
       if (this.durableFd !== undefined && !this.#dirty) return writeAll(this.durableFd, bytes, position, done);
       writeAll(this.fd, bytes, position, (error) => {
         if (error) done(error, undefined);
@@ -144,12 +144,12 @@ export class NodeFile implements DiskFile {
   }
 
   /** Runs a disk operation, and concurrently checks that the file is still at its path. The check takes less time than the disk does. */
-  #inPlace(start: (done: Callback<void>) => void): Observable<void> {
+  #guarded(start: (done: Callback<void>) => void): Observable<void> {
     return this.#call((done) => {
-      const looking = this.place.lookAgain();
+      const checking = this.place.checkIfDue();
       start((error) => {
-        if (error || !looking) done(error, undefined);
-        else looking.then((trouble) => done(trouble ?? null, undefined));
+        if (error || !checking) done(error, undefined);
+        else checking.then((checkError) => done(checkError ?? null, undefined));
       });
     });
   }

@@ -10,7 +10,7 @@ const READ_ONLY_CODES: readonly unknown[] = ['EROFS', 'EACCES', 'EPERM'];
 
 /** A file that serves reads and discards writes. */
 class ReadOnlyFile implements DiskFile {
-  /** `handle` is absent for a file that was only nominally created on the read-only disk. */
+  /** `handle` is absent for a file that recovery asked to create, and that does not really exist on the read-only disk. */
   constructor(
     readonly size: number,
     private readonly handle?: FileHandle,
@@ -66,7 +66,7 @@ export class ReadOnlyDisk implements Disk {
   /** Emits false if a node is running in the directory. */
   lock(): Observable<boolean> {
     return defer(async () => {
-      // A running node would have created the lock file.
+      // Without a lock file no node is running here, so there is nothing to lock.
       if (!(await readdir(this.directory)).includes(LOCK)) return true;
       const disk = new NodeDisk(this.directory);
       try {

@@ -4,7 +4,7 @@ import { lastValueFrom } from 'rxjs';
 /** Delay in ms from an append until its acknowledgement is recorded in the manifest. */
 const MANIFEST_WRITE_DELAY_MS = 100;
 
-const done = <T>(steps: () => Steps<T>): Promise<T> => lastValueFrom(sequence(steps));
+const runSteps = <T>(steps: () => Steps<T>): Promise<T> => lastValueFrom(sequence(steps));
 
 interface AckManifestData {
   /** All records below this position were acknowledged. */
@@ -12,39 +12,42 @@ interface AckManifestData {
 }
 
 /**
- * Records how far the log has been acknowledged, in a file outside the database. LevelDB by itself treats corruption at the end of its log,
- * or a missing log, as a write torn by a crash.
+ * Records how far the log has been acknowledged, in a file outside the database, so that recovery can detect lost records. LevelDB itself
+ * would silently treat a corrupt end of its log, or a missing log, as a write torn by a crash.
  */
 export class AckWatermark {
   #saved: number;
   #timer: ReturnType<typeof setTimeout> | undefined;
 
-  /** `run` runs work that must finish before the storage closes. */
+  /**
+   * `manifest` is the file that stores the acknowledged log position. `run` starts background saves, which the storage awaits before
+   * closing.
+   */
   private constructor(
-    private readonly contents: Manifest<AckManifestData>,
+    private readonly manifest: Manifest<AckManifestData>,
     private readonly run: (work: () => Promise<void>) => Promise<void>,
   ) {
-    this.#saved = contents.facts.position;
+    this.#saved = manifest.facts.position;
   }
 
-  /** Opens the existing file. Returns undefined if it is missing or corrupt. */
-  static async found(manifestLocation: ManifestLocation, run: AckWatermark['run']): Promise<AckWatermark | undefined> {
+  /** Opens the file that stores the acknowledged log position. Returns undefined if it is missing or corrupt. */
+  static async open(manifestLocation: ManifestLocation, run: AckWatermark['run']): Promise<AckWatermark | undefined> {
     const names = await lastValueFrom(manifestLocation.disk.list() as ReturnType<typeof sequence<readonly string[]>>);
-    const contents = await done(() => Manifest.open<AckManifestData>(manifestLocation, names));
-    return contents && new AckWatermark(contents, run);
+    const manifest = await runSteps(() => Manifest.open<AckManifestData>(manifestLocation, names));
+    return manifest && new AckWatermark(manifest, run);
   }
 
   static async create(manifestLocation: ManifestLocation, position: number, run: AckWatermark['run']): Promise<AckWatermark> {
-    return new AckWatermark(await done(() => Manifest.create(manifestLocation, { position })), run);
+    return new AckWatermark(await runSteps(() => Manifest.create(manifestLocation, { position })), run);
   }
 
   get position(): number {
-    return this.contents.facts.position;
+    return this.manifest.facts.position;
   }
 
   /** Advances the acknowledged position. It is saved after a short delay, together with any later appends. */
-  reaches(position: number): void {
-    this.contents.facts.position = position;
+  advanceTo(position: number): void {
+    this.manifest.facts.position = position;
     this.#timer ??= setTimeout(() => {
       this.#timer = undefined;
       // An error here fails the whole storage, and the next call reports it.
@@ -54,12 +57,12 @@ export class AckWatermark {
 
   async save(): Promise<void> {
     const { position } = this;
-    if (position !== this.#saved) await done(() => this.contents.save());
+    if (position !== this.#saved) await runSteps(() => this.manifest.save());
     this.#saved = position;
   }
 
   async close(): Promise<void> {
     clearTimeout(this.#timer);
-    await done(() => this.contents.close());
+    await runSteps(() => this.manifest.close());
   }
 }

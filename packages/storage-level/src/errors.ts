@@ -1,7 +1,8 @@
 import { errorFrom, StorageError, SynodError } from '@synod/core';
 import { adviceOn, STAYS_OUT } from '@synod/storage-file/log';
 
-// A node restored from an older copy would have lost Paxos promises, which is worse than a node that is down.
+// The advice in errors about lost data. It rules out an older copy, which would lack Paxos promises: that is worse than a node that is
+// down.
 const DATA_LOSS_ADVICE = `this node must not run on the remaining data. Restore the disk as it was last written (an older copy will not do); ${STAYS_OUT}`;
 
 export const corruptLogError = (directory: string, what: string, cause?: Error): StorageError =>

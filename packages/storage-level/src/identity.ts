@@ -1,7 +1,7 @@
 import { StorageError } from '@synod/core';
 import type { StorageIdentity } from '@synod/core/storage';
 import { corruptIdentityError } from './errors.js';
-import { type Database, DURABLE, FORMAT, IDENTITY, POSITION, type Put, put, sealJson, unsealJson } from './layout.js';
+import { type Database, DURABLE, FORMAT, IDENTITY, POSITION, type Put, put, sealJson, unsealJson } from './key-layout.js';
 
 /** The identity record as stored in the database. */
 export interface IdentityRecord {
@@ -13,13 +13,13 @@ export interface IdentityRecord {
 
 export interface VerifiedIdentity {
   readonly generation: string;
-  /** True if the data has no file outside the database yet that records the acknowledged position. */
+  /** True if the data is in storage format 1, which lacks the separate file that records how far the log was acknowledged. */
   readonly isOldFormat: boolean;
 }
 
 const write = async (db: Database, identityRecord: IdentityRecord, ...others: readonly Put[]): Promise<void> => {
   await db.batch([put(IDENTITY, sealJson(IDENTITY, identityRecord)), ...others], DURABLE);
-  // Compact the record into a table, because corruption at the end of LevelDB's log would drop it silently.
+  // Flush the identity record from LevelDB's log into a table file, because corruption at the end of that log would drop it silently.
   await db.compactRange(IDENTITY, POSITION);
 };
 
@@ -28,8 +28,8 @@ export const upgrade = (db: Database, { cluster, node }: StorageIdentity, genera
   write(db, { format: FORMAT, cluster, node, generation });
 
 /**
- * Verifies that the database belongs to this node, and returns its generation. Claims a new database for this node, initially in the old
- * format.
+ * Verifies that the database belongs to this node, and returns the unique id of its data (the generation). A new database is claimed for
+ * this node, initially in storage format 1.
  */
 export const identify = async (
   db: Database,

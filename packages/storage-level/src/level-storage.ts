@@ -4,7 +4,6 @@ import { type Attempt, DiskSpaceBudget, SMALL, sequence, wait } from '@synod/sto
 import { asyncScheduler, firstValueFrom, from, lastValueFrom, throwError, timeout } from 'rxjs';
 import { AckWatermark } from './ack-watermark.js';
 import { Compaction } from './compaction.js';
-import { databaseIn } from './database.js';
 import { CLOSE_TIMEOUT_MS, closeTimeoutError, corruptLogError, storageFailed } from './errors.js';
 import { identify, upgrade } from './identity.js';
 import {
@@ -23,7 +22,8 @@ import {
   sealJson,
   sealRecord,
   unsealRecord,
-} from './layout.js';
+} from './key-layout.js';
+import { databaseIn } from './load-leveldb.js';
 import { LockedDirectory } from './locked-directory.js';
 import { type LevelStorageOptions, withDefaults } from './options.js';
 import { type RecoveredState, recover } from './recovery.js';
@@ -57,10 +57,13 @@ export class LevelStorage implements Storage {
   #database: Database | undefined;
   #directory: LockedDirectory | undefined;
   #ackWatermark: AckWatermark | undefined;
-  /** Upgrades old-format data to the new format, once a rollback to a version that only reads the old format is ruled out. */
+  /**
+   * Upgrades the data from storage format 1. It does nothing while the node may still be rolled back to a release that reads only that
+   * format. Undefined if no upgrade is pending.
+   */
   #upgrade: (() => Promise<void>) | undefined;
   #diskSpaceBudget: DiskSpaceBudget<{ check: () => void }> | undefined;
-  #found: Omit<RecoveredState, 'roles' | 'sizes'> = { position: 0, counts: new Map(), heads: new Map(), nextNumber: 0 };
+  #state: Omit<RecoveredState, 'roles' | 'sizes'> = { position: 0, counts: new Map(), heads: new Map(), nextNumber: 0 };
   readonly #compaction = new Compaction(({ gte, lt }) => this.#run(() => this.#db.compactRange(gte, lt)));
   #failure: Error | undefined;
   #closed: Promise<void> | undefined;
@@ -84,7 +87,7 @@ export class LevelStorage implements Storage {
           `a batch of ${length} bytes exceeds the limit of ${MAX_BATCH_BYTES} per write. Persist less in one turn`,
         );
       if (records.length === 0) return;
-      let { position } = this.#found;
+      let { position } = this.#state;
       const counts = new Map<string, number>();
       const batch = records.map(({ role, bytes }) => {
         const count = counts.get(role) ?? this.#countOf(role);
@@ -92,12 +95,12 @@ export class LevelStorage implements Storage {
         const key = recordKey(role, position++);
         return put(key, sealRecord(key, count, bytes));
       });
-      if (this.#diskSpaceBudget) await lastValueFrom(this.#diskSpaceBudget.until(length), { defaultValue: undefined });
-      await this.#inPlace(db.batch([...batch, put(POSITION, sealJson(POSITION, position))], DURABLE));
-      // Update the counters only after the batch is durable.
-      this.#found.position = position;
-      this.#ackWatermark?.reaches(position);
-      for (const [role, count] of counts) this.#found.counts.set(role, count);
+      if (this.#diskSpaceBudget) await lastValueFrom(this.#diskSpaceBudget.waitForAppendSpace(length), { defaultValue: undefined });
+      await this.#awaitGuarded(db.batch([...batch, put(POSITION, sealJson(POSITION, position))], DURABLE));
+      // Advance the log position and the per-role record counts only after the batch is durable.
+      this.#state.position = position;
+      this.#ackWatermark?.advanceTo(position);
+      for (const [role, count] of counts) this.#state.counts.set(role, count);
     });
   }
 
@@ -107,20 +110,20 @@ export class LevelStorage implements Storage {
   checkpoint(role: string, covers: number, state: Iterable<Uint8Array>): Promise<void> {
     return this.#run(async () => {
       const db = this.#db;
-      const { position, heads } = this.#found;
+      const { position, heads } = this.#state;
       if (covers > position)
         throw new StorageError(
           'INVALID_CHECKPOINT',
           `the checkpoint of ${role} covers all records below ${covers}, but the log ends at ${position}. A checkpoint may cover only durable records`,
         );
       await this.#upgrade?.();
-      const number = this.#found.nextNumber++;
+      const number = this.#state.nextNumber++;
       const records = await this.#countBelow(role, covers);
-      const pieces = await this.#writePieces(role, number, state);
-      await this.#inPlace(db.put(headKey(role), sealJson(headKey(role), { number, pieces, covers, records }), DURABLE));
+      const pieces = await this.#writeChunks(role, number, state);
+      await this.#awaitGuarded(db.put(headKey(role), sealJson(headKey(role), { number, pieces, covers, records }), DURABLE));
       const older = heads.get(role);
       heads.set(role, { number, pieces, covers, records });
-      // If a crash interrupts this cleanup, the next `open` finishes it.
+      // Delete the records and the older checkpoint that the new checkpoint replaces. After a crash, the next `open` finishes this cleanup.
       const freed = [recordsBelow(role, covers), ...(older ? [allChunks(older.number)] : [])];
       for (const range of freed) await db.clear(range);
       void this.#compaction.free(freed);
@@ -137,7 +140,7 @@ export class LevelStorage implements Storage {
 
   close(): Promise<void> {
     this.#closed ??= firstValueFrom(
-      from(this.#shut()).pipe(
+      from(this.#shutDown()).pipe(
         timeout({ first: CLOSE_TIMEOUT_MS, with: () => throwError(() => closeTimeoutError(this.#options.directory)) }),
       ),
     );
@@ -146,37 +149,37 @@ export class LevelStorage implements Storage {
 
   async #open(identity: StorageIdentity): Promise<Recovered> {
     const { directory, writeBufferBytes: writeBufferSize, logger } = this.#options;
-    const held = await LockedDirectory.take(directory);
+    const lockedDirectory = await LockedDirectory.acquire(directory);
     try {
       const db = databaseIn(directory, { writeBufferSize });
       await db.open();
       try {
-        await held.keepManifest();
+        await lockedDirectory.lockManifest();
         const { generation, isOldFormat } = await identify(db, identity, directory);
         const segmentBytes = COMPACTION_HEADROOM_BYTES + 2 * writeBufferSize;
-        const room = new DiskSpaceBudget(
-          held.disk,
+        const budget = new DiskSpaceBudget(
+          lockedDirectory.disk,
           { check: () => this.#check() },
-          { segmentBytes, scheduler: asyncScheduler, logger, label: held.disk.directory },
+          { segmentBytes, scheduler: asyncScheduler, logger, label: lockedDirectory.disk.directory },
         );
-        const place = { disk: held.disk, generation, take: room.take };
+        const location = { disk: lockedDirectory.disk, generation, take: budget.take };
         const run = (work: () => Promise<void>): Promise<void> => this.#run(work);
-        this.#ackWatermark = isOldFormat ? undefined : await AckWatermark.found(place, run);
+        this.#ackWatermark = isOldFormat ? undefined : await AckWatermark.open(location, run);
         if (!this.#ackWatermark && !isOldFormat) throw corruptLogError(directory, 'its file CONTENTS is missing or damaged');
         const { roles, sizes, ...found } = await recover(db, directory, this.#ackWatermark?.position ?? 0, () => this.#check());
-        for (const [role, bytes] of sizes) room.found(role, bytes);
-        this.#ackWatermark?.reaches(found.position);
-        this.#found = found;
+        for (const [role, bytes] of sizes) budget.recordCheckpointSize(role, bytes);
+        this.#ackWatermark?.advanceTo(found.position);
+        this.#state = found;
         const { newGeneration, isPastReturn = () => true } = identity;
         if (isOldFormat)
           this.#upgrade = async () => {
             if (generation !== newGeneration && !isPastReturn()) return;
             this.#upgrade = undefined;
-            this.#ackWatermark = await AckWatermark.create(place, this.#found.position, run);
+            this.#ackWatermark = await AckWatermark.create(location, this.#state.position, run);
             await upgrade(db, identity, generation);
           };
         await this.#upgrade?.();
-        [this.#database, this.#directory, this.#diskSpaceBudget] = [db, held, room];
+        [this.#database, this.#directory, this.#diskSpaceBudget] = [db, lockedDirectory, budget];
         return { generation, position: found.position, roles };
       } catch (error) {
         await db.close();
@@ -185,17 +188,17 @@ export class LevelStorage implements Storage {
         throw error;
       }
     } catch (error) {
-      await held.release();
+      await lockedDirectory.release();
       throw error;
     }
   }
 
-  /** Waits for a write, and fails if it went to files that the next start would not find. */
-  async #inPlace(writing: Promise<void>): Promise<void> {
-    const looking = this.#directory?.check();
+  /** Waits for a write, and fails if the database's files were moved or removed, because the next start would not find that write. */
+  async #awaitGuarded(writing: Promise<void>): Promise<void> {
+    const checking = this.#directory?.check();
     await writing;
-    const trouble = await looking;
-    if (trouble) throw trouble;
+    const checkError = await checking;
+    if (checkError) throw checkError;
   }
 
   get #db(): Database {
@@ -204,12 +207,13 @@ export class LevelStorage implements Storage {
   }
 
   #countOf(role: string): number {
-    return this.#found.counts.get(role) ?? 0;
+    return this.#state.counts.get(role) ?? 0;
   }
 
-  /** Returns the number of the role's records below position `covers`. All of them are durable. */
+  /** Returns how many records a role (such as an acceptor) has appended below the log position `covers`. All of them are durable. */
   async #countBelow(role: string, covers: number): Promise<number> {
-    // Read the count before awaiting, because an append that completes in the meantime adds records at or above `covers`.
+    // Read the role's record count before awaiting, because an append that completes in the meantime adds records at or above `covers`,
+    // which must not be counted.
     const all = this.#countOf(role);
     const [first] = await this.#db.iterator({ ...recordsFrom(role, covers), limit: 1 }).all();
     if (first === undefined) return all;
@@ -219,9 +223,9 @@ export class LevelStorage implements Storage {
   }
 
   /** Writes the chunks of `state`, and resolves to their count once all are durable. */
-  async #writePieces(role: string, number: number, state: Iterable<Uint8Array>): Promise<number> {
+  async #writeChunks(role: string, number: number, state: Iterable<Uint8Array>): Promise<number> {
     const db = this.#db;
-    const room = this.#diskSpaceBudget as DiskSpaceBudget<{ check: () => void }>;
+    const budget = this.#diskSpaceBudget as DiskSpaceBudget<{ check: () => void }>;
     let pieces = 0;
     const write: Attempt['write'] = function* (this: LevelStorage, state, take) {
       pieces = 0;
@@ -230,14 +234,15 @@ export class LevelStorage implements Storage {
       let batch: Put[] = [];
       const flush = function* () {
         written += bytes;
-        // LevelDB fails permanently on a full disk, so wait for space first. Larger checkpoints already have theirs reserved.
-        if (written <= SMALL) yield* wait(room.until(bytes));
+        // LevelDB fails permanently on a full disk, so wait for free space before writing a small checkpoint. For a larger one, the disk
+        // space budget reserves the space in `take`.
+        if (written <= SMALL) yield* wait(budget.waitForAppendSpace(bytes));
         yield* take(bytes, () => db.batch(batch, DURABLE));
       };
-      for (const piece of state) {
+      for (const chunk of state) {
         const key = chunkKey(number, pieces++);
-        batch.push(put(key, seal(key, piece)));
-        bytes += key.length + piece.length;
+        batch.push(put(key, seal(key, chunk)));
+        bytes += key.length + chunk.length;
         if (bytes < CHUNK_BATCH_BYTES) continue;
         yield* flush();
         this.#check();
@@ -252,7 +257,7 @@ export class LevelStorage implements Storage {
       yield* wait(db.compactRange(gte, lt));
     };
     await lastValueFrom(
-      sequence(() => room.checkpoint(role, state, { write: write.bind(this), giveUp })),
+      sequence(() => budget.checkpoint(role, state, { write: write.bind(this), giveUp })),
       { defaultValue: undefined },
     );
     return pieces;
@@ -264,7 +269,7 @@ export class LevelStorage implements Storage {
       this.#check();
       try {
         const result = await work();
-        // If LevelDB failed in the meantime, the failed operation may be one that this work depends on.
+        // Do not report success if the storage failed in the meantime, because this work may depend on the operation that failed.
         if (this.#failure) throw this.#failure;
         return result;
       } catch (error) {
@@ -285,19 +290,19 @@ export class LevelStorage implements Storage {
   }
 
   #fail(thrown: unknown): Error {
-    // Neither of these errors indicates a problem with the data.
+    // Do not fail the storage for a call made after `close` or before `open`, because neither indicates a problem with the data.
     if (thrown instanceof StoppedError || (thrown instanceof StorageError && thrown.code === 'STORAGE_NOT_OPEN')) return thrown;
     this.#failure ??= storageFailed(this.#options.directory, thrown);
     return this.#failure;
   }
 
-  async #shut(): Promise<void> {
+  async #shutDown(): Promise<void> {
     while (this.#running.size > 0) await Promise.allSettled(this.#running);
     try {
       // Flush LevelDB's log into a table. Tables are checked more strictly, while corruption at the end of the log looks like a torn batch.
       if (this.#failure === undefined) await this.#database?.compactRange(POSITION, POSITION);
       await this.#database?.close();
-      // This save is best effort: if the disk is full, the next start finds the end of the log without it.
+      // Try to save the acknowledged log position. If that fails, as on a full disk, the next start finds the end of the log without it.
       await this.#ackWatermark?.save().catch(() => {});
     } finally {
       await this.#ackWatermark?.close();

@@ -22,35 +22,35 @@ const isTable = (name: string): boolean => /\.(ldb|sst)$/.test(name);
 /** A database directory, locked exclusively for as long as the database is open. */
 export class LockedDirectory {
   /**
-   * LevelDB's manifest, held open and locked. This excludes a process that got a new lock file after the original was deleted, and detects
-   * whether the directory has moved.
+   * LevelDB's `MANIFEST` file, held open and locked. The lock keeps a second process out even if the lock file was deleted and created
+   * again. The open file also shows whether the directory has moved.
    */
   #manifest: NodeFile | undefined;
 
   private constructor(readonly disk: NodeDisk) {}
 
   /** Locks the directory, creating it if needed. Rejects if it is in use, or if LevelDB would create a new database over existing data. */
-  static async take(directory: string): Promise<LockedDirectory> {
+  static async acquire(directory: string): Promise<LockedDirectory> {
     const disk = new NodeDisk(directory, LOCK);
     if (!(await firstValueFrom(disk.lock()))) throw lockedError(disk.directory);
-    const held = new LockedDirectory(disk);
+    const locked = new LockedDirectory(disk);
     try {
-      await held.#refuseRemains();
-      await held.keepManifest();
-      return held;
+      await locked.#refuseIncompleteData();
+      await locked.lockManifest();
+      return locked;
     } catch (error) {
-      await held.release();
+      await locked.release();
       throw error;
     }
   }
 
   /** Locks LevelDB's current manifest. LevelDB starts a new manifest each time it is opened, and never in between. */
-  async keepManifest(): Promise<void> {
+  async lockManifest(): Promise<void> {
     // On Windows, an open file cannot be deleted, and LevelDB's files cannot be opened a second time.
     if (process.platform === 'win32') return;
     const current = await readFile(join(this.disk.directory, 'CURRENT'), 'latin1').catch(() => '');
     const [, name] = /^(MANIFEST-\d+)\n$/.exec(current) ?? [];
-    // Leave it to LevelDB to report a corrupt or missing manifest.
+    // Do nothing if LevelDB's manifest is already locked, or is corrupt or missing. LevelDB reports the last two cases itself.
     if (name === undefined || this.#manifest?.path.endsWith(name) || !(await readdir(this.disk.directory)).includes(name)) return;
     const older = this.#manifest;
     this.#manifest = await firstValueFrom(this.disk.open(name, 'existing'));
@@ -64,9 +64,9 @@ export class LockedDirectory {
   check(): Promise<Error | undefined> | undefined {
     return (
       this.#manifest?.place
-        .lookAgain()
-        ?.then(async (moved) => moved ?? this.#missingLog(await firstValueFrom(this.disk.list())))
-        // Skip this check if the process is out of file descriptors.
+        .checkIfDue()
+        ?.then(async (moved) => moved ?? this.#missingLogError(await firstValueFrom(this.disk.list())))
+        // Skip the check for moved or removed files if the process is out of file descriptors.
         .catch((error) => (hasTooManyFiles(error) ? undefined : errorFrom(error)))
     );
   }
@@ -84,11 +84,11 @@ export class LockedDirectory {
    * create a new database: it would delete its own old files, and the node would ignore data that another storage keeps there. Without a
    * log file, LevelDB would continue without the log's records.
    */
-  async #refuseRemains(): Promise<void> {
+  async #refuseIncompleteData(): Promise<void> {
     const { directory } = this.disk;
     const names = await readdir(directory);
     if (names.includes('CURRENT')) {
-      const missing = names.some(isTable) ? this.#missingLog(names) : undefined;
+      const missing = names.some(isTable) ? this.#missingLogError(names) : undefined;
       if (missing) throw missing;
       return;
     }
@@ -98,7 +98,7 @@ export class LockedDirectory {
   }
 
   /** Returns an error if there is no log file. LevelDB always has one, because it creates the next before removing the previous. */
-  #missingLog(names: readonly string[]): Error | undefined {
+  #missingLogError(names: readonly string[]): Error | undefined {
     return names.some(isLog)
       ? undefined
       : corruptLogError(this.disk.directory, 'its *.log files are missing; they hold the newest records, and are not diagnostic logs');

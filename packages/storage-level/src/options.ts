@@ -22,8 +22,8 @@ const refuse = (what: string): never => {
  * Validates the options, fills in defaults, and makes the directory absolute. Throws `ConfigurationError` (`BAD_OPTION`), naming the
  * option.
  */
-export const withDefaults = (given: LevelStorageOptions): Required<LevelStorageOptions> => {
-  const { directory, writeBufferBytes = 4 << 20, logger = silentLogger, ...unknown } = given;
+export const withDefaults = (options: LevelStorageOptions): Required<LevelStorageOptions> => {
+  const { directory, writeBufferBytes = 4 << 20, logger = silentLogger, ...unknown } = options;
   for (const name of Object.keys(unknown)) refuse(`there is no option ${name}; there are directory, writeBufferBytes, logger`);
   if (typeof directory !== 'string' || directory === '') refuse(`directory is ${JSON.stringify(directory)}; it must be a path`);
   if (!Number.isSafeInteger(writeBufferBytes) || writeBufferBytes < MIN_WRITE_BUFFER_BYTES || writeBufferBytes > MAX_WRITE_BUFFER_BYTES)

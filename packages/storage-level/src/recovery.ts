@@ -12,7 +12,7 @@ import {
   unseal,
   unsealJson,
   unsealRecord,
-} from './layout.js';
+} from './key-layout.js';
 
 /** The state recovered from the database. */
 export interface RecoveredState {
@@ -52,7 +52,7 @@ export const recover = async (db: Database, directory: string, acknowledged: num
     const role = roleOf(key);
     heads.set(role, head);
     counts.set(role, head.records);
-    const checkpoint = await readPieces(db, head, directory);
+    const checkpoint = await readChunks(db, head, directory);
     sizes.set(
       role,
       checkpoint.reduce((sum, { length }) => sum + length, 0),
@@ -76,15 +76,15 @@ export const recover = async (db: Database, directory: string, acknowledged: num
   }
   const all = [...counts.values()].reduce((sum, count) => sum + count, 0);
   if (all !== position) throw corruptLogError(directory, `there were ${position} records, and ${all} are left`);
-  return { position, roles, sizes, counts, heads, nextNumber: await tidy(db, heads) };
+  return { position, roles, sizes, counts, heads, nextNumber: await deleteLeftovers(db, heads) };
 };
 
-const readPieces = async (db: Database, { number, pieces: length }: CheckpointHead, directory: string): Promise<Uint8Array[]> => {
+const readChunks = async (db: Database, { number, pieces: length }: CheckpointHead, directory: string): Promise<Uint8Array[]> => {
   const pieces: Uint8Array[] = [];
   for await (const [key, value] of db.iterator({ gte: chunkKey(number, 0), lt: chunkKey(number, length), ...UNCACHED })) {
-    const piece = unseal(key, value);
-    if (piece === undefined || key !== chunkKey(number, pieces.length)) throw corruptCheckpointError(directory, key);
-    pieces.push(piece);
+    const chunk = unseal(key, value);
+    if (chunk === undefined || key !== chunkKey(number, pieces.length)) throw corruptCheckpointError(directory, key);
+    pieces.push(chunk);
   }
   if (pieces.length !== length) throw corruptCheckpointError(directory, chunkKey(number, pieces.length));
   return pieces;
@@ -94,7 +94,7 @@ const readPieces = async (db: Database, { number, pieces: length }: CheckpointHe
  * Deletes leftovers of a crash: records covered by a checkpoint, and chunks of superseded or never activated checkpoints. Returns the next
  * checkpoint number.
  */
-const tidy = async (db: Database, heads: ReadonlyMap<string, CheckpointHead>): Promise<number> => {
+const deleteLeftovers = async (db: Database, heads: ReadonlyMap<string, CheckpointHead>): Promise<number> => {
   for (const [role, { covers }] of heads) await db.clear(recordsBelow(role, covers));
   const [last] = await db.keys({ ...prefixRange('piece'), reverse: true, limit: 1 }).all();
   const nextNumber = last === undefined ? 0 : numberOf(last, 1) + 1;

@@ -5,8 +5,8 @@ import { isMainThread, Worker, workerData } from 'node:worker_threads';
 import { ConfigurationError, type Part, SCHEDULER, THREADS, type ThreadPort, type Threads } from '@synod/core';
 import { ContainerModule } from 'inversify';
 import { defer, Observable, of, type SchedulerLike, timeout } from 'rxjs';
-import { readClocks } from './clock.js';
-import { importExports } from './import-exports.js';
+import { readClocks } from './cross-thread-clock.js';
+import { importExports } from './load-module-exports.js';
 import type { WorkerStartData } from './worker.js';
 
 const WORKER = new URL('./worker.js', import.meta.url);
@@ -45,7 +45,7 @@ export const threads = (count: number, module: URL | string, options: ThreadsOpt
   return new ContainerModule(({ bind }) => {
     const create = (scheduler: SchedulerLike): Threads => {
       checkClock(scheduler);
-      return { count, timeout, exports: () => importExports(url), open: () => opened(url) };
+      return { count, timeout, exports: () => importExports(url), open: () => spawnWorker(url) };
     };
     bind(THREADS).toResolvedValue(create, [SCHEDULER]).inSingletonScope();
   });
@@ -74,8 +74,8 @@ const checkClock = (scheduler: SchedulerLike): void => {
 };
 
 /**
- * Returns the `argv` for a worker. A module that is also the entry script may start the node when `argv[1]` names it, so that entry is
- * replaced by the worker's script.
+ * Returns the `argv` for a worker. If the groups' module is also the entry script, `argv[1]` is replaced by the worker's script. The module
+ * could otherwise conclude that it was run directly, and start the node again.
  */
 const argvFor = (module: string): readonly string[] => {
   const isModule = (path: string): boolean =>
@@ -99,12 +99,12 @@ const urlOf = (module: URL | string): string => {
   return url.href;
 };
 
-const opened = (module: string): ThreadPort => {
+const spawnWorker = (module: string): ThreadPort => {
   const workerStartData: WorkerStartData = { module, moment: readClocks(), argv: argvFor(module) };
   const worker = new Worker(WORKER, { workerData: workerStartData, name: 'synod groups' });
   let isClosed = false;
   return {
-    post: (message, owned) => worker.postMessage(message, [...new Set(owned)] as ArrayBuffer[]),
+    post: (message, transferList) => worker.postMessage(message, [...new Set(transferList)] as ArrayBuffer[]),
     messages$: new Observable((subscriber) => {
       worker.on('message', (message: object) => subscriber.next(message));
       worker.on('error', (error) => subscriber.error(error));

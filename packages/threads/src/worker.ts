@@ -1,8 +1,8 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { runGroups, schedulerOn, type ThreadPort } from '@synod/core';
 import { NEVER, Observable } from 'rxjs';
-import { type ClockReading, clockOf } from './clock.js';
-import { importExports } from './import-exports.js';
+import { type ClockReading, clockOf } from './cross-thread-clock.js';
+import { importExports } from './load-module-exports.js';
 
 /** The `workerData` that a thread is started with. */
 export interface WorkerStartData {
@@ -18,7 +18,7 @@ const { module, moment, argv } = workerData as WorkerStartData;
 process.argv = [...argv];
 const exports = await importExports(module);
 const port: ThreadPort = {
-  post: (message, owned) => parent.postMessage(message, [...new Set(owned)] as ArrayBuffer[]),
+  post: (message, transferList) => parent.postMessage(message, [...new Set(transferList)] as ArrayBuffer[]),
   messages$: new Observable((subscriber) => void parent.on('message', (message: object) => subscriber.next(message))),
   close: () => NEVER,
 };

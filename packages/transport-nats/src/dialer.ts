@@ -4,10 +4,10 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { randomBelow, SynodError, systemRandom } from '@synod/core';
 import { describeDnsError, HostNames } from '@synod/core/transport';
 import { connect } from 'nats';
-import { isTlsFailure, isUnauthorized, type NatsConnection } from './connection.js';
+import { isTlsFailure, isUnauthorized, type NatsConnection } from './nats-client-api.js';
 import type { ServerAccess } from './options.js';
-import { probe } from './probe.js';
-import { hostAndPort } from './servers.js';
+import { hostAndPort } from './server-addresses.js';
+import { probe } from './server-probe.js';
 import { tlsFor } from './tls.js';
 
 /** Max time in ms to connect to one server, allowing for TLS and a slow network. */
@@ -50,10 +50,10 @@ export class Dialer {
   readonly #name: string;
   readonly #random = systemRandom();
   /** Servers advertised by the most recently connected server. */
-  #told: readonly string[] = [];
+  #advertisedServers: readonly string[] = [];
   /** Servers whose last connection attempt failed. */
   readonly #failed = new Set<string>();
-  /** Number of rounds since the last stable connection. */
+  /** Number of passes through the list of NATS servers since the last stable connection. It determines the reconnect backoff. */
   #rounds = 0;
 
   /** `name` is the connection name that the server displays. */
@@ -67,18 +67,18 @@ export class Dialer {
     return this.#serverAccess.servers.join(', ');
   }
 
-  /** Records the servers that the connected server advertises, since they may be the only ones left later. */
-  told(servers: readonly string[] | undefined): void {
-    if (servers !== undefined) this.#told = servers;
+  /** Records the other NATS servers that the connected server advertises, as fallbacks in case the configured ones go down. */
+  setAdvertisedServers(servers: readonly string[] | undefined): void {
+    if (servers !== undefined) this.#advertisedServers = servers;
   }
 
   /**
-   * Tries the servers in rounds until one accepts the connection. Returns undefined if `signal` aborts. `failed` is called after each
-   * failed round, and may throw.
+   * Tries the servers in rounds until one accepts the connection. Returns undefined if `signal` aborts. `onRoundFailed` is called after
+   * each round in which all servers failed, and may throw.
    */
-  async dial(signal: AbortSignal, failed: (failures: readonly Failure[]) => void): Promise<NatsConnection | undefined> {
+  async dial(signal: AbortSignal, onRoundFailed: (failures: readonly Failure[]) => void): Promise<NatsConnection | undefined> {
     while (!signal.aborted) {
-      await this.#pause(signal);
+      await this.#backOff(signal);
       const failures: Failure[] = [];
       for (const server of this.#candidates()) {
         if (signal.aborted) return undefined;
@@ -89,16 +89,16 @@ export class Dialer {
         if (found === undefined) continue;
         if (signal.aborted) return found.close().then(() => undefined);
         this.#failed.delete(server);
-        this.told(found.info?.connect_urls);
+        this.setAdvertisedServers(found.info?.connect_urls);
         return found;
       }
-      if (!signal.aborted) failed(failures);
+      if (!signal.aborted) onRoundFailed(failures);
     }
     return undefined;
   }
 
   /** Resets the backoff once a connection has proved stable, so that the first round after the next disconnect starts immediately. */
-  settled(): void {
+  resetBackoff(): void {
     this.#rounds = 0;
   }
 
@@ -122,14 +122,14 @@ export class Dialer {
 
   /** Resolves a host name to one of its addresses at random. If that one does not respond, a later round picks again. */
   async #addressOf(host: string, signal: AbortSignal): Promise<string> {
-    const late = new AbortController();
+    const timeoutAbort = new AbortController();
     const addresses = await Promise.race([
       hostNames.addresses(host).catch((error: unknown) => new Error(`its host name ${describeDnsError(error)}`)),
       delay(CONNECT_TIMEOUT_MS, new Error('its host name cannot be looked up now: the name server does not answer'), {
-        signal: AbortSignal.any([signal, late.signal]),
+        signal: AbortSignal.any([signal, timeoutAbort.signal]),
       }),
     ]);
-    late.abort();
+    timeoutAbort.abort();
     if (addresses instanceof Error) throw addresses;
     return addresses[randomBelow(this.#random, addresses.length)]!;
   }
@@ -140,7 +140,7 @@ export class Dialer {
    */
   #candidates(): string[] {
     const rank = (server: string): number => (this.#failed.has(server) ? 2 : 0) + (this.#serverAccess.servers.includes(server) ? 0 : 1);
-    const order = [...new Set([...this.#serverAccess.servers, ...this.#told])];
+    const order = [...new Set([...this.#serverAccess.servers, ...this.#advertisedServers])];
     for (const server of this.#failed) if (!order.includes(server)) this.#failed.delete(server);
     for (let i = order.length - 1; i > 0; i--) {
       const j = randomBelow(this.#random, i + 1);
@@ -149,10 +149,10 @@ export class Dialer {
     return order.sort((one, other) => rank(one) - rank(other));
   }
 
-  async #pause(signal: AbortSignal): Promise<void> {
+  async #backOff(signal: AbortSignal): Promise<void> {
     if (this.#rounds++ === 0) return;
-    const longest = Math.min(MAX_BACKOFF_MS, MIN_BACKOFF_MS * 2 ** Math.min(this.#rounds - 2, 10));
-    await delay(longest / 2 + randomBelow(this.#random, longest / 2), undefined, { signal }).catch(() => {});
+    const maxDelayMs = Math.min(MAX_BACKOFF_MS, MIN_BACKOFF_MS * 2 ** Math.min(this.#rounds - 2, 10));
+    await delay(maxDelayMs / 2 + randomBelow(this.#random, maxDelayMs / 2), undefined, { signal }).catch(() => {});
   }
 }
 

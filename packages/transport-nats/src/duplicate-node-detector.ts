@@ -1,6 +1,13 @@
 import { randomHex, SynodError, systemRandom } from '@synod/core';
 import { noResponseError } from '@synod/core/transport';
-import { isForbidden, isNoResponders, isUnanswered, type NatsConnection, type NatsMessage, type NatsSubscription } from './connection.js';
+import {
+  isForbidden,
+  isNoResponders,
+  isUnanswered,
+  type NatsConnection,
+  type NatsMessage,
+  type NatsSubscription,
+} from './nats-client-api.js';
 import type { Subjects } from './subjects.js';
 
 /** Max time in ms to wait for another node with this id to answer. If there is no subscriber, the server reports that immediately. */
@@ -11,75 +18,84 @@ const EMPTY_PAYLOAD = new Uint8Array(0);
 const MAX_PENDING_REPLIES = 64;
 
 /**
- * Duplicate node detection, needed because NATS allows any number of subscribers per subject. A node that holds an id answers requests on a
- * subject next to its own. A starting node subscribes to that subject, then sends a request. Each incarnation has a random id, and among
- * nodes that start at once the lowest wins.
+ * Detects two running nodes with the same id, which NATS does not prevent because it allows any number of subscribers per subject. A
+ * starting node subscribes to the presence subject of its id, then sends a request there, which a node that already holds the id answers.
+ * Among nodes that start at once, the one with the lowest random incarnation id wins.
  */
 export class DuplicateNodeDetector {
   readonly #connection: NatsConnection;
   readonly #subjects: Subjects;
-  readonly #life: string;
-  #holds = false;
-  /** Reply subjects of pending requests, to be answered if this node gets the id. */
+  readonly #incarnation: string;
+  #hasClaimed = false;
+  /**
+   * True if a node with this id and a lower incarnation id asked for the id while this node was starting. That node may have subscribed too
+   * late to receive this node's request, so this node must yield without an answer. Otherwise both requests could time out together.
+   */
+  #isOutranked = false;
+  /** Reply subjects of identity probes from other nodes. They are answered once this node has claimed its id. */
   readonly #waiting: string[] = [];
 
-  constructor(connection: NatsConnection, subjects: Subjects, life: string) {
+  constructor(connection: NatsConnection, subjects: Subjects, incarnation: string) {
     this.#connection = connection;
     this.#subjects = subjects;
-    this.#life = life;
+    this.#incarnation = incarnation;
   }
 
-  /** Starts answering presence requests. Calls `denied` if the server rejects the subscription. */
-  answer(denied: (error: Error) => void): NatsSubscription {
-    return this.#connection.subscribe(this.#subjects.here, {
+  /**
+   * Starts answering presence requests, with which other nodes ask whether this node id is in use. Calls `onDenied` if the server rejects
+   * the subscription.
+   */
+  subscribe(onDenied: (error: Error) => void): NatsSubscription {
+    return this.#connection.subscribe(this.#subjects.presence, {
       callback: (error: Error | null, message: NatsMessage) => {
         try {
-          if (error !== null) denied(error);
-          else this.#asked(message);
+          if (error !== null) onDenied(error);
+          else this.#onRequest(message);
         } catch {
-          // The connection is closing. Throwing here would stop the client's read loop.
+          // Ignore the error, which means that the connection is closing. Throwing here would stop the NATS client's read loop.
         }
       },
     });
   }
 
-  /** True if another node with this id is running, or is starting and has precedence. */
-  async taken(): Promise<boolean> {
-    const { here } = this.#subjects;
+  /** True if another node with this id is running, or is starting at the same time and has a lower random incarnation id. */
+  async isIdTaken(): Promise<boolean> {
+    const { presence } = this.#subjects;
     try {
-      const options = { timeout: REPLY_TIMEOUT_MS, noMux: true, reply: `${here}.${this.#life}` };
-      await this.#connection.request(here, new TextEncoder().encode(this.#life), options);
+      const options = { timeout: REPLY_TIMEOUT_MS, noMux: true, reply: `${presence}.${this.#incarnation}` };
+      await this.#connection.request(presence, new TextEncoder().encode(this.#incarnation), options);
       return true;
     } catch (error) {
       if (isForbidden(error)) throw permissionError(error as Error, this.#subjects);
-      if (isUnanswered(error)) return false;
+      if (isUnanswered(error)) return this.#isOutranked;
       throw error;
     }
   }
 
   /** Resolves if a node with this name is running. Otherwise rejects with `SynodError` `NOBODY_ANSWERS`, which gives the reason. */
-  async find(node: string): Promise<void> {
-    const { here } = this.#subjects;
-    const question = randomHex(systemRandom(), 16);
+  async probeNode(node: string): Promise<void> {
+    const { presence } = this.#subjects;
+    const requestId = randomHex(systemRandom(), 16);
     try {
-      const options = { timeout: REPLY_TIMEOUT_MS, noMux: true, reply: `${here}.${question}` };
-      await this.#connection.request(this.#subjects.hereOf(node), new TextEncoder().encode(question), options);
+      const options = { timeout: REPLY_TIMEOUT_MS, noMux: true, reply: `${presence}.${requestId}` };
+      await this.#connection.request(this.#subjects.presenceOf(node), new TextEncoder().encode(requestId), options);
     } catch (error) {
       throw noResponseError(node, whyUnanswered(error as Error, node));
     }
   }
 
-  /** Claims the id for this node. Answers the requests received since `answer`, and all later ones. */
-  hold(): void {
-    this.#holds = true;
+  /** Claims the node id for this process. Answers the presence requests that have been waiting since `subscribe`, and all later ones. */
+  claim(): void {
+    this.#hasClaimed = true;
     for (const reply of this.#waiting.splice(0)) this.#connection.publish(reply, EMPTY_PAYLOAD);
   }
 
-  #asked({ data, reply }: NatsMessage): void {
-    const life = new TextDecoder().decode(data);
-    if (!INCARNATION_PATTERN.test(life) || life === this.#life || !this.#subjects.isReply(reply, life)) return;
-    const isNamesake = reply === `${this.#subjects.here}.${life}`;
-    if (this.#holds || (isNamesake && this.#life < life)) this.#connection.publish(reply, EMPTY_PAYLOAD);
+  #onRequest({ data, reply }: NatsMessage): void {
+    const incarnation = new TextDecoder().decode(data);
+    if (!INCARNATION_PATTERN.test(incarnation) || incarnation === this.#incarnation || !this.#subjects.isReply(reply, incarnation)) return;
+    const hasSameId = reply === `${this.#subjects.presence}.${incarnation}`;
+    if (this.#hasClaimed || (hasSameId && this.#incarnation < incarnation)) this.#connection.publish(reply, EMPTY_PAYLOAD);
+    else if (hasSameId) this.#isOutranked = true;
     else if (this.#waiting.length < MAX_PENDING_REPLIES) this.#waiting.push(reply);
   }
 }
@@ -92,9 +108,9 @@ const whyUnanswered = (error: Error, node: string): string => {
   return error.message;
 };
 
-export const permissionError = (error: Error, { own, here }: Subjects): SynodError =>
+export const permissionError = (error: Error, { own, presence }: Subjects): SynodError =>
   new SynodError(
     'NOT_AUTHORIZED',
-    `the NATS server denies this user access to ${own} and ${here}: ${error.message}. Allow it to publish and subscribe to ${own.slice(0, own.lastIndexOf('.'))}.>`,
+    `the NATS server denies this user access to ${own} and ${presence}: ${error.message}. Allow it to publish and subscribe to ${own.slice(0, own.lastIndexOf('.'))}.>`,
     { cause: error },
   );

@@ -1,4 +1,4 @@
-export type { NatsConnection, NatsMessage, NatsSubscription } from './connection.js';
+export type { NatsConnection, NatsMessage, NatsSubscription } from './nats-client-api.js';
 export { NatsTransport } from './nats-transport.js';
 export type { NatsConnectionOptions, NatsLimits, NatsOptions, NatsServersOptions } from './options.js';
-export { natsTransport } from './part.js';
+export { natsTransport } from './transport-module.js';

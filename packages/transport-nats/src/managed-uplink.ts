@@ -1,8 +1,8 @@
 import { SynodError, silentLogger } from '@synod/core';
 import { CONNECT_TIMEOUT_MS, Dialer, type Failure, permanentErrorOf } from './dialer.js';
-import { Link } from './link.js';
+import { Link } from './node-connection.js';
 import type { ServerAccess } from './options.js';
-import { type FirstSender, probe } from './probe.js';
+import { type FirstSender, probe } from './server-probe.js';
 import {
   checkPayload,
   duplicateNodeError,
@@ -24,36 +24,40 @@ const STABLE_CONNECTION_MS = 1_000;
 
 type Time = 'first' | 'again';
 
-/** Sets up a connection as the node's own, so that it receives the node's frames. The first time, throws if another node has this id. */
-const openForNode = async (context: UplinkContext, link: Link, time: Time): Promise<void> => {
-  if (time === 'first') checkPayload(context, link);
+/**
+ * Prepares a new connection to receive this node's frames. On the first connection, throws if another node has this id; after a reconnect,
+ * only logs that.
+ */
+const openForNode = async (context: UplinkContext, link: Link, phase: Time): Promise<void> => {
+  if (phase === 'first') checkPayload(context, link);
   else warnOfPayload(context, link);
-  // The connection does not echo its own messages, so it can answer before asking. Two nodes that start at once then see each other.
-  link.answer();
-  if (time === 'first' && (await link.taken())) throw duplicateNodeError(context.self, link);
+  // Answer duplicate-id checks before sending this node's own, so that two nodes that start at once see each other. This is safe because
+  // the connection does not echo its own messages.
+  link.answerPresenceRequests();
+  if (phase === 'first' && (await link.isIdTaken())) throw duplicateNodeError(context.self, link);
   link.listen();
-  await link.settled();
-  if (time === 'again') warnOfDuplicate(context, link);
+  await link.flush();
+  if (phase === 'again') warnOfDuplicate(context, link);
 };
 
-/** An uplink that opens its own connection, and reconnects whenever it is lost. */
+/** Connects the transport to NATS over a connection of its own, and reconnects whenever that is lost. */
 export class ManagedUplink implements Uplink {
   link: Link | undefined;
   /** A second connection for receiving broadcasts, including this node's own, which the main connection does not echo. */
-  #ear: ManagedUplink | undefined;
+  #broadcastUplink: ManagedUplink | undefined;
   readonly #context: UplinkContext;
   readonly #dialer: Dialer;
   readonly #firstSender: FirstSender;
-  #staying: Promise<void> | undefined;
+  #reconnectLoop: Promise<void> | undefined;
   /** The last reported connection problem, used to suppress repeats. */
-  #trouble: string | undefined;
+  #lastProblem: string | undefined;
 
-  /** `name` is the connection name that the server displays. `open` sets up each new connection. */
+  /** `name` labels the connection on the NATS server. `open` prepares each new connection, by default to receive this node's frames. */
   constructor(
     context: UplinkContext,
     private readonly serverAccess: ServerAccess,
     private readonly name: string,
-    private readonly open: (link: Link, time: Time) => Promise<void> = (link, time) => openForNode(context, link, time),
+    private readonly open: (link: Link, phase: Time) => Promise<void> = (link, phase) => openForNode(context, link, phase),
   ) {
     this.#context = context;
     this.#dialer = new Dialer(serverAccess, name);
@@ -65,96 +69,97 @@ export class ManagedUplink implements Uplink {
    */
   async start(): Promise<void> {
     const link = await this.#connect('first');
-    if (link !== undefined) this.#staying = this.#stay(link);
+    if (link !== undefined) this.#reconnectLoop = this.#stayConnected(link);
   }
 
-  async hearBroadcasts(): Promise<void> {
-    let toldOnce = (): void => {};
-    const told = new Promise<void>((resolve) => {
-      toldOnce = resolve;
+  async subscribeToBroadcasts(): Promise<void> {
+    let onFirstStatus = (): void => {};
+    const firstStatus = new Promise<void>((resolve) => {
+      onFirstStatus = resolve;
     });
-    // Keep this connection quiet, since the main one already reports server changes to the operator.
-    const context = { ...this.#context, logger: { ...silentLogger }, tell: toldOnce };
-    const ear = new ManagedUplink(context, this.serverAccess, `${this.name} broadcasts`, async (link) => {
-      link.hearBroadcasts();
-      await link.settled();
+    // Silence the broadcast connection's logs and status reports, since the main connection already reports server changes.
+    const context: UplinkContext = { ...this.#context, logger: { ...silentLogger }, reportStatus: onFirstStatus };
+    const broadcastUplink = new ManagedUplink(context, this.serverAccess, `${this.name} broadcasts`, async (link) => {
+      link.subscribeToBroadcasts();
+      await link.flush();
     });
-    this.#ear = ear;
-    ear.#staying = ear.#goOn();
-    await Promise.race([told, ear.#staying]);
+    this.#broadcastUplink = broadcastUplink;
+    broadcastUplink.#reconnectLoop = broadcastUplink.#connectInBackground();
+    await Promise.race([firstStatus, broadcastUplink.#reconnectLoop]);
   }
 
   /** Closes the connections. The transport's signal must already be aborted. */
   async stop(): Promise<void> {
-    await Promise.all([this.link?.close(), this.#ear?.stop()]);
-    await this.#staying;
+    await Promise.all([this.link?.close(), this.#broadcastUplink?.stop()]);
+    await this.#reconnectLoop;
   }
 
-  async #goOn(): Promise<void> {
+  async #connectInBackground(): Promise<void> {
     const link = await this.#connect('again');
-    if (link !== undefined) await this.#stay(link);
+    if (link !== undefined) await this.#stayConnected(link);
   }
 
-  async #stay(first: Link): Promise<void> {
+  async #stayConnected(first: Link): Promise<void> {
     for (let link: Link | undefined = first; link !== undefined; link = await this.#connect('again')) {
       const since = performance.now();
       await link.connection.closed();
       this.link = undefined;
       if (this.#context.signal.aborted) return;
-      if (performance.now() - since >= STABLE_CONNECTION_MS) this.#dialer.settled();
-      this.#unreachable(link.connection.getServer(), 'the connection is lost');
+      if (performance.now() - since >= STABLE_CONNECTION_MS) this.#dialer.resetBackoff();
+      this.#reportUnreachable(link.connection.getServer(), 'the connection is lost');
     }
   }
 
-  /** Connects and sets up a link, retrying as needed. Returns undefined if the transport stops. */
-  async #connect(time: Time): Promise<Link | undefined> {
-    const { signal, tell } = this.#context;
+  /** Connects to a NATS server and sets up the connection's subscriptions, retrying as needed. Returns undefined if the transport stops. */
+  async #connect(phase: Time): Promise<Link | undefined> {
+    const { signal, reportStatus } = this.#context;
     for (;;) {
-      const connection = await this.#dialer.dial(signal, (failures) => this.#failed(time, failures));
+      const connection = await this.#dialer.dial(signal, (failures) => this.#onRoundFailed(phase, failures));
       if (connection === undefined) return undefined;
       const link = new Link(connection, this.#context);
-      link.follow((turn) => void (turn === 'updated' && this.#dialer.told(connection.info?.connect_urls)));
-      this.#watch(link);
+      link.watchStatus((change) => void (change === 'updated' && this.#dialer.setAdvertisedServers(connection.info?.connect_urls)));
+      this.#monitorHeartbeats(link);
       try {
-        await this.open(link, time);
-        // If the transport stopped in the meantime, `stop` did not see this link, so close it here.
+        await this.open(link, phase);
+        // If the transport stopped during setup, `stop` has missed this new connection, so throw to have it closed below.
         signal.throwIfAborted();
         this.link = link;
-        this.#trouble = undefined;
-        tell(listeningStatus(link));
+        this.#lastProblem = undefined;
+        reportStatus(listeningStatus(link));
         return link;
       } catch (error) {
         await link.close();
         if (signal.aborted) return undefined;
-        if (time === 'first' && error instanceof SynodError) throw error;
-        this.#unreachable(connection.getServer(), (error as Error).message);
+        if (phase === 'first' && error instanceof SynodError) throw error;
+        this.#reportUnreachable(connection.getServer(), (error as Error).message);
       }
     }
   }
 
   /**
-   * Closes the connection if the server stalls, since the client itself would keep waiting. A server that still greets new connections is
-   * only slow: it blocks publishers while a subscriber is not reading, until it disconnects that subscriber.
+   * Closes the connection if the server stalls, since the NATS client itself would keep waiting. A silent server that still answers new
+   * connections gets more time, because it is only slow: NATS blocks publishers while a subscriber is not reading, until it disconnects
+   * that subscriber.
    */
-  #watch(link: Link): void {
+  #monitorHeartbeats(link: Link): void {
     const { connection } = link;
-    let asking = false;
+    let isProbing = false;
     let slow = false;
     let silent = 0;
     const timer = setInterval(() => {
       silent = link.heartbeat();
       if (silent < PROBE_AFTER_HEARTBEATS) slow = false;
       else if (silent >= MAX_SILENT_HEARTBEATS) void connection.close();
-      else if (!asking) {
-        asking = true;
-        this.#ask(connection.getServer()).then(
+      else if (!isProbing) {
+        isProbing = true;
+        this.#probe(connection.getServer()).then(
           () => {
-            asking = false;
-            if (!slow) this.#tellSlow(connection.getServer());
+            isProbing = false;
+            if (!slow) this.#reportSlow(connection.getServer());
             slow = true;
           },
           () => {
-            asking = false;
+            isProbing = false;
             if (silent >= PROBE_AFTER_HEARTBEATS) void connection.close();
           },
         );
@@ -163,37 +168,38 @@ export class ManagedUplink implements Uplink {
     void connection.closed().then(() => clearInterval(timer));
   }
 
-  #ask(server: string): Promise<void> {
+  #probe(server: string): Promise<void> {
     const { limits, signal } = this.#context;
     return probe(server, this.#firstSender, Math.min(CONNECT_TIMEOUT_MS, PROBE_AFTER_HEARTBEATS * limits.heartbeat), signal);
   }
 
-  #tellSlow(at: string): void {
+  #reportSlow(at: string): void {
     const reason = 'the server accepts new connections, but is not reading from this one: it is slow, or one of its subscribers is';
-    this.#context.tell({ status: 'slow', at, reason });
+    this.#context.reportStatus({ status: 'slow', at, reason });
     this.#context.logger.warn(`transport-nats: ${at}: ${reason}`);
   }
 
-  #failed(time: Time, failures: readonly Failure[]): void {
-    if (time === 'first') for (const failure of failures) throwIfAny(permanentErrorOf(failure));
-    const reasons = failures.map(({ server, error }) => `${server}: ${wordsOf(error)}`).sort();
-    this.#unreachable(this.#dialer.servers, reasons.join('; '));
+  #onRoundFailed(phase: Time, failures: readonly Failure[]): void {
+    if (phase === 'first') for (const failure of failures) throwIfAny(permanentErrorOf(failure));
+    const reasons = failures.map(({ server, error }) => `${server}: ${describeError(error)}`).sort();
+    this.#reportUnreachable(this.#dialer.servers, reasons.join('; '));
   }
 
-  #unreachable(at: string, reason: string): void {
-    const trouble = `${at}: ${reason}`;
-    if (trouble === this.#trouble) return;
-    this.#trouble = trouble;
-    this.#context.tell({ status: 'unreachable', at, reason });
+  #reportUnreachable(at: string, reason: string): void {
+    const problem = `${at}: ${reason}`;
+    if (problem === this.#lastProblem) return;
+    this.#lastProblem = problem;
+    this.#context.reportStatus({ status: 'unreachable', at, reason });
     const { logger } = this.#context;
     const sentence = `transport-nats: waiting for a NATS server: ${reason}. Start one, or correct the option servers, which is ${at}`;
     logger.warn(sentence);
-    // During startup without a logger, the caller has no node yet whose events could explain the delay.
-    if (logger === silentLogger && this.#staying === undefined) process.emitWarning(sentence);
+    // If no logger is configured and the node is still starting, emit a process warning. The application cannot subscribe to node events
+    // yet, so nothing else would explain the wait for a NATS server.
+    if (logger === silentLogger && this.#reconnectLoop === undefined) process.emitWarning(sentence);
   }
 }
 
-const wordsOf = ({ message }: Error): string => (message.includes('ECONNREFUSED') ? 'connection refused (ECONNREFUSED)' : message);
+const describeError = ({ message }: Error): string => (message.includes('ECONNREFUSED') ? 'connection refused (ECONNREFUSED)' : message);
 
 const throwIfAny = (error: Error | undefined): void => {
   if (error !== undefined) throw error;

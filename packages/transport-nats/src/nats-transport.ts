@@ -9,9 +9,9 @@ import {
   TransportStreams,
 } from '@synod/core/transport';
 import type { Observable } from 'rxjs';
-import type { NatsConnection } from './connection.js';
-import { ExternalUplink } from './external-uplink.js';
+import { ExternalUplink } from './app-supplied-uplink.js';
 import { ManagedUplink } from './managed-uplink.js';
+import type { NatsConnection } from './nats-client-api.js';
 import { checkOptions, type NatsOptions } from './options.js';
 import { Subjects } from './subjects.js';
 import { certificatesIn } from './tls.js';
@@ -40,7 +40,7 @@ export class NatsTransport implements Transport {
     () => this.#close(),
   );
   #isOpen = false;
-  #hears = false;
+  #wantsBroadcasts = false;
 
   /** Validates the options without opening any connection. Throws `ConfigurationError`, naming the invalid option. */
   constructor(identity: NodeIdentity, options: NatsOptions, logger: Logger = silentLogger) {
@@ -64,10 +64,10 @@ export class NatsTransport implements Transport {
       logger,
       deliver: (frame) => {
         if (this.#lifecycle.stopped) return;
-        this.#subjects.heard(frame);
+        this.#subjects.onFrame(frame);
         this.#transportStreams.deliver(frame);
       },
-      tell: (status) => this.#transportStreams.tell(status),
+      reportStatus: (status) => this.#transportStreams.tell(status),
     };
     this.#uplink =
       connection !== undefined
@@ -98,15 +98,15 @@ export class NatsTransport implements Transport {
   broadcast(frame: Uint8Array): boolean {
     if (!this.#lifecycle.running) return false;
     if (frame.length > this.#maxFrameBytes) return this.#drop(BROADCAST_NODE, 'frame too large');
-    return this.#uplink.link?.send(BROADCAST_NODE, this.#subjects.all, frame) ?? this.#drop(BROADCAST_NODE, 'not connected');
+    return this.#uplink.link?.send(BROADCAST_NODE, this.#subjects.broadcast, frame) ?? this.#drop(BROADCAST_NODE, 'not connected');
   }
 
   hearBroadcasts(): void {
-    if (this.#isOpen && !this.#hears) void this.#uplink.hearBroadcasts();
-    this.#hears = true;
+    if (this.#isOpen && !this.#wantsBroadcasts) void this.#uplink.subscribeToBroadcasts();
+    this.#wantsBroadcasts = true;
   }
 
-  /** This node's address, which is its name, regardless of the server that it is connected to. */
+  /** This node's address for other nodes. Over NATS that is simply the node's name, whichever server it is connected to. */
   get reachedAt(): string {
     return this.self;
   }
@@ -122,12 +122,12 @@ export class NatsTransport implements Transport {
 
   /** Checks that a node named `at` is running, and resolves to that name. */
   async whoIs(at: string): Promise<string> {
-    this.#subjects.hereOf(at);
+    this.#subjects.presenceOf(at);
     if (!this.#lifecycle.running)
       throw new StoppedError('NOT_RUNNING', 'cannot send an identity probe: this transport is not started, or stopped');
     const { link } = this.#uplink;
     if (link === undefined) throw noResponseError(at, 'this node is not connected to a NATS server');
-    if (at !== this.self) await link.find(at);
+    if (at !== this.self) await link.probeNode(at);
     return at;
   }
 
@@ -156,7 +156,7 @@ export class NatsTransport implements Transport {
     await this.#uplink.start();
     if (this.#stopping.signal.aborted) return;
     this.#isOpen = true;
-    if (this.#hears) await this.#uplink.hearBroadcasts();
+    if (this.#wantsBroadcasts) await this.#uplink.subscribeToBroadcasts();
   }
 
   async #close(): Promise<void> {

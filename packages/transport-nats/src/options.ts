@@ -1,8 +1,8 @@
 import { ConfigurationError } from '@synod/core';
 import { checkLimits, type LimitBounds } from '@synod/core/transport';
 import { type Authenticator, credsAuthenticator, nkeyAuthenticator, nkeys, type TlsOptions } from 'nats';
-import type { NatsConnection } from './connection.js';
-import { checkServers } from './servers.js';
+import type { NatsConnection } from './nats-client-api.js';
+import { checkServers } from './server-addresses.js';
 
 /** Limits and intervals of the NATS transport. All have defaults. */
 export interface NatsLimits {
@@ -10,7 +10,10 @@ export interface NatsLimits {
   readonly maxFrameBytes?: number;
   /** Max bytes in flight to the server. Must be at least `maxFrameBytes`. Default: 64 MiB. */
   readonly queueBytes?: number;
-  /** Heartbeat interval in ms. A server that misses five heartbeats is dropped, unless it still greets new connections. Default: 1,000. */
+  /**
+   * Heartbeat interval in ms. A server that misses five heartbeats is dropped, unless it still answers new connections, which shows that it
+   * is only slow. Default: 1,000.
+   */
   readonly heartbeat?: number;
 }
 
@@ -26,7 +29,7 @@ export interface NatsServersOptions extends NatsLimits {
   readonly user?: string;
   readonly pass?: string;
   readonly token?: string;
-  /** The seed of an nkey: `SU…`. */
+  /** The secret seed of a NATS nkey to authenticate with. It starts with `SU`. */
   readonly nkey?: string;
   /** The contents of a credentials file. */
   readonly creds?: string;
@@ -36,8 +39,8 @@ export interface NatsServersOptions extends NatsLimits {
 }
 
 /**
- * Options for a connection that the caller supplies and closes. It should reconnect indefinitely, and its `pingInterval` should not be as
- * long as minutes.
+ * Options for a NATS connection that the caller supplies and closes. It should reconnect indefinitely, and have a `pingInterval` of seconds
+ * rather than minutes, so that it detects a dead server.
  */
 export interface NatsConnectionOptions extends Omit<NatsLimits, 'heartbeat'> {
   readonly connection: NatsConnection;

@@ -7,19 +7,22 @@ const MAX_CLUSTER_BYTES = 512;
 /** Escapes a name as a single subject token. Distinct names give distinct tokens. */
 const token = (name: string): string => encodeURIComponent(name).replace(/[.*]/g, (found) => (found === '.' ? '%2E' : '%2A'));
 
-/** The NATS subjects of a cluster: `synod.<cluster>.<node>` for each node, a presence subject next to it, and one broadcast subject. */
+/**
+ * The NATS subjects of a cluster. Each node has `synod.<cluster>.<node>` for its frames, and a presence subject below that for checking
+ * whether it is running. One more subject carries broadcasts.
+ */
 export class Subjects {
   /** The subject for frames to this node. */
   readonly own: string;
   /** The presence subject, on which a starting node asks whether its id is already in use. */
-  readonly here: string;
+  readonly presence: string;
   /** The broadcast subject. It cannot collide with a node name. */
-  readonly all: string;
+  readonly broadcast: string;
   readonly #prefix: string;
   readonly #self: string;
   /** Cached subjects of known nodes, to avoid building one for each frame. */
-  readonly #known: Map<string, string>;
-  /** Nodes that were removed with `forget` and have sent nothing since. */
+  readonly #subjectByNode: Map<string, string>;
+  /** Nodes that this node has stopped sending to (`forget`), and that have sent nothing since. */
   readonly #forgotten = new Set<string>();
 
   /** Throws `ConfigurationError` if the cluster's name cannot be part of a subject. */
@@ -33,19 +36,19 @@ export class Subjects {
     this.#prefix = `synod.${name}.`;
     this.#self = self;
     this.own = this.#prefix + self;
-    this.here = `${this.own}.here`;
-    this.all = `${this.#prefix}~all`;
-    this.#known = new Map(topology.nodes.map((node) => [node, this.#prefix + node]));
+    this.presence = `${this.own}.here`;
+    this.broadcast = `${this.#prefix}~all`;
+    this.#subjectByNode = new Map(topology.nodes.map((node) => [node, this.#prefix + node]));
   }
 
   /** Returns another node's subject. Undefined for this node, a node removed with `forget`, or an invalid node id. */
   of(node: string): string | undefined {
     if (node === this.#self || this.#forgotten.has(node)) return undefined;
-    return this.#known.get(node) ?? (isPlainName(node) ? this.#prefix + node : undefined);
+    return this.#subjectByNode.get(node) ?? (isPlainName(node) ? this.#prefix + node : undefined);
   }
 
   /** Returns another node's presence subject. Throws `SynodError` `BAD_ADDRESS` for an invalid node id. */
-  hereOf(node: string): string {
+  presenceOf(node: string): string {
     if (typeof node !== 'string' || !isPlainName(node))
       throw badAddress(node, 'the name of a node; NATS servers belong in the option servers');
     return `${this.#prefix}${node}.here`;
@@ -54,27 +57,30 @@ export class Subjects {
   /**
    * True if `subject` is a valid reply subject for a node of this cluster. This keeps outsiders from choosing where this node publishes.
    */
-  isReply(subject: string | undefined, question: string): subject is string {
+  isReply(subject: string | undefined, requestId: string): subject is string {
     if (!subject?.startsWith(this.#prefix)) return false;
     const [node = '', ...rest] = subject.slice(this.#prefix.length).split('.');
-    return isPlainName(node) && rest.join('.') === `here.${question}`;
+    return isPlainName(node) && rest.join('.') === `here.${requestId}`;
   }
 
-  /** Registers a node. Throws `SynodError` `BAD_ADDRESS` unless `at` is the node's name. */
+  /**
+   * Makes a node reachable, also after `forget`. Throws `SynodError` `BAD_ADDRESS` unless the address `at` is the node's name, since NATS
+   * has no other addresses.
+   */
   reach(node: string, at: string): void {
-    this.hereOf(at);
+    this.presenceOf(at);
     if (at !== node) throw badAddress(at, `${JSON.stringify(node)}: over NATS a node is reached by its name`);
     this.#forgotten.delete(node);
-    this.#known.set(node, this.#prefix + node);
+    this.#subjectByNode.set(node, this.#prefix + node);
   }
 
   forget(node: string): void {
-    this.#known.delete(node);
+    this.#subjectByNode.delete(node);
     this.#forgotten.add(node);
   }
 
-  /** Undoes `forget` for the sender of a frame, so that it can be answered. */
-  heard(frame: Uint8Array): void {
+  /** Makes the sender of a frame reachable again if it was removed with `forget`, so that it can be answered. */
+  onFrame(frame: Uint8Array): void {
     if (this.#forgotten.size > 0) this.#forgotten.delete(senderOf(frame) ?? '');
   }
 }

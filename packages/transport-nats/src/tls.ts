@@ -16,14 +16,14 @@ interface NodeTlsOptions extends TlsOptions {
  * attempt reports them.
  */
 export const certificatesIn = ({ cert, certFile, ca, caFile }: TlsOptions): readonly Certificate[] => {
-  const found = (text: string | undefined, path: string | undefined): string | undefined => {
+  const readPem = (text: string | undefined, path: string | undefined): string | undefined => {
     try {
       return path === undefined ? text : readFileSync(path, 'utf8');
     } catch {
       return undefined;
     }
   };
-  return certificatesOf({ cert: found(cert, certFile), ca: found(ca, caFile) });
+  return certificatesOf({ cert: readPem(cert, certFile), ca: readPem(ca, caFile) });
 };
 
 const read = async (option: string, path: string): Promise<string> => {

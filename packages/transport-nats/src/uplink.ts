@@ -1,24 +1,27 @@
 import { type Logger, SynodError } from '@synod/core';
 import type { TransportStatus } from '@synod/core/transport';
-import type { Link, LinkContext } from './link.js';
+import type { Link, LinkContext } from './node-connection.js';
 
-/** A strategy for obtaining a NATS connection and staying connected. */
+/**
+ * Obtains the transport's NATS connection and keeps it connected. One implementation opens its own connection, and the other uses the
+ * application's.
+ */
 export interface Uplink {
-  /** The current link; undefined while there is no connection. */
+  /** The node's subscriptions and publishing on the current connection; undefined while there is no connection. */
   readonly link: Link | undefined;
   /** Resolves when frames can be received, or the transport stops. */
   start(): Promise<void>;
   /** Subscribes to broadcasts, also across reconnects. Call it at most once, after `start`. Resolves after the first attempt. */
-  hearBroadcasts(): Promise<void>;
-  /** Resolves when everything is closed. */
+  subscribeToBroadcasts(): Promise<void>;
+  /** Stops using NATS, and resolves once everything that the transport opened is closed. */
   stop(): Promise<void>;
 }
 
-/** The context that a transport passes to its uplink. */
+/** What the transport provides to the `Uplink` that maintains its NATS connection. */
 export interface UplinkContext extends LinkContext {
   readonly self: string;
   readonly logger: Logger;
-  tell(status: TransportStatus): void;
+  reportStatus(status: TransportStatus): void;
 }
 
 /** Creates the startup error for a node id that is already in use. */
@@ -49,13 +52,13 @@ export const warnOfPayload = (context: UplinkContext, link: Link): void => {
 
 /** Logs an error if another node with this id started while this one was disconnected, since it is too late to stop it from starting. */
 export const warnOfDuplicate = ({ self, logger, tally }: UplinkContext, link: Link): void => {
-  link.taken().then(
+  link.isIdTaken().then(
     (taken) => {
       if (!taken) return;
       tally.refused(`another node ${self}: both use the same id`);
       logger.error(`transport-nats: ${duplicateNodeError(self, link).message}`);
     },
-    // The connection was lost again. The next one repeats the check.
+    // Ignore a failed check for a duplicate node id: the connection was lost again, and the next connection repeats the check.
     () => {},
   );
 };

@@ -6,7 +6,7 @@ import { WireError } from './wire.js';
 
 /** The reason why a connection attempt failed. */
 export interface ConnectFailure {
-  /** A human-readable sentence. */
+  /** Why the connection attempt failed, as a human-readable sentence. */
   readonly reason: string;
   readonly diagnosis: ConnectionDiagnosis | undefined;
   /** True if the cause is definite, so there is no need to wait and see whether it is transient. */
@@ -50,9 +50,9 @@ export const explainConnectFailure = (
       diagnosis: { code: 'HANDSHAKE_TIMEOUT', at },
       certain: false,
     };
-  const perhaps = secure ? '' : `. It may use TLS, which this node does not: ${TLS_MISMATCH_ADVICE}`;
+  const tlsHint = secure ? '' : `. It may use TLS, which this node does not: ${TLS_MISMATCH_ADVICE}`;
   return {
-    reason: `${at} accepts connections, but closes them before the handshake; if it is a node, check its log${perhaps}`,
+    reason: `${at} accepts connections, but closes them before the handshake; if it is a node, check its log${tlsHint}`,
     diagnosis: { code: 'CONNECTION_CLOSED', at },
     certain: false,
   };

@@ -13,26 +13,28 @@ const SOCKET_HIGH_WATER_BYTES = 256 * 1024;
 export const MAX_SILENT_HEARTBEATS = 5;
 
 export interface ConnectionEvents {
-  /** Called with the remote end's identity. Throws `WireError` to reject it. */
+  /** Called with the remote end's handshake message (hello), which identifies it. Throws `WireError` to reject it. */
   hello(hello: Hello): void;
   frame(frame: Uint8Array, connection: Connection): void;
   /**
-   * Called when the connection ends. `why` is an OS error or an error of the remote end. It is undefined if the remote end simply closed
+   * Called when the connection ends. `cause` is an OS error or an error of the remote end. It is undefined if the remote end simply closed
    * the connection or timed out.
    */
-  closed(why: Error | undefined): void;
+  closed(cause: Error | undefined): void;
 }
 
-/** One TCP connection, inbound or outbound. Both ends immediately send a hello, followed by frames. */
+/**
+ * One TCP connection, inbound or outbound. Both ends immediately send a handshake message (hello) that identifies them, followed by frames.
+ */
 export class Connection {
   readonly #reader = new FrameReader();
   readonly #queue = new SendQueue();
   #node: string | undefined;
-  /** Heartbeat intervals since the last input. Only input from the hello onwards counts. */
-  #silence = 0;
-  #why: Error | undefined;
+  /** Heartbeat intervals since data last arrived. Data counts only once the remote end's handshake message (hello) is complete. */
+  #silentHeartbeats = 0;
+  #closeError: Error | undefined;
   /** True if this end closed the connection because the remote end was silent. */
-  fellSilent = false;
+  hasTimedOut = false;
 
   /** `name` identifies the remote end in refusal messages. */
   constructor(
@@ -42,17 +44,17 @@ export class Connection {
     private readonly events: ConnectionEvents,
   ) {
     tcpTransportContext.connections.add(this);
-    socket.on('data', (chunk: Buffer) => this.#take(chunk));
+    socket.on('data', (chunk: Buffer) => this.#onData(chunk));
     socket.on('drain', () => this.#flush());
     // Only record the error, since a `close` event follows.
     socket.on('error', (error) => {
-      this.#why ??= error;
+      this.#closeError ??= error;
     });
-    socket.on('close', () => this.#closed());
-    const sayHello = (): void => void socket.write(prefixed(tcpTransportContext.parts.hello));
-    // Do not send the hello until the remote end has presented its certificate.
-    if (socket instanceof TLSSocket && !socket.authorized) socket.once('secureConnect', sayHello);
-    else sayHello();
+    socket.on('close', () => this.#onClose());
+    const sendHello = (): void => void socket.write(prefixed(tcpTransportContext.options.hello));
+    // With TLS, send the handshake message (hello) only once the remote end has presented its certificate.
+    if (socket instanceof TLSSocket && !socket.authorized) socket.once('secureConnect', sendHello);
+    else sendHello();
   }
 
   /**
@@ -60,14 +62,14 @@ export class Connection {
    * may block the event loop next, for example to execute commands.
    */
   send(frame: Frame): boolean {
-    const { limits, tally } = this.tcpTransportContext.parts;
+    const { limits, tally } = this.tcpTransportContext.options;
     const waiting = this.#queue.bytes + this.socket.writableLength + frame.length;
     if (this.#queue.length >= limits.queueFrames || waiting > limits.queueBytes) {
       tally.dropped(this.#node ?? this.name, 'queue full');
       return false;
     }
-    const hasRoom = !this.socket.destroyed && this.socket.writableLength < SOCKET_HIGH_WATER_BYTES;
-    if (hasRoom && this.#queue.length === 0 && isCopied(frame)) this.socket.write(prefixed(frame));
+    const hasCapacity = !this.socket.destroyed && this.socket.writableLength < SOCKET_HIGH_WATER_BYTES;
+    if (hasCapacity && this.#queue.length === 0 && isCopied(frame)) this.socket.write(prefixed(frame));
     else {
       this.#queue.push(frame);
       this.#flush();
@@ -77,20 +79,20 @@ export class Connection {
 
   /** Sends a heartbeat, or closes the connection if it has been silent too long. Call it once per heartbeat interval. */
   beat(): void {
-    if (this.#silence++ >= MAX_SILENT_HEARTBEATS) {
-      this.fellSilent = true;
+    if (this.#silentHeartbeats++ >= MAX_SILENT_HEARTBEATS) {
+      this.hasTimedOut = true;
       this.socket.destroy();
     } else if (this.socket.writableLength === 0) this.socket.write(prefix(HEARTBEAT_MARKER));
   }
 
-  /** The remote end's node id, once its hello has arrived. */
+  /** The remote end's node id, once its handshake message has arrived. */
   get node(): string | undefined {
     return this.#node;
   }
 
   /** Heartbeat intervals since the last input. */
-  get silence(): number {
-    return this.#silence;
+  get silentHeartbeats(): number {
+    return this.#silentHeartbeats;
   }
 
   /** Sends the reason for a refusal, and closes the connection. */
@@ -107,9 +109,9 @@ export class Connection {
 
   /** Destroys the socket and resolves once it is closed. This does not depend on the remote end. */
   async close(): Promise<void> {
-    const gone = new Promise((done) => this.socket.once('close', done));
+    const socketClosed = new Promise((done) => this.socket.once('close', done));
     this.socket.destroy();
-    await gone;
+    await socketClosed;
   }
 
   /** Writes the queued frames together. Frames that do not fit in the socket's buffer wait until it drains. */
@@ -123,17 +125,17 @@ export class Connection {
       if (next instanceof Uint8Array) this.socket.write(next);
       else for (const piece of next) this.socket.write(piece);
     }
-    this.#queue.tidy();
+    this.#queue.dropSent();
     this.socket.uncork();
   }
 
-  #take(chunk: Buffer): void {
-    // Input before a complete hello does not reset the timeout.
-    if (this.#node !== undefined) this.#silence = 0;
+  #onData(chunk: Buffer): void {
+    // Input resets the silence timeout only once the remote end's handshake message is complete.
+    if (this.#node !== undefined) this.#silentHeartbeats = 0;
     try {
       for (const frame of this.#reader.read(chunk)) {
         if (this.socket.destroyed) return;
-        if (this.#node === undefined) this.#welcome(frame);
+        if (this.#node === undefined) this.#onHello(frame);
         else {
           checkRefusal(frame);
           if (this.socket instanceof TLSSocket) checkSender(frame, this.#node);
@@ -142,30 +144,32 @@ export class Connection {
       }
     } catch (error) {
       if (!(error instanceof WireError)) throw error;
-      this.#why = error;
+      this.#closeError = error;
       this.tcpTransportContext.refused(`${this.name}: ${error.message}`, error.diagnosis);
       this.socket.destroy();
     }
   }
 
-  #welcome(frame: Uint8Array): void {
-    const { cluster, limits } = this.tcpTransportContext.parts;
+  #onHello(frame: Uint8Array): void {
+    const { cluster, limits } = this.tcpTransportContext.options;
     const hello = readHello(frame, cluster);
     checkName(this.socket, hello.node);
     this.#node = hello.node;
-    this.#queue.takesParts = hello.takesParts === true;
+    this.#queue.acceptsFragments = hello.takesParts === true;
     this.events.hello(hello);
-    this.#silence = 0;
-    const { maxFrameBytes: most } = limits;
-    this.#reader.allow(most, () =>
-      this.tcpTransportContext.refused(`${this.name}: a frame of more than ${most} bytes; configure all nodes with the same maxFrameBytes`),
+    this.#silentHeartbeats = 0;
+    const { maxFrameBytes: maxBytes } = limits;
+    this.#reader.setLimit(maxBytes, () =>
+      this.tcpTransportContext.refused(
+        `${this.name}: a frame of more than ${maxBytes} bytes; configure all nodes with the same maxFrameBytes`,
+      ),
     );
   }
 
-  #closed(): void {
+  #onClose(): void {
     this.tcpTransportContext.connections.delete(this);
     const lost = this.#queue.takeAll().length;
-    if (lost > 0) this.tcpTransportContext.parts.tally.dropped(this.#node ?? this.name, 'connection lost', lost);
-    this.events.closed(this.#why);
+    if (lost > 0) this.tcpTransportContext.options.tally.dropped(this.#node ?? this.name, 'connection lost', lost);
+    this.events.closed(this.#closeError);
   }
 }

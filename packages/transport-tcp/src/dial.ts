@@ -17,13 +17,13 @@ const ADDRESS_CONNECT_TIMEOUT_MS = 1_500;
  * Consecutive failed connection attempts per host. The count rotates the address list, so that each address gets a turn at being tried
  * first.
  */
-const missed = new Map<string, number>();
+const failedAttempts = new Map<string, number>();
 
-/** DNS lookup in which a name that gets no response does not delay other names. */
+/** A DNS lookup function for sockets, in which one host name that gets no response does not delay the lookups of others. */
 const lookup: LookupFunction = (host, { all }, done) => {
   hostNames.addresses(host).then(
     (found) => {
-      const first = (missed.get(host) ?? 0) % found.length;
+      const first = (failedAttempts.get(host) ?? 0) % found.length;
       const addresses = [...found.slice(first), ...found.slice(0, first)].map((address) => ({ address, family: isIP(address) }));
       if (all) done(null, addresses);
       else done(null, addresses[0]!.address, addresses[0]!.family);
@@ -34,20 +34,20 @@ const lookup: LookupFunction = (host, { all }, done) => {
 
 /**
  * Starts connecting to an endpoint. A host name is resolved again for every connection, and all its addresses are tried, because the node
- * may have moved. The remote certificate must name a node rather than its machine.
+ * may have moved. TLS host name verification is off, because the remote certificate must name the node id instead.
  */
 export const dial = (endpoint: Endpoint, certificates: Certificates | undefined): Socket => {
   const { host } = endpoint;
-  const socket = begin(endpoint, certificates).setNoDelay();
-  const miss = (): void => void missed.set(host, (missed.get(host) ?? 0) + 1);
-  socket.once('close', miss).once('connect', () => {
-    socket.off('close', miss);
-    missed.delete(host);
+  const socket = openSocket(endpoint, certificates).setNoDelay();
+  const countFailure = (): void => void failedAttempts.set(host, (failedAttempts.get(host) ?? 0) + 1);
+  socket.once('close', countFailure).once('connect', () => {
+    socket.off('close', countFailure);
+    failedAttempts.delete(host);
   });
   return socket;
 };
 
-const begin = ({ host, port }: Endpoint, certificates: Certificates | undefined): Socket => {
+const openSocket = ({ host, port }: Endpoint, certificates: Certificates | undefined): Socket => {
   const options = { host, port, lookup, autoSelectFamily: true, autoSelectFamilyAttemptTimeout: ADDRESS_CONNECT_TIMEOUT_MS };
   if (certificates === undefined) return connect(options);
   return connectSecurely({

@@ -1,12 +1,18 @@
 import type { Connection } from './connection.js';
 
-/** Heartbeat intervals of silence after which a connection is attributed to a previous incarnation of its node. */
+/**
+ * Heartbeat intervals of silence after which a node's older connection counts as left over from before a restart, so that its new
+ * connection is accepted.
+ */
 const STALE_AFTER_HEARTBEATS = 3;
 /** Heartbeat intervals of silence after which a connection is suspected to be dead. */
 const SUSPECT_AFTER_HEARTBEATS = 2;
 /** Heartbeat intervals for which two connections with the same node name may both stay live before they count as duplicate nodes. */
 const DUPLICATE_AFTER_HEARTBEATS = 4;
-/** Max frames held back from a connection whose identity is undecided. Further frames are dropped, which a transport is allowed to do. */
+/**
+ * Max frames that are buffered from a new connection while it is checked for being a duplicate node. Further frames are dropped, which a
+ * transport is allowed to do.
+ */
 const MAX_HELD_FRAMES = 64;
 const MAX_HELD_BYTES = 1024 * 1024;
 
@@ -15,7 +21,7 @@ interface DuplicateCheck {
   readonly first: Connection;
   readonly held: Uint8Array[];
   bytes: number;
-  beats: number;
+  heartbeats: number;
   /** True if the connection belongs to a duplicate node and is being closed. None of its frames are delivered. */
   isLost: boolean;
 }
@@ -26,59 +32,65 @@ interface DuplicateCheck {
  * machine or disk was cloned. The first then wins, and no frame from the second may be delivered.
  */
 export class DuplicateNodeDetector {
-  readonly #trials = new Map<Connection, DuplicateCheck>();
+  readonly #checks = new Map<Connection, DuplicateCheck>();
 
   /**
-   * `deliver` receives the held-back frames of a connection once it is accepted. `refuse` is called with a duplicate node's connection and
-   * the original node's.
+   * `deliver` receives the frames that were buffered during a connection's check, once it is accepted. `refuse` is called with a duplicate
+   * node's connection and the original node's.
    */
   constructor(
     private readonly deliver: (frame: Uint8Array, connection: Connection) => void,
     private readonly refuse: (connection: Connection, first: Connection) => void,
   ) {}
 
-  /** Starts holding back a new connection's frames. `first` is an open connection with the same node name. */
-  came(connection: Connection, first: Connection): void {
-    this.#trials.set(connection, { first, held: [], bytes: 0, beats: 0, isLost: false });
+  /**
+   * Starts checking whether a new connection comes from a duplicate node, and buffers its frames meanwhile. `first` is an open connection
+   * with the same node name.
+   */
+  startCheck(connection: Connection, first: Connection): void {
+    this.#checks.set(connection, { first, held: [], bytes: 0, heartbeats: 0, isLost: false });
   }
 
   /** True if the connection may be dead, or may belong to a duplicate node. */
-  doubts(connection: Connection): boolean {
-    return this.#trials.has(connection) || connection.silence >= SUSPECT_AFTER_HEARTBEATS;
+  isSuspect(connection: Connection): boolean {
+    return this.#checks.has(connection) || connection.silentHeartbeats >= SUSPECT_AFTER_HEARTBEATS;
   }
 
-  /** Holds the frame back if its connection is undecided, and returns true if so. */
-  holds(frame: Uint8Array, connection: Connection): boolean {
-    const trial = this.#trials.get(connection);
-    if (trial === undefined) return false;
-    if (trial.held.length < MAX_HELD_FRAMES && trial.bytes + frame.length <= MAX_HELD_BYTES) {
-      trial.held.push(frame);
-      trial.bytes += frame.length;
+  /** If the connection is being checked for a duplicate node, buffers the frame instead of delivering it, and returns true. */
+  holdBack(frame: Uint8Array, connection: Connection): boolean {
+    const check = this.#checks.get(connection);
+    if (check === undefined) return false;
+    if (check.held.length < MAX_HELD_FRAMES && check.bytes + frame.length <= MAX_HELD_BYTES) {
+      check.held.push(frame);
+      check.bytes += frame.length;
     }
     return true;
   }
 
-  left(connection: Connection): void {
-    this.#trials.delete(connection);
-    for (const [other, { first, isLost }] of this.#trials) if (first === connection && !isLost) this.#accept(other);
+  onClosed(connection: Connection): void {
+    this.#checks.delete(connection);
+    for (const [other, { first, isLost }] of this.#checks) if (first === connection && !isLost) this.#accept(other);
   }
 
-  /** Accepts or refuses undecided connections. Call it once per heartbeat interval. */
+  /**
+   * Advances the checks: accepts a new connection if the older one with its name has gone silent, and refuses it if both stay live. Call it
+   * once per heartbeat interval.
+   */
   beat(): void {
-    for (const [connection, trial] of this.#trials) {
-      if (trial.isLost) continue;
-      if (trial.first.silence >= STALE_AFTER_HEARTBEATS) this.#accept(connection);
-      else if (++trial.beats >= DUPLICATE_AFTER_HEARTBEATS) {
-        trial.isLost = true;
-        trial.held.length = 0;
-        this.refuse(connection, trial.first);
+    for (const [connection, check] of this.#checks) {
+      if (check.isLost) continue;
+      if (check.first.silentHeartbeats >= STALE_AFTER_HEARTBEATS) this.#accept(connection);
+      else if (++check.heartbeats >= DUPLICATE_AFTER_HEARTBEATS) {
+        check.isLost = true;
+        check.held.length = 0;
+        this.refuse(connection, check.first);
       }
     }
   }
 
   #accept(connection: Connection): void {
-    const { held = [] } = this.#trials.get(connection) ?? {};
-    this.#trials.delete(connection);
+    const { held = [] } = this.#checks.get(connection) ?? {};
+    this.#checks.delete(connection);
     for (const frame of held) this.deliver(frame, connection);
   }
 }

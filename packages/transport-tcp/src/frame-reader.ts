@@ -21,51 +21,52 @@ interface PartialFrame {
  * several reads is copied.
  */
 export class FrameReader {
-  /** Max frame size in bytes; undefined until the hello has been received. */
+  /** Max frame size in bytes; undefined until the handshake message (hello) has been received. */
   #limit: number | undefined;
   /** Leftover bytes of an incomplete length prefix. */
-  #rest: Buffer = NO_BYTES;
-  /** The frame that the next bytes belong to. `#until` is the offset up to which they fill it. */
+  #leftover: Buffer = NO_BYTES;
+  /** The partially received frame, into which the next bytes from the socket are copied. */
   #frame: PartialFrame | undefined;
-  #until = 0;
+  /** The offset up to which the partially received frame is being filled: the end of the frame, or of its current fragment. */
+  #fillEnd = 0;
   /** The large frame that is arriving in fragments. */
-  #large: PartialFrame | undefined;
+  #fragmentedFrame: PartialFrame | undefined;
   /** Bytes still to skip of an oversized frame or of its current fragment. */
-  #ignored = 0;
-  #tooLong = (): void => {};
+  #bytesToSkip = 0;
+  #onOversized = (): void => {};
 
   /**
-   * Sets the max frame size. A longer frame is skipped, and `tooLong` is called. The connection stays open, because a node with a higher
+   * Sets the max frame size. A longer frame is skipped, and `onOversized` is called. The connection stays open, because a node with a higher
    * limit may resend the frame repeatedly, and disconnecting each time would lose its other frames too.
    */
-  allow(bytes: number, tooLong = this.#tooLong): void {
+  setLimit(bytes: number, onOversized = this.#onOversized): void {
     this.#limit = bytes;
-    this.#tooLong = tooLong;
+    this.#onOversized = onOversized;
   }
 
   /** Yields the frames that this chunk completes. Throws `WireError`. */
   *read(chunk: Buffer): Generator<Uint8Array> {
-    let at = Math.min(this.#ignored, chunk.length);
-    this.#ignored -= at;
+    let at = Math.min(this.#bytesToSkip, chunk.length);
+    this.#bytesToSkip -= at;
     if (this.#frame !== undefined) {
       at = this.#fill(this.#frame, chunk, 0);
-      const whole = this.#ended();
+      const whole = this.#finishFrame();
       if (this.#frame !== undefined) return;
       if (whole !== undefined) yield whole;
     }
-    const bytes = this.#rest.length === 0 ? chunk : Buffer.concat([this.#rest, chunk]);
+    const bytes = this.#leftover.length === 0 ? chunk : Buffer.concat([this.#leftover, chunk]);
     while (bytes.length - at >= PREFIX_BYTES) {
       const length = bytes.readUInt32BE(at);
       if (length === FRAGMENT_MARKER && this.#limit !== undefined) {
         if (bytes.length - at < FRAGMENT_HEADER_BYTES) break;
-        this.#beginPart(bytes.readUInt32BE(at + 4), bytes.readUInt32BE(at + 8), bytes.readUInt32BE(at + 12));
+        this.#startFragment(bytes.readUInt32BE(at + 4), bytes.readUInt32BE(at + 8), bytes.readUInt32BE(at + 12));
         at += FRAGMENT_HEADER_BYTES;
         if (this.#frame === undefined) {
-          at += this.#ignore(bytes.length - at);
+          at += this.#skip(bytes.length - at);
           continue;
         }
         at = this.#fill(this.#frame, bytes, at);
-        const whole = this.#ended();
+        const whole = this.#finishFrame();
         if (this.#frame !== undefined) break;
         if (whole !== undefined) yield whole;
         continue;
@@ -74,57 +75,57 @@ export class FrameReader {
       if (length === HEARTBEAT_MARKER) continue;
       if (length > (this.#limit ?? MAX_HELLO_BYTES)) {
         if (this.#limit === undefined || length > MAX_WIRE_FRAME_BYTES) throw unknownProtocol();
-        this.#tooLong();
-        this.#ignored = length;
-        at += this.#ignore(bytes.length - at);
+        this.#onOversized();
+        this.#bytesToSkip = length;
+        at += this.#skip(bytes.length - at);
         continue;
       }
       if (bytes.length - at < length) {
         this.#frame = { bytes: Buffer.allocUnsafe(length), filled: 0 };
-        this.#until = length;
+        this.#fillEnd = length;
         at = this.#fill(this.#frame, bytes, at);
         break;
       }
       yield bytes.subarray(at, at + length);
       at += length;
     }
-    this.#rest = at === bytes.length ? NO_BYTES : bytes.subarray(at);
+    this.#leftover = at === bytes.length ? NO_BYTES : bytes.subarray(at);
   }
 
   /** Copies bytes into a partial frame. Returns the offset in `from` of the first byte not consumed. */
   #fill(frame: PartialFrame, from: Buffer, at: number): number {
-    const copied = from.copy(frame.bytes, frame.filled, at, at + this.#until - frame.filled);
+    const copied = from.copy(frame.bytes, frame.filled, at, at + this.#fillEnd - frame.filled);
     frame.filled += copied;
     return at + copied;
   }
 
   /** Finishes the current frame or fragment if all its bytes have arrived. Returns the frame if it is complete. */
-  #ended(): Uint8Array | undefined {
+  #finishFrame(): Uint8Array | undefined {
     const frame = this.#frame;
-    if (frame === undefined || frame.filled < this.#until) return undefined;
+    if (frame === undefined || frame.filled < this.#fillEnd) return undefined;
     this.#frame = undefined;
     if (frame.filled < frame.bytes.length) return undefined;
-    if (frame === this.#large) this.#large = undefined;
+    if (frame === this.#fragmentedFrame) this.#fragmentedFrame = undefined;
     return frame.bytes;
   }
 
-  /** Returns how many of the `here` available bytes to skip. */
-  #ignore(here: number): number {
-    const passed = Math.min(this.#ignored, here);
-    this.#ignored -= passed;
-    return passed;
+  /** Skips up to `available` bytes of an oversized frame, and returns how many were skipped. */
+  #skip(available: number): number {
+    const skipped = Math.min(this.#bytesToSkip, available);
+    this.#bytesToSkip -= skipped;
+    return skipped;
   }
 
-  #beginPart(length: number, start: number, bytes: number): void {
+  #startFragment(length: number, start: number, bytes: number): void {
     if (length > MAX_WIRE_FRAME_BYTES || bytes === 0 || start + bytes > length) throw unknownProtocol();
     if (length > (this.#limit as number)) {
-      if (start === 0) this.#tooLong();
-      this.#ignored = bytes;
+      if (start === 0) this.#onOversized();
+      this.#bytesToSkip = bytes;
       return;
     }
-    if (start === 0) this.#large = { bytes: Buffer.allocUnsafe(length), filled: 0 };
-    if (this.#large?.filled !== start || this.#large.bytes.length !== length) throw unknownProtocol();
-    this.#frame = this.#large;
-    this.#until = start + bytes;
+    if (start === 0) this.#fragmentedFrame = { bytes: Buffer.allocUnsafe(length), filled: 0 };
+    if (this.#fragmentedFrame?.filled !== start || this.#fragmentedFrame.bytes.length !== length) throw unknownProtocol();
+    this.#frame = this.#fragmentedFrame;
+    this.#fillEnd = start + bytes;
   }
 }

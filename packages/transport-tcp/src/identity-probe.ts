@@ -9,76 +9,80 @@ import { checkName } from './tls.js';
 import type { TcpTransportContext } from './transport-context.js';
 import { readHello, WireError } from './wire.js';
 
-/** Timeout in ms for an answer. `NEARBY_CONNECT_TIMEOUT_MS` is the shorter connect timeout for a node that must be nearby if it exists at all. */
+/** Timeout in ms for a probed node's answer. */
 const PROBE_TIMEOUT_MS = 5_000;
+/** Connect timeout in ms for checking whether a node is up. It is short, so that a machine that is gone causes little delay. */
 const NEARBY_CONNECT_TIMEOUT_MS = 1_000;
 
-/** Identity probe: finds out which node is at an address. A node sends its hello on every connection, so the probe only has to read. */
+/**
+ * Finds out which node is at an address. A node sends its name in the handshake message of every connection, so the probe only has to
+ * connect and read.
+ */
 export class IdentityProbe {
-  readonly #open = new Set<Socket>();
+  readonly #sockets = new Set<Socket>();
 
   constructor(private readonly tcpTransportContext: TcpTransportContext) {}
 
   /** True if a node with this name is running at the endpoint. Uses a short timeout, to avoid waiting for machines that are gone. */
   async isUp(node: string, endpoint: Endpoint): Promise<boolean> {
-    return this.ask(endpoint, NEARBY_CONNECT_TIMEOUT_MS).then(
+    return this.identify(endpoint, NEARBY_CONNECT_TIMEOUT_MS).then(
       (found) => found === node,
       () => false,
     );
   }
 
   /**
-   * Resolves to the name of the node at an endpoint. `shortly` is the connect timeout in ms. Rejects with `SynodError` `NOBODY_ANSWERS`.
+   * Resolves to the name of the node at an endpoint. `connectTimeoutMs` is the connect timeout in ms. Rejects with `SynodError` `NOBODY_ANSWERS`.
    */
-  async ask(endpoint: Endpoint, shortly = PROBE_TIMEOUT_MS): Promise<string> {
-    const socket = dial(endpoint, this.tcpTransportContext.parts.certificates);
-    this.#open.add(socket);
+  async identify(endpoint: Endpoint, connectTimeoutMs = PROBE_TIMEOUT_MS): Promise<string> {
+    const socket = dial(endpoint, this.tcpTransportContext.options.certificates);
+    this.#sockets.add(socket);
     try {
-      return await this.#nameFrom(socket, endpoint, shortly);
+      return await this.#nameFrom(socket, endpoint, connectTimeoutMs);
     } catch (error) {
       throw error instanceof SynodError ? error : noResponseError(formatEndpoint(endpoint), (error as Error).message);
     } finally {
-      this.#open.delete(socket);
+      this.#sockets.delete(socket);
       socket.destroy();
     }
   }
 
   close(): void {
     const stopped = new StoppedError('STOPPED', 'the transport was stopped during an identity probe');
-    for (const socket of this.#open) socket.destroy(stopped);
+    for (const socket of this.#sockets) socket.destroy(stopped);
   }
 
-  #nameFrom(socket: Socket, endpoint: Endpoint, shortly: number): Promise<string> {
+  #nameFrom(socket: Socket, endpoint: Endpoint, connectTimeoutMs: number): Promise<string> {
     const reader = new FrameReader();
-    return new Promise((named, failed) => {
-      const secure = this.tcpTransportContext.parts.certificates !== undefined;
+    return new Promise((resolve, reject) => {
+      const secure = this.tcpTransportContext.options.certificates !== undefined;
       let taken = false;
-      const giveUp = (error?: Error, silent = false): void =>
-        failed(error instanceof SynodError ? error : new Error(explainConnectFailure(error, endpoint, { taken, silent, secure }).reason));
-      let late = setTimeout(() => giveUp(), shortly);
+      const fail = (error?: Error, silent = false): void =>
+        reject(error instanceof SynodError ? error : new Error(explainConnectFailure(error, endpoint, { taken, silent, secure }).reason));
+      let timer = setTimeout(() => fail(), connectTimeoutMs);
       socket.on('connect', () => {
         taken = true;
-        clearTimeout(late);
-        late = setTimeout(() => giveUp(undefined, true), PROBE_TIMEOUT_MS);
+        clearTimeout(timer);
+        timer = setTimeout(() => fail(undefined, true), PROBE_TIMEOUT_MS);
       });
       socket.on('data', (chunk: Buffer) => {
         try {
-          for (const hello of reader.read(chunk)) return named(this.#nameIn(hello, socket));
+          for (const hello of reader.read(chunk)) return resolve(this.#nameIn(hello, socket));
         } catch (error) {
           if (!(error instanceof WireError)) throw error;
-          failed(new Error(`unexpected peer: ${error.message}`));
+          reject(new Error(`unexpected peer: ${error.message}`));
         }
       });
-      socket.on('error', (error) => giveUp(error));
+      socket.on('error', (error) => fail(error));
       socket.on('close', () => {
-        clearTimeout(late);
-        giveUp();
+        clearTimeout(timer);
+        fail();
       });
     });
   }
 
   #nameIn(hello: Uint8Array, socket: Socket): string {
-    const { node } = readHello(hello, this.tcpTransportContext.parts.cluster);
+    const { node } = readHello(hello, this.tcpTransportContext.options.cluster);
     checkName(socket, node);
     return node;
   }

@@ -1,17 +1,20 @@
 import type { Connection } from './connection.js';
 import type { Frame } from './wire.js';
 
-/** Inbound connections of clients or nodes, by name. Replies go over the newest connection of that name that is not suspect. */
+/**
+ * Inbound connections of clients or nodes, by name. Replies go over the newest connection of that name, preferring one that is not
+ * suspected of being dead or a duplicate.
+ */
 export class InboundConnections {
   /** Open connections by name, oldest first. A list is never empty. */
   readonly #open = new Map<string, readonly Connection[]>();
 
-  constructor(private readonly isCertain: (connection: Connection) => boolean = () => true) {}
+  constructor(private readonly isHealthy: (connection: Connection) => boolean = () => true) {}
 
   get(node: string): Connection | undefined {
     // A destroyed socket stays here until its `close` event, and would lose every frame.
     const open = this.#open.get(node)?.filter(({ socket }) => !socket.destroyed);
-    return open?.findLast(this.isCertain) ?? open?.at(-1);
+    return open?.findLast(this.isHealthy) ?? open?.at(-1);
   }
 
   /**
@@ -28,11 +31,11 @@ export class InboundConnections {
     return this.#open.get(node)?.[0];
   }
 
-  came(node: string, connection: Connection): void {
+  add(node: string, connection: Connection): void {
     this.#open.set(node, [...(this.#open.get(node) ?? []), connection]);
   }
 
-  left(node: string, connection: Connection): void {
+  remove(node: string, connection: Connection): void {
     const others = (this.#open.get(node) ?? []).filter((other) => other !== connection);
     if (others.length === 0) this.#open.delete(node);
     else this.#open.set(node, others);

@@ -34,7 +34,7 @@ export class Listener {
     });
   }
 
-  get number(): number {
+  get port(): number {
     return (this.server.address() as AddressInfo).port;
   }
 
@@ -48,14 +48,14 @@ export class Listener {
     const { host, port: number } = endpoint;
     await new Promise<void>((bound, failed) => {
       server.once('error', (cause: NodeJS.ErrnoException) => {
-        const why = REMEDIES[cause.code ?? ''] ?? cause.message;
+        const reason = REMEDIES[cause.code ?? ''] ?? cause.message;
         const diagnosis = { code: 'CANNOT_LISTEN', option: 'listen', errno: cause.code } as const;
-        failed(new SynodError('BIND_FAILED', `listen: cannot listen at ${formatEndpoint(endpoint)}: ${why}`, { cause, diagnosis }));
+        failed(new SynodError('BIND_FAILED', `listen: cannot listen at ${formatEndpoint(endpoint)}: ${reason}`, { cause, diagnosis }));
       });
       // For `*`, omit the host to listen on both IPv4 and IPv6.
       server.listen({ port: number, exclusive: true, ...(host !== '*' && { host }) }, bound);
     });
-    // Later errors concern a single connection, such as too many open files.
+    // Once the server is listening, an error such as too many open files affects only one connection, so report it as a refusal.
     server.on('error', (error) => refused(`a connection: ${error.message}`));
     return port;
   }
@@ -74,35 +74,36 @@ const handshakeFailure = (error: Error): Diagnosed<ConnectionDiagnosis> =>
 
 const secureServer = (certificates: Certificates, { patience, accept, refused }: ListenerOptions): Server => {
   /** Remote addresses with a TLS handshake in progress. They are tracked here because a closed TLS socket does not report its address. */
-  const awaited = new Set<string>();
-  const placeOf = ({ remoteAddress, remotePort }: Socket): string => `${remoteAddress} ${remotePort}`;
+  const handshaking = new Set<string>();
+  const remoteKeyOf = ({ remoteAddress, remotePort }: Socket): string => `${remoteAddress} ${remotePort}`;
   const refuse = (socket: TLSSocket, { text, diagnosis }: Diagnosed<ConnectionDiagnosis>): void => {
     refused(`from ${socket.remoteAddress}: ${text}`, diagnosis);
     socket.destroy();
   };
-  let shown = certificates.current();
+  let active = certificates.current();
   const server = createSecureServer(
-    // Check authorization here, because Node would reject unauthorized clients without reporting their address.
-    { ...shown, noDelay: true, requestCert: true, rejectUnauthorized: false, minVersion: 'TLSv1.3', handshakeTimeout: patience },
+    // Verify client certificates in the callback below, because Node would reject unauthorized clients without reporting their address.
+    { ...active, noDelay: true, requestCert: true, rejectUnauthorized: false, minVersion: 'TLSv1.3', handshakeTimeout: patience },
     (socket) => {
-      awaited.delete(placeOf(socket));
+      handshaking.delete(remoteKeyOf(socket));
       if (socket.authorized) accept(socket);
       else refuse(socket, { text: `no trusted certificate: ${socket.authorizationError}`, diagnosis: { code: 'TLS_UNTRUSTED' } });
     },
   );
-  // Prepend the listener, so that it runs before the TLS server handles the connection.
+  // Prepend this listener, so that renewed certificates are installed before the TLS server handles the connection.
   server.prependListener('connection', (socket: Socket) => {
     const current = certificates.current();
-    if (current !== shown) server.setSecureContext({ ...current, minVersion: 'TLSv1.3' });
-    shown = current;
-    const [place, { remoteAddress = 'an unknown address' }] = [placeOf(socket), socket];
-    awaited.add(place);
+    if (current !== active) server.setSecureContext({ ...current, minVersion: 'TLSv1.3' });
+    active = current;
+    const [remoteKey, { remoteAddress = 'an unknown address' }] = [remoteKeyOf(socket), socket];
+    handshaking.add(remoteKey);
     socket.once('close', () => {
-      if (awaited.delete(place) && server.listening) refused(`from ${remoteAddress}: it closed the connection during the TLS handshake`);
+      if (handshaking.delete(remoteKey) && server.listening)
+        refused(`from ${remoteAddress}: it closed the connection during the TLS handshake`);
     });
   });
   server.on('tlsClientError', (error, socket) => {
-    if (awaited.delete(placeOf(socket))) refuse(socket, handshakeFailure(error));
+    if (handshaking.delete(remoteKeyOf(socket))) refuse(socket, handshakeFailure(error));
   });
   return server;
 };

@@ -52,7 +52,7 @@ export interface Settings {
   /** Endpoints of the other nodes, by id. */
   readonly peers: ReadonlyMap<string, Endpoint>;
   /** This node's advertised endpoint, where port 0 stands for the port that it listens on. Undefined if the options do not specify it. */
-  readonly here: Endpoint | undefined;
+  readonly advertised: Endpoint | undefined;
   readonly limits: Required<TcpLimits>;
 }
 
@@ -81,8 +81,8 @@ const refuse = (code: string, message: string): never => {
 const endpointOf = (key: string, text: unknown): Endpoint =>
   parseEndpoint(text) ?? refuse('BAD_ENDPOINT', `${key} is ${JSON.stringify(text)}; expected ${ENDPOINT_FORMATS}`);
 
-/** Checks that `listen` is set for a listed or joining node, and not for a client. */
-const checkPlace = ({ self, topology, join, joins = false }: NodeIdentity, { listen }: TcpOptions): void => {
+/** Checks that `listen` is set for a node that is in the topology or joins the cluster, and is not set for a client. */
+const checkListen = ({ self, topology, join, joins = false }: NodeIdentity, { listen }: TcpOptions): void => {
   const listed = topology.nodes.includes(self);
   if (listed && listen === undefined)
     refuse(
@@ -130,29 +130,29 @@ const peersOf = ({ self, topology, join }: NodeIdentity, { listen, peers }: TcpO
 };
 
 /** Returns this node's advertised endpoint, as far as it is known before listening. */
-const hereOf = ({ self }: NodeIdentity, { peers, host }: TcpOptions, listen: Endpoint): Endpoint | undefined => {
+const advertisedEndpointOf = ({ self }: NodeIdentity, { peers, host }: TcpOptions, listen: Endpoint): Endpoint | undefined => {
   const named = host === undefined ? undefined : parseEndpoint(isIPv6(host) ? `[${host}]:0` : `${host}:0`);
   if (host !== undefined && (named === undefined || isWildcard(named)))
     refuse('BAD_OPTION', `host is ${JSON.stringify(host)}; expected the host name or address of this machine, without a port`);
-  const said = peers?.[self] === undefined ? undefined : endpointOf(`peers.${self}`, peers[self]);
-  if (said !== undefined && isConnectable(said)) return said;
+  const ownEntry = peers?.[self] === undefined ? undefined : endpointOf(`peers.${self}`, peers[self]);
+  if (ownEntry !== undefined && isConnectable(ownEntry)) return ownEntry;
   if (!isWildcard(listen)) return listen;
   return named && { host: named.host, port: listen.port };
 };
 
 /** Validates the options for this node. Throws `ConfigurationError`, naming the invalid option. */
-export const settingsOf = (given: TcpOptions, identity: NodeIdentity): Settings => {
-  const options = resolveOptionAlias(given, 'listen', 'bind', (message) => refuse('BAD_OPTION', message));
+export const settingsOf = (rawOptions: TcpOptions, identity: NodeIdentity): Settings => {
+  const options = resolveOptionAlias(rawOptions, 'listen', 'bind', (message) => refuse('BAD_OPTION', message));
   const unknown = Object.keys(options).find((key) => !KEYS.includes(key));
   if (unknown !== undefined) refuse('BAD_OPTION', `unknown option ${unknown}. The options are ${KEYS.join(', ')}`);
-  checkPlace(identity, options);
+  checkListen(identity, options);
   const listen = options.listen === undefined ? undefined : endpointOf('listen', options.listen);
   const peers = peersOf(identity, options);
-  const here = listen && hereOf(identity, options, listen);
+  const here = listen && advertisedEndpointOf(identity, options, listen);
   if (listen !== undefined && here === undefined && !identity.topology.nodes.includes(identity.self))
     refuse(
       'BAD_OPTION',
       `listen is ${options.listen}, but a joining node must advertise its address. Set host to its host name or address`,
     );
-  return { listen, peers, here, limits: checkLimits(options, DEFAULTS, BOUNDS, (message) => refuse('BAD_OPTION', message)) };
+  return { listen, peers, advertised: here, limits: checkLimits(options, DEFAULTS, BOUNDS, (message) => refuse('BAD_OPTION', message)) };
 };

@@ -11,9 +11,15 @@ const MIN_RECONNECT_DELAY_MS = 20;
 const MAX_RECONNECT_DELAY_MS = 1_000;
 /** Max frames queued for a disconnected node: enough to cover connection setup, and few enough not to go stale. */
 const MAX_DISCONNECTED_FRAMES = 64;
-/** Time in ms after a definite connection failure during which vaguer reasons from other attempts are not reported. */
+/**
+ * Time in ms after a connection failure with a definite cause, such as a TLS error, during which failures with a vague cause are not
+ * reported.
+ */
 const DEFINITE_FAILURE_TTL_MS = 10_000;
-/** Time in ms for which attempts must fail before a node is reported as unreachable. A node that is starting or restarting needs less. */
+/**
+ * Time in ms for which connection attempts must fail before a node is reported as unreachable. It is longer than a start or restart takes,
+ * so those are not reported.
+ */
 const UNREACHABLE_AFTER_MS = 2_000;
 
 export interface PeerEvents {
@@ -25,18 +31,18 @@ export interface PeerEvents {
 export class Peer {
   /** The connection attempt in progress, or the connection that it established. */
   #dialled: Connection | undefined;
-  /** The established connection, set once the node's hello has arrived. */
+  /** The established connection, set once the remote node's handshake message has arrived. */
   #connection: Connection | undefined;
   #waiting: Frame[] = [];
   #waitingBytes = 0;
-  #delay = MIN_RECONNECT_DELAY_MS;
-  #redial: ReturnType<typeof setTimeout> | undefined;
+  #reconnectDelayMs = MIN_RECONNECT_DELAY_MS;
+  #redialTimer: ReturnType<typeof setTimeout> | undefined;
   /** The time since which connection attempts have been failing. */
-  #awaySince: number | undefined;
+  #failingSince: number | undefined;
   /** The last reported reason why the node is unreachable. */
-  #told: string | undefined;
-  /** The time of the last definite failure, such as finding something other than the node at its address. */
-  #strangerAt = Number.NEGATIVE_INFINITY;
+  #reportedReason: string | undefined;
+  /** The time of the last connection failure with a definite cause, such as finding a different node at the peer's address. */
+  #definiteFailureAt = Number.NEGATIVE_INFINITY;
   #closed = false;
 
   constructor(
@@ -53,8 +59,8 @@ export class Peer {
   /** Connects immediately, unless already connected or connecting. */
   dial(): void {
     if (this.#dialled !== undefined || this.#closed) return;
-    clearTimeout(this.#redial);
-    const socket = dial(this.endpoint, this.tcpTransportContext.parts.certificates);
+    clearTimeout(this.#redialTimer);
+    const socket = dial(this.endpoint, this.tcpTransportContext.options.certificates);
     let taken = false;
     socket.once('connect', () => {
       taken = true;
@@ -62,10 +68,10 @@ export class Peer {
     const connection = new Connection(socket, `at ${this.node}`, this.tcpTransportContext, {
       hello: ({ node }) => {
         if (node !== this.node) throw new WireError(`node ${node} is at ${formatEndpoint(this.endpoint)}; check the address`);
-        this.#connected(connection);
+        this.#onConnected(connection);
       },
       frame: this.events.frame,
-      closed: (why) => this.#lost(why, taken, connection.fellSilent),
+      closed: (cause) => this.#onClosed(cause, taken, connection.hasTimedOut),
     });
     this.#dialled = connection;
   }
@@ -76,7 +82,7 @@ export class Peer {
    */
   send(frame: Frame): boolean {
     if (this.#connection !== undefined) return this.#connection.send(frame);
-    const { limits, tally } = this.tcpTransportContext.parts;
+    const { limits, tally } = this.tcpTransportContext.options;
     this.#waiting.push(frame);
     this.#waitingBytes += frame.length;
     let count = 0;
@@ -89,22 +95,22 @@ export class Peer {
   /** Closes the connection and stops reporting status. Returns the queued frames. */
   close(): readonly Frame[] {
     this.#closed = true;
-    clearTimeout(this.#redial);
+    clearTimeout(this.#redialTimer);
     return [...(this.#dialled?.abandon() ?? []), ...this.#waiting.splice(0)];
   }
 
-  #connected(connection: Connection): void {
+  #onConnected(connection: Connection): void {
     this.#connection = connection;
-    this.#delay = MIN_RECONNECT_DELAY_MS;
-    this.#awaySince = undefined;
-    this.#told = undefined;
-    this.#strangerAt = Number.NEGATIVE_INFINITY;
+    this.#reconnectDelayMs = MIN_RECONNECT_DELAY_MS;
+    this.#failingSince = undefined;
+    this.#reportedReason = undefined;
+    this.#definiteFailureAt = Number.NEGATIVE_INFINITY;
     this.events.status({ status: 'connected', node: this.node });
     for (const frame of this.#waiting.splice(0)) connection.send(frame);
     this.#waitingBytes = 0;
   }
 
-  #lost(why: Error | undefined, taken: boolean, silent: boolean): void {
+  #onClosed(cause: Error | undefined, taken: boolean, silent: boolean): void {
     if (this.#closed) return;
     const wasConnected = this.connected;
     this.#dialled = undefined;
@@ -113,30 +119,33 @@ export class Peer {
       this.events.status({
         status: 'disconnected',
         node: this.node,
-        ...(why instanceof WireError && { reason: why.message, ...(why.diagnosis && { diagnosis: why.diagnosis }) }),
+        ...(cause instanceof WireError && { reason: cause.message, ...(cause.diagnosis && { diagnosis: cause.diagnosis }) }),
       });
     else
-      this.#notReached(
-        explainConnectFailure(why, this.endpoint, {
+      this.#reportUnreachable(
+        explainConnectFailure(cause, this.endpoint, {
           taken,
           silent: taken && silent,
-          secure: this.tcpTransportContext.parts.certificates !== undefined,
+          secure: this.tcpTransportContext.options.certificates !== undefined,
         }),
       );
     // Add jitter, so that the peers of a failed node do not all reconnect at once.
-    this.#redial = setTimeout(() => this.dial(), this.#delay * (0.5 + Math.random() / 2));
-    this.#delay = Math.min(2 * this.#delay, MAX_RECONNECT_DELAY_MS);
+    this.#redialTimer = setTimeout(() => this.dial(), this.#reconnectDelayMs * (0.5 + Math.random() / 2));
+    this.#reconnectDelayMs = Math.min(2 * this.#reconnectDelayMs, MAX_RECONNECT_DELAY_MS);
   }
 
-  /** Reports why the node is unreachable once the failure is definite or persistent, and again if the reason changes. */
-  #notReached({ reason, diagnosis, certain }: ConnectFailure): void {
+  /**
+   * Reports why the node is unreachable, at once if the cause is definite and otherwise when the failure persists. Reports again if the
+   * reason changes.
+   */
+  #reportUnreachable({ reason, diagnosis, certain }: ConnectFailure): void {
     const now = performance.now();
-    this.#awaySince ??= now;
-    if (certain) this.#strangerAt = now;
-    else if (now - this.#awaySince < UNREACHABLE_AFTER_MS || now - this.#strangerAt < DEFINITE_FAILURE_TTL_MS) return;
-    if (reason === this.#told) return;
-    this.#told = reason;
-    if (certain) this.tcpTransportContext.parts.logger.warn(`transport-tcp: cannot connect to ${this.node}: ${reason}`);
+    this.#failingSince ??= now;
+    if (certain) this.#definiteFailureAt = now;
+    else if (now - this.#failingSince < UNREACHABLE_AFTER_MS || now - this.#definiteFailureAt < DEFINITE_FAILURE_TTL_MS) return;
+    if (reason === this.#reportedReason) return;
+    this.#reportedReason = reason;
+    if (certain) this.tcpTransportContext.options.logger.warn(`transport-tcp: cannot connect to ${this.node}: ${reason}`);
     this.events.status({ status: 'disconnected', node: this.node, reason, ...(diagnosis && { diagnosis }) });
   }
 }

@@ -1,6 +1,8 @@
 import { type Frame, fragmentHeader, prefix, prefixed, SegmentedFrame } from './wire.js';
 
-/** Up to this many bytes, copying a frame after its length prefix is cheaper than two writes. */
+/**
+ * Max size in bytes of a frame that is copied into one buffer with its length prefix. Up to this size, the copy is cheaper than two writes.
+ */
 const MAX_COPIED_FRAME_BYTES = 4 * 1024;
 /** Fragment size in bytes. Longer frames are sent in fragments, if the remote end supports that. */
 export const FRAGMENT_BYTES = 256 * 1024;
@@ -15,18 +17,18 @@ const piecesOf = (frame: Frame): readonly Uint8Array[] => (frame instanceof Segm
 /** Queue of outgoing frames that do not fit in the socket's buffer yet. */
 export class SendQueue {
   /** True if the remote end accepts fragmented frames. */
-  takesParts = false;
+  acceptsFragments = false;
   #frames: Frame[] = [];
   /** Number of frames at the front of `#frames` that have already been sent. */
-  #taken = 0;
+  #sentCount = 0;
   #bytes = 0;
   /** The frame that is being sent in fragments, the bytes sent so far, and the start time. */
-  #large: { readonly frame: SegmentedFrame; sent: number; readonly since: number } | undefined;
+  #fragmented: { readonly frame: SegmentedFrame; sent: number; readonly since: number } | undefined;
 
   constructor(private readonly now: () => number = () => performance.now()) {}
 
   get length(): number {
-    return this.#frames.length - this.#taken + (this.#large === undefined ? 0 : 1);
+    return this.#frames.length - this.#sentCount + (this.#fragmented === undefined ? 0 : 1);
   }
 
   get bytes(): number {
@@ -40,55 +42,55 @@ export class SendQueue {
 
   /** Returns the next bytes to write, or undefined if the queue is empty. */
   next(): readonly Uint8Array[] | Uint8Array | undefined {
-    if (this.#large !== undefined) return this.#passing() ?? this.#part();
-    const frame = this.#frames[this.#taken];
+    if (this.#fragmented !== undefined) return this.#nextOvertaking() ?? this.#nextFragment();
+    const frame = this.#frames[this.#sentCount];
     if (frame === undefined) return undefined;
-    this.#taken++;
-    if (this.takesParts && frame.length > FRAGMENT_BYTES) {
-      this.#large = { frame: frame instanceof SegmentedFrame ? frame : new SegmentedFrame([frame]), sent: 0, since: this.now() };
-      return this.#part();
+    this.#sentCount++;
+    if (this.acceptsFragments && frame.length > FRAGMENT_BYTES) {
+      this.#fragmented = { frame: frame instanceof SegmentedFrame ? frame : new SegmentedFrame([frame]), sent: 0, since: this.now() };
+      return this.#nextFragment();
     }
-    return this.#whole(frame);
+    return this.#encodeWhole(frame);
   }
 
   /** Removes the sent frames from the list. Call it after a series of `next` calls. */
-  tidy(): void {
-    if (this.#taken === 0) return;
-    this.#frames.splice(0, this.#taken);
-    this.#taken = 0;
+  dropSent(): void {
+    if (this.#sentCount === 0) return;
+    this.#frames.splice(0, this.#sentCount);
+    this.#sentCount = 0;
   }
 
   /** Empties the queue and returns its frames. A partially sent frame is returned whole, to be sent again. */
   takeAll(): readonly Frame[] {
-    this.tidy();
-    const all = this.#large === undefined ? this.#frames : [this.#large.frame, ...this.#frames];
+    this.dropSent();
+    const all = this.#fragmented === undefined ? this.#frames : [this.#fragmented.frame, ...this.#frames];
     this.#frames = [];
-    this.#large = undefined;
+    this.#fragmented = undefined;
     this.#bytes = 0;
     return all;
   }
 
-  #whole(frame: Frame): readonly Uint8Array[] | Uint8Array {
+  #encodeWhole(frame: Frame): readonly Uint8Array[] | Uint8Array {
     this.#bytes -= frame.length;
     return isCopied(frame) ? prefixed(frame) : [prefix(frame.length), ...piecesOf(frame)];
   }
 
-  #part(): readonly Uint8Array[] {
-    const large = this.#large!;
-    const { frame, sent: start } = large;
+  #nextFragment(): readonly Uint8Array[] {
+    const fragmented = this.#fragmented!;
+    const { frame, sent: start } = fragmented;
     const end = Math.min(frame.length, start + FRAGMENT_BYTES);
-    large.sent = end;
+    fragmented.sent = end;
     this.#bytes -= end - start;
-    if (end === frame.length) this.#large = undefined;
+    if (end === frame.length) this.#fragmented = undefined;
     return [fragmentHeader(frame.length, start, end), ...frame.between(start, end)];
   }
 
-  /** If the large frame has taken too long, dequeues the first frame that is small enough to overtake it. */
-  #passing(): readonly Uint8Array[] | Uint8Array | undefined {
-    if (this.#frames.length === this.#taken || this.now() - this.#large!.since < OVERTAKE_AFTER_MS) return undefined;
-    this.tidy();
+  /** If the frame that is being sent in fragments has taken too long, dequeues the first small frame, to be sent between two fragments. */
+  #nextOvertaking(): readonly Uint8Array[] | Uint8Array | undefined {
+    if (this.#frames.length === this.#sentCount || this.now() - this.#fragmented!.since < OVERTAKE_AFTER_MS) return undefined;
+    this.dropSent();
     const at = this.#frames.findIndex(({ length }) => length <= FRAGMENT_BYTES);
     const [frame] = at < 0 ? [] : this.#frames.splice(at, 1);
-    return frame && this.#whole(frame);
+    return frame && this.#encodeWhole(frame);
   }
 }

@@ -46,21 +46,21 @@ export class TcpTransport implements Transport {
   readonly #tcpTransportContext: TcpTransportContext;
   /** Outbound connections to the known nodes. */
   readonly #peers = new Map<string, Peer>();
-  /** Inbound connections from nodes, whether known or not. */
-  readonly #callers = new InboundConnections((connection) => !this.#duplicateNodeDetector.doubts(connection));
+  /** Inbound connections from other nodes, including nodes for which this one has no address. */
+  readonly #inboundNodes = new InboundConnections((connection) => !this.#duplicateNodeDetector.isSuspect(connection));
   readonly #clients = new InboundConnections();
   readonly #duplicateNodeDetector = new DuplicateNodeDetector(
     (frame, connection) => this.#deliver(frame, connection),
-    (connection, first) => this.#refuseTwin(connection, first),
+    (connection, first) => this.#refuseDuplicate(connection, first),
   );
   readonly #identityProbe: IdentityProbe;
   /** The connection whose frame is being delivered. */
-  #speaking: Connection | undefined;
-  /** This node's address in its previous incarnation. */
-  #before: Endpoint | undefined;
+  #deliveringConnection: Connection | undefined;
+  /** The address that this node had before its restart. At startup, it is checked for a running node with the same name. */
+  #previousEndpoint: Endpoint | undefined;
   #listener: Listener | undefined;
   /** The listening port number, known once the transport has started. */
-  #number = 0;
+  #port = 0;
   #heartbeat: ReturnType<typeof setInterval> | undefined;
   readonly #lifecycle = new Lifecycle(
     () => this.#open(),
@@ -86,7 +86,7 @@ export class TcpTransport implements Transport {
       this.certificates = () => {
         const current = certificatesOf(certificates.current());
         const { refusal: notReplaced } = certificates;
-        // Attach the reload error to the first certificate only, so that it is reported once.
+        // If reloading the TLS certificates failed, attach the reason to the first certificate only, so that it is reported once.
         return notReplaced === undefined ? current : current.map((each, i) => (i === 0 ? { ...each, notReplaced } : each));
       };
     this.#tcpTransportContext = new TcpTransportContext({
@@ -98,7 +98,7 @@ export class TcpTransport implements Transport {
       logger,
     });
     this.#identityProbe = new IdentityProbe(this.#tcpTransportContext);
-    for (const [node, endpoint] of peers) this.#meet(node, endpoint);
+    for (const [node, endpoint] of peers) this.#addPeer(node, endpoint);
     this.kind = certificates === undefined ? 'TCP' : 'TCP with TLS';
     this.capabilities = { maxFrameBytes: limits.maxFrameBytes, clients: true, tellsPeers: true };
     this.inbound$ = this.#transportStreams.inbound$;
@@ -107,13 +107,13 @@ export class TcpTransport implements Transport {
 
   /** This node's advertised address. Undefined on a client, and while the host or port is unknown: see the options `peers` and `host`. */
   get reachedAt(): string | undefined {
-    const { here } = this.#settings;
-    const endpoint = here && { host: here.host, port: here.port || this.#number };
+    const { advertised } = this.#settings;
+    const endpoint = advertised && { host: advertised.host, port: advertised.port || this.#port };
     return endpoint && isConnectable(endpoint) ? formatEndpoint(endpoint) : undefined;
   }
 
   wasAt(at: string): void {
-    this.#before = parseEndpoint(at);
+    this.#previousEndpoint = parseEndpoint(at);
   }
 
   /**
@@ -133,16 +133,17 @@ export class TcpTransport implements Transport {
   }
 
   answer(frame: Uint8Array): boolean {
-    return this.#lifecycle.running && (this.#speaking?.send(frame) ?? false);
+    return this.#lifecycle.running && (this.#deliveringConnection?.send(frame) ?? false);
   }
 
   reach(node: string, at: string): void {
     const endpoint = parseAddress(at);
-    const known = this.#peers.get(node);
-    if (node === this.self || (known !== undefined && formatEndpoint(known.endpoint) === formatEndpoint(endpoint))) return;
-    const waiting = known?.close() ?? [];
-    if (known?.connected) this.#transportStreams.tell({ status: 'disconnected', node, reason: `it is at ${formatEndpoint(endpoint)} now` });
-    const peer = this.#meet(node, endpoint);
+    const existing = this.#peers.get(node);
+    if (node === this.self || (existing !== undefined && formatEndpoint(existing.endpoint) === formatEndpoint(endpoint))) return;
+    const waiting = existing?.close() ?? [];
+    if (existing?.connected)
+      this.#transportStreams.tell({ status: 'disconnected', node, reason: `it is at ${formatEndpoint(endpoint)} now` });
+    const peer = this.#addPeer(node, endpoint);
     for (const frame of waiting) peer.send(frame);
     if (this.#heartbeat !== undefined) peer.dial();
   }
@@ -150,15 +151,15 @@ export class TcpTransport implements Transport {
   forget(node: string): void {
     this.#peers.get(node)?.close();
     this.#peers.delete(node);
-    this.#callers.forget(node);
+    this.#inboundNodes.forget(node);
     this.#clients.forget(node);
-    this.#tcpTransportContext.parts.tally.forget(node);
+    this.#tcpTransportContext.options.tally.forget(node);
   }
 
   async whoIs(at: string): Promise<string> {
     const endpoint = parseAddress(at);
     if (!this.#lifecycle.running) throw new StoppedError('NOT_RUNNING', 'the transport is not running: it has not started, or has stopped');
-    return this.#identityProbe.ask(endpoint);
+    return this.#identityProbe.identify(endpoint);
   }
 
   stop(): Promise<void> {
@@ -175,17 +176,17 @@ export class TcpTransport implements Transport {
   #send(node: string, frame: Frame): boolean {
     if (!this.#lifecycle.running) return false;
     const peer = this.#peers.get(node);
-    const to = peer?.connected ? peer : (this.#callers.get(node) ?? peer);
+    const to = peer?.connected ? peer : (this.#inboundNodes.get(node) ?? peer);
     const fits = frame.length <= this.capabilities.maxFrameBytes;
     const sent = fits ? (to === undefined ? this.#clients.sendAll(node, frame) : to.send(frame)) : undefined;
-    if (sent === undefined) this.#tcpTransportContext.parts.tally.dropped(node, fits ? 'unknown node' : 'frame too large');
+    if (sent === undefined) this.#tcpTransportContext.options.tally.dropped(node, fits ? 'unknown node' : 'frame too large');
     return sent ?? false;
   }
 
-  #meet(node: string, endpoint: Endpoint): Peer {
+  #addPeer(node: string, endpoint: Endpoint): Peer {
     const peer = new Peer(node, endpoint, this.#tcpTransportContext, {
       status: (status) => this.#transportStreams.tell(status),
-      frame: this.#frame,
+      frame: this.#onFrame,
     });
     this.#peers.set(node, peer);
     return peer;
@@ -194,18 +195,18 @@ export class TcpTransport implements Transport {
   async #open(): Promise<void> {
     const { listen, limits } = this.#settings;
     if (listen !== undefined) {
-      // Probe before listening, because otherwise the probe could reach this node itself.
-      const twin = await this.#twin();
+      // Look for a running node with the same name before listening. Afterwards, the probe could reach this node itself.
+      const duplicate = await this.#findDuplicate();
       this.#listener = await Listener.open(listen, {
         maxConnections: limits.maxConnections,
-        certificates: this.#tcpTransportContext.parts.certificates,
+        certificates: this.#tcpTransportContext.options.certificates,
         patience: MAX_SILENT_HEARTBEATS * limits.heartbeat,
         accept: (socket) => this.#accept(socket),
         refused: (reason, diagnosis) => this.#tcpTransportContext.refused(reason, diagnosis),
       });
-      if (twin !== undefined) throw alreadyRunningError(this.self, formatEndpoint(twin));
-      this.#number = this.#listener.number;
-      this.#transportStreams.tell({ status: 'listening', at: formatEndpoint({ host: listen.host, port: this.#number }) });
+      if (duplicate !== undefined) throw alreadyRunningError(this.self, formatEndpoint(duplicate));
+      this.#port = this.#listener.port;
+      this.#transportStreams.tell({ status: 'listening', at: formatEndpoint({ host: listen.host, port: this.#port }) });
     }
     if (this.#lifecycle.stopped) return;
     for (const peer of this.#peers.values()) peer.dial();
@@ -216,54 +217,59 @@ export class TcpTransport implements Transport {
   }
 
   /** Returns the endpoint at which another node with this name is running, if any. */
-  async #twin(): Promise<Endpoint | undefined> {
-    const { here } = this.#settings;
-    const isHere = this.#before !== undefined && here !== undefined && formatEndpoint(here) === formatEndpoint(this.#before);
-    const places = [here, isHere ? undefined : this.#before].filter((each) => each !== undefined && isConnectable(each)) as Endpoint[];
-    const isUp = await Promise.all(places.map((each) => this.#identityProbe.isUp(this.self, each)));
-    return places[isUp.indexOf(true)];
+  async #findDuplicate(): Promise<Endpoint | undefined> {
+    const { advertised } = this.#settings;
+    const isSameEndpoint =
+      this.#previousEndpoint !== undefined &&
+      advertised !== undefined &&
+      formatEndpoint(advertised) === formatEndpoint(this.#previousEndpoint);
+    const endpoints = [advertised, isSameEndpoint ? undefined : this.#previousEndpoint].filter(
+      (each) => each !== undefined && isConnectable(each),
+    ) as Endpoint[];
+    const isUp = await Promise.all(endpoints.map((each) => this.#identityProbe.isUp(this.self, each)));
+    return endpoints[isUp.indexOf(true)];
   }
 
   #accept(socket: Socket): void {
-    let left = (): void => {};
+    let unregister = (): void => {};
     const connection = new Connection(socket, `from ${socket.remoteAddress}`, this.#tcpTransportContext, {
       hello: ({ node, kind }) => {
         const peer = this.#peers.get(node);
         if (node === this.self) throw new WireError(`it has this node's own id, ${node}`);
         if (kind === 'client' && peer !== undefined) throw new WireError(`a client has the id of node ${node}; use another id`);
-        const visitors = kind === 'client' ? this.#clients : this.#callers;
-        const first = kind === 'client' ? undefined : visitors.first(node);
-        if (first !== undefined) this.#duplicateNodeDetector.came(connection, first);
-        visitors.came(node, connection);
-        left = () => {
-          visitors.left(node, connection);
-          this.#duplicateNodeDetector.left(connection);
+        const inbound = kind === 'client' ? this.#clients : this.#inboundNodes;
+        const first = kind === 'client' ? undefined : inbound.first(node);
+        if (first !== undefined) this.#duplicateNodeDetector.startCheck(connection, first);
+        inbound.add(node, connection);
+        unregister = () => {
+          inbound.remove(node, connection);
+          this.#duplicateNodeDetector.onClosed(connection);
         };
-        // The node is back up, so reconnect now instead of waiting for the backoff.
+        // An inbound connection shows that this peer is up, so connect to it now instead of waiting for the reconnect backoff.
         peer?.dial();
       },
-      frame: this.#frame,
-      closed: () => left(),
+      frame: this.#onFrame,
+      closed: () => unregister(),
     });
   }
 
   /** Refuses the connection of a duplicate node, whose name is already used by `first`. */
-  #refuseTwin(connection: Connection, first: Connection): void {
+  #refuseDuplicate(connection: Connection, first: Connection): void {
     const { node = '' } = first;
     const peer = this.#peers.get(node);
     const at = peer?.connected ? formatEndpoint(peer.endpoint) : String(first.socket.remoteAddress);
     connection.refuse(alreadyRunningError(node, at).message, { code: 'DUPLICATE_NODE', node, at });
   }
 
-  readonly #frame = (frame: Uint8Array, connection: Connection): void => {
-    if (!this.#duplicateNodeDetector.holds(frame, connection)) this.#deliver(frame, connection);
+  readonly #onFrame = (frame: Uint8Array, connection: Connection): void => {
+    if (!this.#duplicateNodeDetector.holdBack(frame, connection)) this.#deliver(frame, connection);
   };
 
   #deliver(frame: Uint8Array, connection: Connection): void {
     if (this.#lifecycle.stopped) return;
-    this.#speaking = connection;
+    this.#deliveringConnection = connection;
     this.#transportStreams.deliver(frame);
-    this.#speaking = undefined;
+    this.#deliveringConnection = undefined;
   }
 
   async #close(): Promise<void> {

@@ -4,7 +4,7 @@ const NOT_TLS: readonly (string | undefined)[] = ['ERR_SSL_WRONG_VERSION_NUMBER'
 /** True if the error means that the remote end does not use TLS. */
 export const isPlaintextPeerError = ({ code }: NodeJS.ErrnoException): boolean => NOT_TLS.includes(code);
 
-export const TLS_MISMATCH_ADVICE = 'all nodes and clients have it, or none';
+export const TLS_MISMATCH_ADVICE = 'enable TLS on all nodes and clients, or on none';
 
 /** Returns a human-readable reason. The raw message of an OpenSSL error names source files and ends with a newline. */
 export const describeTlsError = (error: Error & { readonly reason?: string }): string => error.reason ?? error.message.trim();

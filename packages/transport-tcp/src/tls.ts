@@ -21,20 +21,20 @@ export interface TcpTls {
 const TLS_FIELDS = ['key', 'cert', 'ca'] as const;
 
 /** Normalizes PEM data that an editor saved with a byte order mark or as UTF-16. Missing fields stay missing. */
-const plain = (given: TcpTls): TcpTls => {
+const normalizePem = (tlsOptions: TcpTls): TcpTls => {
   const part = (found: string | Buffer): string | Buffer =>
     Buffer.isBuffer(found) ? Buffer.from(pemOfFile(found)) : typeof found === 'string' ? found.replace(/^\ufeff/, '') : found;
-  return { key: part(given?.key), cert: part(given?.cert), ca: part(given?.ca) };
+  return { key: part(tlsOptions?.key), cert: part(tlsOptions?.cert), ca: part(tlsOptions?.ca) };
 };
 
-const checked = (given: TcpTls): TcpTls => {
+const checked = (tlsOptions: TcpTls): TcpTls => {
   for (const part of TLS_FIELDS) {
-    const found: unknown = given?.[part];
-    // Require all three, because without `ca` Node would trust all public certificate authorities.
+    const found: unknown = tlsOptions?.[part];
+    // Require `key`, `cert` and `ca`. Without `ca`, Node would trust all public certificate authorities.
     if ((typeof found !== 'string' && !Buffer.isBuffer(found)) || found.length === 0)
       throw new Error(`tls.${part} is missing; pass the PEM text as a string or a Buffer`);
   }
-  const { key, cert, ca } = given;
+  const { key, cert, ca } = tlsOptions;
   try {
     new X509Certificate(ca);
   } catch {
@@ -44,7 +44,7 @@ const checked = (given: TcpTls): TcpTls => {
     createSecureContext({ key, cert, ca });
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
-    // This mismatch typically happens when only one of the two was renewed.
+    // The key does not match the certificate, typically because only one of them was renewed.
     if (code === 'ERR_OSSL_X509_KEY_VALUES_MISMATCH')
       throw new Error(
         'tls.key and tls.cert do not match: use the certificate that was issued for this key, or the key of this certificate',
@@ -60,18 +60,18 @@ const isSame = (one: TcpTls | undefined, other: TcpTls): boolean =>
 /** Provides the current TLS certificates, and reloads them when they change. */
 export class Certificates {
   readonly #read: () => TcpTls;
-  readonly #failed: (why: string) => void;
+  readonly #onReloadFailed: (why: string) => void;
   #last: TcpTls;
   /** The error message of the last reload, if it failed. */
-  #told: string | undefined;
+  #reloadError: string | undefined;
 
   /**
-   * Throws `ConfigurationError` if the initial certificates are invalid. If later ones are invalid, `failed` is called with the reason and
+   * Throws `ConfigurationError` if the initial certificates are invalid. If later ones are invalid, `onReloadFailed` is called with the reason and
    * the previous ones stay in use.
    */
-  constructor(given: TcpTls | (() => TcpTls), failed: (why: string) => void) {
-    this.#read = () => plain(typeof given === 'function' ? given() : given);
-    this.#failed = failed;
+  constructor(tlsOptions: TcpTls | (() => TcpTls), onReloadFailed: (why: string) => void) {
+    this.#read = () => normalizePem(typeof tlsOptions === 'function' ? tlsOptions() : tlsOptions);
+    this.#onReloadFailed = onReloadFailed;
     try {
       this.#last = checked(this.#read());
     } catch (error) {
@@ -81,7 +81,7 @@ export class Certificates {
 
   /** The reason why the newest certificates were rejected, if they were. */
   get refusal(): string | undefined {
-    return this.#told;
+    return this.#reloadError;
   }
 
   /** Returns the current certificates; call it for each connection. The result is the same object as long as nothing has changed. */
@@ -89,11 +89,11 @@ export class Certificates {
     try {
       const found = this.#read();
       if (!isSame(found, this.#last)) this.#last = checked(found);
-      this.#told = undefined;
+      this.#reloadError = undefined;
     } catch (error) {
       const { message } = error as Error;
-      if (message !== this.#told) this.#failed(message);
-      this.#told = message;
+      if (message !== this.#reloadError) this.#onReloadFailed(message);
+      this.#reloadError = message;
     }
     return this.#last;
   }
@@ -112,8 +112,8 @@ export const checkName = (socket: Socket, node: string): void => {
 };
 
 /**
- * Throws `WireError` if a frame claims a sender other than the node that the certificate names. A frame without a sender passes, since no
- * node accepts it anyway.
+ * Throws `WireError` if a frame claims a sender other than `node`, the name in the connection's certificate. A frame without a sender
+ * passes this check, because the receiving node discards it anyway.
  */
 export const checkSender = (frame: Uint8Array, node: string): void => {
   const sender = senderOf(frame);

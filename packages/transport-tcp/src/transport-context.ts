@@ -1,7 +1,7 @@
+import type { Socket } from 'node:net';
 import type { Logger } from '@synod/core';
 import type { ConnectionDiagnosis } from '@synod/core/text';
 import type { DropCounter } from '@synod/core/transport';
-import type { Connection } from './connection.js';
 import type { TcpLimits } from './options.js';
 import type { Certificates } from './tls.js';
 
@@ -10,7 +10,7 @@ const MAX_LOGGED_REFUSALS = 1_000;
 
 export interface TcpContextOptions {
   readonly cluster: string;
-  /** The hello message that each connection sends first. */
+  /** The encoded handshake message that identifies this node. Each connection sends it first. */
   readonly hello: Uint8Array;
   readonly limits: Required<TcpLimits>;
   /** The TLS certificates; undefined if TLS is off. */
@@ -19,19 +19,26 @@ export interface TcpContextOptions {
   readonly logger: Logger;
 }
 
+/** The members of `Connection` that the transport needs to send heartbeats on all open connections and to close them. */
+interface OpenConnection {
+  readonly socket: Socket;
+  beat(): void;
+  close(): Promise<void>;
+}
+
 /** State shared by all connections of a transport. */
 export class TcpTransportContext {
   /** The open connections. */
-  readonly connections = new Set<Connection>();
+  readonly connections = new Set<OpenConnection>();
   readonly #logged = new Set<string>();
 
-  constructor(readonly parts: TcpContextOptions) {}
+  constructor(readonly options: TcpContextOptions) {}
 
-  /** Counts a refusal, but logs each reason only once, because a refused peer retries forever. */
+  /** Counts a refused connection or frame, but logs each reason only once, because a refused peer retries forever. */
   refused(reason: string, diagnosis?: ConnectionDiagnosis): void {
-    this.parts.tally.refused(reason, diagnosis);
+    this.options.tally.refused(reason, diagnosis);
     if (this.#logged.size >= MAX_LOGGED_REFUSALS || this.#logged.has(reason)) return;
     this.#logged.add(reason);
-    this.parts.logger.warn(`transport-tcp: refused ${reason}`);
+    this.options.logger.warn(`transport-tcp: refused ${reason}`);
   }
 }

@@ -5,8 +5,8 @@ import { isPlainName } from '@synod/core/transport';
 /**
  * Length prefix that marks a heartbeat.
  *
- * The wire format is the same in both directions: a hello, then frames, each preceded by its length in bytes as a u32. The length
- * 0xffffffff is a heartbeat, and has no payload. A probe that only asks for the remote name sends no hello.
+ * The wire format is the same in both directions: a handshake message (hello), then frames, each preceded by its length in bytes as a u32.
+ * The length 0xffffffff is a heartbeat, and has no payload. A probe that only asks for the remote name sends no hello.
  *
  * A large frame may be sent as in-order fragments, interleaved with other frames. A fragment is preceded by 0xfffffffe and three u32
  * values, which are the frame's length, the fragment's offset, and the fragment's length. Fragments are sent only to peers that announce
@@ -43,7 +43,7 @@ export class SegmentedFrame {
 
 const VERSION = 'synod-tcp/2';
 export const PREFIX_BYTES = 4;
-/** Max size in bytes of a hello. No larger frame is accepted before the hello. */
+/** Max size in bytes of the handshake message (hello). No larger frame is accepted before the handshake. */
 export const MAX_HELLO_BYTES = 1_024;
 
 /** Upper bound of any node's frame size limit. A larger length prefix is a protocol error. */
@@ -84,8 +84,8 @@ export const prefixed = (frame: Uint8Array): Buffer => {
 };
 
 /**
- * Prefix of a refusal message, which is sent in place of a frame to explain why the connection is closing. Versions without it see a
- * malformed frame.
+ * Prefix of a refusal message, which is sent in place of a frame to explain why the connection is closing. Older releases, which do not
+ * know it, see a malformed frame.
  */
 const REFUSAL_PREFIX = `${VERSION} refused: `;
 
@@ -110,8 +110,8 @@ export interface Hello {
 const FRAGMENTS_CAPABILITY = 'parts';
 
 /**
- * Encodes a hello: one line each for the version, node name and kind, then the cluster name. Later versions may append words to the kind
- * line.
+ * Encodes the handshake message: one line each for the protocol version, the node name and its kind (node or client), then the cluster
+ * name. Later versions may append words to the kind line.
  */
 export const writeHello = ({ node, kind, takesParts }: Hello, cluster: string): Uint8Array => {
   const hello = Buffer.from(`${VERSION}\n${node}\n${kind}${takesParts ? ` ${FRAGMENTS_CAPABILITY}` : ''}\n${cluster}`);
@@ -123,7 +123,7 @@ export const writeHello = ({ node, kind, takesParts }: Hello, cluster: string): 
   return hello;
 };
 
-/** Decodes a hello. Throws `WireError` if it is invalid or from another cluster. */
+/** Decodes a handshake message. Throws `WireError` if it is invalid or from another cluster. */
 export const readHello = (hello: Uint8Array, cluster: string): Hello => {
   const [version, node = '', kind = '', ...name] = Buffer.from(hello).toString().split('\n');
   if (version !== VERSION) throw unknownProtocol();

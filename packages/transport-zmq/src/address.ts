@@ -3,23 +3,26 @@ import { badAddress } from '@synod/core/transport';
 import { endpointAt, hostAndPort, isConnectable, isWildcard } from './endpoint.js';
 import type { ZmqServerOptions } from './options.js';
 
-/** Selects one of an address's two endpoints: nodes connect to `bind`, and clients to `door`. */
+/** Selects one of an address's two endpoints: nodes connect to `bind`, and clients to `clientBind`. */
 export type CallerKind = 'node' | 'client';
 
 const MAX_ADDRESS_BYTES = 1_024;
-/** Suffixes that follow the node endpoint in an advertised address. A manually entered address has neither. */
+/**
+ * The separator before the endpoint for clients in an advertised address: `<endpoint for nodes> door <endpoint for clients>`. A node
+ * without a client endpoint appends `NO_CLIENT_ENDPOINT_SUFFIX` instead. A manually entered address has neither.
+ */
 const CLIENT_ENDPOINT_SUFFIX = ' door ';
 const NO_CLIENT_ENDPOINT_SUFFIX = ' no door';
 const EXPECTED = 'tcp://<host>:<port>, tcp://[<IPv6>]:<port> or ipc://<path>, reachable by other nodes';
 
 /**
- * Returns the endpoint of an address that this kind of caller connects to, or undefined if the node has none for it. A single, manually
- * entered endpoint serves both kinds. Throws `SynodError` `BAD_ADDRESS`.
+ * Returns the endpoint in a node's address that this kind of caller (node or client) connects to, or undefined if the node has none for it.
+ * A single, manually entered endpoint serves both kinds. Throws `SynodError` `BAD_ADDRESS`.
  */
 export const endpointIn = (address: string, callerKind: CallerKind): string | undefined => {
   if (typeof address !== 'string' || Buffer.byteLength(address) > MAX_ADDRESS_BYTES) throw badAddress(address, EXPECTED);
-  const hasDoor = !address.endsWith(NO_CLIENT_ENDPOINT_SUFFIX);
-  const [forNodes = '', forClients = hasDoor ? forNodes : undefined] = hasDoor
+  const hasClientEndpoint = !address.endsWith(NO_CLIENT_ENDPOINT_SUFFIX);
+  const [forNodes = '', forClients = hasClientEndpoint ? forNodes : undefined] = hasClientEndpoint
     ? address.split(CLIENT_ENDPOINT_SUFFIX, 2)
     : [address.slice(0, -NO_CLIENT_ENDPOINT_SUFFIX.length)];
   for (const endpoint of [forNodes, forClients ?? forNodes]) if (!isConnectable(endpoint)) throw badAddress(address, EXPECTED);
@@ -27,7 +30,7 @@ export const endpointIn = (address: string, callerKind: CallerKind): string | un
 };
 
 /** Returns the endpoint at which others reach a socket bound to `bound`; undefined while the host or port is unknown. */
-const outside = (bound: string, host: string | undefined): string | undefined => {
+const externalEndpoint = (bound: string, host: string | undefined): string | undefined => {
   const at = hostAndPort(bound);
   if (at === undefined) return bound;
   const named = isWildcard(bound) ? host : isIP(at.host) === 0 ? undefined : at.host;
@@ -44,7 +47,7 @@ export interface BoundEndpoints {
 /** Matches endpoints that fit in a control frame: up to 170 printable ASCII characters. */
 const ANNOUNCEABLE_ENDPOINT = /^[ -~]{1,170}$/;
 
-/** Returns this node's advertised endpoint, if it fits in a control frame. */
+/** Returns the endpoint that this node announces to peers so that they can reply. Undefined if unknown or unfit for a control frame. */
 export const announcedEndpoint = (options: ZmqServerOptions, self: string, bound: BoundEndpoints): string | undefined => {
   const endpoint = ownEndpoint(options, self, bound);
   return endpoint !== undefined && ANNOUNCEABLE_ENDPOINT.test(endpoint) ? endpoint : undefined;
@@ -55,16 +58,19 @@ export const announcedEndpoint = (options: ZmqServerOptions, self: string, bound
  * wildcard.
  */
 const ownEndpoint = ({ bind, peers, host }: ZmqServerOptions, self: string, bound: BoundEndpoints): string | undefined => {
-  const said = peers?.[self];
-  return said !== undefined && isConnectable(said) ? said : outside(bound.bind ?? bind, host);
+  const ownEntry = peers?.[self];
+  return ownEntry !== undefined && isConnectable(ownEntry) ? ownEntry : externalEndpoint(bound.bind ?? bind, host);
 };
 
-/** Returns this node's advertised address, or undefined while it is unknown. */
+/**
+ * Returns the address that this node advertises, which combines its endpoint for nodes with its endpoint for clients, if any. Undefined
+ * while a host or port is unknown.
+ */
 export const ownAddress = (options: ZmqServerOptions, self: string, bound: BoundEndpoints = {}): string | undefined => {
   const forNodes = ownEndpoint(options, self, bound);
   if (forNodes === undefined) return undefined;
   if (options.door === undefined) return forNodes + NO_CLIENT_ENDPOINT_SUFFIX;
-  const door = outside(bound.door ?? options.door, options.host ?? hostAndPort(forNodes)?.host);
-  if (door !== undefined) return forNodes + CLIENT_ENDPOINT_SUFFIX + door;
+  const forClients = externalEndpoint(bound.door ?? options.door, options.host ?? hostAndPort(forNodes)?.host);
+  if (forClients !== undefined) return forNodes + CLIENT_ENDPOINT_SUFFIX + forClients;
   return bound.door ? forNodes + NO_CLIENT_ENDPOINT_SUFFIX : undefined;
 };

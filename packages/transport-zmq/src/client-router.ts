@@ -2,14 +2,14 @@ import { type DropCounter, isPlainName } from '@synod/core/transport';
 import type { Router } from 'zeromq';
 
 /**
- * Routes frames to the clients connected to this server's `clientBind` endpoint. It learns of clients from their frames, the first of which is
- * empty, and keeps them in least-recently-seen order.
+ * Routes frames to the clients connected to this node's `clientBind` endpoint. A client is registered when a frame from it arrives,
+ * starting with the empty one that it sends on connect. The least recently seen clients are evicted first.
  */
 export class ClientRouter {
   readonly #clients = new Map<string, Buffer>();
   readonly #socket: Router;
   readonly #maxClients: number;
-  /** True for the name of a node. Nodes connect to `bind`, so a client that uses such a name is refused. */
+  /** Returns true if the name belongs to a cluster node. A client that uses such a name is refused, because nodes connect to `bind`. */
   readonly #isNode: (name: string) => boolean;
   readonly #dropCounter: DropCounter;
 
@@ -37,7 +37,7 @@ export class ClientRouter {
     return undefined;
   }
 
-  knows(client: string): boolean {
+  has(client: string): boolean {
     return this.#clients.has(client);
   }
 

@@ -11,23 +11,23 @@ import type { ZmqOptions } from './options.js';
 import { Peers } from './peers.js';
 import type { UnknownPeers } from './unknown-peers.js';
 
-/** The components that become available once the transport can connect. */
+/** The components that the connection manager receives when the transport starts. */
 export interface ConnectionServices {
   readonly dialer: Dialer;
   readonly callers: UnknownPeers;
   readonly door: ClientRouter | undefined;
   /** This node's advertised endpoint. */
-  readonly here: string | undefined;
+  readonly advertised: string | undefined;
 }
 
 /**
- * Connection manager: tracks every destination that this node can send to, namely known peers, unknown nodes that contacted it, and clients
- * at its `clientBind` endpoint. Also handles their control frames (signals).
+ * Tracks every destination that this node can send to: known peers, unknown nodes that contacted it, and clients at its `clientBind`
+ * endpoint. Also handles their control frames, such as pings and endpoint announcements.
  */
 export class ConnectionManager {
   readonly peers: Peers;
   readonly #self: string;
-  readonly #caller: 'node' | 'client';
+  readonly #callerKind: 'node' | 'client';
   readonly #dropCounter: DropCounter;
   readonly #controlFrames: ControlFrames;
   readonly #identityProbe = new IdentityProbe();
@@ -36,16 +36,16 @@ export class ConnectionManager {
   constructor({ self, cluster }: NodeIdentity, options: ZmqOptions, dropCounter: DropCounter, report: (status: TransportStatus) => void) {
     const { [self]: _, ...others } = options.doors ?? options.peers ?? {};
     this.#self = self;
-    this.#caller = options.bind === undefined ? 'client' : 'node';
+    this.#callerKind = options.bind === undefined ? 'client' : 'node';
     this.#dropCounter = dropCounter;
     this.#controlFrames = new ControlFrames(self, cluster);
     this.peers = new Peers(others, (node, reason) => report({ status: 'disconnected', node, reason }));
   }
 
-  /** Connects to the peers, and enables `whoIs`. */
-  open(ways: ConnectionServices): void {
-    this.#connectionServices = ways;
-    this.peers.open(ways.dialer.toPeer);
+  /** Connects to the known peers. From then on, `whoIs` can probe addresses. */
+  open(services: ConnectionServices): void {
+    this.#connectionServices = services;
+    this.peers.open(services.dialer.toPeer);
   }
 
   /** Sends a frame to a node or client. Returns false if it was dropped. */
@@ -62,7 +62,7 @@ export class ConnectionManager {
   }
 
   reach(node: string, at: string): void {
-    const endpoint = endpointIn(at, this.#caller);
+    const endpoint = endpointIn(at, this.#callerKind);
     if (node !== this.#self) this.peers.reach(node, endpoint, this.#connectionServices?.callers.forget(node));
   }
 
@@ -73,27 +73,27 @@ export class ConnectionManager {
   }
 
   async whoIs(at: string): Promise<string> {
-    const endpoint = endpointIn(at, this.#caller) ?? at;
-    const ways = this.#connectionServices;
-    if (ways === undefined) throw new StoppedError('NOT_RUNNING', 'the transport is not running: it has not started, or has stopped');
-    const { here, dialer } = ways;
-    if (this.#caller === 'node' && here === undefined)
+    const endpoint = endpointIn(at, this.#callerKind) ?? at;
+    const services = this.#connectionServices;
+    if (services === undefined) throw new StoppedError('NOT_RUNNING', 'the transport is not running: it has not started, or has stopped');
+    const { advertised, dialer } = services;
+    if (this.#callerKind === 'node' && advertised === undefined)
       throw noResponseError(at, 'no reply can arrive, because this node does not know its own address; set the option host');
-    const back = this.#caller === 'client' ? '' : `, and that it can reach this node at ${here}`;
-    const silence = `the address accepts connections, but the handshake got no reply. Check that it is a node of this cluster and runs a recent version${back}`;
-    return this.#identityProbe.ask(at, silence, dialer.waysTo(endpoint));
+    const returnPathHint = this.#callerKind === 'client' ? '' : `, and that it can reach this node at ${advertised}`;
+    const noReplyReason = `the address accepts connections, but the handshake got no reply. Check that it is a node of this cluster and runs a recent version${returnPathHint}`;
+    return this.#identityProbe.identify(at, noReplyReason, dialer.probesFor(endpoint));
   }
 
   /** Handles a control frame. Returns false if the frame is an ordinary one, to be delivered to the node. */
-  hear(frame: Uint8Array, signals = this.#controlFrames): boolean {
-    const signal = signals.read(frame);
+  handleControlFrame(frame: Uint8Array, controlFrames = this.#controlFrames): boolean {
+    const signal = controlFrames.read(frame);
     if (signal === undefined) return false;
     const { sign, from, text } = signal;
-    if (sign === PING) this.#answer(from);
-    else if (sign === PONG) this.#connectionTo(from)?.answered();
-    else if (sign === IDENTITY_RESPONSE) this.#identityProbe.answered(text, from);
-    else if (sign === ANNOUNCE_ENDPOINT) this.#isAt(from, text);
-    else if (sign === IDENTITY_REQUEST) this.#tellName(signal);
+    if (sign === PING) this.#sendPong(from);
+    else if (sign === PONG) this.#connectionTo(from)?.onPong();
+    else if (sign === IDENTITY_RESPONSE) this.#identityProbe.onResponse(text, from);
+    else if (sign === ANNOUNCE_ENDPOINT) this.#onEndpointAnnounced(from, text);
+    else if (sign === IDENTITY_REQUEST) this.#answerIdentityRequest(signal);
     return true;
   }
 
@@ -114,31 +114,31 @@ export class ConnectionManager {
     return this.peers.get(node) ?? this.#connectionServices?.callers.get(node);
   }
 
-  #answer(node: string): void {
+  #sendPong(node: string): void {
     const answer = this.#controlFrames.write(PONG, node);
     const connection = this.#connectionTo(node);
-    if (connection !== undefined) connection.signal(answer);
-    else if (this.#connectionServices?.door?.knows(node)) this.#connectionServices.door.send(node, answer);
+    if (connection !== undefined) connection.sendControlFrame(answer);
+    else if (this.#connectionServices?.door?.has(node)) this.#connectionServices.door.send(node, answer);
   }
 
   /**
-   * Records the endpoint that an unknown node announced. A known peer keeps its configured address, since the announcement could be from a
-   * previous incarnation.
+   * Records the endpoint that an unknown node announced, so that it can be answered. A known peer keeps its configured address, because the
+   * announcement could date from before that peer's restart.
    */
-  #isAt(node: string, endpoint = ''): void {
-    if (isConnectable(endpoint) && !this.peers.has(node)) this.#connectionServices?.callers.heard(node, endpoint);
+  #onEndpointAnnounced(node: string, endpoint = ''): void {
+    if (isConnectable(endpoint) && !this.peers.has(node)) this.#connectionServices?.callers.register(node, endpoint);
   }
 
-  #tellName({ from, text = '' }: Signal): void {
+  #answerIdentityRequest({ from, text = '' }: Signal): void {
     const [number = '', ...endpoint] = text.split(' ');
     const at = endpoint.join(' ');
     const { callers, door } = this.#connectionServices ?? {};
     const answer = this.#controlFrames.write(IDENTITY_RESPONSE, from, number);
-    if (from === this.#self) this.#identityProbe.answered(number, from);
+    if (from === this.#self) this.#identityProbe.onResponse(number, from);
     else if (at === '') door?.send(from, answer);
     else if (this.peers.get(from)?.endpoint === at) this.peers.get(from)?.outbox.send(answer);
     else if (isConnectable(at)) {
-      callers?.heard(from, at);
+      callers?.register(from, at);
       callers?.send(from, answer);
     }
   }

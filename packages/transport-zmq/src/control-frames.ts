@@ -6,7 +6,10 @@ export const PING = '?';
 export const PONG = '!';
 /** Announces the sender's endpoint, which follows as the payload. */
 export const ANNOUNCE_ENDPOINT = '@';
-/** Asks an unnamed receiver for its name. The payload is a request number and, unless the sender is a client, its endpoint. */
+/**
+ * Asks the node at an address for its name. The payload is a request number and, unless the sender is a client, the sender's endpoint for
+ * the reply.
+ */
 export const IDENTITY_REQUEST = '*';
-/** The reply to `IDENTITY_REQUEST`. The payload is the request number. */
+/** The reply to `IDENTITY_REQUEST`. Its payload is the request number; the answering node's name is in the frame's sender field. */
 export const IDENTITY_RESPONSE = '=';

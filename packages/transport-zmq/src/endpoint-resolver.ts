@@ -13,7 +13,7 @@ const hostNames = new HostNames(async (host) => (await lookup(host, { family: 4,
 const LOOKUP_INTERVAL_MS = 1_000;
 
 export interface ResolverEvents {
-  /** Called with the resolved endpoint to connect to, and again with a new one if the node has moved. */
+  /** Called with the endpoint to connect to, with any host name replaced by an IP address. Called again when the address changes. */
   readonly found: (endpoint: string) => void;
   /** Called when the host name cannot be resolved. The lookup is retried. */
   readonly lost: (why: string) => void;
@@ -42,31 +42,31 @@ export class EndpointResolver {
   /** Starts resolving. Call it once, before any other method. */
   open(): void {
     if (this.#name === undefined) this.#events.found(this.#endpoint);
-    else void this.#look(this.#name);
+    else void this.#lookup(this.#name);
   }
 
   /** Schedules another lookup after a failed connection attempt. */
-  failed(): void {
+  scheduleLookup(): void {
     const name = this.#name;
     if (name === undefined || this.#state !== 'known') return;
     this.#state = 'waiting';
-    this.#timer = setTimeout(() => void this.#look(name), LOOKUP_INTERVAL_MS).unref();
+    this.#timer = setTimeout(() => void this.#lookup(name), LOOKUP_INTERVAL_MS).unref();
   }
 
   /** Cancels pending lookups, because the node is connected or the connection was closed. */
-  settled(): void {
+  cancel(): void {
     clearTimeout(this.#timer);
     this.#state = 'known';
   }
 
-  async #look({ host, port }: { readonly host: string; readonly port: string }): Promise<void> {
+  async #lookup({ host, port }: { readonly host: string; readonly port: string }): Promise<void> {
     this.#state = 'looking';
     const found = await hostNames.addresses(host).catch(errorOf);
     if (this.#state !== 'looking') return;
     this.#state = 'known';
     if (found instanceof Error) {
       this.#events.lost(`the host name ${JSON.stringify(host)} of ${this.#endpoint} ${describeDnsError(found)}`);
-      return this.failed();
+      return this.scheduleLookup();
     }
     // If there are several addresses, try the one after the address that failed.
     const address = found[(found.indexOf(this.#address ?? '') + 1) % found.length]!;

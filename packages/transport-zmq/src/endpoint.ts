@@ -13,23 +13,23 @@ const WILDCARD_ADDRESSES = new Set(['*', '0.0.0.0', '[::]']);
 /** Max length in bytes of a UNIX domain socket path: `sun_path` without its terminating NUL. */
 const MAX_PATH_BYTES = 107;
 
-const bad = (key: string, found: unknown, allowed: string): ConfigurationError =>
+const badEndpointError = (key: string, found: unknown, allowed: string): ConfigurationError =>
   new ConfigurationError('BAD_ENDPOINT', `zmqTransport: ${key} is ${JSON.stringify(found)}; allowed: ${allowed}`);
 
 /** Validates an endpoint. Throws `ConfigurationError` `BAD_ENDPOINT`, naming `key`, the invalid value and the allowed forms. */
 export const checkEndpoint = (key: string, endpoint: unknown, use: EndpointUse): void => {
-  if (typeof endpoint !== 'string') throw bad(key, endpoint, ENDPOINT_FORMATS[use]);
+  if (typeof endpoint !== 'string') throw badEndpointError(key, endpoint, ENDPOINT_FORMATS[use]);
   if (endpoint.startsWith('ipc://')) {
     const path = ipcPath(endpoint)!;
     if (path === '' || path === '*' || Buffer.byteLength(path) > MAX_PATH_BYTES)
-      throw bad(key, endpoint, `a path of 1 to ${MAX_PATH_BYTES} bytes after ipc://`);
+      throw badEndpointError(key, endpoint, `a path of 1 to ${MAX_PATH_BYTES} bytes after ipc://`);
     return;
   }
   const [, host, port] = TCP.exec(endpoint) ?? [];
-  if (host === undefined || port === undefined) throw bad(key, endpoint, ENDPOINT_FORMATS[use]);
-  if (port !== '*' && Number(port) > 65_535) throw bad(key, endpoint, 'a port up to 65535');
+  if (host === undefined || port === undefined) throw badEndpointError(key, endpoint, ENDPOINT_FORMATS[use]);
+  if (port !== '*' && Number(port) > 65_535) throw badEndpointError(key, endpoint, 'a port up to 65535');
   if (use === 'connect' && (WILDCARD_ADDRESSES.has(host) || port === '*' || Number(port) === 0))
-    throw bad(key, endpoint, 'one address and port to connect to, without a wildcard');
+    throw badEndpointError(key, endpoint, 'one address and port to connect to, without a wildcard');
 };
 
 export const isConnectable = (endpoint: string): boolean => {

@@ -2,13 +2,13 @@ import { StoppedError, SynodError } from '@synod/core';
 import { noResponseError, type TransportStatus } from '@synod/core/transport';
 import type { Connection } from './connection.js';
 
-/** Timeout in ms for an answer. */
+/** Timeout in ms for the node at a probed address to reply with its name. */
 const PROBE_TIMEOUT_MS = 5_000;
 
 /** Callbacks through which an identity probe observes its connection. */
 export interface ProbeEvents {
   readonly report: (status: TransportStatus) => void;
-  readonly refused: (said: string | undefined, guess: string) => void;
+  readonly refused: (reason: string | undefined, guess: string) => void;
 }
 
 /** Connects to an endpoint and asks for the name of the node there, using `number` as the request id. */
@@ -16,36 +16,38 @@ export type SendProbe = (number: string, events: ProbeEvents) => Connection;
 
 /** Identity probe: finds out which node is at an address. Each probe uses its own temporary connections. */
 export class IdentityProbe {
-  readonly #open = new Map<string, { answer(node: string): void; fail(error: Error): void }>();
-  #last = 0;
+  readonly #pending = new Map<string, { answer(node: string): void; fail(error: Error): void }>();
+  #lastRequestId = 0;
 
   /**
-   * Resolves to the name of the node at `at`. All `ways` are tried concurrently: with CURVE, one per key that the node may have. `silence`
+   * Resolves to the name of the node at `at`. All `probes` are tried concurrently: with CURVE, one per key that the node may have. `noReplyReason`
    * is the reason to report if a connection succeeds but gets no answer.
    */
-  async ask(at: string, silence: string, ways: readonly SendProbe[]): Promise<string> {
-    const number = String(++this.#last);
-    let why = 'no connection was established';
+  async identify(at: string, noReplyReason: string, probes: readonly SendProbe[]): Promise<string> {
+    const number = String(++this.#lastRequestId);
+    let timeoutReason = 'no connection was established';
     const refused = new Set<SendProbe>();
-    /** The first explicit refusal reason. Only one of several keys may produce one. */
-    let heard: string | undefined;
+    /**
+     * The first reason that the remote end gave for refusing a probe. When several CURVE keys are tried, it may explain only one refusal.
+     */
+    let refusalReason: string | undefined;
     const connections: Connection[] = [];
-    let late: ReturnType<typeof setTimeout> | undefined;
+    let timer: ReturnType<typeof setTimeout> | undefined;
     try {
       return await new Promise<string>((answer, fail) => {
-        this.#open.set(number, { answer, fail });
-        late = setTimeout(() => fail(noResponseError(at, why)), PROBE_TIMEOUT_MS);
-        for (const ask of ways)
+        this.#pending.set(number, { answer, fail });
+        timer = setTimeout(() => fail(noResponseError(at, timeoutReason)), PROBE_TIMEOUT_MS);
+        for (const ask of probes)
           connections.push(
             ask(number, {
               report: (status) => {
-                if (status.status === 'connected') why = silence;
+                if (status.status === 'connected') timeoutReason = noReplyReason;
                 else if (status.status === 'disconnected' && status.reason !== undefined) fail(noResponseError(at, status.reason));
               },
-              refused: (said, guess) => {
+              refused: (reason, guess) => {
                 refused.add(ask);
-                heard ??= said;
-                if (refused.size === ways.length) fail(noResponseError(at, heard ?? guess));
+                refusalReason ??= reason;
+                if (refused.size === probes.length) fail(noResponseError(at, refusalReason ?? guess));
               },
             }),
           );
@@ -53,17 +55,17 @@ export class IdentityProbe {
     } catch (error) {
       throw error instanceof SynodError ? error : noResponseError(at, (error as Error).message);
     } finally {
-      clearTimeout(late);
+      clearTimeout(timer);
       for (const connection of connections) connection.close();
-      this.#open.delete(number);
+      this.#pending.delete(number);
     }
   }
 
-  answered(number: string | undefined, node: string): void {
-    if (number !== undefined) this.#open.get(number)?.answer(node);
+  onResponse(number: string | undefined, node: string): void {
+    if (number !== undefined) this.#pending.get(number)?.answer(node);
   }
 
   close(): void {
-    for (const { fail } of this.#open.values()) fail(new StoppedError('STOPPED', 'the transport was stopped during an identity probe'));
+    for (const { fail } of this.#pending.values()) fail(new StoppedError('STOPPED', 'the transport was stopped during an identity probe'));
   }
 }

@@ -1,4 +1,4 @@
 export { newCurveKeys, type ZmqCurve, type ZmqServerCurve } from './curve.js';
 export type { ZmqClientOptions, ZmqLimits, ZmqListenOptions, ZmqOptions, ZmqServerOptions } from './options.js';
-export { zmqTransport } from './part.js';
+export { zmqTransport } from './transport-module.js';
 export { type ZmqSockets, ZmqTransport } from './zmq-transport.js';

@@ -3,13 +3,13 @@ import type { DropCounter } from '@synod/core/transport';
 import type { Pull, Router } from 'zeromq';
 import type { BoundEndpoints } from './address.js';
 import { ClientRouter } from './client-router.js';
-import { EVENTS_REPORTED_ELSEWHERE, handshakeFailureReason } from './handshakes.js';
+import { EVENTS_REPORTED_ELSEWHERE, handshakeFailureReason } from './handshake-errors.js';
 import type { OpenSockets } from './open-sockets.js';
 import type { ZmqServerOptions } from './options.js';
 import { frameOf, receive } from './receive.js';
-import type { Refusals } from './refusals.js';
-import { bindSocket, pullSocket, routerSocket, type SocketSettings } from './sockets.js';
-import { Zap, type ZapDomain } from './zap.js';
+import type { Refusals } from './refusal-log.js';
+import { bindSocket, pullSocket, routerSocket, type SocketSettings } from './socket-factory.js';
+import { Zap, type ZapDomain } from './zap-key-authenticator.js';
 
 export interface ListenerDependencies {
   readonly options: ZmqServerOptions;
@@ -18,7 +18,7 @@ export interface ListenerDependencies {
   readonly tally: DropCounter;
   readonly refusals: Refusals;
   readonly logger: Logger;
-  /** True if the name belongs to a node, which connects to `bind`. No client may use such a name. */
+  /** True if the name belongs to a cluster node. Clients may not use such a name, because nodes must connect to the `bind` endpoint. */
   readonly isNode: (name: string) => boolean;
   readonly listening: (at: string) => void;
 }
@@ -28,11 +28,11 @@ export class Listeners {
   pull: Pull | undefined;
   router: Router | undefined;
   zap: Router | undefined;
-  door: ClientRouter | undefined;
-  readonly #parts: ListenerDependencies;
+  clientRouter: ClientRouter | undefined;
+  readonly #deps: ListenerDependencies;
 
-  constructor(parts: ListenerDependencies) {
-    this.#parts = parts;
+  constructor(deps: ListenerDependencies) {
+    this.#deps = deps;
   }
 
   get bound(): BoundEndpoints {
@@ -41,7 +41,7 @@ export class Listeners {
 
   /** Binds the sockets. Rejects with `SynodError` `BIND_FAILED`. */
   async open(): Promise<void> {
-    const { options, shared, sockets, tally, refusals, logger, isNode } = this.#parts;
+    const { options, shared, sockets, tally, refusals, logger, isNode } = this.#deps;
     if (shared.curve !== undefined) {
       this.zap = await new Zap(shared.curve, refusals, logger).open(shared.context);
       sockets.watch(this.zap, () => {});
@@ -50,29 +50,29 @@ export class Listeners {
     await this.#listen('bind', this.pull, options.bind);
     if (options.door === undefined) return;
     this.router = routerSocket(shared, options.door);
-    this.door = new ClientRouter(this.router, shared.limits.maxClients, isNode, tally);
+    this.clientRouter = new ClientRouter(this.router, shared.limits.maxClients, isNode, tally);
     await this.#listen('door', this.router, options.door);
   }
 
   /** Starts receiving frames. */
   read(deliver: (frame: Uint8Array) => void): void {
-    const { tally, logger } = this.#parts;
-    const { pull, router, door } = this;
+    const { tally, logger } = this.#deps;
+    const { pull, router, clientRouter } = this;
     if (pull !== undefined) void receive(pull, frameOf(tally), deliver, logger);
-    if (router !== undefined && door !== undefined) void receive(router, (parts) => door.admit(parts), deliver, logger);
+    if (router !== undefined && clientRouter !== undefined) void receive(router, (parts) => clientRouter.admit(parts), deliver, logger);
   }
 
   close(): void {
-    this.door?.close();
+    this.clientRouter?.close();
     this.pull?.close();
     this.zap?.close();
   }
 
   async #listen(at: ZapDomain, socket: Pull | Router, endpoint: string): Promise<void> {
-    const { shared, sockets, refusals, tally, listening } = this.#parts;
+    const { shared, sockets, refusals, tally, listening } = this.#deps;
     sockets.watch(socket, (event) => {
       const why = handshakeFailureReason(event, shared.curve);
-      if (why !== undefined) refusals.tell(`at ${at}: ${why}`);
+      if (why !== undefined) refusals.record(`at ${at}: ${why}`);
       else if ('error' in event && !EVENTS_REPORTED_ELSEWHERE.has(event.type))
         tally.refused(`at ${at}: ${event.type}: ${event.error.message}`);
     });

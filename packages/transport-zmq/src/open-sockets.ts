@@ -7,7 +7,7 @@ export const CLOSE_TIMEOUT_MS = 2_000;
 
 /** Tracks a transport's sockets until they are fully gone. ZeroMQ releases a closed socket and its port asynchronously. */
 export class OpenSockets {
-  /** One promise per socket, which resolves to true when the socket is gone, or to false if its events were lost. */
+  /** One promise per socket. It resolves to true once ZeroMQ has released the socket, or to false if its monitor events were lost. */
   readonly #closing = new Set<Promise<boolean>>();
   readonly #logger: Logger;
 
@@ -31,13 +31,13 @@ export class OpenSockets {
   }
 
   /** Waits until all sockets are gone, and returns false on timeout. Call it after closing all of them. */
-  async gone(): Promise<boolean> {
+  async waitUntilClosed(): Promise<boolean> {
     let timer: ReturnType<typeof setTimeout> | undefined;
-    const late = new Promise<false>((resolve) => {
+    const timedOut = new Promise<false>((resolve) => {
       timer = setTimeout(() => resolve(false), CLOSE_TIMEOUT_MS);
     });
     const gone = Promise.all(this.#closing).then((ends) => ends.every((gone) => gone));
-    const done = await Promise.race([gone, late]);
+    const done = await Promise.race([gone, timedOut]);
     clearTimeout(timer);
     return done;
   }

@@ -2,7 +2,7 @@ import type { NodeIdentity } from '@synod/core';
 import { checkLimits, type LimitBounds, resolveOptionAlias } from '@synod/core/transport';
 import type { ZmqCurve, ZmqServerCurve } from './curve.js';
 import { checkEndpoint, endpointAt, isConnectable, isWildcard } from './endpoint.js';
-import { quoted, refuse } from './refuse.js';
+import { quoted, refuse } from './option-error.js';
 
 /** Limits and intervals of the ZeroMQ transport. All have defaults. */
 export interface ZmqLimits {
@@ -89,16 +89,16 @@ const eachWithProtocol = (endpoints: unknown): unknown =>
  * Normalizes options written in the style of `tcpTransport`: resolves option aliases such as `listen`, and adds a missing `tcp://` to endpoints. Throws
  * `ConfigurationError`.
  */
-export const normalizeOptions = (given: ZmqOptions | ZmqListenOptions): ZmqOptions => {
+export const normalizeOptions = (input: ZmqOptions | ZmqListenOptions): ZmqOptions => {
   const options = Object.entries({ bind: 'listen', door: 'clientBind', doors: 'servers' }).reduce<object>(
     (resolved, [name, alias]) => resolveOptionAlias(resolved, name, alias, (message) => refuse('BAD_OPTION', message)),
-    given,
+    input,
   );
-  const worded = Object.entries(options).map(([name, value]) => {
+  const normalized = Object.entries(options).map(([name, value]) => {
     if (name === 'bind' || name === 'door') return [name, withProtocol(value)];
     return [name, name === 'peers' || name === 'doors' ? eachWithProtocol(value) : value];
   });
-  return Object.fromEntries(worded) as ZmqOptions;
+  return Object.fromEntries(normalized) as ZmqOptions;
 };
 
 const DEFAULTS: Required<ZmqLimits> = {
@@ -121,11 +121,11 @@ const BOUNDS: LimitBounds<keyof ZmqLimits> = {
 
 const KEYS = ['bind', 'peers', 'clientBind', 'host', 'servers', 'curve', ...Object.keys(BOUNDS)];
 
-const checkEndpoints = (key: string, given: unknown, { topology, self, join }: NodeIdentity): void => {
-  if (typeof given !== 'object' || given === null || Array.isArray(given))
-    refuse('BAD_OPTION', `${key} is ${JSON.stringify(given)}; expected an object of node ids to endpoints`);
+const checkEndpoints = (key: string, input: unknown, { topology, self, join }: NodeIdentity): void => {
+  if (typeof input !== 'object' || input === null || Array.isArray(input))
+    refuse('BAD_OPTION', `${key} is ${JSON.stringify(input)}; expected an object of node ids to endpoints`);
   const seen = new Map<string, string>();
-  for (const [node, endpoint] of Object.entries(given as object)) {
+  for (const [node, endpoint] of Object.entries(input as object)) {
     if (node === self) continue;
     if (join !== undefined)
       refuse('BAD_OPTION', `${key} names ${quoted([node])}, but with "join" a node gets the other addresses from the cluster`);

@@ -26,11 +26,11 @@ export class Outbox {
   readonly #dropCounter: DropCounter;
   readonly #queue: Uint8Array[] = [];
   #queuedBytes = 0;
-  /** The frame whose send is in flight. zeromq.js allows only one send at a time. */
+  /** The frame whose send is in flight. The `zeromq` package allows only one send at a time per socket. */
   #sending: Uint8Array | undefined;
   /** True if the socket rejected the in-flight frame because its buffer was full. */
-  #stuck = false;
-  #retry: ReturnType<typeof setTimeout> | undefined;
+  #isBlocked = false;
+  #retryTimer: ReturnType<typeof setTimeout> | undefined;
   #connected = false;
   #closed = false;
   #bytesSent = 0;
@@ -43,7 +43,7 @@ export class Outbox {
   }
 
   /** Total bytes accepted for sending so far. */
-  get sent(): number {
+  get bytesSent(): number {
     return this.#bytesSent;
   }
 
@@ -52,7 +52,7 @@ export class Outbox {
     if (this.#closed) return false;
     if (this.#sending === undefined) {
       this.#bytesSent += frame.length;
-      this.#hand(frame);
+      this.#sendToSocket(frame);
       return true;
     }
     if (this.#connected && (this.#queue.length >= this.#bounds.queueFrames || this.#queuedBytes + frame.length > this.#bounds.queueBytes)) {
@@ -66,12 +66,12 @@ export class Outbox {
     return true;
   }
 
-  connected(): void {
+  onConnected(): void {
     this.#connected = true;
-    this.#again();
+    this.#retrySend();
   }
 
-  disconnected(): void {
+  onDisconnected(): void {
     this.#connected = false;
     this.#dropStale();
   }
@@ -79,7 +79,7 @@ export class Outbox {
   /** Closes the socket and returns the unsent frames, oldest first. */
   close(): readonly Uint8Array[] {
     this.#closed = true;
-    clearTimeout(this.#retry);
+    clearTimeout(this.#retryTimer);
     const waiting = this.#sending === undefined ? [] : [this.#sending];
     waiting.push(...this.#queue.splice(0));
     this.#socket.close();
@@ -98,38 +98,38 @@ export class Outbox {
   }
 
   /** Passes a frame to the socket. An idle socket accepts it immediately, and a full one once it has capacity. */
-  #hand(frame: Uint8Array): void {
+  #sendToSocket(frame: Uint8Array): void {
     this.#sending = frame;
     try {
-      this.#socket.send(frame).then(this.#sent, this.#failed);
+      this.#socket.send(frame).then(this.#onSent, this.#onSendFailed);
     } catch (error) {
-      this.#failed(error as { code?: string });
+      this.#onSendFailed(error as { code?: string });
     }
   }
 
-  readonly #sent = (): void => {
+  readonly #onSent = (): void => {
     this.#sending = undefined;
     const next = this.#queue.shift();
     if (next === undefined || this.#closed) return;
     this.#queuedBytes -= next.length;
-    this.#hand(next);
+    this.#sendToSocket(next);
   };
 
-  readonly #failed = (error: { code?: string }): void => {
+  readonly #onSendFailed = (error: { code?: string }): void => {
     if (this.#closed) return;
     if (error.code === 'EAGAIN') {
-      this.#stuck = true;
-      if (this.#connected) this.#retry = setTimeout(this.#again, SEND_RETRY_DELAY_MS).unref();
+      this.#isBlocked = true;
+      if (this.#connected) this.#retryTimer = setTimeout(this.#retrySend, SEND_RETRY_DELAY_MS).unref();
       return;
     }
     this.#dropCounter.dropped(this.#node, `the socket failed: ${error.code}`);
-    this.#sent();
+    this.#onSent();
   };
 
-  readonly #again = (): void => {
-    clearTimeout(this.#retry);
-    if (!this.#stuck || this.#closed) return;
-    this.#stuck = false;
-    this.#hand(this.#sending!);
+  readonly #retrySend = (): void => {
+    clearTimeout(this.#retryTimer);
+    if (!this.#isBlocked || this.#closed) return;
+    this.#isBlocked = false;
+    this.#sendToSocket(this.#sending!);
   };
 }

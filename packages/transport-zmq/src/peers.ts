@@ -7,18 +7,21 @@ export type Connect = (node: string, endpoint: string) => Connection | undefined
 export class Peers {
   /** Endpoints by node id. The value is undefined if the node has no endpoint that this one may connect to. */
   readonly #endpoints: Map<string, string | undefined>;
-  /** Nodes that were added after this one was created, and so may not know it. */
-  readonly #later = new Set<string>();
+  /**
+   * Nodes that were added or moved after this transport was created. They may not know this node's endpoint, so it is announced to them
+   * before any other frame.
+   */
+  readonly #addedLater = new Set<string>();
   readonly #connections = new Map<string, Connection>();
   /** Nodes that have no connection yet because too many sockets are open. */
   readonly #delayed = new Set<string>();
-  readonly #away: (node: string, why: string) => void;
+  readonly #onDisconnected: (node: string, why: string) => void;
   #connect: Connect | undefined;
 
-  /** `away` is called with the reason when a connection ends, or cannot be opened at the moment. */
-  constructor(endpoints: Readonly<Record<string, string>>, away: (node: string, why: string) => void) {
+  /** `onDisconnected` is called with the reason when a connection ends, or cannot be opened at the moment. */
+  constructor(endpoints: Readonly<Record<string, string>>, onDisconnected: (node: string, why: string) => void) {
     this.#endpoints = new Map(Object.entries(endpoints));
-    this.#away = away;
+    this.#onDisconnected = onDisconnected;
   }
 
   get connections(): ReadonlyMap<string, Connection> {
@@ -39,29 +42,36 @@ export class Peers {
     for (const [node, endpoint] of this.#endpoints) this.#open(node, endpoint);
   }
 
-  /** Sets a node's endpoint. Frames queued for its old endpoint are sent to the new one, followed by `waiting`. */
+  /**
+   * Sets a node's endpoint, and reconnects if it has changed. Frames queued for the old endpoint are sent to the new one, followed by the
+   * frames in `waiting`.
+   */
   reach(node: string, endpoint: string | undefined, waiting: readonly Uint8Array[] = []): void {
     const old = this.#connections.get(node);
     if (!this.#endpoints.has(node) || this.#endpoints.get(node) !== endpoint) {
       this.#endpoints.set(node, endpoint);
-      this.#later.add(node);
+      this.#addedLater.add(node);
       this.#connections.delete(node);
-      const left = old?.close() ?? [];
-      if (old?.connected) this.#away(node, endpoint === undefined ? 'it no longer has a client endpoint' : `it is at ${endpoint} now`);
-      this.#open(node, endpoint, left);
+      const unsent = old?.close() ?? [];
+      if (old?.connected)
+        this.#onDisconnected(node, endpoint === undefined ? 'it no longer has a client endpoint' : `it is at ${endpoint} now`);
+      this.#open(node, endpoint, unsent);
     }
     for (const frame of waiting) this.#connections.get(node)?.outbox.send(frame);
   }
 
   forget(node: string): void {
     this.#endpoints.delete(node);
-    this.#later.delete(node);
+    this.#addedLater.delete(node);
     this.#delayed.delete(node);
     this.#connections.get(node)?.close();
     this.#connections.delete(node);
   }
 
-  /** Retries delayed connections and checks liveness. Call it every `PING_INTERVAL_HEARTBEATS` heartbeat intervals. */
+  /**
+   * Retries the connections that could not be opened for lack of sockets, and checks that the others are alive. Call it every
+   * `PING_INTERVAL_HEARTBEATS` heartbeat intervals.
+   */
   beat(): void {
     for (const node of [...this.#delayed]) this.#open(node, this.#endpoints.get(node));
     for (const connection of this.#connections.values()) connection.beat();
@@ -80,11 +90,11 @@ export class Peers {
       connection = endpoint === undefined ? undefined : this.#connect?.(node, endpoint);
     } catch (error) {
       this.#delayed.add(node);
-      if (isNew) this.#away(node, `no socket is left for a connection to it: ${(error as Error).message}`);
+      if (isNew) this.#onDisconnected(node, `no socket is left for a connection to it: ${(error as Error).message}`);
     }
     if (connection === undefined) return;
     this.#connections.set(node, connection);
-    if (this.#later.has(node)) connection.introduce();
+    if (this.#addedLater.has(node)) connection.queueGreetings();
     for (const frame of waiting) connection.outbox.send(frame);
   }
 }

@@ -11,19 +11,20 @@ export const frameOf =
     return undefined;
   };
 
-/** Delivers incoming frames until the socket is closed. `take` extracts the frame from a message, or returns undefined if there is none. */
+/** Delivers incoming frames until the socket is closed. `extractFrame` extracts the frame from a message, or returns undefined if there is none. */
 export const receive = async (
   socket: Pull | Router | Dealer,
-  take: (parts: Buffer[]) => Uint8Array | undefined,
+  extractFrame: (parts: Buffer[]) => Uint8Array | undefined,
   deliver: (frame: Uint8Array) => void,
   logger: Logger,
 ): Promise<void> => {
   while (!socket.closed)
     try {
-      const frame = take(await socket.receive());
+      const frame = extractFrame(await socket.receive());
       if (frame !== undefined) deliver(frame);
     } catch (error) {
-      // Closing a socket rejects the pending receive. `EAGAIN` means that zeromq.js saw a message that was gone by the time it read.
+      // Ignore two harmless errors: closing the socket rejects the pending receive, and `EAGAIN` means that the `zeromq` package saw a
+      // message that was gone by the time it read.
       if (socket.closed || (error as { code?: string }).code === 'EAGAIN') continue;
       logger.error('transport-zmq: receiving failed, and this socket will deliver no further frames', { error });
       return;

@@ -5,6 +5,6 @@ import type { Event, Socket } from 'zeromq';
  */
 export const monitorSocket = async (socket: Socket, on: (event: Event) => void): Promise<void> => {
   const observer = socket.events;
-  // The last event, `end`, closes the observer.
+  // Forward the socket's events until the last one, `end`, after which ZeroMQ closes the event observer.
   while (!observer.closed) on(await observer.receive());
 };

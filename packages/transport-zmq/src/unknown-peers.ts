@@ -3,7 +3,7 @@ import type { Connect } from './peers.js';
 
 /** Max number of unknown nodes to track, each with at most one connection. The least recently seen is evicted first. */
 const MAX_UNKNOWN_PEERS = 64;
-/** Number of `beat` calls without a send after which a connection is closed. */
+/** Number of ping intervals (`beat` calls) without a send after which the connection to an unknown node is closed. */
 const IDLE_TIMEOUT_BEATS = 12;
 
 interface UnknownPeer {
@@ -13,62 +13,62 @@ interface UnknownPeer {
 }
 
 /**
- * Unknown nodes that connected to `bind` and announced their endpoint: they are new, or were removed with `forget`. A connection to such a
- * node stays open only while replies are being sent to it.
+ * Lets this node reply to nodes that it has no address for, using the endpoint that they announced when they connected to `bind`. Such
+ * nodes are new, or were removed with `forget`. A connection to one stays open only while replies are being sent to it.
  */
 export class UnknownPeers {
-  readonly #callers = new Map<string, UnknownPeer>();
+  readonly #peers = new Map<string, UnknownPeer>();
   readonly #connect: Connect;
 
   constructor(connect: Connect) {
     this.#connect = connect;
   }
 
-  heard(node: string, endpoint: string): void {
-    const known = this.#callers.get(node);
-    if (known !== undefined && known.endpoint !== endpoint) known.connection?.close();
-    this.#callers.delete(node);
-    this.#callers.set(node, known?.endpoint === endpoint ? known : { endpoint, idle: 0 });
-    if (this.#callers.size > MAX_UNKNOWN_PEERS) this.forget(this.#callers.keys().next().value!);
+  register(node: string, endpoint: string): void {
+    const existing = this.#peers.get(node);
+    if (existing !== undefined && existing.endpoint !== endpoint) existing.connection?.close();
+    this.#peers.delete(node);
+    this.#peers.set(node, existing?.endpoint === endpoint ? existing : { endpoint, idle: 0 });
+    if (this.#peers.size > MAX_UNKNOWN_PEERS) this.forget(this.#peers.keys().next().value!);
   }
 
   /** Returns the connection to the node, if one is open. */
   get(node: string): Connection | undefined {
-    return this.#callers.get(node)?.connection;
+    return this.#peers.get(node)?.connection;
   }
 
   /** Sends a frame. Returns undefined if the node is unknown or cannot be connected to now, and false if the frame was dropped. */
   send(node: string, frame: Uint8Array): boolean | undefined {
-    const caller = this.#callers.get(node);
-    if (caller === undefined) return undefined;
-    caller.idle = 0;
+    const peer = this.#peers.get(node);
+    if (peer === undefined) return undefined;
+    peer.idle = 0;
     try {
-      caller.connection ??= this.#connect(node, caller.endpoint);
+      peer.connection ??= this.#connect(node, peer.endpoint);
     } catch {
-      // Too many sockets are open. The next frame triggers another attempt.
+      // Connecting failed because too many sockets are open. The next frame for this node triggers another attempt.
     }
-    return caller.connection?.outbox.send(frame);
+    return peer.connection?.outbox.send(frame);
   }
 
   /** Removes the node and closes its connection. Returns the queued frames. */
   forget(node: string): readonly Uint8Array[] {
-    const waiting = this.#callers.get(node)?.connection?.close() ?? [];
-    this.#callers.delete(node);
+    const waiting = this.#peers.get(node)?.connection?.close() ?? [];
+    this.#peers.delete(node);
     return waiting;
   }
 
   /** Checks liveness and closes idle connections. Call it every `PING_INTERVAL_HEARTBEATS` heartbeat intervals. */
   beat(): void {
-    for (const caller of this.#callers.values()) {
-      if (caller.idle++ < IDLE_TIMEOUT_BEATS) caller.connection?.beat();
+    for (const peer of this.#peers.values()) {
+      if (peer.idle++ < IDLE_TIMEOUT_BEATS) peer.connection?.beat();
       else {
-        caller.connection?.close();
-        caller.connection = undefined;
+        peer.connection?.close();
+        peer.connection = undefined;
       }
     }
   }
 
   close(): void {
-    for (const node of [...this.#callers.keys()]) this.forget(node);
+    for (const node of [...this.#peers.keys()]) this.forget(node);
   }
 }

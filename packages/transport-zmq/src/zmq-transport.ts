@@ -12,15 +12,15 @@ import type { Observable } from 'rxjs';
 import type { Context, Dealer, Pull, Push, Router } from 'zeromq';
 import { announcedEndpoint, ownAddress } from './address.js';
 import { ConnectionManager } from './connection-manager.js';
-import { PING_INTERVAL_HEARTBEATS } from './connection-monitor.js';
 import { type CurveKeys, checkCurve } from './curve.js';
 import { Dialer } from './dialer.js';
 import { Listeners } from './listeners.js';
 import { CLOSE_TIMEOUT_MS, OpenSockets } from './open-sockets.js';
 import { checkOptions, normalizeOptions, type ZmqLimits, type ZmqListenOptions, type ZmqOptions } from './options.js';
+import { PING_INTERVAL_HEARTBEATS } from './ping-liveness-check.js';
 import { frameOf, receive } from './receive.js';
-import { Refusals } from './refusals.js';
-import { returnContext, type SocketSettings, takeContext } from './sockets.js';
+import { Refusals } from './refusal-log.js';
+import { returnContext, type SocketSettings, takeContext } from './socket-factory.js';
 import { UnknownPeers } from './unknown-peers.js';
 
 /** The sockets that `unwrap()` returns. Sending on, receiving from or closing them breaks the transport. With CURVE, they hold its keys. */
@@ -55,8 +55,8 @@ export class ZmqTransport implements Transport {
   readonly #logger: Logger;
   readonly #refusals: Refusals;
   readonly #sockets: OpenSockets;
-  readonly #others: ConnectionManager;
-  #pulse: ReturnType<typeof setInterval> | undefined;
+  readonly #connectionManager: ConnectionManager;
+  #pingTimer: ReturnType<typeof setInterval> | undefined;
   #context: Context | undefined;
   #listeners: Listeners | undefined;
   readonly #lifecycle = new Lifecycle(
@@ -65,12 +65,12 @@ export class ZmqTransport implements Transport {
   );
 
   /** Validates the options without opening any socket. Throws `ConfigurationError`, naming the invalid option. */
-  constructor(identity: NodeIdentity, given: ZmqOptions | ZmqListenOptions, logger: Logger = silentLogger) {
-    const options = normalizeOptions(given);
+  constructor(identity: NodeIdentity, rawOptions: ZmqOptions | ZmqListenOptions, logger: Logger = silentLogger) {
+    const options = normalizeOptions(rawOptions);
     this.#identity = identity;
     this.#options = options;
     this.#limits = checkOptions(options, identity);
-    // An empty `curve` option is an error, and must not fall back to plain text.
+    // Only an omitted `curve` option disables encryption. An empty one is an error, and must not fall back to plain text.
     this.#curve = options.curve === undefined ? undefined : checkCurve(options.curve, identity, options);
     this.kind = this.#curve === undefined ? 'ZeroMQ' : 'ZeroMQ with CURVE';
     this.#logger = logger;
@@ -78,7 +78,7 @@ export class ZmqTransport implements Transport {
     this.#dropCounter = this.#transportStreams.tally;
     this.#refusals = new Refusals(this.#dropCounter, logger);
     this.#sockets = new OpenSockets(logger);
-    this.#others = new ConnectionManager(identity, options, this.#dropCounter, this.#report);
+    this.#connectionManager = new ConnectionManager(identity, options, this.#dropCounter, this.#report);
     const clients = options.door !== undefined || options.bind === undefined;
     this.capabilities = { maxFrameBytes: this.#limits.maxFrameBytes, clients, tellsPeers: true };
     this.inbound$ = this.#transportStreams.inbound$;
@@ -102,23 +102,23 @@ export class ZmqTransport implements Transport {
 
   send(node: string, frame: Uint8Array): boolean {
     if (!this.#lifecycle.running) return false;
-    if (frame.length <= this.#limits.maxFrameBytes) return this.#others.send(node, frame);
+    if (frame.length <= this.#limits.maxFrameBytes) return this.#connectionManager.send(node, frame);
     this.#dropCounter.dropped(node, 'frame too large');
     return false;
   }
 
   /** Sets a node's address. A client connects to that node's `clientBind` endpoint. */
   reach(node: string, at: string): void {
-    this.#others.reach(node, at);
+    this.#connectionManager.reach(node, at);
   }
 
   forget(node: string): void {
-    this.#others.forget(node);
+    this.#connectionManager.forget(node);
   }
 
   /** Resolves to the name of the node at an address. A client passes a `clientBind` endpoint, and a node passes a `bind` endpoint. */
   whoIs(at: string): Promise<string> {
-    return this.#others.whoIs(at);
+    return this.#connectionManager.whoIs(at);
   }
 
   stop(): Promise<void> {
@@ -134,7 +134,7 @@ export class ZmqTransport implements Transport {
       ...(pull && { pull }),
       ...(router && { router }),
       ...(zap && { zap }),
-      connections: new Map([...this.#others.peers.connections].map(([node, { socket }]) => [node, socket])),
+      connections: new Map([...this.#connectionManager.peers.connections].map(([node, { socket }]) => [node, socket])),
     };
   }
 
@@ -145,7 +145,7 @@ export class ZmqTransport implements Transport {
     const options = this.#options;
     const common = { shared, sockets: this.#sockets, tally: this.#dropCounter, refusals: this.#refusals, logger: this.#logger };
     if (options.bind !== undefined) {
-      const isNode = (name: string): boolean => name === self || this.#others.peers.has(name);
+      const isNode = (name: string): boolean => name === self || this.#connectionManager.peers.has(name);
       const listening = (at: string): void => this.#report({ status: 'listening', at });
       this.#listeners = new Listeners({ ...common, options, isNode, listening });
       await this.#listeners.open();
@@ -155,28 +155,35 @@ export class ZmqTransport implements Transport {
       ...common,
       self,
       cluster,
-      here,
+      advertised: here,
       isClient: options.bind === undefined,
       report: this.#report,
-      read: (dealer, signals) => void receive(dealer, frameOf(this.#dropCounter), (frame) => this.#hear(frame, signals), this.#logger),
+      read: (dealer, controlFrames) =>
+        void receive(dealer, frameOf(this.#dropCounter), (frame) => this.#onFrame(frame, controlFrames), this.#logger),
     });
-    this.#others.open({ dialer, callers: new UnknownPeers(dialer.toCaller), door: this.#listeners?.door, here });
-    this.#listeners?.read((frame) => this.#hear(frame));
-    this.#pulse = setInterval(() => this.#others.beat(), this.#limits.heartbeat * PING_INTERVAL_HEARTBEATS);
+    this.#connectionManager.open({
+      dialer,
+      callers: new UnknownPeers(dialer.toUnknownPeer),
+      door: this.#listeners?.clientRouter,
+      advertised: here,
+    });
+    this.#listeners?.read((frame) => this.#onFrame(frame));
+    this.#pingTimer = setInterval(() => this.#connectionManager.beat(), this.#limits.heartbeat * PING_INTERVAL_HEARTBEATS);
   }
 
-  #hear(frame: Uint8Array, signals?: ControlFrames): void {
-    const { maxFrameBytes: most } = this.#limits;
-    if (frame.length > most) this.#dropCounter.refused(`a frame of more than ${most} bytes; give all nodes the same maxFrameBytes`);
-    else if (!this.#lifecycle.stopped && !this.#others.hear(frame, signals)) this.#transportStreams.deliver(frame);
+  #onFrame(frame: Uint8Array, controlFrames?: ControlFrames): void {
+    const { maxFrameBytes: maxBytes } = this.#limits;
+    if (frame.length > maxBytes) this.#dropCounter.refused(`a frame of more than ${maxBytes} bytes; give all nodes the same maxFrameBytes`);
+    else if (!this.#lifecycle.stopped && !this.#connectionManager.handleControlFrame(frame, controlFrames))
+      this.#transportStreams.deliver(frame);
   }
 
   async #close(): Promise<void> {
-    clearInterval(this.#pulse);
-    this.#others.close();
+    clearInterval(this.#pingTimer);
+    this.#connectionManager.close();
     this.#listeners?.close();
     if (this.#context !== undefined) {
-      if (await this.#sockets.gone()) returnContext(this.#context);
+      if (await this.#sockets.waitUntilClosed()) returnContext(this.#context);
       else this.#logger.warn(`transport-zmq: sockets are still open ${CLOSE_TIMEOUT_MS} ms after stop`);
     }
     this.#context = undefined;

@@ -1,8 +1,8 @@
 import type { DiskFile } from '@synod/core/storage';
+import type { CheckpointAllocator } from './checkpoint-space-admission.js';
 import { crc32 } from './crc32.js';
 import { getUint64, setUint64, viewOf } from './frame.js';
-import type { CheckpointAllocator } from './pending-checkpoints.js';
-import { type Steps, wait } from './sequence.js';
+import { type Steps, wait } from './observable-coroutines.js';
 
 /**
  * The header of a checkpoint file. The file's layout is:
@@ -17,7 +17,7 @@ import { type Steps, wait } from './sequence.js';
  */
 export interface CheckpointHeader {
   readonly role: string;
-  /** The checkpoint replaces the role's records below this position. */
+  /** A log position. The checkpoint replaces all earlier records of its role (such as an acceptor). */
   readonly covers: number;
 }
 
@@ -40,7 +40,7 @@ const text = new TextDecoder();
 /** Writes a checkpoint file: header, chunks, then footer. Small chunks are coalesced, and one write is in flight at a time. */
 export class CheckpointWriter {
   #checksum: number;
-  #pieces = 0;
+  #chunkCount = 0;
   #buffer = new Uint8Array(FIRST_BUFFER_BYTES);
   #buffered = 0;
   #position = 0;
@@ -48,7 +48,7 @@ export class CheckpointWriter {
   constructor(
     private readonly write: DiskFile['write'],
     salt: number,
-    private readonly take: CheckpointAllocator,
+    private readonly allocate: CheckpointAllocator,
   ) {
     this.#checksum = salt;
   }
@@ -66,8 +66,8 @@ export class CheckpointWriter {
     yield* this.#add(bytes);
   }
 
-  *piece(bytes: Uint8Array): Steps<void> {
-    this.#pieces++;
+  *chunk(bytes: Uint8Array): Steps<void> {
+    this.#chunkCount++;
     const header = new Uint8Array(BLOCK_HEADER_BYTES);
     const view = viewOf(header);
     view.setUint32(0, bytes.length, true);
@@ -81,7 +81,7 @@ export class CheckpointWriter {
     const bytes = new Uint8Array(FOOTER_BYTES);
     const view = viewOf(bytes);
     view.setUint32(0, FOOTER_MARKER, true);
-    setUint64(view, 8, this.#pieces);
+    setUint64(view, 8, this.#chunkCount);
     view.setUint32(4, crc32(bytes, crc32(bytes, this.#checksum, 0, 4), 8), true);
     yield* this.#add(bytes);
     yield* this.#flush();
@@ -90,7 +90,7 @@ export class CheckpointWriter {
   *#add(bytes: Uint8Array): Steps<void> {
     if (this.#buffered + bytes.length > MAX_COALESCED_WRITE_BYTES) yield* this.#flush();
     if (bytes.length > MAX_COALESCED_WRITE_BYTES) {
-      yield* this.take(bytes.length, () => this.write(this.#position, bytes));
+      yield* this.allocate(bytes.length, () => this.write(this.#position, bytes));
       this.#position += bytes.length;
     } else {
       const end = this.#buffered + bytes.length;
@@ -100,14 +100,14 @@ export class CheckpointWriter {
     }
   }
 
-  #grow(least: number): void {
-    const grown = new Uint8Array(Math.min(MAX_COALESCED_WRITE_BYTES, 2 * least));
+  #grow(minBytes: number): void {
+    const grown = new Uint8Array(Math.min(MAX_COALESCED_WRITE_BYTES, 2 * minBytes));
     grown.set(this.#buffer.subarray(0, this.#buffered));
     this.#buffer = grown;
   }
 
   *#flush(): Steps<void> {
-    yield* this.take(this.#buffered, () => this.write(this.#position, this.#buffer.subarray(0, this.#buffered)));
+    yield* this.allocate(this.#buffered, () => this.write(this.#position, this.#buffer.subarray(0, this.#buffered)));
     this.#position += this.#buffered;
     this.#buffered = 0;
   }
@@ -124,35 +124,35 @@ export class CheckpointReader {
     readonly file: DiskFile,
     salt: number,
     /** Creates the error for corruption at a byte offset of the file. */
-    readonly damaged: (offset: number) => Error,
+    readonly corruptionError: (offset: number) => Error,
   ) {
     this.#checksum = salt;
   }
 
   *header(): Steps<CheckpointHeader> {
-    const fixed = yield* this.#take(FIXED_HEADER_BYTES, 0);
+    const fixed = yield* this.#readBytes(FIXED_HEADER_BYTES, 0);
     const view = viewOf(fixed);
-    if (view.getUint32(0, true) !== MAGIC) throw this.damaged(0);
-    const name = yield* this.#take(view.getUint32(16, true), 0);
+    if (view.getUint32(0, true) !== MAGIC) throw this.corruptionError(0);
+    const name = yield* this.#readBytes(view.getUint32(16, true), 0);
     this.#checksum = crc32(name, crc32(fixed, this.#checksum, 8));
-    if (this.#checksum !== view.getUint32(4, true)) throw this.damaged(0);
+    if (this.#checksum !== view.getUint32(4, true)) throw this.corruptionError(0);
     return { role: text.decode(name), covers: getUint64(view, 8) };
   }
 
-  *pieces(): Steps<Uint8Array[]> {
-    const pieces: Uint8Array[] = [];
+  *chunks(): Steps<Uint8Array[]> {
+    const chunks: Uint8Array[] = [];
     for (;;) {
       const start = this.#position;
-      const header = yield* this.#take(BLOCK_HEADER_BYTES, start);
+      const header = yield* this.#readBytes(BLOCK_HEADER_BYTES, start);
       const view = viewOf(header);
       const length = view.getUint32(0, true);
       const isFooter = length === FOOTER_MARKER;
-      const piece = yield* this.#take(isFooter ? FOOTER_BYTES - BLOCK_HEADER_BYTES : length, start);
-      this.#checksum = crc32(piece, crc32(header, this.#checksum, 0, 4));
-      if (this.#checksum !== view.getUint32(4, true)) throw this.damaged(start);
-      if (!isFooter) pieces.push(piece);
-      else if (getUint64(viewOf(piece), 0) !== pieces.length || this.#position !== this.file.size) throw this.damaged(start);
-      else return pieces;
+      const chunk = yield* this.#readBytes(isFooter ? FOOTER_BYTES - BLOCK_HEADER_BYTES : length, start);
+      this.#checksum = crc32(chunk, crc32(header, this.#checksum, 0, 4));
+      if (this.#checksum !== view.getUint32(4, true)) throw this.corruptionError(start);
+      if (!isFooter) chunks.push(chunk);
+      else if (getUint64(viewOf(chunk), 0) !== chunks.length || this.#position !== this.file.size) throw this.corruptionError(start);
+      else return chunks;
     }
   }
 
@@ -162,13 +162,13 @@ export class CheckpointReader {
   }
 
   /** Returns the next `length` bytes. `start` is the offset of the enclosing block, for error messages. */
-  *#take(length: number, start: number): Steps<Uint8Array> {
+  *#readBytes(length: number, start: number): Steps<Uint8Array> {
     if (this.#at + length > this.#window.length) {
       const position = this.#position;
       this.#window = yield* wait(this.file.read(position, Math.min(Math.max(length, READ_BYTES), this.file.size - position)));
       this.#at = 0;
       this.#windowEnd = position + this.#window.length;
-      if (this.#window.length < length) throw this.damaged(start);
+      if (this.#window.length < length) throw this.corruptionError(start);
     }
     this.#at += length;
     return this.#window.subarray(this.#at - length, this.#at);

@@ -1,13 +1,13 @@
 import type { Disk, DiskFile } from '@synod/core/storage';
 import { EMPTY } from 'rxjs';
 import { type CheckpointHeader, CheckpointReader, CheckpointWriter } from './checkpoint-file.js';
+import { type CheckpointAllocator, isSingleUseIterable } from './checkpoint-space-admission.js';
 import type { DiskSpaceBudget } from './disk-space-budget.js';
 import { corruptCheckpointError, missingFileError } from './errors.js';
-import { checkpointFiles, removeTemporaryFor, TEMPORARY_SUFFIX } from './files.js';
+import { checkpointFiles, removeTemporaryFor, TEMPORARY_SUFFIX } from './file-names-and-helpers.js';
 import { saltOf } from './frame.js';
 import type { Manifest, ManifestData } from './manifest.js';
-import { type CheckpointAllocator, isSingleUseIterable } from './pending-checkpoints.js';
-import { type Steps, wait } from './sequence.js';
+import { type Steps, wait } from './observable-coroutines.js';
 
 export interface Checkpoint extends CheckpointHeader {
   readonly pieces: readonly Uint8Array[];
@@ -21,87 +21,87 @@ interface StoredCheckpoint extends CheckpointHeader {
 const SYNC_INTERVAL_BYTES = 1 << 20;
 
 /**
- * Stores the newest checkpoint of each role in its own file, under an increasing number. A checkpoint is written under a temporary name,
- * synced and renamed, and the directory is synced. Then `CONTENTS` marks it as active, and only then is the previous one deleted. A file
- * that is not active is left over from an interruption, and is removed.
+ * Stores the newest checkpoint of each role (such as an acceptor) in its own file, under an increasing number. A checkpoint is written
+ * under a temporary name, synced and renamed, and the directory is synced. Then the manifest (`CONTENTS`) lists it as active, and only then
+ * is the previous one deleted. A file that is not listed is left over from an interruption, and is removed.
  */
 export class CheckpointStore {
   readonly #newest = new Map<string, StoredCheckpoint>();
   #lastNumber = 0;
 
   constructor(
-    readonly room: DiskSpaceBudget,
+    readonly budget: DiskSpaceBudget,
     readonly generation: string,
   ) {}
 
   get disk(): Disk {
-    return this.room.disk;
+    return this.budget.disk;
   }
 
   get label(): string {
-    return this.room.options.label;
+    return this.budget.options.label;
   }
 
-  /** File numbers of the active checkpoints. */
+  /** File numbers of the checkpoints in use: the newest one of each role. */
   get numbers(): readonly number[] {
     return Array.from(this.#newest.values(), ({ number }) => number);
   }
 
   /**
-   * Loads the newest checkpoint of each role from the files listed in `inForce`, or from all files for old-format data. Appends to `others`
-   * the names of the remaining files, which a crash left undeleted or never activated.
+   * Loads the newest checkpoint of each role from the files listed in `activeNumbers`, or from all files if the data predates the manifest.
+   * Appends to `obsoleteFiles` the names of the remaining files, which a crash left undeleted or never activated.
    */
-  *recover(names: readonly string[], inForce: readonly number[] | undefined, others: string[]): Steps<Checkpoint[]> {
-    const there = checkpointFiles.numbers(names);
-    const found = new Set(there);
-    const missing = inForce?.find((number) => !found.has(number));
+  *recover(names: readonly string[], activeNumbers: readonly number[] | undefined, obsoleteFiles: string[]): Steps<Checkpoint[]> {
+    const onDisk = checkpointFiles.numbers(names);
+    const found = new Set(onDisk);
+    const missing = activeNumbers?.find((number) => !found.has(number));
     if (missing !== undefined) throw missingFileError(this.label, checkpointFiles.name(missing), 'DAMAGED_CHECKPOINT');
-    this.#lastNumber = there.at(-1) ?? 0;
-    for (const number of inForce ?? there) {
-      const header = yield* this.#reading(number, (reader) => reader.header());
+    this.#lastNumber = onDisk.at(-1) ?? 0;
+    for (const number of activeNumbers ?? onDisk) {
+      const header = yield* this.#withReader(number, (reader) => reader.header());
       this.#newest.set(header.role, { ...header, number });
     }
-    const { room } = this;
+    const { budget } = this;
     const checkpoints: Checkpoint[] = [];
     for (const { number } of this.#newest.values()) {
-      room.lifecycle.check();
+      budget.lifecycle.check();
       checkpoints.push(
-        yield* this.#reading(number, function* (reader) {
+        yield* this.#withReader(number, function* (reader) {
           const header = yield* reader.header();
-          room.found(header.role, reader.file.size);
-          return { ...header, pieces: yield* reader.pieces() };
+          budget.recordCheckpointSize(header.role, reader.file.size);
+          return { ...header, pieces: yield* reader.chunks() };
         }),
       );
     }
     for (const number of this.numbers) found.delete(number);
-    for (const number of found) others.push(checkpointFiles.name(number));
+    for (const number of found) obsoleteFiles.push(checkpointFiles.name(number));
     return checkpoints;
   }
 
   /** Writes and activates a checkpoint, pulling `state` chunk by chunk. Throws as soon as the storage has failed or is closing. */
-  *write(header: CheckpointHeader, state: Iterable<Uint8Array>, contents: Manifest<ManifestData>): Steps<void> {
-    const { disk, room } = this;
+  *write(header: CheckpointHeader, state: Iterable<Uint8Array>, manifest: Manifest<ManifestData>): Steps<void> {
+    const { disk, budget } = this;
     const number = ++this.#lastNumber;
     const name = checkpointFiles.name(number);
-    yield* room.checkpoint(header.role, state, {
-      write: (pieces, take) => this.#draft(header, number, pieces, take),
-      giveUp: () => removeTemporaryFor(room, name),
+    yield* budget.checkpoint(header.role, state, {
+      write: (pieces, take) => this.#writeTemporary(header, number, pieces, take),
+      giveUp: () => removeTemporaryFor(budget, name),
     });
-    room.lifecycle.check();
-    yield* room.take(() => disk.rename(name + TEMPORARY_SUFFIX, name));
-    yield* room.take(() => disk.syncDirectory());
+    budget.lifecycle.check();
+    yield* budget.take(() => disk.rename(name + TEMPORARY_SUFFIX, name));
+    yield* budget.take(() => disk.syncDirectory());
     const older = this.#newest.get(header.role);
     this.#newest.set(header.role, { ...header, number });
-    contents.facts.checkpoints = this.numbers;
-    yield* contents.settle();
-    if (older) yield* room.take(() => disk.remove(checkpointFiles.name(older.number)));
+    manifest.facts.checkpoints = this.numbers;
+    yield* manifest.saveBothCopies();
+    if (older) yield* budget.take(() => disk.remove(checkpointFiles.name(older.number)));
   }
 
-  *#draft(header: CheckpointHeader, number: number, pieces: Iterable<Uint8Array>, take: CheckpointAllocator): Steps<void> {
-    const { scheduler } = this.room.options;
+  *#writeTemporary(header: CheckpointHeader, number: number, pieces: Iterable<Uint8Array>, take: CheckpointAllocator): Steps<void> {
+    const { scheduler } = this.budget.options;
     const file = yield* take(0, () => this.disk.open(checkpointFiles.name(number) + TEMPORARY_SUFFIX, 'create'));
-    // A sync that fails on a full disk may lose the unsynced data. If the state cannot be iterated again, make each write durable before
-    // the next.
+    // A sync that fails on a full disk may lose the unsynced data. If the checkpoint's chunks can be iterated only once, they could not be
+    // written again, so make each write durable before the next.
     const isDurable = isSingleUseIterable(pieces);
     const sync = (): Steps<unknown> => take(0, () => (isDurable ? EMPTY : file.sync()));
     try {
@@ -109,27 +109,27 @@ export class CheckpointStore {
       const writer = new CheckpointWriter(write, this.#salt(number), take);
       yield* writer.header(header);
       let unsynced = 0;
-      for (const piece of pieces) {
-        yield* writer.piece(piece);
-        unsynced += piece.length;
+      for (const chunk of pieces) {
+        yield* writer.chunk(chunk);
+        unsynced += chunk.length;
         if (unsynced >= SYNC_INTERVAL_BYTES) {
-          const begun = scheduler.now();
+          const syncStartedAt = scheduler.now();
           yield* sync();
           // Pause for as long as the sync took, to leave half of the disk time to the log.
-          yield* this.room.rest(scheduler.now() - begun);
+          yield* this.budget.rest(scheduler.now() - syncStartedAt);
           unsynced = 0;
         }
-        this.room.lifecycle.check();
+        this.budget.lifecycle.check();
       }
       yield* writer.footer();
-      this.room.lifecycle.check();
+      this.budget.lifecycle.check();
       yield* sync();
     } finally {
       yield* wait(file.close());
     }
   }
 
-  *#reading<T>(number: number, read: (reader: CheckpointReader) => Steps<T>): Steps<T> {
+  *#withReader<T>(number: number, read: (reader: CheckpointReader) => Steps<T>): Steps<T> {
     const name = checkpointFiles.name(number);
     const file = yield* wait(this.disk.open(name, 'existing'));
     try {

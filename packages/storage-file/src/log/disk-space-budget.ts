@@ -1,27 +1,29 @@
 import type { Logger } from '@synod/core';
 import type { Disk } from '@synod/core/storage';
 import { type Observable, type ObservableInput, type SchedulerLike, timer } from 'rxjs';
+import { type Attempt, PendingCheckpoints } from './checkpoint-space-admission.js';
 import type { Lifecycle } from './lifecycle.js';
-import { type Attempt, PendingCheckpoints } from './pending-checkpoints.js';
-import { hasTooManyFiles, isDiskFull } from './resource-errors.js';
-import { type Steps, sequence, wait } from './sequence.js';
+import { type Steps, sequence, wait } from './observable-coroutines.js';
+import { DISK_FULL_RETRY_MS, hasTooManyFiles, isDiskFull } from './resource-errors.js';
 
-/** Runs an operation that allocates disk space. */
+/** Runs an operation that needs disk space, and determines what happens if the disk is full: wait and retry, or fail. */
 export type SpaceAllocator = <T>(operation: () => ObservableInput<T>) => Steps<T>;
 
 /** A `SpaceAllocator` that runs the operation once, without retrying on a full disk. */
 export const allocateOrFail: SpaceAllocator = (operation) => wait(operation());
 
-/** Retry interval in ms while the disk is full. */
-export const DISK_FULL_RETRY_MS = 1_000;
 /**
- * Max pause in ms. Pauses are proportional to measured work time, which is inflated if the process was suspended or the clock was changed.
+ * Max pause in ms before a retry. A pause is a multiple of the last attempt's duration, which can be far too high if the process was
+ * suspended or the clock was changed.
  */
 const MAX_PAUSE_MS = 600_000;
-/** Threshold for the low-space warning, in free segments. It is `most`, or a tenth of a small disk, but never below `least`. */
+/** Free space, in log segments, below which a warning is logged: a tenth of the disk, clamped between `least` and `most`. */
 const LOW_SPACE_SEGMENTS = { most: 64, least: 4 };
 const LOW_SPACE_DISK_DIVISOR = 10;
-/** Fraction of the reserve that appends leave free, for a storage that writes everything twice. */
+/**
+ * Fraction of the reserved disk space (two log segments) that `waitForAppendSpace` leaves free. A storage such as LevelDB needs that space
+ * to compact the appended data later.
+ */
 const APPEND_RESERVE_FRACTION = 3 / 4;
 
 const PAUSE_CONSEQUENCE = 'this node keeps writing while the log has space, then stops voting';
@@ -39,31 +41,38 @@ interface DiskSpaceBudgetOptions {
  * Disk space budget of a node: the single place that decides which writes may start, which wait, and which are abandoned. A full disk
  * causes neither data loss nor failure.
  *
- * The reserve is two segments: the log allocates its next segment only while that much is free. Checkpoints are written alongside the log,
- * as described at `PendingCheckpoints`. Once the last segment is full, appends wait as they would on a slow disk, so the node's acceptors do not
- * respond until there is space again. The other nodes keep serving if they form a majority.
+ * It keeps a reserve of free space, the size of two log segments: the log allocates its next segment only while that much is free.
+ * Checkpoints are written alongside the log, as described at `PendingCheckpoints`. Once the last segment is full, appends wait as they
+ * would on a slow disk, so the node's acceptors do not respond until there is space again. The other nodes keep serving if they form a
+ * majority.
  */
 export class DiskSpaceBudget<L extends Pick<Lifecycle, 'check'> = Lifecycle> {
   readonly reserve: number;
   /** True while the log is waiting for disk space. */
   logWaits = false;
-  /** Returns the bytes that the log may still write to unallocated parts of its segments. That space is not available to other writers. */
+  /**
+   * Returns the bytes of the log's sparse segment files that are not written yet. The disk reports that space as free, but other writers
+   * must not use it.
+   */
   owed = (): number => 0;
   /** Free bytes at the last check. */
   free = Number.POSITIVE_INFINITY;
-  readonly #pendingCheckpoints: PendingCheckpoints = new PendingCheckpoints(this as unknown as DiskSpaceBudget);
-  #short = false;
+  readonly #pendingCheckpoints: PendingCheckpoints = new PendingCheckpoints(this);
+  #isLowOnSpace = false;
   #waiting = false;
-  /** The time at which the last waiter retries. Other operations succeeding before then does not prove that space is available. */
-  #waitsUntil = Number.NEGATIVE_INFINITY;
-  #lookedAt = Number.NEGATIVE_INFINITY;
-  #looks = false;
-  /** Bytes set aside for the reserve and the next checkpoint, as of the last check. */
-  #kept = 0;
-  /** The last time that a write failed for lack of space, regardless of the reported free space. A quota can only be detected this way. */
+  /**
+   * The latest retry time of the operations that are waiting for disk space. Space is not reported as available before then, because other
+   * writes may succeed while those operations still do not fit.
+   */
+  #retryAt = Number.NEGATIVE_INFINITY;
+  #sampledAt = Number.NEGATIVE_INFINITY;
+  #isSampling = false;
+  /** Free disk bytes that are withheld from new writes, as of the last check: two log segments, plus the space for the next checkpoint. */
+  #reservedBytes = 0;
+  /** The last time that a write failed for lack of space. A quota can cause that even while the disk reports free space. */
   #fullAt = Number.NEGATIVE_INFINITY;
   /** Bytes written since the last free-space check. */
-  #unasked = Number.POSITIVE_INFINITY;
+  #bytesSinceCheck = Number.POSITIVE_INFINITY;
 
   constructor(
     readonly disk: Disk,
@@ -73,30 +82,36 @@ export class DiskSpaceBudget<L extends Pick<Lifecycle, 'check'> = Lifecycle> {
     this.reserve = 2 * options.segmentBytes;
   }
 
-  /** Retries an operation until there is space. Use it only for operations that are safe to repeat and that nothing depends on yet. */
+  /**
+   * Runs a disk operation, retrying while the disk is full. Use it only for operations that are safe to repeat and that nothing depends on
+   * yet.
+   */
   readonly take: SpaceAllocator = (operation) => this.repeat(operation, () => this.#waitForSpace());
 
-  /** Completes as soon as `bytes` may be appended. For a storage that cannot retry a failed write, and that later rewrites its data. */
-  until(bytes: number): Observable<unknown> {
-    const room = this;
+  /**
+   * Completes as soon as the disk has space to append `bytes`, plus headroom for rewriting them later. It is for a storage such as LevelDB,
+   * which cannot retry a failed write.
+   */
+  waitForAppendSpace(bytes: number): Observable<unknown> {
+    const budget = this;
     return sequence(function* () {
-      while (!(yield* room.goesOn(bytes, APPEND_RESERVE_FRACTION * room.reserve))) {
-        room.logWaits = true;
-        yield* room.#waitForSpace();
+      while (!(yield* budget.mayWrite(bytes, APPEND_RESERVE_FRACTION * budget.reserve))) {
+        budget.logWaits = true;
+        yield* budget.#waitForSpace();
       }
-      if (room.logWaits) room.#hasRoom();
-      room.logWaits = false;
+      if (budget.logWaits) budget.#logSpaceAvailable();
+      budget.logWaits = false;
     });
   }
 
-  /** Creates the log's next segment as soon as there is space for two. `undo` frees the space used by a failed attempt. */
-  *segment<T>(make: () => ObservableInput<T>, undo: () => Steps<void>): Steps<T> {
+  /** Creates the log's next segment with `make`, once the disk has space for two segments. `undo` frees the space of a failed attempt. */
+  *allocateSegment<T>(make: () => ObservableInput<T>, undo: () => Steps<void>): Steps<T> {
     for (;;) {
       if (yield* this.fits(this.reserve))
         try {
           const made = yield* this.repeat(make, rethrow);
           this.logWaits = false;
-          this.#hasRoom();
+          this.#logSpaceAvailable();
           return made;
         } catch (error) {
           if (!isDiskFull(error)) throw error;
@@ -113,38 +128,39 @@ export class DiskSpaceBudget<L extends Pick<Lifecycle, 'check'> = Lifecycle> {
    */
   *checkpoint(role: string, state: Iterable<Uint8Array>, attempt: Attempt): Steps<void> {
     yield* this.#pendingCheckpoints.write(role, state, attempt);
-    this.#hasRoom();
+    this.#logSpaceAvailable();
   }
 
-  /** Records the size of a role's recovered checkpoint. */
-  found(role: string, bytes: number): void {
-    this.#pendingCheckpoints.found(role, bytes);
+  /** Records the size of a checkpoint that was loaded at startup, as the estimate for that role's next one. */
+  recordCheckpointSize(role: string, bytes: number): void {
+    this.#pendingCheckpoints.recordSize(role, bytes);
   }
 
   /** Total size in bytes of the last checkpoints of all roles. */
   get stateBytes(): number {
-    return this.#pendingCheckpoints.all;
+    return this.#pendingCheckpoints.totalBytes;
   }
 
   /**
-   * Returns how many bytes groups may still write. This excludes the reserve and the space for the next checkpoint, without which the log
-   * cannot be truncated. The call is cheap: it uses the last sample, and refreshes that once a second.
+   * Returns the disk bytes available for new writes: the free space, less a reserve of two log segments and the space for the next
+   * checkpoint, which log truncation needs. The call is cheap, because the disk is measured at most once a second.
    */
   freeBytes(): number {
     const now = this.options.scheduler.now();
-    // Start no new check until the previous one has finished, because the disk may hang.
-    if (!this.#looks && !isWithin(DISK_FULL_RETRY_MS, this.#lookedAt, now)) {
-      this.#looks = true;
-      const looked = (): void => {
-        this.#looks = false;
-        this.#lookedAt = now;
-        this.#kept = this.reserve + this.#pendingCheckpoints.next;
+    // Start no new measurement of free space until the previous one has finished, because the disk may hang.
+    if (!this.#isSampling && !isWithin(DISK_FULL_RETRY_MS, this.#sampledAt, now)) {
+      this.#isSampling = true;
+      const onSampled = (): void => {
+        this.#isSampling = false;
+        this.#sampledAt = now;
+        this.#reservedBytes = this.reserve + this.#pendingCheckpoints.nextCheckpointBytes;
       };
       // Ignore disk errors here; the next write reports them.
-      sequence(() => this.fits(0)).subscribe({ error: looked, complete: looked });
+      sequence(() => this.fits(0)).subscribe({ error: onSampled, complete: onSampled });
     }
-    // A write that did not fit is retried continually, so `#fullAt` stays recent for as long as the disk is full.
-    return isWithin(2 * DISK_FULL_RETRY_MS, this.#fullAt, now) ? 0 : Math.max(0, this.free - this.#kept);
+    // Report 0 if a write recently failed for lack of space. Such a write is retried continually, so this lasts as long as the disk is
+    // full.
+    return isWithin(2 * DISK_FULL_RETRY_MS, this.#fullAt, now) ? 0 : Math.max(0, this.free - this.#reservedBytes);
   }
 
   /** Runs an operation, retrying while too many files are open. If the disk is full, calls `whenFull`, and retries unless that throws. */
@@ -152,7 +168,7 @@ export class DiskSpaceBudget<L extends Pick<Lifecycle, 'check'> = Lifecycle> {
     for (let waited = false; ; waited = true) {
       try {
         const result = yield* wait(operation());
-        if (waited) this.#hasRoom();
+        if (waited) this.#logSpaceAvailable();
         return result;
       } catch (error) {
         if (isDiskFull(error)) {
@@ -170,13 +186,16 @@ export class DiskSpaceBudget<L extends Pick<Lifecycle, 'check'> = Lifecycle> {
     return this.pause(`the disk of ${this.options.label} is full: ${PAUSE_CONSEQUENCE}. Free up space`);
   }
 
-  /** Logs the shortage and its remedy, then waits for `ms`, but at least a second. Throws if the storage is closed. */
+  /**
+   * Waits for `ms`, but at least a second, during a shortage of disk space or file descriptors. Logs `what`, the problem and its remedy,
+   * once per shortage. Throws if the storage is closed.
+   */
   *pause(what: string, ms = 0): Steps<void> {
     const { logger, scheduler } = this.options;
     if (!this.#waiting) logger.error(`${what}; the node then resumes automatically`);
     this.#waiting = true;
     const pause = Math.min(MAX_PAUSE_MS, Math.max(DISK_FULL_RETRY_MS, ms));
-    this.#waitsUntil = Math.max(this.#waitsUntil, scheduler.now() + pause);
+    this.#retryAt = Math.max(this.#retryAt, scheduler.now() + pause);
     yield* this.rest(pause);
   }
 
@@ -192,17 +211,22 @@ export class DiskSpaceBudget<L extends Pick<Lifecycle, 'check'> = Lifecycle> {
     } while (left > 0);
   }
 
-  /** True if `bytes` fit and leave `beside` bytes free. Small writes do not each query the disk. */
-  *goesOn(bytes: number, beside: number): Steps<boolean> {
-    if (this.#unasked + bytes >= this.reserve / 8) {
-      if (!(yield* this.fits(bytes + beside))) return false;
-      this.#unasked = 0;
+  /**
+   * True if `bytes` fit on the disk and leave `headroom` bytes free. To keep small writes cheap, it queries the disk only after enough
+   * bytes have added up.
+   */
+  *mayWrite(bytes: number, headroom: number): Steps<boolean> {
+    if (this.#bytesSinceCheck + bytes >= this.reserve / 8) {
+      if (!(yield* this.fits(bytes + headroom))) return false;
+      this.#bytesSinceCheck = 0;
     }
-    this.#unasked += bytes;
+    this.#bytesSinceCheck += bytes;
     return true;
   }
 
-  /** Queries the disk, and returns true if `bytes` more would fit. Logs a low-space warning while there is still time to act. */
+  /**
+   * Measures free disk space, and returns true if `bytes` more would fit. Also warns the operator when space is low, before it runs out.
+   */
   *fits(bytes: number): Steps<boolean> {
     if (this.disk.space === undefined) return true;
     const { free: found, total } = yield* wait(this.disk.space());
@@ -212,22 +236,22 @@ export class DiskSpaceBudget<L extends Pick<Lifecycle, 'check'> = Lifecycle> {
     const { most, least } = LOW_SPACE_SEGMENTS;
     const enough = Math.max(least * segmentBytes, Math.min(most * segmentBytes, total / LOW_SPACE_DISK_DIVISOR));
     const short = free < enough;
-    if (short && !this.#short) {
+    if (short && !this.#isLowOnSpace) {
       const [is, must] = enough > total ? ['too small', 'Use a larger one'] : ['nearly full', 'Free up space'];
       const left = `${megabytes(free)} of ${megabytes(total)} are free, and ${megabytes(enough)} should be`;
       logger.warn(`the disk of ${label} is ${is}: ${left}. ${must} before writes have to wait`);
     }
-    this.#short = short;
+    this.#isLowOnSpace = short;
     return free >= bytes;
   }
 
   /**
-   * Logs that space is available again. Call it only after an operation that may have waited: other writes prove nothing, since overwriting
-   * a file can succeed on a full disk.
+   * Logs that a disk space shortage is over. Call it only after an operation that may have waited for space: overwriting a file can succeed
+   * even on a full disk.
    */
-  #hasRoom(): void {
-    // Allow some slack, because a timer may fire a millisecond early.
-    if (!this.#waiting || this.options.scheduler.now() < this.#waitsUntil - DISK_FULL_RETRY_MS / 100) return;
+  #logSpaceAvailable(): void {
+    // Stay silent until the operations that wait for space are due to retry, with some slack because a timer may fire 1 ms early.
+    if (!this.#waiting || this.options.scheduler.now() < this.#retryAt - DISK_FULL_RETRY_MS / 100) return;
     this.options.logger.info(`${this.options.label} has free space again: writes resume`);
     this.#waiting = false;
   }

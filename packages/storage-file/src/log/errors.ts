@@ -1,11 +1,12 @@
 import { StorageError } from '@synod/core';
-import { adviceOn, STAYS_OUT } from './advice.js';
+import { adviceOn, STAYS_OUT } from './error-advice.js';
 import { isDiskFull } from './resource-errors.js';
 
 /** Formats a file's path for messages. `label` names its directory. */
 export const pathOf = (label: string, name: string): string => `${label}/${name}`;
 
-// A node restored from an older copy would have lost Paxos promises, which is worse than a node that is down.
+// The advice in errors about lost data. It rules out an older copy, which would lack Paxos promises: that is worse than a node that is
+// down.
 const DATA_LOSS_ADVICE = `this node must not run on the remaining data. Restore the disk as it was last written (an older copy will not do); ${STAYS_OUT}`;
 
 export const corruptLogError = (label: string, name: string, offset: number, what: string): StorageError =>
@@ -28,7 +29,7 @@ export const corruptCheckpointError = (label: string, name: string, offset: numb
     `${pathOf(label, name)} is damaged at byte ${offset}: it was acknowledged, and the records that it replaced are deleted, so ${DATA_LOSS_ADVICE}`,
   );
 
-// The identity file is written once, so a copy of any age can restore it.
+// Creates the error for a corrupt identity file. That file is written once, so a copy of any age can restore it.
 export const corruptIdentityError = (label: string, what: string): StorageError =>
   new StorageError(
     'DAMAGED_IDENTITY',

@@ -13,16 +13,16 @@ import { defer, type Observable, throwError, timeout } from 'rxjs';
 import { type Checkpoint, CheckpointStore } from './checkpoint-store.js';
 import { allocateOrFail, DiskSpaceBudget } from './disk-space-budget.js';
 import { CLOSE_TIMEOUT_MS, closeTimeoutError, corruptLogError, missingFileError, otherStorageError } from './errors.js';
-import { checkpointFiles, IDENTITY_FILE, MANIFEST_FILE, readWholeFile, removeTemporary, segmentFiles } from './files.js';
+import { checkpointFiles, IDENTITY_FILE, MANIFEST_FILE, readWholeFile, removeTemporary, segmentFiles } from './file-names-and-helpers.js';
 import { lockDirectory, missingIdentityError, readIdentity, writeIdentity } from './identity.js';
 import { Lifecycle } from './lifecycle.js';
-import { Log } from './log.js';
+import { Log } from './log-writer.js';
 import { Manifest, type ManifestData, type ManifestLocation } from './manifest.js';
+import { type Steps, sequence, start, wait } from './observable-coroutines.js';
 import { type FileStorageOptions, withDefaults } from './options.js';
 import { type RecoveredLog, recoverLog } from './recovery.js';
-import { lastNonZero } from './scan.js';
 import { createSegment } from './segment.js';
-import { type Steps, sequence, start, wait } from './sequence.js';
+import { lastNonZero } from './segment-scan.js';
 
 /**
  * A segmented write-ahead log with checkpoints, on a `Disk`. One `append` is one write and one sync.
@@ -41,10 +41,16 @@ export class FileStorage implements Storage {
   #checkpoints: CheckpointStore | undefined;
   #log: Log | undefined;
   #locked = false;
-  /** The identity file. It stays open as long as the storage does, because the disk locks open files against other processes. */
+  /**
+   * The open `IDENTITY` file. It stays open as long as the storage does, because `Disk` locks every open file, which keeps other processes
+   * out.
+   */
   #identity: DiskFile | undefined;
   #manifest: Manifest<ManifestData> | undefined;
-  /** Upgrades old-format data to the new format, once a rollback to a version that only reads the old format is ruled out. */
+  /**
+   * Upgrades the data from storage format 1, which has no manifest. It does nothing while the node may still be rolled back to a release
+   * that reads only that format. Undefined if no upgrade is pending.
+   */
   #upgrade: (() => Steps<void>) | undefined;
   #closed: Observable<void> | undefined;
 
@@ -78,7 +84,7 @@ export class FileStorage implements Storage {
             );
           }
           yield* upgrade() ?? [];
-          yield* checkpoints.write({ role, covers }, state, log.contents);
+          yield* checkpoints.write({ role, covers }, state, log.manifest);
         }),
       );
       log.release(role, covers);
@@ -101,7 +107,7 @@ export class FileStorage implements Storage {
   close(): Observable<void> {
     this.#lifecycle.close();
     const { label, scheduler } = this.#options;
-    this.#closed ??= start(() => this.#shut());
+    this.#closed ??= start(() => this.#shutDown());
     return this.#closed.pipe(timeout({ first: CLOSE_TIMEOUT_MS, scheduler, with: () => throwError(() => closeTimeoutError(label)) }));
   }
 
@@ -121,53 +127,60 @@ export class FileStorage implements Storage {
   *#recover(identity: StorageIdentity): Steps<Recovered> {
     const [disk, options] = [this.#disk, this.#options];
     const { label, logger } = options;
-    const left = yield* wait(disk.list());
-    const isNew = !left.includes(IDENTITY_FILE);
+    const initialNames = yield* wait(disk.list());
+    const isNew = !initialNames.includes(IDENTITY_FILE);
     const { take } = this.#diskSpaceBudget;
-    // The code below acts on directory entries that a crashed process may not have synced, so make them durable first.
+    // Sync the directory first, because recovery relies on directory entries that a crashed process may not have made durable.
     yield* (isNew ? allocateOrFail : take)(() => disk.syncDirectory());
-    if (isNew) yield* this.#create(identity, left);
+    if (isNew) yield* this.#create(identity, initialNames);
     this.#identity = yield* wait(disk.open(IDENTITY_FILE, 'existing'));
     const { generation, isOldFormat } = yield* readIdentity(this.#identity, identity, label);
     // Delete temporary files only after verifying that the directory belongs to this node.
     yield* removeTemporary(disk, yield* wait(disk.list()), take);
     const names = yield* wait(disk.list());
-    const place = { disk, generation, take };
-    this.#manifest = isOldFormat ? undefined : yield* Manifest.open<ManifestData>(place, names);
-    const held = this.#manifest?.facts;
-    if (!held && !isOldFormat)
+    const location = { disk, generation, take };
+    this.#manifest = isOldFormat ? undefined : yield* Manifest.open<ManifestData>(location, names);
+    const manifestData = this.#manifest?.facts;
+    if (!manifestData && !isOldFormat)
       throw names.includes(MANIFEST_FILE)
         ? corruptLogError(label, MANIFEST_FILE, 0, 'neither of its two copies is intact')
         : missingFileError(label, MANIFEST_FILE, 'DAMAGED_LOG');
 
     const checkpoints = new CheckpointStore(this.#diskSpaceBudget, generation);
-    const others: string[] = [];
-    const recovered = yield* checkpoints.recover(names, held?.checkpoints, others);
+    const obsoleteFiles: string[] = [];
+    const recovered = yield* checkpoints.recover(names, manifestData?.checkpoints, obsoleteFiles);
     const covers = new Map(recovered.map((checkpoint) => [checkpoint.role, checkpoint.covers]));
     const check = (): void => this.#lifecycle.check();
-    const log = yield* recoverLog({ disk, generation, covers, held, take, check, others, logger, label }, segmentFiles.numbers(names));
-    const contents = yield* this.#settle(log, checkpoints, others, identity, place);
+    const log = yield* recoverLog(
+      { disk, generation, covers, held: manifestData, take, check, others: obsoleteFiles, logger, label },
+      segmentFiles.numbers(names),
+    );
+    const manifest = yield* this.#finishRecovery(log, checkpoints, obsoleteFiles, identity, location);
     this.#checkpoints = checkpoints;
-    this.#log = new Log(this.#diskSpaceBudget, contents, generation, options, log);
+    this.#log = new Log(this.#diskSpaceBudget, manifest, generation, options, log);
     for (const { role, covers } of recovered) this.#log.release(role, covers);
     return { generation, position: log.end.position, roles: byRole(recovered, log.records) };
   }
 
   /** Records the recovered state in the manifest, then deletes the obsolete files. */
-  *#settle(
+  *#finishRecovery(
     { sealed, active, end }: RecoveredLog,
     checkpoints: CheckpointStore,
-    others: readonly string[],
+    obsoleteFiles: readonly string[],
     identity: StorageIdentity,
-    place: ManifestLocation,
+    location: ManifestLocation,
   ): Steps<Manifest<ManifestData>> {
     try {
       const { number: from } = sealed[0] ?? active;
       const gaps = sealed.flatMap(({ gap, number, next }) => (gap ? [[number, next] as const] : []));
-      const contents = yield* this.#keep({ from, gaps, checkpoints: checkpoints.numbers, frames: end.sequence }, identity, place);
+      const manifest = yield* this.#saveManifest(
+        { from, gaps, checkpoints: checkpoints.numbers, frames: end.sequence },
+        identity,
+        location,
+      );
       // Delete obsolete files only after their replacements were found intact and are durably recorded.
-      for (const name of others) yield* place.take(() => this.#disk.remove(name));
-      return contents;
+      for (const name of obsoleteFiles) yield* location.take(() => this.#disk.remove(name));
+      return manifest;
     } catch (error) {
       yield* wait(active.file.close());
       throw error;
@@ -175,38 +188,38 @@ export class FileStorage implements Storage {
   }
 
   /**
-   * Saves the recovered state in the manifest. Old-format data has no manifest: it gets one, and is marked as the new format, once a
-   * version rollback is ruled out.
+   * Records the recovered segments and checkpoints in the manifest. Data in the old storage format 1 has no manifest: it gets one, and is
+   * marked as format 2, once the node can no longer be downgraded to a release that reads only format 1.
    */
-  *#keep(facts: ManifestData, identity: StorageIdentity, place: ManifestLocation): Steps<Manifest<ManifestData>> {
+  *#saveManifest(facts: ManifestData, identity: StorageIdentity, location: ManifestLocation): Steps<Manifest<ManifestData>> {
     if (this.#manifest) {
       Object.assign(this.#manifest.facts, facts);
       // Save even if nothing changed, because the last write of a killed process may exist only in the page cache.
-      yield* this.#manifest.settle();
+      yield* this.#manifest.saveBothCopies();
       return this.#manifest;
     }
-    const contents = Manifest.unwritten(place, facts);
-    this.#manifest = contents;
+    const manifest = Manifest.unwritten(location, facts);
+    this.#manifest = manifest;
     const { isPastReturn = () => true } = identity;
     const upgrade = function* (this: FileStorage): Steps<void> {
       if (!isPastReturn()) return;
       this.#upgrade = undefined;
-      yield* contents.begin();
+      yield* manifest.enableWrites();
       if (this.#identity) yield* wait(this.#identity.close());
       this.#identity = undefined;
-      yield* writeIdentity(this.#disk, identity, place.generation, place.take);
-      this.#identity = yield* place.take(() => this.#disk.open(IDENTITY_FILE, 'existing'));
+      yield* writeIdentity(this.#disk, identity, location.generation, location.take);
+      this.#identity = yield* location.take(() => this.#disk.open(IDENTITY_FILE, 'existing'));
     };
     this.#upgrade = upgrade.bind(this);
     yield* this.#upgrade();
-    return contents;
+    return manifest;
   }
 
   /**
    * Throws if a directory without an identity file contains data. An interrupted first `open` leaves at most an empty segment, its
    * manifest, and temporary files.
    */
-  *#refuseNobodysData(names: readonly string[]): Steps<void> {
+  *#refuseUnownedData(names: readonly string[]): Steps<void> {
     const { label } = this.#options;
     // LevelDB writes CURRENT before any data. Continuing here would ignore the state that this node keeps in LevelDB.
     if (names.includes('CURRENT')) throw otherStorageError(label, 'CURRENT', '@synod/storage-level');
@@ -222,20 +235,20 @@ export class FileStorage implements Storage {
   /** Initializes a new storage: the first segment, the manifest, and finally the identity file. */
   *#create(identity: StorageIdentity, names: readonly string[]): Steps<void> {
     const disk = this.#disk;
-    yield* this.#refuseNobodysData(names);
+    yield* this.#refuseUnownedData(names);
     yield* removeTemporary(disk, names);
     if (names.includes(MANIFEST_FILE)) yield* wait(disk.remove(MANIFEST_FILE));
     yield* wait(disk.syncDirectory());
     for (const number of segmentFiles.numbers(names)) yield* wait(disk.remove(segmentFiles.name(number)));
     const { file } = yield* createSegment(disk, 1, this.#options.segmentBytes, identity.newGeneration, this.#lifecycle);
     yield* wait(file.close());
-    const place = { disk, generation: identity.newGeneration, take: allocateOrFail };
-    const contents = yield* Manifest.create<ManifestData>(place, { from: 1, gaps: [], checkpoints: [], frames: 0 });
-    yield* contents.close();
+    const location = { disk, generation: identity.newGeneration, take: allocateOrFail };
+    const manifest = yield* Manifest.create<ManifestData>(location, { from: 1, gaps: [], checkpoints: [], frames: 0 });
+    yield* manifest.close();
     yield* writeIdentity(disk, identity, identity.newGeneration);
   }
 
-  *#shut(): Steps<void> {
+  *#shutDown(): Steps<void> {
     yield* wait(this.#lifecycle.idle$);
     try {
       if (this.#log) yield* this.#log.close();
@@ -257,7 +270,7 @@ export class FileStorage implements Storage {
 
   #notOpen(): Observable<never> {
     return throwError(
-      () => this.#lifecycle.obstacle ?? new StorageError('STORAGE_NOT_OPEN', 'the storage is not open; wait for open to complete first'),
+      () => this.#lifecycle.stopReason ?? new StorageError('STORAGE_NOT_OPEN', 'the storage is not open; wait for open to complete first'),
     );
   }
 }
@@ -268,6 +281,6 @@ const byRole = (
 ): ReadonlyMap<string, RecoveredRole> => {
   const roles = new Map<string, RecoveredRole>();
   for (const { role, pieces } of checkpoints) roles.set(role, { checkpoint: pieces, records: records.get(role) ?? [] });
-  for (const [role, above] of records) if (!roles.has(role)) roles.set(role, { records: above });
+  for (const [role, roleRecords] of records) if (!roles.has(role)) roles.set(role, { records: roleRecords });
   return roles;
 };

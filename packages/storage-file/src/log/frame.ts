@@ -1,6 +1,6 @@
 import { type LogRecord, piecesOf } from '@synod/core/storage';
 import { crc32 } from './crc32.js';
-import { decodeRole, encodeRole } from './role-names.js';
+import { decodeRole, encodeRole } from './role-name-codec.js';
 
 /**
  * The decoded header of a log frame. The log is a sequence of little-endian frames, each aligned to 8 bytes:
@@ -23,9 +23,9 @@ import { decodeRole, encodeRole } from './role-names.js';
  * The salt is a checksum of the node's generation and the segment number, so a frame from another node or segment fails validation.
  */
 export interface FrameHeader {
-  /** The end of the log before this frame. */
+  /** The log's sequence number, record position and checksum just before this frame. They must match the previous frame's `end`. */
   readonly start: LogEnd;
-  /** The end of the log after this frame. */
+  /** The log's sequence number, record position and checksum just after this frame, from which the next frame must continue. */
   readonly end: LogEnd;
   readonly durable: number;
   readonly count: number;
@@ -47,7 +47,7 @@ export interface LogEnd {
 
 export interface EncodedFrame {
   readonly bytes: Uint8Array;
-  /** The end of the log after this frame. */
+  /** The log's sequence number, record position and checksum once this frame has been appended. */
   readonly end: LogEnd;
 }
 
@@ -60,7 +60,10 @@ const MAGIC = 0x464e_5953;
 const RECORD_HEADER_BYTES = 6;
 const utf8 = new TextEncoder();
 
-/** Returns the checksum seed that ties data to one generation and segment number. */
+/**
+ * Returns the checksum seed for a segment. It derives from the data directory's unique id (`generation`) and the segment number, so data
+ * from another directory or segment fails its checksum.
+ */
 export const saltOf = (generation: string, segment: number): number => crc32(utf8.encode(`${generation}/${segment}`));
 
 export const viewOf = (bytes: Uint8Array): DataView => new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
@@ -88,14 +91,14 @@ export const batchBytes = (records: readonly LogRecord[]): number => {
 
 const lengthOf = (record: LogRecord): number => piecesOf(record)?.reduce((sum, { length }) => sum + length, 0) ?? record.bytes.length;
 
-/** Encodes records as one frame. `room` provides the buffer, which need not be zeroed. */
+/** Encodes records as one frame. `allocateBuffer` provides the buffer, which need not be zeroed. */
 export const encodeFrame = (
   records: readonly LogRecord[],
   start: LogEnd,
   salt: number,
-  room = (length: number): Uint8Array => new Uint8Array(length),
+  allocateBuffer = (length: number): Uint8Array => new Uint8Array(length),
 ): EncodedFrame => {
-  const frame = room(batchBytes(records));
+  const frame = allocateBuffer(batchBytes(records));
   const view = viewOf(frame);
   let at = HEADER_BYTES;
   for (const record of records) {
@@ -105,9 +108,9 @@ export const encodeFrame = (
     frame.set(name, at + RECORD_HEADER_BYTES);
     at += RECORD_HEADER_BYTES + name.length;
     const start = at;
-    for (const piece of piecesOf(record) ?? [record.bytes]) {
-      frame.set(piece, at);
-      at += piece.length;
+    for (const chunk of piecesOf(record) ?? [record.bytes]) {
+      frame.set(chunk, at);
+      at += chunk.length;
     }
     view.setUint32(header + 2, at - start, true);
   }
@@ -150,7 +153,10 @@ export const isPayloadValid = (bytes: Uint8Array, offset: number, header: FrameH
   return end <= bytes.length && crc32(bytes, 0, start, end) === header.payload;
 };
 
-/** Visits each record of a valid frame as the range `bytes[start, end)`. Creating a view per record would dominate the cost. */
+/**
+ * Calls the callback for each record of a valid frame, passing it as the range `bytes[start, end)`. Creating a `Uint8Array` view per record
+ * would dominate the cost.
+ */
 export const forEachRecord = (
   bytes: Uint8Array,
   view: DataView,

@@ -3,8 +3,8 @@ import type { Disk, DiskFile, StorageIdentity } from '@synod/core/storage';
 import { crc32 } from './crc32.js';
 import type { SpaceAllocator } from './disk-space-budget.js';
 import { corruptIdentityError, pathOf } from './errors.js';
-import { IDENTITY_FILE, writeAtomically } from './files.js';
-import { type Steps, wait } from './sequence.js';
+import { IDENTITY_FILE, writeAtomically } from './file-names-and-helpers.js';
+import { type Steps, wait } from './observable-coroutines.js';
 
 /**
  * The current storage format. It is recorded in the identity file, which names the directory's owner in three human-readable lines:

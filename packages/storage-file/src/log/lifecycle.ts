@@ -1,11 +1,12 @@
 import { errorFrom, StoppedError, SynodError } from '@synod/core';
 import { defer, type Observable, of, Subject, take } from 'rxjs';
 import { storageFailed } from './errors.js';
-import { type Steps, start } from './sequence.js';
+import { type Steps, start } from './observable-coroutines.js';
 
 /**
- * State shared by all components of a storage: whether it may still acknowledge writes. A disk that has failed once is not used again,
- * because its contents are unknown: after a failed sync, the kernel may mark the pages clean and report success on a retry.
+ * Tracks whether a storage has failed or is closing, and so whether it may still acknowledge writes. All components of the storage share
+ * it. A disk that has failed once is not used again, because its contents are unknown: after a failed sync, the kernel may mark the pages
+ * clean and report success on a retry.
  */
 export class Lifecycle {
   #failure: Error | undefined;
@@ -22,14 +23,14 @@ export class Lifecycle {
   }
 
   /** The error that prevents further work, if the storage has failed or is closing. */
-  get obstacle(): Error | undefined {
+  get stopReason(): Error | undefined {
     return this.#failure ?? (this.#closing ? new StoppedError('STOPPED', 'the storage is closed') : undefined);
   }
 
   /** Throws if the storage has failed or is closing. */
   check(): void {
-    const obstacle = this.obstacle;
-    if (obstacle) throw obstacle;
+    const stopReason = this.stopReason;
+    if (stopReason) throw stopReason;
   }
 
   /** Records a failure, and returns the error for this and all later calls. A `StoppedError` from closing does not count as a failure. */
@@ -55,8 +56,8 @@ export class Lifecycle {
   }
 
   /**
-   * Runs steps that must finish before the storage closes. They start immediately and continue even without subscribers. If they fail, the
-   * whole storage fails.
+   * Runs asynchronous work that `close` must wait for. It starts immediately and continues even without subscribers. If it fails, the whole
+   * storage fails.
    */
   run<T>(steps: () => Steps<T>): Observable<T> {
     const lifecycle = this;

@@ -1,12 +1,12 @@
 import { errorFrom, type StorageError } from '@synod/core';
 import type { Disk } from '@synod/core/storage';
 import { corruptLogError, storageFailed } from './errors.js';
-import { segmentFiles } from './files.js';
+import { segmentFiles } from './file-names-and-helpers.js';
 import { type FrameHeader, forEachRecord, frameBytes, type LogEnd, viewOf } from './frame.js';
-import type { Gap } from './gap.js';
+import type { Gap } from './gap-marker.js';
 import { RecordList, RecoveredRecords } from './record-list.js';
-import { findFrame, lastNonZero } from './scan.js';
 import type { SealedSegment } from './segment.js';
+import { findFrame, lastNonZero } from './segment-scan.js';
 
 /** The contents of a segment, read into memory. */
 export interface SegmentImage {
@@ -23,20 +23,20 @@ export interface ScanStop {
   readonly clean: boolean;
 }
 
-/** Summary of one role's records in a segment. */
+/** Summary of the records that one role (such as an acceptor) has written to a segment. */
 interface RoleSummary {
   readonly role: string;
-  /** A checkpoint has replaced the role's records below this position. */
+  /** The log position below which a checkpoint has replaced the records of this role (such as an acceptor). */
   readonly covers: number;
-  /** Position of the role's last record in the segment. */
+  /** Log position of the last record that this role (such as an acceptor) has in the segment. */
   last: number;
-  /** Size in bytes of the records that no checkpoint covers, including their in-memory overhead. */
+  /** Size in bytes of the role's records in this segment that no checkpoint has replaced, including their in-memory overhead. */
   live: number;
 }
 
 /**
- * A role with at least this fraction of a segment rereads it on demand instead of keeping its records in memory. So at most four roles
- * reread any segment.
+ * If a role's recovered records fill at least this fraction of a segment, they are read from disk again when needed, instead of being kept
+ * in memory. So at most four roles reread any segment.
  */
 const REREAD_THRESHOLD_FRACTION = 1 / 4;
 const RECORD_OVERHEAD_BYTES = 4;
@@ -46,16 +46,21 @@ const START: LogEnd = { sequence: 0, position: 0, checksum: 0 };
 /** Reads frames in log order during recovery, and collects their records. */
 export class LogReader {
   readonly sealed: SealedSegment[] = [];
-  /** The records that no checkpoint covers, by role. */
+  /** The recovered log records that no checkpoint has replaced, by the role (such as an acceptor) that wrote them. */
   readonly records = new Map<string, RecoveredRecords>();
-  /** The end of the log read so far. Undefined before the first frame of a log whose oldest segments were dropped. */
+  /**
+   * The frame boundary that reading has reached. If the log's oldest segments were deleted, it is undefined until the first frame is read.
+   */
   end: LogEnd | undefined;
-  /** Per-role summaries of the most recently read segment. */
-  #shares = new Map<string, RoleSummary>();
+  /** For each role (such as an acceptor), a summary of its records in the most recently read log segment. */
+  #roleSummaries = new Map<string, RoleSummary>();
   /** Offset in the current segment of the first frame that is not known to be durable. */
-  unproven: number | undefined;
+  unsyncedOffset: number | undefined;
 
-  /** All frames with a sequence number below `durable` were acknowledged. */
+  /**
+   * `covers` gives, per role, the log position below which a checkpoint has replaced its records. `durable` is the number of frames that
+   * are known to have been acknowledged, and so to be on disk.
+   */
   constructor(
     readonly covers: ReadonlyMap<string, number>,
     readonly durable: number,
@@ -65,15 +70,15 @@ export class LogReader {
 
   /** Position of each role's last record in the most recently read segment. */
   get lastPositions(): Map<string, number> {
-    return new Map(Array.from(this.#shares, ([role, { last }]) => [role, last]));
+    return new Map(Array.from(this.#roleSummaries, ([role, { last }]) => [role, last]));
   }
 
-  damaged(segment: number, offset: number, what: string): StorageError {
+  corruptionError(segment: number, offset: number, what: string): StorageError {
     return corruptLogError(this.label, segmentFiles.name(segment), offset, what);
   }
 
-  /** True if `start` matches the end of the log read so far. */
-  isAt(start: LogEnd): boolean {
+  /** True if a frame that begins at `start` directly continues the log that was read so far. */
+  continuesAt(start: LogEnd): boolean {
     const { end } = this;
     return !end || (start.sequence === end.sequence && start.position === end.position && start.checksum === end.checksum);
   }
@@ -82,16 +87,16 @@ export class LogReader {
   read(image: SegmentImage): ScanStop {
     const { number, bytes, salt } = image;
     const view = viewOf(bytes);
-    this.#shares = new Map();
-    this.unproven = undefined;
+    this.#roleSummaries = new Map();
+    this.unsyncedOffset = undefined;
     if (number === 1) this.end = START;
     let offset = 0;
     for (let frame: FrameHeader | undefined; (frame = findFrame(bytes, view, offset, salt)); offset += frameBytes(frame)) {
-      if (!this.isAt(frame.start)) {
+      if (!this.continuesAt(frame.start)) {
         const { sequence } = frame.start;
-        throw this.damaged(number, offset, `found frame ${sequence} where frame ${this.end?.sequence} was expected`);
+        throw this.corruptionError(number, offset, `found frame ${sequence} where frame ${this.end?.sequence} was expected`);
       }
-      this.#take(frame, bytes, view, offset);
+      this.#acceptFrame(frame, bytes, view, offset);
     }
     return { image, offset, clean: lastNonZero(bytes, offset) === offset };
   }
@@ -100,25 +105,28 @@ export class LogReader {
   seal(image: SegmentImage): void {
     const { number } = image;
     this.sealed.push({ number, next: number + 1, lastPositions: this.lastPositions, end: this.end as LogEnd, gap: false });
-    this.keep(image, this.disk.readNow ? REREAD_THRESHOLD_FRACTION * image.bytes.length : Number.POSITIVE_INFINITY);
+    this.retainRecords(image, this.disk.readNow ? REREAD_THRESHOLD_FRACTION * image.bytes.length : Number.POSITIVE_INFINITY);
   }
 
-  /** Retains the records of the most recently read segment. For roles with `most` bytes or more in it, retains only their location. */
-  keep(image: SegmentImage, most = Number.POSITIVE_INFINITY): void {
-    // Copy these fields, so that the closure below does not keep the whole image in memory.
+  /**
+   * Keeps those records of the most recently read segment that no checkpoint has replaced. If one role (such as an acceptor) has `maxBytes`
+   * bytes or more of them, they are not copied, but read from disk again when needed.
+   */
+  retainRecords(image: SegmentImage, maxBytes = Number.POSITIVE_INFINITY): void {
+    // Copy the segment's number and salt, so that the closure below does not keep the segment's whole contents in memory.
     const { number, salt } = image;
-    const kept = new Map<RoleSummary, RecordList>();
-    for (const share of this.#shares.values()) {
-      if (share.live === 0) continue;
-      let records = this.records.get(share.role);
-      if (!records) this.records.set(share.role, (records = new RecoveredRecords()));
-      if (share.live < most) kept.set(share, records.kept);
-      else records.add(() => this.#readAgain(number, salt, share));
+    const inMemory = new Map<RoleSummary, RecordList>();
+    for (const summary of this.#roleSummaries.values()) {
+      if (summary.live === 0) continue;
+      let records = this.records.get(summary.role);
+      if (!records) this.records.set(summary.role, (records = new RecoveredRecords()));
+      if (summary.live < maxBytes) inMemory.set(summary, records.memoryList);
+      else records.add(() => this.#readAgain(number, salt, summary));
     }
-    if (kept.size > 0) copyRecords(image, kept);
+    if (inMemory.size > 0) copyRecords(image, inMemory);
   }
 
-  #readAgain(number: number, salt: number, share: RoleSummary): RecordList {
+  #readAgain(number: number, salt: number, summary: RoleSummary): RecordList {
     const list = new RecordList();
     let bytes: Uint8Array;
     try {
@@ -126,36 +134,36 @@ export class LogReader {
     } catch (error) {
       throw storageFailed(this.label, errorFrom(error));
     }
-    if (copyRecords({ number, bytes, salt }, new Map([[share, list]])) !== share.live)
-      throw this.damaged(number, 0, 'it was intact when it was last read');
+    if (copyRecords({ number, bytes, salt }, new Map([[summary, list]])) !== summary.live)
+      throw this.corruptionError(number, 0, 'it was intact when it was last read');
     return list;
   }
 
-  /** Skips the range covered by a gap marker. */
+  /** Advances the reader past deleted segments, to the position recorded in the gap marker that replaced them. */
   skip(number: number, { end, next }: Gap): void {
     this.end = end;
     this.sealed.push({ number, next, lastPositions: new Map(), end, gap: true });
   }
 
-  #take(frame: FrameHeader, bytes: Uint8Array, view: DataView, offset: number): void {
-    let share: RoleSummary | undefined;
+  #acceptFrame(frame: FrameHeader, bytes: Uint8Array, view: DataView, offset: number): void {
+    let summary: RoleSummary | undefined;
     forEachRecord(bytes, view, offset, frame, (role, position, start, end) => {
-      // Consecutive records usually belong to the same role, so skip the lookup.
-      if (share?.role !== role) share = this.#shareOf(role);
-      share.last = position;
-      if (position >= share.covers) share.live += RECORD_OVERHEAD_BYTES + end - start;
+      // Reuse the previous record's summary, because consecutive records usually belong to the same role (such as an acceptor).
+      if (summary?.role !== role) summary = this.#summaryOf(role);
+      summary.last = position;
+      if (position >= summary.covers) summary.live += RECORD_OVERHEAD_BYTES + end - start;
     });
     this.end = frame.end;
-    // Each frame proves that the earlier ones are durable. A frame from an older version may not, because it could overtake the preceding
-    // mark frame.
-    if (frame.start.sequence < this.durable) this.unproven = undefined;
-    else if (this.unproven === undefined || frame.durable === frame.start.sequence) this.unproven = offset;
+    // Track the first frame that may not be synced yet. A valid frame normally proves that all earlier ones are durable, but older releases
+    // wrote empty marker frames, which the following frame could overtake on the way to the disk.
+    if (frame.start.sequence < this.durable) this.unsyncedOffset = undefined;
+    else if (this.unsyncedOffset === undefined || frame.durable === frame.start.sequence) this.unsyncedOffset = offset;
   }
 
-  #shareOf(role: string): RoleSummary {
-    let share = this.#shares.get(role);
-    if (!share) this.#shares.set(role, (share = { role, covers: this.covers.get(role) ?? 0, last: 0, live: 0 }));
-    return share;
+  #summaryOf(role: string): RoleSummary {
+    let summary = this.#roleSummaries.get(role);
+    if (!summary) this.#roleSummaries.set(role, (summary = { role, covers: this.covers.get(role) ?? 0, last: 0, live: 0 }));
+    return summary;
   }
 }
 

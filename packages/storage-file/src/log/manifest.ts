@@ -2,29 +2,29 @@ import type { Disk, DiskFile } from '@synod/core/storage';
 import { AsyncSubject } from 'rxjs';
 import { crc32 } from './crc32.js';
 import type { SpaceAllocator } from './disk-space-budget.js';
-import { MANIFEST_FILE, readWholeFile, removeTemporaryFor, writeAtomically } from './files.js';
+import { MANIFEST_FILE, readWholeFile, removeTemporaryFor, writeAtomically } from './file-names-and-helpers.js';
 import { saltOf } from './frame.js';
-import { type Steps, wait } from './sequence.js';
+import { type Steps, wait } from './observable-coroutines.js';
 
 /** The manifest of the file storage: the segments, checkpoints and frames that must exist. */
 export interface ManifestData {
   /** Number of the first segment of the log. */
   from: number;
   /**
-   * Segments in the middle of the log that were replaced by a gap marker, each with the segment where the log continues. In a copied
-   * directory, a marker newer than this list leaves a hole in the log.
+   * Each range of deleted segments in the middle of the log: the segment that now holds its gap marker, and the segment where the log
+   * continues. Recovery refuses a marker that is not listed, which can occur in a directory that was copied while in use.
    */
   gaps: readonly (readonly [segment: number, next: number])[];
   /** File numbers of the active checkpoints. */
   checkpoints: readonly number[];
-  /** All frames with a lower sequence number were acknowledged. */
+  /** Number of log frames known to be acknowledged. Every frame with a lower sequence number must exist. */
   frames: number;
 }
 
-/** The location of a manifest: its disk, the owning node's generation, and the policy for a full disk. */
+/** Everything needed to read and write a manifest: its disk, the unique id of the data directory, and the policy for a full disk. */
 export interface ManifestLocation {
   readonly disk: Disk;
-  /** The node's generation. It salts the checksum, so that another node's manifest is not accepted. */
+  /** The unique id of the node's data directory. It salts the checksum, so that another node's manifest is not accepted. */
   readonly generation: string;
   readonly take: SpaceAllocator;
 }
@@ -36,81 +36,82 @@ const utf8 = new TextEncoder();
 const text = new TextDecoder();
 
 /**
- * The storage's manifest: records which data must exist, and how far it was acknowledged. It is a separate file, so that one loss cannot
- * destroy both the data and the record of it.
+ * The storage's manifest (superblock): records which data must exist, and how far it was acknowledged. It is a separate file, so that one
+ * loss cannot destroy both the data and the record of it.
  *
  * The file holds two copies that are overwritten alternately, so one survives a torn or corrupt write. Each copy consists of two
  * human-readable lines, a checksum and JSON.
  */
 export class Manifest<Facts extends object> {
-  /** Number of saves requested (`#asked`), and how many of them are durable (`#saved`). */
-  #asked = 0;
-  #saved = 0;
+  /** Number of manifest saves requested so far. */
+  #requestedSaves = 0;
+  /** Number of requested manifest saves that are durable. */
+  #durableSaves = 0;
   #writing: AsyncSubject<void> | undefined;
-  #isWritten = true;
+  #isWriteEnabled = true;
   /** The first write error. Nothing is written after it, because the other copy may be the only intact one. */
   #failure: { readonly error: unknown } | undefined;
 
   private constructor(
-    private readonly place: ManifestLocation,
-    /** The current manifest values. Call `save` or `settle` after changing them. */
+    private readonly location: ManifestLocation,
+    /** The manifest's contents in memory. After changing them, call `save` or `saveBothCopies` to write them to disk. */
     readonly facts: Facts,
-    /** The open manifest file; undefined until it is first written. */
+    /** The open manifest file. Undefined until the manifest is first written to disk. */
     private file: DiskFile | undefined,
     private version: number,
   ) {}
 
   /**
-   * Creates a manifest that writes nothing until `begin` is called. Until then the data may be reopened by an older version, which would
-   * not keep this file up to date.
+   * Creates an in-memory manifest that writes no file until `enableWrites` is called. It is for data that an older release may still
+   * reopen, because that release would leave the manifest file out of date.
    */
-  static unwritten<Facts extends object>(place: ManifestLocation, facts: Facts): Manifest<Facts> {
-    const contents = new Manifest(place, facts, undefined, 0);
-    contents.#isWritten = false;
-    return contents;
+  static unwritten<Facts extends object>(location: ManifestLocation, facts: Facts): Manifest<Facts> {
+    const manifest = new Manifest(location, facts, undefined, 0);
+    manifest.#isWriteEnabled = false;
+    return manifest;
   }
 
   /** Creates the manifest in a new file, replacing any existing one. */
-  static *create<Facts extends object>(place: ManifestLocation, facts: Facts): Steps<Manifest<Facts>> {
-    return new Manifest(place, facts, yield* writeFile(place, encode(place, facts, 1)), 1);
+  static *create<Facts extends object>(location: ManifestLocation, facts: Facts): Steps<Manifest<Facts>> {
+    return new Manifest(location, facts, yield* writeFile(location, encode(location, facts, 1)), 1);
   }
 
   /** Opens the manifest. Returns undefined if the file is missing or neither copy is intact. */
-  static *open<Facts extends object>(place: ManifestLocation, names: readonly string[]): Steps<Manifest<Facts> | undefined> {
+  static *open<Facts extends object>(location: ManifestLocation, names: readonly string[]): Steps<Manifest<Facts> | undefined> {
     if (!names.includes(MANIFEST_FILE)) return undefined;
-    const bytes = yield* readWholeFile(place.disk, MANIFEST_FILE);
+    const bytes = yield* readWholeFile(location.disk, MANIFEST_FILE);
     const half = bytes.length / 2;
     const [newest] = [bytes.subarray(0, half), bytes.subarray(half)]
-      .flatMap((copy) => decode<Facts & { version: number }>(place, copy) ?? [])
+      .flatMap((copy) => decode<Facts & { version: number }>(location, copy) ?? [])
       .sort((a, b) => b.version - a.version);
     if (newest === undefined) return undefined;
     const { version, ...facts } = newest;
-    return new Manifest(place, facts as unknown as Facts, yield* wait(place.disk.open(MANIFEST_FILE, 'existing')), version);
+    return new Manifest(location, facts as unknown as Facts, yield* wait(location.disk.open(MANIFEST_FILE, 'existing')), version);
   }
 
   /** Completes once the current values are durable. Calls made during a write share the next write. */
   *save(): Steps<void> {
-    if (!this.#isWritten) return;
-    const asked = ++this.#asked;
-    while (this.#saved < asked) {
+    if (!this.#isWriteEnabled) return;
+    const requested = ++this.#requestedSaves;
+    while (this.#durableSaves < requested) {
       if (this.#writing) yield* wait(this.#writing);
       else yield* this.#write();
     }
   }
 
   /**
-   * Saves the current values to both copies. After that, corruption of one copy cannot bring back the old values, so the files they
-   * referred to may be deleted.
+   * Saves the current values to both copies in the manifest file. Call it before deleting files that the old values refer to: if one copy
+   * were corrupted later, recovery would otherwise fall back to the old values.
    */
-  *settle(): Steps<void> {
+  *saveBothCopies(): Steps<void> {
     yield* this.save();
     yield* this.save();
   }
 
-  /** Enables writing, and saves both copies. */
-  *begin(): Steps<void> {
-    this.#isWritten = true;
-    yield* this.settle();
+  /** Starts persisting a manifest that was kept only in memory (see `unwritten`), and writes both of its redundant copies. */
+  *enableWrites(): Steps<void> {
+    this.#isWriteEnabled = true;
+    yield* this.saveBothCopies();
   }
 
   *close(): Steps<void> {
@@ -119,20 +120,20 @@ export class Manifest<Facts extends object> {
 
   *#write(): Steps<void> {
     if (this.#failure) throw this.#failure.error;
-    const { place } = this;
-    const asked = this.#asked;
+    const { location } = this;
+    const requested = this.#requestedSaves;
     const writing = new AsyncSubject<void>();
     this.#writing = writing;
     try {
-      const bytes = encode(place, this.facts, ++this.version);
+      const bytes = encode(location, this.facts, ++this.version);
       const { file } = this;
       const half = (file?.size ?? 0) / 2;
       if (file === undefined || bytes.length > half) {
         this.file = undefined;
         if (file) yield* wait(file.close());
-        this.file = yield* writeFile(place, bytes);
-      } else yield* place.take(() => file.writeDurably((this.version % 2) * half, bytes));
-      this.#saved = asked;
+        this.file = yield* writeFile(location, bytes);
+      } else yield* location.take(() => file.writeDurably((this.version % 2) * half, bytes));
+      this.#durableSaves = requested;
     } catch (error) {
       this.#failure = { error };
       throw error;
@@ -160,12 +161,12 @@ const checksum = ({ generation }: ManifestLocation, json: string): string =>
     .toString(16)
     .padStart(8, '0');
 
-const encode = (place: ManifestLocation, facts: object, version: number): Uint8Array => {
+const encode = (location: ManifestLocation, facts: object, version: number): Uint8Array => {
   const json = JSON.stringify({ version, ...facts });
-  return utf8.encode(`crc32 ${checksum(place, json)}\n${json}\n`);
+  return utf8.encode(`crc32 ${checksum(location, json)}\n${json}\n`);
 };
 
-const decode = <T>(place: ManifestLocation, copy: Uint8Array): T | undefined => {
+const decode = <T>(location: ManifestLocation, copy: Uint8Array): T | undefined => {
   const [, sum, json = ''] = LAYOUT.exec(text.decode(copy)) ?? [];
-  return sum === checksum(place, json) ? (JSON.parse(json) as T) : undefined;
+  return sum === checksum(location, json) ? (JSON.parse(json) as T) : undefined;
 };

@@ -25,7 +25,7 @@ const DEFAULTS: Required<FileStorageOptions> = {
 };
 
 const BOUNDS = {
-  // A segment is read into memory whole, like a frame, so it has the same size limit.
+  // A log segment has the same size limit as a frame, because each is read into memory whole.
   segmentBytes: [1024, MAX_FRAME_BYTES, 'bytes'],
   markDelay: [1, 3_600_000, 'ms'],
 } as const;
@@ -35,15 +35,15 @@ const refuse = (what: string): never => {
 };
 
 /** Validates the options and fills in defaults. Throws `ConfigurationError` (`BAD_OPTION`), naming the option. */
-export const withDefaults = (given: FileStorageOptions): Required<FileStorageOptions> => {
-  for (const name of Object.keys(given)) {
+export const withDefaults = (overrides: FileStorageOptions): Required<FileStorageOptions> => {
+  for (const name of Object.keys(overrides)) {
     if (!(name in DEFAULTS)) refuse(`there is no option ${name}; there are ${Object.keys(DEFAULTS).join(', ')}`);
   }
-  const options = { ...DEFAULTS, ...given };
-  for (const [name, [least, most, unit]] of Object.entries(BOUNDS)) {
+  const options = { ...DEFAULTS, ...overrides };
+  for (const [name, [min, max, unit]] of Object.entries(BOUNDS)) {
     const value = options[name as keyof typeof BOUNDS];
-    if (!Number.isSafeInteger(value) || value < least || value > most)
-      refuse(`${name} is ${value}; it must be a whole number from ${least} to ${most} ${unit}`);
+    if (!Number.isSafeInteger(value) || value < min || value > max)
+      refuse(`${name} is ${value}; it must be a whole number from ${min} to ${max} ${unit}`);
   }
   return options;
 };

@@ -38,7 +38,7 @@ export class RecoveredRecords implements Iterable<Uint8Array> {
   readonly #parts: (RecordList | (() => RecordList))[] = [];
 
   /** The list to which in-memory records are appended. */
-  get kept(): RecordList {
+  get memoryList(): RecordList {
     const last = this.#parts.at(-1);
     if (last instanceof RecordList) return last;
     const list = new RecordList();
@@ -52,7 +52,7 @@ export class RecoveredRecords implements Iterable<Uint8Array> {
   }
 
   *[Symbol.iterator](): Iterator<Uint8Array> {
-    // Use a single generator, because delegating millions of records through another takes longer than reading them.
+    // Decode the records inline, because passing millions of them through a nested generator takes longer than reading them.
     for (const part of this.#parts)
       for (const { bytes, view, used } of (typeof part === 'function' ? part() : part).chunks)
         for (let at = 0; at < used; ) {

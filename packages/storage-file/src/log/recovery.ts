@@ -2,14 +2,14 @@ import type { Logger } from '@synod/core';
 import type { Disk } from '@synod/core/storage';
 import type { SpaceAllocator } from './disk-space-budget.js';
 import { missingFileError, pathOf } from './errors.js';
-import { readWholeFile, segmentFiles } from './files.js';
+import { readWholeFile, segmentFiles } from './file-names-and-helpers.js';
 import { type LogEnd, saltOf } from './frame.js';
-import { readGap } from './gap.js';
+import { readGap } from './gap-marker.js';
 import { LogReader, type ScanStop, type SegmentImage } from './log-reader.js';
 import type { ManifestData } from './manifest.js';
-import { lastNonZero, maxDurableMark, segmentStartOf } from './scan.js';
+import { type Steps, wait } from './observable-coroutines.js';
 import { type ActiveSegment, openSegment, type SealedSegment } from './segment.js';
-import { type Steps, wait } from './sequence.js';
+import { lastNonZero, maxDurableMark, segmentStartOf } from './segment-scan.js';
 
 /**
  * The result of crash recovery, which reads the log on startup and decides where it ends.
@@ -49,7 +49,7 @@ import { type Steps, wait } from './sequence.js';
  * their sectors hold the same bytes as before.
  */
 export interface RecoveredLog {
-  /** The sealed segments, oldest first. */
+  /** The segments that receive no more appends, oldest first. */
   readonly sealed: SealedSegment[];
   readonly active: ActiveSegment;
   readonly end: LogEnd;
@@ -59,17 +59,20 @@ export interface RecoveredLog {
 export interface RecoverySource {
   readonly disk: Disk;
   readonly generation: string;
-  /** For each role, the position below which a checkpoint has replaced its records. */
+  /** For each role (such as an acceptor), the log position below which a checkpoint has replaced its records. */
   readonly covers: ReadonlyMap<string, number>;
-  /** The manifest's record of the segments and frames that the log must contain; undefined for old-format data. */
+  /**
+   * The segments and frames that the log must contain, according to the manifest. Undefined for data in storage format 1, which has no
+   * manifest.
+   */
   readonly held: Omit<ManifestData, 'checkpoints'> | undefined;
   readonly take: SpaceAllocator;
   /** Throws if the storage has been closed in the meantime, since recovery may take a long time. */
   readonly check: () => void;
-  /** Collects the names of obsolete segments that a crash left undeleted. */
+  /** An output list: recovery appends the names of obsolete segment files that a crash left undeleted. */
   readonly others: string[];
   readonly logger: Logger;
-  /** Name of the directory in messages. */
+  /** The data directory's name, for use in error and log messages. */
   readonly label: string;
 }
 
@@ -86,11 +89,11 @@ interface LogTail {
 export function* recoverLog(source: RecoverySource, segments: readonly number[]): Steps<RecoveredLog> {
   const reader = new LogReader(source.covers, source.held?.frames ?? 0, source.label, source.disk);
   const remainder = yield* readFrames(source, reader, segments);
-  judge(reader, remainder, source);
+  validateTail(reader, remainder, source);
   return yield* repair(source, reader, remainder);
 }
 
-/** Reads every frame that continues the log. */
+/** Reads the log's frames in order, until one is missing or invalid. */
 function* readFrames(
   { disk, generation, held, label, others, check }: RecoverySource,
   reader: LogReader,
@@ -111,13 +114,17 @@ function* readFrames(
     const gap = readGap(image.bytes, image.salt);
     const front = gap?.start ?? segmentStartOf(image);
 
-    // A gap marker that is being extended stays unchanged until it is replaced, so it may cover less than `CONTENTS` records, on either
-    // side.
+    // Reject a gap marker (a file that stands in for deleted segments) unless it lies within a gap that the manifest lists. It may span
+    // fewer segments at either end, because the manifest is updated before the marker when a gap grows.
     if (gap && held?.gaps.some(([at, next]) => at <= number && gap.next <= next) === false)
       throw missingFileError(label, segmentFiles.name(number), 'DAMAGED_LOG');
     if (later.length > 0) later.push(image);
-    else if (front && tail && !(tail.clean && reader.isAt(front))) {
-      throw reader.damaged(tail.image.number, tail.offset, `frame ${reader.end?.sequence} is incomplete, but the next segment exists`);
+    else if (front && tail && !(tail.clean && reader.continuesAt(front))) {
+      throw reader.corruptionError(
+        tail.image.number,
+        tail.offset,
+        `frame ${reader.end?.sequence} is incomplete, but the next segment exists`,
+      );
     } else if (gap) {
       if (tail) reader.seal(tail.image);
       reader.skip(number, gap);
@@ -129,42 +136,44 @@ function* readFrames(
     } else later.push(image);
   }
   if (!tail) {
-    const [begun] = later;
-    throw begun
-      ? reader.damaged(begun.number, 0, 'the log should continue there')
+    const [started] = later;
+    throw started
+      ? reader.corruptionError(started.number, 0, 'the log should continue there')
       : missingFileError(label, segmentFiles.name(expected), 'DAMAGED_LOG');
   }
   return { tail, later };
 }
 
 /** Decides whether the log ends cleanly, has a torn tail, or is corrupt: rows 3 and 5 to 9 of the table at `RecoveredLog`. */
-const judge = (reader: LogReader, { tail, later }: LogTail, { covers, held, logger, label }: RecoverySource): void => {
+const validateTail = (reader: LogReader, { tail, later }: LogTail, { covers, held, logger, label }: RecoverySource): void => {
   const { sequence, position } = reader.end as LogEnd;
   const { number, bytes, salt } = tail.image;
-  const begun = later.find((image) => lastNonZero(image.bytes, 0) > 0);
-  // Skip scanning ranges that are all zeros: they hold no durable mark, and can be megabytes long.
+  const started = later.find((image) => lastNonZero(image.bytes, 0) > 0);
+  // Find how many frames are known to have been durable, from the manifest and from later frame headers. Skip ranges that are all zeros,
+  // which hold no headers and can be megabytes long.
   const mark = Math.max(
     held?.frames ?? 0,
     tail.clean ? 0 : maxDurableMark(bytes, tail.offset, salt),
-    ...(begun ? later.map((image) => maxDurableMark(image.bytes, 0, image.salt)) : []),
+    ...(started ? later.map((image) => maxDurableMark(image.bytes, 0, image.salt)) : []),
   );
-  const stop = tail.clean && begun ? { segment: begun.number, offset: 0 } : { segment: number, offset: tail.offset };
+  const stop = tail.clean && started ? { segment: started.number, offset: 0 } : { segment: number, offset: tail.offset };
   if (mark > sequence) {
-    throw reader.damaged(stop.segment, stop.offset, `frame ${sequence} is missing or incomplete, but it was acknowledged`);
+    throw reader.corruptionError(stop.segment, stop.offset, `frame ${sequence} is missing or incomplete, but it was acknowledged`);
   }
-  if (begun && !tail.clean) throw reader.damaged(number, tail.offset, `frame ${sequence} is incomplete, but the next segment exists`);
+  if (started && !tail.clean)
+    throw reader.corruptionError(number, tail.offset, `frame ${sequence} is incomplete, but the next segment exists`);
   const next = later[0];
-  if (next && later.length > 1) throw reader.damaged(next.number, 0, 'it does not begin with a frame, but later segments exist');
+  if (next && later.length > 1) throw reader.corruptionError(next.number, 0, 'it does not begin with a frame, but later segments exist');
   for (const [role, covered] of covers) {
     if (covered > position) {
-      throw reader.damaged(
+      throw reader.corruptionError(
         number,
         tail.offset,
         `the log ends at position ${position}, but the checkpoint of ${role} covers everything below ${covered}`,
       );
     }
   }
-  if (tail.clean && !begun) return;
+  if (tail.clean && !started) return;
   logger.warn('truncated a torn tail: the log ended in a batch that was being written during a crash and was never acknowledged', {
     code: 'TORN_TAIL',
     file: pathOf(label, segmentFiles.name(stop.segment)),
@@ -181,18 +190,23 @@ function* repair({ disk, generation, take }: RecoverySource, reader: LogReader, 
   }
   const active = yield* openSegment(disk, tail.image.number, tail.offset, generation, reader.lastPositions);
   try {
-    yield* settle(active, reader.unproven ?? tail.offset, tail, take);
+    yield* syncTail(active, reader.unsyncedOffset ?? tail.offset, tail, take);
   } catch (error) {
     yield* wait(active.file.close());
     throw error;
   }
-  reader.keep(tail.image);
+  reader.retainRecords(tail.image);
   return { sealed: reader.sealed, active, end: reader.end as LogEnd, records: reader.records };
 }
 
-/** Makes the log's tail durable from offset `unproven` on, and zeroes any remnants after it. */
-function* settle({ file }: ActiveSegment, unproven: number, { image: { bytes }, offset }: ScanStop, take: SpaceAllocator): Steps<void> {
+/** Makes the active segment's frames durable from `unsyncedOffset` on, and zeroes any bytes that a torn write left after the last frame. */
+function* syncTail(
+  { file }: ActiveSegment,
+  unsyncedOffset: number,
+  { image: { bytes }, offset }: ScanStop,
+  take: SpaceAllocator,
+): Steps<void> {
   const remnants = lastNonZero(bytes, offset) - offset;
   if (remnants > 0) yield* take(() => file.writeDurably(offset, new Uint8Array(remnants)));
-  if (unproven < offset) yield* take(() => file.writeDurably(unproven, bytes.subarray(unproven, offset)));
+  if (unsyncedOffset < offset) yield* take(() => file.writeDurably(unsyncedOffset, bytes.subarray(unsyncedOffset, offset)));
 }

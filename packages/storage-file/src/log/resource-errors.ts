@@ -1,3 +1,6 @@
+/** Retry interval in ms while the disk is full. */
+export const DISK_FULL_RETRY_MS = 1_000;
+
 const DISK_FULL_CODES: readonly unknown[] = ['ENOSPC', 'EDQUOT'];
 
 /** True if the error means that the disk is full or a quota is exceeded. */

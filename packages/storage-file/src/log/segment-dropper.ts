@@ -1,16 +1,16 @@
 import type { DiskSpaceBudget } from './disk-space-budget.js';
-import { segmentFiles, writeAtomically } from './files.js';
+import { segmentFiles, writeAtomically } from './file-names-and-helpers.js';
 import { saltOf } from './frame.js';
-import { encodeGap } from './gap.js';
+import { encodeGap } from './gap-marker.js';
 import type { Lifecycle } from './lifecycle.js';
 import type { Manifest, ManifestData } from './manifest.js';
+import type { Steps } from './observable-coroutines.js';
 import type { SealedSegment } from './segment.js';
-import type { Steps } from './sequence.js';
 
 /**
- * Log truncation: deletes whole segments once checkpoints cover all of their records. A role pins only the segments that contain its own
- * records. If it wrote one record long ago and no checkpoint since, that segment stays, and the obsolete segments after it are replaced by
- * a gap marker.
+ * Log truncation: deletes whole segments once checkpoints cover all of their records. Several roles (such as acceptors) share the log, and
+ * each keeps only the segments with its own records alive. If an old segment must stay for that reason, the obsolete segments after it are
+ * replaced by a gap marker, which records where the log continues.
  */
 export class SegmentDropper {
   readonly lifecycle: Lifecycle;
@@ -18,13 +18,13 @@ export class SegmentDropper {
   #dropping = false;
 
   constructor(
-    readonly room: DiskSpaceBudget,
-    readonly contents: Manifest<ManifestData>,
+    readonly budget: DiskSpaceBudget,
+    readonly manifest: Manifest<ManifestData>,
     readonly generation: string,
-    /** The sealed segments, oldest first. */
+    /** The segments that receive no more appends, oldest first. */
     readonly sealed: SealedSegment[],
   ) {
-    this.lifecycle = room.lifecycle;
+    this.lifecycle = budget.lifecycle;
   }
 
   /** Records that a durable checkpoint replaces the role's records below position `covers`, and drops obsolete segments. */
@@ -33,7 +33,10 @@ export class SegmentDropper {
     this.#drop();
   }
 
-  /** Adds a sealed segment. Its successor must already hold a durable frame. */
+  /**
+   * Registers a log segment that receives no more appends, and deletes all segments whose records checkpoints have replaced. The following
+   * segment must already hold a durable frame.
+   */
   add(segment: SealedSegment): void {
     this.sealed.push(segment);
     this.#drop();
@@ -47,7 +50,7 @@ export class SegmentDropper {
   }
 
   *#dropRuns(): Steps<void> {
-    for (let run = this.#deadRun(); run && !this.lifecycle.obstacle; run = this.#deadRun()) {
+    for (let run = this.#findObsoleteRun(); run && !this.lifecycle.stopReason; run = this.#findObsoleteRun()) {
       const { start, length } = run;
       const dead = this.sealed.slice(start, start + length);
       if (start === 0) yield* this.#dropFront(dead);
@@ -62,14 +65,15 @@ export class SegmentDropper {
    */
   *#dropFront(dead: readonly SealedSegment[]): Steps<void> {
     const { next } = dead.at(-1) as SealedSegment;
-    const { disk, take } = this.room;
-    const { facts } = this.contents;
+    const { disk, take } = this.budget;
+    const { facts } = this.manifest;
     facts.from = next;
     facts.gaps = facts.gaps.filter(([number]) => number >= next);
-    yield* this.contents.settle();
+    yield* this.manifest.saveBothCopies();
     for (const { number } of dead) {
       yield* take(() => disk.remove(segmentFiles.name(number)));
-      // Make each deletion durable before the next, because in old-format data the log simply starts at the first segment found.
+      // Make each deletion durable before the next, so that a crash leaves no hole in the log. Data without a manifest (storage format 1)
+      // is read from the first segment found.
       yield* take(() => disk.syncDirectory());
     }
     this.sealed.splice(0, dead.length);
@@ -82,10 +86,10 @@ export class SegmentDropper {
   *#dropMiddle(dead: readonly SealedSegment[], before: SealedSegment): Steps<void> {
     const { number } = dead[0] as SealedSegment;
     const { end, next } = dead.at(-1) as SealedSegment;
-    const { disk, take } = this.room;
-    const { facts } = this.contents;
+    const { disk, take } = this.budget;
+    const { facts } = this.manifest;
     facts.gaps = [...facts.gaps.filter((gap) => gap[0] < number || gap[0] >= next), [number, next]];
-    yield* this.contents.settle();
+    yield* this.manifest.saveBothCopies();
     const gap = encodeGap({ start: before.end, end, next }, saltOf(this.generation, number));
     yield* writeAtomically(disk, segmentFiles.name(number), gap, take);
     for (const other of dead.slice(1)) yield* take(() => disk.remove(segmentFiles.name(other.number)));
@@ -94,10 +98,10 @@ export class SegmentDropper {
   }
 
   /**
-   * Finds the oldest run of consecutive obsolete segments. A lone gap marker cannot shrink further, so it is skipped unless it is at the
-   * start of the log.
+   * Finds the oldest run of consecutive obsolete segments. A run that is only one gap marker (the stand-in for already deleted segments) is
+   * skipped, unless it is at the start of the log.
    */
-  #deadRun(): { start: number; length: number } | undefined {
+  #findObsoleteRun(): { start: number; length: number } | undefined {
     const isDead = ({ lastPositions }: SealedSegment): boolean =>
       [...lastPositions].every(([role, last]) => last < (this.#covers.get(role) ?? 0));
     for (let start = 0; start < this.sealed.length; start++) {

@@ -1,9 +1,9 @@
 import type { Disk, DiskFile } from '@synod/core/storage';
 import type { DiskSpaceBudget } from './disk-space-budget.js';
-import { removeTemporaryFor, segmentFiles, TEMPORARY_SUFFIX } from './files.js';
+import { removeTemporaryFor, segmentFiles, TEMPORARY_SUFFIX } from './file-names-and-helpers.js';
 import { type LogEnd, saltOf } from './frame.js';
 import type { Lifecycle } from './lifecycle.js';
-import { type Steps, sequence, wait } from './sequence.js';
+import { type Steps, sequence, wait } from './observable-coroutines.js';
 
 /**
  * A log segment that receives no more appends. The log is split into segments: files of equal size, numbered consecutively from 1.
@@ -17,13 +17,13 @@ import { type Steps, sequence, wait } from './sequence.js';
  */
 export interface SealedSegment {
   readonly number: number;
-  /** Number of the segment in which the log continues. */
+  /** Number of the log's next segment. It is more than one higher if the segments in between were deleted. */
   readonly next: number;
-  /** Position of the last record of each role that has records in this segment. */
+  /** For each role (such as an acceptor) that has records in this segment, the log position of its last one. */
   readonly lastPositions: ReadonlyMap<string, number>;
-  /** The end of the log at the end of this segment. */
+  /** The log's sequence number, record position and checksum after this segment's last frame. */
   readonly end: LogEnd;
-  /** True for a gap marker: this segment, and possibly some after it, were dropped, and only their end position is kept. */
+  /** True if the file is only a gap marker: this segment, and possibly some after it, were deleted, and only their end position is kept. */
   readonly gap: boolean;
 }
 
@@ -35,7 +35,7 @@ export interface ActiveSegment {
   /** Preallocated size in bytes. A single batch larger than this extends the file. */
   readonly capacity: number;
   /** True if the file is sparse, so it allocates disk space only as it is written. */
-  readonly isHole: boolean;
+  readonly isSparse: boolean;
   /** Offset at which the next frame is written. */
   tail: number;
   readonly lastPositions: Map<string, number>;
@@ -50,17 +50,17 @@ export function* createSegment(
   bytes: number,
   generation: string,
   lifecycle: Lifecycle,
-  isHole = false,
+  isSparse = false,
 ): Steps<ActiveSegment> {
   const name = segmentFiles.name(number);
   const draft = yield* wait(disk.open(name + TEMPORARY_SUFFIX, 'create'));
   try {
-    if (isHole) {
+    if (isSparse) {
       yield* wait(draft.truncate(bytes));
       yield* wait(draft.sync());
     }
     // Write the zeros in small durable chunks, so that a concurrent append waits for one chunk rather than for the sync of a whole segment.
-    for (let at = isHole ? bytes : 0; at < bytes; at += ZEROS.length) {
+    for (let at = isSparse ? bytes : 0; at < bytes; at += ZEROS.length) {
       lifecycle.check();
       yield* wait(draft.writeDurably(at, ZEROS.subarray(0, bytes - at)));
     }
@@ -69,22 +69,22 @@ export function* createSegment(
   }
   yield* wait(disk.rename(name + TEMPORARY_SUFFIX, name));
   yield* wait(disk.syncDirectory());
-  return yield* openSegment(disk, number, 0, generation, new Map(), isHole);
+  return yield* openSegment(disk, number, 0, generation, new Map(), isSparse);
 }
 
 /**
- * Like `createSegment`, but waits until there is space for two segments. It allocates nothing until then, because checkpoints need that
- * space and free more than they use.
+ * Creates and opens an empty log segment, once the disk has space for two. Until then the remaining space is left to checkpoints, which
+ * free more than they use by allowing old segments to be deleted.
  */
 export const createSegmentWhenSpaceFree = (
   diskSpaceBudget: DiskSpaceBudget,
   number: number,
   bytes: number,
   generation: string,
-  isHole: boolean,
+  isSparse: boolean,
 ): Steps<ActiveSegment> =>
-  diskSpaceBudget.segment(
-    () => sequence(() => createSegment(diskSpaceBudget.disk, number, bytes, generation, diskSpaceBudget.lifecycle, isHole)),
+  diskSpaceBudget.allocateSegment(
+    () => sequence(() => createSegment(diskSpaceBudget.disk, number, bytes, generation, diskSpaceBudget.lifecycle, isSparse)),
     () => removeTemporaryFor(diskSpaceBudget, segmentFiles.name(number)),
   );
 
@@ -94,8 +94,8 @@ export function* openSegment(
   tail: number,
   generation: string,
   lastPositions: Map<string, number>,
-  isHole = false,
+  isSparse = false,
 ): Steps<ActiveSegment> {
   const file = yield* wait(disk.open(segmentFiles.name(number), 'existing'));
-  return { number, file, salt: saltOf(generation, number), capacity: file.size, isHole, tail, lastPositions };
+  return { number, file, salt: saltOf(generation, number), capacity: file.size, isSparse, tail, lastPositions };
 }

@@ -1,0 +1,42 @@
+import { ALIGNMENT_BYTES, type FrameHeader, isPayloadValid, type LogEnd, readHeader, viewOf } from './frame.js';
+
+/** Returns the header of the log frame at `offset` in a segment, or undefined unless both its header and its payload are valid. */
+export const findFrame = (bytes: Uint8Array, view: DataView, offset: number, salt: number): FrameHeader | undefined => {
+  const header = readHeader(bytes, view, offset, salt);
+  return header && isPayloadValid(bytes, offset, header) ? header : undefined;
+};
+
+/** Returns the point in the log at which a segment begins, read from its first frame. Undefined if that frame is invalid. */
+export const segmentStartOf = ({ bytes, salt }: { bytes: Uint8Array; salt: number }): LogEnd | undefined =>
+  findFrame(bytes, viewOf(bytes), 0, salt)?.start;
+
+/**
+ * Returns the largest `durable` field of any valid frame header at or after offset `from`, or 0 if there is none. All frames with a lower
+ * sequence number were once durable.
+ */
+export const maxDurableMark = (bytes: Uint8Array, from: number, salt: number): number => {
+  const view = viewOf(bytes);
+  const end = lastNonZero(bytes, from);
+  let largest = 0;
+  for (let offset = from; offset < end; offset += ALIGNMENT_BYTES) {
+    largest = Math.max(largest, readHeader(bytes, view, offset, salt)?.durable ?? 0);
+  }
+  return largest;
+};
+
+/** Returns the offset just past the last nonzero byte at or after `from`, or `from` if there is none. */
+export const lastNonZero = (bytes: Uint8Array, from: number): number => {
+  let end = bytes.length;
+  if (bytes.byteOffset % 4 === 0) {
+    // Scan four bytes at a time, because a segment can end in megabytes of zeros.
+    while (end > from && end % 4 !== 0 && bytes[end - 1] === 0) end--;
+    if (end % 4 === 0) {
+      const words = new Uint32Array(bytes.buffer, bytes.byteOffset, end / 4);
+      let word = words.length;
+      while (word * 4 - 4 >= from && words[word - 1] === 0) word--;
+      end = word * 4;
+    }
+  }
+  while (end > from && bytes[end - 1] === 0) end--;
+  return Math.max(end, from);
+};

@@ -1,0 +1,38 @@
+import { createRequire } from 'node:module';
+import { errorFrom, StorageError } from '@synod/core';
+import type * as Level from 'classic-level';
+import type { Database } from './key-layout.js';
+
+interface DatabaseOptions {
+  readonly createIfMissing?: boolean;
+  readonly writeBufferSize?: number;
+}
+
+/**
+ * Loads the library with `require`, which hides it from bundlers. They would inline its code but omit its binary. A CommonJS bundle has no
+ * `import.meta.url`.
+ */
+const load = (): typeof Level => {
+  const find = createRequire(typeof __filename === 'string' ? __filename : import.meta.url);
+  return find('classic-level') as typeof Level;
+};
+
+/** Loads LevelDB lazily, so that a missing binary produces an error with instructions. Throws `StorageError` (`NO_ADDON`). */
+const library = (directory: string): typeof Level => {
+  try {
+    return load();
+  } catch (thrown) {
+    const cause = errorFrom(thrown);
+    throw new StorageError(
+      'NO_ADDON',
+      `the database in ${directory} cannot be opened, because classic-level failed to load: ${cause.message.split('\n')[0]}. If the program is bundled, exclude ` +
+        'classic-level from the bundle and install it alongside: with esbuild --external:classic-level, with other bundlers as "external" (docs/install.md)',
+      { cause },
+    );
+  }
+};
+
+export const databaseIn = (directory: string, options: DatabaseOptions): Database => {
+  const { ClassicLevel } = library(directory);
+  return new ClassicLevel(directory, { valueEncoding: 'view', ...options });
+};

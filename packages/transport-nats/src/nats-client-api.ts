@@ -1,0 +1,58 @@
+/** The subset of a NATS message that the transport uses. */
+export interface NatsMessage {
+  readonly data: Uint8Array;
+  readonly reply?: string;
+  readonly headers?: unknown;
+}
+
+/** The subset of a NATS subscription that the transport uses. */
+export interface NatsSubscription {
+  drain(): Promise<void>;
+  unsubscribe(): void;
+}
+
+/**
+ * The subset of a NATS connection that the transport uses. Connections of `nats` 2 and `@nats-io/transport-node` 3 satisfy it, as does any
+ * object with these methods.
+ */
+export interface NatsConnection {
+  /** The connected server's info; undefined while disconnected. */
+  readonly info?: { readonly max_payload: number; readonly connect_urls?: readonly string[] } | undefined;
+  publish(subject: string, payload: Uint8Array): void;
+  subscribe(subject: string, options: { callback: (error: Error | null, message: NatsMessage) => void }): NatsSubscription;
+  request(subject: string, payload: Uint8Array, options: { timeout: number; noMux: boolean; reply: string }): Promise<NatsMessage>;
+  /** Resolves when the server has received everything published so far. */
+  flush(): Promise<void>;
+  status(): AsyncIterable<{ readonly type: string }>;
+  closed(): Promise<unknown>;
+  isClosed(): boolean;
+  getServer(): string;
+  drain(): Promise<void>;
+  close(): Promise<void>;
+}
+
+/**
+ * True if the error or one of its causes matches `pattern`. The two client versions differ: one sets a code, and the other nests an error as
+ * the cause.
+ */
+const errorMatches = (error: unknown, pattern: RegExp): boolean => {
+  const { name, code, message, cause } = error as { name?: string; code?: string; message?: string; cause?: unknown };
+  return pattern.test(`${name} ${code} ${message}`) || (cause !== undefined && cause !== null && errorMatches(cause, pattern));
+};
+
+/** True if a request failed because its subject has no subscribers. */
+export const isNoResponders = (error: unknown): boolean => errorMatches(error, /\b503\b|no responders/i);
+
+/** True if a request failed because its subject has no subscribers, or timed out. */
+export const isUnanswered = (error: unknown): boolean => errorMatches(error, /\b503\b|no responders|timeout/i);
+
+/** True if the server denied this user permission to publish or subscribe to a subject. */
+export const isForbidden = (error: unknown): boolean => errorMatches(error, /permissions[_ ]violation/i);
+
+/** True if the server rejected this user's credentials. */
+export const isUnauthorized = (error: unknown): boolean =>
+  errorMatches(error, /authorization[_ ]violation|(authentication|account)[_ ]expired|BAD_CREDS|BAD_AUTH/i);
+
+/** True if no trusted TLS connection could be established, in which case retrying does not help. */
+export const isTlsFailure = (error: unknown): boolean =>
+  /CERT|SELF_SIGNED|^ERR_(TLS|SSL|OSSL)|^UNABLE_TO_|^TLS$|^SERVER_OPT_NA$/.test(String((error as { code?: unknown }).code));

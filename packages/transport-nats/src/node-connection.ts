@@ -1,0 +1,250 @@
+import { SynodError } from '@synod/core';
+import { type DropCounter, noResponseError } from '@synod/core/transport';
+import { DuplicateNodeDetector, permissionError } from './duplicate-node-detector.js';
+import type { NatsConnection, NatsMessage, NatsSubscription } from './nats-client-api.js';
+import type { NatsLimits } from './options.js';
+import { Backlog } from './send-backpressure.js';
+import type { Subjects } from './subjects.js';
+
+/** Max time in ms for a drain. The server responds immediately unless it has stalled. */
+const DRAIN_TIMEOUT_MS = 2_000;
+
+/** State that a transport shares between all its NATS connections (links). */
+export interface LinkContext {
+  readonly subjects: Subjects;
+  readonly limits: Required<NatsLimits>;
+  /** A random id of this run of the node, which distinguishes it from any other process with the same node id. */
+  readonly life: string;
+  readonly tally: DropCounter;
+  /** Aborted when the transport stops. */
+  readonly signal: AbortSignal;
+  deliver(frame: Uint8Array): void;
+}
+
+/** An event of the NATS client. Which fields are set depends on the client version. */
+interface ClientEvent {
+  readonly type: string;
+  readonly data?: unknown;
+  readonly permissionContext?: { readonly operation: string; readonly subject: string };
+  readonly error?: Error;
+}
+
+/** A change in a connection's state. `updated` means that the server advertised other servers. */
+export type LinkStateChange = 'online' | 'offline' | 'updated';
+
+/** A node's subscriptions and publishing on one NATS connection. */
+export class Link {
+  readonly connection: NatsConnection;
+  readonly #context: LinkContext;
+  readonly #duplicateNodeDetector: DuplicateNodeDetector;
+  readonly #subscriptions: NatsSubscription[] = [];
+  #backlog: Backlog;
+  #online = true;
+  #denied: SynodError | undefined;
+  #events: (AsyncIterable<ClientEvent> & { stop?(): void }) | undefined;
+
+  constructor(connection: NatsConnection, context: LinkContext) {
+    this.connection = connection;
+    this.#context = context;
+    this.#duplicateNodeDetector = new DuplicateNodeDetector(connection, context.subjects, context.life);
+    this.#backlog = this.#emptyBacklog();
+  }
+
+  /** Size in bytes of the largest frame that the connected server accepts. */
+  get maxPayload(): number {
+    return this.connection.info?.max_payload ?? Number.POSITIVE_INFINITY;
+  }
+
+  /**
+   * Sends a request to find out whether another node with this id is running. On a connection that echoes its own messages, call this
+   * before `answerPresenceRequests`, or this node receives its own request and the check waits for its timeout.
+   */
+  isIdTaken(): Promise<boolean> {
+    return this.whileOpen(this.#duplicateNodeDetector.isIdTaken());
+  }
+
+  /** Rejects with `SynodError` `NOBODY_ANSWERS` if no node with this name is running. */
+  async probeNode(node: string): Promise<void> {
+    try {
+      await this.whileOpen(this.#duplicateNodeDetector.probeNode(node));
+    } catch (error) {
+      throw error instanceof SynodError ? error : noResponseError(node, (error as Error).message);
+    }
+  }
+
+  /**
+   * Starts answering the requests with which other nodes check whether this id is in use. A node with the same id then cannot start, unless
+   * both start at once and it wins the tie-break.
+   */
+  answerPresenceRequests(): void {
+    this.#subscriptions.push(this.#duplicateNodeDetector.subscribe((error) => this.#deny(error)));
+  }
+
+  /** Claims the node id and subscribes to its subject. Frames arrive once the server has processed the subscription. */
+  listen(): void {
+    this.#duplicateNodeDetector.claim();
+    const callback = (error: Error | null, message: NatsMessage): void => this.#receive(error, message);
+    this.#subscriptions.push(this.connection.subscribe(this.#context.subjects.own, { callback }));
+  }
+
+  /**
+   * Subscribes to broadcasts, including this node's own if the connection echoes them. If the server denies the subscription, it reports an
+   * error and everything else keeps working.
+   */
+  subscribeToBroadcasts(): void {
+    const callback = (error: Error | null, message: NatsMessage): void => {
+      if (error === null) this.#receive(error, message);
+    };
+    this.#subscriptions.push(this.connection.subscribe(this.#context.subjects.broadcast, { callback }));
+  }
+
+  /**
+   * Resolves when the server has processed all earlier operations. Rejects with `SynodError` `NOT_AUTHORIZED` if it denied a subscription.
+   */
+  async flush(): Promise<void> {
+    await this.whileOpen(this.connection.flush());
+    if (this.#denied !== undefined) throw this.#denied;
+  }
+
+  /** Publishes a frame. Returns false if the frame was dropped. */
+  send(node: string, subject: string, frame: Uint8Array): boolean {
+    const { tally } = this.#context;
+    const reason = this.#dropReason(frame);
+    if (reason !== undefined) {
+      tally.dropped(node, reason);
+      return false;
+    }
+    try {
+      this.connection.publish(subject, frame);
+    } catch (error) {
+      tally.dropped(node, `the client failed: ${(error as Error).message}`);
+      return false;
+    }
+    this.#backlog.add(subject, frame);
+    return true;
+  }
+
+  /**
+   * Watches the NATS client's status events until the connection closes or `leave` is called. Calls `onStateChange` when the client
+   * disconnects, reconnects, or learns of other servers.
+   */
+  watchStatus(onStateChange: (state: LinkStateChange) => void): void {
+    this.#readStatusEvents(onStateChange).catch((error: unknown) => this.#context.tally.refused(`the client’s events ended: ${error}`));
+  }
+
+  /**
+   * Awaits `promise`, but rejects if the connection closes or the transport stops. The client's promises may never settle once it is
+   * closed.
+   */
+  async whileOpen<T>(promise: Promise<T>): Promise<T> {
+    const { signal } = this.#context;
+    let stopped: (() => void) | undefined;
+    const end = new Promise<never>((_, reject) => {
+      stopped = () => reject(new Error('the transport was stopped'));
+      signal.addEventListener('abort', stopped);
+      if (signal.aborted) stopped();
+      void this.connection.closed().then(() => reject(new Error('the connection was closed')));
+    });
+    try {
+      return await Promise.race([promise, end]);
+    } finally {
+      signal.removeEventListener('abort', stopped!);
+    }
+  }
+
+  /** Counts a heartbeat tick, and returns for how many ticks the server has been silent. */
+  heartbeat(): number {
+    return this.#backlog.heartbeat();
+  }
+
+  /** Drains published frames to the server, then closes the connection. Both steps have a timeout. */
+  async close(): Promise<void> {
+    this.#unwatchStatus();
+    if (this.connection.isClosed()) return;
+    await completesInTime(this.connection.drain());
+    await completesInTime(this.connection.close());
+  }
+
+  /** Drains this node's subscriptions, with a timeout. The NATS connection stays open for the application that owns it. */
+  async leave(): Promise<void> {
+    this.#unwatchStatus();
+    if (this.connection.isClosed()) return;
+    const ended = await completesInTime(Promise.all(this.#subscriptions.map((subscription) => subscription.drain())));
+    if (!ended) for (const subscription of this.#subscriptions) subscription.unsubscribe();
+  }
+
+  async #readStatusEvents(onStateChange: (state: LinkStateChange) => void): Promise<void> {
+    this.#events = this.connection.status();
+    for await (const event of this.#events) {
+      if (event.type === 'error') this.#context.tally.refused(`by the server: ${describeEvent(event)}`);
+      if (event.type === 'update') onStateChange('updated');
+      const state = event.type === 'disconnect' ? 'offline' : event.type === 'reconnect' ? 'online' : undefined;
+      if (state === undefined) continue;
+      this.#online = state === 'online';
+      // Reset the count of unconfirmed bytes, because the NATS client has discarded its buffered frames.
+      this.#backlog = this.#emptyBacklog();
+      onStateChange(state);
+    }
+  }
+
+  /**
+   * Stops watching the NATS client's status events. Client versions 2 and 3 support this; with other clients, the watch ends when the
+   * connection closes.
+   */
+  #unwatchStatus(): void {
+    this.#events?.stop?.();
+  }
+
+  /** Returns the reason why the frame cannot be sent now, if any. */
+  #dropReason(frame: Uint8Array): string | undefined {
+    const { info } = this.connection;
+    if (info === undefined || !this.#online) return 'not connected';
+    if (frame.length > info.max_payload) return 'frame too large for the server';
+    return this.#backlog.hasCapacity(frame) ? undefined : 'queue full';
+  }
+
+  #emptyBacklog(): Backlog {
+    return new Backlog(() => this.connection.flush(), this.#context.limits.queueBytes);
+  }
+
+  /** Handles an incoming message. It must never throw, because the client would silently stop reading. */
+  #receive(error: Error | null, message: NatsMessage): void {
+    try {
+      if (error !== null) return this.#deny(error);
+      this.#backlog.onMessage();
+      const { data, reply, headers } = message;
+      const { tally, limits, deliver } = this.#context;
+      if (reply || headers !== undefined) tally.refused('a message with a reply subject or headers: not a frame');
+      else if (data.length > limits.maxFrameBytes) tally.refused(`a frame of more than ${limits.maxFrameBytes} bytes`);
+      else deliver(data);
+    } catch (thrown) {
+      this.#context.tally.refused(`a message that the client cannot read: ${(thrown as Error).message}`);
+    }
+  }
+
+  #deny(error: Error): void {
+    this.#denied ??= permissionError(error, this.#context.subjects);
+  }
+}
+
+/** True if the promise `end` resolves within `DRAIN_TIMEOUT_MS`; false if it rejects or takes longer. */
+const completesInTime = async (end: Promise<unknown>): Promise<boolean> => {
+  let timer: ReturnType<typeof setTimeout> | undefined;
+  const timedOut = new Promise<false>((resolve) => {
+    timer = setTimeout(() => resolve(false), DRAIN_TIMEOUT_MS);
+  });
+  try {
+    return await Promise.race([
+      timedOut,
+      end.then(
+        () => true,
+        () => false,
+      ),
+    ]);
+  } finally {
+    clearTimeout(timer);
+  }
+};
+
+const describeEvent = ({ data, permissionContext, error }: ClientEvent): string =>
+  permissionContext ? `${data}: ${permissionContext.operation} to ${permissionContext.subject}` : (error?.message ?? String(data));

@@ -1,0 +1,18 @@
+import type { Event } from 'zeromq';
+import type { CurveKeys } from './curve.js';
+
+/** Returns the reason why an inbound handshake failed. Undefined if the remote end's key was rejected, or it aborted the handshake. */
+export const handshakeFailureReason = (event: Event, curve: CurveKeys | undefined): string | undefined => {
+  if (event.type !== 'handshake:error:protocol') return undefined;
+  switch (event.error.code) {
+    case 'ERR_ZMTP_MECHANISM_MISMATCH':
+      return curve ? 'a peer without CURVE' : 'a peer with CURVE, or with a password';
+    case 'ERR_ZMTP_CRYPTOGRAPHIC':
+      return 'a handshake that cannot be decrypted: it was meant for another key, or modified in transit';
+    default:
+      return `${event.type}: ${event.error.message} (${event.error.code})`;
+  }
+};
+
+/** Socket events that need no further report: `start` already rejects on a failed bind, and the ZAP handler logs a rejected key. */
+export const EVENTS_REPORTED_ELSEWHERE = new Set<Event['type']>(['bind:error', 'handshake:error:auth']);
