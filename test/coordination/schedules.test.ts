@@ -1,8 +1,8 @@
 import { Coordinator, LockClient } from '@synod/coordination';
 import { silentLogger } from '@synod/core';
 import { describe, expect, test, vi } from 'vitest';
+import { Schedule } from '../../packages/coordination/src/cron-schedule.js';
 import { LockTableV2 } from '../../packages/coordination/src/lock-table-v2.js';
-import { Schedule } from '../../packages/coordination/src/schedule.js';
 import { FakeGroup, fakeClocks } from './fake-group.js';
 
 const HOUR = 3_600_000;

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { parseConfig } from '../../packages/redis-store/src/config.js';
-import { commandText } from '../../packages/redis-store/src/operator/command-text.js';
 import { gettingStartedText } from '../../packages/redis-store/src/operator/getting-started.js';
+import { commandText } from '../../packages/redis-store/src/operator/shell-command-hints.js';
 
 /** The commands that `npm start` tells to try, with these settings of the Redis port. */
 const commandsWith = (redis: object = {}): readonly string[] => {

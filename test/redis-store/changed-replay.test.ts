@@ -2,8 +2,8 @@ import { colocated, MemoryNetwork, MemoryStorage, memoryStorage, memoryTransport
 import { lastValueFrom } from 'rxjs';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { parseConfig } from '../../packages/redis-store/src/config.js';
-import { type StoreNode, startStoreOn } from '../../packages/redis-store/src/deployment.js';
-import { KeyValueMachine } from '../../packages/redis-store/src/store/machine.js';
+import { type StoreNode, startStoreOn } from '../../packages/redis-store/src/start-store-node.js';
+import { KeyValueMachine } from '../../packages/redis-store/src/store/key-value-machine.js';
 import { call } from './support/store.js';
 
 const configWith = (settings: object) =>

@@ -5,12 +5,12 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { chosenDeployment, type StartOptions } from '../../packages/redis-store/src/chosen-deployment.js';
-import { findPorts } from '../../packages/redis-store/src/cluster/find-ports.js';
+import { findPorts } from '../../packages/redis-store/src/cluster/choose-port-range.js';
 import { portsFrom } from '../../packages/redis-store/src/cluster/port-range.js';
 import { ConfigError, parseConfig, readConfig } from '../../packages/redis-store/src/config.js';
 import { defaultConfig } from '../../packages/redis-store/src/default-config.js';
 import { joiningConfig } from '../../packages/redis-store/src/joining-config.js';
+import { chosenDeployment, type StartOptions } from '../../packages/redis-store/src/select-local-config.js';
 
 const node = (id: string, port: number, more: object = {}): object => ({
   id,
@@ -195,7 +195,7 @@ describe('a configuration', () => {
     [
       'roles where all are equal',
       file({ protocol: 'epaxos', nodes: [node('a', 1), node('b', 2, { roles: ['proposer', 'learner'] })] }),
-      'kv.json: nodes[1].roles: found with the protocol "epaxos", whose nodes all play every role; remove "roles"',
+      'kv.json: nodes[1].roles: found with the protocol "epaxos", whose nodes all have every role; remove "roles"',
     ],
     ['an unknown transport', file({ transport: 'udp' }), 'kv.json: transport: found "udp"; expected "zmq", "tcp" or "nats"'],
     ['NATS without servers', nats({ servers: undefined }), 'kv.json: servers: found nothing; expected a list of NATS servers'],

@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { type KvConfig, parseConfig } from '../../packages/redis-store/src/config.js';
 import { environmentConfig, isInEnvironment } from '../../packages/redis-store/src/environment-config.js';
-import { withSecuritySettings } from '../../packages/redis-store/src/environment-guards.js';
-import { onlyPeersRequirePassword, remarkOf } from '../../packages/redis-store/src/guard-of-others.js';
+import { withSecuritySettings } from '../../packages/redis-store/src/environment-security.js';
 import { operatorAddresses } from '../../packages/redis-store/src/operator/operator-addresses.js';
 import { OperatorPort } from '../../packages/redis-store/src/operator/operator-port.js';
+import { onlyPeersRequirePassword, remarkOf } from '../../packages/redis-store/src/peer-password-check.js';
 
 const PEERS = 'a=kv-a:7101, b=kv-b:7101,c=tcp://10.0.0.3:7101,\r';
 

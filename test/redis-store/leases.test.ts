@@ -1,7 +1,7 @@
 import { colocated, MemoryNetwork, memoryStorage, memoryTransport } from '@synod/core';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { parseConfig } from '../../packages/redis-store/src/config.js';
-import { startStoreOn } from '../../packages/redis-store/src/deployment.js';
+import { startStoreOn } from '../../packages/redis-store/src/start-store-node.js';
 import { STORE_COMMANDS } from '../../packages/redis-store/src/store/commands.js';
 import { PATIENCE } from '../support/probe.js';
 

@@ -1,7 +1,7 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { freePorts } from '../../packages/redis-store/src/cluster/free-ports.js';
+import { freePorts } from '../../packages/redis-store/src/cluster/reserve-ports.js';
 import { type Program, Workshop } from './support/program.js';
 import { RawClient } from './support/raw-client.js';
 
@@ -41,7 +41,7 @@ test('a node that lost its disk is taken in again by one command, and another le
   expect(await members('change', 'b', '--roles', 'acceptor,learner')).toEqual([0, expect.stringContaining('done: b has these roles')]);
   expect(await members()).toEqual([0, expect.stringMatching(/\nb at [\d.:]+ as acceptor, learner\n$/)]);
   expect(await members('change', 'b', '--roles=voter')).toEqual([1, expect.stringContaining('expected at least one of proposer, leader')]);
-  expect(await members('remove', 'a', 'b')).toEqual([1, expect.stringContaining('no node would be left')]);
+  expect(await members('remove', 'a', 'b')).toEqual([1, expect.stringContaining('no remaining node would have')]);
   expect(await members('remove', 'b')).toEqual([0, expect.stringContaining('done: b can be shut down')]);
   expect(await members('add', 'b')).toEqual([0, expect.stringContaining('done: b is a member')]);
   expect(await members('dismiss', 'a')).toEqual([2, expect.stringContaining('Use add, replace, remove')]);

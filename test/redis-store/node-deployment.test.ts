@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest';
 import { defaultConfig } from '../../packages/redis-store/src/default-config.js';
-import { nodeDeployment } from '../../packages/redis-store/src/node-deployment.js';
+import { nodeDeployment } from '../../packages/redis-store/src/select-node-config.js';
 
 const SYNOD_PEERS = 'a=127.0.0.1:7101';
 

@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { colocated, MemoryNetwork, MemoryStorage, memoryStorage, memoryTransport, type Node, startNode } from '@synod/core';
 import { fileStorage } from '@synod/storage-file';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { storeGroup } from '../../packages/redis-store/src/deployment.js';
 import { KeyValueMachine, type Requests, STORE_COMMANDS } from '../../packages/redis-store/src/index.js';
 import { dump } from '../../packages/redis-store/src/recovery/dump.js';
 import { DUMPERS_BY_TYPE } from '../../packages/redis-store/src/recovery/dump-key.js';
+import { storeGroup } from '../../packages/redis-store/src/start-store-node.js';
 import { Workshop } from './support/program.js';
 
 let workshop: Workshop;

@@ -3,11 +3,11 @@ import { once } from 'node:events';
 import { FlowProducer, Queue, Worker } from 'bullmq';
 import { Redis } from 'ioredis';
 import { expect, onTestFinished, test } from 'vitest';
-import { freePorts } from '../../packages/redis-store/src/cluster/free-ports.js';
+import { freePorts } from '../../packages/redis-store/src/cluster/reserve-ports.js';
 import { Cluster, EVENTUALLY } from './support/cluster.js';
-import { openDoor } from './support/door.js';
 import { LocalClient } from './support/local-client.js';
 import { Program, programCalled } from './support/program.js';
+import { openDoor } from './support/server.js';
 
 const host = '127.0.0.1';
 

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { numberFrom, onlyOptions, readOptions, UsageError, wholeNumberFrom } from '../../packages/redis-store/src/program.js';
-import { openDoor } from './support/door.js';
+import { numberFrom, onlyOptions, readOptions, UsageError, wholeNumberFrom } from '../../packages/redis-store/src/cli-helpers.js';
 import { built, builtBench, Workshop } from './support/program.js';
+import { openDoor } from './support/server.js';
 
 let workshop: Workshop;
 

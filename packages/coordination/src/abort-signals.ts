@@ -7,32 +7,32 @@ interface AbortListeners {
 const ABORT_LISTENERS = new WeakMap<AbortSignal, AbortListeners>();
 
 /**
- * Calls `call` when the signal aborts, or immediately if it already has. Returns a function that unregisters it. All callbacks of a signal
+ * Calls `callback` when the signal aborts, or immediately if it already has. Returns a function that unregisters it. All callbacks of a signal
  * share one listener, which is removed with the last of them. So Node does not warn of a leak when many locks share a signal, and nothing
  * leaks when a signal outlives its locks.
  */
-export const whenAborted = (signal: AbortSignal | undefined, call: () => void): (() => void) => {
-  if (signal?.aborted) call();
+export const whenAborted = (signal: AbortSignal | undefined, callback: () => void): (() => void) => {
+  if (signal?.aborted) callback();
   if (signal === undefined || signal.aborted) return () => {};
-  const heard = ABORT_LISTENERS.get(signal) ?? listenTo(signal);
-  const own = (): void => call();
-  heard.calls.add(own);
+  const listeners = ABORT_LISTENERS.get(signal) ?? listenTo(signal);
+  const wrapper = (): void => callback();
+  listeners.calls.add(wrapper);
   return () => {
-    if (!heard.calls.delete(own) || heard.calls.size > 0) return;
-    signal.removeEventListener('abort', heard.listener);
+    if (!listeners.calls.delete(wrapper) || listeners.calls.size > 0) return;
+    signal.removeEventListener('abort', listeners.listener);
     ABORT_LISTENERS.delete(signal);
   };
 };
 
 const listenTo = (signal: AbortSignal): AbortListeners => {
-  const calls = new Set<() => void>();
+  const callbacks = new Set<() => void>();
   const listener = (): void => {
-    for (const call of [...calls]) call();
+    for (const callback of [...callbacks]) callback();
   };
-  const heard = { calls, listener };
-  ABORT_LISTENERS.set(signal, heard);
+  const listeners = { calls: callbacks, listener };
+  ABORT_LISTENERS.set(signal, listeners);
   signal.addEventListener('abort', listener, { once: true });
-  return heard;
+  return listeners;
 };
 
 /**
@@ -41,11 +41,11 @@ const listenTo = (signal: AbortSignal): AbortListeners => {
  */
 export const anySignal = (...signals: readonly (AbortSignal | undefined)[]): { readonly signal: AbortSignal; free(): void } => {
   const first = new AbortController();
-  const frees = signals.map((signal) => whenAborted(signal, () => first.abort(signal?.reason)));
+  const disposers = signals.map((signal) => whenAborted(signal, () => first.abort(signal?.reason)));
   return {
     signal: first.signal,
     free: () => {
-      for (const free of frees) free();
+      for (const free of disposers) free();
     },
   };
 };

@@ -3,11 +3,11 @@ import { ConfigurationError } from '@synod/core';
 const MAX_NAME_CHARS = 200;
 const MAX_LEASE_MS = 86_400_000;
 
-const refuse = (call: string, what: string): never => {
-  throw new ConfigurationError('BAD_OPTION', `${call}: ${what}`);
+const throwBadOption = (call: string, problem: string): never => {
+  throw new ConfigurationError('BAD_OPTION', `${call}: ${problem}`);
 };
 
-const shown = (value: unknown): string => (typeof value === 'string' ? JSON.stringify(value) : String(value));
+const formatValue = (value: unknown): string => (typeof value === 'string' ? JSON.stringify(value) : String(value));
 
 /**
  * Validates the arguments of untyped callers up front, so that a mistake does not surface only when the work is due. Throws
@@ -15,20 +15,20 @@ const shown = (value: unknown): string => (typeof value === 'string' ? JSON.stri
  */
 export const checkArguments = (call: string, name: unknown, work: unknown, lease: unknown, timeout: unknown = 0): void => {
   if (typeof name !== 'string' || name === '' || name.length > MAX_NAME_CHARS)
-    refuse(call, `the name is ${shown(name)}; it must be a string of 1 to ${MAX_NAME_CHARS} characters`);
-  if (typeof work !== 'function') refuse(call, `the work of ${shown(name)} is ${typeof work}; it must be a function`);
+    throwBadOption(call, `the name is ${formatValue(name)}; it must be a string of 1 to ${MAX_NAME_CHARS} characters`);
+  if (typeof work !== 'function') throwBadOption(call, `the work of ${formatValue(name)} is ${typeof work}; it must be a function`);
   if (!Number.isInteger(lease) || (lease as number) < 1 || (lease as number) > MAX_LEASE_MS)
-    refuse(call, `the lease is ${shown(lease)} ms; it must be a whole number from 1 to ${MAX_LEASE_MS} (one day)`);
+    throwBadOption(call, `the lease is ${formatValue(lease)} ms; it must be a whole number from 1 to ${MAX_LEASE_MS} (one day)`);
   checkTimeout(call, timeout);
 };
 
 /** Throws `ConfigurationError` (`BAD_OPTION`) unless `timeout` is a non-negative number. */
 export const checkTimeout = (call: string, timeout: unknown): void => {
-  if (typeof timeout !== 'number' || !(timeout >= 0)) refuse(call, `timeout is ${shown(timeout)}; it must be a number of ms`);
+  if (typeof timeout !== 'number' || !(timeout >= 0)) throwBadOption(call, `timeout is ${formatValue(timeout)}; it must be a number of ms`);
 };
 
 /** Throws `ConfigurationError` (`BAD_OPTION`) unless `signal` is undefined or an `AbortSignal`. */
 export const checkSignal = (call: string, signal: unknown): void => {
   if (signal !== undefined && typeof (signal as AbortSignal | null)?.addEventListener !== 'function')
-    refuse(call, `signal is ${shown(signal)}; it must be an AbortSignal, such as AbortSignal.timeout(5_000)`);
+    throwBadOption(call, `signal is ${formatValue(signal)}; it must be an AbortSignal, such as AbortSignal.timeout(5_000)`);
 };

@@ -2,7 +2,7 @@ import { RefusedError, UnknownOutcomeError } from '@synod/core';
 import { pause } from './abort-signals.js';
 import { DualClockTimestamp } from './dual-clock-timestamp.js';
 import type { QueueCommand, QueueResult } from './lock-commands.js';
-import type { LockGroupClient } from './ticket-manager.js';
+import type { LockGroupClient } from './wait-queue-tickets.js';
 
 /** Delay in ms between two attempts while the cluster is unavailable. */
 const RETRY_DELAY_MS = 100;
@@ -12,7 +12,7 @@ export interface RetryLimit {
   /** When to stop retrying, on the `performance.now()` clock. */
   end: number;
   /** True if the caller has abandoned the call. A command that cannot have taken effect is then not submitted again. */
-  isGivenUp?: boolean;
+  isAbandoned?: boolean;
 }
 
 /** The result of a command, with the time of its submission. */
@@ -24,56 +24,64 @@ export interface SubmitResult {
 
 /** Submits lock commands, and retries them until their outcome is known. */
 export class CommandSubmitter {
-  /** `deadline` is the timeout in ms for one attempt. `waiting` is called with the reason whenever the cluster refuses an attempt. */
+  /**
+   * `attemptTimeoutMs` is the timeout for one attempt to submit a command. `onWaiting` is called with the reason whenever the cluster
+   * refuses an attempt that is then retried.
+   */
   constructor(
     private readonly client: LockGroupClient,
-    private readonly deadline: number,
-    private readonly waiting: (why: string) => void,
+    private readonly attemptTimeoutMs: number,
+    private readonly onWaiting: (reason: string) => void,
   ) {}
 
   /**
-   * Retries a command until its outcome is known or `retryLimit` ends. After an unknown outcome it uses `retry`, which keeps the command's
-   * sequence number: a new submission could execute twice, and the second grant would wait for the first. A refused command never took
-   * effect, so it is submitted again. So is a command whose outcome can no longer be determined, once any grant from it has expired.
+   * Submits a lock command, and retries it until its outcome is known or `retryLimit` ends.
+   *
+   * After an unknown outcome it calls the error's `retry`, which cannot execute the command twice. A second `acquire` would wait for the
+   * lock that the first one got. The command is submitted from scratch only if it was refused, or if its outcome can no longer be
+   * determined and any lock that it acquired has expired.
    */
   async submit(command: QueueCommand, retryLimit: RetryLimit): Promise<SubmitResult> {
-    const options = { deadline: this.deadline };
+    const options = { deadline: this.attemptTimeoutMs };
     const submit = () => this.client.submit(command, options);
     let attempt = submit;
-    let since = new DualClockTimestamp();
+    let submittedAt = new DualClockTimestamp();
     /** The error of an earlier attempt that may have taken effect. The failure of a later attempt does not rule that out. */
-    let doubt: UnknownOutcomeError | undefined;
+    let unknownOutcome: UnknownOutcomeError | undefined;
     for (;;) {
-      const asked = performance.now();
+      const attemptStartedAt = performance.now();
       try {
         const result = await attempt();
-        // The earlier attempt may have released the lock in time.
-        if (doubt !== undefined && command.do === 'release' && result.is === 'lost') throw doubt;
-        return { result, since };
+        // A `release` answered with `lost` (lock not held) does not prove that the lease expired: an earlier attempt, whose outcome is
+        // unknown, may have released the lock in time.
+        if (unknownOutcome !== undefined && command.do === 'release' && result.is === 'lost') throw unknownOutcome;
+        return { result, since: submittedAt };
       } catch (error) {
         const now = performance.now();
         const isRefused = error instanceof RefusedError;
-        if (error === doubt || now >= retryLimit.end || (isRefused && retryLimit.isGivenUp)) throw isRefused ? (doubt ?? error) : error;
+        if (error === unknownOutcome || now >= retryLimit.end || (isRefused && retryLimit.isAbandoned))
+          throw isRefused ? (unknownOutcome ?? error) : error;
         if (error instanceof UnknownOutcomeError) {
           attempt = () => (error as UnknownOutcomeError<QueueResult>).retry(options);
-          // An attempt that really waited for a reply uses the whole deadline. Compare with half of it, because timers may fire early.
-          if (now - asked >= this.deadline / 2) continue;
-          const mayLast = command.do === 'acquire' && since.ago < command.lease;
+          // Retry at once if the attempt timed out waiting for a reply. Compare with half of the timeout, because timers may fire early.
+          if (now - attemptStartedAt >= this.attemptTimeoutMs / 2) continue;
+          const mayBeHeld = command.do === 'acquire' && submittedAt.elapsedMs < command.lease;
           await pause(RETRY_DELAY_MS);
-          if (mayLast) continue;
-          // The caller has abandoned the call, and any grant from it has expired.
-          if (retryLimit.isGivenUp) throw error;
+          if (mayBeHeld) continue;
+          // Do not resubmit a command that the caller has abandoned. Any lock that the earlier attempt acquired has expired by now.
+          if (retryLimit.isAbandoned) throw error;
           attempt = submit;
-          since = new DualClockTimestamp();
-          // An earlier `acquire` leaves no doubt, because its grant would have expired.
-          if (command.do !== 'acquire') doubt = error;
+          submittedAt = new DualClockTimestamp();
+          // Keep the error, to report later that the earlier attempt may have taken effect. An `acquire` needs no such report, because any
+          // lock that it got has expired.
+          if (command.do !== 'acquire') unknownOutcome = error;
         } else if (!isRefused || error.code === 'COMMAND_REFUSED') throw error;
         else {
-          this.waiting(error.message);
+          this.onWaiting(error.message);
           await pause(RETRY_DELAY_MS);
-          if (retryLimit.isGivenUp) throw error;
+          if (retryLimit.isAbandoned) throw error;
           attempt = submit;
-          since = new DualClockTimestamp();
+          submittedAt = new DualClockTimestamp();
         }
       }
     }

@@ -1,13 +1,13 @@
 import { type Acquire, nodeOf } from './lock-commands.js';
 
 const DAY_MS = 86_400_000;
-/** How long a job is remembered after its last run. Instances do not start older runs. */
+/** Time in ms for which a scheduled job's last completed run is remembered. A run that was due longer ago than this is not started. */
 export const RETENTION_MS = 7 * DAY_MS;
-/** Max clock skew that is not treated as a sign of a wrong date. */
+/** Max clock error in ms that scheduled jobs tolerate. A larger difference is treated as a sign that a machine's date is wrong. */
 export const CLOCK_TOLERANCE_MS = 60_000;
 /**
- * Number of runs to skip before dropping a record that no instance advances. A single skip could be a race with an instance whose clock is
- * right.
+ * Number of runs that a job skips because a run in the far future is recorded as done, before that record is dropped as the result of a
+ * wrong date. One skip is not enough evidence: the caller's clock may be the wrong one, and another instance may still run the job.
  */
 const MAX_SKIPPED_RUNS = 2;
 
@@ -15,15 +15,21 @@ const MAX_SKIPPED_RUNS = 2;
 export interface CompletedRun {
   /** The time at which the run was due. */
   readonly run: number;
-  /** The log time at which the run completed. */
+  /** When the run completed, in log time (the leader's timestamp on the log entry). */
   readonly at: number;
   /** The node that completed the run. Absent in records of earlier versions. */
   readonly node?: string;
-  /** Runs with an earlier due time that were refused since this one completed: their count, and the due time of the last. */
+  /**
+   * How many runs of the job were skipped because they were due before this completed run, and the due time of the last one. Used to detect
+   * that this run was recorded under a wrong date.
+   */
   readonly skipped?: readonly [count: number, last: number];
 }
 
-/** Records how far each job has run, so that a run completes once. Due times are compared only with each other, never with log time, which may be wrong. */
+/**
+ * Records the newest completed run of each scheduled job, so that no run completes twice. Due times are compared only with each other,
+ * never with the log's timestamps, which may be wrong.
+ */
 export class CompletedRuns {
   /** The newest completed run of each job, in order of completion. */
   readonly #jobs: Map<string, CompletedRun>;
@@ -46,8 +52,9 @@ export class CompletedRuns {
   }
 
   /**
-   * Handles a record that is in the future by the caller's clock: either that clock is slow, or the record was made under a wrong date. In
-   * the first case returns the record's run; in the second drops the record.
+   * Handles a request to run a job whose last completed run is in the future by the caller's clock. If that run appears to have been
+   * recorded under a wrong date, drops the record so that the job can run again. Otherwise the caller's clock is taken to be slow, and the
+   * recorded run's due time is returned.
    */
   reconcile({ lock: job, holder, run, now }: Acquire, isRunning: boolean): number | undefined {
     const record = this.#jobs.get(job);
@@ -55,8 +62,8 @@ export class CompletedRuns {
     if (record.run <= Math.max(run, now + CLOCK_TOLERANCE_MS)) return undefined;
     const [count, last] = record.skipped ?? [0, Number.NEGATIVE_INFINITY];
     const isUnattended = !isRunning && record.run > now + DAY_MS && run > last;
-    const wasSetBack = record.node === nodeOf(holder);
-    if (wasSetBack || (isUnattended && count >= MAX_SKIPPED_RUNS)) {
+    const wasClockSetBack = record.node === nodeOf(holder);
+    if (wasClockSetBack || (isUnattended && count >= MAX_SKIPPED_RUNS)) {
       this.#jobs.delete(job);
       return undefined;
     }
@@ -64,7 +71,7 @@ export class CompletedRuns {
     return record.run;
   }
 
-  /** Evicts the jobs that have not run within the retention time. */
+  /** Forgets the jobs whose last run completed `RETENTION_MS` or more before `time`. */
   prune(time: number): void {
     for (const [job, { at }] of this.#jobs) {
       if (at > time - RETENTION_MS) return;

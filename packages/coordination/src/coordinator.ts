@@ -3,11 +3,11 @@ import { brandClass } from '@synod/core/consensus';
 import { oneLine } from '@synod/core/text';
 import { anySignal, pause, whenAborted } from './abort-signals.js';
 import { checkArguments, checkSignal } from './check-arguments.js';
+import { Schedule } from './cron-schedule.js';
 import { JobTimer } from './job-timer.js';
 import { type JobContext, LeaseKeeper, LeaseLostError, type LockContext } from './lease-keeper.js';
 import type { Grant, LockClient } from './lock-client.js';
 import { nodeOf } from './lock-commands.js';
-import { Schedule } from './schedule.js';
 
 /** Options shared by locks, singletons and scheduled jobs. */
 export interface LeaseOptions {
@@ -43,11 +43,11 @@ export class LockTakenError extends SynodError {
   override readonly name = 'LockTakenError';
 
   /** `by` is the instance that held the lock when it was requested. */
-  constructor(name: string, patience: number, by?: string) {
+  constructor(name: string, timeoutMs: number, by?: string) {
     const first = by === undefined ? '' : `, initially by node ${by}`;
     super(
       'LOCK_TAKEN',
-      `timed out after ${patience} ms waiting for the lock ${JSON.stringify(name)}, which was held elsewhere${first}. The work did not start`,
+      `timed out after ${timeoutMs} ms waiting for the lock ${JSON.stringify(name)}, which was held elsewhere${first}. The work did not start`,
     );
   }
 }
@@ -71,16 +71,19 @@ type Work<Result> = (turn: LockContext) => Result | Promise<Result>;
 const LOCK_PREFIXES = { lock: 'lock', singleton: 'singleton', every: 'job' } as const;
 
 const DEFAULT_LEASE_MS = 10_000;
-/** Backoff in ms after a singleton fails, before this instance requests it again. Doubles from `least` up to `most`. */
+/** Backoff in ms after a singleton fails, before this instance tries to run it again. Doubles from `least` up to `most`. */
 const RESTART_BACKOFF_MS = { least: 1_000, most: 30_000 };
 /** Max timer delay in ms. A timer with a longer delay would fire immediately. */
 const MAX_TIMER_DELAY_MS = 2 ** 31 - 1;
 
 /** Distributed locks, singletons and scheduled jobs: lets one of several instances of a program do a piece of work. */
 export class Coordinator {
-  readonly #ending = new AbortController();
-  readonly #underWay = new Set<Promise<unknown>>();
-  /** The singletons and jobs registered on this instance, keyed by method and name. Each value is a unique identity token. */
+  readonly #shutdown = new AbortController();
+  readonly #inFlight = new Set<Promise<unknown>>();
+  /**
+   * The singletons and jobs registered on this instance, keyed by method and name, to reject duplicate names. Each value identifies one
+   * registration, so that a stopped one cannot remove its successor.
+   */
   readonly #standbys = new Map<string, object>();
 
   constructor(
@@ -100,8 +103,8 @@ export class Coordinator {
   ): Promise<Result> {
     checkArguments('lock', name, work, lease, timeout);
     checkSignal('lock', signal);
-    const wait = anySignal(this.#ending.signal, signal);
-    return this.#counted(async () => {
+    const wait = anySignal(this.#shutdown.signal, signal);
+    return this.#track(async () => {
       let by: string | undefined;
       const heldBy = (holder: string): void => {
         by ??= nodeOf(holder);
@@ -109,33 +112,34 @@ export class Coordinator {
       const options = { lease, ...(timeout !== undefined && { timeout }), signal: wait.signal, heldBy };
       const grant = await this.locks.acquire(`${LOCK_PREFIXES.lock}/${name}`, options).finally(wait.free);
       if (grant === undefined) throw new LockTakenError(name, timeout ?? 0, by);
-      return this.#turn(name, grant, lease, this.#ending.signal, work);
+      return this.#runWithLock(name, grant, lease, this.#shutdown.signal, work);
     });
   }
 
   /**
    * Runs `work` on one instance, and fails over to another when that instance stops, dies or fails. `work` may keep running, or start
-   * something and return: either way it keeps its turn until `signal` aborts. Throws `ConfigurationError` (`BAD_OPTION`, `SAME_NAME`).
+   * something and return: either way this instance holds the singleton's lock until `signal` aborts. Throws `ConfigurationError`
+   * (`BAD_OPTION`, `SAME_NAME`).
    */
   singleton(name: string, work: Work<unknown>, { lease = DEFAULT_LEASE_MS }: LeaseOptions = {}): Standby {
     checkArguments('singleton', name, work, lease);
-    return this.#standby('singleton', name, async (signal) => {
-      for (let rest = RESTART_BACKOFF_MS.least; ; rest = Math.min(rest * 2, RESTART_BACKOFF_MS.most)) {
+    return this.#startStandby('singleton', name, async (signal) => {
+      for (let backoffMs = RESTART_BACKOFF_MS.least; ; backoffMs = Math.min(backoffMs * 2, RESTART_BACKOFF_MS.most)) {
         const grant = (await this.locks.acquire(`${LOCK_PREFIXES.singleton}/${name}`, { lease, signal })) as Grant;
-        const began = performance.now();
-        const failed = await this.#turn(name, grant, lease, signal, async (turn) => {
+        const startedAt = performance.now();
+        const failure = await this.#runWithLock(name, grant, lease, signal, async (turn) => {
           await work(turn);
-          await aborted(turn.signal);
+          await waitForAbort(turn.signal);
         }).then(
           () => undefined,
           (error) => errorFrom(error),
         );
         signal.throwIfAborted();
         this.logger.warn(
-          `coordination: ${JSON.stringify(name)} ended on this instance, and another instance may take over: ${wordsOf(failed)}`,
+          `coordination: ${JSON.stringify(name)} ended on this instance, and another instance may take over: ${messageOf(failure)}`,
         );
-        if (performance.now() - began > RESTART_BACKOFF_MS.most) rest = RESTART_BACKOFF_MS.least;
-        if (!(failed instanceof LeaseLostError)) await pause(rest, signal);
+        if (performance.now() - startedAt > RESTART_BACKOFF_MS.most) backoffMs = RESTART_BACKOFF_MS.least;
+        if (!(failure instanceof LeaseLostError)) await pause(backoffMs, signal);
       }
     });
   }
@@ -152,17 +156,17 @@ export class Coordinator {
     work: (turn: JobContext) => unknown,
     { lease = DEFAULT_LEASE_MS, timezone = 'UTC' }: ScheduleOptions = {},
   ): Standby {
-    const times = new Schedule(schedule, timezone);
+    const cronSchedule = new Schedule(schedule, timezone);
     checkArguments('every', name, work, lease);
-    return this.#standby('every', name, async (signal) => {
-      const timer = new JobTimer(times, (message) => this.logger.warn(`coordination: job ${JSON.stringify(name)} ${message}`));
+    return this.#startStandby('every', name, async (signal) => {
+      const timer = new JobTimer(cronSchedule, (message) => this.logger.warn(`coordination: job ${JSON.stringify(name)} ${message}`));
       for (let run = await timer.next(signal); run !== undefined; run = await timer.next(signal)) {
-        const { due, patience } = run;
+        const { due, patience: waitMs } = run;
         try {
           const superseded = (latest: number): void => timer.superseded(due, latest);
           const grant = await this.locks.acquireRun(`${LOCK_PREFIXES.every}/${name}`, due, {
             lease,
-            timeout: patience,
+            timeout: waitMs,
             signal,
             superseded,
           });
@@ -172,12 +176,12 @@ export class Coordinator {
           }
           timer.accepted(due);
           if (grant !== undefined)
-            await this.#turn(name, grant, lease, signal, ({ token, signal }) => work({ token, signal, due: new Date(due) }), due);
+            await this.#runWithLock(name, grant, lease, signal, ({ token, signal }) => work({ token, signal, due: new Date(due) }), due);
         } catch (error) {
           signal.throwIfAborted();
           const at = new Date(due).toISOString();
           this.logger.error(
-            `coordination: job ${JSON.stringify(name)}, due at ${at}, failed on this instance: ${wordsOf(errorFrom(error))}`,
+            `coordination: job ${JSON.stringify(name)}, due at ${at}, failed on this instance: ${messageOf(errorFrom(error))}`,
           );
         }
         timer.finished(due);
@@ -207,37 +211,40 @@ export class Coordinator {
   /** Shuts down with the node: aborts all work, and resolves once its locks are released, or after `timeout` ms. */
   async leave(timeout: number): Promise<void> {
     this.end();
-    const late = new AbortController();
-    const end = pause(Math.min(timeout, MAX_TIMER_DELAY_MS), late.signal).catch(() => {});
-    await Promise.race([Promise.allSettled(this.#underWay).then(() => this.locks.returned()), end]);
-    late.abort();
+    const cancelTimeout = new AbortController();
+    const end = pause(Math.min(timeout, MAX_TIMER_DELAY_MS), cancelTimeout.signal).catch(() => {});
+    await Promise.race([Promise.allSettled(this.#inFlight).then(() => this.locks.returned()), end]);
+    cancelTimeout.abort();
   }
 
-  /** Aborts the signals of all work. */
+  /**
+   * Aborts every running lock callback, singleton and job, and every wait for a lock, because the node is stopping. Does not wait for them
+   * to end.
+   */
   end(): void {
-    this.#ending.abort(new StoppedError('NODE_STOPS', 'the node is stopping, so this instance releases its locks'));
+    this.#shutdown.abort(new StoppedError('NODE_STOPS', 'the node is stopping, so this instance releases its locks'));
   }
 
-  #standby(call: string, name: string, follow: (signal: AbortSignal) => Promise<void>): Standby {
+  #startStandby(call: string, name: string, loop: (signal: AbortSignal) => Promise<void>): Standby {
     const id = `${call}/${name}`;
-    // If two had the same name, one of them would never get its turn.
+    // Reject a duplicate name: two singletons or jobs with the same name would share a lock, and one of them would never run.
     if (this.#standbys.has(id))
       throw new ConfigurationError(
         'SAME_NAME',
         `${call}: the name ${JSON.stringify(name)} is already in use on this instance. Choose another name, or stop() the first one`,
       );
-    const own = {};
-    this.#standbys.set(id, own);
+    const identity = {};
+    this.#standbys.set(id, identity);
     const stopped = new AbortController();
-    const { signal, free } = anySignal(this.#ending.signal, stopped.signal);
+    const { signal, free } = anySignal(this.#shutdown.signal, stopped.signal);
     const end = (): void => {
       free();
-      // Another standby may have registered the name in the meantime.
-      if (this.#standbys.get(id) === own) this.#standbys.delete(id);
+      // Unregister the name, unless another singleton or job has registered it in the meantime.
+      if (this.#standbys.get(id) === identity) this.#standbys.delete(id);
     };
-    const done = this.#counted(() => follow(signal))
+    const done = this.#track(() => loop(signal))
       .catch((error) => {
-        if (!signal.aborted) this.logger.error(`coordination: stopped on this instance: ${wordsOf(errorFrom(error))}`);
+        if (!signal.aborted) this.logger.error(`coordination: stopped on this instance: ${messageOf(errorFrom(error))}`);
       })
       .finally(end);
     return {
@@ -253,28 +260,35 @@ export class Coordinator {
    * Runs `work` while the lock is held, then releases the lock. `run` identifies a job's run, which is marked done unless the work was
    * aborted.
    */
-  async #turn<Result>(name: string, grant: Grant, lease: number, ending: AbortSignal, work: Work<Result>, run?: number): Promise<Result> {
+  async #runWithLock<Result>(
+    name: string,
+    grant: Grant,
+    lease: number,
+    stopSignal: AbortSignal,
+    work: Work<Result>,
+    run?: number,
+  ): Promise<Result> {
     const leaseKeeper = new LeaseKeeper(this.locks, name, lease, grant);
-    const free = whenAborted(ending, () => leaseKeeper.end(ending.reason));
+    const free = whenAborted(stopSignal, () => leaseKeeper.end(stopSignal.reason));
     const [done] = await Promise.allSettled([(async () => work(leaseKeeper))()]);
     free();
-    const isWhole = !leaseKeeper.isLost && !leaseKeeper.signal.aborted;
-    await leaseKeeper.release(isWhole ? run : undefined);
+    const isCompleted = !leaseKeeper.isLost && !leaseKeeper.signal.aborted;
+    await leaseKeeper.release(isCompleted ? run : undefined);
     if (done.status === 'rejected') throw done.reason;
     if (leaseKeeper.isLost) throw new LeaseLostError(name);
     return done.value;
   }
 
-  #counted<Result>(begin: () => Promise<Result>): Promise<Result> {
-    const done = begin().finally(() => this.#underWay.delete(done));
-    this.#underWay.add(done);
+  #track<Result>(begin: () => Promise<Result>): Promise<Result> {
+    const done = begin().finally(() => this.#inFlight.delete(done));
+    this.#inFlight.add(done);
     return done;
   }
 }
 
-const aborted = (signal: AbortSignal): Promise<void> =>
+const waitForAbort = (signal: AbortSignal): Promise<void> =>
   new Promise((resolve) => {
     whenAborted(signal, resolve);
   });
 
-const wordsOf = (error: Error | undefined): string => oneLine(error?.message ?? 'the turn was aborted');
+const messageOf = (error: Error | undefined): string => oneLine(error?.message ?? 'the turn was aborted');

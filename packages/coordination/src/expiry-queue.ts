@@ -1,6 +1,9 @@
 import TinyQueue from 'tinyqueue';
 
-/** The expiry, in log time, of a grant or of a waiter's ticket. */
+/**
+ * When a held lock, or a waiter's place in a lock's queue (its ticket), expires. `until` is in log time, the timestamps of the log's
+ * entries.
+ */
 export interface Expiry {
   readonly until: number;
   /** The unique number of the grant or ticket that expires. */
@@ -10,7 +13,10 @@ export interface Expiry {
 
 const byTime = (a: Expiry, b: Expiry): number => a.until - b.until || a.number - b.number;
 
-/** Expiry queue, ordered by time and then by number. The order is the same on every replica, however it reached its state. */
+/**
+ * Priority queue of the expiries of held locks and queued waiters, ordered by time and then by grant or ticket number. The order is the
+ * same on every replica, however the replica reached its state.
+ */
 export class ExpiryQueue {
   readonly #current = new Map<number, Expiry>();
   /**
@@ -19,9 +25,9 @@ export class ExpiryQueue {
    */
   #queue = new TinyQueue<Expiry>([], byTime);
 
-  set(end: Expiry): void {
-    this.#current.set(end.number, end);
-    this.#queue.push(end);
+  set(expiry: Expiry): void {
+    this.#current.set(expiry.number, expiry);
+    this.#queue.push(expiry);
     if (this.#queue.length > 2 * this.#current.size + 100) this.#queue = new TinyQueue([...this.#current.values()], byTime);
   }
 

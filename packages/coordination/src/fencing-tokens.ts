@@ -1,6 +1,6 @@
 /**
- * Tokens reserved per ms of wall-clock time. No cluster sustains this grant rate, and the product with a timestamp is a safe integer until
- * the year 2255.
+ * Fencing tokens reserved per ms of wall-clock time, when a restored cluster derives its token counter from the clock. No cluster sustains
+ * this grant rate, and the product with a timestamp is a safe integer until the year 2255.
  */
 const TOKENS_PER_MS = 1000;
 /**

@@ -1,4 +1,4 @@
-export { Coordination, type CoordinationOptions, coordination } from './coordination.js';
+export { Coordination, type CoordinationOptions, coordination } from './coordination-module.js';
 export {
   Coordinator,
   type Holder,
@@ -10,7 +10,6 @@ export {
   type ScheduleOptions,
   type Standby,
 } from './coordinator.js';
-export { FirstLockTable as LockTable } from './first-lock-table.js';
 export {
   type JobContext,
   /** @deprecated Use `JobContext`. */
@@ -33,5 +32,6 @@ export type {
   /** @deprecated Use `QueueResult`. */
   QueueResult as LineResult,
 } from './lock-commands.js';
-export { lockTable } from './lock-table-part.js';
-export { forNodeCron, type RunCoordinator } from './node-cron.js';
+export { lockTable } from './lock-table-module.js';
+export { FirstLockTable as LockTable } from './lock-table-v1.js';
+export { forNodeCron, type RunCoordinator } from './node-cron-adapter.js';

@@ -1,11 +1,11 @@
 import { pause } from './abort-signals.js';
 import { CLOCK_TOLERANCE_MS, RETENTION_MS } from './completed-runs.js';
-import type { Schedule } from './schedule.js';
+import type { Schedule } from './cron-schedule.js';
 
 /** Max time to sleep before reading the wall clock again, since it may be adjusted. */
 const MAX_SLEEP_MS = 60_000;
 
-/** A run that is due, and the max time in ms to wait for another instance that has started it. */
+/** A scheduled job's run that is due. `patience` is the max time in ms to wait for another instance that has started the run. */
 interface DueRun {
   readonly due: number;
   readonly patience: number;
@@ -20,14 +20,15 @@ const iso = (time: number): string => new Date(time).toISOString();
 export class JobTimer {
   #due: number | undefined;
   /**
-   * How far in ms this clock is ahead of log time, if the last request was too early. No run starts before log time reaches its due time.
+   * How far in ms this machine's clock is ahead of log time (the cluster's clock), as learned when a run was refused as too early. The
+   * timer waits this much longer, because no run starts before log time reaches its due time.
    */
-  #ahead = 0;
-  /** The newest run that the log has granted, or that others completed. */
-  #last: number | undefined;
-  /** The last reading of the wall clock. */
-  #clock = Date.now();
-  /** Problems already logged, so that each is reported once. */
+  #clockLeadMs = 0;
+  /** The due time of the job's newest run that this instance or another one has taken. */
+  #lastRun: number | undefined;
+  /** The previous reading of the wall clock, used to detect that the clock was set back. */
+  #lastWallClock = Date.now();
+  /** The clock problems that were already logged, so that each warning appears only once. */
   #reported: { latest?: number; isLate?: boolean } = {};
 
   constructor(
@@ -40,32 +41,35 @@ export class JobTimer {
   /** Resolves with the next run when it is due, or with undefined if the schedule has ended. */
   async next(signal: AbortSignal): Promise<DueRun | undefined> {
     for (let due = this.#due; due !== undefined; due = this.#due) {
-      const before = this.#clock;
-      this.#clock = Date.now();
-      const now = this.#clock - this.#ahead;
+      const before = this.#lastWallClock;
+      this.#lastWallClock = Date.now();
+      const now = this.#lastWallClock - this.#clockLeadMs;
       if (now - due > RETENTION_MS) {
         this.warn(`skips its run of ${iso(due)}, which was due more than a week ago`);
         this.#due = this.schedule.following(due, now);
       } else if (now >= due) return { due, patience: (this.schedule.next(due) ?? Number.POSITIVE_INFINITY) - now };
-      else if (this.#clock < before - CLOCK_TOLERANCE_MS) this.#clockWentBack(due);
+      else if (this.#lastWallClock < before - CLOCK_TOLERANCE_MS) this.#clockWentBack(due);
       else await pause(Math.min(due - now, MAX_SLEEP_MS), signal);
     }
     return undefined;
   }
 
-  /** Reschedules after a request that came too early: log time reaches `due` only in `left` ms. */
+  /**
+   * Reschedules the job after the cluster refused the run at `due` as too early: the cluster's clock (log time) reaches `due` only in
+   * `left` ms.
+   */
   early(due: number, left: number): void {
     const now = due - left;
-    this.#ahead = Date.now() - now;
-    this.#due = this.#last === undefined ? this.schedule.next(now) : this.schedule.following(this.#last, now);
-    if (this.#ahead <= CLOCK_TOLERANCE_MS || this.#reported.isLate) return;
+    this.#clockLeadMs = Date.now() - now;
+    this.#due = this.#lastRun === undefined ? this.schedule.next(now) : this.schedule.following(this.#lastRun, now);
+    if (this.#clockLeadMs <= CLOCK_TOLERANCE_MS || this.#reported.isLate) return;
     this.#reported.isLate = true;
     this.warn(
-      `is scheduled by log time, which is ${Math.round(this.#ahead / 1000)} s behind this machine's clock. Check the clocks with "synod clocks"`,
+      `is scheduled by log time, which is ${Math.round(this.#clockLeadMs / 1000)} s behind this machine's clock. Check the clocks with "synod clocks"`,
     );
   }
 
-  /** Warns that the run at `due` was refused because the run at `latest` is recorded as done. */
+  /** Warns that this instance skips the job's run due at `due`, because a later run, due at `latest`, is already recorded as done. */
   superseded(due: number, latest: number): void {
     if (this.#reported.latest === latest) return;
     this.#reported.latest = latest;
@@ -74,22 +78,22 @@ export class JobTimer {
     );
   }
 
-  /** Records that the run at `due` was granted to this instance or taken by another. */
+  /** Records that this instance or another one has taken the job's run that was due at time `due`. */
   accepted(due: number): void {
-    this.#last = due;
+    this.#lastRun = due;
   }
 
-  /** Schedules the next run, once this instance is finished with the run at `due`. */
+  /** Schedules the job's next run, once this instance is finished with the run that was due at time `due`. */
   finished(due: number): void {
-    // Log time may have caught up meanwhile.
-    this.#ahead = 0;
+    // Stop delaying runs to compensate for this machine's fast clock, because the timestamps of the replicated log may have caught up.
+    this.#clockLeadMs = 0;
     this.#due = this.schedule.following(due, Date.now());
   }
 
   #clockWentBack(due: number): void {
     this.warn(`is rescheduled, since the clock was set back; it was waiting for ${iso(due)}`);
-    this.#ahead = 0;
-    this.#last = undefined;
+    this.#clockLeadMs = 0;
+    this.#lastRun = undefined;
     this.#due = this.schedule.next(Date.now());
   }
 }

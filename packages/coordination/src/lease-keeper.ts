@@ -41,14 +41,14 @@ const RENEWALS_PER_LEASE = 3;
 /** Lease keep-alive: renews a lock's lease while its work runs, and aborts the work's signal if the lease is lost. */
 export class LeaseKeeper implements LockContext {
   readonly token: number;
-  readonly #end = new AbortController();
+  readonly #abortController = new AbortController();
   #grant: Grant;
-  #lastMoment: NodeJS.Timeout | undefined;
-  #renewal: NodeJS.Timeout | undefined;
-  #isOver = false;
+  #expiryTimer: NodeJS.Timeout | undefined;
+  #renewalTimer: NodeJS.Timeout | undefined;
+  #isStopped = false;
   #isLost = false;
   /** The lease's expiry on the wall clock, which keeps running while the machine is suspended, but may be adjusted. */
-  #timeOfDay = 0;
+  #wallClockExpiry = 0;
 
   constructor(
     private readonly locks: LockClient,
@@ -62,18 +62,18 @@ export class LeaseKeeper implements LockContext {
   }
 
   get signal(): AbortSignal {
-    return this.#end.signal;
+    return this.#abortController.signal;
   }
 
   get isLost(): boolean {
-    // Check the clock directly, because timers fire late after the process has stalled.
-    if (!this.#isOver && performance.now() >= this.#grant.until) this.#lose();
+    // Compare the lease's expiry with the clock instead of relying on the expiry timer, which fires late after the process has stalled.
+    if (!this.#isStopped && performance.now() >= this.#grant.until) this.#lose();
     return this.#isLost;
   }
 
-  /** Aborts the work's signal. The lock stays held until `release`. */
+  /** Asks the work that holds the lock to stop, by aborting its `AbortSignal`. The lock stays held until `release` is called. */
   end(reason: Error): void {
-    this.#end.abort(reason);
+    this.#abortController.abort(reason);
   }
 
   /**
@@ -82,28 +82,30 @@ export class LeaseKeeper implements LockContext {
    */
   async release(run?: number): Promise<void> {
     const wasLost = this.isLost;
-    const isLate = Date.now() >= this.#timeOfDay;
+    const isLate = Date.now() >= this.#wallClockExpiry;
     this.#stop();
     const released = this.locks.release(this.#grant, this.lease, run);
-    // A renewal may have succeeded after all, so send the release, but do not wait for it.
+    // This node considers the lease lost, but a renewal may have succeeded without a reply and kept the lock held. So the `release` command
+    // is still sent, but not awaited.
     if (wasLost) return void released.catch(() => {});
-    // If the cluster cannot be reached, the lease expires on its own.
+    // If the `release` command fails, the lease expires on its own. The lock then counts as lost only if, by the wall clock, the lease had
+    // expired before the work ended.
     if (!(await released.catch(() => !isLate))) this.#lose();
   }
 
   #hold(grant: Grant): void {
     this.#grant = grant;
-    clearTimeout(this.#lastMoment);
+    clearTimeout(this.#expiryTimer);
     // Waiting for the reply may have used up part of the lease.
     const left = grant.until - performance.now();
-    this.#timeOfDay = Date.now() + left;
-    this.#lastMoment = setTimeout(() => this.#lose(), left);
-    this.#renewal = setTimeout(() => void this.#renew(), left - this.lease * (SAFE_LEASE_FRACTION - 1 / RENEWALS_PER_LEASE));
+    this.#wallClockExpiry = Date.now() + left;
+    this.#expiryTimer = setTimeout(() => this.#lose(), left);
+    this.#renewalTimer = setTimeout(() => void this.#renew(), left - this.lease * (SAFE_LEASE_FRACTION - 1 / RENEWALS_PER_LEASE));
   }
 
   async #renew(): Promise<void> {
     const renewed = await this.locks.renew(this.#grant, this.lease).catch(() => undefined);
-    if (this.#isOver) return;
+    if (this.#isStopped) return;
     if (renewed === undefined) this.#lose();
     else this.#hold(renewed);
   }
@@ -111,12 +113,12 @@ export class LeaseKeeper implements LockContext {
   #lose(): void {
     this.#stop();
     this.#isLost = true;
-    this.#end.abort(new LeaseLostError(this.name));
+    this.#abortController.abort(new LeaseLostError(this.name));
   }
 
   #stop(): void {
-    this.#isOver = true;
-    clearTimeout(this.#lastMoment);
-    clearTimeout(this.#renewal);
+    this.#isStopped = true;
+    clearTimeout(this.#expiryTimer);
+    clearTimeout(this.#renewalTimer);
   }
 }

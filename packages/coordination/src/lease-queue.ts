@@ -1,8 +1,11 @@
 import type { Next } from './lock-commands.js';
 
-/** The period for which a grant or a waiter's ticket is kept. A renewal replaces it with a new lease. */
+/** The period for which a lock stays held, or a waiter keeps its place in a lock's queue. A renewal replaces it with a new lease. */
 export interface Lease {
-  /** Increases with every lease. A node that has seen a revision knows that all leases up to it have started. */
+  /**
+   * The lease's sequence number, which increases with every new or renewed lease. A node that has seen a revision knows that all leases up
+   * to it have started.
+   */
   readonly revision: number;
   /** Duration of the lease in ms. */
   readonly length: number;
@@ -11,10 +14,16 @@ export interface Lease {
 /** The query for a `LeaseSummary`. Earlier versions of the state machine treat it as the name of a free lock, and return null. */
 export const LEASE_SUMMARY_QUERY = { leases: true } as const;
 
-/** The range of lease revisions for each lease length in use. */
+/**
+ * For each lease duration in use, the sequence numbers (revisions) of its oldest and newest lease. `LeaseMonitor` polls this to time the
+ * leases.
+ */
 export type LeaseSummary = readonly (readonly [length: number, oldest: number, newest: number])[];
 
-/** Expires the leases of each `length` up to `revision`, which a node saw at least `length` ms ago. Safe to repeat, and to execute late. */
+/**
+ * Command that expires leases: for each pair, those of duration `length` with a sequence number up to `revision`. A node submits it at
+ * least `length` ms after it saw that revision, so it is safe to repeat, and to execute late.
+ */
 export interface ExpireCommand {
   readonly do: 'expire';
   readonly elapsed: readonly (readonly [length: number, revision: number])[];
@@ -26,7 +35,10 @@ export interface ExpireResult {
   readonly next: readonly Next[];
 }
 
-/** Leases grouped by length. Leases of one length expire in revision order, so a summary does not grow with the number of locks. */
+/**
+ * The running leases, grouped by duration. Leases of one duration expire in the order in which they started, so one range per duration
+ * summarizes them, however many locks there are.
+ */
 export class LeaseQueue<Item extends Lease> {
   readonly #byLength = new Map<number, { newest: number; readonly items: Map<number, Item> }>();
 
@@ -34,14 +46,14 @@ export class LeaseQueue<Item extends Lease> {
     return Array.from(this.#byLength, ([length, { items, newest }]) => [length, items.keys().next().value as number, newest]);
   }
 
-  /** Adds an item. Items must be added in revision order. */
+  /** Adds a held lock or a waiter with a new lease. Leases must be added in the order of their sequence numbers (`revision`). */
   add(item: Item): void {
     const { length, revision } = item;
     const items = this.#byLength.get(length)?.items ?? new Map<number, Item>();
     this.#byLength.set(length, { newest: revision, items: items.set(revision, item) });
   }
 
-  /** Swaps in another item with the same lease. */
+  /** Replaces the item that holds a lease, without restarting the lease. Used when a waiter is granted the lock. */
   replace(item: Item): void {
     this.#byLength.get(item.length)?.items.set(item.revision, item);
   }
@@ -52,7 +64,7 @@ export class LeaseQueue<Item extends Lease> {
     if (items?.size === 0) this.#byLength.delete(length);
   }
 
-  /** Returns the items of this length with a revision up to `last`, oldest first. */
+  /** Returns the items whose lease lasts `length` ms and has a sequence number (`revision`) up to `last`, oldest first. */
   upTo(length: number, last: number): readonly Item[] {
     const found: Item[] = [];
     for (const item of this.#byLength.get(length)?.items.values() ?? []) {

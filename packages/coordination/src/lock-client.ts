@@ -3,7 +3,7 @@ import { pause, unlessAborted } from './abort-signals.js';
 import { CommandSubmitter, type RetryLimit, type SubmitResult } from './command-submitter.js';
 import type { DualClockTimestamp } from './dual-clock-timestamp.js';
 import type { Acquire, Held, LockCommand, LockResult, QueueCommand, QueueResult } from './lock-commands.js';
-import { type LockGroupClient, nextPollDelayMs, type Ticket, TicketManager, type TicketOutcome } from './ticket-manager.js';
+import { type LockGroupClient, nextPollDelayMs, type Ticket, TicketManager, type TicketOutcome } from './wait-queue-tickets.js';
 
 /** A granted lock. Every operation done under the lock should carry its fencing token. */
 export interface Grant {
@@ -29,22 +29,29 @@ export interface AcquireOptions {
   readonly superseded?: (latest: number) => void;
 }
 
-/** The result for a job's run that is due only in `left` ms of log time, because log time lags the caller's clock. */
+/**
+ * The result of requesting a job's run too early: the cluster's clock (log time) lags the caller's, and reaches the due time only in `left`
+ * ms.
+ */
 export type Early = Extract<LockResult, { is: 'early' }>;
 
 /** Options of `LockClient`. */
 export interface LockClientOptions {
   /** Timeout in ms for one attempt, after which its outcome counts as unknown and it is retried. Default: 1,000. */
   readonly deadline?: number;
-  /** Time in ms to wait for the cluster's reply, even if the `timeout` for other holders has expired. Default: 5,000. */
+  /**
+   * Min time in ms to keep waiting for the cluster's reply to a request for a lock, even if the caller's `timeout` is shorter. Default:
+   * 5,000.
+   */
   readonly answerWithin?: number;
   /** Called with the reason for each wait: the lock's holder, or why the cluster is unavailable. The same reason may be repeated. */
   readonly waiting?: (why: string) => void;
 }
 
 /**
- * The fraction of a lease that its holder relies on. Each of two clocks may drift by up to 5 %, and versions 1 and 2 of the state machine
- * measure leases in log time, which runs up to an eighth faster.
+ * The fraction of a lease's duration for which the holder assumes that it still has the lock. The rest is a safety margin: each of two
+ * clocks may drift by up to 5 %, and versions 1 and 2 of the state machine measure leases by the log's timestamps, which run up to an
+ * eighth faster.
  */
 export const SAFE_LEASE_FRACTION = 0.8;
 /**
@@ -66,11 +73,14 @@ export class LockClient {
   readonly #client: LockGroupClient;
   readonly #commandSubmitter: CommandSubmitter;
   readonly #ticketManager: TicketManager;
-  readonly #deadline: number;
-  readonly #answerWithin: number;
-  readonly #waiting: (why: string) => void;
-  /** Pending releases of grants and tickets that arrived, or will arrive, after their callers aborted. */
-  readonly #returned = new Set<Promise<void>>();
+  readonly #attemptTimeoutMs: number;
+  readonly #replyTimeoutMs: number;
+  readonly #onWaiting: (why: string) => void;
+  /**
+   * Background cleanups for callers that aborted: each releases a lock, or leaves a wait queue, that the aborted request obtained or may
+   * still obtain.
+   */
+  readonly #pendingReleases = new Set<Promise<void>>();
 
   constructor(
     client:
@@ -82,9 +92,9 @@ export class LockClient {
     this.#client = client as LockGroupClient;
     this.#commandSubmitter = new CommandSubmitter(this.#client, deadline, waiting);
     this.#ticketManager = new TicketManager(this.#client, holder, deadline);
-    this.#deadline = deadline;
-    this.#answerWithin = answerWithin;
-    this.#waiting = waiting;
+    this.#attemptTimeoutMs = deadline;
+    this.#replyTimeoutMs = answerWithin;
+    this.#onWaiting = waiting;
   }
 
   /**
@@ -105,14 +115,15 @@ export class LockClient {
   /** Extends the lease to `lease` ms from now. Resolves with undefined if the lock is no longer held. */
   async renew({ lock, token }: Grant, lease: number): Promise<Grant | undefined> {
     const { result, since } = await this.#commandSubmitter.submit({ do: 'renew', lock, token, lease }, { end: performance.now() + lease });
-    // Avoid `certainly` here: an adjustment of the wall clock would end the lease.
+    // Compute the renewed lease's expiry on the monotonic clock alone. `safeExpiry` also reads the wall clock, so adjusting that clock
+    // could end the lease early.
     return result.is === 'renewed' ? { lock, token, until: since.time + lease * SAFE_LEASE_FRACTION } : undefined;
   }
 
   /** Releases a lock, and marks `run` as done if it is given. Resolves with false if the lock was no longer held. */
-  async release({ lock, token }: Grant, patience = 5000, run?: number): Promise<boolean> {
+  async release({ lock, token }: Grant, timeoutMs = 5000, run?: number): Promise<boolean> {
     const command: LockCommand = { do: 'release', lock, token, ...(run !== undefined && { run }) };
-    return (await this.#commandSubmitter.submit(command, { end: performance.now() + patience })).result.is === 'released';
+    return (await this.#commandSubmitter.submit(command, { end: performance.now() + timeoutMs })).result.is === 'released';
   }
 
   /** Resolves with the current grant of the lock, or with null if it is free. */
@@ -120,9 +131,12 @@ export class LockClient {
     return this.#client.query(lock);
   }
 
-  /** Resolves once every grant and ticket that arrived after its caller aborted has been released, or its release has failed. */
+  /**
+   * Resolves once the background cleanups for aborted callers have succeeded or failed. They release the locks, and leave the wait queues,
+   * that those callers' requests obtained.
+   */
   async returned(): Promise<void> {
-    await Promise.all(this.#returned);
+    await Promise.all(this.#pendingReleases);
   }
 
   async #acquire(
@@ -131,66 +145,69 @@ export class LockClient {
   ): Promise<Grant | Early | undefined> {
     const { lock, run } = command;
     const end = performance.now() + timeout;
-    const lasts = Math.min(Math.max(lease, TICKET_TTL_MS.least), TICKET_TTL_MS.most);
-    const asked: QueueCommand = timeout > 0 ? { ...command, place: lasts } : command;
-    for (let looks = 0; ; ) {
+    const ticketTtlMs = Math.min(Math.max(lease, TICKET_TTL_MS.least), TICKET_TTL_MS.most);
+    const request: QueueCommand = timeout > 0 ? { ...command, place: ticketTtlMs } : command;
+    for (let polls = 0; ; ) {
       signal?.throwIfAborted();
-      const { result, since } = await this.#unlessAborted(asked, end, signal);
+      const { result, since } = await this.#submitAcquire(request, end, signal);
       if (result.is === 'waiting' || result.is === 'taken') heldBy?.(result.by);
       if (result.is === 'done' && result.latest !== undefined) superseded?.(result.latest);
       let grant: Grant | undefined;
-      if (result.is === 'granted') grant = { lock, token: result.token, until: certainly(lease, since) };
+      if (result.is === 'granted') grant = { lock, token: result.token, until: safeExpiry(lease, since) };
       else if (result.is === 'waiting') {
-        this.#waiting(`${result.by} holds it`);
-        const turn = await this.#turnOf({ lock, number: result.place, lasts, since, run }, lease, end, signal);
+        this.#onWaiting(`${result.by} holds it`);
+        const turn = await this.#waitForGrant({ lock, number: result.place, lasts: ticketTtlMs, since, run }, lease, end, signal);
         if (turn === 'late' || turn === 'done') return undefined;
         if (turn !== 'gone') grant = turn;
       } else if (result.is === 'early') return result;
       else if (result.is !== 'taken' || performance.now() >= end) return undefined;
       else {
-        this.#waiting(`${result.by} holds it`);
-        looks = await this.#untilFree(lock, end, looks, signal);
+        this.#onWaiting(`${result.by} holds it`);
+        polls = await this.#pollUntilFree(lock, end, polls, signal);
       }
-      const lasting = grant && (await this.#lasting(grant, lease, end));
-      if (lasting === undefined) continue;
-      if (!signal?.aborted) return lasting;
-      this.#return(this.release(lasting, lease));
+      const usableGrant = grant && (await this.#renewIfShort(grant, lease, end));
+      if (usableGrant === undefined) continue;
+      if (!signal?.aborted) return usableGrant;
+      this.#trackRelease(this.release(usableGrant, lease));
     }
   }
 
   /** Submits an `acquire` command and resolves with the reply. If the caller aborts, the resulting grant or ticket is released later. */
-  async #unlessAborted(command: QueueCommand & Acquire, end: number, signal: AbortSignal | undefined): Promise<SubmitResult> {
-    const patience: RetryLimit = { end: Math.max(end, performance.now() + this.#answerWithin) };
-    const answer = this.#commandSubmitter.submit(command, patience);
+  async #submitAcquire(command: QueueCommand & Acquire, end: number, signal: AbortSignal | undefined): Promise<SubmitResult> {
+    const retryLimit: RetryLimit = { end: Math.max(end, performance.now() + this.#replyTimeoutMs) };
+    const answer = this.#commandSubmitter.submit(command, retryLimit);
     try {
       return await unlessAborted(answer, signal);
     } catch (error) {
       if (signal?.aborted) {
         const { lock, lease } = command;
-        // Stop retrying after one lease, when the lock would be free again anyway.
-        Object.assign(patience, { end: Math.min(patience.end, performance.now() + lease), isGivenUp: true } satisfies RetryLimit);
-        const giveBack = async ({ result }: SubmitResult): Promise<unknown> => {
+        // The caller has aborted, so retry its `acquire` for at most one more lease duration. Any lock that it got is free again by then.
+        Object.assign(retryLimit, { end: Math.min(retryLimit.end, performance.now() + lease), isAbandoned: true } satisfies RetryLimit);
+        const releaseResult = async ({ result }: SubmitResult): Promise<unknown> => {
           if (result.is === 'waiting') return this.#leave({ lock, number: result.place }, lease);
           return result.is === 'granted' && this.release({ lock, token: result.token, until: 0 }, lease);
         };
-        this.#return(answer.then(giveBack));
+        this.#trackRelease(answer.then(releaseResult));
       }
       throw error;
     }
   }
 
-  /** Waits until a ticket's turn comes and resolves with the grant, or with `late` if `end` passes first. */
-  async #turnOf(
-    place: Ticket,
+  /**
+   * Waits in a lock's queue until the lock is granted, and resolves with the grant. Resolves with `late` if `end` passes first, `done` if
+   * the job's run was completed meanwhile, or `gone` if the ticket is no longer queued.
+   */
+  async #waitForGrant(
+    ticket: Ticket,
     lease: number,
     end: number,
     signal: AbortSignal | undefined,
   ): Promise<Grant | Exclude<TicketOutcome['is'], 'granted'> | 'late'> {
-    const { lock, number, lasts } = place;
+    const { lock, number, lasts: ticketTtlMs } = ticket;
     const grant = (token: number): Grant => ({
       lock,
       token,
-      until: Math.min(certainly(lasts, place.since), performance.now() + lease * SAFE_LEASE_FRACTION),
+      until: Math.min(safeExpiry(ticketTtlMs, ticket.since), performance.now() + lease * SAFE_LEASE_FRACTION),
     });
     let timer: NodeJS.Timeout | undefined;
     const late = new Promise<'late'>((resolve) => {
@@ -198,56 +215,56 @@ export class LockClient {
       if (left <= MAX_TIMER_DELAY_MS) timer = setTimeout(() => resolve('late'), left);
     });
     try {
-      const turn = await unlessAborted(Promise.race([this.#ticketManager.turnOf(place), late]), signal);
+      const turn = await unlessAborted(Promise.race([this.#ticketManager.waitForOutcome(ticket), late]), signal);
       if (turn !== 'late') return turn.is === 'granted' ? grant(turn.token) : turn.is;
     } catch (error) {
-      if (signal?.aborted) this.#return(this.#leave(place, lease));
+      if (signal?.aborted) this.#trackRelease(this.#leave(ticket, lease));
       throw error;
     } finally {
       clearTimeout(timer);
-      this.#ticketManager.forget(number);
+      this.#ticketManager.drop(number);
     }
-    // The lock may have been granted just now.
+    // The wait has timed out, so leave the queue. The reply is `holding` if the lock was granted at the last moment.
     const { result } = await this.#commandSubmitter.submit(
       { do: 'leave', lock, place: number },
-      { end: performance.now() + this.#answerWithin },
+      { end: performance.now() + this.#replyTimeoutMs },
     );
     return result.is === 'holding' ? grant(result.token) : 'late';
   }
 
   /** Leaves the queue, and releases the lock if it was granted in the meantime. */
-  async #leave({ lock, number }: Pick<Ticket, 'lock' | 'number'>, patience: number): Promise<void> {
-    const { result } = await this.#commandSubmitter.submit({ do: 'leave', lock, place: number }, { end: performance.now() + patience });
-    this.#ticketManager.forget(number);
-    if (result.is === 'holding') await this.release({ lock, token: result.token, until: 0 }, patience);
+  async #leave({ lock, number }: Pick<Ticket, 'lock' | 'number'>, timeoutMs: number): Promise<void> {
+    const { result } = await this.#commandSubmitter.submit({ do: 'leave', lock, place: number }, { end: performance.now() + timeoutMs });
+    this.#ticketManager.drop(number);
+    if (result.is === 'holding') await this.release({ lock, token: result.token, until: 0 }, timeoutMs);
   }
 
   /** Tracks a background release. Failures are ignored, because tickets and leases expire on their own. */
-  #return(given: Promise<unknown>): void {
-    const done = given.then(
+  #trackRelease(releasing: Promise<unknown>): void {
+    const done = releasing.then(
       () => {},
       () => {},
     );
-    this.#returned.add(done);
-    void done.then(() => this.#returned.delete(done));
+    this.#pendingReleases.add(done);
+    void done.then(() => this.#pendingReleases.delete(done));
   }
 
   /**
    * Returns the grant, renewing it first if the reply took so long that little or none of the lease is left. Returns undefined if the lease
    * has expired, or if its state remains unknown and there is time to acquire the lock again.
    */
-  async #lasting(grant: Grant, lease: number, end: number): Promise<Grant | undefined> {
+  async #renewIfShort(grant: Grant, lease: number, end: number): Promise<Grant | undefined> {
     const left = grant.until - performance.now();
     if (left >= lease * (SAFE_LEASE_FRACTION - 1 / 2)) return grant;
     const renewed = await this.renew(grant, lease).catch((error) => {
-      if (performance.now() >= end) throw error instanceof RefusedError ? this.#notRenewed(grant, lease, error) : error;
+      if (performance.now() >= end) throw error instanceof RefusedError ? this.#renewalRefusedError(grant, lease, error) : error;
       return undefined;
     });
     return renewed !== undefined && performance.now() < renewed.until ? renewed : undefined;
   }
 
   /** Builds the error for a lock that was granted but whose renewal was refused. The lock stays taken until the lease expires. */
-  #notRenewed({ lock, token }: Grant, lease: number, cause: RefusedError): UnknownOutcomeError<QueueResult> {
+  #renewalRefusedError({ lock, token }: Grant, lease: number, cause: RefusedError): UnknownOutcomeError<QueueResult> {
     const reason = `${JSON.stringify(lock)} was granted, but could not be renewed. It is released when its lease expires`;
     return new UnknownOutcomeError(reason, (options) => this.#client.submit$({ do: 'renew', lock, token, lease }, options), { cause });
   }
@@ -256,22 +273,23 @@ export class LockClient {
    * Polls the local replica, at no cost to other nodes, until the lock appears free. That is only a hint: acquiring goes through the log.
    * Returns the updated poll count, which drives the backoff.
    */
-  async #untilFree(lock: string, end: number, looks: number, signal: AbortSignal | undefined): Promise<number> {
+  async #pollUntilFree(lock: string, end: number, polls: number, signal: AbortSignal | undefined): Promise<number> {
     while (performance.now() < end) {
-      const longest = nextPollDelayMs(looks);
+      const maxDelayMs = nextPollDelayMs(polls);
       // Add jitter, so that the waiters for one lock do not all retry at the same moment.
-      await pause(Math.min(longest * (0.5 + Math.random() / 2), Math.max(1, end - performance.now())), signal);
-      looks++;
-      const held = await this.#client.query(lock, { consistency: 'sequential', deadline: this.#deadline }).catch(() => null);
-      // Once all nodes support wait queues, the lock never appears free while others wait, so stop polling.
+      await pause(Math.min(maxDelayMs * (0.5 + Math.random() / 2), Math.max(1, end - performance.now())), signal);
+      polls++;
+      const held = await this.#client.query(lock, { consistency: 'sequential', deadline: this.#attemptTimeoutMs }).catch(() => null);
+      // Stop polling once the lock is free. Also stop if the lock state machine was upgraded to a version with wait queues, where a lock
+      // never appears free while others wait.
       if (held === null || held.waiting !== undefined) break;
     }
-    return looks;
+    return polls;
   }
 }
 
 /** Returns the time, on the `performance.now()` clock, until which a lease of `ms` granted no earlier than `since` is certain to last. */
-const certainly = (ms: number, since: DualClockTimestamp): number => performance.now() + ms * SAFE_LEASE_FRACTION - since.ago;
+const safeExpiry = (ms: number, since: DualClockTimestamp): number => performance.now() + ms * SAFE_LEASE_FRACTION - since.elapsedMs;
 
 /** Max timer delay in ms. A timer with a longer delay would fire immediately. */
 const MAX_TIMER_DELAY_MS = 2 ** 31 - 1;

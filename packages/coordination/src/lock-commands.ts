@@ -1,6 +1,9 @@
 /** A command on a lock. Times are in ms. `lease` is how long the lock is held unless it is renewed. */
 export type LockCommand =
-  /** With `run`, the due time of a job's run, acquires the lock only if that run is not done yet. `now` is then the caller's wall clock. */
+  /**
+   * Acquires the lock. For a scheduled job, `run` is the run's due time and `now` is the caller's wall clock; the lock is then granted only
+   * if that run is not done yet.
+   */
   | {
       readonly do: 'acquire';
       readonly lock: string;
@@ -10,7 +13,7 @@ export type LockCommand =
       readonly now?: number;
     }
   | { readonly do: 'renew'; readonly lock: string; readonly token: number; readonly lease: number }
-  /** With `run`, also marks that run and all earlier ones as done. */
+  /** Releases the lock. For a scheduled job, `run` is the run's due time: that run and all earlier ones are marked as done. */
   | { readonly do: 'release'; readonly lock: string; readonly token: number; readonly run?: number };
 
 /** The result of a `LockCommand`. */
@@ -18,9 +21,12 @@ export type LockResult =
   | { readonly is: 'granted'; readonly token: number }
   /** The lock is held by `by`, for about `left` more ms unless it is renewed. */
   | { readonly is: 'taken'; readonly by: string; readonly left: number }
-  /** The run is due in `left` ms: the caller's clock is fast. */
+  /** The job's run was requested too early, because the caller's clock is fast. It is due in `left` ms. */
   | { readonly is: 'early'; readonly left: number }
-  /** The run is already done. `latest` is the newest completed run, if that is in the future by the caller's clock. */
+  /**
+   * The requested run of a scheduled job is already done. `latest` is the due time of the job's newest completed run, if that time is in
+   * the future by the caller's clock.
+   */
   | { readonly is: 'done'; readonly latest?: number }
   | { readonly is: 'renewed' | 'released' }
   /** The caller no longer holds the lock: the lease has expired, or the lock was released. */
@@ -31,7 +37,10 @@ export interface Held {
   readonly holder: string;
   /** The fencing token: greater than that of every earlier grant of any lock. */
   readonly token: number;
-  /** The log time at which the lease is expected to expire. Only an estimate, except in `LockTable`. */
+  /**
+   * When the lease is expected to expire, in log time (the timestamps of the log's entries). Only an estimate, except in `LockTable`, which
+   * expires leases by that time.
+   */
   readonly until: number;
   /** Number of waiters in the lock's queue. Absent if there are no wait queues, as in `LockTable`. */
   readonly waiting?: number;
@@ -63,12 +72,12 @@ export type QueueCommand =
    * If the lock is taken, joins its wait queue with a ticket that lasts `place` ms unless `stay` renews it. `LockTable` issues no tickets.
    */
   | (Acquire & { readonly place: number })
-  /** Renews these tickets for their original duration. */
+  /** Keeps waiters in their locks' queues: renews each listed ticket (a place in a queue) for its original duration. */
   | { readonly do: 'stay'; readonly places: readonly (readonly [lock: string, places: readonly number[]])[] }
   /** Leaves the wait queue, unless the ticket has already been granted the lock. */
   | { readonly do: 'leave'; readonly lock: string; readonly place: number };
 
-/** The waiter that was granted the lock next. */
+/** The waiter to which a freed lock was granted: its name, its ticket number in the wait queue (`place`), and its fencing token. */
 export interface Next {
   readonly holder: string;
   readonly place: number;

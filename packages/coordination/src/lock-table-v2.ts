@@ -1,8 +1,8 @@
 import { type At, msgpack, type StateMachine } from '@synod/core';
 import { ExpiryQueue } from './expiry-queue.js';
 import { tokenFloorAfterRestore } from './fencing-tokens.js';
-import { type FirstLockTable, snapshotCodecV1 as firstContents } from './first-lock-table.js';
 import { type Acquire, checkCommand, type Held, type Next, type QueueCommand, type QueueResult } from './lock-commands.js';
+import { type FirstLockTable, snapshotCodecV1 as firstContents } from './lock-table-v1.js';
 
 /** A waiter's ticket in the queue of a lock. */
 interface TicketV2 {
@@ -35,16 +35,16 @@ const MAX_CHUNK_ENTRIES = 500;
 export class LockTableV2 implements StateMachine<QueueCommand, QueueResult, string, Held | null> {
   #held = new Map<string, HeldLock>();
   /** The wait queue of each lock: its tickets by number, in order. */
-  #lines = new Map<string, Map<number, TicketV2>>();
+  #waitQueues = new Map<string, Map<number, TicketV2>>();
   /** The due time of the newest completed run of each job, in order of completion. */
-  #done = new Map<string, number>();
-  #count = 0;
+  #completedRuns = new Map<string, number>();
+  #counter = 0;
   readonly #expiryQueue = new ExpiryQueue();
 
   apply(command: QueueCommand, { time }: At): QueueResult {
-    this.#forgetRuns(time);
+    this.#pruneRuns(time);
     if (command.do === 'acquire') return this.#acquire(command, time);
-    if (command.do === 'stay') return this.#stay(command.places, time);
+    if (command.do === 'stay') return this.#renewTickets(command.places, time);
     const held = this.#held.get(command.lock);
     if (command.do === 'leave') return this.#leave(command, held);
     if (held === undefined || held.token !== command.token) return { is: 'lost' };
@@ -53,8 +53,8 @@ export class LockTableV2 implements StateMachine<QueueCommand, QueueResult, stri
       return { is: 'renewed' };
     }
     if (command.run !== undefined) {
-      this.#done.delete(command.lock);
-      this.#done.set(command.lock, command.run);
+      this.#completedRuns.delete(command.lock);
+      this.#completedRuns.set(command.lock, command.run);
     }
     const next = this.#free(held, time);
     return next === undefined ? { is: 'released' } : { is: 'released', next };
@@ -64,7 +64,7 @@ export class LockTableV2 implements StateMachine<QueueCommand, QueueResult, stri
     const held = this.#held.get(lock);
     if (held === undefined) return null;
     const { holder, token, until, place } = held;
-    return { holder, token, until, waiting: this.#lines.get(lock)?.size ?? 0, ...(place !== undefined && { place }) };
+    return { holder, token, until, waiting: this.#waitQueues.get(lock)?.size ?? 0, ...(place !== undefined && { place }) };
   }
 
   deadline(): number | undefined {
@@ -73,10 +73,10 @@ export class LockTableV2 implements StateMachine<QueueCommand, QueueResult, stri
 
   /** Processes expiries one by one, each as of its own time, so that the result does not depend on how many are due at once. */
   advance(time: number): void {
-    for (let end = this.#expiryQueue.first; end !== undefined && end.until <= time; end = this.#expiryQueue.first) {
-      const held = this.#held.get(end.lock);
-      if (held?.token === end.number) this.#free(held, end.until);
-      else this.#removePlace(end.lock, end.number);
+    for (let expiry = this.#expiryQueue.first; expiry !== undefined && expiry.until <= time; expiry = this.#expiryQueue.first) {
+      const held = this.#held.get(expiry.lock);
+      if (held?.token === expiry.number) this.#free(held, expiry.until);
+      else this.#removeTicket(expiry.lock, expiry.number);
     }
   }
 
@@ -84,16 +84,19 @@ export class LockTableV2 implements StateMachine<QueueCommand, QueueResult, stri
     checkCommand(command);
   }
 
-  /** Lets holders renew and release their locks while memory is low, as in version 1. */
+  /**
+   * Returns true for the commands that are still accepted while memory is low: all except `acquire`, so that holders can renew and release
+   * their locks, as in version 1.
+   */
   removes(command: QueueCommand): boolean {
     return command.do !== 'acquire';
   }
 
   snapshot(): Iterable<Uint8Array> {
-    const count = this.#count;
+    const count = this.#counter;
     const held = [...this.#held.values()];
-    const places = [...this.#lines.values()].flatMap((line) => [...line.values()]);
-    const done = [...this.#done];
+    const places = [...this.#waitQueues.values()].flatMap((queue) => [...queue.values()]);
+    const done = [...this.#completedRuns];
     return (function* () {
       for (let from = 0; from === 0 || from < Math.max(held.length, places.length, done.length); from += MAX_CHUNK_ENTRIES)
         yield snapshotCodecV2.encode([
@@ -105,59 +108,59 @@ export class LockTableV2 implements StateMachine<QueueCommand, QueueResult, stri
     })();
   }
 
-  restore(pieces: Iterable<Uint8Array>): void {
+  restore(chunks: Iterable<Uint8Array>): void {
     this.#held = new Map();
-    this.#lines = new Map();
-    this.#done = new Map();
+    this.#waitQueues = new Map();
+    this.#completedRuns = new Map();
     this.#expiryQueue.clear();
-    for (const piece of pieces) {
-      const [count, held, places, done] = snapshotCodecV2.decode(piece);
-      this.#count = count;
+    for (const chunk of chunks) {
+      const [count, held, places, done] = snapshotCodecV2.decode(chunk);
+      this.#counter = count;
       for (const each of held) this.#hold(each);
-      for (const place of places) this.#setPlace(place);
-      for (const [job, run] of done) this.#done.set(job, run);
+      for (const ticket of places) this.#setTicket(ticket);
+      for (const [job, run] of done) this.#completedRuns.set(job, run);
     }
   }
 
   onClusterRestore(): void {
-    this.#count = tokenFloorAfterRestore(this.#count);
+    this.#counter = tokenFloorAfterRestore(this.#counter);
   }
 
   /** Migrates from the state of version 1. */
-  follow(table: FirstLockTable): void {
-    for (const piece of table.snapshot()) {
-      const [tokens, held, done] = firstContents.decode(piece);
-      this.#count = tokens;
+  migrate(table: FirstLockTable): void {
+    for (const chunk of table.snapshot()) {
+      const [tokens, held, done] = firstContents.decode(chunk);
+      this.#counter = tokens;
       for (const [lock, { holder, token, until }] of held) this.#hold({ lock, holder, token, until });
-      this.#done = new Map(done.sort(([, a], [, b]) => a - b));
+      this.#completedRuns = new Map(done.sort(([, a], [, b]) => a - b));
     }
   }
 
   #acquire(command: Acquire & { readonly place?: number }, time: number): QueueResult {
-    const { lock, holder, lease, run, place: lasts } = command;
+    const { lock, holder, lease, run, place: ticketTtlMs } = command;
     if (run !== undefined && this.#isDone(lock, run, time)) return { is: 'done' };
-    // Otherwise a clock that is a year ahead would suppress the job for a year.
+    // Refuse a run that is not due yet by the log's timestamps, or a caller whose clock is a year ahead would suppress the job for a year.
     if (run !== undefined && run > time) return { is: 'early', left: run - time };
     const held = this.#held.get(lock);
     if (held === undefined) {
-      const token = ++this.#count;
+      const token = ++this.#counter;
       this.#hold({ lock, holder, token, until: time + lease });
       return { is: 'granted', token };
     }
-    if (lasts === undefined) return { is: 'taken', by: held.holder, left: held.until - time };
-    const number = ++this.#count;
-    this.#setPlace({ lock, number, holder, until: time + lasts, lasts, ...(run !== undefined && { run }) });
+    if (ticketTtlMs === undefined) return { is: 'taken', by: held.holder, left: held.until - time };
+    const number = ++this.#counter;
+    this.#setTicket({ lock, number, holder, until: time + ticketTtlMs, lasts: ticketTtlMs, ...(run !== undefined && { run }) });
     return { is: 'waiting', place: number, by: held.holder };
   }
 
-  #stay(places: Extract<QueueCommand, { do: 'stay' }>['places'], time: number): QueueResult {
+  #renewTickets(places: Extract<QueueCommand, { do: 'stay' }>['places'], time: number): QueueResult {
     const granted: [number, number][] = [];
     const gone: number[] = [];
     for (const [lock, numbers] of places) {
       const held = this.#held.get(lock);
       for (const number of numbers) {
-        const place = this.#lines.get(lock)?.get(number);
-        if (place !== undefined) this.#setPlace({ ...place, until: time + place.lasts });
+        const ticket = this.#waitQueues.get(lock)?.get(number);
+        if (ticket !== undefined) this.#setTicket({ ...ticket, until: time + ticket.lasts });
         else if (held?.place === number) granted.push([number, held.token]);
         else gone.push(number);
       }
@@ -167,7 +170,7 @@ export class LockTableV2 implements StateMachine<QueueCommand, QueueResult, stri
 
   #leave({ lock, place }: Extract<QueueCommand, { do: 'leave' }>, held: HeldLock | undefined): QueueResult {
     if (held?.place === place) return { is: 'holding', token: held.token };
-    this.#removePlace(lock, place);
+    this.#removeTicket(lock, place);
     return { is: 'left' };
   }
 
@@ -176,43 +179,46 @@ export class LockTableV2 implements StateMachine<QueueCommand, QueueResult, stri
     this.#expiryQueue.set({ until: held.until, number: held.token, lock: held.lock });
   }
 
-  /** Frees the lock, and grants it to the first waiter whose run is not done, if there is one. */
+  /**
+   * Frees the lock, and grants it to the first waiter in its queue, if there is one. Waiters for a job's run that is already done are
+   * dropped.
+   */
   #free({ lock, token }: HeldLock, time: number): Next | undefined {
     this.#held.delete(lock);
     this.#expiryQueue.delete(token);
-    for (const { number, holder, until, run } of this.#lines.get(lock)?.values() ?? []) {
-      this.#removePlace(lock, number);
+    for (const { number, holder, until, run } of this.#waitQueues.get(lock)?.values() ?? []) {
+      this.#removeTicket(lock, number);
       if (run !== undefined && this.#isDone(lock, run, time)) continue;
-      const next = { holder, place: number, token: ++this.#count };
+      const next = { holder, place: number, token: ++this.#counter };
       this.#hold({ lock, until, ...next });
       return next;
     }
     return undefined;
   }
 
-  #setPlace(place: TicketV2): void {
-    let line = this.#lines.get(place.lock);
-    if (line === undefined) this.#lines.set(place.lock, (line = new Map()));
-    line.set(place.number, place);
-    this.#expiryQueue.set({ until: place.until, number: place.number, lock: place.lock });
+  #setTicket(ticket: TicketV2): void {
+    let queue = this.#waitQueues.get(ticket.lock);
+    if (queue === undefined) this.#waitQueues.set(ticket.lock, (queue = new Map()));
+    queue.set(ticket.number, ticket);
+    this.#expiryQueue.set({ until: ticket.until, number: ticket.number, lock: ticket.lock });
   }
 
-  #removePlace(lock: string, number: number): void {
-    const line = this.#lines.get(lock);
-    if (!line?.delete(number)) return;
+  #removeTicket(lock: string, number: number): void {
+    const queue = this.#waitQueues.get(lock);
+    if (!queue?.delete(number)) return;
     this.#expiryQueue.delete(number);
-    if (line.size === 0) this.#lines.delete(lock);
+    if (queue.size === 0) this.#waitQueues.delete(lock);
   }
 
   #isDone(job: string, run: number, time: number): boolean {
-    return run <= Math.max(this.#done.get(job) ?? Number.NEGATIVE_INFINITY, time - RUN_RETENTION_MS);
+    return run <= Math.max(this.#completedRuns.get(job) ?? Number.NEGATIVE_INFINITY, time - RUN_RETENTION_MS);
   }
 
-  /** Evicts records so old that `isDone` treats their runs as done anyway. */
-  #forgetRuns(time: number): void {
-    for (const [job, run] of this.#done) {
+  /** Evicts the records of completed runs that are older than the retention time. Such runs count as done even without a record. */
+  #pruneRuns(time: number): void {
+    for (const [job, run] of this.#completedRuns) {
       if (run > time - RUN_RETENTION_MS) return;
-      this.#done.delete(job);
+      this.#completedRuns.delete(job);
     }
   }
 }

@@ -12,13 +12,13 @@ import {
 import { type Acquire, checkCommand, type Held, type Next, type QueueCommand, type QueueResult } from './lock-commands.js';
 import { type LockTableV2, snapshotCodecV2 as secondContents } from './lock-table-v2.js';
 
-/** A grant, or a waiter's ticket. */
+/** A client's hold on a lock, or its place in the lock's wait queue (a ticket). Both last as long as their lease. */
 interface Claim extends Lease {
   readonly lock: string;
   readonly holder: string;
-  /** The log time at which the lease is expected to expire. Informational only: it triggers no expiry. */
+  /** When the lease is expected to expire, by the log's timestamps. Informational only: a lease ends only by an `expire` command. */
   readonly until: number;
-  /** The fencing token. Absent while the claim is waiting. */
+  /** The fencing token of the granted lock. Absent while the client is still in the lock's wait queue. */
   readonly token?: number;
   /** The ticket number, if the claim is waiting or has waited. */
   readonly place?: number;
@@ -31,7 +31,7 @@ type QueuedTicket = Claim & { readonly place: number };
 /** Max entries of each kind in a snapshot chunk. */
 const MAX_CHUNK_ENTRIES = 500;
 
-const contents =
+const snapshotCodecV3 =
   msgpack<
     [count: number, revision: number, isMigrating: boolean, claims: readonly Claim[], runs: readonly (readonly [string, CompletedRun])[]]
   >();
@@ -52,18 +52,21 @@ export class LockTable
 {
   #held = new Map<string, LockGrant>();
   /** The wait queue of each lock: its tickets by number, in order. */
-  #lines = new Map<string, Map<number, QueuedTicket>>();
+  #waitQueues = new Map<string, Map<number, QueuedTicket>>();
   #leases = new LeaseQueue<Claim>();
   #runs = new CompletedRuns();
-  #count = 0;
+  #counter = 0;
   #revision = 0;
-  /** True while grants migrated from version 2 lack a lease length, which is derived from the log time of the next slot. */
+  /**
+   * True between migrating the state from version 2 of the lock state machine and the next log entry. Version 2 stores only each lock's
+   * expiry time, so lease durations are computed from that entry's timestamp.
+   */
   #isMigrating = false;
 
   apply(command: QueueCommand | ExpireCommand, { time }: At): QueueResult | ExpireResult {
     this.#runs.prune(time);
     if (command.do === 'acquire') return this.#acquire(command, time);
-    if (command.do === 'stay') return this.#stay(command.places, time);
+    if (command.do === 'stay') return this.#renewTickets(command.places, time);
     if (command.do === 'expire') return this.#expire(command);
     const held = this.#held.get(command.lock);
     if (command.do === 'leave') return this.#leave(command, held);
@@ -84,7 +87,7 @@ export class LockTable
     const held = this.#held.get(query);
     if (held === undefined) return null;
     const { holder, token, until, place } = held;
-    return { holder, token, until, waiting: this.#lines.get(query)?.size ?? 0, ...(place !== undefined && { place }) };
+    return { holder, token, until, waiting: this.#waitQueues.get(query)?.size ?? 0, ...(place !== undefined && { place }) };
   }
 
   deadline(): number | undefined {
@@ -101,26 +104,30 @@ export class LockTable
     if (command.do !== 'expire') checkCommand(command);
   }
 
-  /** Lets holders renew and release, and leases expire, while memory is low. */
+  /**
+   * Returns true for the commands that are still accepted while memory is low: all except `acquire`, so that locks can be renewed, released
+   * and expired.
+   */
   removes(command: QueueCommand | ExpireCommand): boolean {
     return command.do !== 'acquire';
   }
 
   snapshot(): Iterable<Uint8Array> {
-    const head = [this.#count, this.#revision, this.#isMigrating] as const;
-    const claims = [...this.#held.values(), ...[...this.#lines.values()].flatMap((line) => [...line.values()])];
+    const head = [this.#counter, this.#revision, this.#isMigrating] as const;
+    const claims = [...this.#held.values(), ...[...this.#waitQueues.values()].flatMap((queue) => [...queue.values()])];
     const runs = this.#runs.entries;
     return (function* () {
       for (let from = 0; from === 0 || from < Math.max(claims.length, runs.length); from += MAX_CHUNK_ENTRIES)
-        yield contents.encode([...head, claims.slice(from, from + MAX_CHUNK_ENTRIES), runs.slice(from, from + MAX_CHUNK_ENTRIES)]);
+        yield snapshotCodecV3.encode([...head, claims.slice(from, from + MAX_CHUNK_ENTRIES), runs.slice(from, from + MAX_CHUNK_ENTRIES)]);
     })();
   }
 
-  restore(pieces: Iterable<Uint8Array>): void {
-    const decoded = Array.from(pieces, (piece) => contents.decode(piece));
-    for (const [count, revision, isMigrating] of decoded) [this.#count, this.#revision, this.#isMigrating] = [count, revision, isMigrating];
+  restore(chunks: Iterable<Uint8Array>): void {
+    const decoded = Array.from(chunks, (chunk) => snapshotCodecV3.decode(chunk));
+    for (const [count, revision, isMigrating] of decoded)
+      [this.#counter, this.#revision, this.#isMigrating] = [count, revision, isMigrating];
     this.#held = new Map();
-    this.#lines = new Map();
+    this.#waitQueues = new Map();
     this.#leases = new LeaseQueue();
     this.#runs = new CompletedRuns(decoded.flatMap(([, , , , runs]) => runs));
     const claims = decoded.flatMap(([, , , claims]) => claims);
@@ -129,49 +136,50 @@ export class LockTable
   }
 
   onClusterRestore(): void {
-    this.#count = tokenFloorAfterRestore(this.#count);
+    this.#counter = tokenFloorAfterRestore(this.#counter);
   }
 
   /** Migrates from the state of version 2. */
   migrate(before: LockTableV2): void {
-    const decoded = Array.from(before.snapshot(), (piece) => secondContents.decode(piece));
+    const decoded = Array.from(before.snapshot(), (chunk) => secondContents.decode(chunk));
     for (const [count, held, places] of decoded) {
-      this.#count = count;
-      for (const grant of held) this.#begin(grant, 0, grant.until);
-      for (const { number, lasts, ...place } of places) this.#begin({ ...place, place: number }, lasts, place.until);
+      this.#counter = count;
+      for (const grant of held) this.#startLease(grant, 0, grant.until);
+      for (const { number, lasts: ticketTtlMs, ...place } of places)
+        this.#startLease({ ...place, place: number }, ticketTtlMs, place.until);
     }
     this.#runs = new CompletedRuns(decoded.flatMap(([, , , done]) => done).map(([job, run]) => [job, { run, at: run }]));
     this.#isMigrating = this.#held.size > 0;
   }
 
   #acquire(command: Acquire & { readonly place?: number }, time: number): QueueResult {
-    const { lock, holder, lease, run, place: lasts } = command;
+    const { lock, holder, lease, run, place: ticketTtlMs } = command;
     const held = this.#held.get(lock);
     if (run !== undefined) {
       const latest = this.#runs.reconcile(command, held !== undefined);
       if (this.#runs.isDone(lock, run)) return { is: 'done', ...(latest !== undefined && { latest }) };
-      // A single fast clock must not complete future runs.
+      // Refuse a run that is not due yet by the log's timestamps, so that one caller with a fast clock cannot mark future runs as done.
       if (run > time) return { is: 'early', left: run - time };
     }
     if (held === undefined) {
-      const token = ++this.#count;
-      this.#begin({ lock, holder, token }, lease, time + lease);
+      const token = ++this.#counter;
+      this.#startLease({ lock, holder, token }, lease, time + lease);
       return { is: 'granted', token };
     }
-    if (lasts === undefined) return { is: 'taken', by: held.holder, left: Math.max(0, held.until - time) };
-    const place = ++this.#count;
-    this.#begin({ lock, holder, place, ...(run !== undefined && { run }) }, lasts, time + lasts);
+    if (ticketTtlMs === undefined) return { is: 'taken', by: held.holder, left: Math.max(0, held.until - time) };
+    const place = ++this.#counter;
+    this.#startLease({ lock, holder, place, ...(run !== undefined && { run }) }, ticketTtlMs, time + ticketTtlMs);
     return { is: 'waiting', place, by: held.holder };
   }
 
-  #stay(places: Extract<QueueCommand, { do: 'stay' }>['places'], time: number): QueueResult {
+  #renewTickets(places: Extract<QueueCommand, { do: 'stay' }>['places'], time: number): QueueResult {
     const granted: [number, number][] = [];
     const gone: number[] = [];
     for (const [lock, numbers] of places) {
       const held = this.#held.get(lock);
       for (const number of numbers) {
-        const place = this.#lines.get(lock)?.get(number);
-        if (place !== undefined) this.#renew(place, place.length, time);
+        const ticket = this.#waitQueues.get(lock)?.get(number);
+        if (ticket !== undefined) this.#renew(ticket, ticket.length, time);
         else if (held?.place === number) granted.push([number, held.token]);
         else gone.push(number);
       }
@@ -181,30 +189,33 @@ export class LockTable
 
   #leave({ lock, place: number }: Extract<QueueCommand, { do: 'leave' }>, held: LockGrant | undefined): QueueResult {
     if (held?.place === number) return { is: 'holding', token: held.token };
-    const place = this.#lines.get(lock)?.get(number);
-    if (place !== undefined) this.#dropPlace(place);
+    const place = this.#waitQueues.get(lock)?.get(number);
+    if (place !== undefined) this.#dropTicket(place);
     return { is: 'left' };
   }
 
   /** Expires tickets before grants, so that no lock goes to a waiter whose lease expires in the same command. */
   #expire({ elapsed }: ExpireCommand): ExpireResult {
-    const ended = new Set(elapsed.flatMap(([length, revision]) => this.#leases.upTo(length, revision)));
-    for (const claim of ended) if (!isGrant(claim)) this.#dropPlace(claim as QueuedTicket);
-    return { is: 'expired', next: [...ended].filter(isGrant).flatMap((grant) => this.#free(grant) ?? []) };
+    const expired = new Set(elapsed.flatMap(([length, revision]) => this.#leases.upTo(length, revision)));
+    for (const claim of expired) if (!isGrant(claim)) this.#dropTicket(claim as QueuedTicket);
+    return { is: 'expired', next: [...expired].filter(isGrant).flatMap((grant) => this.#free(grant) ?? []) };
   }
 
-  /** Frees the lock, and grants it to the first waiter whose run is not done, if there is one. */
+  /**
+   * Frees the lock, and grants it to the first waiter in its queue, if there is one. Waiters for a job's run that is already done are
+   * dropped.
+   */
   #free(grant: LockGrant): Next | undefined {
     const { lock } = grant;
     this.#held.delete(lock);
     this.#leases.delete(grant);
-    for (const place of this.#lines.get(lock)?.values() ?? []) {
-      if (place.run !== undefined && this.#runs.isDone(lock, place.run)) {
-        this.#dropPlace(place);
+    for (const ticket of this.#waitQueues.get(lock)?.values() ?? []) {
+      if (ticket.run !== undefined && this.#runs.isDone(lock, ticket.run)) {
+        this.#dropTicket(ticket);
         continue;
       }
-      this.#dequeue(place);
-      const next = { ...place, token: ++this.#count };
+      this.#dequeue(ticket);
+      const next = { ...ticket, token: ++this.#counter };
       this.#held.set(lock, next);
       this.#leases.replace(next);
       return { holder: next.holder, place: next.place, token: next.token };
@@ -212,7 +223,7 @@ export class LockTable
     return undefined;
   }
 
-  #begin(fields: Omit<Claim, keyof Lease | 'until'>, length: number, until: number): void {
+  #startLease(fields: Omit<Claim, keyof Lease | 'until'>, length: number, until: number): void {
     const claim = { ...fields, length, until, revision: ++this.#revision };
     this.#store(claim);
     this.#leases.add(claim);
@@ -220,24 +231,24 @@ export class LockTable
 
   #renew(claim: Claim, length: number, time: number): void {
     this.#leases.delete(claim);
-    this.#begin(claim, length, time + length);
+    this.#startLease(claim, length, time + length);
   }
 
   #store(claim: Claim): void {
     if (isGrant(claim)) return void this.#held.set(claim.lock, claim);
-    const place = claim as QueuedTicket;
-    this.#lines.set(place.lock, (this.#lines.get(place.lock) ?? new Map<number, QueuedTicket>()).set(place.place, place));
+    const ticket = claim as QueuedTicket;
+    this.#waitQueues.set(ticket.lock, (this.#waitQueues.get(ticket.lock) ?? new Map<number, QueuedTicket>()).set(ticket.place, ticket));
   }
 
-  #dropPlace(place: QueuedTicket): void {
-    this.#dequeue(place);
-    this.#leases.delete(place);
+  #dropTicket(ticket: QueuedTicket): void {
+    this.#dequeue(ticket);
+    this.#leases.delete(ticket);
   }
 
   #dequeue({ lock, place }: QueuedTicket): void {
-    const line = this.#lines.get(lock);
-    line?.delete(place);
-    if (line?.size === 0) this.#lines.delete(lock);
+    const queue = this.#waitQueues.get(lock);
+    queue?.delete(place);
+    if (queue?.size === 0) this.#waitQueues.delete(lock);
   }
 }
 

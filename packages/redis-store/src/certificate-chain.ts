@@ -17,7 +17,7 @@ export const isSignedBy = (ca: Buffer, cert: Buffer): boolean => {
   const [own, ...others] = certificatesIn(cert);
   if (own === undefined) throw new Error('the file contains no PEM certificate');
   const chain = new Set([own]);
-  // The loop also visits the certificates that are added during the iteration.
+  // Walk up the chain of issuers until one is trusted: this loop also visits the intermediate certificates that it adds to the set.
   for (const certificate of chain) {
     if (authorities.some((authority) => authority.raw.equals(certificate.raw) || hasSigned(authority, certificate))) return true;
     for (const other of others) if (hasSigned(other, certificate)) chain.add(other);

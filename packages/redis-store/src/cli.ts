@@ -1,7 +1,7 @@
 import { oneLine } from '@synod/core/text';
-import type { ClientAccess } from './cluster/node-info.js';
+import { exitOnBrokenPipe, exitWithError, readOptions, UsageError, wholeNumberFrom } from './cli-helpers.js';
+import type { ClientAccess } from './cluster/redis-info-client.js';
 import { ACCESS_HELP, ACCESS_OPTIONS, accessFrom, addressFrom, connectToStore } from './operator/connect.js';
-import { exitOnBrokenPipe, exitWithError, readOptions, UsageError, wholeNumberFrom } from './program.js';
 import type { ListenAddress } from './server/listen-address.js';
 
 const HELP = `Sends one command to the store and prints the reply: a small redis-cli, for machines without one.
@@ -16,12 +16,12 @@ ${ACCESS_HELP}
 /**
  * Formats a reply. On a terminal, stored strings are sanitized so that they cannot act as control sequences; programs get them unchanged.
  */
-const show = (reply: unknown, indent = ''): string => {
+const formatReply = (reply: unknown, indent = ''): string => {
   if (reply === null) return '(nil)';
   if (typeof reply === 'number') return `(integer) ${reply}`;
   if (!Array.isArray(reply)) return process.stdout.isTTY ? oneLine(String(reply)) : String(reply);
   if (reply.length === 0) return '(empty array)';
-  return reply.map((each, i) => `${i === 0 ? '' : indent}${i + 1}) ${show(each, `${indent}   `)}`).join('\n');
+  return reply.map((each, i) => `${i === 0 ? '' : indent}${i + 1}) ${formatReply(each, `${indent}   `)}`).join('\n');
 };
 
 const send = async (at: ListenAddress, clientAccess: ClientAccess, words: readonly string[]): Promise<void> => {
@@ -29,7 +29,7 @@ const send = async (at: ListenAddress, clientAccess: ClientAccess, words: readon
   if (command === undefined) throw new UsageError('no command given. Pass one, such as GET greeting; see --help');
   const redis = await connectToStore(at, clientAccess);
   try {
-    console.log(show(await redis.call(command, ...rest)));
+    console.log(formatReply(await redis.call(command, ...rest)));
   } finally {
     redis.disconnect();
   }

@@ -18,8 +18,8 @@ const PROGRAMS: ReadonlyMap<string, () => Promise<unknown>> = new Map<string, ()
   ['node', () => import('./main.js')],
   ['members', () => import('./members.js')],
   ['cli', () => import('./cli.js')],
-  ['import', () => import('./transfer/command.js').then(({ runTransfer }) => runTransfer('import'))],
-  ['export', () => import('./transfer/command.js').then(({ runTransfer }) => runTransfer('export'))],
+  ['import', () => import('./transfer/transfer-cli.js').then(({ runTransfer }) => runTransfer('import'))],
+  ['export', () => import('./transfer/transfer-cli.js').then(({ runTransfer }) => runTransfer('export'))],
   ['demo', () => import('./demo.js')],
 ]);
 
@@ -27,7 +27,7 @@ const [word = 'start'] = process.argv.slice(2);
 const program = PROGRAMS.get(word);
 if (word === '--help' || word === '-h') console.log(HELP);
 else if (program !== undefined) {
-  // Remove the subcommand, so that each program finds its options at the same position however it was started.
+  // Remove the subcommand from `argv`, so that its module finds its options at the same position as when it is run directly.
   process.argv.splice(2, 1);
   await program();
 } else if (word.startsWith('-')) await import('./start.js');

@@ -1,13 +1,16 @@
 import { z } from 'zod';
-import type { NodeConfig } from './config.js';
-import { describeSensitiveValue, describeValue } from './found.js';
-import { peerTls } from './peer-tls.js';
-import { redisSettings } from './redis-schema.js';
+import { describeSensitiveValue, describeValue } from './describe-value.js';
+import type { NodeConfig } from './node-config-type.js';
+import { peerTls } from './peer-tls-config.js';
+import { redisSettings } from './redis-settings-schema.js';
 import type { ListenAddress } from './server/listen-address.js';
 import type { AnnouncedAddress } from './server/settings.js';
 
 const ROLES = ['proposer', 'leader', 'acceptor', 'learner'] as const;
-/** The roles that consensus needs. Proposers are optional, since they may join as clients. */
+/**
+ * The Paxos roles that must each be held by at least one configured node. The proposer role is optional, because client nodes (which only
+ * submit commands) can provide it.
+ */
 const REQUIRED_ROLES = ['leader', 'acceptor', 'learner'] as const;
 
 const allowed = (what: string): { error: string } => ({ error: what });
@@ -53,11 +56,11 @@ const roles = z
   .nonempty(allowed('at least one role, or no "roles" for all of them'))
   .optional();
 
-const nodes = <Place extends z.ZodRawShape>(place: Place, keys: string) =>
+const nodes = <Place extends z.ZodRawShape>(addressFields: Place, keys: string) =>
   z
     .array(
       z.strictObject(
-        { id: name, ...place, redis: hostPort.optional(), announce: announce.optional(), operator: hostPort.optional(), roles },
+        { id: name, ...addressFields, redis: hostPort.optional(), announce: announce.optional(), operator: hostPort.optional(), roles },
         allowed(`a node: ${keys}`),
       ),
       allowed('a list of nodes'),
@@ -112,7 +115,10 @@ const nats = z.strictObject(
 
 type Raw = z.infer<typeof zmq> | z.infer<typeof tcp> | z.infer<typeof nats>;
 
-/** Returns the schema for the transport that a configuration names. Without `transport` it is TCP; earlier versions reject such a file. */
+/**
+ * Selects the schema that validates a configuration, by its `transport` key. Without that key TCP is assumed, although earlier releases
+ * require it.
+ */
 export const schemaFor = (input: unknown): z.ZodType<Raw> => {
   const transport = (input as { readonly transport?: unknown } | null)?.transport;
   return transport === 'nats' ? nats : transport === 'zmq' ? zmq : tcp;
@@ -123,28 +129,28 @@ export const configProblems = (parsed: z.ZodSafeParseResult<Raw>, input: unknown
   parsed.success ? conflicts(parsed.data) : parsed.error.issues.map((issue) => explain(issue, input));
 
 const explain = (issue: z.core.$ZodIssue, input: unknown): string => {
-  const place = pathText(issue.path);
+  const keyPath = pathText(issue.path);
   if (issue.code === 'unrecognized_keys') {
     const keys = issue.keys.map((key) => pathText([...issue.path, key])).join(', ');
-    const meant = issue.keys.flatMap((key) => {
-      const alike = meantBy(key, issue.message);
-      return alike === undefined ? (settingMeantBy(key) ?? []) : pathText([...issue.path, alike]);
+    const suggestions = issue.keys.flatMap((key) => {
+      const similar = similarKey(key, issue.message);
+      return similar === undefined ? (misplacedSettingHint(key) ?? []) : pathText([...issue.path, similar]);
     });
-    return `${keys}: unknown key; ${meant.length === 0 ? '' : `did you mean ${meant.join(', ')}? `}expected ${issue.message}`;
+    return `${keys}: unknown key; ${suggestions.length === 0 ? '' : `did you mean ${suggestions.join(', ')}? `}expected ${issue.message}`;
   }
   const found = issue.path.reduce<unknown>((value, key) => (value as Record<PropertyKey, unknown> | undefined)?.[key], input);
-  const told = /^(redis|tls)\b|\.(redis|operator)$/.test(place) ? describeSensitiveValue(found, place) : describeValue(found);
-  return `${place === '' ? 'the file' : place}: found ${told}; expected ${issue.message}`;
+  const description = /^(redis|tls)\b|\.(redis|operator)$/.test(keyPath) ? describeSensitiveValue(found, keyPath) : describeValue(found);
+  return `${keyPath === '' ? 'the file' : keyPath}: found ${description}; expected ${issue.message}`;
 };
 
 /** Returns the allowed key that equals `key` except for case, "-" and "_". */
-const meantBy = (key: string, allowed: string): string | undefined => {
-  const plain = (word: string): string => word.replace(/[-_\s]/g, '').toLowerCase();
-  return allowed.match(/\w+/g)?.find((word) => word !== key && plain(word) === plain(key));
+const similarKey = (key: string, allowed: string): string | undefined => {
+  const normalize = (word: string): string => word.replace(/[-_\s]/g, '').toLowerCase();
+  return allowed.match(/\w+/g)?.find((word) => word !== key && normalize(word) === normalize(key));
 };
 
-/** Returns the right location for a Redis port setting that was found elsewhere. */
-const settingMeantBy = (key: string): string | undefined => {
+/** If an unknown key looks like a Redis setting, such as a password, returns a hint that shows where in the configuration it belongs. */
+const misplacedSettingHint = (key: string): string | undefined => {
   const setting = /^(password|pass|auth)$/i.test(key) ? 'requirepass' : key.toLowerCase();
   return ['requirepass', 'users', 'timeout', 'maxclients'].includes(setting) ? `"redis": { "${setting}": … } beside "nodes"` : undefined;
 };
@@ -154,24 +160,24 @@ const conflicts = (config: Raw): string[] => {
   const nodes: readonly NodeConfig[] = config.nodes;
   const problems: string[] = [];
   const seen = new Map<string, string>();
-  const once = (kind: string, value: string, place: string): void => {
+  const checkUnique = (kind: string, value: string, keyPath: string): void => {
     const other = seen.get(`${kind} ${value}`);
-    if (other !== undefined) problems.push(`${place}: found ${JSON.stringify(value)}, which ${other} also has; expected a unique value`);
-    seen.set(`${kind} ${value}`, place);
+    if (other !== undefined) problems.push(`${keyPath}: found ${JSON.stringify(value)}, which ${other} also has; expected a unique value`);
+    seen.set(`${kind} ${value}`, keyPath);
   };
   for (const [i, { id, address, redis, announce, client, operator, roles }] of nodes.entries()) {
-    once('id', id, `nodes[${i}].id`);
+    checkUnique('id', id, `nodes[${i}].id`);
     if (nodes.length > 1 && address !== undefined && WILDCARD_ENDPOINT.test(address))
       problems.push(
         `nodes[${i}].address: found ${JSON.stringify(address)}, which the other nodes cannot connect to; expected a reachable address and port`,
       );
-    if (address !== undefined) once('place', address.replace('tcp://', ''), `nodes[${i}].address`);
-    if (client !== undefined) once('place', client.replace('tcp://', ''), `nodes[${i}].client`);
-    if (operator !== undefined && operator.port !== 0) once('place', `${operator.host}:${operator.port}`, `nodes[${i}].operator`);
+    if (address !== undefined) checkUnique('place', address.replace('tcp://', ''), `nodes[${i}].address`);
+    if (client !== undefined) checkUnique('place', client.replace('tcp://', ''), `nodes[${i}].client`);
+    if (operator !== undefined && operator.port !== 0) checkUnique('place', `${operator.host}:${operator.port}`, `nodes[${i}].operator`);
     if (announce !== undefined && redis === undefined)
       problems.push(`nodes[${i}].announce: the node has no Redis port to announce; configure one, or remove this setting`);
     if (redis === undefined) continue;
-    if (redis.port !== 0) once('place', `${redis.host}:${redis.port}`, `nodes[${i}].redis`);
+    if (redis.port !== 0) checkUnique('place', `${redis.host}:${redis.port}`, `nodes[${i}].redis`);
     if (roles !== undefined && !roles.includes('proposer'))
       problems.push(`nodes[${i}].redis: found, but roles has no "proposer"; only a proposer can have "redis"`);
   }
@@ -194,7 +200,7 @@ const conflicts = (config: Raw): string[] => {
 const conflictsWithoutLeader = ({ reads, nodes }: Raw): readonly string[] => [
   ...(reads === undefined ? [] : [`reads: found with the protocol "epaxos", which has no leader to read from; remove "reads"`]),
   ...(nodes as readonly NodeConfig[]).flatMap(({ roles }, i) =>
-    roles === undefined ? [] : [`nodes[${i}].roles: found with the protocol "epaxos", whose nodes all play every role; remove "roles"`],
+    roles === undefined ? [] : [`nodes[${i}].roles: found with the protocol "epaxos", whose nodes all have every role; remove "roles"`],
   ),
 ];
 

@@ -3,36 +3,17 @@ import { dirname, join, resolve } from 'node:path';
 import { textOfFile } from '@synod/core/text';
 import { ConfigError } from './config-error.js';
 import { configProblems, schemaFor } from './config-schema.js';
-import { parseLenientJson } from './json.js';
-import { type PeerTls, resolvePeerTlsPaths } from './peer-tls.js';
+import { parseLenientJson } from './lenient-json.js';
+import type { NodeConfig } from './node-config-type.js';
+import { type PeerTls, resolvePeerTlsPaths } from './peer-tls-config.js';
 import type { ProtocolName } from './protocol-name.js';
-import type { RedisSettings } from './redis-schema.js';
-import type { ListenAddress } from './server/listen-address.js';
-import type { AnnouncedAddress } from './server/settings.js';
+import type { RedisSettings } from './redis-settings-schema.js';
 
-export { ConfigError };
+export { ConfigError, type NodeConfig };
 
-/** The configuration of one node of a deployment. */
-export interface NodeConfig {
-  readonly id: string;
-  /** The address at which peers reach the node, and over TCP client nodes too. Unused with NATS, whose servers do the routing. */
-  readonly address?: string | undefined;
-  /** The address to bind, if it differs from `address`. */
-  readonly listen?: string | undefined;
-  /** The address on which the node listens for Redis clients, if it serves any. */
-  readonly redis?: ListenAddress | undefined;
-  /** The address at which Redis clients reach the node, if it differs from `redis`. */
-  readonly announce?: AnnouncedAddress | undefined;
-  /** The address on which the node listens for client nodes over ZeroMQ, if it serves any. */
-  readonly client?: string | undefined;
-  /** The address of the node's admin HTTP port, if it has one. */
-  readonly operator?: ListenAddress | undefined;
-  readonly roles?: readonly string[] | undefined;
-}
-
-/** The protocols that keep a log and elect a leader. */
+/** The consensus protocols that keep a totally ordered log and elect a leader: all except EPaxos. */
 export type LogProtocolName = Exclude<ProtocolName, 'epaxos'>;
-/** True if the protocol has a single leader. Otherwise each node leads its own callers' commands. */
+/** True if the consensus protocol elects a single leader. EPaxos does not: there each node coordinates the commands of its own clients. */
 export const hasLeader = (protocol: ProtocolName): protocol is LogProtocolName => protocol !== 'epaxos';
 export const TRANSPORTS = ['zmq', 'tcp', 'nats'] as const;
 export type TransportName = (typeof TRANSPORTS)[number];
@@ -41,16 +22,19 @@ export type StorageName = (typeof STORAGES)[number];
 
 /** The configuration of a store deployment. All its nodes use the same file. */
 export interface KvConfig {
-  /** The source of the configuration, for error messages. */
+  /** Where the configuration came from, usually the path of its file. Error messages quote it. */
   readonly file: string;
   readonly cluster: string;
   readonly protocol: ProtocolName;
   /**
-   * How reads are made linearizable: the leader checks with the others (`index`), the leader relies on a lease (`lease`), or a quorum is
-   * asked without the leader (`quorum`).
+   * How reads are made linearizable: the leader confirms its leadership with the other nodes (`index`), the leader relies on a lease
+   * (`lease`), or a quorum is asked without the leader (`quorum`).
    */
   readonly reads?: 'index' | 'lease' | 'quorum' | undefined;
-  /** Whether a node accepts a replay of its log that gives other replies than the first execution. Refused by default. */
+  /**
+   * What a node does if replaying its log gives different replies than the first execution, as after an upgrade: stop (`refuse`, the
+   * default) or keep the new outcome (`accept`).
+   */
   readonly changedReplay?: 'refuse' | 'accept' | undefined;
   readonly transport: TransportName;
   /** The NATS servers. */
@@ -67,7 +51,10 @@ export interface KvConfig {
   readonly redis?: RedisSettings | undefined;
 }
 
-/** The consensus settings of a deployment. */
+/**
+ * The part of a store's configuration that selects the consensus protocol, how it serves reads, and how it treats a log replay with changed
+ * results.
+ */
 export type ConsensusSettings = Pick<KvConfig, 'protocol' | 'reads' | 'changedReplay'>;
 
 /** Returns a node's data directory. */
@@ -80,7 +67,7 @@ export const dataLocationText = (config: KvConfig, self: NodeConfig): string =>
 export const acceptorsOf = ({ nodes }: KvConfig): readonly NodeConfig[] =>
   nodes.filter(({ roles }) => roles === undefined || roles.includes('acceptor'));
 
-/** Returns the number of acceptors that must be running. */
+/** Returns the size of a majority of the acceptors (the voting nodes), which is how many must be running for the store to work. */
 export const majorityOf = (acceptors: readonly NodeConfig[]): number => Math.floor(acceptors.length / 2) + 1;
 
 /**
@@ -96,13 +83,13 @@ export const parseConfig = (input: unknown, file: string, directory: string): Kv
     file,
     ...config,
     data: resolve(directory, config.data),
-    ...(config.redis && { redis: placed(config.redis, directory) }),
+    ...(config.redis && { redis: resolveRedisTlsPaths(config.redis, directory) }),
     ...('tls' in config && config.tls && { tls: resolvePeerTlsPaths(config.tls, directory) }),
   };
 };
 
 /** Resolves relative certificate paths against the directory of the configuration file. */
-const placed = ({ tls, ...settings }: RedisSettings, directory: string): RedisSettings => ({
+const resolveRedisTlsPaths = ({ tls, ...settings }: RedisSettings, directory: string): RedisSettings => ({
   ...settings,
   ...(tls && {
     tls: { cert: resolve(directory, tls.cert), key: resolve(directory, tls.key), ...(tls.ca && { ca: resolve(directory, tls.ca) }) },
@@ -116,8 +103,8 @@ export const readConfig = (file: string): KvConfig => {
     text = textOfFile(readFileSync(file));
   } catch (error) {
     // Editors on Windows add `.txt`, and Windows hides the extension.
-    const longer = existsSync(`${file}.txt`) ? `; ${file}.txt exists, so rename that file` : '';
-    throw new ConfigError(`${file}: cannot be read: ${(error as Error).message}${longer}`);
+    const hint = existsSync(`${file}.txt`) ? `; ${file}.txt exists, so rename that file` : '';
+    throw new ConfigError(`${file}: cannot be read: ${(error as Error).message}${hint}`);
   }
   return parseConfig(parseLenientJson(text, file), file, dirname(resolve(file)));
 };

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { DEFAULT_FIRST_PORT, type PortRange, portsFrom } from './cluster/port-range.js';
-import { threeNodes } from './cluster/three-nodes.js';
+import { threeNodes } from './cluster/three-node-config.js';
 import { type KvConfig, parseConfig, type StorageName, type TransportName } from './config.js';
+import { transportOfData } from './default-transport.js';
 import type { ProtocolName } from './protocol-name.js';
-import { transportOfData } from './usual-transport.js';
 
 /** The nodes that `npm start` starts. */
 export const LOCAL_NODES = ['a', 'b', 'c'] as const;
@@ -23,14 +23,14 @@ export interface LocalDeploymentOptions {
   readonly protocol: ProtocolName;
   readonly transport: TransportName;
   readonly storage: StorageName;
-  /** The NATS servers. */
+  /** The addresses of the NATS servers through which the nodes communicate, if the transport is NATS. */
   readonly servers?: readonly string[];
   readonly data: string;
-  /** The ports. Default: the range that starts at `DEFAULT_FIRST_PORT`. */
+  /** The range of ports that the three local nodes listen on. Default: the range that starts at `DEFAULT_FIRST_PORT`. */
   readonly ports?: PortRange;
 }
 
-/** Returns the contents of a configuration file for three nodes on this machine, with the given components. */
+/** Returns the contents of a configuration file for three nodes on this machine, with the given protocol, transport and storage. */
 export const localDeployment = ({
   protocol,
   transport,

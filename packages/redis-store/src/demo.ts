@@ -1,9 +1,4 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { TrialStore, type TrialStoreOptions } from './cluster/trial-store.js';
-import { hasLeader, STORAGES, type StorageName, TRANSPORTS, type TransportName } from './config.js';
-import { type CheckResult, checkConvergence, checkNoDuplicateWrites, checkNoLostWrites } from './demo/checks.js';
-import { Journal } from './demo/journal.js';
-import { DemoWriter } from './demo/writer.js';
 import {
   choiceFrom,
   EXIT_FAILURE,
@@ -13,7 +8,12 @@ import {
   onlyOptions,
   UsageError,
   wholeNumberFrom,
-} from './program.js';
+} from './cli-helpers.js';
+import { TrialStore, type TrialStoreOptions } from './cluster/throwaway-store.js';
+import { hasLeader, STORAGES, type StorageName, TRANSPORTS, type TransportName } from './config.js';
+import { type CheckResult, checkConvergence, checkNoDuplicateWrites, checkNoLostWrites } from './demo/checks.js';
+import { Journal } from './demo/write-history.js';
+import { DemoWriter } from './demo/writer.js';
 import { PROTOCOLS } from './protocol-name.js';
 
 const HELP = `Shows that the store loses nothing: writes through a real Redis client while the leader is killed, a disk is lost, and every node killed.
@@ -33,106 +33,106 @@ With epaxos, which has no leader, one node is killed, another cut off, a disk lo
 The nodes listen on free ports, and keep their data in the system's temporary directory. The exit code is 0 if nothing was lost.
 `;
 
-/** Max time between two events, in addition to two pauses of `--seconds`. */
+/** Max time in ms between two printed events of the demo before it counts as stuck. Two pauses of `--seconds` are added to it. */
 const STEP_TIMEOUT_MS = 120_000;
 
 interface Options extends TrialStoreOptions {
-  /** The pause between two events, in seconds. */
+  /** How long the demo pauses between two of its events, such as injected faults, in seconds. */
   readonly seconds: number;
   readonly writers: number;
   readonly verbose: boolean;
 }
 
-const story = performance.now();
-const print = (line: string): void => console.log(`${((performance.now() - story) / 1000).toFixed(1).padStart(5)} s  ${line}`);
+const startedAt = performance.now();
+const print = (line: string): void => console.log(`${((performance.now() - startedAt) / 1000).toFixed(1).padStart(5)} s  ${line}`);
 
 let stepTimer: NodeJS.Timeout | undefined;
 
 /** Prints an event, and restarts the step timeout. */
-const tell = (line: string): void => {
+const logStep = (line: string): void => {
   stepTimer?.refresh();
   print(line);
 };
 
-const show = (rows: readonly (readonly [string, string])[]): void => {
+const printTable = (rows: readonly (readonly [string, string])[]): void => {
   const width = Math.max(...rows.map(([name]) => name.length));
   for (const [name, value] of rows) console.log(`  ${name.padEnd(width)}  ${value}`);
 };
 
 /** Destroys a node's disk, restarts the node with an empty one, and readmits it as a member. */
 const loseDisk = async (store: TrialStore, id: string): Promise<void> => {
-  await store.lose(id);
+  await store.wipe(id);
   await store.start(id);
-  tell(`${id} killed, and its disk lost; it runs again with an empty one`);
+  logStep(`${id} killed, and its disk lost; it runs again with an empty one`);
   const since = performance.now();
   await store.replace(id, await store.leader());
-  tell(`${id} replaced: it votes again, ${(performance.now() - since).toFixed(0)} ms after the request`);
+  logStep(`${id} replaced: it votes again, ${(performance.now() - since).toFixed(0)} ms after the request`);
 };
 
 /**
  * Injects the faults for a leaderless protocol: suspends one node and destroys another's disk. Its membership is fixed, so the node that
  * lost its disk serves clients but never votes again.
  */
-const troubleEqualNodes = async (store: TrialStore, [cutOff, lost]: readonly [string, string], seconds: number): Promise<void> => {
-  tell(`${cutOff} suspended with SIGSTOP: the others cannot reach it`);
+const injectLeaderlessFaults = async (store: TrialStore, [cutOff, lost]: readonly [string, string], seconds: number): Promise<void> => {
+  logStep(`${cutOff} suspended with SIGSTOP: the others cannot reach it`);
   await store.suspend(cutOff, seconds * 1000);
-  tell(`${cutOff} resumed`);
+  logStep(`${cutOff} resumed`);
   await sleep(seconds * 1000);
-  await store.lose(lost);
+  await store.wipe(lost);
   await store.start(lost);
-  tell(`${lost} killed, and its disk lost; it runs again with an empty one, and serves through the others`);
+  logStep(`${lost} killed, and its disk lost; it runs again with an empty one, and serves through the others`);
   await sleep(seconds * 1000);
 };
 
-const play = async (store: TrialStore, { seconds, writers: count, protocol }: Options): Promise<boolean> => {
-  const ids = [...store.doors.keys()];
-  const doors = [...store.doors.values()];
+const runDemo = async (store: TrialStore, { seconds, writers: count, protocol }: Options): Promise<boolean> => {
+  const ids = [...store.redisAddresses.keys()];
+  const addresses = [...store.redisAddresses.values()];
   await store.start(...ids);
-  const leads = hasLeader(protocol);
+  const isLeaderBased = hasLeader(protocol);
   /** Returns the leader, or any node if the protocol has none. */
-  const chief = async (): Promise<string> => (leads ? store.leader() : ids[0]!);
-  tell(`nodes ${ids.join(', ')} run, ${leads ? `${await chief()} leads` : 'and are equal'}; ${count} writers begin`);
+  const leaderOrAny = async (): Promise<string> => (isLeaderBased ? store.leader() : ids[0]!);
+  logStep(`nodes ${ids.join(', ')} run, ${isLeaderBased ? `${await leaderOrAny()} leads` : 'and are equal'}; ${count} writers begin`);
   const journal = new Journal();
-  const writers = Array.from({ length: count }, (_, i) => new DemoWriter(`w${i}`, doors, journal, i));
+  const writers = Array.from({ length: count }, (_, i) => new DemoWriter(`w${i}`, addresses, journal, i));
   await sleep(seconds * 1000);
 
-  const leader = await chief();
+  const leader = await leaderOrAny();
   const before = journal.keys.length;
   const leaderRecovery = journal.recovery();
   await store.kill(leader);
-  tell(`${leads ? 'leader ' : ''}${leader} killed with SIGKILL after ${before} writes`);
+  logStep(`${isLeaderBased ? 'leader ' : ''}${leader} killed with SIGKILL after ${before} writes`);
   const leaderMs = await leaderRecovery;
-  tell(`writing again after ${leaderMs.toFixed(0)} ms`);
+  logStep(`writing again after ${leaderMs.toFixed(0)} ms`);
   await sleep(seconds * 1000);
   await store.start(leader);
-  tell(`${leader} runs again${leads ? `; ${await chief()} leads` : ''}`);
+  logStep(`${leader} runs again${isLeaderBased ? `; ${await leaderOrAny()} leads` : ''}`);
   await sleep(seconds * 1000);
   if (protocol === 'multi-paxos') await loseDisk(store, leader);
-  if (!leads) await troubleEqualNodes(store, [ids[1]!, ids[2]!], seconds);
+  if (!isLeaderBased) await injectLeaderlessFaults(store, [ids[1]!, ids[2]!], seconds);
   const gapWithMajority = journal.takeLongestGap();
 
   await store.kill(...ids);
-  tell(`all three killed with SIGKILL after ${journal.keys.length} writes`);
+  logStep(`all three killed with SIGKILL after ${journal.keys.length} writes`);
   const allRecovery = journal.recovery();
   await store.start(...ids);
   const allMs = await allRecovery;
-  tell(`all three run again; writing again ${allMs.toFixed(0)} ms after they were started`);
+  logStep(`all three run again; writing again ${allMs.toFixed(0)} ms after they were started`);
   await sleep(seconds * 1000);
   await Promise.all(writers.map((writer) => writer.stop()));
-  tell(`${count} writers end`);
+  logStep(`${count} writers end`);
   const gapWithNone = journal.takeLongestGap();
 
   const checks: CheckResult[] = [
-    await checkNoLostWrites(journal, store.doors.get(leader)!),
-    await checkNoDuplicateWrites(journal, doors[0]!),
-    await checkConvergence(doors, 90_000),
+    await checkNoLostWrites(journal, store.redisAddresses.get(leader)!),
+    await checkNoDuplicateWrites(journal, addresses[0]!),
+    await checkConvergence(addresses, 90_000),
   ];
   console.log();
-  show([
+  printTable([
     ['acknowledged writes', String(journal.keys.length)],
     ['unknown outcomes', String(journal.unknownKeys.length)],
     ['refused, sent again', String(journal.refusals)],
-    [`recovery from the loss of ${leads ? 'the leader' : 'a node'}`, `${leaderMs.toFixed(0)} ms`],
+    [`recovery from the loss of ${isLeaderBased ? 'the leader' : 'a node'}`, `${leaderMs.toFixed(0)} ms`],
     ['recovery from the loss of all three', `${allMs.toFixed(0)} ms (processes started in it)`],
     ['longest gap, two or three nodes up', `${gapWithMajority.toFixed(0)} ms without a commit`],
     ['longest gap, all three killed in it', `${gapWithNone.toFixed(0)} ms without a commit`],
@@ -146,14 +146,14 @@ const main = async (options: Options): Promise<number> => {
     if (options.verbose) print(line);
   });
   const timeoutMs = STEP_TIMEOUT_MS + 2 * options.seconds * 1000;
-  stepTimer = setTimeout(() => end(new Error(`The demo made no progress for ${timeoutMs / 1000} s.`)), timeoutMs);
-  const end = (error: Error): void => {
-    console.error([error.message, ...store.lastWords()].join('\n'));
+  stepTimer = setTimeout(() => abort(new Error(`The demo made no progress for ${timeoutMs / 1000} s.`)), timeoutMs);
+  const abort = (error: Error): void => {
+    console.error([error.message, ...store.lastOutput()].join('\n'));
     void store.destroy().finally(() => process.exit(EXIT_FAILURE));
   };
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => end(new Error('interrupted')));
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => abort(new Error('interrupted')));
   try {
-    return (await play(store, options)) ? 0 : EXIT_FAILURE;
+    return (await runDemo(store, options)) ? 0 : EXIT_FAILURE;
   } finally {
     clearTimeout(stepTimer);
     await store.destroy();
@@ -170,8 +170,8 @@ const OPTIONS = {
   help: { type: 'boolean', short: 'h', default: false },
 } as const;
 
-/** Parses `--transport`, which must work between processes. */
-const betweenProcesses = (text: string): TransportName => {
+/** Parses the demo's `--transport` option. Refuses `memory`, which runs all nodes in one process, because the demo kills processes. */
+const parseTransport = (text: string): TransportName => {
   if (text === 'memory')
     throw new UsageError(
       '--transport: found "memory", which runs all nodes in one process, but the demo kills processes; expected one of zmq, tcp, nats',
@@ -179,8 +179,8 @@ const betweenProcesses = (text: string): TransportName => {
   return choiceFrom('transport', text, TRANSPORTS);
 };
 
-/** Parses `--storage`, which must survive the death of its process. */
-const killable = (text: string): StorageName => {
+/** Parses the demo's `--storage` option. Refuses `memory`, which would lose its data when the demo kills a node's process. */
+const parseStorage = (text: string): StorageName => {
   const storage = choiceFrom('storage', text, STORAGES);
   if (storage === 'memory')
     throw new UsageError('--storage: found "memory", which loses its data when the demo kills a process; expected one of file, level');
@@ -197,8 +197,8 @@ try {
         seconds: numberFrom('seconds', seconds, 0.1, 600),
         writers: wholeNumberFrom('writers', writers, 1, 500),
         protocol: choiceFrom('protocol', protocol, PROTOCOLS),
-        transport: betweenProcesses(transport),
-        storage: killable(storage),
+        transport: parseTransport(transport),
+        storage: parseStorage(storage),
         verbose,
       }),
     );

@@ -1,5 +1,5 @@
 import { ConfigError, type KvConfig, parseConfig } from './config.js';
-import { describeValue } from './found.js';
+import { describeValue } from './describe-value.js';
 import type { Environment } from './secrets.js';
 
 export const ENVIRONMENT_HELP = `Without --config and --join, the deployment can be configured by environment variables, as in containers:
@@ -31,43 +31,43 @@ export const DEPLOYMENT_VARIABLES = ['PEERS', 'NODE', 'ADDRESS', 'LISTEN', 'CLUS
   (name) => `SYNOD_${name}`,
 );
 
-/** True if the environment describes a deployment. */
-export const isInEnvironment = ({ SYNOD_PEERS }: Environment): boolean => set(SYNOD_PEERS) !== undefined;
+/** True if the store is configured through environment variables, which is the case when SYNOD_PEERS is set and not empty. */
+export const isInEnvironment = ({ SYNOD_PEERS }: Environment): boolean => nonEmpty(SYNOD_PEERS) !== undefined;
 
 /**
  * Builds the configuration of node `id` from the environment, except for the security settings (see `withSecuritySettings`). Throws `ConfigError`,
  * which names the variables.
  */
 export const environmentConfig = (env: Environment, id: string, directory = process.cwd()): KvConfig => {
-  const peers = peersIn(set(env.SYNOD_PEERS) ?? '');
+  const peers = peersIn(nonEmpty(env.SYNOD_PEERS) ?? '');
   const listed = peers.find((peer) => peer.id === id);
-  if (listed === undefined && set(env.SYNOD_ADDRESS) === undefined)
+  if (listed === undefined && nonEmpty(env.SYNOD_ADDRESS) === undefined)
     throw new ConfigError(
       `SYNOD_ADDRESS: not set, and SYNOD_PEERS does not list node ${id}; to join these nodes, set it to this node's address, such as kv-${id}:7101`,
     );
   const address = listed?.address ?? endpointOf(env.SYNOD_ADDRESS!);
-  const listen = set(env.SYNOD_LISTEN);
+  const listen = nonEmpty(env.SYNOD_LISTEN);
   const self = {
     id,
     address,
     listen: listen === undefined ? listenFor(address) : endpointOf(listen),
-    redis: set(env.SYNOD_REDIS),
-    announce: set(env.SYNOD_ANNOUNCE),
-    operator: set(env.SYNOD_OPERATOR),
+    redis: nonEmpty(env.SYNOD_REDIS),
+    announce: nonEmpty(env.SYNOD_ANNOUNCE),
+    operator: nonEmpty(env.SYNOD_OPERATOR),
   };
   const deployment = {
-    cluster: set(env.SYNOD_CLUSTER) ?? 'demo',
-    data: set(env.SYNOD_DATA) ?? '.synod',
+    cluster: nonEmpty(env.SYNOD_CLUSTER) ?? 'demo',
+    data: nonEmpty(env.SYNOD_DATA) ?? '.synod',
     nodes: listed === undefined ? [self] : peers.map((peer) => (peer === listed ? self : peer)),
   };
-  const config = parsed(deployment, directory, listed === undefined);
+  const config = parseWithVariableNames(deployment, directory, listed === undefined);
   return listed === undefined ? { ...config, join: peers.map((peer) => peer.address) } : config;
 };
 
 /** Treats an empty variable as unset, since container files often have empty ones. */
-const set = (value: string | undefined): string | undefined => value?.trim() || undefined;
+const nonEmpty = (value: string | undefined): string | undefined => value?.trim() || undefined;
 
-const endpointOf = (place: string): string => (/^\w+:\/\//.test(place) ? place : `tcp://${place.trim()}`);
+const endpointOf = (hostPort: string): string => (/^\w+:\/\//.test(hostPort) ? hostPort : `tcp://${hostPort.trim()}`);
 
 /**
  * Returns the address to bind. A host name binds all interfaces, because it may later resolve to another address, and on some machines
@@ -83,27 +83,27 @@ const peersIn = (text: string): readonly { readonly id: string; readonly address
     .replace(/,\s*$/, '')
     .split(',')
     .map((each) => {
-      const [, id, place] = /^\s*([^\s=]+)=(\S+)\s*$/.exec(each) ?? [];
-      if (id !== undefined && place !== undefined) return { id, address: endpointOf(place) };
+      const [, id, hostPort] = /^\s*([^\s=]+)=(\S+)\s*$/.exec(each) ?? [];
+      if (id !== undefined && hostPort !== undefined) return { id, address: endpointOf(hostPort) };
       throw new ConfigError(`SYNOD_PEERS: found ${describeValue(each)}; expected ID=HOST:PORT for each node, separated by commas`);
     });
 
-const parsed = (deployment: object, directory: string, joins: boolean): KvConfig => {
+const parseWithVariableNames = (deployment: object, directory: string, isJoining: boolean): KvConfig => {
   try {
     return parseConfig(deployment, ENVIRONMENT, directory);
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
     const inVariables = error.message
-      .replaceAll(new RegExp(`^${ENVIRONMENT}: ([^:]+):`, 'gm'), (_, key: string) => `${variableOf(key, joins)}:`)
-      .replaceAll(/\bnodes\[\d+\]\.\w+/g, (key) => variableOf(key, joins));
+      .replaceAll(new RegExp(`^${ENVIRONMENT}: ([^:]+):`, 'gm'), (_, key: string) => `${variableOf(key, isJoining)}:`)
+      .replaceAll(/\bnodes\[\d+\]\.\w+/g, (key) => variableOf(key, isJoining));
     throw new ConfigError(...inVariables.split('\n'));
   }
 };
 
 /** Returns the environment variable that corresponds to a key of the configuration file. */
-const variableOf = (key: string, joins: boolean): string => {
+const variableOf = (key: string, isJoining: boolean): string => {
   const name = key.slice(key.lastIndexOf('.') + 1);
-  if (name === 'id') return joins ? 'SYNOD_NODE' : 'SYNOD_PEERS';
-  if (name === 'address') return joins ? 'SYNOD_ADDRESS' : 'SYNOD_PEERS';
+  if (name === 'id') return isJoining ? 'SYNOD_NODE' : 'SYNOD_PEERS';
+  if (name === 'address') return isJoining ? 'SYNOD_ADDRESS' : 'SYNOD_PEERS';
   return `SYNOD_${key.startsWith('tls.') ? 'TLS_' : ''}${name.toUpperCase()}`;
 };

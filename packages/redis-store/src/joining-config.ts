@@ -1,13 +1,16 @@
+import { choiceFrom, UsageError } from './cli-helpers.js';
 import { type KvConfig, parseConfig, readConfig } from './config.js';
-import { choiceFrom, UsageError } from './program.js';
-import { BROKERLESS_TRANSPORTS, transportOfMembers } from './usual-transport.js';
+import { BROKERLESS_TRANSPORTS, transportOfMembers } from './default-transport.js';
 
 /** The options of a node that joins a running store. */
 export interface JoinOptions {
   readonly node: string;
   /** The addresses of existing members, separated by commas. */
   readonly join: string;
-  /** The deployment's configuration file, if it lists this node. Otherwise the following options describe the node. */
+  /**
+   * The store's configuration file, if it lists the joining node. Without it, the node's addresses come from the other command-line
+   * options.
+   */
   readonly config?: string | undefined;
   readonly address?: string | undefined;
   readonly redis?: string | undefined;
@@ -17,7 +20,7 @@ export interface JoinOptions {
   readonly cluster?: string | undefined;
   /** The store's protocol. Default: Multi-Paxos. */
   readonly protocol?: string | undefined;
-  /** The store's transport. Default: the one that its members use. */
+  /** The network transport with which the joining node reaches the store. Default: the one that the existing members use. */
   readonly transport?: string | undefined;
 }
 
@@ -37,8 +40,8 @@ export const joiningConfig = async ({
   protocol,
   transport,
 }: JoinOptions): Promise<KvConfig> => {
-  const places = join.split(',').map((place) => place.trim());
-  if (config !== undefined) return joined(readConfig(config), places);
+  const seeds = join.split(',').map((seed) => seed.trim());
+  if (config !== undefined) return withJoin(readConfig(config), seeds);
   if (address === undefined)
     throw new UsageError('--join requires --address, such as --address tcp://10.0.0.4:7101, or a --config that lists the node');
   const self = {
@@ -51,15 +54,15 @@ export const joiningConfig = async ({
   const deployment = {
     cluster,
     transport:
-      transport === undefined ? await transportOfMembers(places, data, id) : choiceFrom('transport', transport, BROKERLESS_TRANSPORTS),
+      transport === undefined ? await transportOfMembers(seeds, data, id) : choiceFrom('transport', transport, BROKERLESS_TRANSPORTS),
     data,
     nodes: [self],
     ...(protocol !== undefined && { protocol }),
   };
-  return joined(parseConfig(deployment, 'the options', process.cwd()), places);
+  return withJoin(parseConfig(deployment, 'the options', process.cwd()), seeds);
 };
 
-const joined = (config: KvConfig, join: readonly string[]): KvConfig => {
+const withJoin = (config: KvConfig, join: readonly string[]): KvConfig => {
   if (config.protocol !== 'epaxos') return { ...config, join };
   throw new UsageError(
     '--join is not supported with the protocol "epaxos", whose members are fixed. It requires "multi-paxos" or "fast-paxos"',

@@ -1,20 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Logger, type NodeEvent, StorageError } from '@synod/core';
-import type { NodeMessage } from './cluster/node-process.js';
-import { ConfigError, dataLocationText, type KvConfig, type NodeConfig } from './config.js';
-import { startStoreNode } from './deployment.js';
-import { addressesOf, serverSettingsOf } from './door-settings.js';
-import { ENVIRONMENT_HELP } from './environment-config.js';
-import { withSecuritySettings } from './environment-guards.js';
-import { onlyPeersRequirePassword } from './guard-of-others.js';
-import { hasPersistedData } from './kept-data.js';
-import { nodeDeployment } from './node-deployment.js';
-import { eventText } from './operator/event-text.js';
-import { operatorAddresses } from './operator/operator-addresses.js';
-import { OperatorPort } from './operator/operator-port.js';
-import { listenFailure, startFailure, storageFailure, textOf } from './operator/start-failure.js';
-import { throttleEvents } from './operator/throttle-events.js';
-import { withProgress } from './operator/with-progress.js';
 import {
   choiceFrom,
   EXIT_FAILURE,
@@ -26,13 +11,28 @@ import {
   readOptions,
   rejectPositionals,
   UsageError,
-} from './program.js';
+} from './cli-helpers.js';
+import type { NodeMessage } from './cluster/node-process.js';
+import { ConfigError, dataLocationText, type KvConfig, type NodeConfig } from './config.js';
+import { writeTransportMarker, writeTransportMarkerIfNew } from './default-transport.js';
+import { ENVIRONMENT_HELP } from './environment-config.js';
+import { withSecuritySettings } from './environment-security.js';
+import { hasPersistedData } from './has-persisted-data.js';
+import { eventText } from './operator/event-text.js';
+import { operatorAddresses } from './operator/operator-addresses.js';
+import { OperatorPort } from './operator/operator-port.js';
+import { listenFailure, startFailure, storageFailure, textOf } from './operator/start-failure.js';
+import { throttleEvents } from './operator/throttle-events.js';
+import { withProgress } from './operator/with-progress.js';
+import { onlyPeersRequirePassword } from './peer-password-check.js';
 import { PROTOCOLS } from './protocol-name.js';
-import { read } from './recovery/read.js';
+import { read } from './recovery/print-backup.js';
 import { restore } from './recovery/restore.js';
-import { effectiveMaxClients } from './server/descriptors.js';
+import { nodeDeployment } from './select-node-config.js';
+import { effectiveMaxClients } from './server/connection-limits.js';
 import { RedisServer } from './server/redis-server.js';
-import { writeTransportMarker, writeTransportMarkerIfNew } from './usual-transport.js';
+import { addressesOf, serverSettingsOf } from './settings-from-config.js';
+import { startStoreNode } from './start-store-node.js';
 
 const HELP = `Runs one node of the replicated store, and serves Redis clients.
 
@@ -110,18 +110,18 @@ const CLIENTS_REFUSED_REASON =
 
 type EventReporter = (event: NodeEvent) => void;
 
-const teller = ({ id: self, operator }: NodeConfig, json: boolean): EventReporter =>
+const eventLogger = ({ id: self, operator }: NodeConfig, json: boolean): EventReporter =>
   json
     ? (event) => logLine(JSON.stringify({ time: new Date().toISOString(), self, ...event }))
     : (event) => logLine(`node ${self} ${eventText(event, self, operator !== undefined)}`);
 
 /** Sends a message to the parent process, if that is `npm start`, the demo or a test. */
-const report = (message: NodeMessage): void => {
+const sendToParent = (message: NodeMessage): void => {
   if (process.connected) process.send?.(message, undefined, undefined, () => {});
 };
 
-const loggerOf = (tell: EventReporter): Logger => {
-  const log = (message: string, details?: object): void => tell({ event: 'storage', reason: message, ...details });
+const loggerOf = (logEvent: EventReporter): Logger => {
+  const log = (message: string, details?: object): void => logEvent({ event: 'storage', reason: message, ...details });
   return { debug: () => {}, info: log, warn: log, error: log };
 };
 
@@ -132,7 +132,7 @@ const listen = async (server: RedisServer, config: KvConfig, self: NodeConfig): 
   });
 };
 
-const placesOf = ({ servers }: KvConfig, { redis, address, client }: NodeConfig, operators?: string): object => ({
+const listeningAddresses = ({ servers }: KvConfig, { redis, address, client }: NodeConfig, operators?: string): object => ({
   ...(redis !== undefined && { redis: `${redis.host}:${redis.port}` }),
   peers: address ?? servers?.join(', '),
   ...(client !== undefined && { clients: client }),
@@ -147,7 +147,7 @@ const nodeOf = (config: KvConfig, id: string): NodeConfig => {
 
 const run = async (config: KvConfig, self: NodeConfig, json: boolean): Promise<void> => {
   const { id } = self;
-  const tell = teller(self, json);
+  const logEvent = eventLogger(self, json);
   // Until the node runs there is nothing to close. Exiting leaves the same state as a crash.
   let stop = (): void => process.exit(0);
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => stop());
@@ -158,26 +158,26 @@ const run = async (config: KvConfig, self: NodeConfig, json: boolean): Promise<v
   const wanted = serverSettingsOf(config);
   const { maxclients, why: whyFewer } = effectiveMaxClients(wanted.maxclients);
   const settings = { ...wanted, maxclients, hasOperators: self.operator !== undefined, ...addressesOf(config, self) };
-  if (whyFewer !== undefined && self.redis !== undefined) tell({ event: 'lets in fewer clients', reason: whyFewer });
+  if (whyFewer !== undefined && self.redis !== undefined) logEvent({ event: 'lets in fewer clients', reason: whyFewer });
   const port = new OperatorPort(self, process.env, operatorAddresses(config, self));
   writeTransportMarkerIfNew(config, self);
-  let waitsFor: unknown;
-  const hear: EventReporter = (event) => {
-    if (event.event === 'waiting') waitsFor = event.reason;
-    tell(event);
+  let waitReason: unknown;
+  const onStartupEvent: EventReporter = (event) => {
+    if (event.event === 'waiting') waitReason = event.reason;
+    logEvent(event);
   };
-  const recovers = hasPersistedData(config, self);
-  const starting = startStoreNode(config, self, loggerOf(tell), hear, port.parts).catch((error) => {
+  const isRecovering = hasPersistedData(config, self);
+  const starting = startStoreNode(config, self, loggerOf(logEvent), onStartupEvent, port.parts).catch((error) => {
     throw startFailure(error, config, self);
   });
   const backend = await withProgress(starting, RECOVERY_PROGRESS_INTERVAL_MS, (seconds) =>
-    tell({
-      event: recovers ? 'still recovering' : 'still starting',
+    logEvent({
+      event: isRecovering ? 'still recovering' : 'still starting',
       data,
       ...(config.servers && { servers: config.servers.join(', ') }),
       ...(config.join && { join: config.join.join(', ') }),
-      // A joining node has no data to recover, so the last reason for waiting is the only cause of delay.
-      ...(config.join && waitsFor !== undefined && { reason: waitsFor }),
+      // A node that joins a cluster has no data to recover, so explain its slow start with the last reason for waiting that it reported.
+      ...(config.join && waitReason !== undefined && { reason: waitReason }),
       seconds,
     }),
   );
@@ -186,8 +186,8 @@ const run = async (config: KvConfig, self: NodeConfig, json: boolean): Promise<v
   node.failure$.subscribe((error) =>
     exitWithError(error instanceof StorageError ? storageFailure(error, config, self) : new Error(`node ${id} failed: ${textOf(error)}`)),
   );
-  node.events$.subscribe(report);
-  node.events$.pipe(throttleEvents()).subscribe(tell);
+  node.events$.subscribe(sendToParent);
+  node.events$.pipe(throttleEvents()).subscribe(logEvent);
 
   const server = new RedisServer(backend, settings);
   const close = async (): Promise<void> => {
@@ -202,26 +202,29 @@ const run = async (config: KvConfig, self: NodeConfig, json: boolean): Promise<v
     close().catch((error) => (error instanceof StorageError ? killWithError(storageFailure(error, config, self)) : exitWithError(error)));
   };
 
-  const guarded = onlyPeersRequirePassword(config, node);
-  const shut = (): void => {
-    port.shut(CLIENTS_REFUSED_REASON);
-    tell({ event: 'lets no Redis clients in', reason: CLIENTS_REFUSED_REASON });
+  const peersRequirePassword = onlyPeersRequirePassword(config, node);
+  const refuseClients = (): void => {
+    port.setNotReady(CLIENTS_REFUSED_REASON);
+    logEvent({ event: 'lets no Redis clients in', reason: CLIENTS_REFUSED_REASON });
   };
-  // Nodes of older versions never reply, so the wait is limited.
-  const isShut = self.redis !== undefined && (await Promise.race([guarded, sleep(PASSWORD_CHECK_TIMEOUT_MS, false, { ref: false })]));
-  if (isShut) shut();
+  // Limit the wait, because members that run older versions never report whether they require a password.
+  const refusesClients =
+    self.redis !== undefined && (await Promise.race([peersRequirePassword, sleep(PASSWORD_CHECK_TIMEOUT_MS, false, { ref: false })]));
+  if (refusesClients) refuseClients();
   else {
     await listen(server, config, self);
     port.opened(() => (self.redis === undefined ? undefined : server.whyNotReady));
-    void guarded.then((are) => (are && self.redis !== undefined ? server.close().then(shut) : undefined));
+    void peersRequirePassword.then((isRequired) =>
+      isRequired && self.redis !== undefined ? server.close().then(refuseClients) : undefined,
+    );
   }
-  tell({ event: 'listening', ...placesOf(config, isShut ? { ...self, redis: undefined } : self, port.url), data });
-  report('listening');
+  logEvent({ event: 'listening', ...listeningAddresses(config, refusesClients ? { ...self, redis: undefined } : self, port.url), data });
+  sendToParent('listening');
 };
 
 /**
- * Moves the backups and directories that follow `--restore` to the end of the arguments, where positional arguments are read. Other options
- * may come after them.
+ * Moves the backup files and data directories listed after `--restore` to the end of the command line, where positional arguments are read.
+ * This lets the user type other options after that list.
  */
 const copiesLast = (args: readonly string[]): readonly string[] => {
   const first = args.indexOf('--restore') + 1;
@@ -252,10 +255,10 @@ const OPTIONS = {
 exitOnBrokenPipe();
 try {
   const {
-    values: { config, node = process.env.SYNOD_NODE?.trim() || undefined, json, restore: restores, read: from, join, help, ...own },
+    values: { config, node = process.env.SYNOD_NODE?.trim() || undefined, json, restore: isRestore, read: from, join, help, ...own },
     words,
   } = readOptions(OPTIONS, copiesLast(process.argv.slice(2)));
-  if (!restores) rejectPositionals(OPTIONS, words);
+  if (!isRestore) rejectPositionals(OPTIONS, words);
   if (help) console.log(HELP);
   else if (from !== undefined) await read(from, own.protocol === undefined ? undefined : choiceFrom('protocol', own.protocol, PROTOCOLS));
   else if (node === undefined) throw new UsageError('--node ID is missing; see --help');
@@ -263,10 +266,10 @@ try {
     const described = await nodeDeployment({ node, join, config, ...own }, process.env, console.error);
     const self = nodeOf(described, node);
     const deployment = withSecuritySettings(described, self, process.env);
-    if (restores && words.length === 0)
+    if (isRestore && words.length === 0)
       throw new UsageError('--restore needs an argument: a backup file, or copies of data directories, one per node');
     ignoreOutputErrors();
-    if (restores) await restore(deployment, self, words);
+    if (isRestore) await restore(deployment, self, words);
     else await run(deployment, self, json);
   }
 } catch (error) {

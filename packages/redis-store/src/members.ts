@@ -1,6 +1,6 @@
+import { exitOnBrokenPipe, exitWithError, ignoreOutputErrors, positionalsLast, readOptions, UsageError } from './cli-helpers.js';
 import { CHANGES, changeMembers, doneText, faultToleranceWarning, isChange, nonMembersMessage } from './operator/change-members.js';
 import { ACCESS_HELP, ACCESS_OPTIONS, accessFrom, addressFrom, connectToStore } from './operator/connect.js';
-import { exitOnBrokenPipe, exitWithError, ignoreOutputErrors, positionalsLast, readOptions, UsageError } from './program.js';
 
 const HELP = `Shows and changes the members of a running cluster.
 
@@ -40,20 +40,21 @@ try {
         `${change} ${roles === undefined ? 'needs' : 'does not take'} --roles: it is optional for add and required for change`,
       );
     const redis = await connectToStore(addressFrom(values), await accessFrom(values));
-    const ask = (...asked: readonly string[]): Promise<unknown> => redis.call('SYNOD', ...asked);
-    if (change === undefined) for (const node of (await ask('MEMBERS')) as readonly string[]) console.log(node);
+    const callSynod = (...args: readonly string[]): Promise<unknown> => redis.call('SYNOD', ...args);
+    if (change === undefined) for (const node of (await callSynod('MEMBERS')) as readonly string[]) console.log(node);
     else {
       // The store also replies "done" if there was nothing to do, which could hide a wrong name, so check the names first.
-      const members = (await ask('MEMBERS')) as readonly string[];
-      const strangers = change === 'add' ? undefined : nonMembersMessage(nodes, members);
-      // For `remove`, print this only afterwards: the store refuses to remove unknown names, with the same message.
-      if (strangers !== undefined && change !== 'remove') console.log(strangers);
+      const members = (await callSynod('MEMBERS')) as readonly string[];
+      const nonMembers = change === 'add' ? undefined : nonMembersMessage(nodes, members);
+      // Warn about named nodes that are not members. For `remove`, warn only after the change, because the store refuses unknown names with
+      // the same message, which would then appear twice.
+      if (nonMembers !== undefined && change !== 'remove') console.log(nonMembers);
       ignoreOutputErrors();
       process.once('SIGINT', () => exitWithError(new Error(INTERRUPTED)));
       await changeMembers(redis, change, nodes, console.log, roles);
-      if (strangers !== undefined && change === 'remove') console.log(strangers);
-      const loss = faultToleranceWarning(change, nodes, roles, members);
-      if (loss !== undefined) console.log(loss);
+      if (nonMembers !== undefined && change === 'remove') console.log(nonMembers);
+      const warning = faultToleranceWarning(change, nodes, roles, members);
+      if (warning !== undefined) console.log(warning);
       console.log(doneText(change, nodes));
     }
     redis.disconnect();

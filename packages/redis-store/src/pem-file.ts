@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { pemOfFile } from '@synod/core/text';
-import { describeValue } from './found.js';
+import { describeValue } from './describe-value.js';
 
 /**
  * Reads a PEM file. Throws an error with the path and the cause. If the key itself was given instead of its path, the error does not reveal

@@ -1,11 +1,11 @@
-import { chosenDeployment } from './chosen-deployment.js';
-import { LocalStore } from './cluster/local-store.js';
+import { exitOnBrokenPipe, exitWithError, ignoreOutputErrors, onlyOptions } from './cli-helpers.js';
+import { LocalStore } from './cluster/local-cluster-supervisor.js';
 import { readConfig } from './config.js';
 import { defaultConfig } from './default-config.js';
 import { DEPLOYMENT_VARIABLES } from './environment-config.js';
-import { withSecuritySettings } from './environment-guards.js';
+import { withSecuritySettings } from './environment-security.js';
 import { gettingStartedText } from './operator/getting-started.js';
-import { exitOnBrokenPipe, exitWithError, ignoreOutputErrors, onlyOptions } from './program.js';
+import { chosenDeployment } from './select-local-config.js';
 
 const HELP = `Starts all nodes of the replicated store on this machine, and stays up until Ctrl-C.
 
@@ -44,7 +44,8 @@ try {
       console.error(`ignoring ${ignored.join(', ')}: only "redis-store node" reads its deployment from the environment`);
     const file = await chosenDeployment(choice, '.synod');
     const described = file === undefined ? defaultConfig() : readConfig(file);
-    // Apply the security settings from the environment, as each node will.
+    // Apply the Redis password and TLS settings from the environment variables, so that this process sees the same configuration as the
+    // nodes that it starts.
     const config = withSecuritySettings(described, described.nodes[0]!, process.env);
     console.log(`starting ${config.nodes.map(({ id }) => `node ${id}`).join(', ')}`);
     ignoreOutputErrors();

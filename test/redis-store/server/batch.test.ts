@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { openDoor } from '../support/door.js';
 import { LocalClient } from '../support/local-client.js';
 import { RawClient } from '../support/raw-client.js';
+import { openDoor } from '../support/server.js';
 
 /** What goes to the store of a pipeline that comes in at once. */
 const sentFor = async (...lines: readonly string[]): Promise<readonly string[]> => {

@@ -1,8 +1,8 @@
 import { expect, test, vi } from 'vitest';
 import { PATIENCE } from '../../support/probe.js';
-import { openDoor } from '../support/door.js';
 import { LocalClient } from '../support/local-client.js';
 import { RawClient } from '../support/raw-client.js';
+import { openDoor } from '../support/server.js';
 
 /** A door, its store, and a client that sends lines to it. */
 const opened = async (): Promise<{ store: LocalClient; port: number; client: RawClient }> => {

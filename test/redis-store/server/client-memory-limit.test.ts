@@ -1,8 +1,8 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { ClientMemoryLimit } from '../../../packages/redis-store/src/server/client-memory-limit.js';
 import { LIMITS, UNAUTHENTICATED_LIMITS } from '../../../packages/redis-store/src/server/limits.js';
-import { openDoor } from '../support/door.js';
 import { bulk, RawClient } from '../support/raw-client.js';
+import { openDoor } from '../support/server.js';
 
 const GUARDED = { users: { default: 'secret' } };
 const MISSING = '-NOAUTH Authentication required.\r\n';
@@ -72,16 +72,16 @@ test('clients that hold more together than the node can are turned away, those f
 
 test('while many replies are not read, clients have to read theirs before more of their commands are run', () => {
   let unsent = 10 << 20;
-  const turnAway = vi.fn();
-  const members = Array.from({ length: 3 }, () => ({ held: () => ({ received: 0, unsent }), turnAway }));
+  const evict = vi.fn();
+  const members = Array.from({ length: 3 }, () => ({ bufferedBytes: () => ({ received: 0, unsent }), evict }));
   const crowd = new ClientMemoryLimit(() => members, 32 << 20);
-  crowd.moved(32 << 20);
+  crowd.recordTraffic(32 << 20);
   expect(crowd.unsentBytes).toBeLessThan(1 << 20);
   unsent = 1 << 20;
-  crowd.moved(32 << 20);
+  crowd.recordTraffic(32 << 20);
   expect(crowd.unsentBytes).toBe(LIMITS.unsentBytes);
-  expect(turnAway).not.toHaveBeenCalled();
+  expect(evict).not.toHaveBeenCalled();
   unsent = 20 << 20;
-  crowd.moved(32 << 20);
-  expect(turnAway).toHaveBeenCalledTimes(2);
+  crowd.recordTraffic(32 << 20);
+  expect(evict).toHaveBeenCalledTimes(2);
 });

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { Replica } from '../../../packages/core/src/replication/replica.js';
 import type { StateMachine, StateMachineCodecs } from '../../../packages/core/src/replication/state-machine.js';
-import { KeyValueMachine } from '../../../packages/redis-store/src/store/machine.js';
+import { KeyValueMachine } from '../../../packages/redis-store/src/store/key-value-machine.js';
 import { call } from '../support/store.js';
 
 test("core's messages show a store command as its name and arguments", () => {

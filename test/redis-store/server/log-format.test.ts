@@ -1,8 +1,8 @@
 import { test } from 'vitest';
-import { RULES_2_FORMAT, TYPES_FORMAT } from '../../../packages/redis-store/src/store/format.js';
-import { openDoor } from '../support/door.js';
+import { RULES_2_FORMAT, TYPES_FORMAT } from '../../../packages/redis-store/src/store/log-format-versions.js';
 import { LocalClient, STATUS } from '../support/local-client.js';
 import { bulk, RawClient } from '../support/raw-client.js';
+import { openDoor } from '../support/server.js';
 
 /** A node that reports format 1, as after a start, until its first write has gone through a log with `format`. */
 const startingNode = async (format: number, hasMajority = (): boolean => true): Promise<RawClient> => {

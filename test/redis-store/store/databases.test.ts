@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { STORE_COMMANDS } from '../../../packages/redis-store/src/store/commands.js';
-import { oldOp } from '../../../packages/redis-store/src/store/format.js';
+import { oldOp } from '../../../packages/redis-store/src/store/log-format-versions.js';
 import type { Call, Requests } from '../../../packages/redis-store/src/store/request-types.js';
 import { call, plain, Replica } from '../support/store.js';
 

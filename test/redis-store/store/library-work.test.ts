@@ -1,17 +1,17 @@
 import { expect, test } from 'vitest';
+import { type Rules, withRules } from '../../../packages/redis-store/src/store/behaviour-version.js';
 import { STORE_COMMANDS } from '../../../packages/redis-store/src/store/commands.js';
 import { Databases } from '../../../packages/redis-store/src/store/databases.js';
-import { type Edition, FOURTH_EDITION, THIRD_EDITION } from '../../../packages/redis-store/src/store/lua/editions.js';
+import { type Edition, FOURTH_EDITION, THIRD_EDITION } from '../../../packages/redis-store/src/store/lua/environment-versions.js';
 import { Interpreter } from '../../../packages/redis-store/src/store/lua/interpreter.js';
 import { ScriptRunner } from '../../../packages/redis-store/src/store/lua/runner.js';
-import { type Rules, withRules } from '../../../packages/redis-store/src/store/rules.js';
 import { plain } from '../support/store.js';
 
 const STEPS = 300_000;
 const STOPPED = /more than 300000 steps/;
 
 const runnerOf = (edition: Edition, isQuick = true): ScriptRunner =>
-  new ScriptRunner(() => STORE_COMMANDS, { ...edition, isQuick, steps: STEPS });
+  new ScriptRunner(() => STORE_COMMANDS, { ...edition, isTranspiled: isQuick, steps: STEPS });
 const [current, interpreted, released] = [runnerOf(FOURTH_EDITION), runnerOf(FOURTH_EDITION, false), runnerOf(THIRD_EDITION)];
 
 const ARGS = ['a'.repeat(20_000), `${'a'.repeat(19_999)}b`, '0'.repeat(20_000), '/'.repeat(2_000)];

@@ -3,9 +3,9 @@ import { Redis } from 'ioredis';
 import { expect, onTestFinished, test } from 'vitest';
 import type { Call } from '../../../packages/redis-store/src/store/request-types.js';
 import { CHECK_KEYS, WATCH_KEYS } from '../../../packages/redis-store/src/store/watch-commands.js';
-import { openDoor } from '../support/door.js';
 import { LocalClient } from '../support/local-client.js';
 import { RawClient } from '../support/raw-client.js';
+import { openDoor } from '../support/server.js';
 import { call, plain, Replica } from '../support/store.js';
 
 /** What WATCH and a later EXEC with one INCR come to, whatever happens between. */

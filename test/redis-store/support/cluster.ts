@@ -1,10 +1,10 @@
 import { colocated, MemoryNetwork, memoryStorage, memoryTransport } from '@synod/core';
 import { Redis } from 'ioredis';
 import { onTestFinished, vi } from 'vitest';
-import { type StoreNode, startStoreOn } from '../../../packages/redis-store/src/deployment.js';
 import { RedisServer } from '../../../packages/redis-store/src/server/redis-server.js';
 import { DEFAULT_SETTINGS, type ServerSettings } from '../../../packages/redis-store/src/server/settings.js';
-import { TYPES_FORMAT } from '../../../packages/redis-store/src/store/format.js';
+import { type StoreNode, startStoreOn } from '../../../packages/redis-store/src/start-store-node.js';
+import { TYPES_FORMAT } from '../../../packages/redis-store/src/store/log-format-versions.js';
 
 export const EVENTUALLY = { timeout: 60_000, interval: 20 } as const;
 

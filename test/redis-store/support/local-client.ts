@@ -1,6 +1,6 @@
 import type { Members, NodeStatus, QueryOptions } from '@synod/core';
 import { EMPTY, from, type Observable } from 'rxjs';
-import type { Backend, StoreClient } from '../../../packages/redis-store/src/server/backend.js';
+import type { Backend, StoreClient } from '../../../packages/redis-store/src/server/backend-interface.js';
 import type { Reply } from '../../../packages/redis-store/src/store/reply.js';
 import type { Requests } from '../../../packages/redis-store/src/store/request-types.js';
 import { Replica } from './store.js';
@@ -70,7 +70,7 @@ const members: Members = { list: () => [], leaving: () => [], knows: () => true,
 
 export const backendOf = (client: StoreClient): Backend => ({
   ...{ client, members, group: 'kv' },
-  ...(client instanceof LocalClient && { audience: client.replica.audience }),
+  ...(client instanceof LocalClient && { listeners: client.replica.audience }),
   status: () => STATUS,
   refusal: () => undefined,
 });

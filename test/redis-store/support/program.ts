@@ -6,7 +6,7 @@ import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { onTestFailed } from 'vitest';
-import { freePorts } from '../../../packages/redis-store/src/cluster/free-ports.js';
+import { freePorts } from '../../../packages/redis-store/src/cluster/reserve-ports.js';
 
 const folder = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 

@@ -1,6 +1,6 @@
 import { STORE_COMMANDS } from '../../../packages/redis-store/src/store/commands.js';
+import { KeyValueMachine } from '../../../packages/redis-store/src/store/key-value-machine.js';
 import { LocalListeners } from '../../../packages/redis-store/src/store/local-listeners.js';
-import { KeyValueMachine } from '../../../packages/redis-store/src/store/machine.js';
 import { Failure, type Reply, Status } from '../../../packages/redis-store/src/store/reply.js';
 import type { Call, Request } from '../../../packages/redis-store/src/store/request-types.js';
 

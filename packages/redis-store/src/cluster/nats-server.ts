@@ -4,14 +4,14 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { NATS_FRAME_BYTES } from '../parts.js';
+import { NATS_FRAME_BYTES } from '../node-components.js';
 import { findNatsServer, HOW_TO_GET_NATS_SERVER } from './find-program.js';
 import { killOnExit } from './kill-on-exit.js';
 
 /** Max time in ms for the server to start listening. */
 const START_TIMEOUT_MS = 10_000;
 
-const found = (): string => {
+const requireNatsServer = (): string => {
   const path = findNatsServer();
   if (path === undefined)
     throw new Error(`there is no nats-server on this machine: ${HOW_TO_GET_NATS_SERVER}. Or list running servers with --servers`);
@@ -27,7 +27,7 @@ export class NatsServer {
 
   /** Starts the server. Rejects with installation instructions if `nats-server` is not installed. */
   static async start(): Promise<NatsServer> {
-    const path = found();
+    const path = requireNatsServer();
     const directory = mkdtempSync(join(tmpdir(), 'synod-nats-'));
     const configuration = join(directory, 'nats.conf');
     writeFileSync(configuration, `max_payload: ${NATS_FRAME_BYTES}\n`);
@@ -35,7 +35,7 @@ export class NatsServer {
     // Use a separate process group, so that Ctrl-C, which goes to the terminal's group, does not end the server before the nodes have
     // stopped.
     const child = spawn(path, args, { stdio: ['ignore', 'ignore', 'pipe'], detached: true });
-    const late = setTimeout(() => child.kill('SIGKILL'), START_TIMEOUT_MS);
+    const startTimer = setTimeout(() => child.kill('SIGKILL'), START_TIMEOUT_MS);
     try {
       await once(child, 'spawn');
       killOnExit(child);
@@ -49,7 +49,7 @@ export class NatsServer {
       }
       throw new Error(`nats-server ended before it listened: ${last}`);
     } finally {
-      clearTimeout(late);
+      clearTimeout(startTimer);
       rmSync(directory, { recursive: true, force: true });
     }
   }

@@ -23,10 +23,10 @@ export interface NodeProcessOptions {
   /** The configuration file. Default: the built-in configuration. */
   readonly configFile?: string | undefined;
   /** Called with each line that the node prints. */
-  readonly says: (line: string) => void;
+  readonly onLine: (line: string) => void;
   /** Called with each event of the node. */
   readonly tells?: (event: NodeEvent) => void;
-  /** Overrides of the environment. A value of undefined removes the variable. */
+  /** Environment variables to override in the node's process. A value of undefined removes the variable. */
   readonly environment?: Environment;
 }
 
@@ -48,9 +48,10 @@ export class NodeProcess {
   /** Resolves when the node is listening. Rejects with `NotStartedError` if the process ends first. */
   readonly listening: Promise<void>;
   /** True once the node has started listening. */
-  listens = false;
-  /** The last line that the process printed. `lastError` is its last line on stderr: the reason why it ended, if it has. */
+  hasListened = false;
+  /** The last line that the process printed. */
   lastLine = '';
+  /** The process's last line on stderr. If the process has ended, this is the reason. */
   lastError = '';
 
   constructor(readonly options: NodeProcessOptions) {
@@ -58,14 +59,15 @@ export class NodeProcess {
     this.#child = fork(MAIN, ['--node', options.id, ...config], {
       execArgv: [...process.execArgv, ...NODE_FLAGS],
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
-      // Deployment variables in this process's environment describe another deployment, so remove them.
+      // Do not let the node inherit configuration variables such as SYNOD_PEERS from this process, because they describe another
+      // deployment.
       env: { ...process.env, ...Object.fromEntries(DEPLOYMENT_VARIABLES.map((name) => [name, undefined])), ...options.environment },
     });
     this.ended = once(this.#child, 'close').then(([code, signal]) => ({ code, signal }));
     this.listening = new Promise((resolve, reject) => {
       this.#child.on('message', (message: NodeMessage) => {
         if (message !== 'listening') return options.tells?.(message);
-        this.listens = true;
+        this.hasListened = true;
         resolve();
       });
       void this.ended.then(({ code }) =>
@@ -73,8 +75,8 @@ export class NodeProcess {
       );
     });
     this.listening.catch(() => {});
-    this.#listen(this.#child.stdout!, () => {});
-    this.#listen(this.#child.stderr!, (line) => {
+    this.#readLines(this.#child.stdout!, () => {});
+    this.#readLines(this.#child.stderr!, (line) => {
       this.lastError = line;
     });
   }
@@ -105,18 +107,18 @@ export class NodeProcess {
     this.#child.kill('SIGCONT');
   }
 
-  /** Sends SIGTERM, and SIGKILL if the process has not exited within `patience` ms. */
-  async stop(patience = 10_000): Promise<void> {
-    const timer = setTimeout(() => this.#child.kill('SIGKILL'), patience);
+  /** Sends SIGTERM, and SIGKILL if the process has not exited within `timeoutMs` ms. */
+  async stop(timeoutMs = 10_000): Promise<void> {
+    const timer = setTimeout(() => this.#child.kill('SIGKILL'), timeoutMs);
     await this.kill('SIGTERM');
     clearTimeout(timer);
   }
 
-  #listen(stream: NodeJS.ReadableStream, heard: (line: string) => void): void {
+  #readLines(stream: NodeJS.ReadableStream, onLine: (line: string) => void): void {
     createInterface(stream).on('line', (line) => {
       this.lastLine = line;
-      heard(line);
-      this.options.says(line);
+      onLine(line);
+      this.options.onLine(line);
     });
   }
 }

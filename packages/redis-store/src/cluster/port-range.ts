@@ -9,7 +9,7 @@ export interface PortRange {
   readonly operators: readonly number[];
 }
 
-/** The default first port. */
+/** The default Redis port of a local cluster's first node. The cluster's other ports are derived from it. */
 export const DEFAULT_FIRST_PORT = 7001;
 
 export const portsFrom = (first: number): PortRange => {

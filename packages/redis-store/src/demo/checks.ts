@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { oneShotClient, parseInfo } from '../cluster/node-info.js';
+import { oneShotClient, parseInfo } from '../cluster/redis-info-client.js';
 import type { ListenAddress } from '../server/listen-address.js';
-import type { Journal } from './journal.js';
+import type { Journal } from './write-history.js';
 
 /** The result of checking one property of the store. */
 export interface CheckResult {
@@ -13,8 +13,8 @@ export interface CheckResult {
 const KEYS_PER_READ = 500;
 
 /** Checks that every acknowledged write is present, by reading through a node other than the one that received most of them. */
-export const checkNoLostWrites = async (journal: Journal, door: ListenAddress): Promise<CheckResult> => {
-  const redis = oneShotClient(door);
+export const checkNoLostWrites = async (journal: Journal, address: ListenAddress): Promise<CheckResult> => {
+  const redis = oneShotClient(address);
   await redis.connect();
   const missing: string[] = [];
   for (let i = 0; i < journal.keys.length; i += KEYS_PER_READ) {
@@ -32,32 +32,32 @@ export const checkNoLostWrites = async (journal: Journal, door: ListenAddress): 
  * Checks that no write was applied twice: the counter must include every acknowledged write, and may include the ones with an unknown
  * outcome.
  */
-export const checkNoDuplicateWrites = async (journal: Journal, door: ListenAddress): Promise<CheckResult> => {
-  const redis = oneShotClient(door);
+export const checkNoDuplicateWrites = async (journal: Journal, address: ListenAddress): Promise<CheckResult> => {
+  const redis = oneShotClient(address);
   await redis.connect();
   const count = Number(await redis.get('count'));
   redis.disconnect();
-  const least = journal.keys.length;
-  const most = least + journal.unknownKeys.length;
-  return { what: 'no write happened twice', ok: count >= least && count <= most, found: `${count}, between ${least} and ${most}` };
+  const min = journal.keys.length;
+  const max = min + journal.unknownKeys.length;
+  return { what: 'no write happened twice', ok: count >= min && count <= max, found: `${count}, between ${min} and ${max}` };
 };
 
-/** Checks that the replicas converge: polls each node's own state digest until all are equal, for up to `patience` ms. */
-export const checkConvergence = async (doors: readonly ListenAddress[], patience: number): Promise<CheckResult> => {
+/** Checks that the replicas converge: polls each node's own state digest until all are equal, for up to `timeoutMs` ms. */
+export const checkConvergence = async (addresses: readonly ListenAddress[], timeoutMs: number): Promise<CheckResult> => {
   const what = 'all replicas hold the same state';
-  const end = performance.now() + patience;
-  let told = '';
-  while (performance.now() < end) {
-    const states = await Promise.all(doors.map(stateOf));
-    told = states.join(' | ');
+  const deadline = performance.now() + timeoutMs;
+  let lastStates = '';
+  while (performance.now() < deadline) {
+    const states = await Promise.all(addresses.map(stateOf));
+    lastStates = states.join(' | ');
     if (new Set(states).size === 1) return { what, ok: true, found: states[0]! };
     await sleep(50);
   }
-  return { what, ok: false, found: told };
+  return { what, ok: false, found: lastStates };
 };
 
-const stateOf = async (door: ListenAddress): Promise<string> => {
-  const redis = oneShotClient(door);
+const stateOf = async (address: ListenAddress): Promise<string> => {
+  const redis = oneShotClient(address);
   try {
     await redis.connect();
     const digest = await redis.call('DEBUG', 'DIGEST');

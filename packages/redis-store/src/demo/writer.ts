@@ -1,7 +1,7 @@
 import type { Redis } from 'ioredis';
-import { oneShotClient } from '../cluster/node-info.js';
+import { oneShotClient } from '../cluster/redis-info-client.js';
 import type { ListenAddress } from '../server/listen-address.js';
-import type { Journal } from './journal.js';
+import type { Journal } from './write-history.js';
 
 /** Reply timeout in ms, after which a writer abandons a node. The node itself replies -TIMEOUT after 5 s. */
 const REPLY_TIMEOUT_MS = 7_000;
@@ -18,9 +18,9 @@ export class DemoWriter {
 
   constructor(
     private readonly name: string,
-    private readonly doors: readonly ListenAddress[],
+    private readonly addresses: readonly ListenAddress[],
     private readonly journal: Journal,
-    private door: number,
+    private nextAddress: number,
   ) {
     this.done = this.#run();
   }
@@ -33,7 +33,7 @@ export class DemoWriter {
   async #run(): Promise<void> {
     let written = 0;
     while (!this.#stopped) {
-      const redis = oneShotClient(this.doors[this.door++ % this.doors.length]!);
+      const redis = oneShotClient(this.addresses[this.nextAddress++ % this.addresses.length]!);
       try {
         await redis.connect();
         while (!this.#stopped && (await this.#write(redis, `${this.name}:${written}`))) written++;
@@ -51,16 +51,16 @@ export class DemoWriter {
    * duplicates.
    */
   async #write(redis: Redis, key: string): Promise<boolean> {
-    const sent = performance.now();
+    const sentAt = performance.now();
     let timer: NodeJS.Timeout | undefined;
     try {
-      const late = new Promise<never>((_, reject) => {
+      const timeout = new Promise<never>((_, reject) => {
         timer = setTimeout(() => reject(new Error('no reply')), REPLY_TIMEOUT_MS);
       });
-      const replies = await Promise.race([redis.multi().set(key, key).incr('count').exec(), late]);
+      const replies = await Promise.race([redis.multi().set(key, key).incr('count').exec(), timeout]);
       const failure = replies?.find(([error]) => error !== null)?.[0];
       if (failure) throw failure;
-      this.journal.acknowledged(key, sent);
+      this.journal.acknowledged(key, sentAt);
       return true;
     } catch (error) {
       if (/^(UNAVAILABLE|MISCONF|EXECABORT)/.test((error as Error).message)) {

@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type MemberChange, mayLose, noMembers, votersOf } from '@synod/operator';
 import type { Redis } from 'ioredis';
-import { parseMemberLines } from '../server/member-lines.js';
+import { parseMemberLines } from '../server/members-reply-format.js';
 
 export { changeDone as doneText } from '@synod/operator';
 
-/** Interval in ms at which the progress of a change is polled. */
+/** Interval in ms at which the store is polled for the progress of a membership change. */
 const POLL_INTERVAL_MS = 200;
 
 /** Reply timeout in ms, after which the node counts as gone. A running node replies sooner, even while the change is waiting. */
@@ -17,7 +17,8 @@ export type Change = (typeof CHANGES)[number];
 export const isChange = (word: string): word is Change => (CHANGES as readonly string[]).includes(word);
 
 /**
- * Returns a message that lists the given nodes that are not members, or undefined if all are. `members` is the reply to `SYNOD MEMBERS`.
+ * Returns a message that lists those of `nodes` that are not cluster members, or undefined if all are. `members` is the reply to `SYNOD
+ * MEMBERS`.
  */
 export const nonMembersMessage = (nodes: readonly string[], members: readonly string[]): string | undefined =>
   noMembers(
@@ -35,34 +36,34 @@ export const faultToleranceWarning = (
   roles: string | undefined,
   members: readonly string[],
 ): string | undefined => {
-  const known = parseMemberLines(members);
-  const { before, after } = votersOf(known, change, nodes, roles?.split(','));
+  const parsed = parseMemberLines(members);
+  const { before, after } = votersOf(parsed, change, nodes, roles?.split(','));
   return after.length === before.length || after.length === 0 || after.length > 2 ? undefined : mayLose(after);
 };
 
 /**
- * Requests a membership change, and resolves when it is complete. `waits` is called with each new reason for waiting. `roles` are the
+ * Requests a membership change, and resolves when it is complete. `onWaiting` is called with each new reason for waiting. `roles` are the
  * nodes' new roles. Rejects if the change is refused.
  */
 export const changeMembers = async (
   redis: Redis,
   change: Change,
   nodes: readonly string[],
-  waits: (why: string) => void = () => {},
+  onWaiting: (why: string) => void = () => {},
   roles?: string,
 ): Promise<void> => {
   redis.options.socketTimeout = REPLY_TIMEOUT_MS;
   const named = roles === undefined ? nodes : nodes.map((node) => `${node}=${roles}`);
-  for (let told = ''; ; await sleep(POLL_INTERVAL_MS)) {
-    const reply = String(await redis.call('SYNOD', change, ...named).catch((error: Error) => Promise.reject(whyNot(redis, error))));
+  for (let lastReply = ''; ; await sleep(POLL_INTERVAL_MS)) {
+    const reply = String(await redis.call('SYNOD', change, ...named).catch((error: Error) => Promise.reject(errorToReport(redis, error))));
     if (reply === 'done') return;
-    if (reply !== told) waits(reply);
-    told = reply;
+    if (reply !== lastReply) onWaiting(reply);
+    lastReply = reply;
   }
 };
 
 /** Returns the error to report: the store's refusal, or that the node has stopped responding. */
-const whyNot = ({ status, options }: Pick<Redis, 'status' | 'options'>, error: Error): Error =>
+const errorToReport = ({ status, options }: Pick<Redis, 'status' | 'options'>, error: Error): Error =>
   status === 'ready'
     ? error
     : new Error(

@@ -1,7 +1,7 @@
 import type { Redis } from 'ioredis';
-import { type ClientAccess, oneShotClient } from '../cluster/node-info.js';
+import { UsageError, wholeNumberFrom } from '../cli-helpers.js';
+import { type ClientAccess, oneShotClient } from '../cluster/redis-info-client.js';
 import { readPem } from '../pem-file.js';
-import { UsageError, wholeNumberFrom } from '../program.js';
 import type { ListenAddress } from '../server/listen-address.js';
 import { askPassword } from './ask-password.js';
 

@@ -1,7 +1,7 @@
 import type { NodeEvent } from '@synod/core';
 import { oneLine } from '@synod/core/text';
 import { eventText as nodeEventText } from '@synod/operator';
-import { withCliCommands } from './with-cli-commands.js';
+import { withCliCommands } from './rewrite-api-hints.js';
 
 /**
  * Formats an event of the store's node `self` as the rest of a sentence that starts with its name: `node a follows b`. `hasOperators` is
@@ -17,7 +17,7 @@ const textOfEvent = (event: NodeEvent, self: string | undefined, hasOperators: b
       return `serves: ${event.redis === undefined ? '' : `Redis on ${event.redis}, `}peers on ${event.peers}${event.clients === undefined ? '' : `, client nodes on ${event.clients}`}${event.operators === undefined ? '' : `, operators on ${event.operators}`}, data in ${event.data}`;
     case 'still recovering':
     case 'still starting':
-      // If the node has given a reason, that is the cause of the wait.
+      // If the node reported why its start is delayed, show that reason instead of listing all possible causes.
       if (event.reason !== undefined)
         return `has not started yet (${event.seconds} s): ${String(event.reason).replace(`node ${self} `, 'it ')}`;
       return `${event.event === 'still starting' ? 'is still starting' : `is still recovering its data from ${event.data}`}${event.servers === undefined ? '' : `, or finds no server at ${event.servers}`}${event.join === undefined ? '' : `, or is trying to join through ${event.join}`} (${event.seconds} s)`;

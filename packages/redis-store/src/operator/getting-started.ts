@@ -1,22 +1,22 @@
 import { acceptorsOf, type KvConfig, majorityOf, type NodeConfig } from '../config.js';
 import type { ListenAddress } from '../server/listen-address.js';
-import { commandText, synodText } from './command-text.js';
 import { formatHostPort } from './operator-addresses.js';
+import { commandText, synodText } from './shell-command-hints.js';
 
 /**
- * Returns the TLS and authentication options for a client command. They prompt for the password, so that it appears neither on screen nor
- * in a list of commands.
+ * Returns the TLS and authentication flags for an example `redis-cli` command. They make it prompt for the password, so that the password
+ * appears neither on screen nor in a list of commands.
  */
-const entryOf = ({ redis = {} }: KvConfig): string => {
+const accessFlagsOf = ({ redis = {} }: KvConfig): string => {
   const [user] = Object.keys(redis.users ?? {});
-  const isOpenTo = redis.requirepass !== undefined || redis.users?.default !== undefined ? 'all' : user;
-  const name = isOpenTo === 'all' || isOpenTo === undefined ? '' : ` --user ${isOpenTo}`;
-  return `${redis.tls === undefined ? '' : ' --tls --insecure'}${name}${isOpenTo === undefined ? '' : ' --askpass'}`;
+  const login = redis.requirepass !== undefined || redis.users?.default !== undefined ? 'all' : user;
+  const name = login === 'all' || login === undefined ? '' : ` --user ${login}`;
+  return `${redis.tls === undefined ? '' : ' --tls --insecure'}${name}${login === undefined ? '' : ' --askpass'}`;
 };
 
-const tryIt = (config: KvConfig, doors: readonly [ListenAddress, ListenAddress]): string => {
-  const entry = entryOf(config);
-  const [at, other] = doors.map(({ host, port }) => `${host === '127.0.0.1' ? '' : `-h ${host} `}-p ${port}${entry}`);
+const exampleCommands = (config: KvConfig, addresses: readonly [ListenAddress, ListenAddress]): string => {
+  const accessFlags = accessFlagsOf(config);
+  const [at, other] = addresses.map(({ host, port }) => `${host === '127.0.0.1' ? '' : `-h ${host} `}-p ${port}${accessFlags}`);
   const lines = (program: string): string => `  ${program} ${at} SET greeting hello\n  ${program} ${other} GET greeting\n`;
   const tls = config.redis?.tls;
   if (tls?.ca !== undefined) return `Redis clients need a certificate signed by a CA in ${tls.ca}.\n`;
@@ -30,21 +30,21 @@ const tryIt = (config: KvConfig, doors: readonly [ListenAddress, ListenAddress])
  * another program may be using the ports of a node that did not start.
  */
 export const gettingStartedText = (config: KvConfig, listening: readonly NodeConfig[]): string => {
-  const doors = listening.flatMap(({ redis }) => (redis === undefined ? [] : [redis]));
-  const [first, second = first] = doors as [ListenAddress?, ListenAddress?];
+  const addresses = listening.flatMap(({ redis }) => (redis === undefined ? [] : [redis]));
+  const [first, second = first] = addresses as [ListenAddress?, ListenAddress?];
   const stop = 'Ctrl-C stops all nodes; the data stays, and the next start continues from there.\n';
   if (first === undefined) return stop;
   const operators = listening.flatMap(({ operator }) => operator ?? []);
   const acceptors = acceptorsOf(config);
-  const need = majorityOf(acceptors);
+  const quorumSize = majorityOf(acceptors);
   return `
-${tryIt(config, [first, second!])}${
+${exampleCommands(config, [first, second!])}${
   operators.length === 0
     ? ''
     : `See it live, in a browser: http://${formatHostPort(operators[0]!)}
 To diagnose problems:
   ${synodText()} why --at ${operators.map(({ host, port }) => `${host}:${port}`).join(',')}
 `
-}Any node accepts any command.${need < acceptors.length ? ` Kill one (kill -9 PID) and continue: ${need} of ${acceptors.length} are enough.` : ''}
+}Any node accepts any command.${quorumSize < acceptors.length ? ` Kill one (kill -9 PID) and continue: ${quorumSize} of ${acceptors.length} are enough.` : ''}
 ${stop}`;
 };

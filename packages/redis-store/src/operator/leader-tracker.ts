@@ -1,5 +1,5 @@
 import type { NodeEvent } from '@synod/core';
-import { compareParsedBallots, type ParsedBallot, parseBallotText } from './ballot-text.js';
+import { compareParsedBallots, type ParsedBallot, parseBallotText } from './parse-ballot.js';
 
 /** Tracks the current leader from the events of all nodes. The highest ballot wins, no matter which node reports it. */
 export class LeaderTracker {
@@ -13,12 +13,12 @@ export class LeaderTracker {
     return this.#highest.node;
   }
 
-  hear({ event, ballot }: NodeEvent): void {
+  onEvent({ event, ballot }: NodeEvent): void {
     if (event !== 'leading' && event !== 'following') return;
-    const told = parseBallotText(String(ballot));
-    if (told === undefined || compareParsedBallots(told, this.#highest) < 0) return;
-    const isOther = told.node !== this.leader;
-    this.#highest = told;
-    if (isOther) this.changed(told.node);
+    const reported = parseBallotText(String(ballot));
+    if (reported === undefined || compareParsedBallots(reported, this.#highest) < 0) return;
+    const isNewLeader = reported.node !== this.leader;
+    this.#highest = reported;
+    if (isNewLeader) this.changed(reported.node);
   }
 }

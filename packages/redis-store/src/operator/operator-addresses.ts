@@ -9,17 +9,17 @@ const WILDCARD_HOSTS: readonly string[] = ['0.0.0.0', '::', '*'];
 export const formatHostPort = ({ host, port }: ListenAddress): string => `${host.includes(':') ? `[${host}]` : host}:${port}`;
 
 /**
- * Returns the admin addresses of a deployment's nodes by name, as far as this node's configuration has them. A node that listens on a
- * wildcard host is reached at the host of its peer address. The environment configures only this node's admin port; if that is on a
- * wildcard host, the others are assumed to use the same.
+ * Returns each node's admin HTTP address, as far as this node's configuration has it. For a wildcard host, the host of the node's peer
+ * address is used. Environment variables configure only this node's admin port; if that is on a wildcard host, the other nodes are assumed
+ * to use the same port.
  */
 export const operatorAddresses = (
   { nodes, file }: Pick<KvConfig, 'nodes' | 'file'>,
   { operator: own }: NodeConfig,
 ): Readonly<Record<string, string>> => {
-  const usual = file === ENVIRONMENT && own !== undefined && WILDCARD_HOSTS.includes(own.host) ? own : undefined;
+  const fallback = file === ENVIRONMENT && own !== undefined && WILDCARD_HOSTS.includes(own.host) ? own : undefined;
   return Object.fromEntries(
-    nodes.flatMap(({ id, address, operator = usual }) => {
+    nodes.flatMap(({ id, address, operator = fallback }) => {
       if (operator === undefined || operator.port === 0) return [];
       if (!WILDCARD_HOSTS.includes(operator.host)) return [[id, formatHostPort(operator)]];
       const host = /^tcp:\/\/(.+):\d+$/.exec(address ?? '')?.[1];

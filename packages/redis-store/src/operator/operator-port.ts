@@ -8,15 +8,21 @@ const TOKEN = 'SYNOD_TOKEN';
 
 /** The admin HTTP port of a store node, if its configuration has one, and the readiness that it reports. */
 export class OperatorPort {
-  /** The parts to start the node with. */
+  /** The components to pass to `startNode` so that the node serves the admin port. Empty if no such port is configured. */
   readonly parts: readonly ContainerModule[];
   /** The port's URL, once it is listening. */
   url: string | undefined;
-  /** Returns the reason why Redis clients should not be sent here, regardless of the node's own health. */
+  /**
+   * The admin port's extra readiness check: returns why Redis clients should not be sent to this node even if it is healthy, or undefined
+   * if they may.
+   */
   #whyNotReady: () => string | undefined = () => 'Redis clients are not accepted yet';
 
-  /** `places` are the admin addresses of all nodes. Throws `ConfigError` if the token is invalid. */
-  constructor({ operator: at }: NodeConfig, env: Environment = process.env, places: Readonly<Record<string, string>> = {}) {
+  /**
+   * Prepares the node's admin port, if one is configured. `adminAddresses` are the admin addresses of all nodes. Throws `ConfigError` if
+   * the admin token in the environment is invalid.
+   */
+  constructor({ operator: at }: NodeConfig, env: Environment = process.env, adminAddresses: Readonly<Record<string, string>> = {}) {
     if (at === undefined) {
       this.parts = [];
       return;
@@ -28,22 +34,28 @@ export class OperatorPort {
       this.url = url;
     };
     this.parts = [
-      operator({ listen: formatHostPort(at), nodes: places, ...(token && { token }), listening, notReady: () => this.#whyNotReady() }),
+      operator({
+        listen: formatHostPort(at),
+        nodes: adminAddresses,
+        ...(token && { token }),
+        listening,
+        notReady: () => this.#whyNotReady(),
+      }),
     ];
   }
 
-  /** Records that Redis clients are accepted. From then on `whyNotReady` determines readiness. */
+  /** Records that Redis clients are accepted. From then on, the node is not ready whenever `whyNotReady` returns a reason. */
   opened(whyNotReady: () => string | undefined): void {
     this.#whyNotReady = whyNotReady;
   }
 
-  /** Reports the node as not ready, because Redis clients are not accepted for this reason. */
-  shut(reason: string): void {
+  /** Makes the admin port report the node as not ready. `reason` says why the node does not accept Redis clients. */
+  setNotReady(reason: string): void {
     this.#whyNotReady = () => reason;
   }
 
   /** Reports the node as not ready, because it is about to stop. */
   stopping(): void {
-    this.shut('the node is about to stop');
+    this.setNotReady('the node is about to stop');
   }
 }

@@ -2,14 +2,14 @@ import { join } from 'node:path';
 import { ConfigurationError, StorageError, SynodError } from '@synod/core';
 import { legacyText } from '@synod/core/text';
 import { ConfigError, dataDirectoryOf, type KvConfig, type NodeConfig } from '../config.js';
-import { commandText } from './command-text.js';
+import { commandText } from './shell-command-hints.js';
 
 /**
- * Translates a startup error into the terms of the configuration: a `ConfigError` with the file and key if a setting is unusable, or else
- * an error that names the node and, for a storage error, its directory.
+ * Rewords an error from starting a node for the operator: as a `ConfigError` with the file and key if a setting is unusable, or else as an
+ * error that names the node and, for a storage error, its directory.
  */
 export const startFailure = (thrown: unknown, config: KvConfig, self: NodeConfig): Error => {
-  if (thrown instanceof ConfigurationError) return misfit(thrown, config, self);
+  if (thrown instanceof ConfigurationError) return translateConfigurationError(thrown, config, self);
   if (thrown instanceof StorageError && thrown.code === 'FOREIGN_STORAGE')
     return new ConfigError(`${config.file}: data: ${textOf(thrown)}`);
   if (thrown instanceof StorageError) return storageFailure(thrown, config, self);
@@ -23,7 +23,10 @@ export const startFailure = (thrown: unknown, config: KvConfig, self: NodeConfig
   return new Error(`node ${self.id} did not start: ${textOf(thrown)}`);
 };
 
-/** Returns the error for a failure to listen on the address at `key`. `code` is the system's error code. */
+/**
+ * Builds the error to show when a node cannot listen on one of its ports. `key` names the setting with that address, and `code` is the
+ * system's error code.
+ */
 export const listenFailure = (
   code: string,
   config: KvConfig,
@@ -31,8 +34,8 @@ export const listenFailure = (
   key: 'address' | 'client' | 'redis' | 'operator',
 ): Error => {
   const name = `nodes[${config.nodes.indexOf(self)}].${key === 'address' && self.listen !== undefined ? 'listen' : key}`;
-  const place = self[key];
-  const found = typeof place === 'object' ? `${place.host}:${place.port}` : place;
+  const address = self[key];
+  const found = typeof address === 'object' ? `${address.host}:${address.port}` : address;
   if (code === 'EADDRINUSE')
     return new Error(
       `node ${self.id} cannot listen at ${found}: the address is in use. If the store is already running there, use it or stop it; ` +
@@ -56,13 +59,14 @@ export const storageFailure = (error: StorageError, config: KvConfig, self: Node
       `node ${self.id} cannot use ${directory} (STORAGE_LOCKED): another process, running or suspended, has locked it. If that is this store, ` +
         `use it or stop it; to run a second store, configure another "data" and other ports in a separate file (--config)`,
     );
-  const more = error.code === 'OLD_DATA' ? `. ${restoreText(config, self)}` : '';
-  return new Error(`node ${self.id}, data in ${directory}: ${textOf(error)}${more}`);
+  const advice = error.code === 'OLD_DATA' ? `. ${restoreText(config, self)}` : '';
+  return new Error(`node ${self.id}, data in ${directory}: ${textOf(error)}${advice}`);
 };
 
 /**
- * Returns instructions for restoring from copies. Old copies never run together, so if a majority has old data this is the only remedy. It
- * is one line, because `npm start` prints only a node's last line.
+ * Returns the advice for an `OLD_DATA` error: how to restore a new cluster from outdated copies of the nodes' data. Such copies cannot
+ * simply be started together, so if a majority has old data this is the only remedy. The text is one line, because `npm start` prints only
+ * a node's last line.
  */
 const restoreText = ({ file, cluster, data, nodes }: KvConfig, self: NodeConfig): string => {
   const copies = `${data}-copies`;
@@ -74,8 +78,11 @@ const restoreText = ({ file, cluster, data, nodes }: KvConfig, self: NodeConfig)
   );
 };
 
-/** Translates a `ConfigurationError` of Synod, whose options came from the file: the transport's option names become the file's keys. */
-const misfit = (error: ConfigurationError, config: KvConfig, self: NodeConfig): Error => {
+/**
+ * Rewords a `ConfigurationError` from Synod in terms of the configuration file: the transport's option names are replaced by the file's
+ * keys.
+ */
+const translateConfigurationError = (error: ConfigurationError, config: KvConfig, self: NodeConfig): Error => {
   const { file, nodes } = config;
   if (error.code === 'CANNOT_LISTEN')
     return listenFailure((error.cause as NodeJS.ErrnoException | undefined)?.code ?? error.message, config, self, 'operator');
@@ -89,8 +96,8 @@ const misfit = (error: ConfigurationError, config: KvConfig, self: NodeConfig): 
 };
 
 /**
- * True if a `CHANGED_ACCEPTORS` error is due to a change of protocol. Fast Paxos prefixes its quorums with its name, and Multi-Paxos does
- * not.
+ * True if a `CHANGED_ACCEPTORS` error means that the node was restarted with another protocol. The error's quorum descriptions show this:
+ * those of Fast Paxos start with `fast-paxos/`, and those of Multi-Paxos do not.
  */
 const isOtherProtocol = ({ diagnosis }: SynodError): boolean =>
   diagnosis?.code === 'QUORUMS_CHANGED' && diagnosis.before.startsWith('fast-paxos/') !== diagnosis.now.startsWith('fast-paxos/');

@@ -2,16 +2,22 @@ import type { NodeEvent } from '@synod/core';
 import type { TransportStatus } from '@synod/core/transport';
 import { asyncScheduler, Observable, type SchedulerLike, type Subscription } from 'rxjs';
 
-/** Interval in ms between summaries of a recurring event. */
+/** Interval in ms between the summaries that are emitted in place of a recurring node event, such as dropped frames. */
 const SUMMARY_INTERVAL_MS = 30_000;
-/** Time in ms to wait for stragglers after a peer has reconnected. The transport reports drops a second late. */
+/**
+ * Time in ms between a peer's reconnection and the final summary of its throttled events. The wait is needed because the transport reports
+ * dropped frames a second late.
+ */
 const RECONNECT_GRACE_MS = 1_500;
 
-/** A recurring event: emitted the first time, and counted since. */
+/**
+ * The throttling state of an event that keeps recurring. Its first occurrence was emitted, and later ones are only counted for a summary.
+ */
 interface RecurringEvent {
   readonly event: NodeEvent;
-  /** When the event was last emitted. `count` is the number of occurrences since. */
+  /** When the recurring event, or a summary of its repeats, was last emitted, in ms on the RxJS scheduler's clock. */
   told: number;
+  /** Number of occurrences since the event or its summary was last emitted. */
   count: number;
   /** True if the peer has reconnected, and the final summary is scheduled. */
   ending: boolean;
@@ -30,24 +36,24 @@ export const throttleEvents =
       const ongoing = new Map<string, RecurringEvent>();
       let refused = false;
 
-      const sumUp = (each: RecurringEvent): void => {
-        const { event, count, told } = each;
+      const emitSummary = (each: RecurringEvent): void => {
+        const { event, count, told: emittedAt } = each;
         if (count === 0) return;
         each.count = 0;
         each.told = scheduler.now();
-        subscriber.next({ ...event, count, seconds: Math.max(1, Math.round((each.told - told) / 1000)) });
+        subscriber.next({ ...event, count, seconds: Math.max(1, Math.round((each.told - emittedAt) / 1000)) });
       };
-      const watch = (key: string, each: RecurringEvent): void => {
+      const scheduleSummary = (key: string, each: RecurringEvent): void => {
         each.timer = scheduler.schedule(() => {
           if (each.count === 0) ongoing.delete(key);
-          else watch(key, each);
-          sumUp(each);
+          else scheduleSummary(key, each);
+          emitSummary(each);
         }, SUMMARY_INTERVAL_MS);
       };
       const finish = (key: string, each: RecurringEvent): void => {
         each.timer?.unsubscribe();
         ongoing.delete(key);
-        sumUp(each);
+        emitSummary(each);
       };
       const connected = (node: unknown): void => {
         for (const [key, each] of ongoing) {
@@ -70,14 +76,14 @@ export const throttleEvents =
             if (event.status === 'connected') connected(event.node);
             return subscriber.next(event);
           }
-          const known = ongoing.get(key);
-          if (known !== undefined) {
-            known.count += times;
+          const existing = ongoing.get(key);
+          if (existing !== undefined) {
+            existing.count += times;
             return;
           }
           const fresh: RecurringEvent = { event: plain, told: scheduler.now(), count: 0, ending: false };
           ongoing.set(key, fresh);
-          watch(key, fresh);
+          scheduleSummary(key, fresh);
           subscriber.next(plain);
         },
         error: (error) => subscriber.error(error),
@@ -99,8 +105,8 @@ const keyOf = ({ event, status, node, reason }: NodeEvent): string | undefined =
     : undefined;
 
 /**
- * Separates an event from its number of occurrences. The transport aggregates each second's events, and puts the number in `count` or
- * `repeated`.
+ * Returns a node event and the number of occurrences that it stands for. The transport merges each second's occurrences into one event,
+ * with their number in `count` or `repeated`.
  */
 const countedOf = (event: NodeEvent): { readonly plain: NodeEvent; readonly times: number } => {
   if (typeof event.count === 'number') return { plain: event, times: event.count };

@@ -10,31 +10,31 @@ const SCAN_COUNT = '1000';
 const COMMAND_SPLIT_BYTES = 256 << 10;
 
 /** For each reply of TYPE, a function that yields the commands that recreate a key of that type. */
-export const DUMPERS_BY_TYPE: Readonly<Record<'string' | CollectionType, (key: string, answer: DatabaseQuery) => Iterable<Words>>> = {
-  string: function* (key, answer) {
-    yield ['SET', key, answer('GET', key) as string];
+export const DUMPERS_BY_TYPE: Readonly<Record<'string' | CollectionType, (key: string, query: DatabaseQuery) => Iterable<Words>>> = {
+  string: function* (key, query) {
+    yield ['SET', key, query('GET', key) as string];
   },
-  hash: (key, answer) => filled(['HSET', key], pairs(pages(answer, 'HSCAN', key))),
-  list: (key, answer) => filled(['RPUSH', key], items(key, answer)),
-  set: (key, answer) => filled(['SADD', key], singles(pages(answer, 'SSCAN', key))),
-  zset: (key, answer) => filled(['ZADD', key], pairs(pages(answer, 'ZSCAN', key), 'reversed')),
+  hash: (key, query) => batchCommands(['HSET', key], pairs(pages(query, 'HSCAN', key))),
+  list: (key, query) => batchCommands(['RPUSH', key], items(key, query)),
+  set: (key, query) => batchCommands(['SADD', key], singles(pages(query, 'SSCAN', key))),
+  zset: (key, query) => batchCommands(['ZADD', key], pairs(pages(query, 'ZSCAN', key), 'reversed')),
   stream: dumpStream,
 };
 
-/** Yields all pages of a scan. */
-export function* pages(answer: DatabaseQuery, scan: 'SCAN' | 'HSCAN' | 'SSCAN' | 'ZSCAN', ...key: Words): Iterable<Words> {
+/** Runs SCAN, HSCAN, SSCAN or ZSCAN until its cursor is exhausted, and yields the elements of each non-empty reply. */
+export function* pages(query: DatabaseQuery, scan: 'SCAN' | 'HSCAN' | 'SSCAN' | 'ZSCAN', ...key: Words): Iterable<Words> {
   let cursor = '0';
   do {
-    const [next, found] = answer(scan, ...key, cursor, 'COUNT', SCAN_COUNT) as [string, Words];
+    const [next, found] = query(scan, ...key, cursor, 'COUNT', SCAN_COUNT) as [string, Words];
     if (found.length > 0) yield found;
     cursor = next;
   } while (cursor !== '0');
 }
 
-function* items(key: string, answer: DatabaseQuery): Iterable<Words> {
-  const length = answer('LLEN', key) as number;
+function* items(key: string, query: DatabaseQuery): Iterable<Words> {
+  const length = query('LLEN', key) as number;
   // Read the elements one at a time, because each may be as large as the reply limit.
-  for (let at = 0; at < length; at++) yield [answer('LINDEX', key, String(at)) as string];
+  for (let at = 0; at < length; at++) yield [query('LINDEX', key, String(at)) as string];
 }
 
 function* singles(found: Iterable<Words>): Iterable<Words> {
@@ -47,7 +47,7 @@ function* pairs(found: Iterable<Words>, order: 'as they are' | 'reversed' = 'as 
 }
 
 /** Batches `parts` into commands that start with `head`, each of about `COMMAND_SPLIT_BYTES` bytes. */
-function* filled(head: Words, parts: Iterable<Words>): Iterable<Words> {
+function* batchCommands(head: Words, parts: Iterable<Words>): Iterable<Words> {
   let words: string[] = [];
   let bytes = 0;
   for (const part of parts) {

@@ -4,7 +4,7 @@ import type { DatabaseQuery } from './database-query.js';
 type Words = readonly string[];
 
 /** Converts an XINFO reply, a flat list of names and values, to an object. */
-const factsOf = (reply: Reply): Readonly<Record<string, Reply>> => {
+const fieldsOf = (reply: Reply): Readonly<Record<string, Reply>> => {
   const words = reply as readonly Reply[];
   return Object.fromEntries(Array.from({ length: words.length / 2 }, (_, i) => [words[2 * i], words[2 * i + 1]]));
 };
@@ -21,17 +21,17 @@ export function* dumpStream(key: string, databaseQuery: DatabaseQuery): Iterable
     yield ['XADD', key, id, ...fields];
     from = `(${id}`;
   }
-  const stream = factsOf(databaseQuery('XINFO', 'STREAM', key));
+  const stream = fieldsOf(databaseQuery('XINFO', 'STREAM', key));
   const [last, added, deleted] = ['last-generated-id', 'entries-added', 'max-deleted-entry-id'].map((name) => String(stream[name]));
   yield ['XSETID', key, last!, 'ENTRIESADDED', added!, 'MAXDELETEDID', deleted!];
-  for (const group of databaseQuery('XINFO', 'GROUPS', key) as readonly Reply[]) yield* makeGroup(key, factsOf(group), databaseQuery);
+  for (const group of databaseQuery('XINFO', 'GROUPS', key) as readonly Reply[]) yield* dumpGroup(key, fieldsOf(group), databaseQuery);
 }
 
-function* makeGroup(key: string, group: Readonly<Record<string, Reply>>, databaseQuery: DatabaseQuery): Iterable<Words> {
+function* dumpGroup(key: string, group: Readonly<Record<string, Reply>>, databaseQuery: DatabaseQuery): Iterable<Words> {
   const name = group.name as string;
   yield ['XGROUP', 'CREATE', key, name, group['last-delivered-id'] as string, 'ENTRIESREAD', String(group['entries-read'] ?? -1)];
   for (const consumer of databaseQuery('XINFO', 'CONSUMERS', key, name) as readonly Reply[])
-    yield ['XGROUP', 'CREATECONSUMER', key, name, factsOf(consumer).name as string];
+    yield ['XGROUP', 'CREATECONSUMER', key, name, fieldsOf(consumer).name as string];
   const pending = databaseQuery('XPENDING', key, name, '-', '+', String(group.pending)) as readonly (readonly [
     string,
     string,

@@ -3,7 +3,7 @@ import { DATABASE_COUNT } from '../store/limits.js';
 import type { DatabaseQuery } from './database-query.js';
 import { DUMPERS_BY_TYPE, pages } from './dump-key.js';
 
-/** Executes read-only commands against a state. */
+/** A function that executes read-only Redis commands against the data that is being dumped, and returns their replies. */
 export type QueryRunner = (requests: Requests) => readonly Reply[];
 
 /**
@@ -28,7 +28,8 @@ export function* dump(queryRunner: QueryRunner): Iterable<Buffer> {
 const request = (database: number, name: string, args: readonly string[]): Request => {
   const command = STORE_COMMANDS.get(name);
   if (command === undefined) throw new Error(`the store has no command ${name}`);
-  // Some read-only commands normally go through the log only to get log time, which is not needed here.
+  // Run the command as a query. Some read-only commands normally go through the log to read the replicated clock, which a dump does not
+  // need.
   return { command: { ...command, access: 'read' }, args, database };
 };
 

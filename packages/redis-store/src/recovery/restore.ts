@@ -2,16 +2,16 @@ import { createInterface } from 'node:readline/promises';
 import { ConfigurationError, type Restored, restoreNode, StorageError } from '@synod/core';
 import type { SalvageReport } from '@synod/core/consensus';
 import { ConfigError, dataDirectoryOf, type KvConfig, type NodeConfig } from '../config.js';
-import { optionsOf, storeGroup } from '../deployment.js';
+import { storageIn } from '../node-components.js';
 import { startFailure, textOf } from '../operator/start-failure.js';
-import { storageIn } from '../parts.js';
-import { completenessText, isBackup, openDataCopy } from './copies.js';
+import { optionsOf, storeGroup } from '../start-store-node.js';
+import { completenessText, isBackup, openDataCopy } from './open-data-copy.js';
 
 /**
  * Describes which acknowledged writes are certain to be in a state restored from the backups and directories in `from`, and which may be
  * missing.
  */
-const wholenessText = ({ isQuorum, onlyUntilBackup }: SalvageReport, from: readonly string[]): readonly string[] => {
+const guaranteeText = ({ isQuorum, onlyUntilBackup }: SalvageReport, from: readonly string[]): readonly string[] => {
   if (!isQuorum) return [PERHAPS_MISSING];
   if (!onlyUntilBackup) return ['Every write acknowledged before the first copy was made is restored; later writes may be missing.'];
   const before = 'Every write acknowledged before the backup started is restored.';
@@ -26,7 +26,7 @@ const PERHAPS_MISSING =
   'POSSIBLY MISSING: acknowledged writes. The copies come from fewer than a majority of the nodes, not counting nodes that had lost their data.';
 
 /** Asks the user to confirm possible data loss by typing the new cluster's name. */
-const isTyped = async (cluster: string): Promise<boolean> => {
+const confirmByName = async (cluster: string): Promise<boolean> => {
   const terminal = createInterface({ input: process.stdin, output: process.stdout });
   try {
     // Ctrl-C counts as a refusal.
@@ -50,28 +50,28 @@ export const restore = async (config: KvConfig, self: NodeConfig, from: readonly
     );
   const target = dataDirectoryOf(config, self);
   const store = storeGroup({ protocol, reads, changedReplay });
-  const tell = (progress: object): void => {
+  const logProgress = (progress: object): void => {
     if ('reading' in progress) console.log(`reading ${progress.reading}`);
     else if ('writing' in progress) console.log(`writing ${progress.writing} into ${target}`);
   };
-  const whose = from.every(isBackup) ? 'the backup' : 'the copies';
+  const source = from.every(isBackup) ? 'the backup' : 'the copies';
   const confirm = async ({ groups }: Restored): Promise<boolean> => {
     const found = groups.get(store.name);
     if (found === undefined || !process.stdin.isTTY) return true;
     const mayMiss = !found.isQuorum || found.missing > 0 || (found.onlyUntilBackup && !from.every(isBackup));
     if (!mayMiss) return true;
-    for (const line of [...completenessText(found, whose), ...wholenessText(found, from)]) console.log(`  ${line}`);
-    return isTyped(config.cluster);
+    for (const line of [...completenessText(found, source), ...guaranteeText(found, from)]) console.log(`  ${line}`);
+    return confirmByName(config.cluster);
   };
-  const options = { ...optionsOf(config, self.id), name: config.cluster, tell, confirm };
+  const options = { ...optionsOf(config, self.id), name: config.cluster, tell: logProgress, confirm };
   const restored = await restoreNode(options, from.map(openDataCopy), storageIn(config.storage, target), store).catch((error) => {
-    throw failure(error, config, self);
+    throw restoreFailure(error, config, self);
   });
   const extract = restored.groups.get(store.name);
   const restoredFrom = from.every(isBackup) ? 'the backup' : `the copies of ${restored.nodes.join(', ')}`;
   console.log(`\nnode ${self.id} of the new cluster "${config.cluster}" has the data of cluster "${restored.cluster}":`);
   if (extract !== undefined)
-    for (const line of [...completenessText(extract, restoredFrom), ...wholenessText(extract, from)]) console.log(`  ${line}`);
+    for (const line of [...completenessText(extract, restoredFrom), ...guaranteeText(extract, from)]) console.log(`  ${line}`);
   const others = config.nodes.filter((node) => node !== self).map(({ id }) => id);
   console.log(
     `\nNow start node ${self.id}${others.length > 0 ? `, and with the same file ${others.join(' and ')}, whose data must be empty: they catch up from it` : ''}.`,
@@ -79,7 +79,7 @@ export const restore = async (config: KvConfig, self: NodeConfig, from: readonly
   console.log('Keep the backup or the copies until INFO synod shows the same synod_applied at every node.');
 };
 
-const failure = (error: unknown, config: KvConfig, self: NodeConfig): Error => {
+const restoreFailure = (error: unknown, config: KvConfig, self: NodeConfig): Error => {
   if (error instanceof ConfigurationError && error.code === 'NOT_CONFIRMED')
     return new Error('nothing was written: the name was not typed');
   if (error instanceof ConfigurationError && error.code === 'SAME_CLUSTER')

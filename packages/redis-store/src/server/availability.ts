@@ -1,14 +1,20 @@
 import type { GroupStatus } from '@synod/core';
-import type { Backend } from './backend.js';
+import type { Backend } from './backend-interface.js';
 
-/** Interval between availability checks. Time is counted in checks, so that a blocked event loop does not look like a silent cluster. */
+/**
+ * Interval in ms between checks of whether this node can serve clients. Timeouts are counted in checks, not by the clock, so that a blocked
+ * event loop is not mistaken for an unresponsive cluster.
+ */
 export const CHECK_INTERVAL_MS = 250;
 /** Number of checks without a response after which the cluster counts as stalled. This is longer than an election takes. */
 const CHECKS_UNTIL_STALLED = 20;
 const CHECKS_PER_PROBE = 4;
 const PROBE_DEADLINE_MS = 5_000;
 const FAST_PROBE_MS = 1_000;
-/** A node that was far behind must answer reads quickly for about two seconds before it serves again. */
+/**
+ * Number of health-check reads that must be answered quickly, after a slow one, before the node serves clients again. They take about two
+ * seconds, and show that a node that was far behind has caught up.
+ */
 const MAX_PROBES_NEEDED = 8;
 
 const isCutOff = ({ leader, obstacle }: GroupStatus): boolean => leader === undefined && obstacle !== undefined;
@@ -18,12 +24,15 @@ const isCutOff = ({ leader, obstacle }: GroupStatus): boolean => leader === unde
  * reconnected does not know how far it lags. So linearizable reads probe the whole path, from the leader to the local replica.
  */
 export class Availability {
-  /** Number of fast probes that must still succeed before the node serves clients. */
+  /** Number of probes (empty linearizable reads) that must still be answered quickly before the node serves clients. */
   #probesNeeded: number;
   #checks = 0;
   #silentChecks = 0;
   #probe: 'answered' | 'in flight' | 'failed' = 'answered';
-  /** False for backends without a local log, such as EPaxos. Their availability depends only on their status. */
+  /**
+   * True if the consensus protocol keeps a log, in which case the health check also sends linearizable reads through the cluster.
+   * Otherwise, as in EPaxos, it relies only on the status that the node reports.
+   */
   readonly #hasLog: boolean;
 
   constructor(private readonly backend: Backend) {
@@ -31,7 +40,7 @@ export class Availability {
     this.#probesNeeded = this.#hasLog ? 1 : 0;
   }
 
-  /** True if the cluster has not answered for several seconds. */
+  /** True if the cluster has not answered this node's health checks for several seconds. */
   get isStalled(): boolean {
     return this.#silentChecks >= CHECKS_UNTIL_STALLED;
   }
@@ -48,14 +57,15 @@ export class Availability {
     return roles.includes('learner') && members.includes(node);
   }
 
-  /** Why clients should use another node, according to the probes; undefined if the node serves. */
+  /** Why clients should use another node, judging only by the periodic probe reads; undefined if those are answered quickly. */
   get probeFailure(): string | undefined {
     if (this.isStalled) return 'the cluster has not answered this node for several seconds';
     return this.#probesNeeded > 0 ? 'this node is catching up, and does not answer reads quickly yet' : undefined;
   }
 
   /**
-   * Why clients should use another node, according to both the probes and the status (as `/readyz` reads it); undefined if the node serves.
+   * Why clients should use another node, judging by both the periodic probe reads and the node's status (as `/readyz` reads it); undefined
+   * if the node can serve them.
    */
   get whyNotServing(): string | undefined {
     const group = this.#group;
@@ -65,14 +75,14 @@ export class Availability {
   }
 
   /**
-   * Runs one check; call it every `CHECK_INTERVAL_MS`. A healthy node sends probes only while `isWatched`, that is, while some clients rely
-   * on being disconnected after a failure.
+   * Runs one health check; call it every `CHECK_INTERVAL_MS`. A healthy node sends probe reads only while `isWatched` is true: while it has
+   * clients, such as subscribers, that must be disconnected if it loses the cluster.
    */
   check(isWatched: boolean): void {
     const group = this.#group;
     this.#silentChecks = isCutOff(group) || this.#probe !== 'answered' ? this.#silentChecks + 1 : 0;
     if (!this.#hasLog) return;
-    if (group.catchingUp !== undefined || this.isStalled) this.#distrust();
+    if (group.catchingUp !== undefined || this.isStalled) this.#requireAnotherProbe();
     const isDue = this.#probesNeeded > 0 || this.#probe === 'failed' || (isWatched && ++this.#checks % CHECKS_PER_PROBE === 0);
     if (isDue && this.#probe !== 'in flight' && !isCutOff(group)) void this.#sendProbe();
   }
@@ -93,7 +103,7 @@ export class Availability {
     else if (this.#group.catchingUp === undefined) this.#probesNeeded--;
   }
 
-  #distrust(): void {
+  #requireAnotherProbe(): void {
     this.#probesNeeded = Math.min(this.#probesNeeded + 1, MAX_PROBES_NEEDED);
   }
 

@@ -1,7 +1,10 @@
 import { LIMITS } from './limits.js';
 import type { StoreTask } from './store-task.js';
 
-/** Max number of reads before the first write of a batch. More reads are cheaper as a separate query. */
+/**
+ * Max number of pipelined reads that may precede the first write in one batch, and so go through the log with it. More reads are cheaper as
+ * a separate query.
+ */
 const MAX_READS_BEFORE_WRITE = 50;
 
 /**
@@ -11,7 +14,7 @@ const MAX_READS_BEFORE_WRITE = 50;
 const BATCHABLE_READS =
   /^(GET|MGET|STRLEN|GETRANGE|SUBSTR|EXISTS|TYPE|H(GET|MGET|GETALL|LEN|EXISTS|STRLEN)|L(LEN|INDEX)|S(CARD|ISMEMBER|MISMEMBER)|Z(SCORE|MSCORE|CARD|COUNT|RANK|REVRANK)|XLEN)$/;
 
-const joins = ({ request }: StoreTask): boolean => 'command' in request && BATCHABLE_READS.test(request.command.name);
+const isBatchableRead = ({ request }: StoreTask): boolean => 'command' in request && BATCHABLE_READS.test(request.command.name);
 
 /** Returns the kind of access that a batch needs. A batch without writes runs as a query. */
 export const accessOf = (batch: readonly StoreTask[]): StoreTask['access'] =>
@@ -22,18 +25,24 @@ export class Batch {
   readonly tasks: StoreTask[] = [];
   #access: StoreTask['access'] | undefined;
   #bytes = 0;
-  /** True if every read in the batch may be combined with a write. */
-  #joins = true;
+  /**
+   * True if every read in this batch is of a kind that may share a log entry with writes (`BATCHABLE_READS`), so that a write can still be
+   * added.
+   */
+  #areReadsBatchable = true;
 
   get isFull(): boolean {
     return this.tasks.length >= LIMITS.batchCommands || this.tasks.at(-1)?.alone === true;
   }
 
-  /** Adds the task to the batch. Returns false if the task is too large or cannot be combined with the others. */
+  /**
+   * Adds a pipelined command to the batch. Returns false if it would make the batch too large, or cannot be sent together with the earlier
+   * commands.
+   */
   add(task: StoreTask): boolean {
     const { access } = task;
     if (this.#access !== undefined && (this.#bytes + task.bytes > LIMITS.batchBytes || !this.#canFollow(task))) return false;
-    if (access === 'read') this.#joins &&= joins(task);
+    if (access === 'read') this.#areReadsBatchable &&= isBatchableRead(task);
     if (this.#access !== 'write') this.#access = access;
     this.tasks.push(task);
     this.#bytes += task.bytes;
@@ -42,7 +51,7 @@ export class Batch {
 
   #canFollow(task: StoreTask): boolean {
     if (task.access === this.#access) return true;
-    if (this.#access === 'write') return task.access === 'read' && joins(task);
-    return this.#access === 'read' && task.access === 'write' && this.#joins && this.tasks.length <= MAX_READS_BEFORE_WRITE;
+    if (this.#access === 'write') return task.access === 'read' && isBatchableRead(task);
+    return this.#access === 'read' && task.access === 'write' && this.#areReadsBatchable && this.tasks.length <= MAX_READS_BEFORE_WRITE;
   }
 }

@@ -1,28 +1,31 @@
 import { type BlockedClients, groupShare } from '../store/blocked-clients.js';
-import { keysAt } from '../store/command.js';
+import { parseTimeout } from '../store/blocking-timeouts.js';
+import { keysAt } from '../store/command-definition.js';
 import { STORE_COMMANDS } from '../store/commands.js';
 import { Failure, type Reply, WRONG_TYPE } from '../store/reply.js';
 import type { Call } from '../store/request-types.js';
 import { parseReadOptions } from '../store/streams/reading.js';
-import { parseTimeout } from '../store/timeouts.js';
 import { shapeReply } from './reply-shape.js';
-import { NULL_ARRAY, type ServerReply } from './resp.js';
+import { NULL_ARRAY, type ServerReply } from './resp-encoder.js';
 import type { ServerState } from './server-state.js';
 import type { Session } from './session.js';
-import type { LocalTask } from './tasks.js';
+import type { LocalTask } from './task-queue.js';
 
 /** Polling interval in ms for blocked commands on a node that has no replica to wake them. */
 const POLL_INTERVAL_MS = 100;
 
-/** The wait condition of a blocking command. */
+/** What a blocking command such as BLPOP waits for: on which keys, and for how long. */
 interface WaitCondition {
   readonly keys: readonly string[];
   /** Timeout in ms; 0 waits indefinitely. */
   readonly timeout: number;
-  /** The class of competing waiters that this command belongs to; only the first of a class is woken. See `Waiter`. */
+  /**
+   * Identifies the blocked clients that compete with this one for the same data, such as the members of a consumer group. Only the first of
+   * them is woken. See `Waiter`.
+   */
   readonly share: string | undefined;
   /**
-   * When the command must be sent to the store even though none of its keys exists: never, on the first attempt (to validate the
+   * When a blocking command is submitted to the store even though none of its keys exists: never, on the first attempt (to validate the
    * arguments), or on every attempt.
    */
   readonly asks: 'never' | 'at first' | 'always';
@@ -30,17 +33,17 @@ interface WaitCondition {
 
 const waitOf = ({ command, args }: Call): WaitCondition | Failure | undefined => {
   if (command.name === 'XREAD' || command.name === 'XREADGROUP') {
-    const reading = parseReadOptions(args, command.name);
-    if (reading instanceof Failure || reading.block === undefined) return undefined;
-    return { keys: reading.keys, timeout: reading.block, share: reading.group && groupShare(reading.group.name), asks: 'always' };
+    const options = parseReadOptions(args, command.name);
+    if (options instanceof Failure || options.block === undefined) return undefined;
+    return { keys: options.keys, timeout: options.block, share: options.group && groupShare(options.group.name), asks: 'always' };
   }
-  const isFirst = /^B[LZ]MPOP$/.test(command.name);
-  const timeout = parseTimeout(args.at(isFirst ? 0 : -1)!);
+  const isTimeoutFirst = /^B[LZ]MPOP$/.test(command.name);
+  const timeout = parseTimeout(args.at(isTimeoutFirst ? 0 : -1)!);
   if (timeout instanceof Failure) return timeout;
-  const taking = { share: command.group, asks: isFirst || command.name === 'BLMOVE' ? 'at first' : 'never' } as const;
-  if (isFirst) return { keys: args.slice(2, 2 + Number(args[1])), timeout, ...taking };
+  const popOptions = { share: command.group, asks: isTimeoutFirst || command.name === 'BLMOVE' ? 'at first' : 'never' } as const;
+  if (isTimeoutFirst) return { keys: args.slice(2, 2 + Number(args[1])), timeout, ...popOptions };
   // BRPOPLPUSH and BLMOVE take two keys, but wait only for the source.
-  return { keys: /^(BRPOPLPUSH|BLMOVE)$/.test(command.name) ? args.slice(0, 1) : keysAt(command.keys, args), timeout, ...taking };
+  return { keys: /^(BRPOPLPUSH|BLMOVE)$/.test(command.name) ? args.slice(0, 1) : keysAt(command.keys, args), timeout, ...popOptions };
 };
 
 /**
@@ -59,17 +62,17 @@ export const blockingTask = (call: Call, session: Session, serverState: ServerSt
 };
 
 class BlockedCall {
-  readonly #takes: boolean;
-  readonly #until: number;
-  /** True if one of the keys was written since the last attempt. */
+  readonly #consumes: boolean;
+  readonly #deadline: number;
+  /** True if a key that the blocked command waits on was written since the command was last tried, so that it must be tried again. */
   #isWoken = false;
   /**
-   * State of the early attempt, which is made when a write that may supply data is in flight. It is made at most once per wait, because
-   * most such writes supply nothing.
+   * Tracks the early attempt: a retry of the blocked command that is submitted right behind an in-flight write to one of its keys. It is
+   * made at most once per wait, because most such writes supply no data.
    */
-  #isForetold: 'not yet' | 'now' | 'before' = 'not yet';
-  #ended: ServerReply | undefined;
-  #goOn: () => void = () => {};
+  #earlyAttempt: 'not yet' | 'now' | 'before' = 'not yet';
+  #unblockReply: ServerReply | undefined;
+  #resume: () => void = () => {};
 
   constructor(
     private readonly call: Call,
@@ -77,61 +80,65 @@ class BlockedCall {
     private readonly session: Session,
     private readonly serverState: ServerState,
   ) {
-    this.#takes = call.command.access === 'write';
-    this.#until = wait.timeout === 0 ? Number.POSITIVE_INFINITY : performance.now() + wait.timeout;
+    this.#consumes = call.command.access === 'write';
+    this.#deadline = wait.timeout === 0 ? Number.POSITIVE_INFINITY : performance.now() + wait.timeout;
   }
 
   async run(): Promise<ServerReply> {
     const { session, call } = this;
-    const awaited = this.serverState.backend.audience?.awaited;
+    const blockedClients = this.serverState.backend.listeners?.awaited;
     const { keys } = this.wait;
-    const waiter = { share: this.wait.share, wake: () => this.#wake(), ...(this.#takes && { foretell: () => this.#foretell() }) };
-    awaited?.add(keys, waiter);
+    const waiter = { share: this.wait.share, wake: () => this.#wake(), ...(this.#consumes && { foretell: () => this.#attemptEarly() }) };
+    blockedClients?.add(keys, waiter);
     session.unblock = (reply) => {
-      this.#ended = reply;
-      this.#goOn();
+      this.#unblockReply = reply;
+      this.#resume();
     };
     let reply: Reply = null;
     try {
-      reply = await (this.#takes ? this.#take(awaited) : this.#read(awaited));
-      return reply === null ? (this.#ended ?? NULL_ARRAY) : shapeReply(call, reply);
+      reply = await (this.#consumes ? this.#consume(blockedClients) : this.#read(blockedClients));
+      return reply === null ? (this.#unblockReply ?? NULL_ARRAY) : shapeReply(call, reply);
     } finally {
       session.unblock = undefined;
-      awaited?.delete(keys, waiter);
-      // Only this waiter was woken, so wake the next one in case data is left. The check is cheap for that waiter, unless it has to go
-      // through the log.
-      if (this.#takes && (this.#isWoken || reply instanceof Failure || this.wait.asks !== 'always'))
-        for (const key of keys) awaited?.written(key);
+      blockedClients?.delete(keys, waiter);
+      // A write wakes only the first of the clients that compete for a key's data, so wake the next one in case data is left. For
+      // XREADGROUP, whose retry costs a log entry, do so only after a further write or an error.
+      if (this.#consumes && (this.#isWoken || reply instanceof Failure || this.wait.asks !== 'always'))
+        for (const key of keys) blockedClients?.wakeKey(key);
     }
   }
 
-  /** Checks the local replica, and submits the command to the log once a key exists. Returns null if no data arrived. */
-  async #take(awaited: BlockedClients | undefined): Promise<Reply> {
+  /**
+   * Waits until one of the blocked command's keys exists at the local replica, and then submits the command to the log. Returns null if no
+   * data arrived.
+   */
+  async #consume(blockedClients: BlockedClients | undefined): Promise<Reply> {
     for (let isFirst = true; ; isFirst = false) {
       this.#isWoken = false;
-      // The last check is linearizable, so that a timeout never misses a write that was already acknowledged to another client.
-      const isLast = performance.now() >= this.#until;
+      // Once the timeout has expired, check the keys a last time with a linearizable read, so that the blocked command never misses a write
+      // that was already acknowledged to another client.
+      const isLast = performance.now() >= this.#deadline;
       const { asks } = this.wait;
-      const mustAsk = asks === 'always' || (asks === 'at first' && isFirst) || this.#isForetold === 'now';
-      if (this.#isForetold === 'now') this.#isForetold = 'before';
-      if ((mustAsk || (await this.#isThere(isLast ? 'linearizable' : 'local'))) && this.#ended === undefined) {
+      const mustSubmit = asks === 'always' || (asks === 'at first' && isFirst) || this.#earlyAttempt === 'now';
+      if (this.#earlyAttempt === 'now') this.#earlyAttempt = 'before';
+      if ((mustSubmit || (await this.#anyKeyExists(isLast ? 'linearizable' : 'local'))) && this.#unblockReply === undefined) {
         const [reply] = await this.serverState.backend.client.submit([this.call]);
-        if (reply !== null && reply !== undefined && (isFirst || !this.#isNothing(reply))) return reply;
+        if (reply !== null && reply !== undefined && (isFirst || !this.#isIgnorableWrongType(reply))) return reply;
       }
-      if (this.#ended !== undefined || isLast) return null;
-      await this.#pause(awaited);
+      if (this.#unblockReply !== undefined || isLast) return null;
+      await this.#pause(blockedClients);
     }
   }
 
-  async #read(awaited: BlockedClients | undefined): Promise<Reply> {
+  async #read(blockedClients: BlockedClients | undefined): Promise<Reply> {
     const call = await this.#withLastIds();
     for (let isFirst = true; ; isFirst = false) {
       this.#isWoken = false;
-      const isLast = performance.now() >= this.#until;
+      const isLast = performance.now() >= this.#deadline;
       const [reply] = await this.serverState.backend.client.query([call]);
-      if (reply !== null && reply !== undefined && (isFirst || !this.#isNothing(reply))) return reply;
-      if (this.#ended !== undefined || isLast) return null;
-      await this.#pause(awaited);
+      if (reply !== null && reply !== undefined && (isFirst || !this.#isIgnorableWrongType(reply))) return reply;
+      if (this.#unblockReply !== undefined || isLast) return null;
+      await this.#pause(blockedClients);
     }
   }
 
@@ -139,11 +146,11 @@ class BlockedCall {
    * True if the reply is a WRONGTYPE error that should be ignored: a key received a value of another type, so the client keeps waiting.
    * BRPOPLPUSH, BLMOVE and XREADGROUP report the error instead.
    */
-  #isNothing(reply: Reply): boolean {
+  #isIgnorableWrongType(reply: Reply): boolean {
     return reply instanceof Failure && reply.error === WRONG_TYPE.error && !/^(BRPOPLPUSH|BLMOVE|XREADGROUP)$/.test(this.call.command.name);
   }
 
-  async #isThere(consistency: 'linearizable' | 'local'): Promise<boolean> {
+  async #anyKeyExists(consistency: 'linearizable' | 'local'): Promise<boolean> {
     const { database = 0 } = this.call;
     const request = { command: STORE_COMMANDS.get('EXISTS')!, args: this.wait.keys, database };
     const [count] = await this.serverState.backend.client.query([request], { consistency });
@@ -156,11 +163,11 @@ class BlockedCall {
     const { keys } = this.wait;
     const first = call.args.length - keys.length;
     if (!call.args.slice(first).includes('$')) return call;
-    const command = this.serverState.asKnown(STORE_COMMANDS.get('XREVRANGE')!)!;
+    const command = this.serverState.supportedVersionOf(STORE_COMMANDS.get('XREVRANGE')!)!;
     const requests = keys.map((key) => ({ ...call, command, args: [key, '+', '-', 'COUNT', '1'] }));
     const last = await this.serverState.backend.client.query(requests);
-    const idOf = (place: number): string => {
-      const [entry] = (Array.isArray(last[place]) ? last[place] : []) as readonly (readonly [string])[];
+    const idOf = (index: number): string => {
+      const [entry] = (Array.isArray(last[index]) ? last[index] : []) as readonly (readonly [string])[];
       return entry?.[0] ?? '0-0';
     };
     return { ...call, args: call.args.map((word, i) => (i >= first && word === '$' ? idOf(i - first) : word)) };
@@ -168,25 +175,28 @@ class BlockedCall {
 
   #wake(): void {
     this.#isWoken = true;
-    this.#goOn();
+    this.#resume();
   }
 
-  /** Submits the blocked command right after an in-flight write to its key, so that the client does not wait for the disks twice. */
-  #foretell(): void {
-    if (this.#isForetold !== 'not yet') return;
-    this.#isForetold = 'now';
-    this.#goOn();
+  /**
+   * Retries the blocked command right behind an in-flight write to its key, without waiting for that write to commit. The client then waits
+   * for one round of disk writes instead of two.
+   */
+  #attemptEarly(): void {
+    if (this.#earlyAttempt !== 'not yet') return;
+    this.#earlyAttempt = 'now';
+    this.#resume();
   }
 
-  /** Waits until data may be available, the timeout expires, or the command is unblocked. */
-  async #pause(awaited: BlockedClients | undefined): Promise<void> {
-    if (this.#isWoken || this.#isForetold === 'now' || this.#ended !== undefined) return;
-    const left = Math.min(this.#until - performance.now(), awaited?.isFed ? Number.POSITIVE_INFINITY : POLL_INTERVAL_MS);
+  /** Sleeps between two attempts of a blocking command: until its keys may have data, its timeout expires, or its client is unblocked. */
+  async #pause(blockedClients: BlockedClients | undefined): Promise<void> {
+    if (this.#isWoken || this.#earlyAttempt === 'now' || this.#unblockReply !== undefined) return;
+    const remainingMs = Math.min(this.#deadline - performance.now(), blockedClients?.isFed ? Number.POSITIVE_INFINITY : POLL_INTERVAL_MS);
     let timer: NodeJS.Timeout | undefined;
     await new Promise<void>((resolve) => {
-      this.#goOn = resolve;
-      // A timer lasts at most 24 days. After that the command checks its keys and waits again.
-      if (left < Number.POSITIVE_INFINITY) timer = setTimeout(resolve, Math.min(Math.max(0, left), 2 ** 31 - 1));
+      this.#resume = resolve;
+      // Cap the delay at the max of `setTimeout`, about 24 days. After that the command checks its keys and waits again.
+      if (remainingMs < Number.POSITIVE_INFINITY) timer = setTimeout(resolve, Math.min(Math.max(0, remainingMs), 2 ** 31 - 1));
     });
     clearTimeout(timer);
   }

@@ -1,8 +1,9 @@
 import { parseInteger } from '../store/integers.js';
 import { Failure, NOT_AN_INTEGER, OK, type Reply, SYNTAX_ERROR } from '../store/reply.js';
+import { type Filter, isOf, isType, listOf, parseListFilter, unknownType } from './client-list.js';
 import { setClientName } from './connection-commands.js';
 import { containerOf, type LocalCommand, type LocalHandler } from './local-command.js';
-import { NULL_ARRAY, TextReply } from './resp.js';
+import { NULL_ARRAY, TextReply } from './resp-encoder.js';
 import type { ServerState } from './server-state.js';
 import type { Session } from './session.js';
 
@@ -17,50 +18,17 @@ const setInfo = ([attribute, value]: readonly string[], session: Session): Reply
   return OK;
 };
 
-const listOf = (sessions: Iterable<Session>): TextReply => {
-  const now = Date.now();
-  return new TextReply(Array.from(sessions, (each) => each.describe(now)).join(''));
-};
-
-/** Parses the arguments of `CLIENT LIST [TYPE type | ID id…]`. */
-const parseListFilter = (args: readonly string[]): Filter | Failure => {
-  if (args.length === 0) return () => true;
-  const [option, ...values] = [args[0]!.toUpperCase(), ...args.slice(1)];
-  if (option === 'TYPE' && values.length === 1) return isType(values[0]!) ? isOf(values[0]!) : unknownType(values[0]!);
-  if (option !== 'ID' || values.length === 0) return SYNTAX_ERROR;
-  const ids = values.map(parseInteger);
-  if (ids.some((id) => id === undefined || id < 1)) return new Failure('ERR Invalid client ID');
-  return ({ id }) => ids.includes(id);
-};
-
-/** Returns the lines of CLIENT LIST for the clients of this node. */
-export const listLocalClients = (args: readonly string[], { sessions }: ServerState): string => {
-  const filter = parseListFilter(args);
-  return filter instanceof Failure ? '' : listOf([...sessions].filter(filter)).text;
-};
-
-const list: LocalHandler = (args, _session, door) => {
+const list: LocalHandler = (args, _session, serverState) => {
   const filter = parseListFilter(args);
   if (filter instanceof Failure) return filter;
-  const local = listOf([...door.sessions].filter(filter));
-  if (door.cluster === undefined || door.availability.isCutOff) return local;
-  return door.cluster.listClients(args).then((others) => new TextReply(local.text + others));
+  const local = listOf([...serverState.sessions].filter(filter));
+  if (serverState.cluster === undefined || serverState.availability.isCutOff) return local;
+  return serverState.cluster.listClients(args).then((others) => new TextReply(local.text + others));
 };
 
-const isType = (word: string): boolean => /^(normal|master|slave|replica|pubsub)$/i.test(word);
-const unknownType = (word: string): Failure => new Failure(`ERR Unknown client type '${word.slice(0, 128)}'`);
-
-/** Returns a filter for a client type. Only `normal` and `pubsub` can match, since replicas do not connect as Redis clients. */
-const isOf =
-  (type: string) =>
-  ({ subscriptions }: Session): boolean =>
-    /^(normal|pubsub)$/i.test(type) && /^pubsub$/i.test(type) === subscriptions.size > 0;
-
-type Filter = (session: Session) => boolean;
-
 /** Implements `CLIENT KILL ADDR:PORT`, and the form with filters: ID, ADDR, LADDR, USER, TYPE and SKIPME (default: yes). */
-const kill: LocalHandler = (args, self, door) => {
-  if (args.length === 1) return killAll(door, self, [({ address }) => address === args[0]]) === 0 ? NO_SUCH_CLIENT : OK;
+const kill: LocalHandler = (args, self, serverState) => {
+  if (args.length === 1) return killAll(serverState, self, [({ address }) => address === args[0]]) === 0 ? NO_SUCH_CLIENT : OK;
   if (args.length % 2 !== 0) return SYNTAX_ERROR;
   const filters: Filter[] = [];
   let skipsSelf = true;
@@ -79,23 +47,23 @@ const kill: LocalHandler = (args, self, door) => {
     else return SYNTAX_ERROR;
   }
   if (skipsSelf) filters.push((session) => session !== self);
-  return killAll(door, self, filters);
+  return killAll(serverState, self, filters);
 };
 
 /** Disconnects the clients that match all filters, and returns their number. */
-const killAll = ({ sessions }: ServerState, by: Session, filters: readonly Filter[]): number => {
-  const found = [...sessions].filter((session) => filters.every((holds) => holds(session)));
-  for (const { line } of found) line === by.line ? line.end() : line.cut();
+const killAll = ({ sessions }: ServerState, caller: Session, filters: readonly Filter[]): number => {
+  const found = [...sessions].filter((session) => filters.every((matches) => matches(session)));
+  for (const { connection } of found) connection === caller.connection ? connection.end() : connection.destroy();
   return found.length;
 };
 
 /** Implements `CLIENT UNBLOCK id [TIMEOUT|ERROR]`. Replies 1 if the client was blocked. */
-const unblock: LocalHandler = ([wanted, how = 'TIMEOUT', ...more], _session, { sessions }) => {
+const unblock: LocalHandler = ([wanted, reason = 'TIMEOUT', ...more], _session, { sessions }) => {
   const id = parseInteger(wanted!);
   if (id === undefined) return NOT_AN_INTEGER;
-  if (more.length > 0 || !/^(TIMEOUT|ERROR)$/i.test(how)) return new Failure('ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR');
+  if (more.length > 0 || !/^(TIMEOUT|ERROR)$/i.test(reason)) return new Failure('ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR');
   const waiting = [...sessions].find((session) => session.id === id)?.unblock;
-  waiting?.(/^ERROR$/i.test(how) ? UNBLOCKED : NULL_ARRAY);
+  waiting?.(/^ERROR$/i.test(reason) ? UNBLOCKED : NULL_ARRAY);
   return waiting === undefined ? 0 : 1;
 };
 const UNBLOCKED = new Failure('UNBLOCKED client unblocked via CLIENT UNBLOCK');
@@ -103,8 +71,8 @@ const UNBLOCKED = new Failure('UNBLOCKED client unblocked via CLIENT UNBLOCK');
 /** Implements `CLIENT REPLY ON|OFF|SKIP`. OFF and SKIP also suppress their own reply. */
 const reply: LocalHandler = ([word], session) => {
   if (!/^(ON|OFF|SKIP)$/i.test(word!)) return SYNTAX_ERROR;
-  if (/^SKIP$/i.test(word!)) session.silence = Math.max(session.silence, 2);
-  else session.silence = /^OFF$/i.test(word!) ? Number.POSITIVE_INFINITY : 0;
+  if (/^SKIP$/i.test(word!)) session.suppressedReplies = Math.max(session.suppressedReplies, 2);
+  else session.suppressedReplies = /^OFF$/i.test(word!) ? Number.POSITIVE_INFINITY : 0;
   return OK;
 };
 

@@ -11,13 +11,13 @@ export interface BufferedBytes {
 
 /** A connection whose memory `ClientMemoryLimit` limits. */
 export interface EvictableClient {
-  held(): BufferedBytes;
+  bufferedBytes(): BufferedBytes;
   /** Evicts the client and frees its buffers. */
-  turnAway(): void;
+  evict(): void;
 }
 
 /** The fraction of V8's heap that all connections together may use, and the min limit in bytes for any heap size. */
-const [SHARE, LEAST] = [1 / 8, 16 << 20];
+const [HEAP_FRACTION, MIN_LIMIT_BYTES] = [1 / 8, 16 << 20];
 /** A connection that buffers at most this many bytes is not worth evicting. */
 const EVICTION_THRESHOLD_BYTES = 64 << 10;
 
@@ -32,40 +32,43 @@ export class ClientMemoryLimit {
    */
   unsentBytes: number = LIMITS.unsentBytes;
   /** Number of clients evicted so far. */
-  turnedAway = 0;
-  #moved = 0;
+  evictedCount = 0;
+  #bytesSinceCheck = 0;
 
   constructor(
-    private readonly members: () => Iterable<EvictableClient>,
+    private readonly clients: () => Iterable<EvictableClient>,
     /** Max total bytes buffered. Beyond it, the clients with the largest buffers are evicted. */
-    readonly mostBytes = Math.max(LEAST, SHARE * getHeapStatistics().heap_size_limit),
+    readonly maxBytes = Math.max(MIN_LIMIT_BYTES, HEAP_FRACTION * getHeapStatistics().heap_size_limit),
   ) {}
 
-  /** Records that `bytes` were received or sent, and enforces the limit when a check is due. */
-  moved(bytes: number): void {
-    this.#moved += bytes;
-    if (this.#moved < this.mostBytes / 16) return;
-    this.#moved = 0;
-    this.#look();
+  /**
+   * Counts `bytes` of client traffic. After enough traffic, checks the total size of all clients' buffers, and evicts clients if it is over
+   * the limit.
+   */
+  recordTraffic(bytes: number): void {
+    this.#bytesSinceCheck += bytes;
+    if (this.#bytesSinceCheck < this.maxBytes / 16) return;
+    this.#bytesSinceCheck = 0;
+    this.#enforce();
   }
 
-  #look(): void {
+  #enforce(): void {
     let [total, unsent] = [0, 0];
     const large: (readonly [bytes: number, member: EvictableClient])[] = [];
-    for (const member of this.members()) {
-      const held = member.held();
-      const bytes = held.received + held.unsent;
+    for (const client of this.clients()) {
+      const buffered = client.bufferedBytes();
+      const bytes = buffered.received + buffered.unsent;
       total += bytes;
-      unsent += held.unsent;
-      if (bytes > EVICTION_THRESHOLD_BYTES) large.push([bytes, member]);
+      unsent += buffered.unsent;
+      if (bytes > EVICTION_THRESHOLD_BYTES) large.push([bytes, client]);
     }
-    this.unsentBytes = unsent > Math.min(LIMITS.unsentBytes, this.mostBytes / 4) ? EVICTION_THRESHOLD_BYTES : LIMITS.unsentBytes;
-    if (total <= this.mostBytes) return;
+    this.unsentBytes = unsent > Math.min(LIMITS.unsentBytes, this.maxBytes / 4) ? EVICTION_THRESHOLD_BYTES : LIMITS.unsentBytes;
+    if (total <= this.maxBytes) return;
     large.sort(([one], [other]) => other - one);
-    for (const [bytes, member] of large) {
-      if (total <= this.mostBytes) return;
-      member.turnAway();
-      this.turnedAway++;
+    for (const [bytes, client] of large) {
+      if (total <= this.maxBytes) return;
+      client.evict();
+      this.evictedCount++;
       total -= bytes;
     }
   }

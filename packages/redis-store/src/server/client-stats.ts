@@ -6,29 +6,33 @@ export class ClientStats {
   connections = 0;
   refused = 0;
   commands = 0;
-  /** The current second of Unix time. `#now` counts the commands in this second, and `#before` counts the commands in the previous one. */
+  /** The second of Unix time that `#commandsThisSecond` refers to. */
   #second = 0;
-  #now = 0;
-  #before = 0;
+  #commandsThisSecond = 0;
+  /** Number of commands received in the previous whole second, from which INFO reports the command rate. */
+  #commandsLastSecond = 0;
 
-  /** `before` holds the replica's counts at the time of the reset, which are subtracted in reports. */
-  constructor(private readonly before: LookupCounts = [0, 0, 0]) {}
+  /**
+   * `baseline` holds the replica's counts of hits, misses and expired keys at the last CONFIG RESETSTAT. Reports subtract them, so that
+   * they start from zero.
+   */
+  constructor(private readonly baseline: LookupCounts = [0, 0, 0]) {}
 
   /** Counts a command received at `at`, in ms since the Unix epoch. */
-  command(at: number): void {
-    this.#goTo(at);
+  countCommand(at: number): void {
+    this.#advanceTo(at);
     this.commands++;
-    this.#now++;
+    this.#commandsThisSecond++;
   }
 
   /** Returns the statistics under their Redis field names. */
-  told(at: number, lookupCounts: LookupCounts): Readonly<Record<string, number>> {
-    this.#goTo(at);
-    const [hits, misses, expired] = lookupCounts.map((count, i) => Math.max(0, count - this.before[i]!));
+  report(at: number, lookupCounts: LookupCounts): Readonly<Record<string, number>> {
+    this.#advanceTo(at);
+    const [hits, misses, expired] = lookupCounts.map((count, i) => Math.max(0, count - this.baseline[i]!));
     return {
       total_connections_received: this.connections,
       total_commands_processed: this.commands,
-      instantaneous_ops_per_sec: this.#before,
+      instantaneous_ops_per_sec: this.#commandsLastSecond,
       rejected_connections: this.refused,
       expired_keys: expired!,
       evicted_keys: 0,
@@ -37,10 +41,10 @@ export class ClientStats {
     };
   }
 
-  #goTo(at: number): void {
+  #advanceTo(at: number): void {
     const second = Math.floor(at / 1000);
     if (second === this.#second) return;
-    this.#before = second === this.#second + 1 ? this.#now : 0;
-    [this.#second, this.#now] = [second, 0];
+    this.#commandsLastSecond = second === this.#second + 1 ? this.#commandsThisSecond : 0;
+    [this.#second, this.#commandsThisSecond] = [second, 0];
   }
 }

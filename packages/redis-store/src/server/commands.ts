@@ -1,7 +1,7 @@
-import type { CommandMetadata, StoreCommand } from '../store/command.js';
+import type { CommandMetadata, StoreCommand } from '../store/command-definition.js';
 import { STORE_COMMANDS } from '../store/commands.js';
 import { CLIENT } from './client-commands.js';
-import { commandSubcommands, infoOfAll } from './command-commands.js';
+import { commandSubcommands, infoOfAll } from './command-introspection.js';
 import { CONNECTION_COMMANDS } from './connection-commands.js';
 import { containerOf, type LocalCommand } from './local-command.js';
 import { SENTINEL } from './sentinel-commands.js';
@@ -17,7 +17,7 @@ const container = containerOf('server')(
 const COMMAND: LocalCommand = {
   ...container,
   arity: -1,
-  run: (args, session, door) => (args.length === 0 ? infoOfAll(COMMANDS) : container.run(args, session, door)),
+  run: (args, session, serverState) => (args.length === 0 ? infoOfAll(COMMANDS) : container.run(args, session, serverState)),
 };
 
 const LOCAL_COMMANDS: readonly LocalCommand[] = [
@@ -45,6 +45,9 @@ const COMMANDS_WITHIN_MULTI = byName([...LOCAL_COMMANDS, ...REPLICATED_COMMANDS]
 /** All commands that a client can send, by name. */
 export const COMMANDS: ReadonlyMap<string, CommandMetadata> = COMMANDS_OUTSIDE_MULTI;
 
-/** Returns the implementation of a command, which is either the store's or the server's. */
+/**
+ * Looks up a Redis command by name. Returns a command of the replicated store, one that this server answers itself, or undefined if the
+ * name is unknown.
+ */
 export const findCommand = (name: string, inTransaction: boolean): Command | undefined =>
   (inTransaction ? COMMANDS_WITHIN_MULTI : COMMANDS_OUTSIDE_MULTI).get(name);

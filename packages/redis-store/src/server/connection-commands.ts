@@ -1,9 +1,9 @@
 import { parseInteger } from '../store/integers.js';
-import { parseDatabase } from '../store/keys.js';
+import { parseDatabase } from '../store/key-commands.js';
 import { Failure, OK, type Reply, Status, SYNTAX_ERROR, wrongArity } from '../store/reply.js';
 import { REDIS_VERSION } from './limits.js';
 import { type LocalCommand, localCommandsOf } from './local-command.js';
-import { MapReply, type Protocol, type ServerReply } from './resp.js';
+import { MapReply, type Protocol, type ServerReply } from './resp-encoder.js';
 import type { ServerState } from './server-state.js';
 import { DEFAULT_USER, type Session } from './session.js';
 
@@ -28,12 +28,12 @@ const select = ([number]: readonly string[], session: Session): Reply => {
 
 const auth = (args: readonly string[], session: Session, serverState: ServerState): Reply => {
   if (args.length > 2) return SYNTAX_ERROR;
-  if (args.length === 1 && !serverState.guarded)
+  if (args.length === 1 && !serverState.requiresPassword)
     return new Failure(
       'ERR AUTH <password> called without any password configured for the default user. Are you sure your configuration is correct?',
     );
   const [user, password] = args.length === 1 ? [DEFAULT_USER, args[0]!] : (args as [string, string]);
-  if (!serverState.admits(user, password)) return WRONG_PASSWORD;
+  if (!serverState.checkPassword(user, password)) return WRONG_PASSWORD;
   session.user = user;
   return OK;
 };
@@ -45,12 +45,12 @@ const hello = ([version, ...words]: readonly string[], session: Session, serverS
   let { user, name } = session;
   for (let i = 0; i < words.length; ) {
     const option = words[i]!.toUpperCase();
-    const taken = option === 'AUTH' ? 2 : option === 'SETNAME' ? 1 : Number.POSITIVE_INFINITY;
-    if (i + taken >= words.length) return new Failure(`ERR Syntax error in HELLO option '${words[i]!.slice(0, 128)}'`);
+    const valueCount = option === 'AUTH' ? 2 : option === 'SETNAME' ? 1 : Number.POSITIVE_INFINITY;
+    if (i + valueCount >= words.length) return new Failure(`ERR Syntax error in HELLO option '${words[i]!.slice(0, 128)}'`);
     if (option === 'SETNAME') name = words[i + 1]!;
-    else if (serverState.admits(words[i + 1]!, words[i + 2]!)) user = words[i + 1]!;
+    else if (serverState.checkPassword(words[i + 1]!, words[i + 2]!)) user = words[i + 1]!;
     else return WRONG_PASSWORD;
-    i += 1 + taken;
+    i += 1 + valueCount;
   }
   if (user === undefined) return HELLO_WITHOUT_PASSWORD;
   const renamed = setClientName(session, name);
@@ -82,7 +82,7 @@ const reset = (_args: readonly string[], session: Session, { pubsub }: ServerSta
 };
 
 const quit = (_args: readonly string[], session: Session): Reply => {
-  session.line.end();
+  session.connection.end();
   return OK;
 };
 

@@ -2,23 +2,26 @@ import type { Socket } from 'node:net';
 import { QueryError } from '@synod/core';
 import type { Failure, Reply } from '../store/reply.js';
 import { accessOf } from './batch.js';
-import { interpret, protocolError } from './interpreter.js';
+import { interpret, protocolError } from './command-dispatch.js';
+import { failureFrom, unavailable } from './error-replies.js';
 import { LIMITS, UNAUTHENTICATED_LIMITS } from './limits.js';
-import { failureFrom, unavailable } from './outcome.js';
-import { notifyPendingWrites } from './pending-writes.js';
+import { notifyPendingWrites } from './notify-pending-writes.js';
 import { ProtocolError, RequestReader } from './request-reader.js';
-import { NO_REPLY, type ServerReply, toResp } from './resp.js';
+import { NO_REPLY, type ServerReply, toResp } from './resp-encoder.js';
 import type { ServerState } from './server-state.js';
 import type { Session } from './session.js';
 import type { StoreTask } from './store-task.js';
-import { FollowUp, replyTask, TaskQueue } from './tasks.js';
+import { FollowUp, replyTask, TaskQueue } from './task-queue.js';
 
 /** Grace period in ms for a client to read its last replies and close its end of the connection. */
 const CLOSE_GRACE_MS = 1_000;
 
 const NO_BUFFERED_BYTES = { received: 0, unsent: 0 } as const;
 
-/** Max bytes from an unauthenticated client to parse at once. A retained argument keeps its whole chunk in memory. */
+/**
+ * Max bytes from an unauthenticated client to parse at once. Chunks are kept small because a stored argument keeps its whole chunk in
+ * memory.
+ */
 const UNAUTHENTICATED_CHUNK_BYTES = 4_096;
 
 const CLIENT_EVICTED = unavailable(
@@ -41,82 +44,82 @@ export class Connection {
   readonly #session: Session;
   #out = '';
   /** Pub/sub messages held back while a store request is in flight. This client may have published them, and must get its reply first. */
-  #messages = '';
+  #deferredMessages = '';
   #running = false;
   /** Size in bytes of the store request in flight; 0 if there is none. */
-  #askedBytes = 0;
+  #inFlightBytes = 0;
   /** True once the connection is closing, and further input is ignored. */
   #ending = false;
-  /** True while input from an unauthenticated client is being parsed. */
-  #isStranger = false;
+  /** True while input from an unauthenticated client is being parsed. Each of its commands then runs at once, instead of being queued. */
+  #isPreAuth = false;
 
   constructor(
     private readonly serverState: ServerState,
     private readonly socket: Socket,
   ) {
-    this.#session = serverState.enter(socket, {
+    this.#session = serverState.openSession(socket, {
       end: () => this.#end(),
-      cut: () => socket.destroy(),
+      destroy: () => socket.destroy(),
       push: (reply) => this.#push(reply),
-      held: () =>
+      bufferedBytes: () =>
         socket.destroyed
           ? NO_BUFFERED_BYTES
-          : { received: this.#reader.held + this.#queue.bytes, unsent: socket.writableLength + this.#messages.length },
-      turnAway: () => this.#turnAway(),
+          : { received: this.#reader.bufferedBytes + this.#queue.bytes, unsent: socket.writableLength + this.#deferredMessages.length },
+      evict: () => this.#evict(),
     });
     this.#queue = new TaskQueue((words) => interpret(words, this.#session, serverState));
     this.#reader = new RequestReader((words) => {
       this.#queue.push(words);
-      if (this.#isStranger) this.#admit();
+      if (this.#isPreAuth) this.#runUnauthenticated();
     });
-    socket.on('data', (chunk: Buffer) => this.#received(chunk));
+    socket.on('data', (chunk: Buffer) => this.#onData(chunk));
     socket.on('end', () => {
       this.#ending = true;
       // A client that has closed its end is gone, or about to be, so its blocked command must not consume any data.
       this.#session.unblock?.(NO_REPLY);
       if (!this.#running) this.#close();
     });
-    // A client that disappears is not reported. As in Redis, the commands that it sent are still executed.
+    // Socket errors, as when a client disappears, are not logged. As in Redis, the commands that the client sent are still executed.
     socket.on('error', () => socket.destroy());
     socket.on('close', () => {
       this.#ending = true;
       this.#session.unblock?.(NO_REPLY);
       serverState.leave(this.#session);
     });
-    this.#limitIdleness(serverState.settings.timeout * 1000);
+    this.#setIdleTimeout(serverState.settings.timeout * 1000);
   }
 
-  #received(chunk: Buffer): void {
+  #onData(chunk: Buffer): void {
     if (this.#ending) return;
     try {
-      if (this.#session.user === undefined && !this.#running) this.#hearStranger(chunk);
+      if (this.#session.user === undefined && !this.#running) this.#parseUnauthenticated(chunk);
       else this.#reader.push(chunk);
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
       if (!this.#ending) this.#queue.push(protocolError(error.message, this.#session));
       this.#ending = true;
     }
-    if (this.#full()) this.socket.pause();
+    if (this.#isFull()) this.socket.pause();
     if (!this.#running && this.#queue.length > 0) void this.#run();
-    this.serverState.crowd.moved(chunk.length);
+    this.serverState.memoryLimit.recordTraffic(chunk.length);
   }
 
   /**
    * Parses input from an unauthenticated client under tight limits: commands must be small and run one at a time, and few replies may be
    * left unread.
    */
-  #hearStranger(chunk: Buffer): void {
+  #parseUnauthenticated(chunk: Buffer): void {
     const { socket } = this;
-    this.#isStranger = true;
+    this.#isPreAuth = true;
     this.#reader.bounds = UNAUTHENTICATED_LIMITS;
     socket.cork();
     try {
       for (let at = 0; at < chunk.length && !this.#ending && !socket.destroyed; at += UNAUTHENTICATED_CHUNK_BYTES) {
         this.#reader.push(chunk.subarray(at, at + UNAUTHENTICATED_CHUNK_BYTES));
-        if (this.#isStranger && socket.writableLength > UNAUTHENTICATED_LIMITS.unsentBytes) socket.destroy();
+        if (this.#isPreAuth && socket.writableLength > UNAUTHENTICATED_LIMITS.unsentBytes) socket.destroy();
       }
     } finally {
-      this.#isStranger = false;
+      this.#isPreAuth = false;
       socket.uncork();
     }
   }
@@ -125,16 +128,16 @@ export class Connection {
    * Runs the command of an unauthenticated client at once. If it authenticates the client, the normal limits apply to the commands after
    * it.
    */
-  #admit(): void {
+  #runUnauthenticated(): void {
     if (this.#ending) this.#queue.clear();
     else if (!this.#running) void this.#run();
     if (this.#session.user === undefined) return;
-    this.#isStranger = false;
+    this.#isPreAuth = false;
     this.#reader.bounds = LIMITS;
   }
 
-  #full(): boolean {
-    return this.#queue.length > LIMITS.waitingCommands || this.#queue.bytes + this.#askedBytes > LIMITS.waitingBytes;
+  #isFull(): boolean {
+    return this.#queue.length > LIMITS.waitingCommands || this.#queue.bytes + this.#inFlightBytes > LIMITS.waitingBytes;
   }
 
   /**
@@ -149,79 +152,80 @@ export class Connection {
         const running = tasks[0]!.run();
         if (running instanceof Promise) this.#flush();
         const reply = running instanceof Promise ? await running.catch(failureFrom) : running;
-        if (reply instanceof FollowUp) this.#queue.putBack([reply.task]);
+        if (reply instanceof FollowUp) this.#queue.requeue([reply.task]);
         else this.#answer(reply);
       } else {
         const batch = tasks as readonly StoreTask[];
         this.#flush();
-        for (const { bytes } of batch) this.#askedBytes += bytes;
+        for (const { bytes } of batch) this.#inFlightBytes += bytes;
         let replies: readonly Reply[] = [];
         let isSplit = false;
         try {
-          replies = await this.#ask(batch);
+          replies = await this.#sendToStore(batch);
         } catch (error) {
-          // One read, such as an HSCAN whose reply is too large, fails the whole query. Sent one by one, only that read fails.
+          // One failing read, such as an HSCAN whose reply is too large, fails the whole query. Retry the reads one by one, so that only
+          // that read fails.
           isSplit = error instanceof QueryError && batch.length > 1 && accessOf(batch) !== 'write';
-          if (!isSplit) replies = this.#refusals(batch, failureFrom(error));
+          if (!isSplit) replies = this.#failBatch(batch, failureFrom(error));
         }
         for (let i = 0; i < replies.length; i++) {
           const { finish } = batch[i]!;
           const reply = finish === undefined ? replies[i]! : finish(replies[i]!);
           this.#answer(reply instanceof Promise ? await reply.catch(failureFrom) : reply);
         }
-        if (isSplit) this.#queue.putBack(batch.map((task) => ({ ...task, alone: true })));
-        else if (replies.length < batch.length) this.#queue.putBack(batch.slice(replies.length));
-        this.#askedBytes = 0;
-        this.#out += this.#messages;
-        this.#messages = '';
+        if (isSplit) this.#queue.requeue(batch.map((task) => ({ ...task, alone: true })));
+        else if (replies.length < batch.length) this.#queue.requeue(batch.slice(replies.length));
+        this.#inFlightBytes = 0;
+        this.#out += this.#deferredMessages;
+        this.#deferredMessages = '';
       }
       if (this.#out.length > LIMITS.batchBytes) this.#flush();
-      if (this.socket.writableLength > this.serverState.crowd.unsentBytes) await this.#drained();
-      if (this.socket.isPaused() && !this.#full()) this.socket.resume();
+      if (this.socket.writableLength > this.serverState.memoryLimit.unsentBytes) await this.#drained();
+      if (this.socket.isPaused() && !this.#isFull()) this.socket.resume();
     }
     this.#flush();
     this.#running = false;
-    if (this.#reader.held === 0) this.#session.transaction.allTold();
+    if (this.#reader.bufferedBytes === 0) this.#session.transaction.dropFailedWatches();
     if (this.#ending) this.#close();
   }
 
   #answer(reply: ServerReply): void {
-    if (this.#session.silence > 0) this.#session.silence--;
-    else this.#say(reply);
+    if (this.#session.suppressedReplies > 0) this.#session.suppressedReplies--;
+    else this.#bufferReply(reply);
   }
 
-  #say(reply: ServerReply): void {
+  #bufferReply(reply: ServerReply): void {
     this.#out += toResp(reply, this.#session.protocol);
   }
 
   /** Sends a pub/sub message between replies. Disconnects a client that leaves too much output unread. */
   #push(reply: ServerReply): void {
-    if (this.#askedBytes > 0) this.#messages += toResp(reply, this.#session.protocol);
-    else this.#say(reply);
+    if (this.#inFlightBytes > 0) this.#deferredMessages += toResp(reply, this.#session.protocol);
+    else this.#bufferReply(reply);
     this.#flush();
-    if (this.socket.writableLength + this.#messages.length > this.serverState.crowd.unsentBytes) this.socket.destroy();
+    if (this.socket.writableLength + this.#deferredMessages.length > this.serverState.memoryLimit.unsentBytes) this.socket.destroy();
   }
 
-  #ask(batch: readonly StoreTask[]): Promise<readonly Reply[]> {
-    const { client, audience } = this.serverState.backend;
+  #sendToStore(batch: readonly StoreTask[]): Promise<readonly Reply[]> {
+    const { client, listeners } = this.serverState.backend;
     const access = accessOf(batch);
     const requests = batch.map(({ request }) => request);
     if (access === 'write') {
       const replies = client.submit(requests);
-      if (audience !== undefined) notifyPendingWrites(requests, audience.awaited);
+      if (listeners !== undefined) notifyPendingWrites(requests, listeners.awaited);
       return replies;
     }
     return client.query(requests, access === 'read' ? LINEARIZABLE : LOCAL);
   }
 
-  #refusals(batch: readonly StoreTask[], failure: Failure): readonly Reply[] {
+  #failBatch(batch: readonly StoreTask[], failure: Failure): readonly Reply[] {
     // The command that timed out may still be in flight. To preserve order, refuse the queued commands, which could overtake it.
     if (failure.error.startsWith('TIMEOUT')) {
       this.#queue.refuse(PREVIOUS_OUTCOME_UNKNOWN);
-      // The client has sent more than was parsed. That input must not overtake the command either, so close the connection.
-      if (this.socket.isPaused() || this.#reader.held > 0) this.#ending = true;
+      // Unparsed input from the client must not overtake the timed-out command either, so close the connection if there is any.
+      if (this.socket.isPaused() || this.#reader.bufferedBytes > 0) this.#ending = true;
     }
-    // Reads that were batched with writes had no effect, so their outcome is not in doubt.
+    // If a batch with writes timed out, its reads get an UNAVAILABLE error instead of TIMEOUT, because a read certainly had no effect.
     const isUnknown = failure.error.startsWith('TIMEOUT') && accessOf(batch) === 'write';
     return batch.map(({ access }) => (isUnknown && access === 'read' ? PREVIOUS_OUTCOME_UNKNOWN : failure));
   }
@@ -232,7 +236,7 @@ export class Connection {
     this.socket.write(this.#out, 'latin1');
     const { length } = this.#out;
     this.#out = '';
-    this.serverState.crowd.moved(length);
+    this.serverState.memoryLimit.recordTraffic(length);
   }
 
   #drained(): Promise<void> {
@@ -247,24 +251,25 @@ export class Connection {
 
   /** Closes the connection after the command in flight. Commands queued after it are discarded. */
   #end(): void {
-    this.#hearNoMore();
+    this.#stopReading();
     if (!this.#running) this.#close();
   }
 
-  #hearNoMore(): void {
+  #stopReading(): void {
     this.#ending = true;
-    // A blocked command has had no effect yet, so the client can safely retry at another node.
+    // The connection is closing, so cancel any blocked command such as BLPOP. It has had no effect yet, so the client can safely retry at
+    // another node.
     this.#session.unblock?.(NO_REPLY);
     this.#queue.clear();
   }
 
   /** Evicts the client to free its buffers. Sends an error first, unless the client already has unread output. */
-  #turnAway(): void {
+  #evict(): void {
     if (this.socket.writableLength > 0) {
       this.socket.destroy();
       return;
     }
-    this.#hearNoMore();
+    this.#stopReading();
     this.#reader.clear();
     this.#queue.push(replyTask(CLIENT_EVICTED));
     if (!this.#running) void this.#run();
@@ -281,11 +286,11 @@ export class Connection {
   }
 
   /** Disconnects the client after `timeout` ms of inactivity. A client that is blocked or waiting for the store does not count as idle. */
-  #limitIdleness(timeout: number): void {
-    if (timeout === 0) return;
+  #setIdleTimeout(timeoutMs: number): void {
+    if (timeoutMs === 0) return;
     const { socket } = this;
-    socket.setTimeout(timeout, () =>
-      this.#askedBytes > 0 || this.#session.unblock !== undefined ? socket.setTimeout(timeout) : socket.destroy(),
+    socket.setTimeout(timeoutMs, () =>
+      this.#inFlightBytes > 0 || this.#session.unblock !== undefined ? socket.setTimeout(timeoutMs) : socket.destroy(),
     );
   }
 }

@@ -1,9 +1,9 @@
 import type { GroupStatus, NodeDurations, NodeStatus } from '@synod/core';
 import { oneLine } from '@synod/core/text';
-import { withCliCommands } from '../operator/with-cli-commands.js';
+import { withCliCommands } from '../operator/rewrite-api-hints.js';
 import type { ProtocolName } from '../protocol-name.js';
 import type { BlockedClients } from '../store/blocked-clients.js';
-import { NEW_FORMAT } from '../store/format.js';
+import { NEW_FORMAT } from '../store/log-format-versions.js';
 import type { Reply } from '../store/reply.js';
 import { REDIS_VERSION } from './limits.js';
 import { KEEP_ALIVE_SECONDS, type ServerSettings } from './settings.js';
@@ -14,19 +14,19 @@ export interface InfoSource {
   /** The replication protocol. Default: Multi-Paxos. */
   readonly protocol?: ProtocolName | undefined;
   readonly group: string;
-  /** Why the other nodes do not let this node vote; see `Backend.refusal`. */
+  /** The reason that the other nodes have given for not letting this node vote, if any. */
   readonly refusal: string | undefined;
-  /** True if Sentinel replies name this node as the master. */
-  readonly serves: boolean;
+  /** True if this node is fit to serve clients, in which case its replies to SENTINEL commands name it as the master. */
+  readonly isServing: boolean;
   /** The reply to DEBUG KEYSPACE for each database; empty if the replica could not be queried. */
   readonly keyspaces: readonly Reply[];
   readonly port: number;
   readonly connections: number;
   /** Number of blocked clients. */
   readonly blocked: number;
-  /** Counts of the keys that blocked clients wait for; absent if the replica cannot wake clients. */
+  /** How many keys clients are blocked on, in total and by consumer groups; absent if the local replica cannot wake blocked clients. */
   readonly awaited?: Pick<BlockedClients, 'size' | 'grouped'> | undefined;
-  /** The statistics reported by `ClientStats`. */
+  /** Client and keyspace counters for the `stats` section of INFO, by their Redis field names. */
   readonly traffic: Readonly<Record<string, number>>;
   readonly settings: ServerSettings;
   readonly startedAt: number;
@@ -34,11 +34,11 @@ export interface InfoSource {
 }
 
 /** Formats the requested sections of INFO as Redis tools expect them. Every serving node accepts writes, so it reports `role:master`. */
-export const infoText = (source: InfoSource, wanted: readonly string[]): string => {
+export const infoText = (source: InfoSource, sectionNames: readonly string[]): string => {
   const { status, protocol = 'multi-paxos', group, keyspaces } = source;
-  const inGroup: GroupStatus = status.groups[group] ?? { roles: [] };
-  const { leader, ballot, fast, lease, chosen, applied, roles } = inGroup;
-  const obstacle = obstacleToVoting(inGroup, source.refusal);
+  const groupStatus: GroupStatus = status.groups[group] ?? { roles: [] };
+  const { leader, ballot, fast, lease, chosen, applied, roles } = groupStatus;
+  const obstacle = obstacleToVoting(groupStatus, source.refusal);
   const uptime = Math.floor((source.now - source.startedAt) / 1000);
   const memory = process.memoryUsage();
   const cpu = process.cpuUsage();
@@ -65,7 +65,7 @@ export const infoText = (source: InfoSource, wanted: readonly string[]): string 
     Persistence: { loading: 0 },
     Stats: source.traffic,
     CPU: { used_cpu_sys: (cpu.system / 1e6).toFixed(6), used_cpu_user: (cpu.user / 1e6).toFixed(6) },
-    Replication: { ...(source.serves ? { role: 'master' } : { role: 'slave', master_link_status: 'down' }), connected_slaves: 0 },
+    Replication: { ...(source.isServing ? { role: 'master' } : { role: 'slave', master_link_status: 'down' }), connected_slaves: 0 },
     Cluster: { cluster_enabled: 0 },
     Synod: {
       synod_node: status.node,
@@ -79,10 +79,10 @@ export const infoText = (source: InfoSource, wanted: readonly string[]): string 
       synod_roles: roles.join(','),
       synod_may_vote: obstacle === undefined ? 'yes' : 'no',
       synod_may_not_vote_because: withCliCommands(obstacle ?? '', source.settings.hasOperators ?? false),
-      synod_members: inGroup.members?.join(',') ?? '',
-      synod_members_version: inGroup.membersVersion ?? 0,
-      synod_members_change_waits_for: inGroup.change ?? '',
-      synod_format: inGroup.format ?? (protocol === 'epaxos' ? NEW_FORMAT : 1),
+      synod_members: groupStatus.members?.join(',') ?? '',
+      synod_members_version: groupStatus.membersVersion ?? 0,
+      synod_members_change_waits_for: groupStatus.change ?? '',
+      synod_format: groupStatus.format ?? (protocol === 'epaxos' ? NEW_FORMAT : 1),
       synod_chosen: chosen ?? 0,
       synod_applied: applied ?? 0,
       synod_queue: status.queue,
@@ -95,15 +95,17 @@ export const infoText = (source: InfoSource, wanted: readonly string[]): string 
     },
     Keyspace: keyspaceLines(keyspaces),
   };
-  const asked = wanted.map((word) => word.toLowerCase());
-  const wantsAll = asked.length === 0 || asked.some((word) => /^(all|default|everything)$/.test(word));
+  const requested = sectionNames.map((word) => word.toLowerCase());
+  const wantsAll = requested.length === 0 || requested.some((word) => /^(all|default|everything)$/.test(word));
   return Object.entries(sections)
-    .filter(([name]) => wantsAll || asked.includes(name.toLowerCase()))
+    .filter(([name]) => wantsAll || requested.includes(name.toLowerCase()))
     .map(([name, fields]) => `# ${name}\r\n${lines(fields)}`)
     .join('\r\n');
 };
 
-/** Returns the value of `synod_role`. In leaderless EPaxos every node is `equal`: it leads the commands of its own clients. */
+/**
+ * Returns the node's role for the INFO field `synod_role`: `leader`, `follower` or `unknown`. In leaderless EPaxos every node is `equal`.
+ */
 const roleOf = (node: string, leader: string | undefined, protocol: ProtocolName): string => {
   if (protocol === 'epaxos') return 'equal';
   if (leader === undefined) return 'unknown';
@@ -119,7 +121,7 @@ const obstacleToVoting = ({ roles, formed, admitted, noVote }: GroupStatus, refu
   return refusal ?? 'not formed yet: it has not heard from every acceptor';
 };
 
-/** Returns the INFO fields for the longest durations since the node started, in ms. */
+/** Returns the INFO fields for the node's max latencies since it started, in ms: message handling, storage sync and event-loop lag. */
 const longest = (durations: NodeDurations | undefined): Record<string, number> =>
   Object.fromEntries(Object.entries(durations ?? {}).map(([name, { longest }]) => [`synod_longest_${name}_ms`, Math.round(longest)]));
 

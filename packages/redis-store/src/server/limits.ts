@@ -8,7 +8,9 @@ export const REDIS_VERSION = '7.2.0';
  */
 export const UNAUTHENTICATED_LIMITS = { words: 16, commandBytes: 16 << 10, inlineBytes: 16 << 10, unsentBytes: 64 << 10 } as const;
 
-/** Limits of one node's Redis server. Nodes need not agree on them. */
+/**
+ * Size limits that one node's Redis server applies to its clients. Unlike the limits in `store/limits.ts`, they may differ between nodes.
+ */
 export const LIMITS = {
   /** Max number of words in one command, enough for an MGET of about 64 Ki keys. */
   words: 65_536,
@@ -22,7 +24,7 @@ export const LIMITS = {
   keysBytes: 64 << 20,
   /** Max bytes of unread replies per client; beyond it the client's commands are paused. `ClientMemoryLimit` also limits the total of all clients. */
   unsentBytes: 16 << 20,
-  /** Max bytes of a pipeline that are batched into one log entry or one query. */
+  /** Max total bytes of a client's pipelined commands that are combined into one log entry or one read-only query. */
   batchBytes: 256 << 10,
   batchCommands: 1_000,
 } as const;

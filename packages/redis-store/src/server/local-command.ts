@@ -1,13 +1,13 @@
-import { acceptsArgumentCount, type CommandMetadata, NO_KEYS } from '../store/command.js';
+import { acceptsArgumentCount, type CommandMetadata, NO_KEYS } from '../store/command-definition.js';
 import { Failure, Status, wrongArity } from '../store/reply.js';
-import type { ServerReply } from './resp.js';
+import type { ServerReply } from './resp-encoder.js';
 import type { ServerState } from './server-state.js';
 import type { Session } from './session.js';
 
-/** The handler of a command that the server executes locally. */
-export type LocalHandler = (args: readonly string[], session: Session, door: ServerState) => ServerReply | Promise<ServerReply>;
+/** Implements a Redis command that this node's server answers by itself, without replicating it, such as PING. */
+export type LocalHandler = (args: readonly string[], session: Session, serverState: ServerState) => ServerReply | Promise<ServerReply>;
 
-/** A local command: the server answers it, and it is not written to the log. */
+/** A Redis command such as PING or CLIENT that this node's server answers by itself, without writing it to the replicated log. */
 export interface LocalCommand extends CommandMetadata {
   readonly run: LocalHandler;
   readonly subcommands?: readonly Subcommand[];
@@ -22,7 +22,10 @@ export interface Subcommand {
   readonly run: LocalHandler;
 }
 
-/** Returns a factory for the command table rows of one group. `flags` are Redis's command flags, separated by spaces. */
+/**
+ * Returns a function that defines the server-side commands of one Redis command group, such as `connection`. `flags` are Redis's command
+ * flags, separated by spaces.
+ */
 export const localCommandsOf =
   (group: string) =>
   (name: string, arity: number, flags: string, run: LocalHandler, summary: string): LocalCommand => ({
@@ -30,7 +33,7 @@ export const localCommandsOf =
     flags: flags === '' ? [] : flags.split(' '),
   });
 
-/** Returns a factory for container commands, which only dispatch to their subcommands. */
+/** Returns a function that defines container commands such as CLIENT, which only dispatch to their subcommands. */
 export const containerOf =
   (group: string) =>
   (name: string, summary: string, subcommands: readonly Subcommand[]): LocalCommand => {
@@ -46,10 +49,10 @@ export const containerOf =
     };
     return {
       ...{ name, arity: -2, group, summary, subcommands, keys: NO_KEYS, flags: [], refusal },
-      run: (words, session, door) => {
+      run: (words, session, serverState) => {
         if (isHelp(words)) return subcommands.map((each) => new Status(`${name} ${each.name}`));
         const [word, ...args] = words;
-        return refusal(words) ?? find(word!)!.run(args, session, door);
+        return refusal(words) ?? find(word!)!.run(args, session, serverState);
       },
     };
   };

@@ -1,37 +1,38 @@
 import { type Member, type MemberChanges, type MemberRole, type Members, RefusedError } from '@synod/core';
 import { lastValueFrom, tap } from 'rxjs';
 import { Failure, type Reply, Status } from '../store/reply.js';
+import { failureOfChange } from './error-replies.js';
 import type { Subcommand } from './local-command.js';
-import { leavingLine, memberLine } from './member-lines.js';
-import { failureOfChange } from './outcome.js';
+import { leavingLine, memberLine } from './members-reply-format.js';
 
 /** Max time in ms that a client waits for a membership change. The client can repeat the command to get its progress. */
 const CHANGE_WAIT_MS = 1500;
 
-const changing =
+const changeHandler =
   (changes: (nodes: readonly string[], members: readonly Member[]) => MemberChanges): Subcommand['run'] =>
   async (nodes, _session, { backend }): Promise<Reply> => {
     let waitsFor = 'no leader has answered';
     const change$ = backend.members.change$(changes(nodes, backend.members.list()), { deadline: CHANGE_WAIT_MS });
     try {
-      await lastValueFrom(change$.pipe(tap((told) => (waitsFor = told.waitsFor ?? waitsFor))), { defaultValue: undefined });
+      await lastValueFrom(change$.pipe(tap((progress) => (waitsFor = progress.waitsFor ?? waitsFor))), { defaultValue: undefined });
       return new Status('done');
     } catch (error) {
       if (!(error instanceof RefusedError)) return failureOfChange(error);
       if (error.code === 'FIXED_MEMBERS')
         return new Failure(`ERR ${error.message}; members can change only in a store with "protocol": "multi-paxos"`);
-      // The other change may belong to a client that has since disconnected. In that case its call ends at its timeout.
+      // This node is already running another membership change. That request ends at its timeout even if its client has disconnected, so
+      // reply `waiting` instead of an error.
       if (error.code === 'BUSY') return new Status('waiting: this node is at another change of members');
       return error.code === 'UNAVAILABLE' ? new Status(`waiting: ${waitsFor}`) : new Failure(`ERR ${error.message}`);
     }
   };
 
-const remove = changing((remove) => ({ remove }));
-const replace = changing((replace) => ({ replace }));
+const remove = changeHandler((remove) => ({ remove }));
+const replace = changeHandler((replace) => ({ replace }));
 
 /**
- * Returns an error if any node is unknown. A misspelled name must not be answered with `done`, or the operator would shut down a node that
- * is still a member.
+ * Returns an error if the cluster does not know one of the named nodes. A change with a misspelled name must not be answered with `done`,
+ * or the operator would shut down a node that is still a member.
  */
 const unknownAmong = (nodes: readonly string[], members: Members): Failure | undefined => {
   const unknown = nodes.filter((node) => !members.knows(node));
@@ -41,8 +42,8 @@ const unknownAmong = (nodes: readonly string[], members: Members): Failure | und
 };
 
 /**
- * The SYNOD subcommands for reconfiguration. A change replies `done`, or `waiting` with the reason, in which case the client should send it
- * again.
+ * The SYNOD subcommands that list and change the cluster's members. A change replies `done`, or `waiting` with the reason, in which case
+ * the client should repeat the command.
  */
 export const MEMBER_COMMANDS: readonly Subcommand[] = [
   {
@@ -50,12 +51,12 @@ export const MEMBER_COMMANDS: readonly Subcommand[] = [
     arity: 2,
     run: (_args, _session, { backend: { members } }) => [...members.list().map(memberLine), ...members.leaving().map(leavingLine)],
   },
-  // An argument such as `d=learner,proposer` also sets the node's roles. Adding one node to a single-node cluster requires `force`; in a
-  // larger cluster the existing members remain a majority.
+  // SYNOD ADD adds members; an argument such as `d=learner,proposer` also sets the node's roles. Growing a single-node cluster by one
+  // requires `force`, because only in a larger cluster do the existing members remain a majority.
   {
     name: 'ADD',
     arity: -3,
-    run: changing((nodes, members) => ({
+    run: changeHandler((nodes, members) => ({
       add: nodes.map(nameIn),
       force: members.length === 1 && nodes.length === 1,
       roles: rolesIn(nodes),
@@ -64,14 +65,14 @@ export const MEMBER_COMMANDS: readonly Subcommand[] = [
   {
     name: 'REMOVE',
     arity: -3,
-    run: (nodes, session, door) => unknownAmong(nodes, door.backend.members) ?? remove(nodes, session, door),
+    run: (nodes, session, serverState) => unknownAmong(nodes, serverState.backend.members) ?? remove(nodes, session, serverState),
   },
   {
     name: 'REPLACE',
     arity: -3,
-    run: (nodes, session, door) => unknownAmong(nodes, door.backend.members) ?? replace(nodes, session, door),
+    run: (nodes, session, serverState) => unknownAmong(nodes, serverState.backend.members) ?? replace(nodes, session, serverState),
   },
-  { name: 'CHANGE', arity: -3, run: changing((nodes) => ({ roles: rolesIn(nodes) })) },
+  { name: 'CHANGE', arity: -3, run: changeHandler((nodes) => ({ roles: rolesIn(nodes) })) },
 ];
 
 const nameIn = (text: string): string => text.split('=')[0] as string;

@@ -1,7 +1,7 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import { createServer as createTlsServer } from 'node:tls';
 import { CHECK_INTERVAL_MS } from './availability.js';
-import type { Backend } from './backend.js';
+import type { Backend } from './backend-interface.js';
 import { Connection } from './connection.js';
 import type { ListenAddress } from './listen-address.js';
 import { ServerState } from './server-state.js';
@@ -22,8 +22,8 @@ export class RedisServer {
    * Sockets that have not completed the TLS handshake, by remote address and port: the only thing that links a raw socket to its TLS
    * socket.
    */
-  readonly #strangers = new Map<string, Socket>();
-  #checks: NodeJS.Timeout | undefined;
+  readonly #handshaking = new Map<string, Socket>();
+  #checkTimer: NodeJS.Timeout | undefined;
 
   constructor(backend: Backend, settings: ServerSettings = DEFAULT_SETTINGS) {
     this.#serverState = new ServerState(backend, settings);
@@ -37,7 +37,10 @@ export class RedisServer {
     this.#server.on('tlsClientError', (_error, socket: Socket) => socket.destroy());
   }
 
-  /** Why this node is not ready for clients, in addition to any reason in its status; undefined if there is none. */
+  /**
+   * Why the server's own health-check reads show that this node is not ready for Redis clients; undefined if they do not. The node's status
+   * may give further reasons.
+   */
   get whyNotReady(): string | undefined {
     return this.#serverState.availability.probeFailure;
   }
@@ -50,7 +53,7 @@ export class RedisServer {
         this.#server.off('error', reject);
         const address = this.#server.address();
         this.#serverState.port = typeof address === 'object' && address !== null ? address.port : port;
-        this.#checks = setInterval(() => this.#serverState.check(), CHECK_INTERVAL_MS).unref();
+        this.#checkTimer = setInterval(() => this.#serverState.check(), CHECK_INTERVAL_MS).unref();
         this.#serverState.check();
         resolve(this.#serverState.port);
       });
@@ -59,22 +62,22 @@ export class RedisServer {
 
   /** Stops accepting clients, and closes each connection once its commands in flight are answered. */
   async close(): Promise<void> {
-    clearInterval(this.#checks);
+    clearInterval(this.#checkTimer);
     const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()));
-    for (const { line } of this.#serverState.sessions) line.end();
+    for (const { connection } of this.#serverState.sessions) connection.end();
     // Clients that are still in the TLS handshake have no commands in flight.
-    for (const socket of this.#strangers.values()) socket.destroy();
-    const patience = setTimeout(() => {
+    for (const socket of this.#handshaking.values()) socket.destroy();
+    const graceTimer = setTimeout(() => {
       for (const socket of this.#connected) socket.destroy();
     }, SHUTDOWN_GRACE_MS);
     await closed;
-    clearTimeout(patience);
+    clearTimeout(graceTimer);
     this.#serverState.cluster?.close();
   }
 
   #connect(socket: Socket): void {
-    if (this.#connected.size >= this.#serverState.settings.maxclients && !this.#serverState.dismissStranger()) {
-      this.#serverState.traffic.refused++;
+    if (this.#connected.size >= this.#serverState.settings.maxclients && !this.#serverState.evictUnauthenticated()) {
+      this.#serverState.stats.refused++;
       socket.on('error', () => socket.destroy());
       // A TLS client could not read a plaintext error.
       if (this.#serverState.settings.tls !== undefined) socket.destroy();
@@ -82,20 +85,20 @@ export class RedisServer {
       return;
     }
     this.#connected.add(socket);
-    const place = placeOf(socket);
-    if (this.#serverState.settings.tls !== undefined) this.#strangers.set(place, socket);
+    const remote = remoteKeyOf(socket);
+    if (this.#serverState.settings.tls !== undefined) this.#handshaking.set(remote, socket);
     socket.on('close', () => {
       this.#connected.delete(socket);
-      this.#strangers.delete(place);
+      this.#handshaking.delete(remote);
     });
   }
 
   #serve(socket: Socket): void {
-    this.#strangers.delete(placeOf(socket));
+    this.#handshaking.delete(remoteKeyOf(socket));
     // The TLS handshake may have completed after the server was closed.
     if (!this.#server.listening) socket.destroy();
     else if (!socket.writableEnded) new Connection(this.#serverState, socket);
   }
 }
 
-const placeOf = ({ remoteAddress, remotePort }: Socket): string => `${remoteAddress} ${remotePort}`;
+const remoteKeyOf = ({ remoteAddress, remotePort }: Socket): string => `${remoteAddress} ${remotePort}`;

@@ -1,7 +1,7 @@
 import { MAX_REPLY_BYTES } from '../store/limits.js';
 import { Failure, REPLY_TOO_LARGE, type Reply } from '../store/reply.js';
 import type { Call } from '../store/request-types.js';
-import { DoubleReply, MapReply, NULL_ARRAY, PairsReply, type ServerReply, SetReply } from './resp.js';
+import { DoubleReply, MapReply, NULL_ARRAY, PairsReply, type ServerReply, SetReply } from './resp-encoder.js';
 
 type Words = readonly string[];
 type Shape = (replies: readonly Reply[], args: Words) => ServerReply;
@@ -27,19 +27,19 @@ const ranked: Shape = ([rank, score]) => [rank!, double(score!)];
 const set: Shape = (members) => new SetReply(members);
 
 /** Converts a reply of XINFO into a map, including the nested groups and consumers. */
-const facts = (words: readonly Reply[]): MapReply =>
+const xinfoMap = (words: readonly Reply[]): MapReply =>
   new MapReply(
     paired(words).map(([name, value]) =>
       (name === 'groups' || name === 'consumers') && Array.isArray(value)
-        ? ([name, (value as Reply[][]).map(facts)] as const)
+        ? ([name, (value as Reply[][]).map(xinfoMap)] as const)
         : [name, value],
     ),
   );
 
-/** For each command, the conversion of the store's array reply into the richer RESP3 types. */
+/** By command name, the function that converts the store's plain array reply into a RESP3 type such as a map or a set. */
 const SHAPES: ReadonlyMap<string, Shape> = new Map<string, Shape>([
   ['HGETALL', (words) => new MapReply(paired(words))],
-  ['LCS', (told) => new MapReply(paired(told))],
+  ['LCS', (reply) => new MapReply(paired(reply))],
   ['HRANDFIELD', (words, args) => (args.length > 2 ? new PairsReply(paired(words)) : words)],
   ...['SMEMBERS', 'SUNION', 'SINTER', 'SDIFF', 'SPOP'].map((name) => [name, set] as const),
   ...['ZRANGE', 'ZREVRANGE', 'ZRANGEBYSCORE', 'ZREVRANGEBYSCORE'].map((name) => [name, scoresIfAsked] as const),
@@ -56,7 +56,10 @@ const SHAPES: ReadonlyMap<string, Shape> = new Map<string, Shape>([
   ...['XREAD', 'XREADGROUP'].map(
     (name) => [name, (streams: readonly Reply[]) => new MapReply(streams as readonly (readonly [Reply, Reply])[], 'nested')] as const,
   ),
-  ['XINFO', (told, [word]) => (/^STREAM$/i.test(word!) ? facts(told) : /^HELP$/i.test(word!) ? told : (told as Reply[][]).map(facts))],
+  [
+    'XINFO',
+    (reply, [word]) => (/^STREAM$/i.test(word!) ? xinfoMap(reply) : /^HELP$/i.test(word!) ? reply : (reply as Reply[][]).map(xinfoMap)),
+  ],
 ]);
 
 /** Commands whose empty result is a null array rather than a null string, if they have more than the given number of arguments. */
@@ -68,18 +71,18 @@ const NULL_ARRAY_COMMANDS: ReadonlyMap<string, number> = new Map([
   ...['ZRANK', 'ZREVRANK'].map((name) => [name, 2] as const),
 ]);
 
-/** Commands whose string reply is a single score. */
+/** The sorted-set commands whose string reply is a single score, which RESP3 clients receive as a double. */
 const SCORE_COMMANDS: ReadonlySet<string> = new Set(['ZSCORE', 'ZINCRBY', 'ZADD']);
 
 const SCRIPT_COMMANDS: ReadonlySet<string> = new Set(['EVAL', 'EVALSHA']);
 
 /**
- * Prefix of the error for an oversized reply within a script. The replicated text, which is fixed across versions, claims that nothing
- * happened, but that holds only for the one command.
+ * Prefix of the error that the store gives when a command in a script has too large a reply. The server rewords it, because it wrongly says
+ * that nothing happened although the script's earlier writes remain, and the store's own text must stay the same across releases.
  */
 const TOO_LARGE_IN_SCRIPT = `${REPLY_TOO_LARGE.error} script:`;
 
-const ofScript = (failure: Failure): Failure =>
+const scriptFailure = (failure: Failure): Failure =>
   failure.error.startsWith(TOO_LARGE_IN_SCRIPT)
     ? new Failure(
         `ERR reply too large: the script has asked for more than ${MAX_REPLY_BYTES >> 20} MiB with one command, and what it wrote before stays.` +
@@ -94,7 +97,7 @@ export const hasShape = ({ command: { name } }: Call): boolean =>
 /** Converts the store's reply to a call into the RESP types that the client expects. An error remains an error. */
 export const shapeReply = ({ command, args }: Call, reply: Reply): ServerReply => {
   if (reply === null) return args.length > (NULL_ARRAY_COMMANDS.get(command.name) ?? Number.POSITIVE_INFINITY) ? NULL_ARRAY : null;
-  if (reply instanceof Failure) return SCRIPT_COMMANDS.has(command.name) ? ofScript(reply) : reply;
+  if (reply instanceof Failure) return SCRIPT_COMMANDS.has(command.name) ? scriptFailure(reply) : reply;
   if (typeof reply === 'string') return SCORE_COMMANDS.has(command.name) ? new DoubleReply(reply) : reply;
   return Array.isArray(reply) ? (SHAPES.get(command.name)?.(reply, args) ?? reply) : reply;
 };

@@ -1,4 +1,4 @@
-import { splitInlineCommand } from './inline.js';
+import { splitInlineCommand } from './inline-command-parser.js';
 import { LIMITS } from './limits.js';
 
 /** The input is not a valid RESP request. The connection cannot recover. */
@@ -9,7 +9,7 @@ const [STAR, DOLLAR, MINUS, ZERO, CR, LF] = [0x2a, 0x24, 0x2d, 0x30, 0x0d, 0x0a]
 /** Max digits of a count or length. A longer number is refused regardless of its value. */
 const MAX_DIGITS = 15;
 
-/** Returned instead of the next offset when an element of a request is incomplete. */
+/** What the parsing methods return instead of the next input offset when they need more bytes from the client. */
 const INCOMPLETE = -1;
 
 /** Size limits for one command. */
@@ -24,54 +24,61 @@ const wrongLength = ({ commandBytes }: CommandBounds): string => `invalid bulk l
  * latin1 string at once, because a call into C++ per argument would cost more than the parsing.
  */
 export class RequestReader {
-  /** Buffered input of the incomplete element. */
-  #begun = '';
-  /** Min length of the buffered input before parsing is worth retrying. */
-  #enough = 0;
+  /** Input that was received but not parsed yet, because it ends in the middle of an array header, an argument or an inline command. */
+  #buffered = '';
+  /** How many bytes must be buffered before the partly received argument is complete. Parsing is not retried until then. */
+  #neededLength = 0;
   /** The words of the array being parsed. */
   #words: string[] = [];
-  /** Number of words parsed (`#read`) and expected (`#count`). Both are 0 between requests. */
+  /** Number of words of the current request parsed so far; 0 between requests. */
   #read = 0;
+  /** Number of words that the current request has declared; 0 between requests. */
   #count = 0;
-  /** Total bytes of the words parsed so far. */
+  /** Total bytes of the current command's name and arguments parsed so far, which are checked against the size limit for a command. */
   #bytes = 0;
-  /** The result of the last `#readNumber`. */
+  /** The array count or string length that `#readNumber` parsed last. */
   #number = 0;
 
-  /** `bounds` may be changed at any time, and applies from the next element of a command. */
+  /**
+   * `onCommand` is called with the words of each complete command. The size limits in `bounds` may be changed at any time, and apply from
+   * the next element of a command.
+   */
   constructor(
-    private readonly received: (words: readonly string[]) => void,
+    private readonly onCommand: (words: readonly string[]) => void,
     public bounds: CommandBounds = LIMITS,
   ) {}
 
   /** Bytes buffered for the incomplete command. */
-  get held(): number {
-    return this.#begun.length + this.#bytes;
+  get bufferedBytes(): number {
+    return this.#buffered.length + this.#bytes;
   }
 
   /** Discards the buffered input. `push` must not be called afterwards. */
   clear(): void {
-    this.#begun = '';
+    this.#buffered = '';
     this.#words = [];
   }
 
   /** Parses a chunk of input. Throws `ProtocolError` if it is invalid, after which `push` must not be called again. */
   push(chunk: Buffer): void {
-    const text = this.#begun + chunk.toString('latin1');
-    this.#begun = text;
-    if (text.length < this.#enough) return;
-    this.#enough = 0;
+    const text = this.#buffered + chunk.toString('latin1');
+    this.#buffered = text;
+    if (text.length < this.#neededLength) return;
+    this.#neededLength = 0;
     let at = 0;
     while (at < text.length) {
-      const next = this.#readPart(text, at);
+      const next = this.#readElement(text, at);
       if (next === INCOMPLETE) break;
       at = next;
     }
-    this.#begun = text.slice(at);
+    this.#buffered = text.slice(at);
   }
 
-  /** Parses the element at offset `at`. Like the other `#read…` methods, returns the offset of the next element, or `INCOMPLETE`. */
-  #readPart(text: string, at: number): number {
+  /**
+   * Parses the next array header, argument or inline command at offset `at`. Like the other `#read…` methods, returns the offset after it,
+   * or `INCOMPLETE` if more input is needed.
+   */
+  #readElement(text: string, at: number): number {
     if (this.#count > 0) return this.#readWord(text, at);
     return text.charCodeAt(at) === STAR ? this.#readCount(text, at) : this.#readLine(text, at);
   }
@@ -95,7 +102,7 @@ export class RequestReader {
     if (length < 0 || this.#bytes + length > this.bounds.commandBytes) throw new ProtocolError(wrongLength(this.bounds));
     const end = from + length;
     if (end + 2 > text.length) {
-      this.#enough = end + 2 - at;
+      this.#neededLength = end + 2 - at;
       return INCOMPLETE;
     }
     this.#words[this.#read++] = text.slice(from, end);
@@ -108,21 +115,21 @@ export class RequestReader {
     const words = this.#words;
     this.#words = [];
     this.#read = this.#count = this.#bytes = 0;
-    this.received(words);
+    this.onCommand(words);
   }
 
-  #readNumber(text: string, from: number, refusal: (bounds: CommandBounds) => string): number {
+  #readNumber(text: string, from: number, errorText: (bounds: CommandBounds) => string): number {
     const sign = text.charCodeAt(from) === MINUS ? -1 : 1;
     let number = 0;
     for (let at = sign < 0 ? from + 1 : from; at < text.length; at++) {
       const char = text.charCodeAt(at);
       if (char === CR) {
         if (at + 1 === text.length) return INCOMPLETE;
-        if (text.charCodeAt(at + 1) !== LF) throw new ProtocolError(refusal(this.bounds));
+        if (text.charCodeAt(at + 1) !== LF) throw new ProtocolError(errorText(this.bounds));
         this.#number = sign * number;
         return at + 2;
       }
-      if (char < ZERO || char > ZERO + 9 || at - from > MAX_DIGITS) throw new ProtocolError(refusal(this.bounds));
+      if (char < ZERO || char > ZERO + 9 || at - from > MAX_DIGITS) throw new ProtocolError(errorText(this.bounds));
       number = 10 * number + char - ZERO;
     }
     return INCOMPLETE;
@@ -134,7 +141,7 @@ export class RequestReader {
     if (end < 0) return INCOMPLETE;
     const words = splitInlineCommand(text.slice(at, end));
     if (words === undefined) throw new ProtocolError('unbalanced quotes in request');
-    if (words.length > 0) this.received(words);
+    if (words.length > 0) this.onCommand(words);
     return end + 1;
   }
 }

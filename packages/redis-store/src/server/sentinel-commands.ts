@@ -1,22 +1,24 @@
 import { Failure, Status } from '../store/reply.js';
 import { containerOf, type LocalCommand, type LocalHandler } from './local-command.js';
-import { MapReply, NULL_ARRAY, type ServerReply } from './resp.js';
+import { MapReply, NULL_ARRAY, type ServerReply } from './resp-encoder.js';
 import type { ServerState } from './server-state.js';
 import type { Session } from './session.js';
 import type { ClientAddress } from './settings.js';
 
-/** The master name that redis-py looks up in SENTINEL MASTERS. All other subcommands accept any name. */
+/**
+ * The master name that this node reports in SENTINEL MASTERS, where redis-py looks it up. All other SENTINEL subcommands accept any name.
+ */
 const MASTER_NAME = 'synod';
 
 /** Redis Sentinel's flags for an instance that clients must avoid. */
 const DOWN = 's_down,disconnected';
 
-const described = (
+const describeInstance = (
   name: string,
   { host, port }: Omit<ClientAddress, 'id'>,
   flags: string,
-  more: Readonly<Record<string, string>> = {},
-): MapReply => new MapReply(Object.entries({ name, ip: host, port: String(port), runid: name, flags, ...more }));
+  extraFields: Readonly<Record<string, string>> = {},
+): MapReply => new MapReply(Object.entries({ name, ip: host, port: String(port), runid: name, flags, ...extraFields }));
 
 /** Returns this node's announced address, or else the local address of the connection. */
 const ownAddress = ({ localAddress }: Session, { settings, port }: ServerState): Omit<ClientAddress, 'id'> => ({
@@ -28,36 +30,44 @@ const ownAddress = ({ localAddress }: Session, { settings, port }: ServerState):
 const otherNodes = ({ settings, backend, cluster }: ServerState): readonly (ClientAddress & { readonly isUp: boolean })[] => {
   const { node, peers } = backend.status();
   const members = backend.members.list();
-  const configured = new Map(settings.others?.map((place) => [place.id, place]));
+  const configured = new Map(settings.others?.map((address) => [address.id, address]));
   const nodes = cluster === undefined ? [...configured.keys()] : members.map((member) => member.node);
   return nodes.flatMap((id) => {
-    const place = cluster?.peers.addressOf(id) ?? configured.get(id);
+    const address = cluster?.peers.addressOf(id) ?? configured.get(id);
     const isUp = members.find((member) => member.node === id)?.answers ?? peers[id] === 'connected';
-    return place === undefined || id === node ? [] : { ...place, isUp };
+    return address === undefined || id === node ? [] : { ...address, isUp };
   });
 };
 
-const others = (door: ServerState, kind: string, more?: Readonly<Record<string, string>>): ServerReply =>
-  otherNodes(door).map((place) => described(place.id, place, place.isUp ? kind : `${kind},${DOWN}`, more));
+const others = (serverState: ServerState, kind: string, extraFields?: Readonly<Record<string, string>>): ServerReply =>
+  otherNodes(serverState).map((address) => describeInstance(address.id, address, address.isUp ? kind : `${kind},${DOWN}`, extraFields));
 
-const master = (name: string, session: Session, door: ServerState, flags = 'master'): MapReply => {
-  const count = String(otherNodes(door).length);
-  return described(name, ownAddress(session, door), flags, { 'num-slaves': count, 'num-other-sentinels': count, quorum: '1' });
+const master = (name: string, session: Session, serverState: ServerState, flags = 'master'): MapReply => {
+  const count = String(otherNodes(serverState).length);
+  return describeInstance(name, ownAddress(session, serverState), flags, {
+    'num-slaves': count,
+    'num-other-sentinels': count,
+    quorum: '1',
+  });
 };
 
-const masters = (session: Session, door: ServerState, flags?: string): ServerReply =>
-  [MASTER_NAME, door.backend.group].map((name) => master(name, session, door, flags));
+const masters = (session: Session, serverState: ServerState, flags?: string): ServerReply =>
+  [MASTER_NAME, serverState.backend.group].map((name) => master(name, session, serverState, flags));
 
-const replicas: LocalHandler = (_args, _session, door) => others(door, 'slave', { 'master-link-status': 'ok', 'slave-priority': '100' });
+const replicas: LocalHandler = (_args, _session, serverState) =>
+  others(serverState, 'slave', { 'master-link-status': 'ok', 'slave-priority': '100' });
 
-/** Builds a subcommand that names this node as the master if it is serving, and calls `refuse` otherwise. */
-const naming =
-  (answer: LocalHandler, refuse: (reason: string, session: Session, door: ServerState) => ServerReply): LocalHandler =>
-  (args, session, door) => {
-    const reason = door.availability.whyNotServing;
-    if (reason !== undefined) return refuse(reason, session, door);
-    door.isSentinelMaster = true;
-    return answer(args, session, door);
+/**
+ * Builds a handler for a SENTINEL subcommand that names this node as the master. It calls `answer` if the node is fit to serve clients, and
+ * `refuse` with the reason if not.
+ */
+const masterHandler =
+  (answer: LocalHandler, refuse: (reason: string, session: Session, serverState: ServerState) => ServerReply): LocalHandler =>
+  (args, session, serverState) => {
+    const reason = serverState.availability.whyNotServing;
+    if (reason !== undefined) return refuse(reason, session, serverState);
+    serverState.isSentinelMaster = true;
+    return answer(args, session, serverState);
   };
 
 /**
@@ -68,9 +78,9 @@ export const SENTINEL: LocalCommand = containerOf('sentinel')('SENTINEL', 'retur
   {
     name: 'GET-MASTER-ADDR-BY-NAME',
     arity: 3,
-    run: naming(
-      (_args, session, door) => {
-        const { host, port } = ownAddress(session, door);
+    run: masterHandler(
+      (_args, session, serverState) => {
+        const { host, port } = ownAddress(session, serverState);
         return [host, String(port)];
       },
       () => NULL_ARRAY,
@@ -79,23 +89,24 @@ export const SENTINEL: LocalCommand = containerOf('sentinel')('SENTINEL', 'retur
   {
     name: 'MASTER',
     arity: 3,
-    run: naming(
-      ([name], session, door) => master(name!, session, door),
-      // node-redis asks the next Sentinel only after an error, not after a master that is flagged as down.
+    run: masterHandler(
+      ([name], session, serverState) => master(name!, session, serverState),
+      // Reply with an error if this node is not serving: node-redis asks the next Sentinel only after an error, not when the master is
+      // flagged as down.
       (reason) => new Failure(`ERR No such master with that name: ${reason}`),
     ),
   },
   {
     name: 'MASTERS',
     arity: 2,
-    run: naming(
-      (_args, session, door) => masters(session, door),
-      (_reason, session, door) => masters(session, door, `master,o_down,${DOWN}`),
+    run: masterHandler(
+      (_args, session, serverState) => masters(session, serverState),
+      (_reason, session, serverState) => masters(session, serverState, `master,o_down,${DOWN}`),
     ),
   },
   { name: 'REPLICAS', arity: 3, run: replicas },
   { name: 'SLAVES', arity: 3, run: replicas },
-  { name: 'SENTINELS', arity: 3, run: (_args, _session, door) => others(door, 'sentinel') },
+  { name: 'SENTINELS', arity: 3, run: (_args, _session, serverState) => others(serverState, 'sentinel') },
   {
     name: 'CKQUORUM',
     arity: 3,

@@ -1,21 +1,23 @@
 import { legacyText } from '@synod/core/text';
 import { GlobMatcher } from '../store/glob.js';
 import { Failure, OK, type Reply, Status } from '../store/reply.js';
+import { failureOfChange } from './error-replies.js';
 import { containerOf, type LocalCommand, type LocalHandler, localCommandsOf } from './local-command.js';
 import { MEMBER_COMMANDS } from './member-commands.js';
-import { failureOfChange } from './outcome.js';
-import { MapReply, TextReply } from './resp.js';
+import { MapReply, TextReply } from './resp-encoder.js';
 import type { ServerState } from './server-state.js';
 
 const READ_ONLY = new Failure('ERR CONFIG SET is not supported: change the configuration file and restart the node');
 
-const configOf = (patterns: readonly string[], door: ServerState): MapReply => {
+const configOf = (patterns: readonly string[], serverState: ServerState): MapReply => {
   const matcher = new GlobMatcher();
   const lowered = patterns.map((pattern) => pattern.toLowerCase());
-  return new MapReply(Object.entries(door.parameters()).filter(([name]) => lowered.some((pattern) => matcher.matches(pattern, name))));
+  return new MapReply(
+    Object.entries(serverState.parameters()).filter(([name]) => lowered.some((pattern) => matcher.matches(pattern, name))),
+  );
 };
 
-const keys: LocalHandler = ([pattern], { database }, door) => door.keys(pattern!, database);
+const keys: LocalHandler = ([pattern], { database }, serverState) => serverState.keys(pattern!, database);
 
 /**
  * Implements ROLE. Every serving node reports itself as a master without replicas, and any other node as a replica that has lost its
@@ -29,7 +31,7 @@ const upgrade: LocalHandler = async (_args, _session, { backend }) => {
     return new Status(`format ${await backend.client.upgrade()}`);
   } catch (error) {
     const failure = failureOfChange(error);
-    // The error suggests removing nodes that are permanently gone. Translate that API call into the SYNOD command.
+    // The error may suggest an API call that removes permanently failed nodes. Replace it with the equivalent SYNOD command.
     return new Failure(legacyText.withMemberCommands(failure.error, (change, nodes) => `SYNOD ${change.toUpperCase()} ${nodes.join(' ')}`));
   }
 };
@@ -42,14 +44,14 @@ export const SERVER_COMMANDS: readonly LocalCommand[] = [
     'INFO',
     -1,
     '',
-    async (args, _session, door) => new TextReply(await door.info(args)),
+    async (args, _session, serverState) => new TextReply(await serverState.info(args)),
     'returns information about this node and all databases',
   ),
   server('ROLE', 1, 'fast', role, 'returns whether this node accepts writes'),
   containerOf('server')('CONFIG', 'GET returns the settings that Redis also has', [
-    { name: 'GET', arity: -3, run: (patterns, _session, door) => configOf(patterns, door) },
+    { name: 'GET', arity: -3, run: (patterns, _session, serverState) => configOf(patterns, serverState) },
     { name: 'SET', arity: -4, run: () => READ_ONLY },
-    { name: 'RESETSTAT', arity: 2, run: (_args, _session, door): Promise<Reply> => door.forgetTraffic().then(() => OK) },
+    { name: 'RESETSTAT', arity: 2, run: (_args, _session, serverState): Promise<Reply> => serverState.resetStats().then(() => OK) },
   ]),
   containerOf('server')('SYNOD', 'changes the members of the cluster; UPGRADE upgrades the log format once all nodes run a new version', [
     { name: 'UPGRADE', arity: 2, run: upgrade },

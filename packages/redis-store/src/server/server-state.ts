@@ -1,23 +1,23 @@
 import { createHash, randomInt, timingSafeEqual } from 'node:crypto';
 import type { Socket } from 'node:net';
-import type { StoreCommand } from '../store/command.js';
+import type { StoreCommand } from '../store/command-definition.js';
 import { STORE_COMMANDS } from '../store/commands.js';
-import { NEW_FORMAT, TYPES_FORMAT } from '../store/format.js';
 import { DATABASE_COUNT, MAX_VALUE_BYTES } from '../store/limits.js';
+import { NEW_FORMAT, TYPES_FORMAT } from '../store/log-format-versions.js';
 import { Failure, type Reply, replyWeight } from '../store/reply.js';
 import { Availability } from './availability.js';
-import type { Backend } from './backend.js';
-import { listLocalClients } from './client-commands.js';
+import type { Backend } from './backend-interface.js';
+import { listLocalClients } from './client-list.js';
 import { ClientMemoryLimit } from './client-memory-limit.js';
 import { ClientStats, type LookupCounts } from './client-stats.js';
+import { LogTime } from './clock-skew.js';
+import { LogFormat } from './format-version-tracker.js';
 import { infoText } from './info.js';
 import { LIMITS } from './limits.js';
-import { LogFormat } from './log-format.js';
-import { LogTime } from './log-time.js';
 import { ClusterView } from './peers/cluster-view.js';
+import { PubSub } from './pub-sub.js';
 import { type ConnectionHandle, DEFAULT_USER, Session } from './session.js';
 import { KEEP_ALIVE_SECONDS, type ServerSettings } from './settings.js';
-import { PubSub } from './subscriptions.js';
 
 /** Grace period in ms for a client to authenticate, after which it may be evicted for a new client. */
 const AUTH_GRACE_MS = 1_000;
@@ -28,16 +28,19 @@ const UNKNOWN_USER_DIGEST = digestOf('');
 /** Server state shared by all Redis connections of a node: sessions, authentication, pub/sub, availability and statistics. */
 export class ServerState {
   readonly sessions = new Set<Session>();
-  readonly crowd: ClientMemoryLimit;
+  readonly memoryLimit: ClientMemoryLimit;
   readonly logTime: LogTime;
   readonly availability: Availability;
-  /** The view of the other nodes' Redis servers; undefined if the store has no log. */
+  /** Exchanges subscriber counts, addresses and client lists with the other nodes' Redis servers; undefined if the store has no log. */
   readonly cluster: ClusterView | undefined;
   readonly pubsub: PubSub;
   readonly startedAt = Date.now();
-  traffic = new ClientStats();
+  stats = new ClientStats();
   port = 0;
-  /** True if this node has named itself as the master to a Sentinel client since it last disconnected all clients. */
+  /**
+   * True if clients may have been directed to this node as the master by its SENTINEL replies. If the node stalls, all clients are then
+   * disconnected so that they fail over, and the flag is reset.
+   */
   isSentinelMaster = false;
   #hadReplica = false;
   #lastId = 0;
@@ -49,7 +52,7 @@ export class ServerState {
     readonly settings: ServerSettings,
   ) {
     this.logFormat = new LogFormat(backend);
-    this.logTime = new LogTime(backend, () => this.takesNewCommands);
+    this.logTime = new LogTime(backend, () => this.supportsNewCommands);
     this.availability = new Availability(backend);
     this.cluster =
       backend.peers &&
@@ -60,31 +63,35 @@ export class ServerState {
         listClients: (args) => listLocalClients(args, this),
         onGap: () => this.pubsub.disconnectAll(),
       });
-    // CLIENT LIST shows the ids of all nodes, and CLIENT KILL must not mistake one for the id of a local client.
+    // Start client ids at a random offset. CLIENT LIST shows the clients of all nodes, and CLIENT KILL must not mistake a remote client's
+    // id for a local one.
     if (this.cluster !== undefined) this.#lastId = randomInt(1, 2 ** 20) * 2 ** 32;
     this.pubsub = new PubSub(this.cluster);
-    backend.audience?.hearers.add((channel, message) => this.pubsub.deliver(channel, message));
-    this.crowd = new ClientMemoryLimit(() => Array.from(this.sessions, ({ line }) => line), settings.heldBytes);
+    backend.listeners?.hearers.add((channel, message) => this.pubsub.deliver(channel, message));
+    this.memoryLimit = new ClientMemoryLimit(() => Array.from(this.sessions, ({ connection }) => connection), settings.heldBytes);
     // Input is decoded as latin1, one char per byte, and clients send UTF-8. Convert the configured credentials to the same form.
     const latin1 = (text: string): string => Buffer.from(text).toString('latin1');
     this.#passwords = new Map(Object.entries(settings.users).map(([user, password]) => [latin1(user), digestOf(latin1(password))]));
   }
 
-  /** True if every replica supports the commands added after the first log format. Once true, it stays true. */
-  get takesNewCommands(): boolean {
+  /**
+   * True if the cluster has been upgraded past the first log format, so that every replica supports the commands added since. Once true, it
+   * stays true.
+   */
+  get supportsNewCommands(): boolean {
     return this.logFormat.current >= NEW_FORMAT;
   }
 
   /**
-   * Returns the version of the command that every replica executes identically, or undefined if some replica may not support it. Without a
-   * log there is no way to know when the last old node is gone, so the command set stays fixed.
+   * Returns the newest implementation of a Redis command that every replica supports, or undefined if some replica may not know the
+   * command. EPaxos has no log to show when all nodes are upgraded, so its command set stays fixed.
    */
-  asKnown(command: StoreCommand): StoreCommand | undefined {
+  supportedVersionOf(command: StoreCommand): StoreCommand | undefined {
     return this.logFormat.versionOf(command);
   }
 
   /** True if a password is required. */
-  get guarded(): boolean {
+  get requiresPassword(): boolean {
     return this.#passwords.size > 0;
   }
 
@@ -92,18 +99,18 @@ export class ServerState {
    * Checks a user's password. If no passwords are configured, the default user is accepted with any password, as in Redis, and all other
    * users are refused.
    */
-  admits(user: string, password: string): boolean {
-    if (!this.guarded) return user === DEFAULT_USER;
+  checkPassword(user: string, password: string): boolean {
+    if (!this.requiresPassword) return user === DEFAULT_USER;
     // Compare in constant time, so that timing reveals neither whether the user exists nor how much of the password is right.
-    const right = timingSafeEqual(digestOf(password), this.#passwords.get(user) ?? UNKNOWN_USER_DIGEST);
-    return right && this.#passwords.has(user);
+    const isMatch = timingSafeEqual(digestOf(password), this.#passwords.get(user) ?? UNKNOWN_USER_DIGEST);
+    return isMatch && this.#passwords.has(user);
   }
 
-  enter({ remoteAddress, remotePort, localAddress, localPort }: Socket, line: ConnectionHandle): Session {
+  openSession({ remoteAddress, remotePort, localAddress, localPort }: Socket, connection: ConnectionHandle): Session {
     const addresses = [`${remoteAddress}:${remotePort}`, `${localAddress}:${localPort}`] as const;
-    const session = new Session(++this.#lastId, ...addresses, this.guarded ? undefined : DEFAULT_USER, line);
+    const session = new Session(++this.#lastId, ...addresses, this.requiresPassword ? undefined : DEFAULT_USER, connection);
     this.sessions.add(session);
-    this.traffic.connections++;
+    this.stats.connections++;
     return session;
   }
 
@@ -119,31 +126,32 @@ export class ServerState {
    */
   check(): void {
     const { availability, pubsub } = this;
-    const awaited = this.backend.audience?.awaited;
+    const blockedClients = this.backend.listeners?.awaited;
     const wasStalled = availability.isStalled;
-    availability.check(this.isSentinelMaster || pubsub.sessions.size > 0 || (awaited?.size ?? 0) > 0);
+    availability.check(this.isSentinelMaster || pubsub.sessions.size > 0 || (blockedClients?.size ?? 0) > 0);
     const lostReplica = this.#hadReplica && !availability.hasReplica;
     this.#hadReplica = availability.hasReplica;
-    // Without a replica that wakes them, blocked clients poll.
-    if (awaited !== undefined) awaited.isFed = this.#hadReplica;
+    // Record whether this node has a replica that can wake clients blocked in commands such as BLPOP. Without one, they must poll.
+    if (blockedClients !== undefined) blockedClients.isFed = this.#hadReplica;
     if (!availability.isStalled) this.cluster?.refresh();
     if (!availability.isStalled && !lostReplica) return;
     pubsub.disconnectAll();
-    // Subscribers are disconnected first, because they are missing messages. The other clients are only waiting, and get one more check.
+    // This node has lost the cluster or its replica. Unlike subscribers, which miss messages, other clients are only delayed, so disconnect
+    // them only if the stall has lasted for two checks or the replica is gone.
     if (!wasStalled && !lostReplica) return;
-    for (const { unblock, line } of this.sessions) if (unblock !== undefined || this.isSentinelMaster) line.end();
+    for (const { unblock, connection } of this.sessions) if (unblock !== undefined || this.isSentinelMaster) connection.end();
     this.isSentinelMaster = false;
   }
 
   /**
    * Evicts the oldest unauthenticated client to free a slot for a new one. Returns false if no such client has exceeded the grace period.
    */
-  dismissStranger(): boolean {
+  evictUnauthenticated(): boolean {
     for (const session of this.sessions) {
-      if (Date.now() - session.since < AUTH_GRACE_MS) return false;
+      if (Date.now() - session.connectedAt < AUTH_GRACE_MS) return false;
       if (session.user !== undefined) continue;
       this.sessions.delete(session);
-      session.line.cut();
+      session.connection.destroy();
       return true;
     }
     return false;
@@ -161,26 +169,26 @@ export class ServerState {
   }
 
   /** Resets the statistics, for CONFIG RESETSTAT. */
-  async forgetTraffic(): Promise<void> {
-    this.traffic = new ClientStats(await this.#lookups());
+  async resetStats(): Promise<void> {
+    this.stats = new ClientStats(await this.#lookups());
   }
 
   /** Returns the local replica's counts of hits, misses and expired keys, or zeros if the query fails. */
   async #lookups(): Promise<LookupCounts> {
     const request = { command: STORE_COMMANDS.get('DEBUG')!, args: ['TALLY'] };
-    const [told] = await this.backend.client.query([request], { consistency: 'local', deadline: 500 }).catch((): Reply[] => []);
-    return Array.isArray(told) ? (told as unknown as LookupCounts) : [0, 0, 0];
+    const [counts] = await this.backend.client.query([request], { consistency: 'local', deadline: 500 }).catch((): Reply[] => []);
+    return Array.isArray(counts) ? (counts as unknown as LookupCounts) : [0, 0, 0];
   }
 
   async info(wanted: readonly string[]): Promise<string> {
     const { client, group } = this.backend;
     const command = STORE_COMMANDS.get('DEBUG')!;
     const requests = Array.from({ length: DATABASE_COUNT }, (_, database) => ({ command, args: ['KEYSPACE'], database }));
-    const asked = client.query(requests, { consistency: 'local', deadline: 500 }).catch((): Reply[] => []);
-    const [keyspaces, lookups] = await Promise.all([asked, this.#lookups()]);
-    const traffic = { ...this.traffic.told(Date.now(), lookups), evicted_clients: this.crowd.turnedAway };
+    const keyspaceQuery = client.query(requests, { consistency: 'local', deadline: 500 }).catch((): Reply[] => []);
+    const [keyspaces, lookups] = await Promise.all([keyspaceQuery, this.#lookups()]);
+    const traffic = { ...this.stats.report(Date.now(), lookups), evicted_clients: this.memoryLimit.evictedCount };
     const { port, startedAt, backend, settings } = this;
-    const { protocol, audience } = backend;
+    const { protocol, listeners } = backend;
     const blocked = Array.from(this.sessions).filter(({ unblock }) => unblock !== undefined).length;
     const [status, refusal, connections] = [backend.status(), backend.refusal(), this.sessions.size];
     return infoText(
@@ -189,12 +197,12 @@ export class ServerState {
         protocol,
         group,
         refusal,
-        serves: this.availability.whyNotServing === undefined,
+        isServing: this.availability.whyNotServing === undefined,
         keyspaces,
         port,
         connections,
         blocked,
-        awaited: audience?.awaited,
+        awaited: listeners?.awaited,
         traffic,
         settings,
         startedAt,
@@ -209,7 +217,7 @@ export class ServerState {
    * larger one, keys that are added or removed during the scan may or may not be included.
    */
   async keys(pattern: string, database: number): Promise<Reply> {
-    const command = this.asKnown(STORE_COMMANDS.get('SCAN')!)!;
+    const command = this.supportedVersionOf(STORE_COMMANDS.get('SCAN')!)!;
     const found: Reply[] = [];
     let bytes = 0;
     for (let cursor = '0'; ; ) {

@@ -1,6 +1,6 @@
 import type { EvictableClient } from './client-memory-limit.js';
-import type { Protocol, ServerReply } from './resp.js';
-import { Subscriptions } from './subscriptions.js';
+import { Subscriptions } from './client-subscriptions.js';
+import type { Protocol, ServerReply } from './resp-encoder.js';
 import { TransactionState } from './transaction.js';
 
 /** The user name of a client that has not given one. */
@@ -11,41 +11,43 @@ export interface ConnectionHandle extends EvictableClient {
   /** Closes the connection once the reply to the command in flight is sent. */
   end(): void;
   /** Closes the connection immediately. */
-  cut(): void;
+  destroy(): void;
   /** Sends an unsolicited message to the client. */
   push(reply: ServerReply): void;
 }
 
 /** The state of one client connection: user, database, protocol version, transaction and subscriptions. */
 export class Session {
-  readonly since = Date.now();
+  readonly connectedAt = Date.now();
   readonly transaction = new TransactionState();
   readonly subscriptions = new Subscriptions();
   name = '';
   /** The client library, as set by CLIENT SETINFO. */
   library = { name: '', version: '' };
-  /** The index of the selected database. */
+  /** The number of the Redis database that the client has chosen with SELECT. */
   database = 0;
   protocol: Protocol = 2;
   /** The authenticated user; undefined until the client has sent a required password. */
   user: string | undefined;
   /** Number of upcoming replies to suppress, as set by CLIENT REPLY. */
-  silence = 0;
+  suppressedReplies = 0;
   /** Ends the blocked command with the given reply; undefined if the client is not blocked. */
   unblock: ((reply: ServerReply) => void) | undefined;
-  /** The name of the last command. `activeAt` is its time. */
+  /** The name of the client's last command. */
   command = 'NULL';
-  activeAt = this.since;
+  /** The time of the client's last command. */
+  activeAt = this.connectedAt;
 
   constructor(
     readonly id: number,
-    /** `HOST:PORT` of the client. `localAddress` is that of the server's end. */
+    /** `HOST:PORT` of the client's end of the connection. */
     readonly address: string,
+    /** `HOST:PORT` of the server's end of the connection. */
     readonly localAddress: string,
-    private readonly firstUser: string | undefined,
-    readonly line: ConnectionHandle,
+    private readonly initialUser: string | undefined,
+    readonly connection: ConnectionHandle,
   ) {
-    this.user = firstUser;
+    this.user = initialUser;
   }
 
   /** Resets the session to the state of a new connection, except for its subscriptions (see `PubSub.drop`). */
@@ -54,8 +56,8 @@ export class Session {
     this.name = '';
     this.database = 0;
     this.protocol = 2;
-    this.silence = 0;
-    this.user = this.firstUser;
+    this.suppressedReplies = 0;
+    this.user = this.initialUser;
   }
 
   /** Returns this client's line in CLIENT LIST. */
@@ -66,7 +68,7 @@ export class Session {
       addr: this.address,
       laddr: this.localAddress,
       name: this.name,
-      age: seconds(this.since),
+      age: seconds(this.connectedAt),
       idle: seconds(this.activeAt),
       flags: this.transaction.open ? 'x' : this.unblock !== undefined ? 'b' : this.subscriptions.size > 0 ? 'P' : 'N',
       db: this.database,

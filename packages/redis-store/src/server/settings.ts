@@ -27,11 +27,14 @@ export interface ServerSettings {
   readonly heldBytes?: number;
   /** The address that this node's Sentinel replies give for it. Defaults to the address and port that the client connected to. */
   readonly announce?: AnnouncedAddress | undefined;
-  /** The address that the other nodes' Sentinel replies give for this node: `announce`, or else the best guess. */
+  /**
+   * The Redis address under which the other nodes list this node in their SENTINEL replies: the configured `announce` address, or else one
+   * derived from the node's own addresses.
+   */
   readonly address?: AnnouncedAddress | undefined;
   /** The other nodes with a Redis port. */
   readonly others?: readonly ClientAddress[];
-  /** True if the node has an operator port, which the `synod` command connects to. */
+  /** True if the node has an admin HTTP port, which the `synod` command-line tool connects to. */
   readonly hasOperators?: boolean;
 }
 

@@ -8,10 +8,13 @@ const NO_REPLICA = new Failure(
   'ERR this node has no replica of the store and receives no messages: subscribe at a member with the role learner',
 );
 
-/** The events that Sentinel clients subscribe to, at any node. The store publishes none of them. */
+/**
+ * Matches the pub/sub channels on which Redis Sentinel announces failovers and similar events. The store never publishes on them, so any
+ * node accepts subscriptions to them, even one without a replica.
+ */
 const SENTINEL_EVENT = /^(\+?switch-master|(\[-\+\]|[-+])([so]down|slave|sentinel|slave-reconf-done))$/;
 
-const subscribing =
+const subscribeHandler =
   (kind: Kind): LocalHandler =>
   (names, session, { pubsub, availability }) => {
     const isLocal = names.every((name) => SENTINEL_EVENT.test(name));
@@ -20,35 +23,40 @@ const subscribing =
   };
 
 /** Returns the handler for UNSUBSCRIBE or PUNSUBSCRIBE. Without names, it ends all subscriptions of that kind. */
-const unsubscribing =
+const unsubscribeHandler =
   (kind: Kind): LocalHandler =>
   (names, session, { pubsub }) =>
     pubsub.change(session, 'unsubscribe', kind, names);
 
 /** Wraps a PUBSUB subcommand in a linearizable read, so that the replica first sees every subscription that any node has confirmed. */
-const counting =
-  (answer: (args: readonly string[], door: ServerState) => Reply): LocalHandler =>
-  (args, _session, door) =>
-    door.cluster === undefined ? answer(args, door) : door.backend.client.query([]).then(() => answer(args, door));
+const withLinearizableRead =
+  (answer: (args: readonly string[], serverState: ServerState) => Reply): LocalHandler =>
+  (args, _session, serverState) =>
+    serverState.cluster === undefined
+      ? answer(args, serverState)
+      : serverState.backend.client.query([]).then(() => answer(args, serverState));
 
 const command = localCommandsOf('pubsub');
 
 /** The pub/sub commands that the server handles: (P)SUBSCRIBE, (P)UNSUBSCRIBE and PUBSUB. */
 export const SUBSCRIPTION_COMMANDS: readonly LocalCommand[] = [
-  command('SUBSCRIBE', -2, 'pubsub', subscribing('channels'), 'subscribes to channels'),
-  command('UNSUBSCRIBE', -1, 'pubsub', unsubscribing('channels'), 'unsubscribes from channels'),
-  command('PSUBSCRIBE', -2, 'pubsub', subscribing('patterns'), 'subscribes to all channels that match patterns'),
-  command('PUNSUBSCRIBE', -1, 'pubsub', unsubscribing('patterns'), 'unsubscribes from patterns'),
+  command('SUBSCRIBE', -2, 'pubsub', subscribeHandler('channels'), 'subscribes to channels'),
+  command('UNSUBSCRIBE', -1, 'pubsub', unsubscribeHandler('channels'), 'unsubscribes from channels'),
+  command('PSUBSCRIBE', -2, 'pubsub', subscribeHandler('patterns'), 'subscribes to all channels that match patterns'),
+  command('PUNSUBSCRIBE', -1, 'pubsub', unsubscribeHandler('patterns'), 'unsubscribes from patterns'),
   containerOf('pubsub')('PUBSUB', 'counts the subscriptions of all nodes', [
     {
       name: 'CHANNELS',
       arity: -2,
-      run: counting(([pattern = '*'], { pubsub }) => filterByGlob([...pubsub.names('channels')], pattern, (name) => name)),
+      run: withLinearizableRead(([pattern = '*'], { pubsub }) => filterByGlob([...pubsub.names('channels')], pattern, (name) => name)),
     },
-    { name: 'NUMSUB', arity: -2, run: counting((names, { pubsub }) => names.flatMap((name) => [name, pubsub.count(name)])) },
-    { name: 'NUMPAT', arity: 2, run: counting((_args, { pubsub }) => pubsub.names('patterns').size) },
+    { name: 'NUMSUB', arity: -2, run: withLinearizableRead((names, { pubsub }) => names.flatMap((name) => [name, pubsub.count(name)])) },
+    { name: 'NUMPAT', arity: 2, run: withLinearizableRead((_args, { pubsub }) => pubsub.names('patterns').size) },
   ]),
 ];
 
-/** The commands that a subscribed RESP2 client may send. It could not distinguish other replies from messages. */
+/**
+ * The commands that a subscribed RESP2 client may send. Others are refused, because the client could not distinguish their replies from
+ * published messages.
+ */
 export const ALLOWED_WHILE_SUBSCRIBED = /^(P?(UN)?SUBSCRIBE|PING|QUIT|RESET)$/;

@@ -1,14 +1,23 @@
 const GROUP_SHARE_PREFIX = 'group ';
 
-/** Returns the `Waiter.share` of a consumer group, whose consumers compete for the same entries. */
+/**
+ * Returns the label shared by the blocked clients of one stream consumer group. They compete for the same entries, so a write wakes only
+ * one client with this label.
+ */
 export const groupShare = (name: string): string => `${GROUP_SHARE_PREFIX}${name}`;
 
 /** A client that is blocked until a key has data. */
 export interface Waiter {
-  /** Identifies the waiters that compete for the same data; only the first of them is woken. Undefined for waiters that consume nothing. */
+  /**
+   * A label shared by blocked clients that compete for the same data; a write wakes only the first of them. Undefined if the client's
+   * command consumes nothing, like XREAD.
+   */
   readonly share: string | undefined;
   readonly wake: () => void;
-  /** Called when a write that may supply data has been submitted, but not yet executed. */
+  /**
+   * Called when a write to one of the client's keys has been submitted but not yet executed, so that the blocked command can be retried
+   * right behind it.
+   */
   readonly foretell?: () => void;
 }
 
@@ -18,7 +27,7 @@ export interface Waiter {
  */
 export class BlockedClients {
   readonly #waiters = new Map<string, Set<Waiter>>();
-  /** True if this node executes commands. Otherwise no waiter is ever woken. */
+  /** True if this node has a replica that executes commands, and so wakes blocked clients. Without one they must poll. */
   isFed = false;
 
   /** Number of keys that clients are blocked on. */
@@ -47,23 +56,26 @@ export class BlockedClients {
     }
   }
 
-  /** Wakes the waiters of a key that was written, in any database. */
-  written(key: string): void {
-    if (this.size > 0) for (const { wake } of this.#next(key)) wake();
+  /** Wakes the clients that are blocked on a key of this name, in any database, after the key was written. */
+  wakeKey(key: string): void {
+    if (this.size > 0) for (const { wake } of this.#waitersToWake(key)) wake();
   }
 
-  /** Notifies the waiters of a key that a client of this node has submitted a write to it. */
-  named(key: string): void {
-    for (const { foretell } of this.#next(key)) foretell?.();
+  /** Notifies the clients blocked on `key` that a write to that key has been submitted at this node, but not executed yet. */
+  notifyPendingWrite(key: string): void {
+    for (const { foretell } of this.#waitersToWake(key)) foretell?.();
   }
 
-  /** Wakes the waiters of all keys, after a bulk change that may have created or removed keys without individual writes. */
-  replaced(): void {
-    for (const key of this.#waiters.keys()) this.written(key);
+  /** Wakes the blocked clients of all keys, after a bulk change that may have created or removed keys without writing each one. */
+  wakeAll(): void {
+    for (const key of this.#waiters.keys()) this.wakeKey(key);
   }
 
-  /** Returns the waiters to wake for a key: the first of each share, and all that consume nothing. */
-  #next(key: string): readonly Waiter[] {
+  /**
+   * Returns the blocked clients to wake for a key: the first of those that compete for the same data (equal `share`), and all that consume
+   * nothing, such as XREAD.
+   */
+  #waitersToWake(key: string): readonly Waiter[] {
     const waiters = this.#waiters.get(key);
     if (waiters === undefined) return [];
     const served = new Set<string>();

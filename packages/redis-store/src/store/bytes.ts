@@ -71,7 +71,10 @@ export class ByteReader {
     }
   }
 
-  /** Reads a count of items that take at least one byte each. Throws if it exceeds the remaining bytes. */
+  /**
+   * Reads the length of a list whose items take at least one byte each. Throws if it exceeds the remaining bytes, since the input must then
+   * be malformed.
+   */
   count(): number {
     const count = this.varint();
     if (count > this.#bytes.length - this.#at)
@@ -86,7 +89,10 @@ export class ByteReader {
     return this.#bytes.toString('latin1', start, this.#at);
   }
 
-  /** Returns a view of the next string if it has at least `minBytes`. Otherwise reads nothing. */
+  /**
+   * Reads the next string as a view of the buffer, without copying, if it has at least `minBytes`. Otherwise consumes nothing and returns
+   * undefined.
+   */
   largeText(minBytes: number): Buffer | undefined {
     const before = this.#at;
     const length = this.count();

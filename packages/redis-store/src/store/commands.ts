@@ -1,26 +1,26 @@
 import { BIT_COMMANDS } from './bits/commands.js';
-import { ALL_KEYS, KEYS_AND_VALUES, NO_KEYS, ONE_KEY, type StoreCommand, storeCommandsOf, TWO_KEYS } from './command.js';
-import * as expiry from './expiry.js';
-import { RULES_2_FORMAT, SCRIPTS_FORMAT, TYPES_FORMAT } from './format.js';
+import { ALL_KEYS, KEYS_AND_VALUES, NO_KEYS, ONE_KEY, type StoreCommand, storeCommandsOf, TWO_KEYS } from './command-definition.js';
+import * as moves from './copy-and-move.js';
+import * as expiry from './expiry-commands.js';
 import * as hashes from './hashes.js';
-import * as introspection from './introspection.js';
-import * as keys from './keys.js';
+import * as introspection from './introspection-commands.js';
+import * as keys from './key-commands.js';
 import { lcs } from './lcs.js';
 import { LIST_COMMANDS } from './lists/commands.js';
-import { FIRST_EDITION, FOURTH_EDITION, SECOND_EDITION, THIRD_EDITION } from './lua/editions.js';
-import * as moves from './moves.js';
+import { RULES_2_FORMAT, SCRIPTS_FORMAT, TYPES_FORMAT } from './log-format-versions.js';
+import { FIRST_EDITION, FOURTH_EDITION, SECOND_EDITION, THIRD_EDITION } from './lua/environment-versions.js';
+import { PEER_MESSAGE } from './peer-message.js';
 import { PUBLISH } from './publishing.js';
-import * as ranges from './ranges.js';
 import { type ScriptCommands, scriptCommands } from './script-commands.js';
 import { SET_COMMANDS } from './sets/commands.js';
+import { sort, sortRo } from './sort-command.js';
 import { SORTED_SET_COMMANDS } from './sorted-sets/commands.js';
-import { sort, sortRo } from './sorting.js';
 import { STREAM_COMMANDS } from './streams/commands.js';
+import * as ranges from './string-ranges.js';
 import * as strings from './strings.js';
-import { PEER_MESSAGE } from './subscribers.js';
 import { CHECK_KEYS, WATCH_KEYS } from './watch-commands.js';
 
-/** True if the reply may contain values, and can therefore be large. */
+/** True if the command's reply may contain stored data, as that of GET does, and can therefore be large. */
 export const returnsValues = (command: StoreCommand, args: readonly string[]): boolean =>
   /^(GET|MGET|GETDEL|SCAN|GETEX|GETSET|GETRANGE|SUBSTR|HGET|HMGET|HGETALL|HKEYS|HVALS|HSCAN|HRANDFIELD|KEYS|SORT|SORT_RO|LCS|EVAL|EVALSHA|EVAL_RO|EVALSHA_RO)$/.test(
     command.name,
@@ -28,7 +28,7 @@ export const returnsValues = (command: StoreCommand, args: readonly string[]): b
   /^(list|set|sorted-set|stream)$/.test(command.group) ||
   (command.name === 'SET' && args.length > 2);
 
-/** Flags of read-only commands that go through the log only to get the log time. */
+/** The Redis flags of commands such as TTL, which change nothing but go through the log because they need the replicated clock. */
 const READONLY = ['readonly', 'fast'];
 
 const string = storeCommandsOf('string');
@@ -43,18 +43,25 @@ const [first, second] = [FIRST_EDITION, SECOND_EDITION].map((edition) => scriptC
 ];
 const scripts = scriptCommands(() => STORE_COMMANDS, THIRD_EDITION);
 const fourth = scriptCommands(() => STORE_COMMANDS, FOURTH_EDITION);
-/** Flags of script commands. Their keys are movable, because they follow a key count. */
+/**
+ * The Redis flags of EVAL and its variants: scripts cannot call them, and their keys have no fixed positions, because a key count precedes
+ * them.
+ */
 const SCRIPT = ['noscript', 'movablekeys'];
 
-/** The command table, with version 1 of the rules. Opcodes, the server's dispatch, COMMAND and the README all derive from it. */
+/**
+ * All Redis commands of the store, as they behaved before later corrections (`behaviour-version.ts`). Opcodes, the server's dispatch,
+ * COMMAND and the README all derive from this table.
+ */
 const VERSION_1: readonly StoreCommand[] = [
-  // These opcodes keep the behaviour of the first release. New calls use them whenever the result equals that of the current command
-  // (`oldOp`).
+  // Legacy opcodes that behave as in the store's first release. A new call is still encoded with one whenever the result is the same
+  // (`oldOp`), so that nodes of that release can execute it.
   string(2, 'SET', -3, 'write', ONE_KEY, strings.legacySet, 'sets a value and, optionally, its expiry'),
   generic(16, 'EXPIRE', -3, 'write', ONE_KEY, expiry.legacyExpire, 'sets the time to live of a key, in seconds'),
   generic(17, 'PEXPIRE', -3, 'write', ONE_KEY, expiry.legacyPexpire, 'sets the time to live of a key, in milliseconds'),
   generic(20, 'SCAN', -2, 'read', NO_KEYS, keys.scan, 'iterates over keys'),
-  // These opcodes keep the scripts of the second release, and are used until the log has a format that it lacks (`SCRIPTS_FORMAT`).
+  // Legacy opcodes that run scripts in the first version of the Lua sandbox. They are used until the log's format version shows that all
+  // nodes support the second (`SCRIPTS_FORMAT`).
   scripting(54, 'EVAL', -3, 'write', NO_KEYS, first.evaluate, 'runs a script', SCRIPT),
   scripting(55, 'EVAL_RO', -3, 'write', NO_KEYS, first.evaluateReadonly, 'runs a read-only script', [...SCRIPT, 'readonly']),
   scripting(56, 'EVALSHA', -3, 'write', NO_KEYS, first.evaluateHash, 'runs a cached script by its hash', SCRIPT),
@@ -63,7 +70,8 @@ const VERSION_1: readonly StoreCommand[] = [
     'readonly',
   ]),
 
-  // These opcodes keep the scripts of the third release.
+  // Legacy opcodes that run scripts in the second version of the Lua sandbox. They are used until the log's format version shows that all
+  // nodes support the third (`TYPES_FORMAT`).
   scripting(78, 'EVAL', -3, 'write', NO_KEYS, second.evaluate, 'runs a script', SCRIPT),
   scripting(79, 'EVAL_RO', -3, 'write', NO_KEYS, second.evaluateReadonly, 'runs a read-only script', [...SCRIPT, 'readonly']),
   scripting(80, 'EVALSHA', -3, 'write', NO_KEYS, second.evaluateHash, 'runs a cached script by its hash', SCRIPT),
@@ -171,14 +179,16 @@ const SCRIPTS_OF_VERSION_2: Readonly<Record<string, StoreCommand['run']>> = {
 };
 
 /**
- * True if a command's behaviour may depend on `hasLegacyRules`, or its work counts towards the limit of a transaction. All other commands
- * are identical in both versions of the rules, and keep their opcodes.
+ * True if a command gets a second opcode for its corrected behaviour (`behaviour-version.ts`): a later release may have changed its
+ * results, or counts its work towards a transaction's limit. All other commands keep their one opcode.
  */
 const isRevised = ({ name, group }: StoreCommand): boolean =>
   /^(list|set|sorted-set|stream|bitmap|scripting)$/.test(group) ||
   /^(APPEND|SETRANGE|LCS|H(GETALL|KEYS|VALS|SCAN|RANDFIELD)|KEYS|SCAN|SORT|SORT_RO|RENAME|RENAMENX|MOVE|COPY|SWAPDB|MEMORY)$/.test(name);
 
-/** Added to the opcode of a command to get that of its version 2. */
+/**
+ * Added to a command's original opcode to get the opcode that selects its corrected behaviour in later releases (`behaviour-version.ts`).
+ */
 const VERSION_2_OFFSET = 256;
 
 const VERSION_2 = [...NEWEST_OF_VERSION_1.values()].filter(isRevised).map(
@@ -193,18 +203,27 @@ const VERSION_2 = [...NEWEST_OF_VERSION_1.values()].filter(isRevised).map(
 /** The supported Redis commands by name, each in its newest version. */
 export const STORE_COMMANDS = byName([...VERSION_1, ...VERSION_2]);
 
-/** The first opcode that requires a log format of at least `TYPES_FORMAT`. */
+/**
+ * The first opcode unknown to releases without lists, sets and streams. Commands from here on may be replicated only once the log's format
+ * version (`TYPES_FORMAT`) rules out such nodes.
+ */
 const FIRST_NEW_OP = 82;
 
-/** True if the command requires a log format of at least `TYPES_FORMAT`. */
+/**
+ * True if releases without lists, sets and streams do not know the command, so that it may be replicated only once the log's format version
+ * (`TYPES_FORMAT`) rules out such nodes.
+ */
 export const needsNewFormat = ({ op }: StoreCommand): boolean => op >= FIRST_NEW_OP;
 
-/** The commands that are available to scripts of the first two editions. */
+/**
+ * The commands that scripts can call in the first two versions of the Lua sandbox (`lua/environment-versions.ts`): those that existed
+ * before lists, sets and streams were added.
+ */
 const LEGACY_SCRIPT_COMMANDS: ReadonlyMap<string, StoreCommand> = byName(VERSION_1.filter((each) => !needsNewFormat(each)));
 
 /**
- * Returns the four script commands of an earlier release, starting at opcode `op`. They are needed while nodes of that release may still
- * execute the log.
+ * Returns EVAL, EVALSHA and their read-only variants as an earlier release defined them, at four opcodes from `op` on. They are needed
+ * while nodes of that release may still execute the log.
  */
 const scriptsFrom = (op: number): ReadonlyMap<string, StoreCommand> =>
   byName(VERSION_1.filter((each) => each.op >= op && each.op < op + 4));
@@ -212,8 +231,8 @@ export const FIRST_SCRIPTS = scriptsFrom(54);
 export const SECOND_SCRIPTS = scriptsFrom(78);
 
 /**
- * Returns the newest version of `command` that is safe to write to a log of `format`. Returns undefined if that format allows nodes that do
- * not know the command.
+ * Returns the newest implementation of `command` that all nodes support when the log has the format version `format`. Returns undefined if
+ * some node may not know the command at all.
  */
 export const commandForFormat = (command: StoreCommand, format: number): StoreCommand | undefined => {
   if (format >= RULES_2_FORMAT) return command;

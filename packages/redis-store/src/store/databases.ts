@@ -3,12 +3,12 @@ import { Keyspace } from './keyspace.js';
 import { KeyspaceStats } from './keyspace-stats.js';
 import { DATABASE_COUNT } from './limits.js';
 import { LocalListeners } from './local-listeners.js';
-import type { OverdueKeyPolicy } from './overdue.js';
+import type { OverdueKeyPolicy } from './overdue-key-error.js';
+import { Subscribers } from './replicated-subscriber-counts.js';
 import { ScriptCache } from './script-cache.js';
-import { Subscribers } from './subscribers.js';
 import { VersionGenerator, type WatchedKey } from './watches.js';
 
-/** The store's numbered Redis databases: keyspaces that share one log time. A database is allocated on first use. */
+/** The store's numbered Redis databases, which share one replicated clock (log time). A database is allocated on first use. */
 export class Databases {
   #time = 0;
   #seed = 0;
@@ -18,7 +18,7 @@ export class Databases {
   readonly overdue: OverdueKeyPolicy = { action: 'ignore' };
   readonly tally = new KeyspaceStats();
 
-  /** The blocked clients and pub/sub listeners that this replica notifies. */
+  /** This node's blocked clients and pub/sub listeners, which are notified when a command writes their keys or publishes a message. */
   audience = new LocalListeners();
   /** Messages that the current command has published, which are not delivered yet. */
   #published: (readonly [channel: string, message: string])[] = [];
@@ -26,24 +26,30 @@ export class Databases {
   readonly subscribers = new Subscribers();
   /** The scripts that EVALSHA can run. */
   readonly scripts = new ScriptCache();
-  /** Steps used by scripts in the current request. */
+  /**
+   * Work that Lua scripts have done in the current request, in steps (Lua instructions or their equivalent). All scripts of a request share
+   * one limit on it.
+   */
   scriptSteps = 0;
-  /** Steps used by the other commands of the current request, if they have version 2 of the rules. */
+  /**
+   * Work that commands other than scripts have done in the current request, in steps of about 20 ns, for limiting transactions. Commands
+   * with legacy behaviour (`behaviour-version.ts`) are not counted.
+   */
   commandSteps = 0;
-  /** The undo log: functions that roll back the writes since `tentatively` started. */
+  /** The undo log: functions that roll back the writes of the running script or transaction. Undefined outside `tentatively`. */
   #undo: (() => void)[] | undefined;
 
-  /** The log time of the last command or tick, in ms. */
+  /** The replicated clock (log time) in ms, as last set by a command or by `advance`. */
   get time(): number {
     return this.#time;
   }
 
   /** Returns the keyspace of a database. The number must be valid. */
   at(number: number): Keyspace {
-    return (this.#all[number] ??= this.#empty());
+    return (this.#all[number] ??= this.#newKeyspace());
   }
 
-  /** Yields the non-empty databases. */
+  /** Yields each Redis database that holds at least one key, with its number. */
   *used(): Iterable<readonly [number: number, keys: Keyspace]> {
     for (const [number, keys] of this.#all.entries()) if (keys !== undefined && keys.size > 0) yield [number, keys];
   }
@@ -57,26 +63,32 @@ export class Databases {
     return next;
   }
 
-  /** The digest of the state, as 16 hex digits. It is equal wherever the same entries are in the same databases. */
+  /**
+   * A hash of the whole state, as 16 hex digits, for comparing replicas. It is equal wherever the same entries are in the same databases.
+   */
   get digest(): string {
     let [a, b] = [0, 0];
     for (const [number, { lanes }] of this.used()) {
-      // Database 0 is not mixed, so that a store that uses only that database has the digest of its keyspace.
+      // Mix the database number into each database's content hash, so that moving keys between databases changes the digest. Database 0 is
+      // exempt: a store that uses no other has that database's hash as its digest.
       a = (a + (number === 0 ? lanes[0] : avalanche(lanes[0] ^ number))) | 0;
       b = (b + (number === 0 ? lanes[1] : avalanche(lanes[1] ^ number))) | 0;
     }
     return [a, b].map((lane) => (lane >>> 0).toString(16).padStart(8, '0')).join('');
   }
 
-  /** Advances log time to `time`, and removes a limited number of expired keys. */
+  /** Moves the replicated clock of all databases forward to `time`, and removes a limited number of the keys that have expired by then. */
   advance(time: number): void {
     this.#time = Math.max(this.#time, time);
     for (const keys of this.#all) keys?.advance(this.#time);
   }
 
-  /** Sets the log slot of the commands that follow, which determines watch versions and the random seed. */
-  enter(slot: number): void {
-    this.#versionGenerator.at(slot);
+  /**
+   * Sets the log position of the commands that are executed next. The key versions that WATCH compares and the random seed derive from it,
+   * so they are identical at every replica.
+   */
+  setSlot(slot: number): void {
+    this.#versionGenerator.setSlot(slot);
     this.seed(slot);
   }
 
@@ -88,13 +100,13 @@ export class Databases {
     });
   }
 
-  /** Seeds the RNG that `chance` uses. For commands in the log, the seed must be identical at every replica. */
+  /** Seeds the RNG that `nextRandom` uses. For commands in the log, the seed must be identical at every replica. */
   seed(seed: number): void {
     this.#seed = seed;
   }
 
   /** Returns the next number from the deterministic RNG, in [0, 2^32). */
-  chance(): number {
+  nextRandom(): number {
     this.#seed = (this.#seed + 0x9e3779b9) | 0;
     return avalanche(this.#seed) >>> 0;
   }
@@ -106,27 +118,30 @@ export class Databases {
   }
 
   /** Delivers the published messages to the listeners. Call it once the command cannot be rolled back. */
-  tell(): void {
+  deliverPublished(): void {
     if (this.#published.length === 0) return;
     const published = this.#published;
     this.#published = [];
-    for (const [channel, message] of published) for (const hear of this.audience.hearers) hear(channel, message);
+    for (const [channel, message] of published) for (const listener of this.audience.hearers) listener(channel, message);
   }
 
   swap(one: number, other: number): void {
     this.#undo?.push(() => this.swap(one, other));
     [this.#all[one], this.#all[other]] = [this.#all[other], this.#all[one]];
-    this.audience.awaited.replaced();
+    this.audience.awaited.wakeAll();
   }
 
   clear(): void {
     for (const keys of this.#all) keys?.clear();
   }
 
-  /** Runs `work`, passing it a function that rolls back all its writes, including writes of nested `tentatively` calls. */
+  /**
+   * Runs `work` so that it can be undone. `work` receives a function that rolls back all writes made since it started, including those in
+   * nested calls of this method.
+   */
   tentatively<T>(work: (undo: () => void) => T): T {
-    const around = this.#undo;
-    const undo = around ?? [];
+    const outerUndo = this.#undo;
+    const undo = outerUndo ?? [];
     const { length } = undo;
     const seed = this.#seed;
     const record = (to: (() => void)[] | undefined): void => {
@@ -141,18 +156,18 @@ export class Databases {
         while (undo.length > length) undo.pop()!();
       });
     } finally {
-      record(around);
+      record(outerUndo);
     }
   }
 
-  /** Sets log time, even backwards. Does not remove any expired keys. */
+  /** Sets the clock by which the keys of all databases expire to `time`, even backwards. Unlike `advance`, it removes no expired keys. */
   setTime(time: number): void {
     this.#time = time;
     for (const keys of this.#all) keys?.setTime(time);
   }
 
-  #empty(): Keyspace {
-    const keys = new Keyspace(this.#versionGenerator, this.overdue, this.tally, (key) => this.audience.awaited.written(key));
+  #newKeyspace(): Keyspace {
+    const keys = new Keyspace(this.#versionGenerator, this.overdue, this.tally, (key) => this.audience.awaited.wakeKey(key));
     keys.setTime(this.#time);
     keys.recordTo(this.#undo);
     return keys;

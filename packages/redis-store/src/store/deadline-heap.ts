@@ -1,10 +1,10 @@
-/** The ordering and index bookkeeping that the heap needs for its items. */
+/** The callbacks through which a `DeadlineHeap` compares its items and stores each item's position in the heap. */
 export interface HeapAccessors<T> {
-  /** A total order, so that all replicas expire keys in the same order. */
+  /** True if `x` expires before `y`. This must be a total order, so that all replicas expire keys in the same order. */
   before(x: T, y: T): boolean;
-  /** Returns the item's index in the heap, as last passed to `setPlace`. */
-  placeOf(item: T): number;
-  setPlace(item: T, place: number): void;
+  /** Returns the item's current position in the heap's array, which the heap has stored through `setIndex`. */
+  indexOf(item: T): number;
+  setIndex(item: T, index: number): void;
 }
 
 /**
@@ -25,67 +25,67 @@ export class DeadlineHeap<T> {
     return this.#heap[0];
   }
 
-  /** Returns up to `most` due items, in any order. If an item satisfies `isDue`, all earlier items must too. */
-  due(isDue: (item: T) => boolean, most: number): readonly T[] {
+  /** Returns up to `limit` due items, in any order. If an item satisfies `isDue`, all earlier items must too. */
+  due(isDue: (item: T) => boolean, limit: number): readonly T[] {
     const found: T[] = [];
-    const places = [0];
-    for (let place = places.pop(); place !== undefined && found.length < most; place = places.pop()) {
-      const item = this.#heap[place];
+    const pending = [0];
+    for (let index = pending.pop(); index !== undefined && found.length < limit; index = pending.pop()) {
+      const item = this.#heap[index];
       if (item === undefined || !isDue(item)) continue;
       found.push(item);
-      places.push(2 * place + 1, 2 * place + 2);
+      pending.push(2 * index + 1, 2 * index + 2);
     }
     return found;
   }
 
   add(item: T): void {
     this.#heap.push(item);
-    this.#up(item, this.#heap.length - 1);
+    this.#siftUp(item, this.#heap.length - 1);
   }
 
   remove(item: T): void {
     const last = this.#heap.pop()!;
     if (last === item) return;
-    const hole = this.heapAccessors.placeOf(item);
-    if (this.heapAccessors.before(last, item)) this.#up(last, hole);
-    else this.#down(last, hole);
+    const hole = this.heapAccessors.indexOf(item);
+    if (this.heapAccessors.before(last, item)) this.#siftUp(last, hole);
+    else this.#siftDown(last, hole);
   }
 
   /** Replaces the item at a heap index. The new item must have the same deadline and index. */
-  exchange(place: number, item: T): void {
-    this.#heap[place] = item;
+  replaceAt(index: number, item: T): void {
+    this.#heap[index] = item;
   }
 
-  #up(item: T, from: number): void {
+  #siftUp(item: T, from: number): void {
     const heap = this.#heap;
     let index = from;
     while (index > 0) {
-      const above = (index - 1) >> 1;
-      const parent = heap[above]!;
+      const parentIndex = (index - 1) >> 1;
+      const parent = heap[parentIndex]!;
       if (!this.heapAccessors.before(item, parent)) break;
-      this.#place(parent, index);
-      index = above;
+      this.#put(parent, index);
+      index = parentIndex;
     }
-    this.#place(item, index);
+    this.#put(item, index);
   }
 
-  #down(item: T, from: number): void {
+  #siftDown(item: T, from: number): void {
     const heap = this.#heap;
     let index = from;
     for (;;) {
-      let below = 2 * index + 1;
-      if (below >= heap.length) break;
-      if (below + 1 < heap.length && this.heapAccessors.before(heap[below + 1]!, heap[below]!)) below++;
-      const child = heap[below]!;
+      let childIndex = 2 * index + 1;
+      if (childIndex >= heap.length) break;
+      if (childIndex + 1 < heap.length && this.heapAccessors.before(heap[childIndex + 1]!, heap[childIndex]!)) childIndex++;
+      const child = heap[childIndex]!;
       if (!this.heapAccessors.before(child, item)) break;
-      this.#place(child, index);
-      index = below;
+      this.#put(child, index);
+      index = childIndex;
     }
-    this.#place(item, index);
+    this.#put(item, index);
   }
 
-  #place(item: T, index: number): void {
+  #put(item: T, index: number): void {
     this.#heap[index] = item;
-    this.heapAccessors.setPlace(item, index);
+    this.heapAccessors.setIndex(item, index);
   }
 }

@@ -1,5 +1,5 @@
 /**
- * Number of decimal places for INCRBYFLOAT, which uses exact fixed-point decimals with 17 places. So rounding never differs between
+ * Number of decimal places in the arithmetic of INCRBYFLOAT. It uses exact fixed-point numbers, so that rounding never differs between
  * machines, and 0.1 + 0.2 is 0.3.
  */
 const DECIMAL_PLACES = 17;
@@ -22,16 +22,16 @@ export const parseDecimal = (text: string): bigint | undefined => {
   return sign === '-' ? -exact : exact;
 };
 
-/** True if Redis reads the string as infinity, which is a valid number but cannot be added. */
+/** True if the string spells infinity, such as `-inf`. Redis accepts that as a number, but INCRBYFLOAT cannot add it. */
 export const isInfinite = (text: string): boolean => /^[+-]?inf(inity)?$/i.test(text);
 
-/** Removes the last `cut` digits, rounding half up. */
-const rounded = (digits: string, cut: number): bigint => {
-  const kept = BigInt(digits.slice(0, -cut) || '0');
-  return digits.length >= cut && digits.at(-cut)! >= '5' ? kept + 1n : kept;
+/** Removes the last `dropCount` digits, rounding half up. */
+const rounded = (digits: string, dropCount: number): bigint => {
+  const kept = BigInt(digits.slice(0, -dropCount) || '0');
+  return digits.length >= dropCount && digits.at(-dropCount)! >= '5' ? kept + 1n : kept;
 };
 
-/** Formats a decimal as Redis does: without an exponent or trailing zeros. */
+/** Formats a fixed-point number (in units of 10^-17) as Redis's INCRBYFLOAT does: without an exponent or trailing zeros. */
 export const formatDecimal = (decimal: bigint): string => {
   const size = decimal < 0n ? -decimal : decimal;
   const fraction = (size % FIXED_POINT_SCALE).toString().padStart(DECIMAL_PLACES, '0').replace(/0+$/, '');

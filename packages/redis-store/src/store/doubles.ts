@@ -1,15 +1,15 @@
-/** The syntax of a decimal double. This file parses and formats doubles as Redis 7.2 does. */
+/** Matches a floating-point number in decimal notation, such as `-1.5e3`. This file parses and formats doubles as Redis 7.2 does. */
 
 const DECIMAL = /^[+-]?([0-9]+(?:\.[0-9]*)?|\.[0-9]+)(?:e[+-]?[0-9]+)?$/i;
 const HEXADECIMAL = /^([+-]?)0x(?=\.?[0-9a-f])([0-9a-f]*)(?:\.([0-9a-f]*))?(?:p([+-]?[0-9]+))?$/i;
 const INFINITY = /^([+-]?)inf(?:inity)?$/i;
 
-/** Hexadecimal digits beyond these are below the precision of a double. */
+/** Max number of significant digits that are read from a hexadecimal number. Further digits are below the precision of a double. */
 const MAX_HEX_DIGITS = 32;
 
 interface ParsedDouble {
   readonly value: number;
-  /** False if a finite number became infinite, or a nonzero one became zero. */
+  /** True if the number fits in a double: it neither overflowed to infinity nor underflowed to zero. */
   readonly isInRange: boolean;
 }
 

@@ -5,7 +5,10 @@ import type { Item } from './trie.js';
 /** A key and its value, which is a string or a collection. */
 export interface Entry extends Item {
   readonly value: string | Collection;
-  /** The first of the two lanes of the fingerprint over key and value. */
+  /**
+   * The first 32-bit half of the 64-bit hash of key and value; `b` is the second. These hashes add up to the digest by which replicas are
+   * compared.
+   */
   readonly a: number;
   readonly b: number;
   /** The expiry time in log time (ms); undefined if the key does not expire. */
@@ -13,12 +16,13 @@ export interface Entry extends Item {
 }
 
 /**
- * The entry of a large string that has only been written so far, and is still in the bytes of its command. V8 maps new pages for every
- * large string, which costs more than the rest of a write, and most replicas never read the value.
+ * An entry whose large string value has not been read yet, and is still kept as the bytes of the command that wrote it. Decoding is
+ * deferred because V8 maps new pages for every large string, which costs more than the rest of a write, and most replicas never read the
+ * value.
  */
 export class UndecodedEntry implements Entry {
   readonly deadline = undefined;
-  place = -1;
+  heapIndex = -1;
   readonly length: number;
   #value: Buffer | string;
 
@@ -39,7 +43,7 @@ export class UndecodedEntry implements Entry {
     return this.#value;
   }
 
-  /** The value in its current form. */
+  /** The key's large string value in its current form, without decoding it: raw bytes, or a string if it has been read before. */
   get stored(): Buffer | string {
     return this.#value;
   }
@@ -49,7 +53,10 @@ export class UndecodedEntry implements Entry {
 export const holdsPlainString = (entry: Entry): boolean => entry instanceof UndecodedEntry || typeof entry.value === 'string';
 
 export interface StringEntry extends Entry {
-  /** A plain or paged string. For both, `slice()` returns the whole string. */
+  /**
+   * The string, either as a JavaScript string or split into copy-on-write pages (`PagedString`). For both, `slice()` returns the whole
+   * string.
+   */
   readonly value: string | PagedString;
 }
 

@@ -8,7 +8,10 @@ export interface TimeUnit {
   readonly from: 'now' | 'epoch';
 }
 
-/** Converts `amount` to log time (ms) as the first release did. Returns undefined if the result is not a safe integer. */
+/**
+ * Converts a command's expiry argument to an absolute time in ms, exactly as the first release did, so that old log entries keep their
+ * results. Returns undefined if the result is not a safe integer.
+ */
 export const deadlineFrom = (amount: string, { scale, from }: TimeUnit, now: number): number | undefined | Failure => {
   const count = parseInteger(amount);
   if (count === undefined) return NOT_AN_INTEGER;
@@ -19,8 +22,8 @@ export const deadlineFrom = (amount: string, { scale, from }: TimeUnit, now: num
 const MAX_INT64 = 2n ** 63n - 1n;
 
 /**
- * Converts `amount` to log time (ms). Returns undefined beyond 64 bits, which is also Redis's limit. Deadlines are exact for 285,000 years,
- * and later ones are clamped to that.
+ * Converts a command's expiry argument to an absolute time in ms on the replicated clock. Returns undefined beyond 64 bits, which is also
+ * Redis's limit. Times are exact for 285,000 years, and later ones are clamped to that.
  */
 export const wideDeadlineFrom = (amount: string, { scale, from }: TimeUnit, now: number): number | undefined | Failure => {
   const count = parseInteger(amount);

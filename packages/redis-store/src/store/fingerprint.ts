@@ -16,7 +16,7 @@ export class Fingerprint {
     return this.#begin().feed(key).end();
   }
 
-  /** Feeds a zero byte, which separates one string from the next. */
+  /** Adds a zero byte to the running hash, to separate one string from the next. */
   end(): this {
     return this.resume(Math.imul(this.a, 0x01000193), Math.imul(this.b, 0x5bd1e995));
   }
@@ -25,14 +25,14 @@ export class Fingerprint {
     return this.#begin().feedBytes(bytes, from, to).end();
   }
 
-  /** Resumes from stored lanes. */
+  /** Continues an earlier hash from its two saved 32-bit halves, so that more bytes can be added to it. */
   resume(a: number, b: number): this {
     this.a = a;
     this.b = b;
     return this;
   }
 
-  /** Feeds a range of bytes. The result equals that of `feed` for the same latin1 string. */
+  /** Adds a range of bytes to the running hash. The result is the same as if `feed` had been given those bytes as a latin1 string. */
   feedBytes(bytes: Uint8Array, from: number, to: number): this {
     let { a, b } = this;
     for (let i = from; i < to; i++) {
@@ -70,7 +70,7 @@ export class Fingerprint {
   }
 }
 
-/** Mixes a lane so that every input bit affects all 32 output bits (murmur3's finalizer). */
+/** Mixes a 32-bit hash so that every input bit affects all 32 output bits (murmur3's finalizer). */
 export const avalanche = (lane: number): number => {
   let x = lane ^ (lane >>> 16);
   x = Math.imul(x, 0x85ebca6b);

@@ -1,10 +1,16 @@
+import { hasLegacyRules } from './behaviour-version.js';
 import { Failure } from './reply.js';
-import { hasLegacyRules } from './rules.js';
-import { chargeSteps } from './work.js';
+import { chargeSteps } from './work-counter.js';
 
-/** Max comparisons for one command or one published message, in addition to the allowance per match: about 0.1 s of work. */
+/**
+ * Max character comparisons that glob matching may use for one command or one published message: about 0.1 s of work. Each name that is
+ * matched adds `COMPARISONS_PER_MATCH` to this budget.
+ */
 const MAX_COMPARISONS = 10_000_000;
-/** Comparisons added to the budget for each match. It covers ordinary names, so their number does not matter. */
+/**
+ * Character comparisons that each matched name adds to the work limit for glob matching. That is enough for an ordinary name, so a large
+ * number of names alone never exceeds the limit.
+ */
 const COMPARISONS_PER_MATCH = 256;
 
 const PATTERN_TOO_SLOW = new Failure(
@@ -14,19 +20,19 @@ const PATTERN_TOO_SLOW = new Failure(
 /**
  * Matches Redis's glob patterns (KEYS, SCAN MATCH): `*`, `?`, `[abc]`, `[^a-z]`, and `\` to escape a char. One backtracking position is
  * enough, since only the last `*` can still consume more. A match takes up to |pattern| × |text| comparisons, so all matches of an instance
- * share a budget. Old log entries have no limit.
+ * share a budget. Log entries with version 1 semantics (`behaviour-version.ts`) have no limit.
  */
 export class GlobMatcher {
-  #left = hasLegacyRules() ? Number.POSITIVE_INFINITY : MAX_COMPARISONS;
+  #budget = hasLegacyRules() ? Number.POSITIVE_INFINITY : MAX_COMPARISONS;
   /** Comparisons used by the current match. */
   #used = 0;
 
   /** Returns true if `text` matches the pattern, or undefined if the budget is exhausted first. */
   matches(pattern: string, text: string, extraComparisons = 0): boolean | undefined {
-    this.#left += COMPARISONS_PER_MATCH + extraComparisons;
+    this.#budget += COMPARISONS_PER_MATCH + extraComparisons;
     this.#used = 0;
     const result = this.#match(pattern, text);
-    this.#left = Math.max(0, this.#left - this.#used);
+    this.#budget = Math.max(0, this.#budget - this.#used);
     chargeSteps(this.#used);
     return result;
   }
@@ -36,7 +42,7 @@ export class GlobMatcher {
     let t = 0;
     let star = -1;
     let retry = 0;
-    while (++this.#used <= this.#left) {
+    while (++this.#used <= this.#budget) {
       if (pattern[p] === '*') {
         star = p++;
         retry = t;
@@ -45,7 +51,7 @@ export class GlobMatcher {
       }
       if (t === text.length) return p >= pattern.length;
       const end = p === pattern.length ? 0 : this.#matchOne(pattern, p, text.charCodeAt(t));
-      if (this.#used > this.#left) break;
+      if (this.#used > this.#budget) break;
       if (end > 0) {
         p = end;
         t++;
@@ -66,13 +72,16 @@ export class GlobMatcher {
     return pattern.charCodeAt(literal) === code ? literal + 1 : 0;
   }
 
-  /** Like `#matchOne`, for a character class. An unclosed class extends to the end of the pattern, as in Redis. */
+  /**
+   * Returns the pattern position after a class such as `[a-z]` if the char `code` matches it, else 0. An unclosed class extends to the end
+   * of the pattern, as in Redis.
+   */
   #matchClass(pattern: string, open: number, code: number): number {
     let p = open + 1;
     const negated = pattern[p] === '^';
     if (negated) p++;
     let found = false;
-    for (; p < pattern.length && pattern[p] !== ']' && ++this.#used <= this.#left; p++) {
+    for (; p < pattern.length && pattern[p] !== ']' && ++this.#used <= this.#budget; p++) {
       if (pattern[p] === '\\' && p + 1 < pattern.length) {
         if (pattern.charCodeAt(++p) === code) found = true;
       } else if (pattern[p + 1] === '-' && p + 2 < pattern.length) {

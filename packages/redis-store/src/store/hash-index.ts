@@ -3,7 +3,9 @@ const BUCKET_SLOTS = 512;
 const SLOT_MASK = BUCKET_SLOTS - 1;
 /** Max number of entries in a bucket. A full bucket is split, which keeps probe sequences short. */
 const MAX_BUCKET_ENTRIES = 384;
-/** Max directory entries per bucket. Only very similar hashes would need more. */
+/**
+ * Limits the directory of the extendible hash index to this many entries per bucket. Only keys with very similar hashes would need more.
+ */
 const MAX_DIRECTORY_PER_BUCKET = 32;
 
 /** An index entry: a key's hash and the location of its record. */
@@ -30,14 +32,17 @@ class Bucket {
     this.size++;
   }
 
-  /** Removes an entry by backward-shift deletion: later entries that it had displaced move into the gap. */
+  /**
+   * Removes an entry from this linear-probing table, and moves later entries that it had displaced back into the gap (backward-shift
+   * deletion).
+   */
   remove(hash: number, location: number): void {
     const { slots } = this;
     let hole = hash & SLOT_MASK;
     while (slots[2 * hole + 1] !== location) hole = (hole + 1) & SLOT_MASK;
     for (let slot = (hole + 1) & SLOT_MASK; slots[2 * slot + 1] !== 0; slot = (slot + 1) & SLOT_MASK) {
-      const wanted = slots[2 * slot]! & SLOT_MASK;
-      if (((slot - wanted) & SLOT_MASK) < ((slot - hole) & SLOT_MASK)) continue;
+      const homeSlot = slots[2 * slot]! & SLOT_MASK;
+      if (((slot - homeSlot) & SLOT_MASK) < ((slot - hole) & SLOT_MASK)) continue;
       this.#put(hole, slots[2 * slot]!, slots[2 * slot + 1]!);
       hole = slot;
     }
@@ -79,7 +84,7 @@ export class HashIndex {
         bucket.add(hash, location);
         return true;
       }
-      if (!this.#divide(bucket, hash)) return false;
+      if (!this.#split(bucket, hash)) return false;
     }
   }
 
@@ -90,13 +95,13 @@ export class HashIndex {
   /** Returns the entries of one bucket from hash `from` on, in hash order, and the hash at which the next bucket starts. */
   range(from: number): { readonly places: readonly IndexEntry[]; readonly end: number } {
     const { slots, depth } = this.#bucket(from);
-    const places: IndexEntry[] = [];
+    const entries: IndexEntry[] = [];
     for (let slot = 0; slot < BUCKET_SLOTS; slot++) {
       const [hash, location] = [slots[2 * slot]!, slots[2 * slot + 1]!];
-      if (location !== 0 && hash >= from) places.push({ hash, location });
+      if (location !== 0 && hash >= from) entries.push({ hash, location });
     }
-    places.sort((x, y) => x.hash - y.hash);
-    return { places, end: (this.#prefix(from, depth) + 1) * 2 ** (32 - depth) };
+    entries.sort((x, y) => x.hash - y.hash);
+    return { places: entries, end: (this.#prefix(from, depth) + 1) * 2 ** (32 - depth) };
   }
 
   #bucket(hash: number): Bucket {
@@ -107,7 +112,7 @@ export class HashIndex {
     return bits === 0 ? 0 : hash >>> (32 - bits);
   }
 
-  #divide(bucket: Bucket, hash: number): boolean {
+  #split(bucket: Bucket, hash: number): boolean {
     if (bucket.depth === this.#depth) {
       if (this.#directory.length >= MAX_DIRECTORY_PER_BUCKET * this.#buckets) return false;
       this.#directory = this.#directory.flatMap((each) => [each, each]);

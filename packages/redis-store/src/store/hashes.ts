@@ -1,6 +1,6 @@
 import type { Databases } from './databases.js';
 import { formatDecimal, isInfinite, parseDecimal } from './decimals.js';
-import { type Field, Fields } from './fields.js';
+import { type Field, Fields } from './hash-fields.js';
 import { add, parseInteger } from './integers.js';
 import type { Keyspace } from './keyspace.js';
 import { MAX_REPLY_BYTES, MAX_VALUE_BYTES } from './limits.js';
@@ -21,70 +21,71 @@ export const hset = (keys: Keyspace, args: Words): Reply => {
 };
 
 export const hmset = (keys: Keyspace, args: Words): Reply => {
-  const done = hset(keys, args);
-  return done instanceof Failure ? done : OK;
+  const reply = hset(keys, args);
+  return reply instanceof Failure ? reply : OK;
 };
 
 export const hsetnx = (keys: Keyspace, args: Words): Reply => {
   const [key, name] = args;
-  return keys.held(Fields, key!)?.get(name!) === undefined ? hset(keys, args) : 0;
+  return keys.collection(Fields, key!)?.get(name!) === undefined ? hset(keys, args) : 0;
 };
 
-export const hget = (keys: Keyspace, [key, name]: Words): Reply => keys.held(Fields, key!)?.get(name!) ?? null;
+export const hget = (keys: Keyspace, [key, name]: Words): Reply => keys.collection(Fields, key!)?.get(name!) ?? null;
 
 export const hmget = (keys: Keyspace, args: Words): Reply => {
-  const fields = keys.held(Fields, args[0]!);
+  const fields = keys.collection(Fields, args[0]!);
   const values = args.slice(1).map((name) => fields?.get(name) ?? null);
   return values.reduce((sum, value) => sum + (value?.length ?? 0), 0) > MAX_REPLY_BYTES ? REPLY_TOO_LARGE : values;
 };
 
 /**
- * Builds HGETALL, HKEYS and HVALS; `of` selects the strings returned per field. In the log, the reply limit applies to names and values
- * together, as in released versions, because all replicas must agree. A query runs at one replica, so there only the actual reply counts.
+ * Builds HGETALL, HKEYS and HVALS; `select` picks the strings returned per field. When run from the log, they count both names and values
+ * against the reply size limit, because earlier releases did and all replicas must agree. A read-only query at one replica counts only what
+ * it returns.
  */
-const everything =
-  (of: (field: Field) => readonly string[]) =>
-  (keys: Keyspace, [key]: Words, { tally }: Databases): Reply => {
-    const fields = keys.held(Fields, key!);
+const allFieldsCommand =
+  (select: (field: Field) => readonly string[]) =>
+  (keys: Keyspace, [key]: Words, { tally: stats }: Databases): Reply => {
+    const fields = keys.collection(Fields, key!);
     if (fields === undefined) return [];
-    const fits = fields.bytes <= MAX_REPLY_BYTES || (tally.reads && fitsReply(fields, of));
+    const fits = fields.bytes <= MAX_REPLY_BYTES || (stats.reads && fitsReply(fields, select));
     if (!fits) return REPLY_TOO_LARGE;
     const replies: string[] = [];
-    for (const field of fields.all()) for (const text of of(field)) replies.push(text);
+    for (const field of fields.all()) for (const text of select(field)) replies.push(text);
     return replies;
   };
 
-/** Bytes that a string takes in a message in addition to its content. */
+/** Encoding overhead in bytes that is counted for each field name or value when a reply is checked against the size limit. */
 const STRING_OVERHEAD_BYTES = 2;
 
-const fitsReply = (fields: Fields, of: (field: Field) => readonly string[]): boolean => {
-  let room = MAX_REPLY_BYTES;
+const fitsReply = (fields: Fields, select: (field: Field) => readonly string[]): boolean => {
+  let remainingBytes = MAX_REPLY_BYTES;
   for (const field of fields) {
-    for (const { length } of of(field)) room -= length + STRING_OVERHEAD_BYTES;
-    if (room < 0) return false;
+    for (const { length } of select(field)) remainingBytes -= length + STRING_OVERHEAD_BYTES;
+    if (remainingBytes < 0) return false;
   }
   return true;
 };
 
 const nameAndValue = ({ key, value }: Field): readonly string[] => [key, value];
 
-export const hgetall = everything(nameAndValue);
-export const hkeys = everything(({ key }) => [key]);
-export const hvals = everything(({ value }) => [value]);
+export const hgetall = allFieldsCommand(nameAndValue);
+export const hkeys = allFieldsCommand(({ key }) => [key]);
+export const hvals = allFieldsCommand(({ value }) => [value]);
 
 export const hdel = (keys: Keyspace, [key, ...names]: Words): Reply => {
-  if (keys.held(Fields, key!) === undefined) return 0;
+  if (keys.collection(Fields, key!) === undefined) return 0;
   return keys.change(Fields, key!, (fields) => names.filter((name) => fields.delete(name)).length);
 };
 
-export const hlen = (keys: Keyspace, [key]: Words): Reply => keys.held(Fields, key!)?.size ?? 0;
-export const hexists = (keys: Keyspace, [key, name]: Words): Reply => (keys.held(Fields, key!)?.get(name!) === undefined ? 0 : 1);
-export const hstrlen = (keys: Keyspace, [key, name]: Words): Reply => keys.held(Fields, key!)?.get(name!)?.length ?? 0;
+export const hlen = (keys: Keyspace, [key]: Words): Reply => keys.collection(Fields, key!)?.size ?? 0;
+export const hexists = (keys: Keyspace, [key, name]: Words): Reply => (keys.collection(Fields, key!)?.get(name!) === undefined ? 0 : 1);
+export const hstrlen = (keys: Keyspace, [key, name]: Words): Reply => keys.collection(Fields, key!)?.get(name!)?.length ?? 0;
 
 export const hincrby = (keys: Keyspace, [key, name, by]: Words): Reply => {
   const increment = parseInteger(by!);
   if (increment === undefined) return NOT_AN_INTEGER;
-  const value = parseInteger(keys.held(Fields, key!)?.get(name!) ?? '0');
+  const value = parseInteger(keys.collection(Fields, key!)?.get(name!) ?? '0');
   if (value === undefined) return new Failure('ERR hash value is not an integer');
   const sum = add(value, increment);
   if (sum === undefined) return new Failure('ERR increment or decrement would overflow');
@@ -96,7 +97,7 @@ export const hincrbyfloat = (keys: Keyspace, [key, name, by]: Words): Reply => {
   if (isInfinite(by!)) return new Failure('ERR value is NaN or Infinity');
   const increment = parseDecimal(by!);
   if (increment === undefined) return NOT_A_FLOAT;
-  const value = parseDecimal(keys.held(Fields, key!)?.get(name!) ?? '0');
+  const value = parseDecimal(keys.collection(Fields, key!)?.get(name!) ?? '0');
   if (value === undefined) return new Failure('ERR hash value is not a float');
   const sum = formatDecimal(value + increment);
   keys.change(Fields, key!, (fields) => fields.set(name!, sum));
@@ -105,16 +106,16 @@ export const hincrbyfloat = (keys: Keyspace, [key, name, by]: Words): Reply => {
 
 /** `HSCAN key cursor [MATCH pattern] [COUNT n] [NOVALUES]`. A small hash is returned in one page. */
 export const hscan = (keys: Keyspace, [key, cursor, ...words]: Words): Reply => {
-  const noCursor = parseScan(cursor!, [], /^/);
-  if (noCursor instanceof Failure) return noCursor;
-  const fields = keys.held(Fields, key!);
+  const cursorCheck = parseScan(cursor!, [], /^/);
+  if (cursorCheck instanceof Failure) return cursorCheck;
+  const fields = keys.collection(Fields, key!);
   if (fields === undefined) return ['0', []];
-  const namesAlone = /^NOVALUES$/i.test(words.at(-1) ?? '');
-  const options = parseScan(cursor!, namesAlone ? words.slice(0, -1) : words, /^(MATCH|COUNT)$/);
+  const namesOnly = /^NOVALUES$/i.test(words.at(-1) ?? '');
+  const options = parseScan(cursor!, namesOnly ? words.slice(0, -1) : words, /^(MATCH|COUNT)$/);
   if (options instanceof Failure) return options;
   const { from, count, pattern } = options;
   if (from >= 2 ** 32) return ['0', []];
-  return scanReply(fields.page(from, count), pattern, (field) => (namesAlone ? field.key : nameAndValue(field)));
+  return scanReply(fields.page(from, count), pattern, (field) => (namesOnly ? field.key : nameAndValue(field)));
 };
 
 /** `HRANDFIELD key [count [WITHVALUES]]`. Returns up to `count` distinct fields; with a negative count, fields may repeat. */
@@ -122,7 +123,7 @@ export const hrandfield = (keys: Keyspace, [key, amount, word, ...rest]: Words, 
   const count = amount === undefined ? 1 : parseInteger(amount);
   if (count === undefined) return NOT_AN_INTEGER;
   if (rest.length > 0 || (word !== undefined && !/^WITHVALUES$/i.test(word))) return SYNTAX_ERROR;
-  const fields = keys.held(Fields, key!);
+  const fields = keys.collection(Fields, key!);
   if (fields === undefined) return amount === undefined ? null : [];
   const tooMany = checkPickCount(count, 'fields', word !== undefined);
   if (tooMany !== undefined) return tooMany;

@@ -1,23 +1,29 @@
 import type { Collection, CollectionClass } from './collections/collection.js';
-import { Entries, type FrozenEntries } from './entries.js';
 import { type Entry, holdsPlainString, type StringEntry, UndecodedEntry, WrongType } from './entry.js';
+import { Entries, type FrozenEntries } from './entry-table.js';
 import { avalanche, Fingerprint } from './fingerprint.js';
 import type { KeyspaceStats } from './keyspace-stats.js';
 import { MAX_EXPIRED_KEYS_PER_ADVANCE, MAX_PAGE_BYTES } from './limits.js';
-import { OverdueKeyError, type OverdueKeyPolicy } from './overdue.js';
+import { OverdueKeyError, type OverdueKeyPolicy } from './overdue-key-error.js';
 import { PagedString } from './paged-string.js';
 import type { PackedText } from './record-block.js';
 import { ordered, type Page } from './trie.js';
 import { type VersionGenerator, Watches } from './watches.js';
-import { chargeBytes, chargeReads } from './work.js';
+import { chargeBytes, chargeReads } from './work-counter.js';
 
-/** True if the entry holds a stream. Blocked group consumers must be woken when a stream is removed. */
+/** True if the key holds a Redis stream. Removing such a key must wake the clients that are blocked on it in XREADGROUP. */
 const isStream = (entry: Entry): boolean => !holdsPlainString(entry) && (entry.value as Collection).staysEmpty;
 
-/** Reads charged for every page, because even the shortest page reads a whole bucket of the index. */
+/**
+ * The fixed work charged for each page of a scan, as a number of element reads (`work-counter.ts`). Even the shortest page reads a whole
+ * bucket of the hash index.
+ */
 const BUCKET_ENTRIES = 512;
 
-/** One Redis database: its keys, their deadlines, log time, and a digest of its contents. */
+/**
+ * One Redis database: its keys with their values and expiry times, the replicated clock by which they expire, and a content hash for
+ * comparing replicas.
+ */
 export class Keyspace {
   #entries = new Entries();
   /**
@@ -30,7 +36,9 @@ export class Keyspace {
   #digestA = 0;
   #digestB = 0;
   readonly #fingerprint = new Fingerprint();
-  /** The most recently located key. `#keyA` and `#keyB` cache its fingerprint lanes. */
+  /**
+   * The key that was hashed last. `#keyA` and `#keyB` cache the two halves of its hash, so that repeated access to a key hashes it once.
+   */
   #key: string | undefined;
   #keyA = 0;
   #keyB = 0;
@@ -40,13 +48,13 @@ export class Keyspace {
     versionGenerator: VersionGenerator,
     private readonly overdue: OverdueKeyPolicy,
     private readonly keyspaceStats: KeyspaceStats,
-    /** Called with a key whose collection has changed. */
+    /** Called when the list, stream or other collection at `key` has changed, to wake the clients that are blocked on it. */
     private readonly changed: (key: string) => void,
   ) {
     this.watches = new Watches(versionGenerator);
   }
 
-  /** The log time of the last command or tick, in ms. */
+  /** The replicated clock (log time) in ms, as last set by a command or by `advance`. Keys expire by this clock. */
   get time(): number {
     return this.#time;
   }
@@ -61,7 +69,7 @@ export class Keyspace {
     return this.#entries.collections;
   }
 
-  /** Total size of the values that `setBytes` has stored. */
+  /** Total bytes of the large string values that `setBytes` has stored as raw buffers, outside V8's heap. */
   get undecodedBytes(): number {
     return this.#entries.undecodedBytes;
   }
@@ -75,7 +83,10 @@ export class Keyspace {
     return this.#entries.nextDeadline;
   }
 
-  /** The two 32-bit lanes of the digest. Equal entries give equal lanes, regardless of insertion order. */
+  /**
+   * The two 32-bit halves of the hash of this database's contents, by which replicas are compared. Equal entries give an equal hash,
+   * regardless of insertion order.
+   */
   get lanes(): readonly [number, number] {
     return [this.#digestA, this.#digestB];
   }
@@ -85,9 +96,9 @@ export class Keyspace {
     chargeReads(1);
     chargeBytes(key.length);
     const entry = this.#entries.get(key, this.#locate(key));
-    const isThere = entry !== undefined && this.#isThere(entry);
-    this.keyspaceStats.lookedFor(isThere);
-    return isThere ? entry : undefined;
+    const isVisible = entry !== undefined && this.#isVisible(entry);
+    this.keyspaceStats.recordLookup(isVisible);
+    return isVisible ? entry : undefined;
   }
 
   /** Like `get`, but throws `WrongType` unless the key holds a string. */
@@ -100,7 +111,7 @@ export class Keyspace {
   /**
    * Returns the collection of a key for reading, or undefined if the key does not exist. Throws `WrongType` if the key holds another type.
    */
-  held<C extends Collection>(collectionClass: CollectionClass<C>, key: string): C | undefined {
+  collection<C extends Collection>(collectionClass: CollectionClass<C>, key: string): C | undefined {
     const value = this.get(key)?.value;
     if (value === undefined || value instanceof collectionClass) return value;
     throw new WrongType();
@@ -113,7 +124,10 @@ export class Keyspace {
     this.#put(key, hash, value, a, b, at);
   }
 
-  /** Like `set`, for a large string without a deadline. The entry keeps `bytes`, which must never change. */
+  /**
+   * Sets a key to a large string value that is given as raw bytes, without an expiry time. The buffer is not copied, so it must never
+   * change.
+   */
   setBytes(key: string, bytes: Buffer): void {
     const hash = this.#locate(key);
     chargeBytes(bytes.length);
@@ -136,7 +150,7 @@ export class Keyspace {
     collectionClass: CollectionClass<C>,
     key: string,
     work: (collection: C) => T,
-    how: 'telling' | 'quietly' = 'telling',
+    mode: 'telling' | 'quietly' = 'telling',
   ): T {
     const entry = this.get(key);
     const value = entry?.value;
@@ -144,7 +158,7 @@ export class Keyspace {
     const current = value ?? new collectionClass(this.#owner);
     const collection = current.owner === this.#owner ? current : (current.successor(this.#owner) as C);
     const result = work(collection);
-    this.#isQuiet = how === 'quietly';
+    this.#isQuiet = mode === 'quietly';
     if (collection.size === 0 && !collection.staysEmpty) this.delete(key);
     else if (entry === undefined) this.set(key, collection);
     else this.update(entry, collection);
@@ -167,7 +181,7 @@ export class Keyspace {
     this.#replace({ key: entry.key, hash: entry.hash, value, a, b, deadline: entry.deadline });
   }
 
-  /** Sets or clears the deadline (log time, ms) of an entry. */
+  /** Sets an existing key's expiry time, in ms on the replicated clock, or clears it if `at` is undefined. */
   expireAt(entry: Entry, at: number | undefined): void {
     this.#put(entry.key, entry.hash, entry.value, entry.a, entry.b, at);
   }
@@ -180,9 +194,9 @@ export class Keyspace {
     this.#undo?.push(() => this.#replace(removed));
     if (isStream(removed)) this.changed(key);
     // An expired key counts as absent even before it is removed.
-    const wasThere = this.#alive(removed);
-    if (wasThere && this.watches.size > 0) this.watches.changed(key, false);
-    return wasThere;
+    const existed = this.#alive(removed);
+    if (existed && this.watches.size > 0) this.watches.markChanged(key, false);
+    return existed;
   }
 
   clear(): void {
@@ -190,15 +204,15 @@ export class Keyspace {
     this.#undo?.push(() => {
       [this.#entries, this.#digestA, this.#digestB] = [entries, a, b];
     });
-    this.watches.cleared();
+    this.watches.markAllDeleted();
     this.#entries = new Entries();
     [this.#digestA, this.#digestB] = [0, 0];
   }
 
-  /** Advances log time to `time`, and removes a limited number of expired keys. */
+  /** Moves this database's replicated clock forward to `time`, and removes a limited number of the keys that have expired by then. */
   advance(time: number): void {
     this.#time = Math.max(this.#time, time);
-    if (this.watches.size > 0) this.watches.lapse(this.#time);
+    if (this.watches.size > 0) this.watches.removeExpired(this.#time);
     for (let swept = 0; swept < MAX_EXPIRED_KEYS_PER_ADVANCE; swept++) {
       const next = this.#entries.nextDeadline;
       if (next === undefined || next > this.#time) return;
@@ -206,19 +220,19 @@ export class Keyspace {
     }
   }
 
-  /** Returns up to `most` keys whose deadline is at or before `time`. */
-  due(time: number, most: number): readonly string[] {
-    return this.#entries.due(time, most).map(({ key }) => key);
+  /** Returns up to `limit` keys whose expiry time is at or before `time`, without removing them. */
+  due(time: number, limit: number): readonly string[] {
+    return this.#entries.due(time, limit).map(({ key }) => key);
   }
 
-  /** Restores an entry of a frozen view into a keyspace that started empty. */
+  /** Adds a key that was read from a snapshot, with its value and expiry time. The keyspace must have been empty when the restore began. */
   restore(key: string, value: string | Collection, at: number | undefined): void {
     const hash = this.#locate(key);
     const { a, b } = this.#feed(value);
     this.#replace({ key, hash, value, a, b, deadline: at });
   }
 
-  /** Like `restore`, for a key and string value that are given as bytes. */
+  /** Adds a key with a string value that was read from a snapshot, where both are given as bytes. Otherwise it works like `restore`. */
   restoreText(text: PackedText): void {
     const { bytes, from, keyLength, valueLength } = text;
     const deadline = text.deadline < 0 ? undefined : text.deadline;
@@ -229,24 +243,30 @@ export class Keyspace {
     else this.restore(bytes.toString('latin1', from, valueFrom), bytes.toString('latin1', valueFrom, valueFrom + valueLength), deadline);
   }
 
-  /** Sets log time, even backwards. Does not remove any expired keys. */
+  /** Sets the clock by which this database's keys expire to `time`, even backwards. Unlike `advance`, it removes no expired keys. */
   setTime(time: number): void {
     this.#time = time;
   }
 
-  /** Returns a page of unexpired entries from hash `from` on; see `Entries.page`. */
+  /** Returns one page of a SCAN: about `count` keys, starting at the key hash `from` and omitting expired ones. See `Entries.page`. */
   page(from: number, count: number): Page<Entry> {
     const { entries, next } = this.#entries.page(from, count, MAX_PAGE_BYTES);
-    return { entries: entries.filter((entry) => this.#isThere(entry)), next };
+    return { entries: entries.filter((entry) => this.#isVisible(entry)), next };
   }
 
-  /** Like `page`, but deterministic; see the function `ordered`. */
+  /**
+   * Returns one page of a SCAN from the key hash `from` on, omitting expired keys. Unlike with `page`, the order and the page boundaries
+   * are identical at every replica.
+   */
   ordered(from: number, count: number): Page<Entry> {
     chargeReads(BUCKET_ENTRIES);
-    return ordered((...page) => this.#entries.page(...page), from, count, { counts: (entry) => this.#isThere(entry) });
+    return ordered((...page) => this.#entries.page(...page), from, count, { counts: (entry) => this.#isVisible(entry) });
   }
 
-  /** Sets the undo log. Each later write appends a function that rolls it back; these must be called in reverse order. */
+  /**
+   * Starts recording writes in the undo log `undo`, or stops if it is undefined. Each write appends a function that rolls it back; these
+   * must be called in reverse order.
+   */
   recordTo(undo: (() => void)[] | undefined): void {
     this.#undo = undo;
     this.#owner = {};
@@ -257,8 +277,11 @@ export class Keyspace {
     return this.#entries.freeze();
   }
 
-  /** True if the entry is visible to the current command. An expired entry is handled as `overdue` specifies. */
-  #isThere(entry: Entry): boolean {
+  /**
+   * True if the key has not expired, so that commands may see it. An expired key is ignored, is deleted, or causes an `OverdueKeyError`, as
+   * this database's `OverdueKeyPolicy` specifies.
+   */
+  #isVisible(entry: Entry): boolean {
     if (this.#alive(entry)) return true;
     if (this.overdue.action === 'stop') throw new OverdueKeyError();
     if (this.overdue.action === 'remove') this.#expire(entry.key);
@@ -274,7 +297,10 @@ export class Keyspace {
     return deadline === undefined || deadline > this.#time;
   }
 
-  /** Returns the key's hash, and leaves the fingerprint ready to continue with the value. */
+  /**
+   * Returns the hash by which a key is looked up. Leaves the running hash (`#fingerprint`) just after the key, so that the caller can add
+   * the value to get the entry's content hash.
+   */
   #locate(key: string): number {
     const fingerprint = this.#fingerprint;
     // Cache the last key, because a command usually looks up the same key several times.
@@ -288,7 +314,7 @@ export class Keyspace {
     return avalanche(fingerprint.a);
   }
 
-  /** Feeds a value into the fingerprint, continuing from the key that `#locate` has hashed. */
+  /** Completes an entry's content hash by adding its value to the running hash. `#locate` must have hashed the entry's key just before. */
   #feed(value: string | Collection): Fingerprint {
     if (typeof value === 'string') {
       chargeBytes(value.length);
@@ -308,7 +334,7 @@ export class Keyspace {
 
   #replace(entry: Entry): void {
     const previous = this.#entries.set(entry);
-    if (this.watches.size > 0) this.watches.changed(entry.key, true);
+    if (this.watches.size > 0) this.watches.markChanged(entry.key, true);
     if (holdsPlainString(entry) ? previous !== undefined && isStream(previous) : !this.#isQuiet) this.changed(entry.key);
     this.#undo?.push(() => (previous === undefined ? this.delete(entry.key) : this.#replace(previous)));
     this.#count(entry, 1);

@@ -2,7 +2,7 @@ import { parseInteger } from './integers.js';
 import type { Keyspace } from './keyspace.js';
 import { textOf } from './paged-string.js';
 import { Failure, NOT_AN_INTEGER, type Reply, SYNTAX_ERROR } from './reply.js';
-import { chargeBytes } from './work.js';
+import { chargeBytes } from './work-counter.js';
 
 /** Max number of character pairs that LCS compares: about 50 ms of work. */
 const MAX_COMPARISONS = 1 << 24;
@@ -15,7 +15,7 @@ interface Match {
 }
 
 /** Returns the longest common subsequence of two strings, and its contiguous runs in reverse order. */
-const common = (one: string, other: string): { readonly text: string; readonly matches: readonly Match[] } => {
+const longestCommonSubsequence = (one: string, other: string): { readonly text: string; readonly matches: readonly Match[] } => {
   const width = other.length + 1;
   // Entry (`i`, `j`) is the LCS length for the first `i` chars of `one` and the first `j` chars of `other`.
   const lengths = new Uint32Array((one.length + 1) * width);
@@ -29,7 +29,7 @@ const common = (one: string, other: string): { readonly text: string; readonly m
   const matches: Match[] = [];
   let length = 0;
   let [i, j] = [one.length, other.length];
-  const end = (): void => {
+  const endRun = (): void => {
     if (length > 0) matches.push({ one: i, other: j, length });
     length = 0;
   };
@@ -40,12 +40,12 @@ const common = (one: string, other: string): { readonly text: string; readonly m
       i--;
       j--;
     } else {
-      end();
+      endRun();
       if (lengths[(i - 1) * width + j]! > lengths[i * width + j - 1]!) i--;
       else j--;
     }
   }
-  end();
+  endRun();
   return { text: chars.reverse().join(''), matches };
 };
 
@@ -54,28 +54,28 @@ export const lcs = (keys: Keyspace, [first, second, ...words]: readonly string[]
   const [one, other] = [first, second].map((key) => textOf(keys.get(key!)?.value ?? ''));
   if (one === undefined || other === undefined) return new Failure('ERR The specified keys must contain string values');
   const options = new Set<string>();
-  let least = 0;
+  let minMatchLength = 0;
   for (let i = 0; i < words.length; i++) {
     const option = words[i]!.toUpperCase();
     if (option === 'MINMATCHLEN' && i + 1 < words.length) {
       const length = parseInteger(words[++i]!);
       if (length === undefined) return NOT_AN_INTEGER;
-      least = Number(length);
+      minMatchLength = Number(length);
     } else if (/^(LEN|IDX|WITHMATCHLEN)$/.test(option)) options.add(option);
     else return SYNTAX_ERROR;
   }
   if (options.has('LEN') && options.has('IDX')) return new Failure('ERR If you want both the length and indexes, please just use IDX.');
   if ((one.length + 1) * (other.length + 1) > MAX_COMPARISONS) return new Failure('ERR the values are too long to be compared with LCS');
   chargeBytes(4 * one.length * other.length);
-  const { text, matches } = common(one, other);
+  const { text, matches } = longestCommonSubsequence(one, other);
   if (options.has('LEN')) return text.length;
   if (!options.has('IDX')) return text;
-  const told = matches
-    .filter(({ length }) => length >= least)
+  const ranges = matches
+    .filter(({ length }) => length >= minMatchLength)
     .map((match) => [
       [match.one, match.one + match.length - 1],
       [match.other, match.other + match.length - 1],
       ...(options.has('WITHMATCHLEN') ? [match.length] : []),
     ]);
-  return ['matches', told, 'len', text.length];
+  return ['matches', ranges, 'len', text.length];
 };

@@ -9,10 +9,13 @@ export const DATABASE_COUNT = 16;
 /** Max bytes of a value, including one grown by APPEND. */
 export const MAX_VALUE_BYTES = 4 << 20;
 
-/** Max reply bytes for a batch of requests. Beyond it, the remaining requests are not executed, and are sent again. */
+/**
+ * Max total bytes of the replies to one batch of pipelined requests. Once it is reached, the batch's remaining requests are not executed,
+ * and the server sends them again.
+ */
 export const MAX_REPLY_BYTES = 4 << 20;
 
-/** Bytes after which a page of SCAN, HSCAN, SSCAN or ZSCAN ends. */
+/** Size in bytes at which one reply of SCAN, HSCAN, SSCAN or ZSCAN is cut off, leaving the rest for the next cursor. */
 export const MAX_PAGE_BYTES = 1 << 20;
 
 /** Max number of keys that one SCAN examines, regardless of its COUNT: about 2 ms of work. */
@@ -25,30 +28,33 @@ export const MAX_SCAN_COUNT = 10_000;
 export const MAX_SCRIPT_STEPS = 50_000_000;
 
 /**
- * The script step limit of the first two editions. Also the number of steps after which a batch stops, and its remaining requests are sent
- * again.
+ * Max work, in steps (roughly Lua instructions), for scripts in the first two versions of the Lua sandbox. Also the work after which a
+ * batch of requests stops, so that its remaining requests are sent again.
  */
 export const SHORT_SCRIPT_STEPS = 5_000_000;
 
-/** Max number of elements that a command which combines keys may visit: several seconds of work. */
+/** Max number of elements that one command may visit when it combines several keys, as SUNION does: several seconds of work. */
 export const MAX_COMMAND_ELEMENTS = 10_000_000;
-/** Max total bytes of the elements that a command which combines keys may visit. */
+/** Max total bytes of the elements that one command may visit when it combines several keys, as SUNION does. */
 export const MAX_COMMAND_BYTES = 1 << 30;
 
-/** Max steps (`work.ts`) for the commands of a transaction, not counting its most expensive command and its scripts. */
+/**
+ * Max work for one MULTI … EXEC transaction, in steps of about 20 ns (`work-counter.ts`). Its scripts and its most expensive command are
+ * not counted.
+ */
 export const MAX_TRANSACTION_STEPS = 50_000_000;
 
 /** Max total bytes of the scripts that are cached for EVALSHA. */
 export const MAX_SCRIPT_CACHE_BYTES = 8 << 20;
 
-/** Log time in ms for which a key stays watched after its last WATCH. After that, EXEC treats the key as changed. */
+/** Time in ms, on the replicated clock, for which a key stays watched after its last WATCH. After that, EXEC treats the key as changed. */
 export const WATCH_TTL_MS = 300_000;
 
 /** Max number of watched keys per database. Beyond it, the least recently watched keys count as changed. */
 export const MAX_WATCHED_KEYS = 100_000;
 
 /**
- * Max number of expired keys that one `advance` removes: about 5 ms on a slow machine. An expired key is already invisible to commands, so
- * removal is only cleanup.
+ * Max number of expired keys that a database removes each time its clock advances: about 5 ms on a slow machine. An expired key is already
+ * invisible to commands, so removal is only cleanup.
  */
 export const MAX_EXPIRED_KEYS_PER_ADVANCE = 1_000;

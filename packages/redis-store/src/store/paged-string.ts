@@ -1,9 +1,11 @@
 import type { Collection } from './collections/collection.js';
-import { Sequence } from './collections/sequence.js';
+import { Sequence } from './collections/counted-b-tree.js';
 import { avalanche, Fingerprint } from './fingerprint.js';
-import { chargeBytes, chargeWrite } from './work.js';
+import { chargeBytes, chargeWrite } from './work-counter.js';
 
-/** Size of a page. It affects the digest, so all replicas must use the same size. */
+/**
+ * Size in bytes of each page of a `PagedString`. It affects the hash by which replicas compare their states, so all must use the same size.
+ */
 const PAGE_BYTES = 512;
 
 const fingerprint = new Fingerprint();
@@ -12,14 +14,14 @@ const fingerprint = new Fingerprint();
 export type StringView = Pick<string, 'length' | 'slice'>;
 
 /**
- * A long string that APPEND, SETBIT or SETRANGE has modified, stored in copy-on-write pages. A write copies and rehashes only the pages
- * that it touches.
+ * A long string value, stored in copy-on-write pages once APPEND, SETBIT or SETRANGE has modified it. A write copies and rehashes only the
+ * pages that it touches.
  */
 export class PagedString implements Collection, StringView {
   readonly type = 'string';
   readonly staysEmpty = false;
   readonly encoding = 'raw';
-  /** The pages of the string. All but the last are full. */
+  /** The string's contents, split into pages of `PAGE_BYTES` bytes. Only the last page may be shorter. */
   readonly #pages: Sequence<string>;
   a = 0;
   b = 0;
@@ -38,7 +40,7 @@ export class PagedString implements Collection, StringView {
     return paged;
   }
 
-  /** Number of pages. */
+  /** Number of fixed-size pages in which the string is stored. Its length is `bytes`. */
   get size(): number {
     return this.#pages.size;
   }
@@ -51,7 +53,7 @@ export class PagedString implements Collection, StringView {
     return this.#pages.items();
   }
 
-  /** Returns a substring. Neither bound may be negative. */
+  /** Returns the bytes from `from` up to `to` as a plain string, reading only the pages that hold them. Neither bound may be negative. */
   slice(from = 0, to = this.bytes): string {
     const first = Math.floor(from / PAGE_BYTES);
     const start = first * PAGE_BYTES;

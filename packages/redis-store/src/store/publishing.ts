@@ -1,10 +1,10 @@
-import { NO_KEYS, type StoreCommand, storeCommandsOf } from './command.js';
+import { hasLegacyRules } from './behaviour-version.js';
+import { NO_KEYS, type StoreCommand, storeCommandsOf } from './command-definition.js';
 import { GlobMatcher } from './glob.js';
-import { hasLegacyRules } from './rules.js';
 
 /**
- * The PUBLISH command. It changes no state: each replica delivers the message to the clients of its node. Outside scripts, the node's
- * server replaces the reply.
+ * The PUBLISH command. It changes no state: each replica delivers the message to the subscribers at its node. Outside scripts, the node's
+ * Redis server replaces the reply with its own count of the receivers.
  */
 export const PUBLISH: StoreCommand = storeCommandsOf('pubsub')(
   190,

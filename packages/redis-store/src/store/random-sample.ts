@@ -1,12 +1,15 @@
+import { hasLegacyRules } from './behaviour-version.js';
 import type { Databases } from './databases.js';
 import type { Integer } from './integers.js';
 import { Failure } from './reply.js';
-import { hasLegacyRules } from './rules.js';
-import { chargeReads } from './work.js';
+import { chargeReads } from './work-counter.js';
 
-type Random = Pick<Databases, 'chance'>;
+type Random = Pick<Databases, 'nextRandom'>;
 
-/** A collection whose elements have ranks that depend only on its logical state. */
+/**
+ * A collection whose elements can be fetched by index, for random sampling. Their order must be the same at every replica, so that all
+ * replicas pick the same elements.
+ */
 interface RankedCollection<T> {
   readonly size: number;
   at(rank: number): T | undefined;
@@ -14,13 +17,16 @@ interface RankedCollection<T> {
 
 const MAX_REPEATED_PICKS = 100_000;
 
-/** Returns an error if `count` asks for too many fields or members. `withValues` means that the reply has two items per pick. */
+/**
+ * Validates the `count` of a random-sampling command such as HRANDFIELD, and returns an error if it is out of range. `withValues` means
+ * that the reply has two items per pick.
+ */
 export const checkPickCount = (count: Integer, what: 'fields' | 'members', withValues: boolean): Failure | undefined => {
   if (count < -MAX_REPEATED_PICKS) return new Failure(`ERR value is out of range: at most ${MAX_REPEATED_PICKS} ${what}`);
   return withValues && count >= 2 ** 62 && !hasLegacyRules() ? new Failure('ERR value is out of range') : undefined;
 };
 
-/** The cost of one random pick, in element reads. */
+/** The cost of picking one random element, as a number of element reads that count against a script's or transaction's work limit. */
 const READS_PER_PICK = 10;
 
 /**
@@ -31,19 +37,22 @@ export const randomSample = <T>(from: RankedCollection<T>, count: number, random
   const { size } = from;
   const length = count < 0 ? -count : Math.min(count, size);
   chargeReads(READS_PER_PICK * length);
-  if (count < 0 || length === 1) return Array.from({ length }, () => from.at(random.chance() % size)!);
+  if (count < 0 || length === 1) return Array.from({ length }, () => from.at(random.nextRandom() % size)!);
   const remaining = new RemainingRanks(size);
-  return Array.from({ length }, (_, taken) => from.at(remaining.take(random.chance() % (size - taken)))!);
+  return Array.from({ length }, (_, taken) => from.at(remaining.take(random.nextRandom() % (size - taken)))!);
 };
 
-/** The ranks that were not drawn yet: a sparse Fenwick tree, in which node `i` covers the `i & -i` ranks below `i`. */
+/**
+ * The indexes that have not been drawn yet, for sampling without replacement. It is a sparse Fenwick tree, in which node `i` covers the `i
+ * & -i` indexes below `i`.
+ */
 class RemainingRanks {
-  /** For each tree node, the number of its ranks that were taken. */
+  /** A sparse Fenwick tree of the indexes already sampled: maps each tree node to the number of sampled indexes in its range. */
   readonly #taken = new Map<number, number>();
 
   constructor(private readonly size: number) {}
 
-  /** Removes and returns the `nth` remaining rank. */
+  /** Removes and returns the `nth` index among those that have not been drawn yet. */
   take(nth: number): number {
     let [rank, skip] = [0, nth];
     for (let width = 2 ** (31 - Math.clz32(this.size)); width > 0; width >>= 1) {

@@ -1,10 +1,11 @@
 import type { Entry } from './entry.js';
 
 /**
- * Word offsets of a record's fields: the edition in which it was replaced or removed, or 0; the hash; the two fingerprint lanes; the
- * lengths of key and value; the deadline (two words), or -1; the index in the deadline heap. Key and value follow, at `HEAD`.
+ * Offsets in 32-bit words of a key-value record's header fields: the `StringArena` version in which it was replaced or removed, or 0; the
+ * key's hash; the two halves of the content hash; the lengths of key and value; the expiry time (two words), or -1; the index in the expiry
+ * heap. Key and value follow, at `HEAD`.
  */
-const [ENDED, HASH, A, B, KEY, VALUE, DUE, DUE_TOO, PLACE, HEAD] = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9] as const;
+const [ENDED, HASH, A, B, KEY, VALUE, DEADLINE_0, DEADLINE_1, HEAP_INDEX, HEAD] = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9] as const;
 
 /** Scratch space for converting between a double and its two 32-bit words. */
 const number = new Float64Array(1);
@@ -21,13 +22,13 @@ export interface RecordHeader {
   readonly deadline: number;
 }
 
-/** The position in a buffer of a key, which its value follows directly. */
+/** Describes a key and its string value as a range of bytes in a buffer, where the value directly follows the key. */
 export interface PackedText {
   bytes: Buffer;
   from: number;
   keyLength: number;
   valueLength: number;
-  /** The expiry time in log time (ms); -1 if there is none. */
+  /** The key's expiry time, in ms on the replicated clock; -1 if it does not expire. */
   deadline: number;
 }
 
@@ -35,13 +36,13 @@ export interface PackedText {
 export const lengthOf = (textLength: number): number => HEAD + ((textLength + 3) >> 2);
 
 /**
- * An append-only block of records outside V8's heap. A record never changes, except for the edition in which it died and its index in the
- * deadline heap. Offsets are in 32-bit words.
+ * An append-only block of key-value records outside V8's heap. A record never changes, except for the storage version (edition) in which it
+ * was replaced or removed, and its index in the expiry heap. Offsets are in 32-bit words.
  */
 export class RecordBlock {
-  /** Offset of the next record. The first word is unused, so that no record has offset 0. */
+  /** Offset in 32-bit words at which the next record will be appended. The block's first word is unused, so that no record has offset 0. */
   end = 1;
-  /** Total words of the live records. */
+  /** Total size, in 32-bit words, of the records in this block that have not been replaced or removed. */
   live = 0;
   readonly bytes: Buffer;
   readonly #words: Int32Array;
@@ -62,8 +63,8 @@ export class RecordBlock {
     words[at + B] = b;
     words[at + KEY] = keyLength;
     words[at + VALUE] = valueLength;
-    words[at + DUE] = halves[0]!;
-    words[at + DUE_TOO] = halves[1]!;
+    words[at + DEADLINE_0] = halves[0]!;
+    words[at + DEADLINE_1] = halves[1]!;
     return at;
   }
 
@@ -75,13 +76,16 @@ export class RecordBlock {
     return at;
   }
 
-  /** Marks a record as dead. Views that were frozen in an earlier edition still see it. */
+  /**
+   * Marks a key-value record as replaced or removed. `edition` is the arena's current version number, so that snapshots begun in an earlier
+   * version still include the record.
+   */
   endRecord(at: number, edition: number): void {
     this.#words[at + ENDED] = edition;
     this.live -= this.lengthAt(at);
   }
 
-  /** Returns the edition in which a record died, or 0 if it is live. */
+  /** Returns the arena's version number at the time when the record at `at` was replaced or removed, or 0 if the record is still live. */
   endedAt(at: number): number {
     return this.#words[at + ENDED]!;
   }
@@ -104,20 +108,20 @@ export class RecordBlock {
 
   /** Returns a record's expiry time in log time (ms), or -1 if there is none. */
   deadlineAt(at: number): number {
-    halves[0] = this.#words[at + DUE]!;
-    halves[1] = this.#words[at + DUE_TOO]!;
+    halves[0] = this.#words[at + DEADLINE_0]!;
+    halves[1] = this.#words[at + DEADLINE_1]!;
     return number[0]!;
   }
 
-  placeAt(at: number): number {
-    return this.#words[at + PLACE]!;
+  heapIndexAt(at: number): number {
+    return this.#words[at + HEAP_INDEX]!;
   }
 
-  setPlaceAt(at: number, place: number): void {
-    this.#words[at + PLACE] = place;
+  setHeapIndexAt(at: number, heapIndex: number): void {
+    this.#words[at + HEAP_INDEX] = heapIndex;
   }
 
-  /** Returns the byte offset of a record's key. */
+  /** Returns the byte offset within this block at which the record at `at` stores its key, directly followed by its value. */
   textAt(at: number): number {
     return 4 * (at + HEAD);
   }
@@ -138,7 +142,7 @@ export class RecordBlock {
     return true;
   }
 
-  /** True if a record's key sorts before the key of a record in `others`. */
+  /** Compares the keys of two records: true if the one at `at` in this block sorts before the one at `otherAt` in the block `others`. */
   hasKeyBefore(at: number, others: RecordBlock, otherAt: number): boolean {
     const length = this.#words[at + KEY]!;
     const otherLength = others.#words[otherAt + KEY]!;
@@ -151,8 +155,8 @@ export class RecordBlock {
     return length < otherLength;
   }
 
-  /** Fills `text` with the position of a record's key and value, and its deadline. */
-  tell(at: number, text: PackedText): void {
+  /** Points `text` at the key and value bytes of the record at `at`, without copying them, and sets its expiry time. */
+  readInto(at: number, text: PackedText): void {
     text.bytes = this.bytes;
     text.from = this.textAt(at);
     text.keyLength = this.#words[at + KEY]!;
@@ -168,7 +172,9 @@ export class RecordBlock {
   }
 }
 
-/** An `Entry` backed by a packed record. Its value is decoded on first access. */
+/**
+ * An `Entry` that reads its key and string value from a record in a `RecordBlock`, outside V8's heap. The value is decoded on first access.
+ */
 export class PackedEntry implements Entry {
   #value: string | undefined;
 

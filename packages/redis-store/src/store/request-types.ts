@@ -1,6 +1,6 @@
-import type { StoreCommand } from './command.js';
+import type { StoreCommand } from './command-definition.js';
 
-/** One command with its arguments. */
+/** One invocation of a Redis command: the command's definition and the client's arguments. */
 export interface Call {
   readonly command: StoreCommand;
   readonly args: readonly string[];

@@ -1,16 +1,16 @@
-import { perform } from './command.js';
+import { withRules } from './behaviour-version.js';
+import { perform } from './command-definition.js';
 import { needsNewFormat, returnsValues } from './commands.js';
 import type { Databases } from './databases.js';
-import { LargeSet } from './large-set.js';
+import { LargeSet } from './large-value-write.js';
 import { MAX_REPLY_BYTES, MAX_TRANSACTION_STEPS, SHORT_SCRIPT_STEPS } from './limits.js';
-import { OverdueKeyError } from './overdue.js';
+import { OverdueKeyError } from './overdue-key-error.js';
 import { Failure, REPLY_TOO_LARGE, type Reply, replyWeight, ScriptLimitFailure } from './reply.js';
 import type { Call, Request, Requests } from './request-types.js';
-import { withRules } from './rules.js';
 import { CHECK_KEYS } from './watch-commands.js';
-import { chargedSteps, takeChargedSteps } from './work.js';
+import { chargedSteps, takeChargedSteps } from './work-counter.js';
 
-/** The write commands that only free memory. */
+/** The write commands that only delete data, and so are still accepted when the node is low on memory. */
 const REMOVAL_COMMANDS: ReadonlySet<string> = new Set(['DEL', 'UNLINK', 'GETDEL', 'HDEL', 'FLUSHDB', 'FLUSHALL']);
 
 const TRANSACTION_TOO_LONG = new Failure(
@@ -21,7 +21,7 @@ const TRANSACTION_TOO_LONG = new Failure(
 export const callsIn = (requests: Requests): readonly Call[] =>
   requests.flatMap((request) => ('command' in request ? [request] : request.transaction));
 
-/** True if the write requests only remove data. Checked when memory is low. */
+/** True if all commands in the requests only delete data, as DEL does. Such writes are still accepted when memory is low. */
 export const onlyRemove = (requests: Requests): boolean => callsIn(requests).every(({ command }) => REMOVAL_COMMANDS.has(command.name));
 
 /** Throws if any request may write, and so cannot run as a query. */
@@ -37,12 +37,12 @@ const checkRead = ({ command }: Call): void => {
 };
 
 /**
- * Executes requests in order, and returns their replies. It stops early if the replies are large, the requests have taken long, or a query
- * finds an `OverdueKeyError` key. Requests without a reply were not executed.
+ * Executes a batch of requests in order, and returns their replies. Stops early at the limit on reply size or on work, or if a read-only
+ * query finds an expired key (`OverdueKeyError`). Requests without a reply were not executed.
  */
 export const runRequests = (requests: Requests, databases: Databases): readonly Reply[] => {
   const replies: Reply[] = [];
-  let room = MAX_REPLY_BYTES;
+  let remainingBytes = MAX_REPLY_BYTES;
   let steps = SHORT_SCRIPT_STEPS;
   for (const request of requests) {
     databases.scriptSteps = databases.commandSteps = 0;
@@ -55,8 +55,8 @@ export const runRequests = (requests: Requests, databases: Databases): readonly 
     }
     steps -= databases.scriptSteps + databases.commandSteps;
     replies.push(reply);
-    room -= replyWeight(reply);
-    if (room <= 0 || steps <= 0) return replies;
+    remainingBytes -= replyWeight(reply);
+    if (remainingBytes <= 0 || steps <= 0) return replies;
   }
   return replies;
 };
@@ -68,36 +68,38 @@ const run = (request: Request, databases: Databases): Reply => {
   const calls = checks === 0 ? transaction : transaction.slice(checks < 0 ? transaction.length : checks);
   // Abort the transaction if a watched key has changed.
   for (let i = 0; i < transaction.length - calls.length; i++) if (execute(transaction[i]!, databases) !== 1) return null;
-  // A stopped script rolls back the whole transaction, except with scripts of the first two editions, where the other calls keep their
-  // effects.
-  const isWhole = calls.some(({ command }) => command.group === 'scripting' && needsNewFormat(command));
+  // Check for a script that must roll back the whole transaction if it exceeds a limit. Scripts in the first two versions of the Lua
+  // sandbox do not: there the other commands keep their effects.
+  const hasAtomicScript = calls.some(({ command }) => command.group === 'scripting' && needsNewFormat(command));
   const mayTakeTooLong = calls.filter(({ command }) => command.rules === 2).length > 1;
-  return isWhole || mayTakeTooLong ? databases.tentatively((undo) => runCalls(calls, databases, undo)) : runCalls(calls, databases);
+  return hasAtomicScript || mayTakeTooLong ? databases.tentatively((undo) => runCalls(calls, databases, undo)) : runCalls(calls, databases);
 };
 
 /**
- * Executes the calls of a transaction. With `undo`, exceeding a step limit rolls back all calls: Redis would have finished them, and the
- * client relies on atomicity.
+ * Executes the calls of a transaction. If `undo` is given and the transaction exceeds a work limit, all its calls are rolled back: Redis
+ * would have finished them, and the client relies on atomicity.
  */
 const runCalls = (calls: readonly Call[], databases: Databases, undo?: () => void): Reply => {
   const replies: Reply[] = [];
-  let room = MAX_REPLY_BYTES;
+  let remainingBytes = MAX_REPLY_BYTES;
   let maxSteps = 0;
   for (const call of calls) {
     const stepsBefore = databases.commandSteps;
-    // Once the reply is too large, skip the calls that would add values to it. The other calls still run.
-    const reply = room <= 0 && returnsValues(call.command, call.args) ? REPLY_TOO_LARGE : execute(call, databases);
+    // Once the transaction's reply has reached the size limit, answer commands that return data with an error instead of running them. The
+    // other commands still run.
+    const reply = remainingBytes <= 0 && returnsValues(call.command, call.args) ? REPLY_TOO_LARGE : execute(call, databases);
     if (undo !== undefined && reply instanceof ScriptLimitFailure) {
       undo();
       return new Failure(reply.error.replace('ERR', 'EXECABORT Transaction discarded because'));
     }
-    // The most expensive command does not count, so that a command that may run by itself may also run among cheap ones.
+    // Exclude the most expensive command from the transaction's work limit, so that a command that is allowed alone is also allowed among
+    // cheap ones.
     maxSteps = Math.max(maxSteps, databases.commandSteps - stepsBefore);
     if (undo !== undefined && databases.commandSteps - maxSteps > MAX_TRANSACTION_STEPS) {
       undo();
       return TRANSACTION_TOO_LONG;
     }
-    room -= replyWeight(reply);
+    remainingBytes -= replyWeight(reply);
     replies.push(reply);
   }
   return replies;

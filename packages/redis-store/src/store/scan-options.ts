@@ -1,17 +1,17 @@
+import { hasLegacyRules } from './behaviour-version.js';
 import { filterByGlob } from './glob.js';
 import { parseInteger } from './integers.js';
 import type { Keyspace } from './keyspace.js';
 import { MAX_SCAN_COUNT } from './limits.js';
 import { Failure, NOT_AN_INTEGER, type Reply, SYNTAX_ERROR } from './reply.js';
-import { hasLegacyRules } from './rules.js';
 import type { Page } from './trie.js';
 
 export interface ScanOptions {
-  /** The cursor: a 32-bit hash, or a larger number, which is past the end. */
+  /** The scan's cursor: the 32-bit key hash at which to continue. A larger number is past the end. */
   readonly from: number;
   readonly count: number;
   readonly pattern: string;
-  /** The type to filter by; undefined for all types. */
+  /** SCAN's TYPE option: return only keys of this Redis type, such as `list`. Undefined for all types. */
   readonly type: string | undefined;
 }
 
@@ -28,10 +28,10 @@ export const parseScan = (cursor: string, words: readonly string[], allowed: Reg
     if (option === 'MATCH') pattern = value;
     else if (option === 'TYPE') type = value.toLowerCase();
     else {
-      const asked = parseInteger(value);
-      if (asked === undefined) return NOT_AN_INTEGER;
-      if (asked < 1) return SYNTAX_ERROR;
-      count = Math.min(Number(asked), MAX_SCAN_COUNT);
+      const requested = parseInteger(value);
+      if (requested === undefined) return NOT_AN_INTEGER;
+      if (requested < 1) return SYNTAX_ERROR;
+      count = Math.min(Number(requested), MAX_SCAN_COUNT);
     }
   }
   return { from: Number(from), count, pattern, type };

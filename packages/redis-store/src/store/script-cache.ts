@@ -53,5 +53,5 @@ export class ScriptCache {
   }
 }
 
-/** Steps that a script pays for one call of `sha1`, in addition to the cost of its bytes. */
+/** The fixed cost of one call of `sha1` from a script, in steps of its work budget. The hashed bytes are charged in addition. */
 export const SHA1_STEPS = 100;

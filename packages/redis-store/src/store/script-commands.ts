@@ -1,11 +1,11 @@
-import type { StoreCommand } from './command.js';
+import { hasLegacyRules } from './behaviour-version.js';
+import type { StoreCommand } from './command-definition.js';
 import type { Databases } from './databases.js';
 import { parseInteger } from './integers.js';
 import type { Keyspace } from './keyspace.js';
-import type { Edition } from './lua/editions.js';
+import type { Edition } from './lua/environment-versions.js';
 import { ScriptRunner } from './lua/runner.js';
 import { Failure, NOT_AN_INTEGER, OK, type Reply, Status, SYNTAX_ERROR, wrongArity } from './reply.js';
-import { hasLegacyRules } from './rules.js';
 
 const NO_SCRIPT = new Failure('NOSCRIPT No matching script. Please use EVAL.');
 
@@ -27,8 +27,8 @@ const keyCountOf = (words: readonly string[]): number | Failure => {
 };
 
 /**
- * Builds EVAL and the other script commands for one edition. `commands` is a function because the table of commands that scripts can call
- * also contains these commands.
+ * Builds EVAL and the other script commands for one version of the Lua sandbox. `commands` returns the commands that scripts can call; it
+ * is lazy because that table includes the commands built here.
  */
 export const scriptCommands = (commands: () => ReadonlyMap<string, StoreCommand>, edition: Edition): ScriptCommands => {
   const runner = new ScriptRunner(commands, edition);

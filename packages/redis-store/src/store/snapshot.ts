@@ -1,10 +1,10 @@
-import { type ChunkDecoder, ChunkReader, ChunkWriter } from './chunks.js';
 import { collectionReader, typeTagOf, writeCollection } from './collections/codecs.js';
 import { Databases } from './databases.js';
-import type { FrozenEntries } from './entries.js';
 import { UndecodedEntry } from './entry.js';
+import type { FrozenEntries } from './entry-table.js';
 import type { Keyspace } from './keyspace.js';
-import type { Announcement } from './subscribers.js';
+import type { Announcement } from './replicated-subscriber-counts.js';
+import { type ChunkDecoder, ChunkReader, ChunkWriter } from './snapshot-chunks.js';
 
 /**
  * The magic strings of the snapshot formats:
@@ -13,7 +13,7 @@ import type { Announcement } from './subscribers.js';
  *   scripts, and for each its length and source. Then the number of watched keys, and for each its database, its version, when the watch
  *   expires, whether the key existed, its length, and the key.
  * - SKV3: SKV2, followed by the number of nodes that have announced subscribers, and for each the length and JSON of its `Announcement`.
- *   Only logs with version 2 of the rules have announcements.
+ *   Only logs with version 2 of the command semantics (`behaviour-version.ts`) have announcements.
  *
  * An entry consists of the lengths of key and value (u32), the deadline or -1, the key, and the value. A collection has a type tag in place
  * of the value's length, and its contents in place of the value (`codecs.ts`). All other numbers are f64.
@@ -41,8 +41,8 @@ export const writeSnapshot = (databases: Databases): Iterable<Uint8Array> => {
     collections: keys.collections,
     entries: keys.freeze(),
   }));
-  const others = { scripts: databases.scripts.sources(), watched: databases.watched(), subscribers: databases.subscribers.save() };
-  return { [Symbol.iterator]: () => pieces(frozen, others, time) };
+  const auxiliary = { scripts: databases.scripts.sources(), watched: databases.watched(), subscribers: databases.subscribers.save() };
+  return { [Symbol.iterator]: () => pieces(frozen, auxiliary, time) };
 };
 
 interface AuxiliaryState {
@@ -113,14 +113,14 @@ function* pieces(
 
 /** Incrementally decodes the chunks from `writeSnapshot`, and throws on other input. Chunk boundaries do not matter. */
 export class SnapshotReader {
-  readonly #reading = read(new ChunkReader());
-  #state: IteratorResult<undefined, Databases> = this.#reading.next();
+  readonly #decoder = read(new ChunkReader());
+  #state: IteratorResult<undefined, Databases> = this.#decoder.next();
 
-  add(piece: Uint8Array): void {
-    if (!this.#state.done) this.#state = this.#reading.next(piece);
+  add(chunk: Uint8Array): void {
+    if (!this.#state.done) this.#state = this.#decoder.next(chunk);
   }
 
-  /** Returns the restored databases. Throws if the snapshot is incomplete. */
+  /** Finishes decoding a snapshot, and returns the databases that it contained. Throws if chunks are missing. */
   end(): Databases {
     if (!this.#state.done) throw new Error('the snapshot ends early');
     return this.#state.value;
@@ -128,9 +128,9 @@ export class SnapshotReader {
 }
 
 /** Decodes a whole snapshot from its chunks. */
-export const readSnapshot = (pieces: Iterable<Uint8Array>): Databases => {
+export const readSnapshot = (chunks: Iterable<Uint8Array>): Databases => {
   const reader = new SnapshotReader();
-  for (const piece of pieces) reader.add(piece);
+  for (const chunk of chunks) reader.add(chunk);
   return reader.end();
 };
 
@@ -178,16 +178,16 @@ function* readEntries(reader: ChunkReader, keys: Keyspace): ChunkDecoder<void> {
 }
 
 /**
- * Restores up to `most` consecutive string entries that are completely buffered, and returns their number. This is a separate function
+ * Restores up to `limit` consecutive string entries that are completely buffered, and returns their number. This is a separate function
  * because V8 optimizes such a loop, but not within a generator.
  */
-const readPacked = (reader: ChunkReader, keys: Keyspace, most: number): number => {
-  for (let count = 0; count < most; count++) {
+const readPacked = (reader: ChunkReader, keys: Keyspace, limit: number): number => {
+  for (let count = 0; count < limit; count++) {
     const text = reader.nextText();
     if (text === undefined) return count;
     keys.restoreText(text);
   }
-  return most;
+  return limit;
 };
 
 function* readWatched(reader: ChunkReader, databases: Databases): ChunkDecoder<void> {

@@ -3,8 +3,8 @@ import { Databases } from './databases.js';
 import { LocalListeners } from './local-listeners.js';
 import { repliesCodec } from './replies-codec.js';
 import type { Reply } from './reply.js';
-import { requestsCodec } from './request.js';
 import type { Requests } from './request-types.js';
+import { requestsCodec } from './requests-codec.js';
 import { onlyRemove } from './run-requests.js';
 import { readSnapshot, SnapshotReader, writeSnapshot } from './snapshot.js';
 
@@ -18,10 +18,10 @@ export abstract class StoreMachine implements StateMachine<Requests, readonly Re
   readonly codecs = storeCodecs;
   readonly resultsAreOwn = true;
 
-  /** `audience` holds the blocked clients and pub/sub listeners that this machine notifies. */
-  constructor(audience = new LocalListeners()) {
-    audience.awaited.isFed = true;
-    this.databases.audience = audience;
+  /** `listeners` holds the blocked clients and pub/sub subscribers that this state machine notifies as it executes commands. */
+  constructor(listeners = new LocalListeners()) {
+    listeners.awaited.isFed = true;
+    this.databases.audience = listeners;
   }
 
   abstract apply(requests: Requests, at: At): readonly Reply[];
@@ -35,24 +35,27 @@ export abstract class StoreMachine implements StateMachine<Requests, readonly Re
     return writeSnapshot(this.databases);
   }
 
-  restore(pieces: Iterable<Uint8Array>): void {
-    this.#takeOver(readSnapshot(pieces));
+  restore(chunks: Iterable<Uint8Array>): void {
+    this.#switchTo(readSnapshot(chunks));
   }
 
   restoring(): Restoring {
     const reader = new SnapshotReader();
     return {
-      add: (piece) => reader.add(piece),
-      finish: () => this.#takeOver(reader.end()),
+      add: (chunk) => reader.add(chunk),
+      finish: () => this.#switchTo(reader.end()),
     };
   }
 
-  /** Switches to restored databases, keeping the statistics and the audience. */
-  #takeOver(databases: Databases): void {
+  /**
+   * Replaces the state with databases restored from a snapshot. Carries over what is not replicated: hit and miss statistics, blocked
+   * clients and pub/sub listeners.
+   */
+  #switchTo(databases: Databases): void {
     const { hits, misses, expired } = this.databases.tally;
     Object.assign(databases.tally, { hits, misses, expired });
     databases.audience = this.databases.audience;
     this.databases = databases;
-    databases.audience.awaited.replaced();
+    databases.audience.awaited.wakeAll();
   }
 }

@@ -1,3 +1,4 @@
+import { hasLegacyRules } from './behaviour-version.js';
 import { formatDecimal, isInfinite, parseDecimal } from './decimals.js';
 import type { Entry, StringEntry } from './entry.js';
 import { type TimeUnit, wideDeadlineFrom } from './expiry-time.js';
@@ -16,12 +17,11 @@ import {
   SYNTAX_ERROR,
   VALUE_TOO_LARGE,
 } from './reply.js';
-import { hasLegacyRules } from './rules.js';
-import { type Condition, parseSetOptions, UNITS } from './set-options.js';
+import { type Condition, parseSetOptions, UNITS } from './set-command-options.js';
 
 export const get = (keys: Keyspace, [key]: readonly string[]): Reply => keys.string(key!)?.value.slice() ?? null;
 
-const setAs =
+const setCommandFor =
   (edition: 'released' | 'current') =>
   (keys: Keyspace, args: readonly string[]): Reply => {
     const [key, value] = args;
@@ -32,15 +32,18 @@ const setAs =
     // A value that is compared or returned must be a string, but a value of any type may be replaced.
     const mustBeString = answer === 'previous value' || typeof condition === 'object';
     const previous = mustBeString ? keys.string(key!) : condition === 'always' && expiry !== 'keep' ? undefined : keys.get(key!);
-    const done = holds(condition, previous);
+    const done = conditionHolds(condition, previous);
     if (done) keys.set(key!, value!, expiry === 'keep' ? previous?.deadline : expiry);
     if (answer === 'previous value') return (previous as StringEntry | undefined)?.value.slice() ?? null;
     return done ? OK : null;
   };
 
-/** SET as the first release executed it. */
-export const legacySet = setAs('released');
-export const set = setAs('current');
+/**
+ * SET as the first release executed it, without IFEQ and IFNE and with its original expiry limits. It is kept so that commands logged in
+ * that form still give the same results.
+ */
+export const legacySet = setCommandFor('released');
+export const set = setCommandFor('current');
 
 const hasValue = (entry: Entry | undefined, text: string): boolean => {
   const value = viewOf(entry?.value);
@@ -51,7 +54,7 @@ const hasValue = (entry: Entry | undefined, text: string): boolean => {
 const MAX_NUMERAL_BYTES = 512;
 const numeralOf = (value: StringView): string => value.slice(0, MAX_NUMERAL_BYTES);
 
-const holds = (condition: Condition, entry: Entry | undefined): boolean => {
+const conditionHolds = (condition: Condition, entry: Entry | undefined): boolean => {
   if (condition === 'always') return true;
   if (typeof condition === 'object') return condition.equal === hasValue(entry, condition.value);
   return (condition === 'if there') === (entry !== undefined);
@@ -137,8 +140,8 @@ export const msetnx = (keys: Keyspace, args: readonly string[]): Reply => {
 };
 
 /**
- * Max length of a string that stays flat after APPEND. Longer ones are paged, because V8 copies a string whenever it is read after an
- * append.
+ * Max length of a value that remains one JavaScript string after APPEND. A longer one is split into pages (`PagedString`), because V8
+ * copies a whole string whenever it is read after an append.
  */
 const MAX_FLAT_APPEND_BYTES = 16 << 10;
 

@@ -4,19 +4,19 @@ import type { Requests } from './request-types.js';
 import { checkQuery, runRequests } from './run-requests.js';
 import { StoreMachine } from './store-machine.js';
 
-/** Keys of one database that are past their deadline. */
+/** A database's number, and keys in it that have expired but have not been removed yet. */
 export interface DueKeys {
   readonly database: number;
   readonly keys: readonly string[];
 }
 
 /**
- * The state machine of the Redis store for a protocol that has no common clock, and orders only commands that touch the same keys
- * (`keysTouched`). Each command executes at the time at which its node received it. So whether a key has expired depends only on the
- * commands that touch it, and not on anything that replicas execute in different orders.
+ * The state machine of the Redis store for a protocol such as EPaxos, which has no common clock and orders only commands that touch the
+ * same keys (`keysTouched`). Each command executes at the time at which its node received it. So whether a key has expired depends only on
+ * the commands that touch it, which all replicas execute in the same order.
  *
- * A query stops at a key that is past its deadline, and must be submitted as a command instead. If the query returns no replies at all,
- * that applies to its first request.
+ * A read-only query cannot remove an expired key, so it stops there and must be submitted as a command instead. If it stops at its first
+ * request, it returns no replies at all.
  */
 export class TimestampedMachine extends StoreMachine {
   /** `now` returns this node's clock, in ms since the Unix epoch. */
@@ -27,7 +27,7 @@ export class TimestampedMachine extends StoreMachine {
   apply(requests: Requests, { index, time }: At): readonly Reply[] {
     this.databases.overdue.action = 'remove';
     this.databases.setTime(time);
-    this.databases.enter(index);
+    this.databases.setSlot(index);
     return runRequests(requests, this.databases);
   }
 
@@ -36,15 +36,18 @@ export class TimestampedMachine extends StoreMachine {
     this.databases.overdue.action = 'stop';
     this.databases.setTime(this.now());
     this.databases.seed(Math.random() * 2 ** 32);
-    return this.databases.tally.reading(() => runRequests(requests, this.databases));
+    return this.databases.tally.asQuery(() => runRequests(requests, this.databases));
   }
 
-  /** Returns up to `most` keys whose deadline passed at least `ms` ago. A command that names these keys removes them. */
-  due(ms: number, most: number): readonly DueKeys[] {
+  /**
+   * Returns up to `maxKeys` keys that expired at least `overdueMs` ago but are still stored. Any replicated command that accesses these
+   * keys removes them.
+   */
+  due(overdueMs: number, maxKeys: number): readonly DueKeys[] {
     const due: DueKeys[] = [];
-    let left = most;
+    let left = maxKeys;
     for (const [database, keyspace] of this.databases.used()) {
-      const keys = keyspace.due(this.now() - ms, left);
+      const keys = keyspace.due(this.now() - overdueMs, left);
       left -= keys.length;
       if (keys.length > 0) due.push({ database, keys });
     }
@@ -52,7 +55,7 @@ export class TimestampedMachine extends StoreMachine {
   }
 
   override snapshot(): Iterable<Uint8Array> {
-    // The time of the last command is not part of the state, because nodes may execute different commands last.
+    // Reset the clock, so that it is not saved in the snapshot. It holds the time of the last command, which may differ between nodes.
     this.databases.setTime(0);
     return super.snapshot();
   }

@@ -1,6 +1,6 @@
+import { hasLegacyRules } from './behaviour-version.js';
 import { MAX_PAGE_BYTES, MAX_SCAN_COUNT } from './limits.js';
-import { hasLegacyRules } from './rules.js';
-import { chargeSteps } from './work.js';
+import { chargeSteps } from './work-counter.js';
 
 /** An entry of a `Trie`. It is immutable: a write creates a new one. */
 export interface Item {
@@ -16,12 +16,15 @@ export interface Page<T> {
   readonly next: number;
 }
 
-/** A paging function, with the contract of `Trie.page`. */
+/**
+ * A function that returns one page of a scan, like `Trie.page`: entries from hash `from` on, until there are `count` or their keys total
+ * `bytes`.
+ */
 type PageOf<T> = (from: number, count: number, bytes: number) => Page<T>;
 
 /**
- * Steps charged per page and per returned entry. A page reads and sorts more entries than it returns, but that number depends on the
- * layout, which must not affect the charge.
+ * The work that a scan counts against a script's step limit, per page and per returned entry. Entries that are read but not returned are
+ * free, because their number depends on the trie's layout, which differs between replicas.
  */
 const [PAGE_STEPS, ENTRY_STEPS] = [300, 30];
 
@@ -31,9 +34,9 @@ interface PageOptions<T> {
 }
 
 /**
- * Makes `pageOf` deterministic: order and page boundaries depend only on the contents, not on their history. This is required in the log,
- * where a script may depend on the order. Omits entries that `counts` rejects. A page with a finite `count` has at most `MAX_PAGE_BYTES`,
- * or a single hash.
+ * Returns a page of a scan whose order and boundaries depend only on the entries, not on the order of earlier writes. Replicas need that,
+ * because a script may depend on the order. Omits entries that `counts` rejects. A page with a finite `count` has at most `MAX_PAGE_BYTES`,
+ * unless all its entries share one hash.
  */
 export const ordered = <T extends Item>(
   pageOf: PageOf<T>,
@@ -72,7 +75,10 @@ const byHashAndKey = (x: Item, y: Item): number => (x.hash >>> 0) - (y.hash >>> 
 
 const BITS_PER_LEVEL = 5;
 const ROOT_SHIFT = 32 - BITS_PER_LEVEL;
-/** The shift of the deepest level. Its leaves are never split, because their hashes are almost equal. */
+/**
+ * The bit shift that selects a hash's child at the deepest level of the trie. Leaves at that level are never split, because almost all bits
+ * of the hash are used up.
+ */
 const DEEPEST_SHIFT = ROOT_SHIFT - 5 * BITS_PER_LEVEL;
 const MAX_LEAF_ENTRIES = 16;
 
@@ -101,17 +107,17 @@ const emptyBranch = <T>(edition: number): Branch<T> => new Branch(edition, new A
 /**
  * A copy-on-write hash trie of keys: 32-way branches that consume five bits per level from the top, over leaves of up to 16 entries.
  * - It grows one leaf at a time, so no write ever waits for a rehash.
- * - Freezing takes constant time: each node records the edition that created it, and a write copies the older nodes along its path.
+ * - Freezing takes constant time: each node records the trie version that created it, and a write copies the older nodes along its path.
  * - A scan in hash order can stop at any hash and resume from there, after any writes and at any replica.
  */
 export class Trie<T extends Item> {
   #edition: number;
   #root: Branch<T>;
 
-  /** Starts with the contents of `before`, in constant time. `before` must not be modified afterwards. */
-  constructor(before?: Trie<T>) {
-    this.#edition = before === undefined ? 0 : before.#edition + 1;
-    this.#root = before === undefined ? emptyBranch(0) : before.#root;
+  /** Starts with the contents of `source`, in constant time. `source` must not be modified afterwards. */
+  constructor(source?: Trie<T>) {
+    this.#edition = source === undefined ? 0 : source.#edition + 1;
+    this.#root = source === undefined ? emptyBranch(0) : source.#root;
   }
 
   get size(): number {
@@ -126,7 +132,7 @@ export class Trie<T extends Item> {
     return index < 0 ? undefined : node.entries[index];
   }
 
-  /** The entry with this rank in the order of `sorted`. */
+  /** Returns the entry at this zero-based position in the order of `sorted` (by hash, then by key). */
   at(rank: number): T | undefined {
     if (rank < 0 || rank >= this.size) return undefined;
     let node: Branch<T> | Leaf<T> = this.#root;
@@ -154,7 +160,7 @@ export class Trie<T extends Item> {
 
   /** Inserts or replaces an entry. Returns the previous entry of its key. */
   set(entry: T): T | undefined {
-    let branch = (this.#root = this.#owned(this.#root));
+    let branch = (this.#root = this.#writableBranch(this.#root));
     for (let shift = ROOT_SHIFT; ; shift -= BITS_PER_LEVEL) {
       const slot = (entry.hash >>> shift) & 31;
       const child = branch.children[slot];
@@ -167,19 +173,19 @@ export class Trie<T extends Item> {
         const { entries } = child;
         const index = indexOf(entries, entry.key, entry.hash);
         if (index >= 0 || entries.length < MAX_LEAF_ENTRIES || shift === DEEPEST_SHIFT) {
-          const own = this.#ownedLeaf(child);
-          branch.children[slot] = own;
+          const leaf = this.#writableLeaf(child);
+          branch.children[slot] = leaf;
           if (index < 0) {
-            own.entries.push(entry);
+            leaf.entries.push(entry);
             this.#countAdded(entry.hash);
             return undefined;
           }
-          const previous = own.entries[index];
-          own.entries[index] = entry;
+          const previous = leaf.entries[index];
+          leaf.entries[index] = entry;
           return previous;
         }
       }
-      const below = child instanceof Leaf ? this.#split(child, shift - BITS_PER_LEVEL) : this.#owned(child);
+      const below = child instanceof Leaf ? this.#split(child, shift - BITS_PER_LEVEL) : this.#writableBranch(child);
       branch.children[slot] = below;
       branch = below;
     }
@@ -188,19 +194,19 @@ export class Trie<T extends Item> {
   /** Deletes a key, and returns its entry. Empty branches are kept: they are few, and the keys may come back. */
   delete(key: string, hash: number): T | undefined {
     if (this.get(key, hash) === undefined) return undefined;
-    let branch = (this.#root = this.#owned(this.#root));
+    let branch = (this.#root = this.#writableBranch(this.#root));
     for (let shift = ROOT_SHIFT; ; shift -= BITS_PER_LEVEL) {
       const slot = (hash >>> shift) & 31;
       const child = branch.children[slot]!;
       branch.size--;
       if (child instanceof Branch) {
-        branch = branch.children[slot] = this.#owned(child);
+        branch = branch.children[slot] = this.#writableBranch(child);
         continue;
       }
-      const own = this.#ownedLeaf(child);
-      const index = indexOf(own.entries, key, hash);
-      const [previous] = own.entries.splice(index, 1);
-      branch.children[slot] = own.entries.length === 0 ? undefined : own;
+      const leaf = this.#writableLeaf(child);
+      const index = indexOf(leaf.entries, key, hash);
+      const [previous] = leaf.entries.splice(index, 1);
+      branch.children[slot] = leaf.entries.length === 0 ? undefined : leaf;
       return previous;
     }
   }
@@ -218,7 +224,7 @@ export class Trie<T extends Item> {
    */
   page(from: number, count: number, bytes: number): Page<T> {
     const entries: T[] = [];
-    let weight = 0;
+    let keyBytes = 0;
     const visit = (branch: Branch<T>, shift: number, base: number): number => {
       const width = 2 ** shift;
       for (let slot = Math.max(0, Math.floor((from - base) / width)); slot < 32; slot++) {
@@ -232,9 +238,9 @@ export class Trie<T extends Item> {
           for (const entry of child.entries) {
             if (entry.hash >>> 0 < from) continue;
             entries.push(entry);
-            weight += entry.key.length;
+            keyBytes += entry.key.length;
           }
-          if (entries.length >= count || weight >= bytes) return start + width;
+          if (entries.length >= count || keyBytes >= bytes) return start + width;
         }
       }
       return 0;
@@ -242,7 +248,10 @@ export class Trie<T extends Item> {
     return { entries, next: visit(this.#root, ROOT_SHIFT, 0) % 2 ** 32 };
   }
 
-  /** Increments the sizes of the branches on the path to `hash`, which must belong to this edition. */
+  /**
+   * After an insert, increments the entry count of each branch on the path to `hash`. The caller must already have copied any of those
+   * branches that a snapshot view shares.
+   */
   #countAdded(hash: number): void {
     let node: Branch<T> | Leaf<T> | undefined = this.#root;
     for (let shift = ROOT_SHIFT; node instanceof Branch; shift -= BITS_PER_LEVEL) {
@@ -251,11 +260,11 @@ export class Trie<T extends Item> {
     }
   }
 
-  #owned(branch: Branch<T>): Branch<T> {
+  #writableBranch(branch: Branch<T>): Branch<T> {
     return branch.edition === this.#edition ? branch : new Branch(this.#edition, branch.children.slice(), branch.size);
   }
 
-  #ownedLeaf(leaf: Leaf<T>): Leaf<T> {
+  #writableLeaf(leaf: Leaf<T>): Leaf<T> {
     return leaf.edition === this.#edition ? leaf : new Leaf(this.#edition, leaf.entries.slice());
   }
 

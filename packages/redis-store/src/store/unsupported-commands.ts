@@ -7,8 +7,8 @@ const ALWAYS_UNSUPPORTED: UnsupportedFeatures = [
 ];
 
 /**
- * The Redis commands that are unavailable to scripts of the first two editions, by feature. A script may depend on the text of the error,
- * so this list must stay as released.
+ * The Redis commands that scripts cannot call in the first two versions of the Lua sandbox, grouped by the feature that the error names. A
+ * script may depend on that error text, so this list must stay as released.
  */
 const LEGACY_UNSUPPORTED: UnsupportedFeatures = [
   ['lists', /^(B?(L|R)(POP|PUSH|PUSHX|MOVE|MPOP|POPLPUSH)|BRPOPLPUSH|L(INDEX|INSERT|LEN|POS|RANGE|REM|SET|TRIM))$/],
@@ -30,7 +30,7 @@ const UNSUPPORTED: UnsupportedFeatures = [
   ...ALWAYS_UNSUPPORTED,
 ];
 
-const explaining =
+const reasonLookup =
   (unsupportedFeatures: UnsupportedFeatures) =>
   (command: string): string => {
     const what = unsupportedFeatures.find(([, names]) => names.test(command.toUpperCase()))?.[0];
@@ -41,6 +41,9 @@ const explaining =
  * Returns a suffix for the "unknown command" error if the command exists in Redis but is unsupported, and so is not a typo. Otherwise
  * returns an empty string.
  */
-export const unsupportedReason = explaining(UNSUPPORTED);
-/** Like `unsupportedReason`, with the fixed wording for scripts of the first two editions. */
-export const legacyUnsupportedReason = explaining(LEGACY_UNSUPPORTED);
+export const unsupportedReason = reasonLookup(UNSUPPORTED);
+/**
+ * Returns the hint that is added to the "unknown command" error for an unsupported Redis command, as the first two versions of the Lua
+ * sandbox word it. Their error texts must not change.
+ */
+export const legacyUnsupportedReason = reasonLookup(LEGACY_UNSUPPORTED);

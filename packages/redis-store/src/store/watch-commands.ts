@@ -1,4 +1,4 @@
-import { ALL_KEYS, KEYS_AND_VALUES, type StoreCommand, storeCommandsOf } from './command.js';
+import { ALL_KEYS, KEYS_AND_VALUES, type StoreCommand, storeCommandsOf } from './command-definition.js';
 
 const transactions = storeCommandsOf('transactions');
 

@@ -8,8 +8,11 @@ export class VersionGenerator {
   #slot = -1;
   #last = 0;
 
-  /** Sets the slot of the following commands. One slot may hold several commands. */
-  at(slot: number): void {
+  /**
+   * Sets the log position from which the next version numbers for watched keys are derived. Commands at the same position continue its
+   * numbering.
+   */
+  setSlot(slot: number): void {
     if (slot !== this.#slot) this.#last = slot * 2 ** 20;
     this.#slot = slot;
   }
@@ -21,9 +24,9 @@ export class VersionGenerator {
 
 interface WatchEntry {
   readonly version: number;
-  /** True if the key existed when it got this version. */
+  /** True if the watched key existed when it got its current version number. This lets WATCH notice that the key has since expired. */
   readonly present: boolean;
-  /** Log time (ms) at which the watch expires. */
+  /** The time at which the watch expires, in ms on the clock of the replicated log. */
   readonly until: number;
 }
 
@@ -32,9 +35,9 @@ export interface WatchedKey extends WatchEntry {
 }
 
 /**
- * The recently watched keys of a database, each with a version that every write changes. EXEC sends back the versions that its client
- * received, and a key that is missing here counts as changed. So clients need not unregister, and the watches of disconnected clients soon
- * expire.
+ * The keys of a database that clients recently passed to WATCH, each with a version number that every write changes. EXEC sends back the
+ * numbers that its client received, and a key that is missing here counts as changed. So watches can simply expire, and clients need not
+ * unregister.
  */
 export class Watches {
   /** The watched keys, in order of expiry. */
@@ -48,10 +51,11 @@ export class Watches {
 
   /** Starts or renews the watch of a key, and returns its current version. */
   watch(key: string, present: boolean, time: number): number {
-    this.lapse(time);
-    const known = this.#keys.get(key);
-    // The key may have expired since. That is not a write, but it is a change for clients that saw the key.
-    const version = known === undefined || known.present !== present ? this.versionGenerator.next() : known.version;
+    this.removeExpired(time);
+    const existing = this.#keys.get(key);
+    // Give the watched key a new version number if it has expired since the last WATCH. Expiry is not a write, but it must abort the
+    // transactions of clients that saw the key.
+    const version = existing === undefined || existing.present !== present ? this.versionGenerator.next() : existing.version;
     this.#keys.delete(key);
     this.#keys.set(key, { version, present, until: time + WATCH_TTL_MS });
     for (const oldest of this.#keys.keys()) {
@@ -62,23 +66,25 @@ export class Watches {
   }
 
   /** Records that a key was written or deleted. */
-  changed(key: string, present: boolean): void {
-    const known = this.#keys.get(key);
-    if (known !== undefined) this.#keys.set(key, { version: this.versionGenerator.next(), present, until: known.until });
+  markChanged(key: string, present: boolean): void {
+    const existing = this.#keys.get(key);
+    if (existing !== undefined) this.#keys.set(key, { version: this.versionGenerator.next(), present, until: existing.until });
   }
 
   isUnchanged(key: string, version: number, present: boolean, time: number): boolean {
-    const known = this.#keys.get(key);
-    return known !== undefined && known.until > time && known.version === version && known.present === present;
+    const existing = this.#keys.get(key);
+    return existing !== undefined && existing.until > time && existing.version === version && existing.present === present;
   }
 
-  /** Records that all keys of the database were deleted. */
-  cleared(): void {
-    for (const [key, { present }] of this.#keys) if (present) this.changed(key, false);
+  /**
+   * Marks every watched key that existed as changed, because the whole database was emptied. Transactions that watch these keys then abort.
+   */
+  markAllDeleted(): void {
+    for (const [key, { present }] of this.#keys) if (present) this.markChanged(key, false);
   }
 
   /** Removes the watches that have expired by `time`. */
-  lapse(time: number): void {
+  removeExpired(time: number): void {
     for (const [key, { until }] of this.#keys) {
       if (until > time) return;
       this.#keys.delete(key);

@@ -1,8 +1,8 @@
+import { hasLegacyRules } from './behaviour-version.js';
 import { MAX_COMMAND_BYTES, MAX_COMMAND_ELEMENTS } from './limits.js';
 import { Failure } from './reply.js';
-import { hasLegacyRules } from './rules.js';
 
-/** A number of elements, and their total length. */
+/** The amount of data that a command would visit: a number of elements, and their total bytes. */
 export interface Extent {
   readonly size: number;
   readonly bytes: number;
@@ -14,13 +14,13 @@ export const TOO_MUCH_WORK = new Failure(
   `ERR the command would visit more than ${MAX_COMMAND_ELEMENTS} elements or ${MAX_COMMAND_BYTES >> 30} GiB, which would block all nodes: split it into smaller commands; nothing happened`,
 );
 
-/** Thrown by `limitWork`. The command replies with `TOO_MUCH_WORK`. */
+/** Thrown when a command would visit too many elements or bytes (`limitWork`). The client gets the error reply `TOO_MUCH_WORK`. */
 export class TooMuchWork extends Error {}
 
 /**
- * Throws `TooMuchWork` if a command would visit too many elements or bytes. It guards commands whose cost is the product of their arguments
- * and the size of a key: a short one could run for hours on every replica, and again after a restart. Call it before the command writes,
- * with numbers that depend only on the logical state. Old log entries have no limit.
+ * Throws `TooMuchWork` if a command would visit too many elements or bytes: one that costs its number of arguments times the size of a key
+ * could otherwise run for hours on every replica, and again after a restart. Call it before the command writes, with numbers that are equal
+ * at every replica. Log entries with legacy behaviour (`behaviour-version.ts`) have no limit.
  */
 export const limitWork = ({ size, bytes }: Extent): void => {
   if ((size > MAX_COMMAND_ELEMENTS || bytes > MAX_COMMAND_BYTES) && !hasLegacyRules()) throw new TooMuchWork();

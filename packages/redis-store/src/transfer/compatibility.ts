@@ -1,19 +1,21 @@
 import { LIMITS } from '../server/limits.js';
-import { RULES_2_FORMAT } from '../store/format.js';
 import { MAX_REPLY_BYTES, MAX_VALUE_BYTES } from '../store/limits.js';
+import { RULES_2_FORMAT } from '../store/log-format-versions.js';
 import type { Endpoint } from './endpoint.js';
-import { commandsFor, type KeyData } from './keys.js';
+import { commandsFor, type KeyData } from './key-data.js';
 import { hasSafeIds } from './streams.js';
 
 const FIELDS_PER_CALL = 1_000;
-/** Upper bound on the bytes that the encoding of a command adds to each word. */
+/** Upper bound on the bytes that the store's encoding adds to each word of a command (its name or an argument). */
 const WORD_OVERHEAD_BYTES = 16;
 
 /** Decides which keys of a source server the target supports. */
 export class Compatibility {
   private constructor(
     private readonly source: Endpoint,
-    private readonly facts: Readonly<Record<'isStore' | 'hasCollections' | 'hasWideIds' | 'hasStreamCounters' | 'hasFieldExpiry', boolean>>,
+    private readonly capabilities: Readonly<
+      Record<'isStore' | 'hasCollections' | 'hasWideIds' | 'hasStreamCounters' | 'hasFieldExpiry', boolean>
+    >,
   ) {}
 
   static async of(source: Endpoint, target: Endpoint): Promise<Compatibility> {
@@ -28,9 +30,9 @@ export class Compatibility {
     });
   }
 
-  /** Returns the reason why the key cannot be copied, or undefined if it can. */
-  async obstacle(key: string, data: KeyData): Promise<string | undefined> {
-    const { isStore, hasCollections, hasWideIds, hasStreamCounters } = this.facts;
+  /** Returns why the target server cannot store this key from the source, such as an unsupported type, or undefined if it can. */
+  async unsupportedReason(key: string, data: KeyData): Promise<string | undefined> {
+    const { isStore, hasCollections, hasWideIds, hasStreamCounters } = this.capabilities;
     if (data.type === 'unknown') return `has the type ${data.value} of a Redis module`;
     if (data.type !== 'string' && data.type !== 'hash' && !hasCollections)
       return `is a ${data.type}, and the target has only strings and hashes (it runs epaxos, or needs SYNOD UPGRADE)`;
@@ -38,26 +40,26 @@ export class Compatibility {
     if (data.type === 'stream' && !hasWideIds && !hasSafeIds(data.value))
       return 'is a stream with an id of 2^53 or more, which needs SYNOD UPGRADE';
     if (data.type === 'hash' && (await this.#hasExpiringFields(key, [...data.value.keys()]))) return 'is a hash with fields that expire';
-    return isStore ? obstacleInStore(key, data) : undefined;
+    return isStore ? unsupportedReasonInStore(key, data) : undefined;
   }
 
   async #hasExpiringFields(key: string, fields: readonly string[]): Promise<boolean> {
-    for (let i = 0; this.facts.hasFieldExpiry && i < fields.length; i += FIELDS_PER_CALL) {
-      const some = fields.slice(i, i + FIELDS_PER_CALL);
-      const times = await this.source.call<string[]>('HPTTL', key, 'FIELDS', String(some.length), ...some);
+    for (let i = 0; this.capabilities.hasFieldExpiry && i < fields.length; i += FIELDS_PER_CALL) {
+      const batch = fields.slice(i, i + FIELDS_PER_CALL);
+      const times = await this.source.call<string[]>('HPTTL', key, 'FIELDS', String(batch.length), ...batch);
       if (times.some((time) => Number(time) >= 0)) return true;
     }
     return false;
   }
 }
 
-const obstacleInStore = (key: string, data: KeyData): string | undefined => {
+const unsupportedReasonInStore = (key: string, data: KeyData): string | undefined => {
   if (data.type === 'string' && data.value.startsWith('HYLL') && data.value.startsWith('\0\0\0', 5)) return 'is a HyperLogLog';
   if (data.expiresAt !== undefined && !Number.isSafeInteger(Number(data.expiresAt))) return 'has an expiry time of 2^53 ms or more';
   for (const words of commandsFor(key, data)) {
     if (words.length > LIMITS.words) return `has a stream entry with more than ${Math.floor((LIMITS.words - 3) / 2)} fields`;
     const bytes = words.reduce((sum, { length }) => sum + length + WORD_OVERHEAD_BYTES, 0);
-    // The store would accept a slightly larger stream entry, but could not return it.
+    // Limit a stream entry to the max reply size: the store would accept a slightly larger one, but could not return it.
     const maxBytes = words[0] === 'XADD' ? MAX_REPLY_BYTES : LIMITS.commandBytes;
     if (bytes > maxBytes || words.some(({ length }) => length > MAX_VALUE_BYTES))
       return `has a name, value or element of more than ${MAX_VALUE_BYTES >> 20} MiB`;

@@ -2,7 +2,7 @@ import { oneLine } from '@synod/core/text';
 import { DATABASE_COUNT } from '../store/limits.js';
 import { Compatibility } from './compatibility.js';
 import { type Endpoint, isTooLarge, type Value } from './endpoint.js';
-import { commandsFor, differenceOf, readKey } from './keys.js';
+import { commandsFor, differenceOf, readKey } from './key-data.js';
 
 export interface CopyOptions {
   /** The only database to copy. Default: all. */
@@ -37,11 +37,11 @@ const MAX_NAME_LENGTH = 100;
 const describeKey = (database: number, key: string): string =>
   `db ${database}, key "${oneLine(Buffer.from(key.slice(0, MAX_NAME_LENGTH), 'latin1').toString())}${key.length > MAX_NAME_LENGTH ? '…' : ''}"`;
 
-const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
+const pluralize = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
 
 /** Copies keys between two servers in three passes: it checks everything without writing, copies, and compares. */
 export class Copy {
-  /** The keys to copy, by database. */
+  /** The names of the source server's keys that are to be copied, by database number. */
   readonly #keys = new Map<number, Set<string>>();
   /** The keys that the target does not support, by database. */
   readonly #skipped = new Map<number, Set<string>>();
@@ -56,12 +56,12 @@ export class Copy {
   async run(): Promise<void> {
     const { source, target, options } = this;
     await this.#check();
-    if (options.dryRun) return options.log(`${counted(this.#total, 'key')} can be copied; nothing was written`);
+    if (options.dryRun) return options.log(`${pluralize(this.#total, 'key')} can be copied; nothing was written`);
     await this.#forEachKey('copied', (_database, key) => this.#copyKey(key)).catch((error: Error) => {
       throw new CopyError('INCOMPLETE', `the copy is incomplete (${error.message}): remove the cause, then repeat it with --replace`);
     });
     await this.#compare();
-    options.log(`done: ${counted(this.#total, 'key')} of ${source.name} compared equal in ${target.name}`);
+    options.log(`done: ${pluralize(this.#total, 'key')} of ${source.name} compared equal in ${target.name}`);
   }
 
   get #total(): number {
@@ -85,15 +85,15 @@ export class Copy {
     for (const database of await this.#sourceDatabases()) {
       const keys = await this.#scanSource(database);
       if ((await target.tryCall('SELECT', String(database))) !== undefined) this.#keys.set(database, keys);
-      else if (keys.size > 0) refuse(`db ${database} with ${counted(keys.size, 'key')}, because the target has no such database`);
+      else if (keys.size > 0) refuse(`db ${database} with ${pluralize(keys.size, 'key')}, because the target has no such database`);
     }
     for (const database of this.#keys.keys()) this.#skipped.set(database, new Set());
     const compatibility = await Compatibility.of(source, target);
     await this.#forEachKey('checked', async (database, key) => {
       const data = await readKey(source, key);
-      const obstacle = data && (await compatibility.obstacle(key, data));
-      if (obstacle !== undefined) {
-        refuse(`${describeKey(database, key)} ${obstacle}`);
+      const reason = data && (await compatibility.unsupportedReason(key, data));
+      if (reason !== undefined) {
+        refuse(`${describeKey(database, key)} ${reason}`);
         this.#skipped.get(database)!.add(key);
       } else if (!options.replace && (await target.call('EXISTS', key)) !== '0' && ++existing <= 10)
         options.log(`exists in the target: ${describeKey(database, key)}`);
@@ -101,7 +101,7 @@ export class Copy {
     if (unsupported > 0 && !options.skipUnsupported)
       throw new CopyError(
         'UNSUPPORTED_DATA',
-        `${counted(unsupported, 'item')} cannot be copied, and nothing was written: change the source, or add --skip-unsupported`,
+        `${pluralize(unsupported, 'item')} cannot be copied, and nothing was written: change the source, or add --skip-unsupported`,
       );
     if (existing > 0)
       throw new CopyError(
@@ -111,7 +111,10 @@ export class Copy {
     for (const [database, keys] of this.#skipped) for (const key of keys) this.#keys.get(database)!.delete(key);
   }
 
-  /** Returns the databases to copy. INFO is not enough to find them, because a busy node of the store may omit databases from it. */
+  /**
+   * Returns the numbers of the source's databases to copy. INFO alone cannot find them, because a busy node of this store may omit
+   * databases from its reply.
+   */
   async #sourceDatabases(): Promise<readonly number[]> {
     if (this.options.database !== undefined) return [this.options.database];
     const listed = [...(await this.source.info()).keys()].filter((name) => /^db\d+$/.test(name)).map((name) => Number(name.slice(2)));
@@ -156,14 +159,14 @@ export class Copy {
     if (different > 0)
       throw new CopyError(
         'DIFFERENT',
-        `the comparison failed for ${counted(different, 'key')}: stop all clients that write to either side, empty the target, and copy again`,
+        `the comparison failed for ${pluralize(different, 'key')}: stop all clients that write to either side, empty the target, and copy again`,
       );
   }
 
   async #forEachKey(verb: string, work: (database: number, key: string) => Promise<void>): Promise<void> {
     const total = this.#total;
     let done = 0;
-    const report = (): void => this.options.log(`${verb} ${done} of ${counted(total, 'key')}`);
+    const report = (): void => this.options.log(`${verb} ${done} of ${pluralize(total, 'key')}`);
     const progress = setInterval(report, PROGRESS_INTERVAL_MS);
     try {
       for (const [database, keys] of this.#keys) {
@@ -172,11 +175,11 @@ export class Copy {
         for (let i = 0; i < all.length; i += CONCURRENT_KEYS) {
           const batch = all.slice(i, i + CONCURRENT_KEYS);
           const results = await Promise.allSettled(batch.map((key) => work(database, key)));
-          for (const [place, result] of results.entries()) {
+          for (const [index, result] of results.entries()) {
             if (result.status === 'fulfilled') continue;
             if (!isTooLarge(result.reason)) throw result.reason;
             // Retry the key by itself: the store fails pipelined reads together if their replies are too large in total.
-            await work(database, batch[place]!);
+            await work(database, batch[index]!);
           }
           done += batch.length;
         }

@@ -27,7 +27,10 @@ export const CLIENT_OPTIONS = { protocol: 2, stringNumbers: true, commandTimeout
 
 /** One side of a copy: a Redis server, or a node of the store. */
 export class Endpoint {
-  /** `redis` must have the `CLIENT_OPTIONS`. `name` is for messages, and contains no password. */
+  /**
+   * Wraps a connection to the source or target of a copy. `redis` must have been created with `CLIENT_OPTIONS`. `name` identifies the
+   * server in messages, and contains no password.
+   */
   constructor(
     private readonly redis: Redis,
     readonly name: string,
@@ -37,7 +40,7 @@ export class Endpoint {
     return this.send(command);
   }
 
-  /** Like `call`, for commands that may have more words than a function can take as arguments. */
+  /** Like `call`, but takes the command as an array, because it may have too many arguments to spread into a function call. */
   async send<T extends Value = Value>([name, ...args]: Command): Promise<T> {
     try {
       const words = args.map((arg) => Buffer.from(arg, 'latin1'));
@@ -55,7 +58,10 @@ export class Endpoint {
     });
   }
 
-  /** Reads up to `count` elements, and retries with smaller counts while the reply is too large. */
+  /**
+   * Fetches one page of a collection with the command that `command(count)` builds. Retries with a smaller count while the reply exceeds
+   * the store's size limit.
+   */
   async page<T extends Value>(command: (count: number) => Command): Promise<T> {
     for (let count = PAGE_SIZE; ; count = Math.ceil(count / 8))
       try {
@@ -80,7 +86,10 @@ export class Endpoint {
     return new Map(Array.from(text.matchAll(/^(\w+):(.*)$/gm), ([, name, value]) => [name!, value!]));
   }
 
-  /** True if both endpoints are the same server, or two nodes of one store, whose CLIENT LIST covers the cluster. */
+  /**
+   * True if both endpoints are the same server, or two nodes of one cluster. To find out, gives this connection a unique name and looks for
+   * it in the other endpoint's CLIENT LIST, which in this store lists the clients of all nodes.
+   */
   async isSameAs(other: Endpoint): Promise<boolean> {
     const name = `redis-store-${randomUUID()}`;
     await this.tryCall('CLIENT', 'SETNAME', name);

@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
-import { type ClientAccess, oneShotClient } from '../cluster/node-info.js';
-import { UsageError } from '../program.js';
+import { UsageError } from '../cli-helpers.js';
+import { type ClientAccess, oneShotClient } from '../cluster/redis-info-client.js';
 import type { ListenAddress } from '../server/listen-address.js';
 import { CLIENT_OPTIONS, Endpoint } from './endpoint.js';
 

@@ -14,8 +14,9 @@ interface Group {
 export interface StreamValue {
   readonly entries: readonly Entry[];
   readonly lastId: string;
-  /** `entriesAdded` and `maxDeletedId` are undefined for Redis before version 7. */
+  /** Number of entries ever added to the stream; undefined for Redis before version 7. */
   readonly entriesAdded: string | undefined;
+  /** The highest id that was deleted from the stream; undefined for Redis before version 7. */
   readonly maxDeletedId: string | undefined;
   readonly groups: readonly Group[];
 }
@@ -29,7 +30,10 @@ const compareIds = (a: string, b: string): number => {
   return Number(aTime - bTime || aSequence - bSequence);
 };
 
-/** Returns the next possible id. It replaces exclusive ranges, which need Redis 6.2. */
+/**
+ * Returns the smallest stream id above `id`, or undefined if there is none. The next page of a range starts there, because exclusive ranges
+ * need Redis 6.2.
+ */
 const idAfter = (id: string): string | undefined => {
   const [time, sequence] = partsOf(id);
   if (sequence < MAX_ID_PART) return `${time}-${sequence + 1n}`;
@@ -64,7 +68,7 @@ const readGroup = async (from: Endpoint, key: string, info: Readonly<Record<stri
 };
 
 export const readStream = async (from: Endpoint, key: string): Promise<StreamValue> => {
-  // The stream may grow while it is read. Reading in this order ensures that its last id is not below any id that was read.
+  // The stream may grow while it is read. Read groups, then entries, then metadata, so that the last id is not below any id that was read.
   const groupInfos = await from.call<Value[][]>('XINFO', 'GROUPS', key);
   const groups = await Promise.all(groupInfos.map((group) => readGroup(from, key, fieldsOf(group))));
   const entries = await readRange<Entry>(from, (start, count) => ['XRANGE', key, start, '+', 'COUNT', count]);
@@ -78,10 +82,10 @@ export const readStream = async (from: Endpoint, key: string): Promise<StreamVal
   };
 };
 
-/** Yields the commands that recreate a stream. */
+/** Yields the Redis commands that recreate a stream on the target server, with its entries, consumer groups and metadata. */
 export function* streamCommands(key: string, stream: StreamValue): Iterable<Command> {
   const { entries, groups } = stream;
-  // Creating and destroying a group is the only way to create a stream without entries.
+  // Create the stream by creating and destroying a temporary consumer group, which is the only way to create one without entries.
   yield ['XGROUP', 'CREATE', key, '', '0', 'MKSTREAM'];
   yield ['XGROUP', 'DESTROY', key, ''];
   // An entry can be pending although it was deleted or trimmed. XCLAIM needs it to exist, so add a temporary placeholder.
@@ -96,7 +100,8 @@ export function* streamCommands(key: string, stream: StreamValue): Iterable<Comm
     for (const [id, consumer, idleMs, deliveries] of pending)
       yield ['XCLAIM', key, name, consumer, '0', id, 'IDLE', idleMs, 'RETRYCOUNT', deliveries, 'FORCE', 'JUSTID'];
   }
-  // Use XTRIM for leading placeholders: unlike XDEL, it does not raise the highest deleted id, which XSETID cannot lower to 0-0.
+  // Remove the placeholder entries that XCLAIM needed. For those at the stream's start use XTRIM: unlike XDEL, it does not raise the
+  // highest deleted id, which XSETID cannot lower to 0-0.
   for (const id of removed) if (entries.length > 0 && compareIds(id, entries[0]![0]) > 0) yield ['XDEL', key, id];
   if (removed.size > 0) yield ['XTRIM', key, 'MAXLEN', String(entries.length)];
   const added = stream.entriesAdded ?? String(all.length);
@@ -113,7 +118,10 @@ export const comparableStream = ({ entries, lastId, groups }: StreamValue): unkn
   })),
 });
 
-/** True if both numbers of every id are below 2^53. */
+/**
+ * True if both parts (time and sequence number) of every id in the stream are below 2^53. Larger ids need a store that has run SYNOD
+ * UPGRADE.
+ */
 export const hasSafeIds = ({ entries, lastId, maxDeletedId = '0-0', groups }: StreamValue): boolean =>
   [
     ...[lastId, maxDeletedId, ...entries.map(([id]) => id)],

@@ -1,10 +1,13 @@
 import { type QueryOptions, RefusedError, type ReplicatedClient, type SubmitOptions, UnknownOutcomeError } from '@synod/core';
-import type { StoreClient } from '../server/backend.js';
-import { NEW_FORMAT } from '../store/format.js';
+import type { StoreClient } from '../server/backend-interface.js';
+import { NEW_FORMAT } from '../store/log-format-versions.js';
 import type { Reply } from '../store/reply.js';
 import type { Requests } from '../store/request-types.js';
 
-/** The client of a store without a log, whose machine is a `TimestampedMachine`. */
+/**
+ * The client of a store whose protocol, such as EPaxos, orders only conflicting commands instead of keeping one log. Its state machine is a
+ * `TimestampedMachine`.
+ */
 export class UnorderedClient implements StoreClient {
   constructor(private readonly replicated: ReplicatedClient<Requests, readonly Reply[], Requests, readonly Reply[]>) {}
 
@@ -15,13 +18,17 @@ export class UnorderedClient implements StoreClient {
   async query(requests: Requests, options?: QueryOptions): Promise<readonly Reply[]> {
     const replies = await this.replicated.query(requests, options);
     if (replies.length > 0 || requests.length === 0) return replies;
-    // The first request found an expired key, which must be removed by a command before a client may see it as absent.
+    // A read-only query returns no replies if its first read found an expired key, which it may not remove. Resubmit the reads as a
+    // replicated command, so that the key is removed before a client sees it as absent.
     return this.submit(requests, options).catch((error) => {
       throw error instanceof UnknownOutcomeError ? new RefusedError('UNAVAILABLE', 'no answer in time; nothing happened') : error;
     });
   }
 
-  /** Returns the fixed format: a store without a log has only one, so there is nothing to upgrade. */
+  /**
+   * Implements the log format upgrade as a no-op, and returns the current format version. A store without a totally ordered log, as with
+   * EPaxos, has only one format.
+   */
   async upgrade(): Promise<number> {
     return NEW_FORMAT;
   }

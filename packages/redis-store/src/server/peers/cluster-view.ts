@@ -2,19 +2,22 @@ import { randomUUID } from 'node:crypto';
 import type { Member } from '@synod/core';
 import { Subscription } from 'rxjs';
 import { MAX_VALUE_BYTES } from '../../store/limits.js';
-import type { Backend } from '../backend.js';
-import { Announcer, type AnnouncerOptions } from './announcer.js';
+import type { Backend } from '../backend-interface.js';
 import { encodePeerMessage, type PeerChannel, type PeerMessage, type PeerMessageOf } from './peer-channel.js';
 import { PeerTable } from './peer-table.js';
+import { Announcer, type AnnouncerOptions } from './subscriber-count-announcer.js';
 
-/** CLIENT LIST omits a node that does not answer within this time. */
+/** Time in ms that CLIENT LIST waits for the other nodes to send their clients. A node that answers later is omitted. */
 const LIST_TIMEOUT_MS = 2_000;
 
-/** The interface that `ClusterView` needs from the local Redis server. */
+/** What `ClusterView` needs from this node's Redis server in order to share its subscriber counts and client list with other nodes. */
 export interface LocalServer extends Pick<AnnouncerOptions, 'isEnabled' | 'format' | 'address'> {
   /** Returns the CLIENT LIST output of this node. */
   listClients(args: readonly string[]): string;
-  /** Called when the replica has skipped log entries. */
+  /**
+   * Called when a snapshot has replaced the local replica's state, so that messages from other nodes in the skipped log entries were
+   * missed.
+   */
   onGap(): void;
 }
 
@@ -26,13 +29,13 @@ export class ClusterView {
   readonly #subscription = new Subscription();
   readonly #listRequests = new Map<string, (reply: PeerMessageOf<'clients'>) => void>();
   /**
-   * True once the replica has executed an announcement of this process. Until then it is replaying old entries, and requests in them must
-   * not be answered.
+   * True once the local replica has executed a log entry written by this process (its subscriber counts). Until then the replica is
+   * replaying old entries, whose CLIENT LIST requests must not be answered.
    */
   #isCurrent = false;
   /**
-   * For each node, the process that this node has reported as down. Each is reported only once, because a process that only this node
-   * cannot reach announces its counts again.
+   * For each node, the id of its process that this node has already reported as down through the log. Reporting only once prevents a loop:
+   * a process that is in fact alive answers every report by resending its subscriber counts.
    */
   readonly #reportedRuns = new Map<string, string>();
 
@@ -53,7 +56,10 @@ export class ClusterView {
     this.#subscription.add(channel.gaps$.subscribe(() => this.#onGap()));
   }
 
-  /** Tracks which nodes are up, and retries announcements. Call it periodically while the node can reach the cluster. */
+  /**
+   * Updates which nodes are up, and retries writing this node's subscriber counts to the log. Call it periodically while the node can reach
+   * the cluster.
+   */
   refresh(): void {
     const members = this.backend.members.list();
     if (this.peers.observe(members)) this.announcer.repeatAll(true);
@@ -107,7 +113,8 @@ export class ClusterView {
 
   #receiveCounts(message: PeerMessageOf<'subscriptions'>): void {
     if (message.node === this.node) {
-      // A late announcement from an earlier process of this node has replaced the current counts, so announce them again.
+      // Pub/sub subscriber counts that this node sent before its restart have reached the log late and overwritten the current counts, so
+      // send the current ones again.
       if (message.run !== this.announcer.run) return this.announcer.repeatAll(false);
       this.#isCurrent = true;
       this.announcer.executed(message);
@@ -122,7 +129,7 @@ export class ClusterView {
   #answer({ id, payload }: PeerMessageOf<'list clients'>): void {
     const text = this.server.listClients(payload);
     const lines = text.slice(0, text.lastIndexOf('\n', MAX_VALUE_BYTES) + 1);
-    // If the reply cannot be sent, the requesting node times out.
+    // Ignore a failure to send this node's client list: the node that asked for it times out and omits these clients.
     this.#send({ type: 'clients', node: this.node, id, payload: [lines] }).catch(() => {});
   }
 

@@ -2,26 +2,30 @@ import type { At, Restoring } from '@synod/core';
 import { Subject } from 'rxjs';
 import { z } from 'zod';
 import { STORE_COMMANDS } from '../../store/commands.js';
-import { RULES_2_FORMAT } from '../../store/format.js';
+import { KeyValueMachine } from '../../store/key-value-machine.js';
 import type { LocalListeners } from '../../store/local-listeners.js';
-import { KeyValueMachine } from '../../store/machine.js';
+import { RULES_2_FORMAT } from '../../store/log-format-versions.js';
+import { PEER_MESSAGE } from '../../store/peer-message.js';
+import type { Origin } from '../../store/replicated-subscriber-counts.js';
 import type { Reply } from '../../store/reply.js';
 import type { Requests } from '../../store/request-types.js';
-import { type Origin, PEER_MESSAGE } from '../../store/subscribers.js';
 
 const header = z.discriminatedUnion('type', [
   /** Announces subscriber counts. Payload: kind, name and number of subscribers, for each channel and pattern whose count has changed. */
   z.object({
     type: z.literal('subscriptions'),
     node: z.string(),
-    /** Random id of the sending process. */
+    /** Random id of the sending process, which distinguishes a node's messages from those that it sent before a restart. */
     run: z.string(),
     sequence: z.number(),
-    /** Asks all other nodes for their complete counts. */
+    /** True if the sender asks all other nodes to send all their subscriber counts again. */
     sync: z.boolean(),
     address: z.object({ host: z.string(), port: z.number() }).optional(),
   }),
-  /** Reports that another node cannot reach the process `run`, so that scripts stop counting its subscribers. */
+  /**
+   * Reports that the process with the id `run` on `node` is unreachable, so that PUBLISH in scripts stops counting that process's
+   * subscribers.
+   */
   z.object({ type: z.literal('down'), node: z.string(), run: z.string() }),
   /** Requests the client lists of the other nodes. Payload: the arguments of CLIENT LIST. */
   z.object({ type: z.literal('list clients'), node: z.string(), id: z.string() }),
@@ -34,9 +38,9 @@ export type PeerMessage = z.infer<typeof header> & { readonly payload: readonly 
 export type PeerMessageOf<Type extends PeerMessage['type']> = Extract<PeerMessage, { type: Type }>;
 
 /**
- * The command that carries messages between the nodes' Redis servers through the log, which orders them with every PUBLISH. A message is a
- * `DEBUG PEER header payload…` call. It changes no state, every release can execute it, and clients cannot forge it, because their DEBUG
- * reaches the log only within a transaction. `PEER_MESSAGE` replaces it once all nodes support that command.
+ * The command that carries messages between the nodes' Redis servers through the log, in order with every PUBLISH: `DEBUG PEER header
+ * payload…`. It changes no state, every release can execute it, and clients cannot forge it, because their DEBUG reaches the log only
+ * within a transaction. The dedicated command `PEER_MESSAGE` is used instead once all nodes support it.
  */
 const CARRIER = STORE_COMMANDS.get('DEBUG')!;
 const SUBCOMMAND = 'PEER';
@@ -66,11 +70,17 @@ export class PeerChannel {
   readonly messages$ = new Subject<PeerMessage>();
   /** Emits when a snapshot replaces the state, which means that log entries were skipped or will be executed again. */
   readonly gaps$ = new Subject<void>();
-  /** Returns the processes whose subscribers are counted in the replicated state. */
+  /**
+   * Returns the server processes whose pub/sub subscribers are currently counted in the replicated state, so that unreachable ones can be
+   * reported as down.
+   */
   countedNodes: () => readonly Origin[] = () => [];
 }
 
-/** The store's state machine, extended to report peer messages and log gaps to a `PeerChannel`. */
+/**
+ * The store's state machine, extended to notify the local Redis server through a `PeerChannel`: of messages from other nodes' servers, and
+ * of snapshots that replace the state.
+ */
 export class ObservedMachine extends KeyValueMachine {
   readonly #countedNodes = (): readonly Origin[] => this.databases.subscribers.active();
 
@@ -83,8 +93,8 @@ export class ObservedMachine extends KeyValueMachine {
   }
 
   override apply(requests: Requests, at: At): readonly Reply[] {
-    // Core also creates short-lived copies of the machine, for example to try a skip. Rebind, so that the channel does not keep such a
-    // copy.
+    // The framework also creates short-lived instances of this machine, for example to replay recent commands, and their constructor takes
+    // over the callback. Point it back at this instance, so that the channel does not keep a temporary one.
     this.channel.countedNodes = this.#countedNodes;
     const replies = super.apply(requests, at);
     const message = decodePeerMessage(requests);
@@ -92,15 +102,15 @@ export class ObservedMachine extends KeyValueMachine {
     return replies;
   }
 
-  override restore(pieces: Iterable<Uint8Array>): void {
-    super.restore(pieces);
+  override restore(chunks: Iterable<Uint8Array>): void {
+    super.restore(chunks);
     this.channel.gaps$.next();
   }
 
   override restoring(): Restoring {
     const restoring = super.restoring();
     return {
-      add: (piece) => restoring.add(piece),
+      add: (chunk) => restoring.add(chunk),
       finish: () => {
         restoring.finish();
         this.channel.gaps$.next();

@@ -8,7 +8,10 @@ interface Peer {
   readonly counts: SubscriptionCounts;
   sequence: number;
   address: Omit<ClientAddress, 'id'> | undefined;
-  /** The peer's liveness. `returned` means that it is reachable again, but has not confirmed its counts since. */
+  /**
+   * Whether the other node is reachable. `returned` means that it is back after being down, but has not resent its pub/sub subscriber
+   * counts yet.
+   */
   state: 'up' | 'down' | 'returned';
 }
 
@@ -19,18 +22,24 @@ interface Peer {
 export class PeerTable {
   readonly #peers = new Map<string, Peer>();
 
-  /** Applies an announcement. Returns false if earlier announcements of the sending process are missing. */
+  /**
+   * Applies an update of another node's subscriber counts and address. Returns false if earlier updates from the sending process were
+   * missed, so that its counts are incomplete.
+   */
   update({ node, run, sequence, sync, address, payload }: PeerMessageOf<'subscriptions'>): boolean {
     const known = this.#peers.get(node);
     const peer: Peer = known?.run === run ? known : { run, sequence: 0, counts: new SubscriptionCounts(), address, state: 'up' };
-    // A command that timed out may reach the log after its retry.
+    // Ignore a stale update: one that timed out may reach the log after its retry.
     if (sequence <= peer.sequence) return true;
     this.#peers.set(node, Object.assign(peer, { sequence, address, state: 'up' }));
     peer.counts.update(payload);
     return known === undefined || known === peer || sync;
   }
 
-  /** Stops counting nodes that are down or are not members. Returns true if a node has come back and must be asked for its counts. */
+  /**
+   * Stops counting the subscribers of nodes that are down or are not members. Returns true if a node has come back and must be asked for
+   * its subscriber counts.
+   */
   observe(members: readonly Member[]): boolean {
     let hasReturned = false;
     for (const [node, peer] of this.#peers) {
@@ -43,7 +52,7 @@ export class PeerTable {
     return hasReturned;
   }
 
-  /** Clears all counts, but keeps the addresses. */
+  /** Forgets the subscriber counts of all other nodes, but keeps their addresses. */
   invalidate(): void {
     for (const [node, peer] of this.#peers) this.#peers.set(node, { ...peer, counts: new SubscriptionCounts() });
   }

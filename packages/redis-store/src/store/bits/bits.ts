@@ -1,11 +1,11 @@
+import { hasLegacyRules } from '../behaviour-version.js';
 import { parseInteger } from '../integers.js';
 import type { Keyspace } from '../keyspace.js';
 import { MAX_VALUE_BYTES } from '../limits.js';
 import type { StringView } from '../paged-string.js';
-import { overwrite } from '../ranges.js';
 import { Failure, NOT_AN_INTEGER, type Reply, SYNTAX_ERROR, VALUE_TOO_LARGE } from '../reply.js';
-import { hasLegacyRules } from '../rules.js';
-import { chargeBytes } from '../work.js';
+import { overwrite } from '../string-ranges.js';
+import { chargeBytes } from '../work-counter.js';
 import { limitWork } from '../work-limit.js';
 
 type Words = readonly string[];
@@ -21,7 +21,7 @@ const offsetOf = (text: string): number | undefined => {
 
 const bitAt = (value: string, offset: number): 0 | 1 => ((value.charCodeAt(offset >> 3) >> (7 - (offset & 7))) & 1) as 0 | 1;
 
-/** Returns the byte that contains a bit, or a zero byte beyond the end of the value. */
+/** Returns the byte of a bitmap that contains the bit at `offset`, or a zero byte if that is past the bitmap's end. */
 const byteAt = (value: StringView, offset: number): string => value.slice(offset >>> 3, (offset >>> 3) + 1) || '\0';
 
 export const getbit = (keys: Keyspace, [key, at]: Words): Reply => {
@@ -37,11 +37,11 @@ export const setbit = (keys: Keyspace, [key, at, bit]: Words): Reply => {
   if (offset === undefined) return BAD_OFFSET;
   if (bit !== '0' && bit !== '1') return BAD_BIT;
   const entry = keys.string(key!);
-  const place = Math.floor(offset / 8);
-  if (place >= MAX_VALUE_BYTES) return VALUE_TOO_LARGE;
+  const byteIndex = Math.floor(offset / 8);
+  if (byteIndex >= MAX_VALUE_BYTES) return VALUE_TOO_LARGE;
   const mask = 128 >> (offset & 7);
   const byte = byteAt(entry?.value ?? '', offset).charCodeAt(0);
-  overwrite(keys, key!, entry, place, String.fromCharCode(bit === '1' ? byte | mask : byte & ~mask));
+  overwrite(keys, key!, entry, byteIndex, String.fromCharCode(bit === '1' ? byte | mask : byte & ~mask));
   return byte & mask ? 1 : 0;
 };
 
@@ -58,8 +58,8 @@ const rangeIn = (value: StringView, first: string, last: string, unit: string | 
   const width = /^BIT$/i.test(unit ?? '') ? 1 : 8;
   const size = (8 * value.length) / width;
   if (start < 0 && end < 0 && start > end && (isCounting || hasLegacyRules())) return { from: 0, to: 0 };
-  const place = (index: number | bigint): number => Math.max(0, Number(index) + (index < 0 ? size : 0));
-  return { from: place(start) * width, to: (Math.min(size - 1, place(end)) + 1) * width };
+  const resolveIndex = (index: number | bigint): number => Math.max(0, Number(index) + (index < 0 ? size : 0));
+  return { from: resolveIndex(start) * width, to: (Math.min(size - 1, resolveIndex(end)) + 1) * width };
 };
 
 /** Returns the bytes that contain a bit range, and the range relative to the first of them. */

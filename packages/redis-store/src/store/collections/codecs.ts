@@ -1,27 +1,27 @@
-import type { ChunkDecoder, ChunkReader, ChunkWriter } from '../chunks.js';
-import { Fields } from '../fields.js';
+import { Fields } from '../hash-fields.js';
 import { List } from '../lists/list.js';
 import { PagedString } from '../paged-string.js';
-import { SetMembers } from '../sets/members.js';
+import { SetMembers } from '../sets/set-value.js';
+import type { ChunkDecoder, ChunkReader, ChunkWriter } from '../snapshot-chunks.js';
 import { SortedSet } from '../sorted-sets/sorted-set.js';
 import { STREAM_CODEC } from '../streams/codec.js';
 import type { Collection, CollectionType } from './collection.js';
 import { type CollectionCodec, readNumber, readString, writeString, writeStrings } from './collection-codec.js';
 
-const formOf = <C extends Collection>(form: CollectionCodec<C>): CollectionCodec<Collection> =>
-  form as unknown as CollectionCodec<Collection>;
+const asCodec = <C extends Collection>(codec: CollectionCodec<C>): CollectionCodec<Collection> =>
+  codec as unknown as CollectionCodec<Collection>;
 
 /**
  * The snapshot encoding of each collection type. Every sequence starts with its number of elements (f64), and strings are prefixed with
  * their length (u32).
  */
 const COLLECTION_CODECS: Readonly<Record<CollectionType, CollectionCodec<Collection>>> = {
-  hash: formOf<Fields>({
-    mark: 0xffff_ffff,
+  hash: asCodec<Fields>({
+    tag: 0xffff_ffff,
     *write(writer, fields) {
       writer.f64(fields.size);
       for (const { key, value } of fields) {
-        // Both lengths precede the two strings.
+        // Write each hash field as the length of its name, the length of its value, and then the two strings.
         writer.u32(key.length);
         writer.u32(value.length);
         writer.text(key);
@@ -40,8 +40,8 @@ const COLLECTION_CODECS: Readonly<Record<CollectionType, CollectionCodec<Collect
       return fields;
     },
   }),
-  list: formOf<List>({
-    mark: 0xffff_fffe,
+  list: asCodec<List>({
+    tag: 0xffff_fffe,
     *write(writer, list) {
       writer.f64(list.size);
       yield* writeStrings(writer, list.items());
@@ -52,8 +52,8 @@ const COLLECTION_CODECS: Readonly<Record<CollectionType, CollectionCodec<Collect
       return list;
     },
   }),
-  set: formOf<SetMembers>({
-    mark: 0xffff_fffd,
+  set: asCodec<SetMembers>({
+    tag: 0xffff_fffd,
     *write(writer, set) {
       writer.f64(set.size);
       yield* writeStrings(writer, set);
@@ -64,9 +64,9 @@ const COLLECTION_CODECS: Readonly<Record<CollectionType, CollectionCodec<Collect
       return set;
     },
   }),
-  /** Each score precedes its member. */
-  zset: formOf<SortedSet>({
-    mark: 0xffff_fffc,
+  /** The snapshot encoding of a sorted set, in which each score precedes its member. */
+  zset: asCodec<SortedSet>({
+    tag: 0xffff_fffc,
     *write(writer, set) {
       writer.f64(set.size);
       for (const { key, score } of set.items()) {
@@ -84,9 +84,9 @@ const COLLECTION_CODECS: Readonly<Record<CollectionType, CollectionCodec<Collect
       return set;
     },
   }),
-  stream: formOf(STREAM_CODEC),
-  string: formOf<PagedString>({
-    mark: 0xffff_fffa,
+  stream: asCodec(STREAM_CODEC),
+  string: asCodec<PagedString>({
+    tag: 0xffff_fffa,
     *write(writer, text) {
       writer.f64(text.size);
       yield* writeStrings(writer, text.pages());
@@ -100,15 +100,15 @@ const COLLECTION_CODECS: Readonly<Record<CollectionType, CollectionCodec<Collect
 };
 
 const CODECS_BY_TAG: ReadonlyMap<number, CollectionCodec<Collection>> = new Map(
-  Object.values(COLLECTION_CODECS).map((form) => [form.mark, form]),
+  Object.values(COLLECTION_CODECS).map((codec) => [codec.tag, codec]),
 );
 
 /** Returns the type tag of a collection in a snapshot. */
-export const typeTagOf = ({ type }: Collection): number => COLLECTION_CODECS[type].mark;
+export const typeTagOf = ({ type }: Collection): number => COLLECTION_CODECS[type].tag;
 
 export const writeCollection = (writer: ChunkWriter, collection: Collection): Generator<Uint8Array> =>
   COLLECTION_CODECS[collection.type].write(writer, collection);
 
-/** Returns the decoder for a type tag, or undefined if `mark` is the length of a string value. */
-export const collectionReader = (mark: number): ((reader: ChunkReader) => ChunkDecoder<Collection>) | undefined =>
-  CODECS_BY_TAG.get(mark)?.read;
+/** Returns the decoder for a type tag, or undefined if `tag` is the length of a string value. */
+export const collectionReader = (tag: number): ((reader: ChunkReader) => ChunkDecoder<Collection>) | undefined =>
+  CODECS_BY_TAG.get(tag)?.read;

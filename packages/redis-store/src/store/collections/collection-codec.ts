@@ -1,10 +1,13 @@
-import type { ChunkDecoder, ChunkReader, ChunkWriter } from '../chunks.js';
+import type { ChunkDecoder, ChunkReader, ChunkWriter } from '../snapshot-chunks.js';
 import type { Collection } from './collection.js';
 
-/** The snapshot encoding of one type of collection. */
+/** Writes one Redis collection type, such as lists or hashes, to a snapshot of the store, and reads it back. */
 export interface CollectionCodec<C extends Collection> {
-  /** The type tag. It is written in place of a string value's length, and is larger than any valid length. */
-  readonly mark: number;
+  /**
+   * The number that identifies this collection type in a snapshot. It is written where a string value has its length, and is larger than
+   * any valid length.
+   */
+  readonly tag: number;
   write(writer: ChunkWriter, collection: C): Generator<Uint8Array>;
   read(reader: ChunkReader): ChunkDecoder<C>;
 }

@@ -8,13 +8,16 @@ export type CollectionType = 'string' | 'hash' | 'list' | 'set' | 'zset' | 'stre
 export interface Collection {
   readonly type: CollectionType;
   readonly owner: object;
-  /** Number of elements. */
+  /** Number of elements in the collection, such as the items of a list or the fields of a hash. */
   readonly size: number;
   /** Total bytes of all strings in the collection. */
   readonly bytes: number;
-  /** True if the key continues to exist when the collection is empty. */
+  /** True if the key continues to exist when the collection is empty, as a stream does. Other keys are deleted with their last element. */
   readonly staysEmpty: boolean;
-  /** The first of the two 32-bit lanes of the fingerprint. Equal contents have equal lanes. */
+  /**
+   * The first 32-bit half of the collection's 64-bit content hash; `b` is the second. Equal contents have equal hashes, which lets replicas
+   * compare their states.
+   */
   readonly a: number;
   readonly b: number;
   /** The encoding that Redis would use, as OBJECT ENCODING reports it. */
@@ -22,5 +25,5 @@ export interface Collection {
   successor(owner: object): Collection;
 }
 
-/** The class of a collection, with which a command states the type that it expects a key to hold. */
+/** The constructor of a collection type, such as `List`. A command passes it to the keyspace to say which type it expects a key to hold. */
 export type CollectionClass<C extends Collection> = new (owner: object) => C;

@@ -1,6 +1,6 @@
 import { avalanche, Fingerprint } from '../fingerprint.js';
 import { type Item, Trie } from '../trie.js';
-import { chargeReads } from '../work.js';
+import { chargeReads } from '../work-counter.js';
 
 interface NamedValue<T> extends Item {
   readonly value: T;
@@ -14,9 +14,9 @@ const hashOf = (name: string): number => avalanche(fingerprint.start(name).a);
 export class NameMap<T> {
   readonly #trie: Trie<NamedValue<T>>;
 
-  /** Starts with the contents of `before`, which must not be changed afterwards. */
-  constructor(before?: NameMap<T>) {
-    this.#trie = new Trie(before === undefined ? undefined : before.#trie);
+  /** Starts with the contents of `base`, which must not be changed afterwards. */
+  constructor(base?: NameMap<T>) {
+    this.#trie = new Trie(base === undefined ? undefined : base.#trie);
   }
 
   get size(): number {
@@ -27,7 +27,7 @@ export class NameMap<T> {
     return this.#trie.get(name, hashOf(name))?.value;
   }
 
-  /** Deletes the name if `value` is undefined. Returns the previous value. */
+  /** Stores `value` under `name`, or deletes the name if `value` is undefined. Returns the previous value. */
   set(name: string, value: T | undefined): T | undefined {
     const hash = hashOf(name);
     return (value === undefined ? this.#trie.delete(name, hash) : this.#trie.set({ key: name, hash, value }))?.value;

@@ -1,14 +1,14 @@
-import { NO_KEYS, ONE_KEY, type StoreCommand, storeCommandsOf, TWO_KEYS } from '../command.js';
-import { withTimeout } from '../timeouts.js';
+import { withTimeout } from '../blocking-timeouts.js';
+import { NO_KEYS, ONE_KEY, type StoreCommand, storeCommandsOf, TWO_KEYS } from '../command-definition.js';
 import * as lists from './lists.js';
 import * as moving from './moving.js';
 
 const list = storeCommandsOf('list');
-/** Key positions of commands whose keys are followed by a timeout. */
+/** The key positions (first, last, step) of commands such as BLPOP, where every argument is a key except the final timeout. */
 const ALL_BUT_LAST = [1, -2, 1] as const;
 const BLOCKING = ['write', 'blocking'];
 
-/** The command table rows for lists. */
+/** The definitions of Redis's list commands, such as LPUSH: opcode, arity, key positions and implementation. */
 export const LIST_COMMANDS: readonly StoreCommand[] = [
   list(100, 'LPUSH', -3, 'write', ONE_KEY, lists.lpush, 'adds to the left end'),
   list(101, 'RPUSH', -3, 'write', ONE_KEY, lists.rpush, 'adds to the right end'),

@@ -1,11 +1,11 @@
 import type { Collection } from '../collections/collection.js';
-import { Sequence } from '../collections/sequence.js';
+import { Sequence } from '../collections/counted-b-tree.js';
 import { avalanche, Fingerprint } from '../fingerprint.js';
-import { chargeWrite } from '../work.js';
+import { chargeWrite } from '../work-counter.js';
 
 /**
- * Number of chars from each end of an element that go into the fingerprint of adjacent pairs, so that a change need not read a long
- * neighbour in full.
+ * Number of chars from each end of an element that are hashed with its neighbour, to make the list's content hash depend on order. The
+ * limit spares a change from reading a long neighbour in full.
  */
 const FINGERPRINT_EDGE_CHARS = 32;
 
@@ -19,7 +19,10 @@ export class List implements Collection {
   readonly type = 'list';
   readonly staysEmpty = false;
   readonly #items: Sequence<string>;
-  /** `a` and `b` are fingerprint sums over the elements and over adjacent pairs, so they also reflect the order. */
+  /**
+   * `a` and `b` are the two 32-bit halves of the list's content hash. They sum the hashes of the elements and of adjacent pairs, so they
+   * also reflect the order.
+   */
   a = 0;
   b = 0;
   bytes = 0;
@@ -45,22 +48,22 @@ export class List implements Collection {
   }
 
   insert(index: number, text: string): void {
-    const [before, behind] = [this.at(index - 1), this.at(index)];
+    const [before, after] = [this.at(index - 1), this.at(index)];
     this.#items.insert(index, text);
     this.#count(text, 1);
-    this.#link(before, behind, -1);
+    this.#link(before, after, -1);
     this.#link(before, text, 1);
-    this.#link(text, behind, 1);
+    this.#link(text, after, 1);
   }
 
   /** Removes and returns the element at `index`, which must exist. */
   remove(index: number): string {
     const text = this.#items.remove(index);
-    const [before, behind] = [this.at(index - 1), this.at(index)];
+    const [before, after] = [this.at(index - 1), this.at(index)];
     this.#count(text, -1);
     this.#link(before, text, -1);
-    this.#link(text, behind, -1);
-    this.#link(before, behind, 1);
+    this.#link(text, after, -1);
+    this.#link(before, after, 1);
     return text;
   }
 
@@ -92,10 +95,13 @@ export class List implements Collection {
     this.#add(a, b, sign);
   }
 
-  /** Adds or subtracts the fingerprint of an adjacent pair. Does nothing at an end of the list, where one of the two is missing. */
+  /**
+   * Adds the hash of two adjacent elements to the list's content hash, or subtracts it if `sign` is -1. Does nothing at an end of the list,
+   * where one of the two is missing.
+   */
   #link(one: string | undefined, other: string | undefined, sign: 1 | -1): void {
     if (one === undefined || other === undefined) return;
-    const { a, b } = fingerprint.start(glance(one)).feed(glance(other));
+    const { a, b } = fingerprint.start(edgesOf(one)).feed(edgesOf(other));
     this.#add(a, b, sign);
   }
 
@@ -105,7 +111,7 @@ export class List implements Collection {
   }
 }
 
-const glance = (text: string): string =>
+const edgesOf = (text: string): string =>
   text.length <= 2 * FINGERPRINT_EDGE_CHARS
     ? text
     : `${text.slice(0, FINGERPRINT_EDGE_CHARS)}${text.length}${text.slice(-FINGERPRINT_EDGE_CHARS)}`;

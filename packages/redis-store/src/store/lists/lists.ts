@@ -14,52 +14,52 @@ const NO_SUCH_KEY = new Failure('ERR no such key');
 export const addTo = (list: List, end: End, text: string): void => list.insert(end === 'left' ? 0 : list.size, text);
 export const takeFrom = (list: List, end: End): string => list.remove(end === 'left' ? 0 : list.size - 1);
 
-const pushing =
+const pushCommand =
   (end: End, condition: 'always' | 'if there') =>
   (keys: Keyspace, [key, ...texts]: Words): Reply => {
     if (texts.some((text) => text.length > MAX_VALUE_BYTES)) return VALUE_TOO_LARGE;
-    if (condition === 'if there' && keys.held(List, key!) === undefined) return 0;
+    if (condition === 'if there' && keys.collection(List, key!) === undefined) return 0;
     return keys.change(List, key!, (list) => {
       for (const text of texts) addTo(list, end, text);
       return list.size;
     });
   };
 
-export const lpush = pushing('left', 'always');
-export const rpush = pushing('right', 'always');
-export const lpushx = pushing('left', 'if there');
-export const rpushx = pushing('right', 'if there');
+export const lpush = pushCommand('left', 'always');
+export const rpush = pushCommand('right', 'always');
+export const lpushx = pushCommand('left', 'if there');
+export const rpushx = pushCommand('right', 'if there');
 
-/** Builds LPOP and RPOP: `key [count]`. */
-const popping =
+/** Returns the implementation of `LPOP key [count]` or RPOP, which remove and return elements from the given end of a list. */
+const popCommand =
   (end: End) =>
   (keys: Keyspace, [key, amount, ...rest]: Words): Reply => {
     if (rest.length > 0) return wrongArity(end === 'left' ? 'lpop' : 'rpop');
     const count = amount === undefined ? 1 : parseInteger(amount);
     if (count === undefined || count < 0) return new Failure('ERR value is out of range, must be positive');
-    const list = keys.held(List, key!);
+    const list = keys.collection(List, key!);
     if (list === undefined) return null;
-    if (amount === undefined) return keys.change(List, key!, (own) => takeFrom(own, end));
+    if (amount === undefined) return keys.change(List, key!, (writable) => takeFrom(writable, end));
     return popMany(keys, key!, end, Number(count));
   };
 
-export const lpop = popping('left');
-export const rpop = popping('right');
+export const lpop = popCommand('left');
+export const rpop = popCommand('right');
 
 /** Pops up to `count` elements from an existing list. Pops nothing if the reply would be too large. */
 export const popMany = (keys: Keyspace, key: string, end: End, count: number): Reply => {
-  const list = keys.held(List, key)!;
-  const taken = Math.min(count, list.size);
-  const texts = end === 'left' ? [...list.items(0, taken)] : [...list.items(list.size - taken)].reverse();
+  const list = keys.collection(List, key)!;
+  const popCount = Math.min(count, list.size);
+  const texts = end === 'left' ? [...list.items(0, popCount)] : [...list.items(list.size - popCount)].reverse();
   if (texts.reduce((sum, { length }) => sum + length, 0) > MAX_REPLY_BYTES) return REPLY_TOO_LARGE;
-  if (taken > 0)
-    keys.change(List, key, (own) => {
-      for (let i = 0; i < taken; i++) takeFrom(own, end);
+  if (popCount > 0)
+    keys.change(List, key, (writable) => {
+      for (let i = 0; i < popCount; i++) takeFrom(writable, end);
     });
   return texts;
 };
 
-export const llen = (keys: Keyspace, [key]: Words): Reply => keys.held(List, key!)?.size ?? 0;
+export const llen = (keys: Keyspace, [key]: Words): Reply => keys.collection(List, key!)?.size ?? 0;
 
 /**
  * Converts an inclusive Redis index range to a half-open range within `size`. Indexes may be negative, to count from the end, or out of
@@ -73,13 +73,13 @@ export const rangeOf = (size: number, first: number, last: number): readonly [fr
 export const lrange = (keys: Keyspace, [key, first, last]: Words): Reply => {
   const [one, other] = [parseInteger(first!), parseInteger(last!)];
   if (one === undefined || other === undefined) return NOT_AN_INTEGER;
-  const list = keys.held(List, key!);
+  const list = keys.collection(List, key!);
   if (list === undefined) return [];
   const texts: string[] = [];
-  let room = MAX_REPLY_BYTES;
+  let remainingBytes = MAX_REPLY_BYTES;
   for (const text of list.items(...rangeOf(list.size, Number(one), Number(other)))) {
-    room -= text.length;
-    if (room < 0) return REPLY_TOO_LARGE;
+    remainingBytes -= text.length;
+    if (remainingBytes < 0) return REPLY_TOO_LARGE;
     texts.push(text);
   }
   return texts;
@@ -88,40 +88,40 @@ export const lrange = (keys: Keyspace, [key, first, last]: Words): Reply => {
 export const ltrim = (keys: Keyspace, [key, first, last]: Words): Reply => {
   const [one, other] = [parseInteger(first!), parseInteger(last!)];
   if (one === undefined || other === undefined) return NOT_AN_INTEGER;
-  const list = keys.held(List, key!);
+  const list = keys.collection(List, key!);
   if (list === undefined) return OK;
   const [from, to] = rangeOf(list.size, Number(one), Number(other));
   if (from >= to) keys.delete(key!);
   else if (to - from < list.size)
-    keys.change(List, key!, (own) => {
-      while (own.size > to) own.remove(own.size - 1);
-      for (let i = 0; i < from; i++) own.remove(0);
+    keys.change(List, key!, (writable) => {
+      while (writable.size > to) writable.remove(writable.size - 1);
+      for (let i = 0; i < from; i++) writable.remove(0);
     });
   return OK;
 };
 
 /** Resolves a possibly negative index into a list. Returns undefined if it is out of range. */
-const placeOf = (list: List, index: number | bigint): number | undefined => {
-  const place = Number(index) < 0 ? list.size + Number(index) : Number(index);
-  return place >= 0 && place < list.size ? place : undefined;
+const resolveIndex = (list: List, index: number | bigint): number | undefined => {
+  const position = Number(index) < 0 ? list.size + Number(index) : Number(index);
+  return position >= 0 && position < list.size ? position : undefined;
 };
 
 export const lindex = (keys: Keyspace, [key, index]: Words): Reply => {
-  const list = keys.held(List, key!);
+  const list = keys.collection(List, key!);
   if (list === undefined) return null;
-  const asked = parseInteger(index!);
-  return asked === undefined ? NOT_AN_INTEGER : (list.at(placeOf(list, asked) ?? -1) ?? null);
+  const requested = parseInteger(index!);
+  return requested === undefined ? NOT_AN_INTEGER : (list.at(resolveIndex(list, requested) ?? -1) ?? null);
 };
 
 export const lset = (keys: Keyspace, [key, index, text]: Words): Reply => {
   if (text!.length > MAX_VALUE_BYTES) return VALUE_TOO_LARGE;
-  const list = keys.held(List, key!);
+  const list = keys.collection(List, key!);
   if (list === undefined) return NO_SUCH_KEY;
-  const asked = parseInteger(index!);
-  if (asked === undefined) return NOT_AN_INTEGER;
-  const place = placeOf(list, asked);
-  if (place === undefined) return OUT_OF_RANGE;
-  keys.change(List, key!, (own) => own.replace(place, text!));
+  const requested = parseInteger(index!);
+  if (requested === undefined) return NOT_AN_INTEGER;
+  const position = resolveIndex(list, requested);
+  if (position === undefined) return OUT_OF_RANGE;
+  keys.change(List, key!, (writable) => writable.replace(position, text!));
   return OK;
 };
 
@@ -129,51 +129,51 @@ export const lset = (keys: Keyspace, [key, index, text]: Words): Reply => {
 export const lrem = (keys: Keyspace, [key, amount, text]: Words): Reply => {
   const count = parseInteger(amount!);
   if (count === undefined) return NOT_AN_INTEGER;
-  const list = keys.held(List, key!);
+  const list = keys.collection(List, key!);
   if (list === undefined) return 0;
-  const places = placesOf(list, text!, { step: count < 0 ? -1 : 1, most: Math.abs(Number(count)) || Number.POSITIVE_INFINITY });
-  if (places.length === 0) return 0;
+  const indexes = indexesOf(list, text!, { step: count < 0 ? -1 : 1, most: Math.abs(Number(count)) || Number.POSITIVE_INFINITY });
+  if (indexes.length === 0) return 0;
   // Remove from the highest index down, so that the other indexes stay valid.
-  const ordered = count < 0 ? places : places.toReversed();
-  keys.change(List, key!, (own) => {
-    for (const place of ordered) own.remove(place);
+  const ordered = count < 0 ? indexes : indexes.toReversed();
+  keys.change(List, key!, (writable) => {
+    for (const position of ordered) writable.remove(position);
   });
-  return places.length;
+  return indexes.length;
 };
 
 interface Search {
   /** The direction: 1 to search from the left, -1 from the right. */
   readonly step: 1 | -1;
   readonly most: number;
-  /** Number of matches to skip. */
+  /** Number of matching list elements to skip before the search starts to collect results. */
   readonly skip?: number;
-  /** Max number of elements to examine. */
+  /** Max number of list elements that the search examines, as set by the MAXLEN option of LPOS. */
   readonly within?: number;
 }
 
 /** Returns the indexes of the elements that equal `text`, in search order. */
-const placesOf = (list: List, text: string, { step, most, skip = 0, within = Number.POSITIVE_INFINITY }: Search): number[] => {
-  const places: number[] = [];
-  let [at, looked, skipped] = [step > 0 ? 0 : list.size - 1, 0, 0];
+const indexesOf = (list: List, text: string, { step, most, skip = 0, within = Number.POSITIVE_INFINITY }: Search): number[] => {
+  const indexes: number[] = [];
+  let [at, examined, skipped] = [step > 0 ? 0 : list.size - 1, 0, 0];
   for (const each of step > 0 ? list.items() : list.backwards()) {
-    if (looked++ >= within) break;
-    if (each === text && skipped++ >= skip) places.push(at);
-    if (places.length >= most) break;
+    if (examined++ >= within) break;
+    if (each === text && skipped++ >= skip) indexes.push(at);
+    if (indexes.length >= most) break;
     at += step;
   }
-  return places;
+  return indexes;
 };
 
 export const linsert = (keys: Keyspace, [key, where, pivot, text]: Words): Reply => {
   if (!/^(BEFORE|AFTER)$/i.test(where!)) return SYNTAX_ERROR;
   if (text!.length > MAX_VALUE_BYTES) return VALUE_TOO_LARGE;
-  const list = keys.held(List, key!);
+  const list = keys.collection(List, key!);
   if (list === undefined) return 0;
-  const [place] = placesOf(list, pivot!, { step: 1, most: 1 });
-  if (place === undefined) return -1;
-  return keys.change(List, key!, (own) => {
-    own.insert(/^AFTER$/i.test(where!) ? place + 1 : place, text!);
-    return own.size;
+  const [position] = indexesOf(list, pivot!, { step: 1, most: 1 });
+  if (position === undefined) return -1;
+  return keys.change(List, key!, (writable) => {
+    writable.insert(/^AFTER$/i.test(where!) ? position + 1 : position, text!);
+    return writable.size;
   });
 };
 
@@ -200,10 +200,10 @@ export const lpos = (keys: Keyspace, [key, text, ...words]: Words): Reply => {
     else if (option === 'COUNT') count = value;
     else within = value;
   }
-  const list = keys.held(List, key!);
+  const list = keys.collection(List, key!);
   if (list === undefined) return count === undefined ? null : [];
   const most = count === undefined ? 1 : count || Number.POSITIVE_INFINITY;
   const search = { step: rank < 0 ? -1 : 1, most, skip: Math.abs(rank) - 1, within: within || Number.POSITIVE_INFINITY } as const;
-  const places = placesOf(list, text!, search);
-  return count === undefined ? (places[0] ?? null) : places;
+  const indexes = indexesOf(list, text!, search);
+  return count === undefined ? (indexes[0] ?? null) : indexes;
 };

@@ -1,16 +1,17 @@
+import { checkTimeout } from '../blocking-timeouts.js';
 import { parseInteger } from '../integers.js';
 import type { Keyspace } from '../keyspace.js';
 import { Failure, type Reply, SYNTAX_ERROR } from '../reply.js';
-import { checkTimeout } from '../timeouts.js';
 import { List } from './list.js';
 import { addTo, type End, popMany, takeFrom } from './lists.js';
 
 type Words = readonly string[];
 
 const move = (keys: Keyspace, from: string, to: string, fromEnd: End, toEnd: End): Reply => {
-  if (keys.held(List, from) === undefined) return null;
-  keys.held(List, to);
-  // Rotate in a single change, so that a one-element list keeps its deadline.
+  if (keys.collection(List, from) === undefined) return null;
+  keys.collection(List, to);
+  // If source and destination are the same list, pop and push in one change. Otherwise a one-element list would be deleted in between, and
+  // lose its expiry time.
   if (from === to)
     return keys.change(List, from, (list) => {
       const text = takeFrom(list, fromEnd);
@@ -36,32 +37,35 @@ export const lmove = (keys: Keyspace, [from, to, one, other]: Words): Reply => {
 const popFirst = (keys: Keyspace, [amount, ...words]: Words, timeout: string): Reply => {
   const number = parseInteger(amount!);
   if (number === undefined || number < 1) return new Failure('ERR numkeys should be greater than 0');
-  const [where = '', option, most, ...rest] = words.slice(Number(number));
+  const [where = '', option, countText, ...rest] = words.slice(Number(number));
   const end = endIn(where);
-  if (end === undefined || rest.length > 0 || (option !== undefined && (!/^COUNT$/i.test(option) || most === undefined)))
+  if (end === undefined || rest.length > 0 || (option !== undefined && (!/^COUNT$/i.test(option) || countText === undefined)))
     return SYNTAX_ERROR;
-  const count = most === undefined ? 1 : parseInteger(most);
+  const count = countText === undefined ? 1 : parseInteger(countText);
   if (count === undefined || count < 1) return new Failure('ERR count should be greater than 0');
   const badTimeout = checkTimeout(timeout);
   if (badTimeout !== undefined) return badTimeout;
-  const key = words.slice(0, Number(number)).find((each) => keys.held(List, each) !== undefined);
+  const key = words.slice(0, Number(number)).find((each) => keys.collection(List, each) !== undefined);
   if (key === undefined) return null;
   const texts = popMany(keys, key, end, Number(count));
   return texts instanceof Failure ? texts : [key, texts];
 };
 
 /** Builds the non-blocking form of `BLPOP key … timeout` and BRPOP, which runs in the log and wherever a client cannot block. */
-const poppingFirst =
+const popFirstCommand =
   (end: End) =>
   (keys: Keyspace, args: Words): Reply => {
-    const key = args.slice(0, -1).find((each) => keys.held(List, each) !== undefined);
+    const key = args.slice(0, -1).find((each) => keys.collection(List, each) !== undefined);
     return key === undefined ? null : [key, keys.change(List, key, (list) => takeFrom(list, end))];
   };
 
-export const blpop = poppingFirst('left');
-export const brpop = poppingFirst('right');
+export const blpop = popFirstCommand('left');
+export const brpop = popFirstCommand('right');
 export const brpoplpush = rpoplpush;
 export const blmove = lmove;
-/** `BLMPOP timeout numkeys key …`. */
+/**
+ * Implements `BLMPOP timeout numkeys key …` without waiting: pops from the first list that exists. Any blocking happens in the Redis
+ * server.
+ */
 export const blmpop = (keys: Keyspace, args: Words): Reply => popFirst(keys, args.slice(1), args[0]!);
 export const lmpop = (keys: Keyspace, args: Words): Reply => popFirst(keys, args, '0');

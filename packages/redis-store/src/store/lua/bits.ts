@@ -1,4 +1,4 @@
-import { hasLegacyRules } from '../rules.js';
+import { hasLegacyRules } from '../behaviour-version.js';
 import { NUMBER, STRING } from './c-api.js';
 import { type HostFunction, type Interpreter, LuaError } from './interpreter.js';
 
@@ -34,10 +34,10 @@ const OPERATIONS: Readonly<Record<string, readonly [least: number, run: (first: 
   bswap: [1, (bits) => (bits << 24) | ((bits & 0xff00) << 8) | ((bits >>> 8) & 0xff00) | (bits >>> 24)],
 };
 
-const argumentsOf = (name: string, least: number): ((...called: Parameters<HostFunction>) => [number, ...number[]]) => {
+const argumentsOf = (name: string, minArgs: number): ((...called: Parameters<HostFunction>) => [number, ...number[]]) => {
   return (lua, state) => {
     const { api } = lua;
-    const count = Math.max(least, api.lua_gettop(state));
+    const count = Math.max(minArgs, api.lua_gettop(state));
     const given = Array.from({ length: count }, (_, i) => {
       if (!isNumber(lua, state, i + 1)) throw new LuaError(`bad argument #${i + 1} to '${name}' (number expected)`);
       const shifted = api.lua_tonumber(state, i + 1) + ROUNDING_BIAS;
@@ -47,12 +47,12 @@ const argumentsOf = (name: string, least: number): ((...called: Parameters<HostF
   };
 };
 
-const operations = Object.entries(OPERATIONS).map(([name, [least, run]]): [string, HostFunction] => {
-  const take = argumentsOf(name, least);
+const operations = Object.entries(OPERATIONS).map(([name, [minArgs, run]]): [string, HostFunction] => {
+  const readArgs = argumentsOf(name, minArgs);
   return [
     name,
     (lua, state) => {
-      lua.api.lua_pushnumber(state, run(...take(lua, state)) | 0);
+      lua.api.lua_pushnumber(state, run(...readArgs(lua, state)) | 0);
       return 1;
     },
   ];

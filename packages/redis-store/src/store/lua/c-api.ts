@@ -1,4 +1,4 @@
-import type { Memory, Table } from './webassembly.js';
+import type { Memory, Table } from './webassembly-types.js';
 
 /**
  * The subset of Lua 5.1's C API that is used here. States and blocks are addresses in the module's memory, and functions are indexes into
@@ -36,7 +36,7 @@ export interface LuaApi {
   lua_isnumber(state: number, index: number): number;
   lua_tocfunction(state: number, index: number): number;
   luaL_checknumber(state: number, index: number): number;
-  luaL_optnumber(state: number, index: number, otherwise: number): number;
+  luaL_optnumber(state: number, index: number, fallback: number): number;
   luaL_checklstring(state: number, index: number, length: number): number;
   lua_toboolean(state: number, index: number): number;
   lua_tonumber(state: number, index: number): number;
@@ -52,8 +52,8 @@ export interface LuaApi {
   lua_gettable(state: number, index: number): void;
   lua_rawget(state: number, index: number): void;
   lua_rawset(state: number, index: number): void;
-  lua_rawgeti(state: number, index: number, place: number): void;
-  lua_rawseti(state: number, index: number, place: number): void;
+  lua_rawgeti(state: number, index: number, n: number): void;
+  lua_rawseti(state: number, index: number, n: number): void;
   lua_next(state: number, index: number): number;
 }
 

@@ -2,10 +2,12 @@
 
 const MIN_LONG = -(2n ** 63n);
 
-/** `(long) value`: the smallest integer if the value is out of range or NaN. */
+/**
+ * Converts a Lua number as C's `(long)` cast does on x86-64: truncates it, and gives the min 64-bit integer if it is out of range or NaN.
+ */
 export const toLong = (value: number): bigint => (Math.abs(value) < 2 ** 63 ? BigInt(Math.trunc(value)) : MIN_LONG);
 
-/** `(unsigned long) value`. */
+/** Converts a Lua number as C's `(unsigned long)` cast does on x86-64, including for negative and out-of-range values. */
 export const toUnsignedLong = (value: number): bigint => {
   if (value >= 2 ** 63) return value < 2 ** 64 ? BigInt(value) : 0n;
   return BigInt.asUintN(64, toLong(value));

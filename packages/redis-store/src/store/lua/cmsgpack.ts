@@ -1,15 +1,15 @@
 import { BOOLEAN, NUMBER, STRING, TABLE } from './c-api.js';
 import { type HostFunction, type Interpreter, LuaError } from './interpreter.js';
 import { encodeMsgpack } from './msgpack-encoding.js';
+import { Unpacker } from './transpiler/msgpack-decoder.js';
 import { Table, type Value } from './transpiler/table.js';
-import { Unpacker } from './transpiler/unpacker.js';
 
 /** Max nesting depth, as in Redis's cmsgpack. Deeper tables are packed as nil. */
 const MAX_DEPTH = 16;
 
 const VALUE_STEPS = 10;
 
-/** Lua source that adds the `cmsgpack` library to the prelude. */
+/** Lua source that defines Redis's `cmsgpack` library. It is part of the prelude, the code that sets up the script sandbox. */
 export const CMSGPACK = `
 cmsgpack = {
   _NAME = 'cmsgpack', _VERSION = 'lua-cmsgpack 0.4.0',
@@ -108,8 +108,8 @@ const push = (lua: Interpreter, state: number, value: Value): void => {
 };
 
 /**
- * Unpacks all values, or `limit` values from `offset` on. In the second case the first result is the offset of the next value, or -1 at the
- * end.
+ * Decodes MessagePack from a Lua string onto the stack: all values, or `limit` values from `offset` on. In the second case the first result
+ * is the offset of the next value, or -1 at the end.
  */
 const unpackFrom = (lua: Interpreter, state: number, limit: number, offset: number): number => {
   const { api } = lua;
@@ -122,7 +122,7 @@ const unpackFrom = (lua: Interpreter, state: number, limit: number, offset: numb
   lua.spend(text.length >> 4);
   unpacker.at = offset;
   api.lua_settop(state, 0);
-  // Reserve a stack slot for the offset.
+  // A partial unpack returns the offset of the next value as its first result. Reserve that stack slot now, and fill it in after decoding.
   if (!isWhole) api.lua_pushnil(state);
   let count = 0;
   for (; !unpacker.isAtEnd && (limit === 0 || count < limit); count++) push(lua, state, unpacker.next());
@@ -132,7 +132,7 @@ const unpackFrom = (lua: Interpreter, state: number, limit: number, offset: numb
   return count + 1;
 };
 
-/** The host functions of `cmsgpack`. */
+/** The JavaScript functions that implement the `cmsgpack` library for Lua scripts. */
 export const CMSGPACK_FUNCTIONS: Readonly<Record<string, HostFunction>> = {
   pack,
   unpack: (lua, state) => unpackFrom(lua, state, 0, 0),

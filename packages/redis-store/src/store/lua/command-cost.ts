@@ -1,11 +1,17 @@
+import { hasLegacyRules } from '../behaviour-version.js';
 import type { Reply } from '../reply.js';
-import { hasLegacyRules } from '../rules.js';
-import { takeChargedSteps } from '../work.js';
+import { takeChargedSteps } from '../work-counter.js';
 
-/** Steps that every command of a script costs. They cover its first few elements. */
+/**
+ * The fixed cost of each Redis command that a script calls, in steps (roughly Lua instructions). It includes the work on the first few
+ * elements that the command touches.
+ */
 const COMMAND_STEPS = 100;
 
-/** Charges a script for a command whose words have `bytes` in total, and runs it. `spend` throws when the script has no steps left. */
+/**
+ * Runs a Redis command for a script, and deducts its cost from the script's work budget. `bytes` is the total size of the command's words.
+ * `spend` throws when the budget is used up.
+ */
 export const chargedCommand = (bytes: number, spend: (steps: number) => void, run: () => Reply): Reply => {
   const prepaid = COMMAND_STEPS + (bytes >> 2);
   spend(prepaid);

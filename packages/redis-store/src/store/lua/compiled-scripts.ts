@@ -22,13 +22,13 @@ export class CompiledScripts {
 
   add(source: string, image: MemoryImage): void {
     this.#images.set(source, image);
-    this.#bytes += weigh(image);
+    this.#bytes += byteSizeOf(image);
     for (const [oldest, each] of this.#images) {
       if (this.#bytes <= MAX_CACHE_BYTES) return;
       this.#images.delete(oldest);
-      this.#bytes -= weigh(each);
+      this.#bytes -= byteSizeOf(each);
     }
   }
 }
 
-const weigh = ({ data, heap }: MemoryImage): number => data.length + heap.length;
+const byteSizeOf = ({ data, heap }: MemoryImage): number => data.length + heap.length;

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import type { LuaApi } from './c-api.js';
 import { metered } from './metering.js';
-import { type Imports, Instance, Module } from './webassembly.js';
+import { type Imports, Instance, Module } from './webassembly-types.js';
 
 /** Path of the WebAssembly build of Lua 5.1, the version that Redis uses, compiled from its C sources. */
 const LUA = createRequire(import.meta.url).resolve('wasmoon-lua5.1/dist/liblua5.1.wasm');
@@ -10,15 +10,21 @@ const LUA = createRequire(import.meta.url).resolve('wasmoon-lua5.1/dist/liblua5.
 /** The exception that implements `longjmp` by unwinding Lua's C code. */
 const LONG_JUMP = Symbol('longjmp');
 
-/** Callbacks for the work that a metered Lua delegates to its host. They must not throw. */
+/**
+ * Callbacks that charge a script for work that Lua's WebAssembly code delegates to JavaScript, where the inserted counters do not see it.
+ * They must not throw.
+ */
 export interface Meter {
-  /** Called for a long `memcpy`. */
+  /** Called when Lua's C code delegates a long `memcpy` to JavaScript, so that the script can be charged for the bytes. */
   onCopy(bytes: number): void;
-  /** Called for a `longjmp`, with which Lua raises an error. */
+  /** Called when Lua's C code raises an error with `longjmp`, so that the script can be charged for it. */
   onJump(): void;
 }
 
-/** Creates an instance of Lua with a memory of its own. With a `meter`, its code also uses fuel (`metering.ts`). */
+/**
+ * Creates a WebAssembly instance of Lua with its own memory. With a `meter`, the code is instrumented to count its function calls and loop
+ * iterations (`metering.ts`).
+ */
 export const instantiate = (meter?: Meter): LuaApi => {
   const binary = readFileSync(LUA);
   const lua = new Module(meter === undefined ? binary : metered(binary));
@@ -31,7 +37,7 @@ export const instantiate = (meter?: Meter): LuaApi => {
   }
   let api: LuaApi;
   Object.assign(imports.wasi_snapshot_preview1!, {
-    // Report an empty environment.
+    // Implement the WASI call that counts environment variables, so that Lua's C library sees none.
     environ_sizes_get: (count: number, size: number) => {
       const words = new Uint32Array(api.memory.buffer);
       words[count >> 2] = 0;
@@ -41,10 +47,10 @@ export const instantiate = (meter?: Meter): LuaApi => {
     environ_get: () => 0,
   });
   Object.assign(imports.env!, {
-    invoke_vii: (place: number, first: number, second: number) => {
+    invoke_vii: (index: number, first: number, second: number) => {
       const stack = api.stackSave();
       try {
-        api.__indirect_function_table.get(place)(first, second);
+        api.__indirect_function_table.get(index)(first, second);
       } catch (thrown) {
         api.stackRestore(stack);
         if (thrown !== LONG_JUMP) throw thrown;

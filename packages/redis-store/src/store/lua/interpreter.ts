@@ -1,7 +1,7 @@
 import { FIRST_UPVALUE, type LuaApi, NUMBER, STRING } from './c-api.js';
-import { install } from './host-functions.js';
 import { instantiate, type Meter } from './instantiate.js';
 import { FUEL_PER_CALLBACK, startMetering } from './metering.js';
+import { install } from './wasm-callbacks.js';
 
 /** Number of Lua instructions between two checks of the step budget. */
 const HOOK_INTERVAL_INSTRUCTIONS = 1000;
@@ -15,11 +15,14 @@ const HEAP_MARGIN_BYTES = 80 << 10;
 /** Size in bytes of the scratch buffer through which short strings are copied into Lua. */
 const SCRATCH_BYTES = 4 << 10;
 
-/** Units of fuel per step of library work. A step is about 20 ns. */
+/**
+ * How many function calls and loop iterations in Lua's C code (`metering.ts`) are charged to a script as one step of work, which is about
+ * 20 ns.
+ */
 const FUEL_PER_STEP = 8;
 const [HOST_CALL_STEPS, ARGUMENT_STEPS, ERROR_STEPS] = [10, 4, 500];
 
-/** Min length of a string that `subject` caches. Shorter ones are copied again on each call. */
+/** Min length of a Lua string whose JavaScript copy is cached (see `subject`). Shorter ones are copied again on each call. */
 const MIN_CACHED_BYTES = 256;
 
 /** A function that scripts can call. It takes its arguments from Lua's stack, and returns how many results it has pushed. */
@@ -32,7 +35,7 @@ export class OutOfSteps extends Error {}
 export class LuaError extends Error {
   constructor(
     message: string,
-    /** `reply` raises the error as Redis does: as a table with the field `err`. */
+    /** How Lua code receives the error: as a string (`message`), or as a Redis error table with the field `err` (`reply`). */
     readonly kind: 'message' | 'reply' = 'message',
   ) {
     super(message);
@@ -42,16 +45,16 @@ export class LuaError extends Error {
 /** Settings for copying strings into and out of Lua's memory. */
 export interface StringSettings {
   /**
-   * Whether each string is passed in an allocated block of its own, or through a scratch buffer. Blocks are slower, but affect the
-   * addresses of later allocations, so released editions must keep using them.
+   * How strings are copied into Lua: each through its own allocated block, or through one scratch buffer. Blocks are slower, but they
+   * affect the addresses of later allocations, so released sandbox versions that use them must keep doing so.
    */
   readonly way: 'in blocks' | 'in place';
   /**
-   * Max bytes that one host function call may copy out of Lua; beyond it the script fails with `OutOfSteps`. Lua's memory does not bound
-   * this, because it stores a string once, however many tables refer to it.
+   * Max bytes of strings that one call from Lua into JavaScript may copy out of Lua; beyond it the script fails with `OutOfSteps`. Lua's
+   * memory size does not bound this, because many tables can refer to one string.
    */
   readonly most: number;
-  /** True if library work is limited too (`Interpreter.charge`). */
+  /** True if the work inside Lua's library functions is counted and limited too, and not only Lua instructions (`Interpreter.charge`). */
   readonly isMetered?: boolean;
 }
 
@@ -59,7 +62,7 @@ export interface StringSettings {
 export interface MemoryImage {
   readonly data: Buffer;
   readonly heap: Buffer;
-  /** Steps used to reach this image from the initial one. */
+  /** Steps of the script's work budget that were used between the initial memory snapshot and this one. */
   readonly steps: number;
   readonly librarySteps: number;
 }
@@ -73,37 +76,43 @@ export class Interpreter {
   readonly state: number;
   readonly #bytes: Buffer;
   /**
-   * The bounds of the C stack. They are read only once, because a call into Lua uses fuel, and the count must not depend on whether a
-   * replica takes or restores an image.
+   * The bounds of the C stack in Lua's WebAssembly memory. They are cached because the calls that read them count as script work
+   * (`metering.ts`), and that count must be the same whether a replica saves or restores Lua's memory.
    */
   readonly #stack: { readonly base: number; readonly end: number };
-  /** The initial image, taken after the prelude has run. */
-  readonly #first: MemoryImage;
+  /** The snapshot of Lua's memory taken right after the sandbox was set up. Scripts start from it by default. */
+  readonly #initialImage: MemoryImage;
   readonly #functions: readonly HostFunction[];
   readonly #names: readonly string[];
-  /** Table index of the single C function that dispatches to all host functions. */
-  readonly #caller: number;
+  /** Index in WebAssembly's function table of the one C function through which Lua calls all JavaScript (host) functions. */
+  readonly #dispatcher: number;
   /** High-water mark of the heap: the address after the last byte that was ever in use. */
   #top = 0;
   #steps = 0;
   /**
-   * Remaining steps for the work within instructions and library functions. This is a second budget of the same size, so it does not affect
-   * ordinary scripts.
+   * What remains of the script's budget for work done in C, within Lua instructions and library functions. It is separate from the
+   * instruction budget and starts equally large, so it does not affect ordinary scripts.
    */
   #librarySteps = Number.POSITIVE_INFINITY;
   #isAllocating = false;
-  /** The string that `subject` returned last, and its address. */
+  /** The long string that was last copied out of Lua for searching or parsing, cached with its address in Lua's memory. */
   #subject: { readonly start: number; readonly text: string } | undefined;
   /** The step budget with which the current script started. */
-  #given = 0;
-  /** Address of the scratch buffer from which Lua copies strings; 0 if each string gets a block of its own. */
+  #initialSteps = 0;
+  /**
+   * Address in WebAssembly memory of the buffer through which strings are copied into Lua; 0 if a block is allocated for each string
+   * instead.
+   */
   readonly #scratch: number;
-  /** Bytes of strings copied out of Lua since the last host function call started. */
-  #takenOut = 0;
-  /** True if an allocation failed during the last script. */
-  lackedMemory = false;
+  /** Bytes of strings copied out of Lua during the current call from Lua into JavaScript, which are checked against a limit. */
+  #copiedBytes = 0;
+  /** True if Lua could not allocate memory during the last script. */
+  ranOutOfMemory = false;
 
-  /** `prelude` is a Lua chunk that receives the host functions as a table, and sets up the environment for scripts. */
+  /**
+   * Creates a Lua sandbox. `prelude` is Lua source that receives the JavaScript `functions` as a table, and sets up the environment for
+   * scripts.
+   */
   constructor(
     functions: Readonly<Record<string, HostFunction>>,
     prelude: string,
@@ -129,7 +138,7 @@ export class Interpreter {
       allocate: (_data, block, oldSize, newSize) => this.#allocate(block, oldSize, newSize),
       refuel: () => this.charge(FUEL_PER_CALLBACK / FUEL_PER_STEP),
     });
-    this.#caller = call!;
+    this.#dispatcher = call!;
     this.#steps = Number.POSITIVE_INFINITY;
     this.#scratch = stringSettings.way === 'in place' ? this.#allocate(0, 0, SCRATCH_BYTES) : 0;
     this.state = api.lua_newstate(allocate!, 0);
@@ -145,20 +154,21 @@ export class Interpreter {
     if (api.lua_pcall(this.state, 1, 1, 0) !== 0) throw new Error(`prelude: ${this.text(this.state, -1)}`);
     api.lua_sethook(this.state, hook!, LUA_MASKCOUNT, HOOK_INTERVAL_INSTRUCTIONS);
     if (stringSettings.isMetered) startMetering(api.memory.buffer, refuel!);
-    this.#given = this.#steps = this.#librarySteps = 0;
-    this.#first = this.image();
+    this.#initialSteps = this.#steps = this.#librarySteps = 0;
+    this.#initialImage = this.image();
   }
 
   /**
-   * Restores `image` (by default the initial one), and runs `work` with a budget of `steps`. Throws `OutOfSteps` if the budget is exceeded.
+   * Resets Lua's memory to the snapshot `image` (by default, the freshly set-up sandbox), and runs `work` with a work budget of `steps`.
+   * Throws `OutOfSteps` if the budget is exceeded.
    */
-  run<T>(steps: number, work: (state: number) => T, image = this.#first): T {
+  run<T>(steps: number, work: (state: number) => T, image = this.#initialImage): T {
     this.#restore(image);
-    this.#given = this.#steps = this.#librarySteps = steps;
+    this.#initialSteps = this.#steps = this.#librarySteps = steps;
     this.#subject = undefined;
     this.#isAllocating = false;
-    this.#takenOut = 0;
-    this.lackedMemory = false;
+    this.#copiedBytes = 0;
+    this.ranOutOfMemory = false;
     this.spend(image.steps);
     this.charge(image.librarySteps);
     return work(this.state);
@@ -170,27 +180,31 @@ export class Interpreter {
     return {
       data: Buffer.from(this.#bytes.subarray(0, stackEnd)),
       heap: Buffer.from(this.#bytes.subarray(stackBase, Math.min(this.#bytes.length, this.#top + HEAP_MARGIN_BYTES))),
-      steps: this.#given - this.#steps,
-      librarySteps: this.#given - this.#librarySteps,
+      steps: this.#initialSteps - this.#steps,
+      librarySteps: this.#initialSteps - this.#librarySteps,
     };
   }
 
-  /** Steps that the last script left unused. */
-  get left(): number {
+  /** How much of its work budget the last script left unused, in steps (roughly Lua instructions). */
+  get stepsLeft(): number {
     return Math.max(0, Math.min(this.#steps, this.#librarySteps));
   }
 
-  /** Charges steps for work that is not done by Lua instructions. */
+  /** Deducts `steps` from the script's work budget, for work that is not done by Lua instructions. */
   spend(steps: number): void {
     this.#steps -= steps;
     if (this.#steps < 0 || this.#librarySteps < 0) throw new OutOfSteps();
   }
 
-  /** Charges steps for library work. Editions without metering do not limit it. */
+  /**
+   * Charges `steps` of work inside a library function to the script. Such work has a budget of its own, which sandbox versions without
+   * `isMetered` do not enforce.
+   */
   charge(steps: number): void {
     if (!this.stringSettings.isMetered) return;
     this.#librarySteps -= steps;
-    // Do not throw during `realloc`: it may already have written beyond `#top`, and the next script would see these bytes.
+    // Check the budget, except during `realloc`: it may already have written above the recorded top of the heap, and after a throw the next
+    // script would see those bytes.
     if (!this.#isAllocating) this.spend(0);
   }
 
@@ -216,14 +230,20 @@ export class Interpreter {
     this.api.free(block);
   }
 
-  /** Pushes the named host function as a closure, with the value at `index` as its upvalue `SECOND_UPVALUE`. */
+  /**
+   * Pushes the JavaScript function `name` onto Lua's stack as a closure that captures the value at `index`. The function reads that value
+   * at `SECOND_UPVALUE`.
+   */
   bind(state: number, name: string, index: number): void {
     this.api.lua_pushnumber(state, this.#names.indexOf(name));
     this.api.lua_pushvalue(state, index);
-    this.api.lua_pushcclosure(state, this.#caller, 2);
+    this.api.lua_pushcclosure(state, this.#dispatcher, 2);
   }
 
-  /** Runs the C function at `index` in the current call frame, with that frame's arguments. The function must have no upvalues. */
+  /**
+   * Calls the C function at stack index `index` directly, without a new Lua call frame, so that it gets the current function's arguments.
+   * It must have no upvalues.
+   */
   callInPlace(state: number, index: number): number {
     return this.api.__indirect_function_table.get(this.api.lua_tocfunction(state, index))(state);
   }
@@ -246,7 +266,10 @@ export class Interpreter {
     return copy;
   }
 
-  /** Like `text`, but caches a long string, so that a script that searches or parses it repeatedly has it copied only once. */
+  /**
+   * Returns the Lua string at stack index `index`, and caches it if it is long, so that a script that searches or parses it repeatedly has
+   * it copied out of Lua only once.
+   */
   subject(state: number, index: number): string {
     const { api } = this;
     if (!this.stringSettings.isMetered || api.lua_type(state, index) !== STRING || api.lua_objlen(state, index) < MIN_CACHED_BYTES)
@@ -256,14 +279,14 @@ export class Interpreter {
     return this.#subject.text;
   }
 
-  /** Returns the number at `index`, or `otherwise` if the value is not a number. */
-  numberOr(state: number, index: number, otherwise: number): number {
-    return this.api.lua_type(state, index) === NUMBER ? this.api.lua_tonumber(state, index) : otherwise;
+  /** Returns the number at `index`, or `fallback` if the value is not a number. */
+  numberOr(state: number, index: number, fallback: number): number {
+    return this.api.lua_type(state, index) === NUMBER ? this.api.lua_tonumber(state, index) : fallback;
   }
 
   #read(start: number, end: number): string {
-    this.#takenOut += end - start;
-    if (this.#takenOut > this.stringSettings.most) throw new OutOfSteps();
+    this.#copiedBytes += end - start;
+    if (this.#copiedBytes > this.stringSettings.most) throw new OutOfSteps();
     this.charge((end - start) >> 3);
     return this.#bytes.toString('latin1', start, end);
   }
@@ -282,12 +305,12 @@ export class Interpreter {
       this.api.free(block);
       return 0;
     }
-    // Growing a block costs one step per 64 bytes, for the copying.
+    // When Lua enlarges a memory block, charge the script one step of work per 64 added bytes, for the copying.
     if (newSize > oldSize) this.spend((newSize - oldSize) >> 6);
     this.#isAllocating = true;
     const moved = this.api.realloc(block, newSize);
     this.#isAllocating = false;
-    this.lackedMemory ||= moved === 0;
+    this.ranOutOfMemory ||= moved === 0;
     if (moved === 0) return 0;
     this.#top = Math.max(this.#top, moved + newSize);
     return moved;
@@ -295,7 +318,7 @@ export class Interpreter {
 
   #call(state: number): number {
     const { api } = this;
-    this.#takenOut = 0;
+    this.#copiedBytes = 0;
     this.charge(HOST_CALL_STEPS + ARGUMENT_STEPS * api.lua_gettop(state));
     try {
       return this.#functions[api.lua_tonumber(state, FIRST_UPVALUE)]!(this, state);
@@ -318,8 +341,8 @@ export class Interpreter {
 
   #restore({ data, heap }: MemoryImage): void {
     const stackBase = this.#stack.base;
-    // `stackRestore` uses fuel, so call it before the counter is restored, and with an unlimited budget in case the last script exhausted
-    // its own.
+    // Resetting the C stack counts as script work. So do it before the restored memory resets the work counter, and with an unlimited
+    // budget, in case the last script exhausted its own.
     this.#steps = this.#librarySteps = Number.POSITIVE_INFINITY;
     this.api.stackRestore(stackBase);
     const end = stackBase + heap.length;

@@ -1,6 +1,6 @@
 import { BOOLEAN, NUMBER, POINTER, SECOND_UPVALUE, STRING, TABLE } from './c-api.js';
 import { type HostFunction, type Interpreter, LuaError } from './interpreter.js';
-import { FORMAT_STEPS, numberText } from './values.js';
+import { FORMAT_STEPS, numberText } from './value-conversion.js';
 
 /** Max nesting depth, as in Redis's cjson. */
 const MAX_DEPTH = 1000;
@@ -54,10 +54,10 @@ const decodeTo = (lua: Interpreter, state: number, depth: number): number => {
   return 1;
 };
 
-/** Pushes a parsed JSON value onto the stack. `left` is the remaining nesting depth, out of `most`. */
-const push = (lua: Interpreter, state: number, value: unknown, left: number, most: number): void => {
+/** Pushes a parsed JSON value onto the stack. `depthLeft` is the remaining nesting depth, out of `maxDepth`. */
+const push = (lua: Interpreter, state: number, value: unknown, depthLeft: number, maxDepth: number): void => {
   const { api } = lua;
-  if (left < 0 || api.lua_checkstack(state, 4) === 0) throw new LuaError(`Found too many nested data structures (${most + 1})`);
+  if (depthLeft < 0 || api.lua_checkstack(state, 4) === 0) throw new LuaError(`Found too many nested data structures (${maxDepth + 1})`);
   if (value === null) api.lua_pushlightuserdata(state, 0);
   else if (typeof value === 'string') lua.pushText(state, value);
   else if (typeof value === 'number') api.lua_pushnumber(state, value);
@@ -65,7 +65,7 @@ const push = (lua: Interpreter, state: number, value: unknown, left: number, mos
   else if (Array.isArray(value)) {
     api.lua_createtable(state, value.length, 0);
     for (const [i, each] of value.entries()) {
-      push(lua, state, each, left - 1, most);
+      push(lua, state, each, depthLeft - 1, maxDepth);
       api.lua_rawseti(state, -2, i + 1);
     }
   } else {
@@ -73,7 +73,7 @@ const push = (lua: Interpreter, state: number, value: unknown, left: number, mos
     api.lua_createtable(state, 0, entries.length);
     for (const [name, each] of entries) {
       lua.pushText(state, name);
-      push(lua, state, each, left - 1, most);
+      push(lua, state, each, depthLeft - 1, maxDepth);
       api.lua_rawset(state, -3);
     }
   }
@@ -89,36 +89,36 @@ const encodeBy = (lua: Interpreter, state: number, settings: JsonSettings): numb
 };
 
 /**
- * Creates a function for one `cjson` instance: `json('write', settings)` or `json('read', settings)`. `settings` is a Lua array that the
- * script can still change.
+ * Creates the `encode` or `decode` function of one `cjson` instance, when Lua calls `json('write', settings)` or `json('read', settings)`.
+ * `settings` is a Lua array that the script can still change.
  */
 export const json: HostFunction = (lua, state) => {
   lua.bind(state, lua.text(state, 1), 2);
   return 1;
 };
 
-const setting = ({ api }: Interpreter, state: number, place: number): number | boolean | 'null' => {
-  api.lua_rawgeti(state, SECOND_UPVALUE, place);
+const setting = ({ api }: Interpreter, state: number, index: number): number | boolean | 'null' => {
+  api.lua_rawgeti(state, SECOND_UPVALUE, index);
   const type = api.lua_type(state, -1);
   const value = type === NUMBER ? api.lua_tonumber(state, -1) : type === STRING ? 'null' : api.lua_toboolean(state, -1) === 1;
   api.lua_settop(state, -2);
   return value;
 };
 
-const onlyOne = ({ api }: Interpreter, state: number, name: string): void => {
+const requireOneArgument = ({ api }: Interpreter, state: number, name: string): void => {
   if (api.lua_gettop(state) !== 1) throw new LuaError(`bad argument #1 to '${name}' (expected 1 argument)`);
 };
 
-/** `cjson.decode` with the settings of its instance. */
+/** Implements `cjson.decode` for sandbox versions in which scripts can configure `cjson`, using the instance's current nesting limit. */
 export const read: HostFunction = (lua, state) => {
-  onlyOne(lua, state, 'decode');
+  requireOneArgument(lua, state, 'decode');
   return decodeTo(lua, state, setting(lua, state, 7) as number);
 };
 
-/** `cjson.encode` with the settings of its instance. */
+/** Implements `encode` for a configurable `cjson` instance, using that instance's current settings. */
 export const write: HostFunction = (lua, state) => {
-  onlyOne(lua, state, 'encode');
-  const [depth, digits, convert, ratio, safe, odd] = [1, 2, 3, 4, 5, 6].map((place) => setting(lua, state, place));
+  requireOneArgument(lua, state, 'encode');
+  const [depth, digits, convert, ratio, safe, odd] = [1, 2, 3, 4, 5, 6].map((index) => setting(lua, state, index));
   return encodeBy(lua, state, { depth, digits, sparse: { convert, ratio, safe }, odd } as JsonSettings);
 };
 
@@ -182,7 +182,10 @@ const encodeTable = (lua: Interpreter, state: number, depth: number, settings: J
   return `{${parts.join(',')}}`;
 };
 
-/** Returns the largest key if the table is an array, with only positive integer keys. Returns 0 if it must be encoded as an object. */
+/**
+ * Decides whether a Lua table is encoded as a JSON array, which requires only positive integer keys. Returns its largest key if so, or 0
+ * for a JSON object.
+ */
 const arrayLength = (lua: Interpreter, state: number, { convert, ratio, safe }: JsonSettings['sparse']): number => {
   const { api } = lua;
   let [count, largest] = [0, 0];

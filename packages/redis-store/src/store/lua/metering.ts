@@ -5,15 +5,27 @@
  * The counter lies in the module's memory, so restoring the memory also restores it, and all replicas count the same.
  */
 
-/** Address of the remaining fuel. It lies below Emscripten's static data, which starts at 1024. */
+/**
+ * Address in WebAssembly memory of the fuel counter, which each function call and loop iteration decrements. It lies below Emscripten's
+ * static data, which starts at 1024.
+ */
 const FUEL_ADDRESS = 16;
-/** Address of the table index of the function `(i32, i32) -> ()` that is called when the fuel is used up. */
+/**
+ * Address in WebAssembly memory that holds the table index of the callback `(i32, i32) -> ()`, which is called when the work counter (fuel)
+ * reaches zero.
+ */
 const CALLBACK_ADDRESS = 20;
 
-/** Units of fuel between two calls of the callback. */
+/**
+ * Number of function calls and loop iterations in Lua's C code (units of fuel) between two calls of the callback that charges the script
+ * for them.
+ */
 export const FUEL_PER_CALLBACK = 8_000;
 
-/** Sets the callback. Until then the counter runs down from 2^32, which is enough to set up Lua. */
+/**
+ * Starts counting the work of Lua's C code: the WebAssembly function at table index `callback` is called after every `FUEL_PER_CALLBACK`
+ * function calls and loop iterations. Until then the counter runs down from 2^32, which is enough to set up Lua.
+ */
 export const startMetering = (memory: ArrayBuffer, callback: number): void => {
   const view = new DataView(memory);
   view.setInt32(FUEL_ADDRESS, FUEL_PER_CALLBACK, true);
@@ -101,7 +113,10 @@ const meteredFunction = (body: Uint8Array, check: Uint8Array): Buffer => {
   return Buffer.concat([body.subarray(0, cuts[0]), ...cuts.flatMap((cut, i) => [check, body.subarray(cut, cuts[i + 1])])]);
 };
 
-/** Returns the module with fuel checks inserted. Its functions, tables and memory keep their indexes and addresses. */
+/**
+ * Returns the WebAssembly module with code inserted that counts every function call and loop iteration. Its functions, tables and memory
+ * keep their indexes and addresses.
+ */
 export const metered = (module: Uint8Array): Uint8Array => {
   const sections = new Reader(module.subarray(HEADER_BYTES));
   const parts = [module.subarray(0, HEADER_BYTES)];

@@ -1,4 +1,4 @@
-import { hasLegacyRules } from '../rules.js';
+import { hasLegacyRules } from '../behaviour-version.js';
 
 /** Special values for a capture's length: the capture is still open, or it is a position capture. */
 const [OPEN, POSITION] = [-1, -2];
@@ -16,7 +16,7 @@ const isDigit = (code: number): boolean => isIn(code, '0', '9');
 const isLower = (code: number): boolean => isIn(code, 'a', 'z');
 const isUpper = (code: number): boolean => isIn(code, 'A', 'Z');
 const isAlpha = (code: number): boolean => isLower(code) || isUpper(code);
-const isPrinted = (code: number): boolean => code > 32 && code < 127;
+const isPrintable = (code: number): boolean => code > 32 && code < 127;
 
 /** The character classes such as `%a`, in ASCII regardless of the locale. */
 const CLASSES: Readonly<Record<string, (code: number) => boolean>> = {
@@ -24,7 +24,7 @@ const CLASSES: Readonly<Record<string, (code: number) => boolean>> = {
   c: (code) => code < 32 || code === 127,
   d: isDigit,
   l: isLower,
-  p: (code) => isPrinted(code) && !isAlpha(code) && !isDigit(code),
+  p: (code) => isPrintable(code) && !isAlpha(code) && !isDigit(code),
   s: (code) => code === 32 || (code >= 9 && code <= 13),
   u: isUpper,
   w: (code) => isAlpha(code) || isDigit(code),
@@ -33,8 +33,8 @@ const CLASSES: Readonly<Record<string, (code: number) => boolean>> = {
 };
 
 /**
- * A metered implementation of Lua's pattern matching. Lua's own C code can backtrack for hours on a short string, and no hook can interrupt
- * it; here every attempt costs the script a step.
+ * Lua's pattern matching, reimplemented so that its work can be limited. Lua's own C code can backtrack for hours on a short string, and no
+ * hook can interrupt it; here every attempt costs one step of the script's budget.
  */
 export class Matcher {
   #captures: { start: number; length: number }[] = [];
@@ -47,7 +47,8 @@ export class Matcher {
   ) {}
 
   /**
-   * Tries a match at offset `start`. Returns its end, or -1 if there is none. `from` is the offset in the pattern, which skips an anchor.
+   * Matches the Lua pattern against the text at offset `start`, and returns where the match ends, or -1. `from` is the offset at which to
+   * start in the pattern, after any `^` anchor.
    */
   matchAt(start: number, from: number): number {
     this.#captures = [];
@@ -64,7 +65,10 @@ export class Matcher {
     return this.#captures.map((_, i) => this.#capture(i));
   }
 
-  /** Charges for work that is free in version 1 of the rules. */
+  /**
+   * Charges pattern-matching work to the script's budget. Log entries with legacy behaviour (`behaviour-version.ts`) are exempt, because
+   * earlier releases did not count this work.
+   */
   #charge(steps: number): void {
     if (steps > 0 && !hasLegacyRules()) this.spend(steps);
   }
@@ -77,12 +81,12 @@ export class Matcher {
 
   #match(start: number, from: number): number {
     if (++this.#depth > MAX_DEPTH) throw new PatternError('pattern too complex');
-    const end = this.#follow(start, from);
+    const end = this.#matchElements(start, from);
     this.#depth--;
     return end;
   }
 
-  #follow(start: number, from: number): number {
+  #matchElements(start: number, from: number): number {
     const { text, pattern } = this;
     let [s, p] = [start, from];
     for (;;) {
@@ -167,11 +171,11 @@ export class Matcher {
     return -1;
   }
 
-  #greedy(s: number, p: number, end: number, least: number): number {
+  #greedy(s: number, p: number, end: number, minCount: number): number {
     let count = 0;
     while (this.#single(s + count, p, end)) count++;
     this.spend(count);
-    for (; count >= least; count--) {
+    for (; count >= minCount; count--) {
       const rest = this.#match(s + count, end + 1);
       if (rest >= 0) return rest;
     }
@@ -231,9 +235,9 @@ export class Matcher {
 
 /** True if the char matches `%name`. An upper-case letter negates its class, and any char that is not a class name matches itself. */
 const isOfClass = (code: number, name: string): boolean => {
-  const holds = CLASSES[name.toLowerCase()];
-  if (holds === undefined) return name.charCodeAt(0) === code;
-  return holds(code) === isLower(name.charCodeAt(0));
+  const predicate = CLASSES[name.toLowerCase()];
+  if (predicate === undefined) return name.charCodeAt(0) === code;
+  return predicate(code) === isLower(name.charCodeAt(0));
 };
 
 /** Max needle length that V8 searches for in linear time. A longer needle can take the product of both lengths. */

@@ -1,6 +1,6 @@
 /**
- * Lua source that the second and later editions add to the script environment (`editions.ts`). Replicas must agree on it, so once it is
- * released, any change in behaviour needs a new edition.
+ * Extra Lua setup code that the script sandbox runs from its second version on (`environment-versions.ts`). All replicas must run the same
+ * code, so changing its released behaviour needs a new sandbox version.
  */
 export const PRELUDE_EXTENSION = `
 redis.REDIS_VERSION, redis.REDIS_VERSION_NUM = '7.2.0', 0x00070200

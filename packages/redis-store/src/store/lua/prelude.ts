@@ -1,9 +1,10 @@
 /**
- * Lua source of the script sandbox, as in Redis: no files, no clock, and no new globals. Functions whose work is not visible as Lua
- * instructions pay for it with `spend`. Only the error handler keeps access to `debug`, to report where an error occurred.
+ * Lua source that sets up the script sandbox, as in Redis: no files, no clock, and no new globals. Functions whose work is not visible as
+ * Lua instructions charge it to the script's budget with `spend`. Only the error handler keeps access to `debug`, to report where an error
+ * occurred.
  *
  * Replicas of different versions must get the same results, down to the point at which memory is exhausted. So this source stays as
- * released, byte for byte, and new features go into the addition.
+ * released, byte for byte, and new features go into the `addition` argument of `preludeWith`.
  */
 const PRELUDE_HEAD = `
 local host = ...
@@ -115,7 +116,7 @@ return function(problem)
 end
 `;
 
-/** Returns the prelude with `addition`: Lua source that extends or overrides the script environment. */
+/** Returns the Lua source that sets up the script sandbox, with `addition` inserted to extend or override parts of it. */
 export const preludeWith = (addition: string): string => `${PRELUDE_HEAD}${addition}${PRELUDE_TAIL}`;
 
 export const PRELUDE = preludeWith('');

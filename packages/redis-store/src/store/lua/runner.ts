@@ -1,31 +1,31 @@
-import { acceptsArgumentCount, perform, type StoreCommand } from '../command.js';
+import { hasLegacyRules } from '../behaviour-version.js';
+import { acceptsArgumentCount, perform, type StoreCommand } from '../command-definition.js';
 import type { Databases } from '../databases.js';
-import { parseDatabase } from '../keys.js';
+import { parseDatabase } from '../key-commands.js';
 import type { Keyspace } from '../keyspace.js';
 import { MAX_REPLY_BYTES, MAX_VALUE_BYTES } from '../limits.js';
 import { Failure, OK, REPLY_TOO_LARGE, type Reply, replyWeight, ScriptLimitFailure, VALUE_TOO_LARGE } from '../reply.js';
-import { hasLegacyRules } from '../rules.js';
 import { SHA1_STEPS, sha1 } from '../script-cache.js';
 import { GLOBALS_INDEX, NUMBER, STRING } from './c-api.js';
 import { chargedCommand } from './command-cost.js';
 import { CompiledScripts } from './compiled-scripts.js';
-import type { Edition } from './editions.js';
+import type { Edition } from './environment-versions.js';
 import { type HostFunction, Interpreter, LuaError, OutOfSteps } from './interpreter.js';
 import { decode, encode } from './json.js';
 import { STRING_FUNCTIONS } from './string-functions.js';
 import { Bailout } from './transpiler/bailout.js';
 import { type TranspiledScript, TranspiledScripts } from './transpiler/transpiled-scripts.js';
-import { argumentText, field, pushReply, topAsReply } from './values.js';
+import { argumentText, field, pushReply, topAsReply } from './value-conversion.js';
 
 export interface Script {
   readonly source: string;
   readonly keys: readonly string[];
   readonly args: readonly string[];
-  /** True if write commands are refused. */
+  /** True if the script may not call write commands, as with EVAL_RO. */
   readonly readonly: boolean;
 }
 
-/** Max number of cached command names, as scripts spell them. */
+/** Max size of the cache that maps command names, in whatever letter case scripts use, to their commands. */
 const MAX_CACHED_COMMAND_NAMES = 1_000;
 
 /** A command that a script can call, with the properties that are checked on each call. */
@@ -36,7 +36,7 @@ interface CallableCommand {
   readonly mayBlock: boolean;
 }
 
-/** True if `BLOCK` occurs before `STREAMS` in the arguments. */
+/** True if the arguments of XREAD or XREADGROUP include the BLOCK option, which can only come before STREAMS. */
 const isBlocking = (args: readonly string[]): boolean => {
   const options = args.slice(
     0,
@@ -45,7 +45,7 @@ const isBlocking = (args: readonly string[]): boolean => {
   return options.some((arg) => /^BLOCK$/i.test(arg));
 };
 
-/** Stack index of the error handler, which the prelude leaves at the bottom of the stack. */
+/** Position of the scripts' error handler on Lua's stack: the bottom, where the sandbox's setup code leaves it. */
 const ERROR_HANDLER_INDEX = 1;
 
 const tooLong = (steps: number): ScriptLimitFailure =>
@@ -65,7 +65,7 @@ export class ScriptRunner {
   readonly #compiled = new CompiledScripts();
   /** Cache of commands, by name as scripts spell it. */
   readonly #callable = new Map<string, CallableCommand>();
-  readonly #quick = new TranspiledScripts((name, args) => this.#perform(name, args));
+  readonly #transpiled = new TranspiledScripts((name, args) => this.#perform(name, args));
 
   constructor(
     private readonly commands: () => ReadonlyMap<string, StoreCommand>,
@@ -76,29 +76,34 @@ export class ScriptRunner {
     this.#keys = keys;
     this.#databases = databases;
     this.#readonly = script.readonly || /^#!lua[^\n]*no-writes/.test(script.source);
-    // Create the interpreter outside any error handling: a node that cannot load Lua must stop, not reply differently from the others.
+    // Load the Lua interpreter outside any `try` block: a node that cannot load it must stop, instead of giving an error reply that other
+    // replicas would not give.
     const lua = this.#interpreter;
-    const quick = this.edition.isQuick ? this.#quick.get(script.source) : undefined;
-    if (quick === undefined) return this.#runInLua(script, lua);
+    const transpiled = this.edition.isTranspiled ? this.#transpiled.get(script.source) : undefined;
+    if (transpiled === undefined) return this.#runInLua(script, lua);
     const stepsBefore = databases.scriptSteps;
-    const quickReply = this.#runQuickly(quick, script);
-    if (quickReply !== undefined) return quickReply;
+    const transpiledReply = this.#runTranspiled(transpiled, script);
+    if (transpiledReply !== undefined) return transpiledReply;
     const reply = this.#runInLua(script, lua);
-    // The declined attempt may have been the more expensive one.
-    if (!hasLegacyRules()) databases.scriptSteps = Math.max(databases.scriptSteps, stepsBefore + this.#quick.spent);
+    // The script ran twice: as a JavaScript translation that was abandoned, and then in the Lua interpreter. Count the more expensive run
+    // against the request's work limit.
+    if (!hasLegacyRules()) databases.scriptSteps = Math.max(databases.scriptSteps, stepsBefore + this.#transpiled.spent);
     return reply;
   }
 
-  get #lacksMemory(): boolean {
-    return this.edition.undoesWithoutMemory && this.#interpreter.lackedMemory;
+  get #isOutOfMemory(): boolean {
+    return this.edition.rollsBackOnOutOfMemory && this.#interpreter.ranOutOfMemory;
   }
 
   get #stepsLeft(): number {
     return Math.max(0, this.edition.steps - this.#databases.scriptSteps);
   }
 
-  /** Runs a transpiled script. If it bails out, rolls back its effects and returns undefined. */
-  #runQuickly(quick: TranspiledScript, { keys, args }: Script): Reply | undefined {
+  /**
+   * Runs a script's JavaScript translation. If that turns out to need the Lua interpreter (`Bailout`), rolls back its effects and returns
+   * undefined.
+   */
+  #runTranspiled(transpiled: TranspiledScript, { keys, args }: Script): Reply | undefined {
     const databases = this.#databases;
     const database = this.#keys;
     return databases.tentatively((undo) => {
@@ -106,9 +111,9 @@ export class ScriptRunner {
       try {
         // Consume the random number with which the interpreter would seed `math.random`, so that commands get the same numbers on both
         // paths.
-        databases.chance();
-        reply = this.#quick.run(quick, keys, args, this.#stepsLeft);
-        databases.scriptSteps += this.#quick.spent;
+        databases.nextRandom();
+        reply = this.#transpiled.run(transpiled, keys, args, this.#stepsLeft);
+        databases.scriptSteps += this.#transpiled.spent;
       } catch (error) {
         undo();
         this.#keys = database;
@@ -129,14 +134,14 @@ export class ScriptRunner {
       try {
         const compiled = this.#compiled.get(script.source);
         reply = lua.run(steps, (state) => this.#execute(state, script, compiled !== undefined), compiled);
-        if (reply instanceof Failure && this.#lacksMemory) throw new RangeError('not enough memory');
+        if (reply instanceof Failure && this.#isOutOfMemory) throw new RangeError('not enough memory');
       } catch (error) {
-        if (error instanceof LuaError && !this.#lacksMemory) return new Failure(`ERR ${error.message}`);
+        if (error instanceof LuaError && !this.#isOutOfMemory) return new Failure(`ERR ${error.message}`);
         // Apart from the step limit, only a lack of memory can abort Lua outside a `pcall`.
         reply = error instanceof OutOfSteps ? tooLong(this.edition.steps) : TOO_LARGE;
         undo();
       } finally {
-        databases.scriptSteps += steps - lua.left;
+        databases.scriptSteps += steps - lua.stepsLeft;
       }
       if (replyWeight(reply) <= MAX_REPLY_BYTES) return reply;
       undo();
@@ -155,23 +160,23 @@ export class ScriptRunner {
     } catch (error) {
       return error instanceof OutOfSteps ? tooLong(this.edition.steps) : TOO_LARGE;
     } finally {
-      databases.scriptSteps += steps - lua.left;
+      databases.scriptSteps += steps - lua.stepsLeft;
     }
   }
 
   get #interpreter(): Interpreter {
-    const { functions, prelude, texts } = this.edition;
+    const { functions, prelude, texts: stringSettings } = this.edition;
     this.#lua ??= new Interpreter(
       { ...STRING_FUNCTIONS, encode, decode, null: pushNull, spend, sha1hex, call: this.#call, pcall: this.#pcall, ...functions },
       prelude,
-      texts,
+      stringSettings,
     );
     return this.#lua;
   }
 
   #load(state: number, source: string): Failure | undefined {
     const lua = this.#interpreter;
-    const problem = this.edition.problemIn(source);
+    const problem = this.edition.validate(source);
     if (problem !== undefined) return problem;
     // Strip the optional shebang line, which names the engine. Refuse bytecode, which could do things that no source can express.
     const text = source.startsWith('#!') ? source.replace(/^[^\n]*/, '') : source;
@@ -208,7 +213,7 @@ export class ScriptRunner {
     lua.pushText(state, 'randomseed');
     api.lua_rawget(state, -2);
     // The C function takes a seed of 31 bits.
-    api.lua_pushnumber(state, this.#databases.chance() >>> 1);
+    api.lua_pushnumber(state, this.#databases.nextRandom() >>> 1);
     api.lua_call(state, 1, 0);
     api.lua_settop(state, -2);
   }
@@ -246,7 +251,7 @@ export class ScriptRunner {
   #perform(word: string | undefined, args: readonly string[]): Reply {
     if (word === undefined) return new Failure('ERR Please specify at least one argument for this redis lib call');
     const found = this.#callable.get(word) ?? this.#find(word);
-    if (found === undefined) return this.#besides(word.toUpperCase(), args);
+    if (found === undefined) return this.#performExtra(word.toUpperCase(), args);
     const { command, writes, isForbidden, mayBlock } = found;
     if (!acceptsArgumentCount(command, args.length)) return WRONG_ARITY;
     if (isForbidden) return NOT_IN_SCRIPTS;
@@ -265,16 +270,19 @@ export class ScriptRunner {
     return found;
   }
 
-  /** Handles a command that is not in the store's command table. */
-  #besides(name: string, args: readonly string[]): Reply {
+  /**
+   * Handles a script's call of a command that is not in the store's command table: runs SELECT and extras such as PING, and returns an
+   * error for the rest.
+   */
+  #performExtra(name: string, args: readonly string[]): Reply {
     if (name === 'SELECT' && args.length === 1) return this.#select(args[0]!);
-    const own = Object.hasOwn(this.edition.words, name) ? this.edition.words[name] : undefined;
-    if (own !== undefined) return own(args) ?? WRONG_ARITY;
+    const handler = Object.hasOwn(this.edition.words, name) ? this.edition.words[name] : undefined;
+    if (handler !== undefined) return handler(args) ?? WRONG_ARITY;
     if (/^(MULTI|EXEC|DISCARD|WATCH|UNWATCH)$/.test(name)) return NOT_IN_SCRIPTS;
-    return new Failure(`ERR Unknown Redis command called from script${this.edition.whyAbsent(name)}`);
+    return new Failure(`ERR Unknown Redis command called from script${this.edition.unknownCommandHint(name)}`);
   }
 
-  /** Selects a database for the rest of the script. */
+  /** Implements SELECT within a script: the script's later commands use the given database. */
   #select(number: string): Reply {
     const database = parseDatabase(number);
     if (database instanceof Failure) return database;

@@ -1,4 +1,4 @@
-import { hasLegacyRules } from '../rules.js';
+import { hasLegacyRules } from '../behaviour-version.js';
 import { FUNCTION, NIL, NUMBER, STRING, TABLE } from './c-api.js';
 import { toInt, toPosition } from './c-integers.js';
 import { type HostFunction, type Interpreter, LuaError } from './interpreter.js';
@@ -15,13 +15,16 @@ const textAt = (lua: Interpreter, state: number, index: number, name: string): s
   return index === 1 ? lua.subject(state, index) : lua.text(state, index);
 };
 
-/** Returns an optional argument, converted to an integer as the C code would. */
-const integerAt = (lua: Interpreter, state: number, index: number, convert: (value: number) => number, otherwise: number): number => {
-  if (hasLegacyRules()) return lua.numberOr(state, index, otherwise);
-  return lua.api.lua_type(state, index) <= NIL ? otherwise : convert(lua.api.luaL_checknumber(state, index));
+/**
+ * Returns the optional argument at `index` of a Lua string function, converted to an integer as Lua's C code would, or `fallback` if it is
+ * absent.
+ */
+const integerAt = (lua: Interpreter, state: number, index: number, convert: (value: number) => number, fallback: number): number => {
+  if (hasLegacyRules()) return lua.numberOr(state, index, fallback);
+  return lua.api.lua_type(state, index) <= NIL ? fallback : convert(lua.api.luaL_checknumber(state, index));
 };
 
-const guarded =
+const withPatternErrors =
   (run: HostFunction): HostFunction =>
   (lua, state) => {
     try {
@@ -52,21 +55,21 @@ export const search = (matcher: Matcher, text: string, pattern: string, start: n
 };
 
 const finder = (name: 'find' | 'match'): HostFunction =>
-  guarded((lua, state) => {
+  withPatternErrors((lua, state) => {
     const [text, pattern] = [textAt(lua, state, 1, name), textAt(lua, state, 2, name)];
     const init = Math.trunc(integerAt(lua, state, 3, toPosition, 1));
     const start = Math.min(text.length, Math.max(0, init < 0 ? text.length + init : init - 1));
-    const nothing = (): number => {
+    const pushNil = (): number => {
       lua.api.lua_pushnil(state);
       return 1;
     };
     if (name === 'find' && (lua.api.lua_toboolean(state, 4) === 1 || !MAGIC.test(pattern))) {
       const at = findPlain(text, pattern, start, (steps) => lua.spend(steps));
-      return at < 0 ? nothing() : pushAll(lua, state, [at + 1, at + pattern.length]);
+      return at < 0 ? pushNil() : pushAll(lua, state, [at + 1, at + pattern.length]);
     }
     const matcher = new Matcher(text, pattern, (steps) => lua.spend(steps));
     const found = search(matcher, text, pattern, start);
-    if (found === undefined) return nothing();
+    if (found === undefined) return pushNil();
     const [from, to] = found;
     return pushAll(lua, state, name === 'find' ? [from + 1, to, ...matcher.captures(from, to, false)] : matcher.captures(from, to, true));
   });
@@ -75,7 +78,7 @@ const finder = (name: 'find' | 'match'): HostFunction =>
  * One step of `string.gmatch`. Takes `(text, pattern, from)`, and returns the position after the next match, followed by its captures.
  * Returns nothing if there is no match.
  */
-const seek: HostFunction = guarded((lua, state) => {
+const seek: HostFunction = withPatternErrors((lua, state) => {
   const [text, pattern] = [textAt(lua, state, 1, 'gmatch'), textAt(lua, state, 2, 'gmatch')];
   const matcher = new Matcher(text, pattern, (steps) => lua.spend(steps));
   for (let at = lua.api.lua_tonumber(state, 3) - 1; at <= text.length; at++) {
@@ -85,16 +88,16 @@ const seek: HostFunction = guarded((lua, state) => {
   return 0;
 });
 
-const gsub: HostFunction = guarded((lua, state) => {
+const gsub: HostFunction = withPatternErrors((lua, state) => {
   const [text, pattern] = [textAt(lua, state, 1, 'gsub'), textAt(lua, state, 2, 'gsub')];
   const type = lua.api.lua_type(state, 3);
   if (type !== STRING && type !== NUMBER && type !== TABLE && type !== FUNCTION)
     throw new LuaError("bad argument #3 to 'gsub' (string/function/table expected)");
-  const most = integerAt(lua, state, 4, toInt, Number.POSITIVE_INFINITY);
+  const maxReplacements = integerAt(lua, state, 4, toInt, Number.POSITIVE_INFINITY);
   const anchored = pattern.startsWith('^');
   const matcher = new Matcher(text, pattern, (steps) => lua.spend(steps));
   let [result, count, at] = ['', 0, 0];
-  while (count < most) {
+  while (count < maxReplacements) {
     const end = matcher.matchAt(at, anchored ? 1 : 0);
     if (end >= 0) {
       count++;
@@ -135,5 +138,8 @@ const replacement = (lua: Interpreter, state: number, type: number, match: strin
   return text;
 };
 
-/** Metered replacements for Lua's pattern functions: `string.find`, `match`, `gmatch` (through `seek`) and `gsub`. */
+/**
+ * JavaScript replacements for Lua's `string.find`, `match`, `gsub` and `gmatch` (whose single step is `seek`). Unlike the originals, they
+ * charge their work to the script's budget.
+ */
 export const STRING_FUNCTIONS: Readonly<Record<string, HostFunction>> = { find: finder('find'), match: finder('match'), seek, gsub };

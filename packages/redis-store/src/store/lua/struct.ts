@@ -13,7 +13,7 @@ const OPTION_STEPS = 20;
 
 interface Field {
   readonly letter: string;
-  /** Size in bytes; 0 for `s` and `c0`, whose size depends on the data. */
+  /** Size in bytes of this field of a `struct` format; 0 for the string formats `s` and `c0`, whose size depends on the data. */
   readonly size: number;
   readonly alignment: number;
   readonly isLittleEndian: boolean;
@@ -57,7 +57,7 @@ const paddingAt = (offset: number, { alignment }: Field): number => (alignment -
 
 const encodeNumber = (value: number, { letter, size, isLittleEndian }: Field): string => {
   const bytes = Buffer.alloc(Math.max(size, 8));
-  // The bits of a NaN depend on the machine, and must not reach the state.
+  // Write a fixed bit pattern for NaN, because its native bits depend on the machine and would make replicas diverge.
   if (Number.isNaN(value) && (letter === 'f' || letter === 'd')) bytes.writeUInt16LE(letter === 'f' ? 0xffc0 : 0xfff8, size - 2);
   else if (letter === 'f') bytes.writeFloatLE(value);
   else if (letter === 'd') bytes.writeDoubleLE(value);
@@ -79,7 +79,7 @@ const decodeNumber = (text: string, { letter, size, isLittleEndian }: Field): nu
 
 const pack: HostFunction = (lua, state) => {
   let [packed, index] = ['', 1];
-  // A missing argument is reported as nil, as in Redis.
+  // Push a nil after the arguments, so that errors report a missing argument as nil, as in Redis.
   lua.api.lua_pushnil(state);
   for (const field of fieldsOf(lua, state, 'pack')) {
     const { letter, size } = field;
@@ -139,5 +139,5 @@ const size: HostFunction = (lua, state) => {
   return 1;
 };
 
-/** The host functions of `struct`. */
+/** The JavaScript functions that implement Redis's `struct` library for Lua scripts. */
 export const STRUCT_FUNCTIONS: Readonly<Record<string, HostFunction>> = { struct_pack: pack, struct_unpack: unpack, struct_size: size };

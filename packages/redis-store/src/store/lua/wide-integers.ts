@@ -17,7 +17,10 @@ unpack, _G.select, math.ldexp = adapt('unpack_range', unpack), adapt('first_int'
 math.random, math.randomseed = host.random, host.randomseed
 `;
 
-/** Converts the argument at `index` in place, if it is a number or a numeric string, and returns it. */
+/**
+ * Replaces the Lua argument at stack index `index` with the result of the conversion `to`, and returns that. Returns undefined if the
+ * argument is not a number or a numeric string.
+ */
 const convert = ({ api }: Interpreter, state: number, index: number, to: (value: number) => number): number | undefined => {
   if (api.lua_isnumber(state, index) === 0) return undefined;
   const value = to(api.lua_tonumber(state, index));
@@ -33,7 +36,7 @@ const callOriginal = (lua: Interpreter, state: number): number => {
   return lua.callInPlace(state, SECOND_UPVALUE);
 };
 
-const converting =
+const convertingAdapter =
   (to: (value: number) => number, ...indexes: readonly number[]): HostFunction =>
   (lua, state) => {
     for (const index of indexes) convert(lua, state, index, to);
@@ -43,14 +46,15 @@ const converting =
 const lengthOf = ({ api }: Interpreter, state: number): number => (api.lua_type(state, 1) === TABLE ? api.lua_objlen(state, 1) : 0);
 
 /**
- * Builds the adapter for `table.concat` and `unpack`, whose range is given by argument `first` and the next one. It charges for the range,
- * because loops in C run no Lua instructions.
+ * Builds the wrapper for Lua's `table.concat` or `unpack`, whose index range is in the arguments at `first` and `first + 1`. It charges the
+ * script for the range's length, because loops in C run no Lua instructions and would not be counted.
  */
-const ranging =
+const rangeAdapter =
   (first: number): HostFunction =>
   (lua, state) => {
     const [from = 1, to = lengthOf(lua, state)] = [convert(lua, state, first, toInt), convert(lua, state, first + 1, toInt)];
-    // Both functions fail early on a range that is much longer than the table.
+    // Charge the script for the index range, but for little more than the table's length: `table.concat` and `unpack` fail early on a much
+    // longer range.
     lua.spend(Math.max(0, Math.min(to - from, lengthOf(lua, state) + MAX_C_STACK_VALUES)));
     return callOriginal(lua, state);
   };
@@ -71,7 +75,7 @@ const remove: HostFunction = (lua, state) => {
 };
 
 const rep: HostFunction = (lua, state) => {
-  // C would loop up to 2^31 times to repeat an empty string.
+  // Repeat an empty string zero times, because the C implementation would loop up to 2^31 times for the same result.
   const isEmpty = lua.api.lua_type(state, 1) === STRING && lua.api.lua_objlen(state, 1) === 0;
   convert(lua, state, 2, isEmpty ? () => 0 : toInt);
   return callOriginal(lua, state);
@@ -103,7 +107,10 @@ const formatInteger = (number: number, flags: string, width: number, precision: 
 
 const CONVERSION_STEPS = 50;
 
-/** The adapter for `string.format`. It formats integer conversions itself, and passes them to the original as `%s`. */
+/**
+ * The wrapper for Lua's `string.format`. It formats integer conversions itself, with 64 bits, and passes the results to the original
+ * function as `%s`.
+ */
 const format: HostFunction = (lua, state) => {
   const { api } = lua;
   if (api.lua_type(state, 1) !== STRING) return callOriginal(lua, state);
@@ -150,7 +157,7 @@ const tonumber: HostFunction = (lua, state) => {
   return results;
 };
 
-/** The state of Redis's generator, `rand48`. Each script starts with a call of `randomseed`. */
+/** The state of `rand48`, the random number generator behind `math.random` in Redis. It is seeded again at the start of each script. */
 let randomState = 0n;
 const MAX_RANDOM = 2 ** 31 - 1;
 const RANDOM_STEPS = 20;
@@ -177,19 +184,22 @@ const randomseed: HostFunction = ({ api }, state) => {
   return 0;
 };
 
-/** `adapt(name, original)`: the adapter of this name, bound to the function that it wraps. */
+/**
+ * Implements `adapt(name, original)` for the sandbox's setup code: returns the wrapper `name`, which makes the Lua library function
+ * `original` treat integers as 64-bit, as in Redis.
+ */
 const adapt: HostFunction = (lua, state) => {
   lua.bind(state, lua.text(state, 1), 2);
   return 1;
 };
 
-/** The host functions that `WIDE_INTEGERS` uses. */
+/** The JavaScript functions that the Lua source `WIDE_INTEGERS` calls to emulate 64-bit integers. */
 export const WIDE_INTEGER_FUNCTIONS: Readonly<Record<string, HostFunction>> = {
   ...{ adapt, format, tonumber, rep, insert, remove, random, randomseed },
-  positions: converting(toPosition, 2, 3),
-  first_int: converting(toInt, 1),
-  second_int: converting(toInt, 2),
+  positions: convertingAdapter(toPosition, 2, 3),
+  first_int: convertingAdapter(toInt, 1),
+  second_int: convertingAdapter(toInt, 2),
   all_ints: allInts,
-  concat: ranging(3),
-  unpack_range: ranging(2),
+  concat: rangeAdapter(3),
+  unpack_range: rangeAdapter(2),
 };

@@ -3,12 +3,15 @@ import type { Keyspace } from '../keyspace.js';
 import { MAX_REPLY_BYTES } from '../limits.js';
 import { Failure, REPLY_TOO_LARGE, type Reply, replyWeight, SYNTAX_ERROR } from '../reply.js';
 import { limitWork, repeated, totalOf } from '../work-limit.js';
-import { SetMembers } from './members.js';
+import { SetMembers } from './set-value.js';
 
 type Words = readonly string[];
 type Sets = readonly (SetMembers | undefined)[];
 
-/** Combines several sets; a missing set is empty. The members come in an order that depends only on the state. */
+/**
+ * A set operation: union, intersection or difference. A missing key counts as an empty set, and the result has the same order at every
+ * replica.
+ */
 type Combination = (sets: Sets) => Iterable<string>;
 
 const union: Combination = (sets) => {
@@ -33,7 +36,8 @@ const difference: Combination = ([first, ...others]) => {
 };
 
 function* intersection(sets: Sets): Iterable<string> {
-  // `toSorted` would put a missing set last, without calling the comparator.
+  // A missing set makes the intersection empty. Check that first, because `toSorted` would put `undefined` last without calling the
+  // comparator.
   if (sets.includes(undefined)) return;
   const [smallest, ...others] = sets.toSorted((one, other) => (one?.size ?? 0) - (other?.size ?? 0));
   limitWork(repeated(smallest, others.length));
@@ -47,17 +51,20 @@ export const countUpTo = (items: Iterable<unknown>, limit: number): number => {
   return count;
 };
 
-const setsOf = (keys: Keyspace, names: Words): Sets => names.map((key) => keys.held(SetMembers, key));
+const setsOf = (keys: Keyspace, names: Words): Sets => names.map((key) => keys.collection(SetMembers, key));
 
-const answering =
+const replyCommand =
   (combine: Combination) =>
   (keys: Keyspace, names: Words): Reply => {
     const members = [...combine(setsOf(keys, names))];
     return replyWeight(members) > MAX_REPLY_BYTES ? REPLY_TOO_LARGE : members;
   };
 
-/** Builds a command that stores the combined set in its first key, replacing any previous value. */
-const storing =
+/**
+ * Builds SUNIONSTORE, SINTERSTORE or SDIFFSTORE: applies `combine` to the source sets, and stores the result in the first key, replacing
+ * any previous value.
+ */
+const storeCommand =
   (combine: Combination) =>
   (keys: Keyspace, [to, ...names]: Words): Reply => {
     const members = [...combine(setsOf(keys, names))];
@@ -69,12 +76,12 @@ const storing =
     return members.length;
   };
 
-export const sunion = answering(union);
-export const sdiff = answering(difference);
-export const sinter = answering(intersection);
-export const sunionstore = storing(union);
-export const sdiffstore = storing(difference);
-export const sinterstore = storing(intersection);
+export const sunion = replyCommand(union);
+export const sdiff = replyCommand(difference);
+export const sinter = replyCommand(intersection);
+export const sunionstore = storeCommand(union);
+export const sdiffstore = storeCommand(difference);
+export const sinterstore = storeCommand(intersection);
 
 /** `SINTERCARD numkeys key … [LIMIT n]`. */
 export const sintercard = (keys: Keyspace, [amount, ...words]: Words): Reply => {
@@ -83,7 +90,7 @@ export const sintercard = (keys: Keyspace, [amount, ...words]: Words): Reply => 
   if (number > words.length) return new Failure("ERR Number of keys can't be greater than number of args");
   const [option, limit, ...rest] = words.slice(Number(number));
   if (rest.length > 0 || (option !== undefined && (!/^LIMIT$/i.test(option) || limit === undefined))) return SYNTAX_ERROR;
-  const most = limit === undefined ? 0 : parseInteger(limit);
-  if (most === undefined || most < 0) return new Failure("ERR LIMIT can't be negative");
-  return countUpTo(intersection(setsOf(keys, words.slice(0, Number(number)))), Number(most));
+  const maxCount = limit === undefined ? 0 : parseInteger(limit);
+  if (maxCount === undefined || maxCount < 0) return new Failure("ERR LIMIT can't be negative");
+  return countUpTo(intersection(setsOf(keys, words.slice(0, Number(number)))), Number(maxCount));
 };

@@ -1,4 +1,4 @@
-import { ALL_KEYS, NO_KEYS, ONE_KEY, type StoreCommand, storeCommandsOf, TWO_KEYS } from '../command.js';
+import { ALL_KEYS, NO_KEYS, ONE_KEY, type StoreCommand, storeCommandsOf, TWO_KEYS } from '../command-definition.js';
 import * as combining from './combining.js';
 import * as sets from './sets.js';
 

@@ -5,7 +5,7 @@ import { MAX_REPLY_BYTES, MAX_VALUE_BYTES } from '../limits.js';
 import { checkPickCount, randomSample } from '../random-sample.js';
 import { Failure, NOT_AN_INTEGER, REPLY_TOO_LARGE, type Reply, replyWeight, SYNTAX_ERROR, VALUE_TOO_LARGE } from '../reply.js';
 import { parseMemberScan, scanReply } from '../scan-options.js';
-import { SetMembers } from './members.js';
+import { SetMembers } from './set-value.js';
 
 type Words = readonly string[];
 
@@ -15,21 +15,21 @@ export const sadd = (keys: Keyspace, [key, ...members]: Words): Reply => {
 };
 
 export const srem = (keys: Keyspace, args: Words): Reply => {
-  if (keys.held(SetMembers, args[0]!) === undefined) return 0;
+  if (keys.collection(SetMembers, args[0]!) === undefined) return 0;
   return keys.change(SetMembers, args[0]!, (set) => args.slice(1).filter((member) => set.delete(member)).length);
 };
 
-export const scard = (keys: Keyspace, [key]: Words): Reply => keys.held(SetMembers, key!)?.size ?? 0;
+export const scard = (keys: Keyspace, [key]: Words): Reply => keys.collection(SetMembers, key!)?.size ?? 0;
 
-export const sismember = (keys: Keyspace, [key, member]: Words): Reply => (keys.held(SetMembers, key!)?.has(member!) ? 1 : 0);
+export const sismember = (keys: Keyspace, [key, member]: Words): Reply => (keys.collection(SetMembers, key!)?.has(member!) ? 1 : 0);
 
 export const smismember = (keys: Keyspace, [key, ...members]: Words): Reply => {
-  const set = keys.held(SetMembers, key!);
+  const set = keys.collection(SetMembers, key!);
   return members.map((member) => (set?.has(member) ? 1 : 0));
 };
 
 export const smembers = (keys: Keyspace, [key]: Words): Reply => {
-  const set = keys.held(SetMembers, key!);
+  const set = keys.collection(SetMembers, key!);
   if (set === undefined) return [];
   return set.bytes > MAX_REPLY_BYTES ? REPLY_TOO_LARGE : set.all();
 };
@@ -38,24 +38,24 @@ export const smembers = (keys: Keyspace, [key]: Words): Reply => {
 export const sscan = (keys: Keyspace, [key, cursor, ...words]: Words): Reply => {
   const options = parseMemberScan(keys, key!, cursor!, words);
   if (options instanceof Failure) return options;
-  const set = keys.held(SetMembers, key!);
+  const set = keys.collection(SetMembers, key!);
   const { from, count, pattern } = options;
   if (set === undefined || from >= 2 ** 32) return ['0', []];
   return scanReply(set.page(from, count), pattern);
 };
 
-/** `SPOP key [count]`. */
+/** Implements `SPOP key [count]`, which removes and returns random members of a set. */
 export const spop = (keys: Keyspace, [key, amount, ...rest]: Words, databases: Databases): Reply => {
   if (rest.length > 0) return SYNTAX_ERROR;
   const count = amount === undefined ? 1 : parseInteger(amount);
   if (count === undefined || count < 0) return new Failure('ERR value is out of range, must be positive');
-  const set = keys.held(SetMembers, key!);
+  const set = keys.collection(SetMembers, key!);
   if (set === undefined) return amount === undefined ? null : [];
   const picked = randomSample(set, Number(count), databases);
   if (replyWeight(picked) > MAX_REPLY_BYTES) return REPLY_TOO_LARGE;
   if (picked.length > 0)
-    keys.change(SetMembers, key!, (own) => {
-      for (const member of picked) own.delete(member);
+    keys.change(SetMembers, key!, (writable) => {
+      for (const member of picked) writable.delete(member);
     });
   return amount === undefined ? picked[0]! : picked;
 };
@@ -67,7 +67,7 @@ export const srandmember = (keys: Keyspace, [key, amount, ...rest]: Words, datab
   if (count === undefined) return NOT_AN_INTEGER;
   const tooMany = checkPickCount(count, 'members', false);
   if (tooMany !== undefined) return tooMany;
-  const set = keys.held(SetMembers, key!);
+  const set = keys.collection(SetMembers, key!);
   if (set === undefined) return amount === undefined ? null : [];
   const picked = randomSample(set, Number(count), databases);
   if (amount === undefined) return picked[0]!;
@@ -75,7 +75,7 @@ export const srandmember = (keys: Keyspace, [key, amount, ...rest]: Words, datab
 };
 
 export const smove = (keys: Keyspace, [from, to, member]: Words): Reply => {
-  const [source, target] = [keys.held(SetMembers, from!), keys.held(SetMembers, to!)];
+  const [source, target] = [keys.collection(SetMembers, from!), keys.collection(SetMembers, to!)];
   if (!source?.has(member!)) return 0;
   if (from === to) return 1;
   keys.change(SetMembers, from!, (set) => set.delete(member!));

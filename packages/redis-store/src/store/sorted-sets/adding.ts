@@ -29,12 +29,12 @@ export const zadd = (keys: Keyspace, words: Words): Reply => {
   let options = PLAIN;
   let end = 1;
   for (; end < words.length && OPTION.test(words[end]!); end++) options = { ...options, [words[end]!.toLowerCase()]: true };
-  const { nx, xx, gt, lt, ch: changed, incr: adds } = options;
+  const { nx, xx, gt, lt, ch: changed, incr: isIncrement } = options;
   const pairs = words.slice(end);
   if (pairs.length === 0 || pairs.length % 2 !== 0) return SYNTAX_ERROR;
   if (nx && xx) return new Failure('ERR XX and NX options at the same time are not compatible');
   if ((gt && nx) || (lt && nx) || (gt && lt)) return new Failure('ERR GT, LT, and/or NX options at the same time are not compatible');
-  if (adds && pairs.length > 2) return new Failure('ERR INCR option supports a single increment-element pair');
+  if (isIncrement && pairs.length > 2) return new Failure('ERR INCR option supports a single increment-element pair');
   const scores: number[] = [];
   for (let i = 0; i < pairs.length; i += 2) {
     const score = parseScore(pairs[i]!);
@@ -42,8 +42,8 @@ export const zadd = (keys: Keyspace, words: Words): Reply => {
     scores.push(score);
   }
   if (pairs.some(({ length }) => length > MAX_VALUE_BYTES)) return VALUE_TOO_LARGE;
-  if (adds) return increased(keys, key!, pairs[1]!, scores[0]!, options);
-  if (xx && keys.held(SortedSet, key!) === undefined) return 0;
+  if (isIncrement) return incrementScore(keys, key!, pairs[1]!, scores[0]!, options);
+  if (xx && keys.collection(SortedSet, key!) === undefined) return 0;
   return keys.change(SortedSet, key!, (set) => {
     let created = 0;
     let updated = 0;
@@ -59,9 +59,9 @@ export const zadd = (keys: Keyspace, words: Words): Reply => {
   });
 };
 
-/** Increments a member's score, and returns the new score. Returns null if the condition does not hold. */
-const increased = (keys: Keyspace, key: string, member: string, by: number, condition: Condition): Reply => {
-  const previous = keys.held(SortedSet, key)?.scoreOf(member);
+/** Increments a sorted-set member's score, and returns the new score. Returns null if ZADD's NX, XX, GT or LT option forbids the change. */
+const incrementScore = (keys: Keyspace, key: string, member: string, by: number, condition: Condition): Reply => {
+  const previous = keys.collection(SortedSet, key)?.scoreOf(member);
   const score = (previous ?? 0) + by;
   if (Number.isNaN(score)) return NOT_A_NUMBER;
   if (!allows(condition, previous, score)) return null;
@@ -73,5 +73,5 @@ export const zincrby = (keys: Keyspace, [key, amount, member]: Words): Reply => 
   const by = parseScore(amount!);
   if (by === undefined) return NOT_A_FLOAT;
   if (member!.length > MAX_VALUE_BYTES) return VALUE_TOO_LARGE;
-  return increased(keys, key!, member!, by, PLAIN);
+  return incrementScore(keys, key!, member!, by, PLAIN);
 };

@@ -3,7 +3,7 @@ import type { Keyspace } from '../keyspace.js';
 import { MAX_REPLY_BYTES } from '../limits.js';
 import { Failure, NOT_AN_INTEGER, REPLY_TOO_LARGE, type Reply, replyWeight, SYNTAX_ERROR } from '../reply.js';
 import { countUpTo } from '../sets/combining.js';
-import { SetMembers } from '../sets/members.js';
+import { SetMembers } from '../sets/set-value.js';
 import { type Extent, limitWork, repeated, totalOf } from '../work-limit.js';
 import { membersReply, parseScore } from './scores.js';
 import { SortedSet } from './sorted-set.js';
@@ -12,7 +12,7 @@ type Words = readonly string[];
 
 type Scores = Iterable<readonly [member: string, score: number]>;
 
-/** A view of a sorted set with weighted scores, or of a plain set, whose members have the score 1. */
+/** One input of ZUNION, ZINTER or ZDIFF: a sorted set with weighted scores, or a plain set, whose members have the score 1. */
 interface Operand extends Extent {
   scoreOf(member: string): number | undefined;
   scores(): Scores;
@@ -20,7 +20,7 @@ interface Operand extends Extent {
 
 type Aggregate = (one: number, other: number) => number;
 
-/** Replaces NaN with 0, so that infinity minus infinity is 0. */
+/** Replaces a NaN score with 0, so that combining scores of positive and negative infinity gives 0. */
 const orZero = (score: number): number => (Number.isNaN(score) ? 0 : score);
 
 const AGGREGATES: Readonly<Record<string, Aggregate>> = {
@@ -36,15 +36,15 @@ interface Options {
   readonly withScores: boolean;
 }
 
-/** Combines several sets into members with scores. */
+/** A union, intersection or difference of sorted sets. `aggregate` merges the scores of a member that is in several of them. */
 type Combination = (sets: readonly Operand[], aggregate: Aggregate) => Scores;
 
-const fewestFirst = (sets: readonly Operand[]): readonly Operand[] => sets.toSorted((one, other) => one.size - other.size);
+const smallestFirst = (sets: readonly Operand[]): readonly Operand[] => sets.toSorted((one, other) => one.size - other.size);
 
 const union: Combination = (sets, aggregate) => {
   limitWork(totalOf(sets));
   const all = new Map<string, number>();
-  for (const set of fewestFirst(sets))
+  for (const set of smallestFirst(sets))
     for (const [member, score] of set.scores()) {
       const previous = all.get(member);
       all.set(member, previous === undefined ? score : aggregate(previous, score));
@@ -53,9 +53,9 @@ const union: Combination = (sets, aggregate) => {
 };
 
 function* intersection(sets: readonly Operand[], aggregate: Aggregate): Scores {
-  const [fewest, ...others] = fewestFirst(sets);
-  limitWork(repeated(fewest, others.length));
-  for (const [member, first] of fewest!.scores()) {
+  const [smallest, ...others] = smallestFirst(sets);
+  limitWork(repeated(smallest, others.length));
+  for (const [member, first] of smallest!.scores()) {
     let score: number | undefined = first;
     for (let i = 0; i < others.length && score !== undefined; i++) {
       const next = others[i]!.scoreOf(member);
@@ -106,11 +106,11 @@ const operandsOf = (keys: Keyspace, { names, weights }: Options): readonly Opera
     const [value, weight] = [keys.get(name)?.value, weights[i] ?? 1];
     return value instanceof SetMembers
       ? plainOperand(value, weight)
-      : sortedOperand(keys.held(SortedSet, name) ?? new SortedSet({}), weight);
+      : sortedOperand(keys.collection(SortedSet, name) ?? new SortedSet({}), weight);
   });
 
-/** Parses `numkeys key … [WEIGHTS n …] [AGGREGATE SUM|MIN|MAX] [WITHSCORES]`. `open` matches the options that the command accepts. */
-const parseOptions = (command: string, [amount, ...words]: Words, open: RegExp): Options | Failure => {
+/** Parses `numkeys key … [WEIGHTS n …] [AGGREGATE SUM|MIN|MAX] [WITHSCORES]`. `allowed` matches the options that the command accepts. */
+const parseOptions = (command: string, [amount, ...words]: Words, allowed: RegExp): Options | Failure => {
   const count = parseInteger(amount!);
   if (count === undefined) return NOT_AN_INTEGER;
   if (count < 1) return new Failure(`ERR at least 1 input key is needed for '${command}' command`);
@@ -119,7 +119,7 @@ const parseOptions = (command: string, [amount, ...words]: Words, open: RegExp):
   let options: Options = { names: words.slice(0, number), weights: [], aggregate: AGGREGATES.SUM!, withScores: false };
   for (let i = number; i < words.length; i++) {
     const option = words[i]!.toUpperCase();
-    if (!open.test(option)) return SYNTAX_ERROR;
+    if (!allowed.test(option)) return SYNTAX_ERROR;
     if (option === 'WITHSCORES') options = { ...options, withScores: true };
     else if (option === 'AGGREGATE') {
       const aggregate = AGGREGATES[words[++i]?.toUpperCase() ?? ''];
@@ -142,10 +142,10 @@ const combined = (keys: Keyspace, combine: Combination, options: Options): Sorte
   return result;
 };
 
-const answering =
-  (command: string, combine: Combination, open: RegExp) =>
+const replyCommand =
+  (command: string, combine: Combination, allowed: RegExp) =>
   (keys: Keyspace, words: Words): Reply => {
-    const options = parseOptions(command, words, open);
+    const options = parseOptions(command, words, allowed);
     if (options instanceof Failure) return options;
     const replies = membersReply(combined(keys, combine, options).items(), options.withScores);
     return replyWeight(replies) > MAX_REPLY_BYTES ? REPLY_TOO_LARGE : replies;
@@ -158,28 +158,28 @@ export const store = (keys: Keyspace, to: string, set: SortedSet): number => {
   return set.size;
 };
 
-const storing =
-  (command: string, combine: Combination, open: RegExp) =>
+const storeCommand =
+  (command: string, combine: Combination, allowed: RegExp) =>
   (keys: Keyspace, [to, ...words]: Words): Reply => {
-    const options = parseOptions(command, words, open);
+    const options = parseOptions(command, words, allowed);
     return options instanceof Failure ? options : store(keys, to!, combined(keys, combine, options));
   };
 
-const [WEIGHED, WEIGHED_WITH_SCORES] = [/^(WEIGHTS|AGGREGATE)$/, /^(WEIGHTS|AGGREGATE|WITHSCORES)$/];
-const NONE = /^(?!)/;
+const [WEIGHT_OPTIONS, WEIGHT_AND_SCORE_OPTIONS] = [/^(WEIGHTS|AGGREGATE)$/, /^(WEIGHTS|AGGREGATE|WITHSCORES)$/];
+const NO_OPTIONS = /^(?!)/;
 
-export const zunion = answering('zunion', union, WEIGHED_WITH_SCORES);
-export const zinter = answering('zinter', intersection, WEIGHED_WITH_SCORES);
-export const zdiff = answering('zdiff', difference, /^WITHSCORES$/);
-export const zunionstore = storing('zunionstore', union, WEIGHED);
-export const zinterstore = storing('zinterstore', intersection, WEIGHED);
-export const zdiffstore = storing('zdiffstore', difference, NONE);
+export const zunion = replyCommand('zunion', union, WEIGHT_AND_SCORE_OPTIONS);
+export const zinter = replyCommand('zinter', intersection, WEIGHT_AND_SCORE_OPTIONS);
+export const zdiff = replyCommand('zdiff', difference, /^WITHSCORES$/);
+export const zunionstore = storeCommand('zunionstore', union, WEIGHT_OPTIONS);
+export const zinterstore = storeCommand('zinterstore', intersection, WEIGHT_OPTIONS);
+export const zdiffstore = storeCommand('zdiffstore', difference, NO_OPTIONS);
 
 /** `ZINTERCARD numkeys key … [LIMIT n]`. */
 export const zintercard = (keys: Keyspace, words: Words): Reply => {
   const hasLimit = /^LIMIT$/i.test(words.at(-2) ?? '') && words.length > 2;
   const limit = hasLimit ? parseInteger(words.at(-1)!) : 0;
-  const options = parseOptions('zintercard', hasLimit ? words.slice(0, -2) : words, NONE);
+  const options = parseOptions('zintercard', hasLimit ? words.slice(0, -2) : words, NO_OPTIONS);
   if (options instanceof Failure) return options;
   if (limit === undefined || limit < 0) return new Failure("ERR LIMIT can't be negative");
   return countUpTo(intersection(operandsOf(keys, options), options.aggregate), Number(limit));

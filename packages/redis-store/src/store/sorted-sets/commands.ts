@@ -1,5 +1,5 @@
-import { NO_KEYS, ONE_KEY, type StoreCommand, storeCommandsOf, TWO_KEYS } from '../command.js';
-import { withTimeout } from '../timeouts.js';
+import { withTimeout } from '../blocking-timeouts.js';
+import { NO_KEYS, ONE_KEY, type StoreCommand, storeCommandsOf, TWO_KEYS } from '../command-definition.js';
 import * as adding from './adding.js';
 import * as combining from './combining.js';
 import * as popping from './popping.js';
@@ -11,7 +11,7 @@ const sorted = storeCommandsOf('sorted-set');
 const ALL_BUT_LAST = [1, -2, 1] as const;
 const BLOCKING = ['write', 'blocking'];
 
-/** The command table rows for sorted sets. */
+/** The definitions of Redis's sorted-set commands, such as ZADD: opcode, arity, key positions and implementation. */
 export const SORTED_SET_COMMANDS: readonly StoreCommand[] = [
   sorted(150, 'ZADD', -4, 'write', ONE_KEY, adding.zadd, 'sets scores of members'),
   sorted(151, 'ZINCRBY', 4, 'write', ONE_KEY, adding.zincrby, 'adds to a score'),

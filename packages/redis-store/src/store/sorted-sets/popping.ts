@@ -1,8 +1,8 @@
+import { checkTimeout } from '../blocking-timeouts.js';
 import { parseInteger } from '../integers.js';
 import type { Keyspace } from '../keyspace.js';
 import { MAX_REPLY_BYTES } from '../limits.js';
 import { Failure, REPLY_TOO_LARGE, type Reply, replyWeight, SYNTAX_ERROR } from '../reply.js';
-import { checkTimeout } from '../timeouts.js';
 import { membersReply } from './scores.js';
 import { SortedSet } from './sorted-set.js';
 
@@ -11,62 +11,70 @@ type Words = readonly string[];
 type Extreme = 'lowest' | 'highest';
 
 /** Pops up to `count` members from one end, and returns them with their scores. */
-const popped = (keys: Keyspace, key: string, extreme: Extreme, count: number): readonly Reply[] | Failure => {
-  const set = keys.held(SortedSet, key);
+const popMembers = (keys: Keyspace, key: string, extreme: Extreme, count: number): readonly Reply[] | Failure => {
+  const set = keys.collection(SortedSet, key);
   if (set === undefined) return [];
   const taken = Math.min(count, set.size);
   const replies = membersReply(extreme === 'lowest' ? set.items(0, taken) : set.backwards(set.size - taken), true);
   if (replyWeight(replies) > MAX_REPLY_BYTES) return REPLY_TOO_LARGE;
   if (taken > 0)
-    keys.change(SortedSet, key, (own) => {
-      for (let i = 0; i < taken; i++) own.removeAt(extreme === 'lowest' ? 0 : own.size - 1);
+    keys.change(SortedSet, key, (writable) => {
+      for (let i = 0; i < taken; i++) writable.removeAt(extreme === 'lowest' ? 0 : writable.size - 1);
     });
   return replies;
 };
 
-/** Builds ZPOPMIN and ZPOPMAX: `key [count]`. */
-const popping =
+/**
+ * Returns the implementation of `ZPOPMIN key [count]` or ZPOPMAX, which remove and return the members with the lowest or highest scores.
+ */
+const popCommand =
   (extreme: Extreme) =>
   (keys: Keyspace, [key, amount, ...rest]: Words): Reply => {
     if (rest.length > 0) return SYNTAX_ERROR;
     const count = amount === undefined ? 1 : parseInteger(amount);
     if (count === undefined || count < 0) return new Failure('ERR value is out of range, must be positive');
-    return popped(keys, key!, extreme, Number(count));
+    return popMembers(keys, key!, extreme, Number(count));
   };
 
-export const zpopmin = popping('lowest');
-export const zpopmax = popping('highest');
+export const zpopmin = popCommand('lowest');
+export const zpopmax = popCommand('highest');
 
-const firstOf = (keys: Keyspace, names: Words): string | undefined => names.find((each) => keys.held(SortedSet, each) !== undefined);
+const firstOf = (keys: Keyspace, names: Words): string | undefined => names.find((each) => keys.collection(SortedSet, each) !== undefined);
 
-/** Builds the non-blocking form of `BZPOPMIN key … timeout` and BZPOPMAX, which runs in the log and wherever a client cannot block. */
-const poppingFirst =
+/**
+ * Builds the non-blocking form of `BZPOPMIN key … timeout` and BZPOPMAX. The replicas execute only this form; any waiting happens in the
+ * Redis server.
+ */
+const popFirstCommand =
   (extreme: Extreme) =>
   (keys: Keyspace, args: Words): Reply => {
     const key = firstOf(keys, args.slice(0, -1));
-    return key === undefined ? null : [key, ...(popped(keys, key, extreme, 1) as readonly Reply[])];
+    return key === undefined ? null : [key, ...(popMembers(keys, key, extreme, 1) as readonly Reply[])];
   };
 
-export const bzpopmin = poppingFirst('lowest');
-export const bzpopmax = poppingFirst('highest');
+export const bzpopmin = popFirstCommand('lowest');
+export const bzpopmax = popFirstCommand('highest');
 
 /** `ZMPOP numkeys key … MIN|MAX [COUNT n]`. Pops from the first sorted set that exists. */
 const popFirst = (keys: Keyspace, [amount, ...words]: Words, timeout: string): Reply => {
   const number = parseInteger(amount!);
   if (number === undefined || number < 1) return new Failure('ERR numkeys should be greater than 0');
-  const [where = '', option, most, ...rest] = words.slice(Number(number));
-  if (!/^(MIN|MAX)$/i.test(where) || rest.length > 0 || (option !== undefined && (!/^COUNT$/i.test(option) || most === undefined)))
+  const [where = '', option, countText, ...rest] = words.slice(Number(number));
+  if (!/^(MIN|MAX)$/i.test(where) || rest.length > 0 || (option !== undefined && (!/^COUNT$/i.test(option) || countText === undefined)))
     return SYNTAX_ERROR;
-  const count = most === undefined ? 1 : parseInteger(most);
+  const count = countText === undefined ? 1 : parseInteger(countText);
   if (count === undefined || count < 1) return new Failure('ERR count should be greater than 0');
   const badTimeout = checkTimeout(timeout);
   if (badTimeout !== undefined) return badTimeout;
   const key = firstOf(keys, words.slice(0, Number(number)));
   if (key === undefined) return null;
-  const taken = popped(keys, key, /^MIN$/i.test(where) ? 'lowest' : 'highest', Number(count));
+  const taken = popMembers(keys, key, /^MIN$/i.test(where) ? 'lowest' : 'highest', Number(count));
   return taken instanceof Failure ? taken : [key, Array.from({ length: taken.length / 2 }, (_, i) => taken.slice(2 * i, 2 * i + 2))];
 };
 
-/** `BZMPOP timeout numkeys key …`. */
+/**
+ * Implements `BZMPOP timeout numkeys key …` without waiting: pops from the first sorted set that exists. Any blocking happens in the Redis
+ * server.
+ */
 export const bzmpop = (keys: Keyspace, args: Words): Reply => popFirst(keys, args.slice(1), args[0]!);
 export const zmpop = (keys: Keyspace, args: Words): Reply => popFirst(keys, args, '0');

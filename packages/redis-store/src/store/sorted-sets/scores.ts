@@ -1,8 +1,8 @@
+import { hasLegacyRules } from '../behaviour-version.js';
 import { doubleText, readDouble } from '../doubles.js';
 import { parseDigits } from '../integers.js';
 import { Failure, type Reply } from '../reply.js';
-import { hasLegacyRules } from '../rules.js';
-import { chargeSteps } from '../work.js';
+import { chargeSteps } from '../work-counter.js';
 import type { ScoredMember, SortedSet } from './sorted-set.js';
 
 /** Parses a score. Returns undefined if it is not a number, or is beyond the range of a double. */
@@ -46,15 +46,15 @@ const spanOf = (set: SortedSet, isBelow: (item: ScoredMember) => boolean, isWith
 
 /** Selects by score. A bound is `1.5` (inclusive), `(1.5` (exclusive), `-inf` or `+inf`. */
 export const byScore: RangeSelector = (set, min, max) => {
-  const above = min.startsWith('(');
-  const below = max.startsWith('(');
-  const least = parseBound(above ? min.slice(1) : min);
-  const most = parseBound(below ? max.slice(1) : max);
-  if (least === undefined || most === undefined) return INVALID_SCORE_RANGE;
+  const excludesMin = min.startsWith('(');
+  const excludesMax = max.startsWith('(');
+  const minScore = parseBound(excludesMin ? min.slice(1) : min);
+  const maxScore = parseBound(excludesMax ? max.slice(1) : max);
+  if (minScore === undefined || maxScore === undefined) return INVALID_SCORE_RANGE;
   return spanOf(
     set,
-    ({ score }) => (above ? score <= least : score < least),
-    ({ score }) => (below ? score < most : score <= most),
+    ({ score }) => (excludesMin ? score <= minScore : score < minScore),
+    ({ score }) => (excludesMax ? score < maxScore : score <= maxScore),
   );
 };
 
@@ -62,11 +62,11 @@ export const byScore: RangeSelector = (set, min, max) => {
 export const byLex: RangeSelector = (set, min, max) => {
   if (!/^([-+]$|[[(])/.test(min) || !/^([-+]$|[[(])/.test(max)) return INVALID_LEX_RANGE;
   const comesBefore =
-    (bound: string, withItself: boolean) =>
+    (bound: string, inclusive: boolean) =>
     ({ key }: ScoredMember): boolean => {
       if (bound === '-' || bound === '+') return bound === '+';
       const text = bound.slice(1);
-      return key < text || (key === text && withItself);
+      return key < text || (key === text && inclusive);
     };
   return spanOf(set, comesBefore(min, min.startsWith('(')), comesBefore(max, max.startsWith('[')));
 };

@@ -1,8 +1,8 @@
 import type { Collection } from '../collections/collection.js';
-import { Sequence } from '../collections/sequence.js';
+import { Sequence } from '../collections/counted-b-tree.js';
 import { avalanche, Fingerprint } from '../fingerprint.js';
 import { type Item, ordered, type Page, smallCollectionPage, Trie } from '../trie.js';
-import { chargeBytes, chargeReads, chargeWrite } from '../work.js';
+import { chargeBytes, chargeReads, chargeWrite } from '../work-counter.js';
 
 /** A member with its score. It is immutable: a write creates a new one. */
 export interface ScoredMember extends Item {
@@ -28,7 +28,7 @@ export class SortedSet implements Collection {
   readonly type = 'zset';
   readonly staysEmpty = false;
   readonly #order: Sequence<ScoredMember>;
-  /** Index by member name; undefined while the set is small. */
+  /** Finds a member and its score by name. Undefined while the set is small enough for a linear search. */
   #byMember: Trie<ScoredMember> | undefined;
   a = 0;
   b = 0;
@@ -58,7 +58,7 @@ export class SortedSet implements Collection {
   /** Returns a member's rank, counted from the lowest score. */
   rankOf(member: string): number | undefined {
     const found = this.#find(member);
-    return found && this.#placeOf(found);
+    return found && this.#rankOf(found);
   }
 
   at(rank: number): ScoredMember | undefined {
@@ -69,13 +69,14 @@ export class SortedSet implements Collection {
   set(member: string, score: number): boolean {
     const previous = this.#find(member);
     if (previous?.score === score) return false;
-    if (previous !== undefined) this.#take(this.#placeOf(previous));
+    if (previous !== undefined) this.#removeFromOrder(this.#rankOf(previous));
     const item: ScoredMember = { key: member, hash: avalanche(fingerprint.start(member).a), score };
-    this.#order.insert(this.#placeOf(item), item);
+    this.#order.insert(this.#rankOf(item), item);
     this.#byMember?.set(item);
     if (this.#byMember === undefined && this.size > MAX_LINEAR_SEARCH_MEMBERS) {
       this.#byMember = new Trie();
-      // Avoid `items`, which charges steps: whether the trie must be built differs between replicas.
+      // Build the member index with `at`, because `items` would count against the script's or transaction's work limit. Replicas may build
+      // the index at different times, but must count the same work.
       for (let rank = 0; rank < this.size; rank++) this.#byMember.set(this.at(rank)!);
     }
     this.#count(item, 1);
@@ -85,18 +86,18 @@ export class SortedSet implements Collection {
   /** Deletes a member. Returns true if it existed. */
   delete(member: string): boolean {
     const found = this.#find(member);
-    if (found !== undefined) this.removeAt(this.#placeOf(found));
+    if (found !== undefined) this.removeAt(this.#rankOf(found));
     return found !== undefined;
   }
 
   /** Removes and returns the member with this rank, which must exist. */
   removeAt(rank: number): ScoredMember {
-    const item = this.#take(rank);
+    const item = this.#removeFromOrder(rank);
     this.#byMember?.delete(item.key, item.hash);
     return item;
   }
 
-  /** Yields the members in a range of ranks, from the lowest score up; see `Sequence.items`. */
+  /** Yields the members from rank `from` up to, but excluding, rank `to`, from the lowest score up; see `Sequence.items`. */
   items(from?: number, to?: number): Iterable<ScoredMember> {
     return this.#order.items(from, to);
   }
@@ -105,14 +106,14 @@ export class SortedSet implements Collection {
     return this.#order.backwards(from, to);
   }
 
-  /** Returns the number of leading members that satisfy `isBefore`; see `Sequence.countWhile`. */
+  /** Counts by binary search how many members satisfy `isBefore`, which must hold only for a prefix of the members in score order. */
   countWhile(isBefore: (item: ScoredMember) => boolean): number {
     return this.#order.countWhile(isBefore);
   }
 
   /**
-   * Returns a page for ZSCAN, using `smallCollectionPage` for a set that Redis would encode compactly, and otherwise `ordered`, by the members'
-   * hashes.
+   * Returns one page of members for ZSCAN, from cursor `from` on. A set that Redis would encode compactly is normally returned whole
+   * (`smallCollectionPage`), and a larger one is paged in the order of its members' hashes (`ordered`).
    */
   page(from: number, count: number): Page<ScoredMember> {
     const byMember = this.size > MAX_LISTPACK_ENTRIES ? this.#byMember : undefined;
@@ -141,11 +142,11 @@ export class SortedSet implements Collection {
     return undefined;
   }
 
-  #placeOf(item: ScoredMember): number {
+  #rankOf(item: ScoredMember): number {
     return this.#order.countWhile((each) => comesBefore(each, item));
   }
 
-  #take(rank: number): ScoredMember {
+  #removeFromOrder(rank: number): ScoredMember {
     const item = this.#order.remove(rank);
     this.#count(item, -1);
     return item;

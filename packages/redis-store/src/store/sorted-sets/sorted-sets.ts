@@ -11,38 +11,41 @@ import { SortedSet } from './sorted-set.js';
 type Words = readonly string[];
 
 export const zrem = (keys: Keyspace, [key, ...members]: Words): Reply => {
-  if (keys.held(SortedSet, key!) === undefined) return 0;
+  if (keys.collection(SortedSet, key!) === undefined) return 0;
   return keys.change(SortedSet, key!, (set) => members.filter((member) => set.delete(member)).length);
 };
 
-export const zcard = (keys: Keyspace, [key]: Words): Reply => keys.held(SortedSet, key!)?.size ?? 0;
+export const zcard = (keys: Keyspace, [key]: Words): Reply => keys.collection(SortedSet, key!)?.size ?? 0;
 
 const scoreIn = (set: SortedSet | undefined, member: string): Reply => {
   const score = set?.scoreOf(member);
   return score === undefined ? null : scoreText(score);
 };
 
-export const zscore = (keys: Keyspace, [key, member]: Words): Reply => scoreIn(keys.held(SortedSet, key!), member!);
+export const zscore = (keys: Keyspace, [key, member]: Words): Reply => scoreIn(keys.collection(SortedSet, key!), member!);
 
 export const zmscore = (keys: Keyspace, [key, ...members]: Words): Reply => {
-  const set = keys.held(SortedSet, key!);
+  const set = keys.collection(SortedSet, key!);
   return members.map((member) => scoreIn(set, member));
 };
 
-/** Builds ZRANK and ZREVRANK: `key member [WITHSCORE]`. */
-const ranking =
+/**
+ * Returns the implementation of `ZRANK key member [WITHSCORE]` or ZREVRANK, which give a member's position counted from the lowest or
+ * highest score.
+ */
+const rankCommand =
   (from: 'lowest' | 'highest') =>
   (keys: Keyspace, [key, member, word, ...rest]: Words): Reply => {
     if (rest.length > 0 || (word !== undefined && !/^WITHSCORE$/i.test(word))) return SYNTAX_ERROR;
-    const set = keys.held(SortedSet, key!);
+    const set = keys.collection(SortedSet, key!);
     const rank = set?.rankOf(member!);
     if (rank === undefined) return null;
-    const place = from === 'lowest' ? rank : set!.size - 1 - rank;
-    return word === undefined ? place : [place, scoreIn(set, member!)];
+    const position = from === 'lowest' ? rank : set!.size - 1 - rank;
+    return word === undefined ? position : [position, scoreIn(set, member!)];
   };
 
-export const zrank = ranking('lowest');
-export const zrevrank = ranking('highest');
+export const zrank = rankCommand('lowest');
+export const zrevrank = rankCommand('highest');
 
 /**
  * `ZSCAN key cursor [MATCH pattern] [COUNT n]`. The cursor is a position in the members' hash order, which changes of score do not affect.
@@ -50,7 +53,7 @@ export const zrevrank = ranking('highest');
 export const zscan = (keys: Keyspace, [key, cursor, ...words]: Words): Reply => {
   const options = parseMemberScan(keys, key!, cursor!, words);
   if (options instanceof Failure) return options;
-  const set = keys.held(SortedSet, key!);
+  const set = keys.collection(SortedSet, key!);
   const { from, count, pattern } = options;
   if (set === undefined || from >= 2 ** 32) return ['0', []];
   return scanReply(set.page(from, count), pattern, (entry) => membersReply([entry], true));
@@ -63,7 +66,7 @@ export const zrandmember = (keys: Keyspace, [key, amount, word, ...rest]: Words,
   if (rest.length > 0 || (word !== undefined && !/^WITHSCORES$/i.test(word))) return SYNTAX_ERROR;
   const tooMany = checkPickCount(count, 'members', word !== undefined);
   if (tooMany !== undefined) return tooMany;
-  const set = keys.held(SortedSet, key!);
+  const set = keys.collection(SortedSet, key!);
   if (set === undefined) return amount === undefined ? null : [];
   const picked = randomSample(set, Number(count), databases);
   if (amount === undefined) return picked[0]!.key;

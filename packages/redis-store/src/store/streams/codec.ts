@@ -1,6 +1,6 @@
-import type { ChunkDecoder, ChunkReader, ChunkWriter } from '../chunks.js';
 import { type CollectionCodec, readNumber, readString, writeString, writeStrings } from '../collections/collection-codec.js';
 import type { Integer } from '../integers.js';
+import type { ChunkDecoder, ChunkReader, ChunkWriter } from '../snapshot-chunks.js';
 import { ConsumerGroup } from './consumer-group.js';
 import { FIRST_ID, type StreamId } from './ids.js';
 import { Stream } from './stream.js';
@@ -14,7 +14,7 @@ import { Stream } from './stream.js';
  * A number is an f64. An integer that needs a bigint is written as NaN, followed by its decimal string.
  */
 export const STREAM_CODEC: CollectionCodec<Stream> = {
-  mark: 0xffff_fffb,
+  tag: 0xffff_fffb,
   *write(writer, stream) {
     writeNumbers(writer, ...numbersOf(stream.last), stream.added, ...numbersOf(stream.deleted), stream.size);
     for (const { id, fields } of stream.entries()) {
@@ -71,7 +71,7 @@ function* readGroup(reader: ChunkReader): ChunkDecoder<ConsumerGroup> {
   for (let left = yield* readNumber(reader); left > 0; left--) {
     const id = yield* readId(reader);
     const [at, deliveries] = [yield* readNumber(reader), yield* readInteger(reader)];
-    consumerGroup.give({ id, at, deliveries, consumer: yield* readString(reader) }, at);
+    consumerGroup.assignPending({ id, at, deliveries, consumer: yield* readString(reader) }, at);
   }
   for (const [name, times] of consumers) consumerGroup.setConsumer(name, { pending: consumerGroup.consumer(name)?.pending ?? 0, ...times });
   return consumerGroup;

@@ -1,4 +1,4 @@
-import { NO_KEYS, ONE_KEY, type StoreCommand, storeCommandsOf } from '../command.js';
+import { NO_KEYS, ONE_KEY, type StoreCommand, storeCommandsOf } from '../command-definition.js';
 import * as claiming from './claiming.js';
 import * as groups from './group-commands.js';
 import * as groupReading from './group-reading.js';
@@ -8,10 +8,10 @@ import * as streams from './streams.js';
 
 const stream = storeCommandsOf('stream');
 const SECOND_KEY = [2, 2, 1] as const;
-/** Flags of read-only commands that go through the log only to get the log time. */
+/** The Redis flags of stream commands that change nothing, but go through the log because they need the replicated clock. */
 const READONLY = ['readonly'];
 
-/** The command table rows for streams. */
+/** The definitions of Redis's stream commands, such as XADD: opcode, arity, key positions and implementation. */
 export const STREAM_COMMANDS: readonly StoreCommand[] = [
   stream(180, 'XADD', -5, 'write', ONE_KEY, streams.xadd, 'adds an entry'),
   stream(181, 'XTRIM', -4, 'write', ONE_KEY, streams.xtrim, 'deletes the first entries'),

@@ -1,24 +1,24 @@
+import { Sequence } from '../collections/counted-b-tree.js';
 import { NameMap } from '../collections/name-map.js';
-import { Sequence } from '../collections/sequence.js';
 import { avalanche, Fingerprint } from '../fingerprint.js';
 import type { Integer } from '../integers.js';
-import { chargeWrite } from '../work.js';
+import { chargeWrite } from '../work-counter.js';
 import { FIRST_ID, idText, isBefore, type StreamId } from './ids.js';
 
 /** An entry that was delivered to a consumer and is not acknowledged yet. */
 export interface PendingEntry {
   readonly id: StreamId;
   readonly consumer: string;
-  /** Log time (ms) of the last delivery. */
+  /** When the entry was last delivered, in ms on the replicated clock (log time). */
   readonly at: number;
-  /** Number of deliveries. */
+  /** How many times this unacknowledged stream entry has been delivered to consumers. */
   readonly deliveries: Integer;
 }
 
 export interface Consumer {
-  /** Log time (ms) of the consumer's last request. */
+  /** When the consumer last made a request, in ms on the replicated clock (log time). */
   readonly seenAt: number;
-  /** Log time (ms) of the last delivery to the consumer; undefined if there was none. */
+  /** When an entry was last delivered to the consumer, in ms on the replicated clock (log time); undefined if none was. */
   readonly activeAt: number | undefined;
   /** Number of entries that the consumer has not acknowledged. */
   readonly pending: number;
@@ -38,7 +38,9 @@ export class ConsumerGroup {
   constructor(
     /** The id of the last entry delivered to the group. */
     public last: StreamId,
-    /** Number of entries that were added to the stream up to `last`; undefined if unknown. */
+    /**
+     * The group's read position as a count: how many entries were added to the stream up to the last one delivered. Undefined if unknown.
+     */
     public read: Integer | undefined,
   ) {}
 
@@ -70,54 +72,54 @@ export class ConsumerGroup {
 
   /** Returns the pending entries from this id on, in id order. */
   pending(from: StreamId): Iterable<PendingEntry> {
-    return this.#pending.items(this.#placeOf(from));
+    return this.#pending.items(this.#indexOf(from));
   }
 
   /** The pending entries of one consumer from this id on, in the order of ids. */
   pendingOf(consumer: string, from: StreamId): Iterable<PendingEntry> {
     const end = this.#byConsumer.countWhile((each) => each.consumer <= consumer);
-    return this.#byConsumer.items(this.#placeByConsumer(consumer, from), end);
+    return this.#byConsumer.items(this.#indexByConsumer(consumer, from), end);
   }
 
-  /** The pending entry with this rank in the order of ids. */
+  /** Returns the unacknowledged entry at index `rank`, counting in id order. */
   at(rank: number): PendingEntry | undefined {
     return this.#pending.at(rank);
   }
 
   find(id: StreamId): PendingEntry | undefined {
-    const found = this.#pending.at(this.#placeOf(id));
+    const found = this.#pending.at(this.#indexOf(id));
     return found !== undefined && !isBefore(id, found.id) ? found : undefined;
   }
 
   /** Records a request by a consumer, and creates the consumer if it is new. */
-  see(name: string, now: number): void {
+  touchConsumer(name: string, now: number): void {
     this.setConsumer(name, { activeAt: undefined, pending: 0, ...this.#consumers.get(name), seenAt: now });
   }
 
   /** Makes an entry pending for `pending.consumer`, taking it from any previous consumer. */
-  give(pending: PendingEntry, now: number): void {
-    this.settle(pending.id);
-    this.#pending.insert(this.#placeOf(pending.id), pending);
-    this.#byConsumer.insert(this.#placeByConsumer(pending.consumer, pending.id), pending);
+  assignPending(pending: PendingEntry, now: number): void {
+    this.removePending(pending.id);
+    this.#pending.insert(this.#indexOf(pending.id), pending);
+    this.#byConsumer.insert(this.#indexByConsumer(pending.consumer, pending.id), pending);
     this.#countPending(pending, 1);
     const { seenAt = now, pending: count = 0 } = this.#consumers.get(pending.consumer) ?? {};
     this.setConsumer(pending.consumer, { seenAt, activeAt: now, pending: count + 1 });
   }
 
   /** Removes an entry from the pending list. Returns true if it was pending. */
-  settle(id: StreamId): boolean {
+  removePending(id: StreamId): boolean {
     const found = this.find(id);
     if (found === undefined) return false;
-    this.#countPending(this.#pending.remove(this.#placeOf(id)), -1);
-    this.#byConsumer.remove(this.#placeByConsumer(found.consumer, id));
+    this.#countPending(this.#pending.remove(this.#indexOf(id)), -1);
+    this.#byConsumer.remove(this.#indexByConsumer(found.consumer, id));
     const consumer = this.#consumers.get(found.consumer)!;
     this.setConsumer(found.consumer, { ...consumer, pending: consumer.pending - 1 });
     return true;
   }
 
   /** Deletes a consumer and its pending entries. */
-  dismiss(name: string): void {
-    for (const { id } of [...this.pendingOf(name, FIRST_ID)]) this.settle(id);
+  deleteConsumer(name: string): void {
+    for (const { id } of [...this.pendingOf(name, FIRST_ID)]) this.removePending(id);
     this.setConsumer(name, undefined);
   }
 
@@ -138,11 +140,11 @@ export class ConsumerGroup {
     return consumerGroup;
   }
 
-  #placeOf(id: StreamId): number {
+  #indexOf(id: StreamId): number {
     return this.#pending.countWhile((each) => isBefore(each.id, id));
   }
 
-  #placeByConsumer(consumer: string, id: StreamId): number {
+  #indexByConsumer(consumer: string, id: StreamId): number {
     return this.#byConsumer.countWhile((each) => each.consumer < consumer || (each.consumer === consumer && isBefore(each.id, id)));
   }
 

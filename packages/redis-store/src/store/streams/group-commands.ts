@@ -2,7 +2,7 @@ import { type Integer, parseInteger } from '../integers.js';
 import type { Keyspace } from '../keyspace.js';
 import { Failure, NOT_AN_INTEGER, OK, type Reply, Status, SYNTAX_ERROR, wrongArity } from '../reply.js';
 import { ConsumerGroup } from './consumer-group.js';
-import { asCounter } from './counters.js';
+import { asCounter } from './counter-arithmetic.js';
 import { BAD_ID, FIRST_ID, isBefore, parseId, type StreamId } from './ids.js';
 import { Stream } from './stream.js';
 
@@ -21,17 +21,20 @@ export const noGroup = (key: string, group: string): Failure =>
 export const noKeyOrGroup = (key: string, group: string): Failure =>
   new Failure(`NOGROUP No such key '${key}' or consumer group '${group}'`);
 
-/** Modifies a group that exists. `how`: see `Keyspace.change`. */
+/**
+ * Modifies an existing consumer group of the stream at `key`, by calling `work`. With `mode` set to `quietly`, clients blocked on the key
+ * are not woken (see `Keyspace.change`).
+ */
 export const changeGroup = <T>(
   keys: Keyspace,
   key: string,
   name: string,
   work: (group: ConsumerGroup, stream: Stream) => T,
-  how?: 'telling' | 'quietly',
-): T => keys.change(Stream, key, (stream) => stream.changeGroup(name, (group) => work(group, stream)), how);
+  mode?: 'telling' | 'quietly',
+): T => keys.change(Stream, key, (stream) => stream.changeGroup(name, (group) => work(group, stream)), mode);
 
 interface Options {
-  /** The group's number of entries read, as given by ENTRIESREAD. */
+  /** The ENTRIESREAD option: how many of the stream's entries the group counts as already read. */
   readonly read: Integer | undefined;
   /** True if the stream may be created (MKSTREAM). */
   readonly creates: boolean;
@@ -60,18 +63,18 @@ type Subcommand = (keys: Keyspace, key: string, name: string, words: Words) => R
 const create: Subcommand = (keys, key, name, [id, ...words]) => {
   const options = parseOptions(words);
   if (options instanceof Failure) return options;
-  const stream = keys.held(Stream, key);
+  const stream = keys.collection(Stream, key);
   if (stream === undefined && !options.creates) return NO_STREAM;
   const last = startOf(id!, stream);
   if (last === undefined) return BAD_ID;
   if (stream?.group(name) !== undefined) return GROUP_EXISTS;
-  keys.change(Stream, key, (own) => own.setGroup(name, new ConsumerGroup(last, options.read)));
+  keys.change(Stream, key, (writable) => writable.setGroup(name, new ConsumerGroup(last, options.read)));
   return OK;
 };
 
 const destroy: Subcommand = (keys, key, name) => {
-  if (keys.held(Stream, key)!.group(name) === undefined) return 0;
-  keys.change(Stream, key, (own) => own.setGroup(name, undefined));
+  if (keys.collection(Stream, key)!.group(name) === undefined) return 0;
+  keys.change(Stream, key, (writable) => writable.setGroup(name, undefined));
   return 1;
 };
 
@@ -79,7 +82,7 @@ const setId: Subcommand = (keys, key, name, [id, ...words]) => {
   const options = parseOptions(words);
   if (options instanceof Failure) return options;
   if (options.creates) return SYNTAX_ERROR;
-  const stream = keys.held(Stream, key);
+  const stream = keys.collection(Stream, key);
   if (stream === undefined) return NO_STREAM;
   if (stream.group(name) === undefined) return noGroup(key, name);
   const last = startOf(id === '-' ? '0' : id!, stream);
@@ -89,15 +92,15 @@ const setId: Subcommand = (keys, key, name, [id, ...words]) => {
 };
 
 const createConsumer: Subcommand = (keys, key, name, [consumer]) => {
-  if (keys.held(Stream, key)!.group(name)!.consumer(consumer!) !== undefined) return 0;
-  changeGroup(keys, key, name, (group) => group.see(consumer!, keys.time));
+  if (keys.collection(Stream, key)!.group(name)!.consumer(consumer!) !== undefined) return 0;
+  changeGroup(keys, key, name, (group) => group.touchConsumer(consumer!, keys.time));
   return 1;
 };
 
 /** XGROUP DELCONSUMER. Returns the consumer's number of pending entries. */
 const deleteConsumer: Subcommand = (keys, key, name, [consumer]) => {
-  const found = keys.held(Stream, key)!.group(name)!.consumer(consumer!);
-  if (found !== undefined) changeGroup(keys, key, name, (group) => group.dismiss(consumer!));
+  const found = keys.collection(Stream, key)!.group(name)!.consumer(consumer!);
+  if (found !== undefined) changeGroup(keys, key, name, (group) => group.deleteConsumer(consumer!));
   return found?.pending ?? 0;
 };
 
@@ -115,10 +118,10 @@ export const xgroup = (keys: Keyspace, [word, key, name, ...words]: Words): Repl
   if (/^HELP$/i.test(word!) && key !== undefined) return wrongArity('xgroup|help');
   if (/^HELP$/i.test(word!)) return [...SUBCOMMANDS.keys()].map((each) => new Status(`XGROUP ${each} <key> <group>`));
   const subcommand = word!.toUpperCase();
-  const [run, fewest, most] = SUBCOMMANDS.get(subcommand) ?? [];
-  if (run === undefined || name === undefined || words.length < fewest! || words.length > most!)
+  const [run, minArgs, maxArgs] = SUBCOMMANDS.get(subcommand) ?? [];
+  if (run === undefined || name === undefined || words.length < minArgs! || words.length > maxArgs!)
     return new Failure(`ERR unknown subcommand or wrong number of arguments for '${word!.slice(0, 128)}'. Try XGROUP HELP.`);
-  const stream = keys.held(Stream, key!);
+  const stream = keys.collection(Stream, key!);
   if (subcommand === 'CREATE' || subcommand === 'SETID') return run(keys, key!, name, words);
   if (stream === undefined) return NO_STREAM;
   return subcommand !== 'DESTROY' && stream.group(name) === undefined ? noGroup(key!, name) : run(keys, key!, name, words);
@@ -145,17 +148,17 @@ export const xsetid = (keys: Keyspace, [key, text, ...words]: Words): Reply => {
       if (isBefore(last, deleted)) return new Failure(`${ID_TOO_SMALL_PREFIX} the provided max_deleted_entry_id`);
     } else return SYNTAX_ERROR;
   }
-  const stream = keys.held(Stream, key!);
+  const stream = keys.collection(Stream, key!);
   if (stream === undefined) return new Failure('ERR no such key');
   if (isBefore(last, stream.deleted)) return new Failure(`${ID_TOO_SMALL_PREFIX} current max_deleted_entry_id`);
   if (stream.size > 0 && isBefore(last, stream.at(stream.size - 1)!.id))
     return new Failure(`${ID_TOO_SMALL_PREFIX} the target stream top item`);
   if (stream.size > 0 && added !== undefined && added < stream.size)
     return new Failure('ERR The entries_added specified in XSETID is smaller than the target stream length');
-  keys.change(Stream, key!, (own) => {
-    own.last = last;
-    own.added = added ?? own.added;
-    own.deleted = deleted !== undefined && isBefore(FIRST_ID, deleted) ? deleted : own.deleted;
+  keys.change(Stream, key!, (writable) => {
+    writable.last = last;
+    writable.added = added ?? writable.added;
+    writable.deleted = deleted !== undefined && isBefore(FIRST_ID, deleted) ? deleted : writable.deleted;
   });
   return OK;
 };

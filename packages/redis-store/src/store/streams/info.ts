@@ -3,24 +3,24 @@ import type { Keyspace } from '../keyspace.js';
 import { Failure, NOT_AN_INTEGER, type Reply, Status, SYNTAX_ERROR, wrongArity } from '../reply.js';
 import type { ConsumerGroup } from './consumer-group.js';
 import { noGroup, noKeyOrGroup } from './group-commands.js';
+import { lagOf } from './group-lag.js';
 import { FIRST_ID, idText, isBefore, parseBound } from './ids.js';
-import { lagOf } from './progress.js';
 import { entriesReply, entryReply } from './replies.js';
 import { Stream } from './stream.js';
 
 type Words = readonly string[];
 
 /** Flattens an object into alternating names and values. */
-const flat = (facts: Readonly<Record<string, Reply>>): Reply => Object.entries(facts).flat();
+const flat = (fields: Readonly<Record<string, Reply>>): Reply => Object.entries(fields).flat();
 
-const overview = (group: ConsumerGroup): Reply => {
+const pendingSummary = (group: ConsumerGroup): Reply => {
   if (group.size === 0) return [0, null, null, null];
-  const busy = group.consumers().filter(([, { pending }]) => pending > 0);
+  const withPending = group.consumers().filter(([, { pending }]) => pending > 0);
   return [
     group.size,
     idText(group.at(0)!.id),
     idText(group.at(group.size - 1)!.id),
-    busy.map(([name, { pending }]) => [name, String(pending)]),
+    withPending.map(([name, { pending }]) => [name, String(pending)]),
   ];
 };
 
@@ -29,26 +29,26 @@ export const xpending = (keys: Keyspace, [key, name, ...words]: Words): Reply =>
   const hasIdle = /^IDLE$/i.test(words[0] ?? '');
   const [first, last, amount, consumer, ...rest] = words.slice(hasIdle ? 2 : 0);
   if (rest.length > 0 || (words.length > 0 && amount === undefined)) return SYNTAX_ERROR;
-  const [least, most] = [hasIdle ? parseInteger(words[1]!) : 0, amount === undefined ? 0 : parseInteger(amount)];
-  if (least === undefined || most === undefined) return NOT_AN_INTEGER;
+  const [minIdleMs, maxCount] = [hasIdle ? parseInteger(words[1]!) : 0, amount === undefined ? 0 : parseInteger(amount)];
+  if (minIdleMs === undefined || maxCount === undefined) return NOT_AN_INTEGER;
   const [from, to] = [parseBound(first ?? '-', 'first'), parseBound(last ?? '+', 'last')];
   if (from instanceof Failure) return from;
   if (to instanceof Failure) return to;
-  const group = keys.held(Stream, key!)?.group(name!);
+  const group = keys.collection(Stream, key!)?.group(name!);
   if (group === undefined) return noKeyOrGroup(key!, name!);
-  if (amount === undefined) return overview(group);
+  if (amount === undefined) return pendingSummary(group);
   const found: Reply[] = [];
   for (const pending of consumer === undefined ? group.pending(from) : group.pendingOf(consumer, from)) {
-    if (found.length >= most || isBefore(to, pending.id)) break;
+    if (found.length >= maxCount || isBefore(to, pending.id)) break;
     const idle = keys.time - pending.at;
-    if (idle < least) continue;
+    if (idle < minIdleMs) continue;
     found.push([idText(pending.id), pending.consumer, idle, pending.deliveries]);
   }
   return found;
 };
 
 /** Returns the XINFO fields of the stream itself. The radix tree sizes are estimates: Redis keeps about 100 entries per node. */
-const factsOf = (stream: Stream): Readonly<Record<string, Reply>> => ({
+const streamFields = (stream: Stream): Readonly<Record<string, Reply>> => ({
   length: stream.size,
   'radix-tree-keys': Math.ceil(stream.size / 100),
   'radix-tree-nodes': Math.ceil(stream.size / 100) + 1,
@@ -58,21 +58,25 @@ const factsOf = (stream: Stream): Readonly<Record<string, Reply>> => ({
   'recorded-first-entry-id': idText(stream.first),
 });
 
-const briefly = (stream: Stream): Reply => {
+const streamInfo = (stream: Stream): Reply => {
   const [first, last] = [stream.at(0), stream.at(stream.size - 1)];
   return flat({
-    ...factsOf(stream),
+    ...streamFields(stream),
     groups: stream.groupCount,
     'first-entry': first === undefined ? null : entryReply(first),
     'last-entry': last === undefined ? null : entryReply(last),
   });
 };
 
-/** Builds the reply of XINFO STREAM FULL, with up to `most` items in each list of entries. */
-const fully = (stream: Stream, most: number): Reply => {
-  const entries = entriesReply(stream.entries(0, Math.min(stream.size, most)), most);
+/** Builds the reply of XINFO STREAM FULL, with up to `maxCount` items in each list of entries. */
+const fullStreamInfo = (stream: Stream, maxCount: number): Reply => {
+  const entries = entriesReply(stream.entries(0, Math.min(stream.size, maxCount)), maxCount);
   if (entries instanceof Failure) return entries;
-  return flat({ ...factsOf(stream), entries, groups: stream.groups().map(([name, group]) => groupInFull(name, group, stream, most)) });
+  return flat({
+    ...streamFields(stream),
+    entries,
+    groups: stream.groups().map(([name, group]) => fullGroupInfo(name, group, stream, maxCount)),
+  });
 };
 
 /** Returns the first `max` items. `max` must be at least 1. */
@@ -82,12 +86,17 @@ const firstOf = <T>(items: Iterable<T>, max: number): readonly T[] => {
   return found;
 };
 
-const groupInFull = (name: string, group: ConsumerGroup, stream: Stream, most: number): Reply => {
-  const pending = firstOf(group.pending(FIRST_ID), most).map(({ id, consumer, at, deliveries }) => [idText(id), consumer, at, deliveries]);
+const fullGroupInfo = (name: string, group: ConsumerGroup, stream: Stream, maxCount: number): Reply => {
+  const pending = firstOf(group.pending(FIRST_ID), maxCount).map(({ id, consumer, at, deliveries }) => [
+    idText(id),
+    consumer,
+    at,
+    deliveries,
+  ]);
   const consumers = group.consumers().map(([consumer, { seenAt, activeAt = -1, pending: count }]) =>
     flat({
       ...{ name: consumer, 'seen-time': seenAt, 'active-time': activeAt, 'pel-count': count },
-      pending: firstOf(group.pendingOf(consumer, FIRST_ID), most).map(({ id, at, deliveries }) => [idText(id), at, deliveries]),
+      pending: firstOf(group.pendingOf(consumer, FIRST_ID), maxCount).map(({ id, at, deliveries }) => [idText(id), at, deliveries]),
     }),
   );
   return flat({
@@ -121,7 +130,7 @@ export const xinfo = (keys: Keyspace, [word, key, ...words]: Words): Reply => {
   if (subcommand === 'HELP') return key === undefined ? HELP : wrongArity('xinfo|help');
   const unknown = new Failure(`ERR unknown subcommand or wrong number of arguments for '${word!.slice(0, 128)}'. Try XINFO HELP.`);
   if (key === undefined) return unknown;
-  const stream = keys.held(Stream, key);
+  const stream = keys.collection(Stream, key);
   if (stream === undefined) return new Failure('ERR no such key');
   if (subcommand === 'GROUPS' && words.length === 0) return groupsOf(stream);
   if (subcommand === 'CONSUMERS' && words.length === 1) {
@@ -129,10 +138,10 @@ export const xinfo = (keys: Keyspace, [word, key, ...words]: Words): Reply => {
     return group === undefined ? noGroup(key, words[0]!) : consumersOf(group, keys.time);
   }
   if (subcommand !== 'STREAM') return unknown;
-  if (words.length === 0) return briefly(stream);
+  if (words.length === 0) return streamInfo(stream);
   const [full, option, amount = '10', ...rest] = words;
   if (!/^FULL$/i.test(full!) || rest.length > 0 || (option !== undefined && (!/^COUNT$/i.test(option) || words.length < 3))) return unknown;
   const count = parseInteger(amount);
   if (count === undefined) return NOT_AN_INTEGER;
-  return fully(stream, count < 0 ? 10 : Number(count) || Number.POSITIVE_INFINITY);
+  return fullStreamInfo(stream, count < 0 ? 10 : Number(count) || Number.POSITIVE_INFINITY);
 };

@@ -6,36 +6,36 @@ import type { StreamEntry } from './stream.js';
 /** Formats a stream entry as a reply: its id and its fields. */
 export const entryReply = ({ id, fields }: StreamEntry): Reply => [idText(id), fields];
 
-/** Approximate bytes that an entry's id takes in a reply. */
+/** Approximate bytes that a stream entry's id adds to a reply, for estimating whether the reply stays within the size limit. */
 const ID_BYTES = 24;
 
 /** Estimates the bytes that an entry takes in a reply. */
 export const entryBytes = ({ fields }: StreamEntry): number => fields.reduce((sum, { length }) => sum + length + 2, ID_BYTES);
 
 /**
- * Returns up to `most` leading entries that fit in `bytes`, but at least one. This suits readers that continue from the last entry they
+ * Returns up to `maxCount` leading entries that fit in `bytes`, but at least one. This suits readers that continue from the last entry they
  * received.
  */
-export const entriesThatFit = (entries: Iterable<StreamEntry>, most: number, bytes: number): readonly StreamEntry[] => {
+export const entriesThatFit = (entries: Iterable<StreamEntry>, maxCount: number, bytes: number): readonly StreamEntry[] => {
   const found: StreamEntry[] = [];
-  let room = bytes;
+  let bytesLeft = bytes;
   for (const entry of entries) {
-    room -= entryBytes(entry);
-    if (found.length >= most || (room < 0 && found.length > 0)) break;
+    bytesLeft -= entryBytes(entry);
+    if (found.length >= maxCount || (bytesLeft < 0 && found.length > 0)) break;
     found.push(entry);
   }
   return found;
 };
 
-/** Formats up to `most` entries as a reply. Returns an error if it would be too large. */
-export const entriesReply = (entries: Iterable<StreamEntry>, most: number): Reply[] | Failure => {
+/** Formats up to `maxCount` entries as a reply. Returns an error if it would be too large. */
+export const entriesReply = (entries: Iterable<StreamEntry>, maxCount: number): Reply[] | Failure => {
   const replies: Reply[] = [];
-  let room = MAX_REPLY_BYTES;
+  let bytesLeft = MAX_REPLY_BYTES;
   for (const entry of entries) {
-    room -= entryBytes(entry);
-    if (room < 0) return REPLY_TOO_LARGE;
+    bytesLeft -= entryBytes(entry);
+    if (bytesLeft < 0) return REPLY_TOO_LARGE;
     replies.push(entryReply(entry));
-    if (replies.length >= most) break;
+    if (replies.length >= maxCount) break;
   }
   return replies;
 };

@@ -1,20 +1,20 @@
 import type { Collection } from '../collections/collection.js';
+import { Sequence } from '../collections/counted-b-tree.js';
 import { NameMap } from '../collections/name-map.js';
-import { Sequence } from '../collections/sequence.js';
 import { avalanche, Fingerprint } from '../fingerprint.js';
 import type { Integer } from '../integers.js';
-import { chargeWrite } from '../work.js';
+import { chargeWrite } from '../work-counter.js';
 import type { ConsumerGroup } from './consumer-group.js';
-import { plus } from './counters.js';
+import { plus } from './counter-arithmetic.js';
 import { FIRST_ID, isBefore, type StreamId } from './ids.js';
 
 export interface StreamEntry {
   readonly id: StreamId;
-  /** Alternating field names and values. */
+  /** The stream entry's data as a flat list: field name, value, field name, value, and so on. */
   readonly fields: readonly string[];
 }
 
-/** A stream entry with its precomputed fingerprint lanes. */
+/** A stream entry with its precomputed 64-bit content hash, in two 32-bit halves. */
 interface StoredEntry extends StreamEntry {
   readonly a: number;
   readonly b: number;
@@ -22,8 +22,8 @@ interface StoredEntry extends StreamEntry {
 
 const fingerprint = new Fingerprint();
 
-const kept = ({ id, fields }: StreamEntry): StoredEntry => {
-  fingerprint.resume(spread(0, id), lowWord(id.seq));
+const toStoredEntry = ({ id, fields }: StreamEntry): StoredEntry => {
+  fingerprint.resume(mixId(0, id), lowWord(id.seq));
   for (const text of fields) fingerprint.feed(text).end();
   return { id, fields, a: avalanche(fingerprint.a), b: avalanche(fingerprint.b) };
 };
@@ -31,8 +31,8 @@ const kept = ({ id, fields }: StreamEntry): StoredEntry => {
 const lowWord = (value: Integer): number => (typeof value === 'number' ? value | 0 : Number(BigInt.asIntN(32, value)));
 const highWord = (value: Integer): number => Math.floor(Number(value) / 2 ** 32);
 
-/** Mixes an id into a lane of a fingerprint. */
-const spread = (lane: number, { ms, seq }: StreamId): number =>
+/** Mixes a stream id into one 32-bit half (`lane`) of a content hash. */
+const mixId = (lane: number, { ms, seq }: StreamId): number =>
   avalanche(avalanche(avalanche(lane ^ lowWord(ms)) ^ highWord(ms)) ^ lowWord(seq) ^ highWord(seq));
 
 /**
@@ -53,7 +53,10 @@ export class Stream implements Collection {
   deleted: StreamId = FIRST_ID;
   /** The consumer groups by name; most streams have none. A group in this map is never modified: see `changeGroup`. */
   #groups: NameMap<ConsumerGroup> | undefined;
-  /** `#a` and `#b` are the fingerprint sums over entries and groups. */
+  /**
+   * `#a` and `#b` are the two 32-bit halves of a content hash, summed over the stream's entries and consumer groups. Replicas compare their
+   * states by such hashes.
+   */
   #a = 0;
   #b = 0;
 
@@ -69,7 +72,7 @@ export class Stream implements Collection {
   }
 
   get a(): number {
-    return (this.#a + spread(spread(lowWord(this.added), this.deleted), this.last)) | 0;
+    return (this.#a + mixId(mixId(lowWord(this.added), this.deleted), this.last)) | 0;
   }
 
   get b(): number {
@@ -83,11 +86,11 @@ export class Stream implements Collection {
 
   /** Appends an entry, whose id must be greater than `last`. */
   add(entry: StreamEntry): void {
-    const own = kept(entry);
-    this.#entries.insert(this.size, own);
+    const stored = toStoredEntry(entry);
+    this.#entries.insert(this.size, stored);
     this.last = entry.id;
     this.added = plus(this.added, 1);
-    this.#count(own, 1);
+    this.#count(stored, 1);
   }
 
   /** Removes the entry at `index`, which must exist. */
@@ -109,7 +112,7 @@ export class Stream implements Collection {
     return this.#entries.countWhile((entry) => isBefore(entry.id, id));
   }
 
-  /** Yields the entries in a range of indexes; see `Sequence.items`. */
+  /** Yields the stream's entries in id order, from index `from` up to, but excluding, index `to`; see `Sequence.items`. */
   entries(from?: number, to?: number): Iterable<StreamEntry> {
     return this.#entries.items(from, to);
   }

@@ -18,23 +18,26 @@ type RequestedId = StreamId | { readonly ms: Integer | undefined };
 
 const AUTO_ID: RequestedId = { ms: undefined };
 
-const parseWanted = (text: string): RequestedId | Failure => {
+const parseRequestedId = (text: string): RequestedId | Failure => {
   if (text === '*') return AUTO_ID;
-  const open = /^([^-]+)-\*$/.exec(text)?.[1];
-  const id = parseId(open ?? text);
+  const explicitMs = /^([^-]+)-\*$/.exec(text)?.[1];
+  const id = parseId(explicitMs ?? text);
   if (id === undefined) return BAD_ID;
-  if (open !== undefined) return { ms: id.ms };
+  if (explicitMs !== undefined) return { ms: id.ms };
   return id.ms === 0 && id.seq === 0 ? ID_IS_ZERO : id;
 };
 
-/** Returns the id for a new entry, or an error if it would not be greater than the last id. `now` is log time. */
-const nextId = (wanted: RequestedId, { last }: Stream, now: number): StreamId | Failure => {
-  if ('seq' in wanted) return isBefore(last, wanted) ? wanted : ID_NOT_INCREASING;
-  const { ms = isBefore(last, { ms: now, seq: 0 }) ? now : last.ms } = wanted;
+/**
+ * Returns the id for a new stream entry, or an error if it would not be greater than the last id. `now` is the replicated clock (log time),
+ * in ms.
+ */
+const nextId = (requested: RequestedId, { last }: Stream, now: number): StreamId | Failure => {
+  if ('seq' in requested) return isBefore(last, requested) ? requested : ID_NOT_INCREASING;
+  const { ms = isBefore(last, { ms: now, seq: 0 }) ? now : last.ms } = requested;
   if (ms === last.ms) {
     const next = after(last) ?? EXHAUSTED;
     // An explicit `ms-*` must not overflow into the next millisecond.
-    return next instanceof Failure || wanted.ms === undefined || next.ms === ms ? next : ID_NOT_INCREASING;
+    return next instanceof Failure || requested.ms === undefined || next.ms === ms ? next : ID_NOT_INCREASING;
   }
   return ms > last.ms ? { ms, seq: 0 } : ID_NOT_INCREASING;
 };
@@ -46,15 +49,15 @@ export const xadd = (keys: Keyspace, words: Words): Reply => {
   if (options instanceof Failure) return options;
   const id = words[options.end];
   const fields = words.slice(options.end + 1);
-  const wanted = id === undefined ? BAD_ID : parseWanted(id);
-  if (wanted === BAD_ID) return BAD_ID;
+  const requested = id === undefined ? BAD_ID : parseRequestedId(id);
+  if (requested === BAD_ID) return BAD_ID;
   if (options.problem !== undefined) return options.problem;
   if (fields.length === 0 || fields.length % 2 !== 0) return wrongArity('xadd');
-  if (wanted instanceof Failure) return wanted;
+  if (requested instanceof Failure) return requested;
   if (fields.reduce((sum, { length }) => sum + length, 0) > MAX_VALUE_BYTES) return VALUE_TOO_LARGE;
-  const stream = keys.held(Stream, key!);
+  const stream = keys.collection(Stream, key!);
   if (stream === undefined && !options.creates) return null;
-  const next = nextId(wanted, stream ?? new Stream({}), keys.time);
+  const next = nextId(requested, stream ?? new Stream({}), keys.time);
   if (next instanceof Failure) return next;
   keys.change(Stream, key!, (own) => {
     own.add({ id: next, fields });
@@ -67,24 +70,24 @@ export const xtrim = (keys: Keyspace, words: Words): Reply => {
   const key = words[0];
   const trimming = parseTrimStrategy(words);
   if (trimming instanceof Failure) return trimming;
-  const stream = keys.held(Stream, key!);
+  const stream = keys.collection(Stream, key!);
   if (stream === undefined || surplus(stream, trimming) === 0) return 0;
   return keys.change(Stream, key!, (own) => trim(own, trimming));
 };
 
-export const xlen = (keys: Keyspace, [key]: Words): Reply => keys.held(Stream, key!)?.size ?? 0;
+export const xlen = (keys: Keyspace, [key]: Words): Reply => keys.collection(Stream, key!)?.size ?? 0;
 
 export const xdel = (keys: Keyspace, [key, ...texts]: Words): Reply => {
-  if (keys.held(Stream, key!) === undefined) return 0;
+  if (keys.collection(Stream, key!) === undefined) return 0;
   const ids = texts.map((text) => parseId(text));
   if (ids.includes(undefined)) return BAD_ID;
   return keys.change(Stream, key!, (stream) => {
     let deleted = 0;
     for (const id of ids as StreamId[]) {
-      const place = stream.countBefore(id);
-      const found = stream.at(place);
+      const index = stream.countBefore(id);
+      const found = stream.at(index);
       if (found === undefined || isBefore(id, found.id)) continue;
-      stream.removeAt(place);
+      stream.removeAt(index);
       if (isBefore(stream.deleted, id)) stream.deleted = id;
       deleted++;
     }
@@ -92,8 +95,8 @@ export const xdel = (keys: Keyspace, [key, ...texts]: Words): Reply => {
   });
 };
 
-/** Builds XRANGE and XREVRANGE: `key first last [COUNT n]`. */
-const ranging =
+/** Returns the implementation of `XRANGE key first last [COUNT n]` or XREVRANGE, which list a stream's entries between two ids. */
+const rangeCommand =
   (reversed: boolean) =>
   (keys: Keyspace, [key, ...words]: Words): Reply => {
     const [one, other, option, amount, ...rest] = words;
@@ -102,15 +105,15 @@ const ranging =
     if (from instanceof Failure) return from;
     if (to instanceof Failure) return to;
     if (rest.length > 0 || (option !== undefined && (!/^COUNT$/i.test(option) || amount === undefined))) return SYNTAX_ERROR;
-    const most = amount === undefined ? Number.POSITIVE_INFINITY : parseInteger(amount);
-    if (most === undefined) return NOT_AN_INTEGER;
-    const stream = keys.held(Stream, key!);
+    const maxCount = amount === undefined ? Number.POSITIVE_INFINITY : parseInteger(amount);
+    if (maxCount === undefined) return NOT_AN_INTEGER;
+    const stream = keys.collection(Stream, key!);
     if (stream === undefined) return [];
-    if (most <= 0) return null;
-    const behind = after(to);
-    const span = [stream.countBefore(from), behind === undefined ? stream.size : stream.countBefore(behind)] as const;
-    return entriesReply(reversed ? stream.backwards(...span) : stream.entries(...span), Number(most));
+    if (maxCount <= 0) return null;
+    const exclusiveEnd = after(to);
+    const span = [stream.countBefore(from), exclusiveEnd === undefined ? stream.size : stream.countBefore(exclusiveEnd)] as const;
+    return entriesReply(reversed ? stream.backwards(...span) : stream.entries(...span), Number(maxCount));
   };
 
-export const xrange = ranging(false);
-export const xrevrange = ranging(true);
+export const xrange = rangeCommand(false);
+export const xrevrange = rangeCommand(true);

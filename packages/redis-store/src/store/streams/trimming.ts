@@ -3,20 +3,20 @@ import { Failure, NOT_AN_INTEGER, SYNTAX_ERROR } from '../reply.js';
 import { BAD_ID, parseId, type StreamId } from './ids.js';
 import type { Stream } from './stream.js';
 
-/** How to trim a stream: `keep` is the number of newest entries to keep, or the min id. At most `most` entries are removed. */
+/** How to trim a stream: `keep` is the number of newest entries to keep, or the min id. At most `maxRemoved` entries are removed. */
 export interface TrimStrategy {
   readonly keep: number | StreamId;
   readonly most: number;
 }
 
-/** The options before the id of XADD, or after the key of XTRIM. */
+/** The parsed options of XADD or XTRIM: how to trim the stream, and whether it may be created. */
 export interface StreamOptions {
   readonly trimming: TrimStrategy | undefined;
-  /** True if the stream may be created; false with NOMKSTREAM. */
+  /** True if XADD may create the stream when the key does not exist; false with NOMKSTREAM. */
   readonly creates: boolean;
-  /** Index of the first argument after the options. */
+  /** Index of the first command argument after the parsed options. For XADD, that is the new entry's id. */
   readonly end: number;
-  /** The error for an invalid combination of options, if any. */
+  /** The error reply if the given XADD or XTRIM options cannot be combined; otherwise undefined. */
   readonly problem: Failure | undefined;
 }
 
@@ -28,9 +28,9 @@ const incompatible = (what: string): Failure => new Failure(`ERR syntax error, $
  */
 export const parseStreamOptions = (words: readonly string[]): StreamOptions | Failure => {
   let keep: number | StreamId | undefined;
-  let most: number | undefined;
+  let maxRemoved: number | undefined;
   let creates = true;
-  let about = false;
+  let isApproximate = false;
   let at = 1;
   for (; at < words.length && words[at] !== '*'; at++) {
     const option = words[at]!.toUpperCase();
@@ -40,11 +40,11 @@ export const parseStreamOptions = (words: readonly string[]): StreamOptions | Fa
       const limit = parseInteger(words[++at]!);
       if (limit === undefined) return NOT_AN_INTEGER;
       if (limit < 0) return new Failure('ERR The LIMIT argument must be >= 0.');
-      most = Number(limit);
+      maxRemoved = Number(limit);
     } else if (option === 'MAXLEN' || option === 'MINID') {
       if (keep !== undefined) return incompatible('MAXLEN and MINID options at the same time are not compatible');
-      about = words[at + 1] === '~';
-      if (at + 2 < words.length && (about || words[at + 1] === '=')) at++;
+      isApproximate = words[at + 1] === '~';
+      if (at + 2 < words.length && (isApproximate || words[at + 1] === '=')) at++;
       const threshold = words[++at]!;
       const length = option === 'MAXLEN' ? parseInteger(threshold) : 0;
       if (length === undefined) return NOT_AN_INTEGER;
@@ -53,9 +53,9 @@ export const parseStreamOptions = (words: readonly string[]): StreamOptions | Fa
       if (keep === undefined) return BAD_ID;
     } else break;
   }
-  const trimming = keep === undefined ? undefined : { keep, most: most || Number.POSITIVE_INFINITY };
-  const missing = keep === undefined && most !== 0 ? 'specifying a trimming strategy' : 'the special ~ option';
-  const problem = most === undefined || about ? undefined : incompatible(`LIMIT cannot be used without ${missing}`);
+  const trimming = keep === undefined ? undefined : { keep, most: maxRemoved || Number.POSITIVE_INFINITY };
+  const missing = keep === undefined && maxRemoved !== 0 ? 'specifying a trimming strategy' : 'the special ~ option';
+  const problem = maxRemoved === undefined || isApproximate ? undefined : incompatible(`LIMIT cannot be used without ${missing}`);
   return { trimming, creates, end: at, problem };
 };
 
@@ -68,8 +68,8 @@ export const parseTrimStrategy = (words: readonly string[]): TrimStrategy | Fail
 };
 
 /** Returns the number of leading entries that trimming would remove. */
-export const surplus = (stream: Stream, { keep, most }: TrimStrategy): number =>
-  Math.min(most, typeof keep === 'number' ? Math.max(0, stream.size - keep) : stream.countBefore(keep));
+export const surplus = (stream: Stream, { keep, most: maxRemoved }: TrimStrategy): number =>
+  Math.min(maxRemoved, typeof keep === 'number' ? Math.max(0, stream.size - keep) : stream.countBefore(keep));
 
 /** Trims a stream, and returns the number of entries removed. */
 export const trim = (stream: Stream, trimming: TrimStrategy): number => {

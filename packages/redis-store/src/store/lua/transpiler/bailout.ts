@@ -1,4 +1,4 @@
-import { hasLegacyRules } from '../../rules.js';
+import { hasLegacyRules } from '../../behaviour-version.js';
 
 /**
  * Bailout from a transpiled script to the interpreter. Thrown when Lua's exact behaviour is not certain: for an error, a type coercion, or
@@ -6,7 +6,10 @@ import { hasLegacyRules } from '../../rules.js';
  */
 export class Bailout extends Error {}
 
-/** A shared instance: its stack trace is never read, and capturing one costs more than most scripts. */
+/**
+ * The one `Bailout` error that is thrown every time. Its stack trace is never read, and capturing a new one would cost more than running
+ * most scripts.
+ */
 const BAILOUT = new Bailout('Lua must say what comes of this');
 
 /** Aborts the transpiled script, so that it falls back to the interpreter. */
@@ -15,9 +18,9 @@ export const bailOut = (): never => {
 };
 
 /**
- * Falls back to the interpreter if the translation would differ from Lua. Version 1 of the rules did not, and its log entries must keep
- * their results.
+ * Falls back to the Lua interpreter if `differs` is true, meaning that the JavaScript translation would not behave as Lua does. Log entries
+ * with legacy behaviour (`behaviour-version.ts`) skip this check, to keep the results that earlier releases gave.
  */
-export const declineIf = (differs: boolean): void => {
+export const bailOutIf = (differs: boolean): void => {
   if (differs && !hasLegacyRules()) bailOut();
 };

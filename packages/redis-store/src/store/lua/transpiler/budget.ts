@@ -1,36 +1,39 @@
-import { hasLegacyRules } from '../../rules.js';
+import { hasLegacyRules } from '../../behaviour-version.js';
 import { bailOut } from './bailout.js';
 
 /** Max bytes that a script may allocate in total. Beyond it the script falls back to the interpreter, which accounts for freed memory. */
 const MAX_ALLOCATED_BYTES = 8 << 20;
 
 /**
- * Max stack words for all active functions; each takes at least `FRAME_WORDS`. This is far below any machine's real stack limit, which differs
- * between replicas.
+ * Max estimated stack use of a transpiled script, in words; each active function takes at least `FRAME_WORDS`. It is far below the real
+ * stack limit, which differs between machines and so must never decide a result.
  */
 export const MAX_STACK_WORDS = 20_000;
 const FRAME_WORDS = 200;
 
-/** Max steps of a transpiled script: about 10 ms. Beyond it the script falls back to the interpreter, which enforces the real limit. */
+/**
+ * Max work of a transpiled script, in steps (roughly Lua instructions): about 10 ms. Beyond it the script falls back to the interpreter,
+ * which enforces the real limit.
+ */
 const MAX_STEPS = 2_000_000;
 
 /** The step, stack and memory budget of the running transpiled script. It is identical at every replica, regardless of the hardware. */
 export class Budget {
-  #most = 0;
+  #initialSteps = 0;
   #steps = 0;
   stack = 0;
-  #room = 0;
+  #bytesLeft = 0;
 
-  /** Resets the budget for a new script. `steps` is the number that remain for all scripts of the request. */
-  begin(steps: number): void {
-    this.#most = this.#steps = Math.min(steps, MAX_STEPS);
+  /** Resets the budget for a new script. `steps` is the amount of work that the scripts of the current request may still do in total. */
+  reset(steps: number): void {
+    this.#initialSteps = this.#steps = Math.min(steps, MAX_STEPS);
     this.stack = 0;
-    this.#room = MAX_ALLOCATED_BYTES;
+    this.#bytesLeft = MAX_ALLOCATED_BYTES;
   }
 
   /**
-   * Charges for entering a function that needs `steps` and `words` of stack, not counting its callees. Returns the value to which `stack`
-   * must be reset on exit.
+   * Called when a transpiled function starts: charges its own work (`steps`) and stack use (`words`) to the script, not counting its
+   * callees. Returns the value to which `stack` must be reset on exit.
    */
   enter(steps: number, words: number): number {
     const before = this.stack;
@@ -45,30 +48,33 @@ export class Budget {
     if (this.#steps < 0) bailOut();
   }
 
-  /** Charges for library work that is free in version 1 of the rules. */
+  /**
+   * Charges the work of a Lua library function to the script's budget. Log entries with legacy behaviour (`behaviour-version.ts`) are
+   * exempt, because earlier releases did not count this work.
+   */
   readonly charge = (steps: number): void => {
     if (!hasLegacyRules()) this.spend(steps);
   };
 
   /** Steps used by the script so far. */
   get spent(): number {
-    return this.#most - Math.max(0, this.#steps);
+    return this.#initialSteps - Math.max(0, this.#steps);
   }
 
-  /** Charges for comparing `chars` characters. */
+  /** Deducts the cost of comparing `chars` characters from the script's work budget. */
   read(chars: number): void {
     if (chars >= 64) this.spend(chars >> 6);
   }
 
-  /** Charges for copying `values`, and returns them. */
+  /** Deducts the cost of copying `values` from the script's budget, and returns them. */
   copied<T extends readonly unknown[]>(values: T): T {
     if (values.length >= 8) this.spend(hasLegacyRules() ? values.length >> 3 : values.length);
     return values;
   }
 
-  take(bytes: number): void {
-    this.#room -= bytes;
-    if (this.#room < 0) bailOut();
+  allocate(bytes: number): void {
+    this.#bytesLeft -= bytes;
+    if (this.#bytesLeft < 0) bailOut();
     this.charge(bytes >> 4);
   }
 }

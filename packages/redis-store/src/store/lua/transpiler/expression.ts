@@ -7,10 +7,13 @@ export type AssignmentTarget = { readonly local: string } | { readonly of: strin
 /** A Lua expression translated to JavaScript. */
 export interface Expression {
   readonly js: string;
-  /** The kind of result: a `call` or `rest` may yield any number of values, and a `test` is a boolean. */
+  /** The kind of result: a function call (`call`) or Lua's `...` (`rest`) may yield any number of values, and a `test` is a boolean. */
   readonly kind: 'value' | 'test' | 'call' | 'rest';
   readonly place?: AssignmentTarget;
-  /** True for a short literal, which is free to compare. */
+  /**
+   * True if the Lua expression is a short literal. Comparing with one is so cheap that it compiles to a plain `===`, which is not charged
+   * to the script's work budget.
+   */
   readonly isShort?: boolean;
   /** The constant value, if the expression consists only of numbers. */
   readonly constant?: number;
@@ -36,7 +39,9 @@ const FOLDED: Readonly<Record<string, (one: number, other: number) => number>> =
   '%': (one, other) => one - Math.floor(one / other) * other,
 };
 
-/** Returns JavaScript for an expression truncated to a single value. */
+/**
+ * Returns JavaScript that evaluates a Lua expression to exactly one value. For a call or `...`, which may yield several, that is the first.
+ */
 export const value = ({ js, kind }: Expression): string => (kind === 'call' ? `one(${js})` : kind === 'rest' ? `${js}[0]` : js);
 /** Returns JavaScript for an expression as a condition, with Lua's truthiness. */
 export const test = (expression: Expression): string => (expression.kind === 'test' ? expression.js : `isTrue(${value(expression)})`);
@@ -60,8 +65,8 @@ export const unary = (operator: string, operand: Expression): Expression => {
   return { js: `negate(${value(operand)})`, kind: 'value', ...folded(operand.constant, (number) => -number) };
 };
 
-/** Translates a binary operation. `names` provides a temporary for a value that is needed twice. */
-export const binary = (operator: string, one: Expression, other: Expression, names: Pick<SymbolTable, 'place'>): Expression => {
+/** Translates a Lua binary operation to JavaScript. `names` allocates a temporary variable if an operand is needed twice. */
+export const binary = (operator: string, one: Expression, other: Expression, names: Pick<SymbolTable, 'temporary'>): Expression => {
   const [left, right] = [value(one), value(other)];
   switch (operator) {
     case '==':
@@ -77,7 +82,7 @@ export const binary = (operator: string, one: Expression, other: Expression, nam
       return { js: `${operator === '>' ? 'isMore' : 'isAtLeast'}(${left}, ${right})`, kind: 'test' };
     case 'and':
     case 'or':
-      return choice(operator, one, other, names);
+      return shortCircuit(operator, one, other, names);
     default:
       return {
         js: `${ARITHMETIC[operator]}(${left}, ${right})`,
@@ -88,8 +93,8 @@ export const binary = (operator: string, one: Expression, other: Expression, nam
 };
 
 /**
- * Folds a constant expression. One that yields -0 is not translated: Lua folds constants too, and uses 0 in place of -0 if it has seen 0
- * first.
+ * Computes the value of a constant expression at translation time. If that is -0, the script is left to the interpreter: Lua folds
+ * constants too, and uses 0 in place of -0 if it has seen 0 first.
  */
 const folded = (of: number | undefined, work: (number: number) => number | undefined): Pick<Expression, 'constant'> => {
   const constant = of === undefined ? undefined : work(of);
@@ -97,10 +102,10 @@ const folded = (of: number | undefined, work: (number: number) => number | undef
   return Object.is(constant, -0) ? fail() : { constant };
 };
 
-const choice = (operator: 'and' | 'or', one: Expression, other: Expression, names: Pick<SymbolTable, 'place'>): Expression => {
+const shortCircuit = (operator: 'and' | 'or', one: Expression, other: Expression, names: Pick<SymbolTable, 'temporary'>): Expression => {
   const sign = operator === 'and' ? '&&' : '||';
   if (one.kind === 'test') return { js: `(${one.js} ${sign} ${value(other)})`, kind: other.kind === 'test' ? 'test' : 'value' };
-  const place = names.place();
-  const [yes, no] = operator === 'and' ? [value(other), place] : [place, value(other)];
-  return { js: `(isTrue(${place} = ${value(one)}) ? ${yes} : ${no})`, kind: 'value' };
+  const temporary = names.temporary();
+  const [yes, no] = operator === 'and' ? [value(other), temporary] : [temporary, value(other)];
+  return { js: `(isTrue(${temporary} = ${value(one)}) ? ${yes} : ${no})`, kind: 'value' };
 };

@@ -9,60 +9,61 @@ const hashOf = (text: string): number => {
 const sizeFor = (count: number): number => (count === 0 ? 0 : 2 ** Math.ceil(Math.log2(count)));
 
 /**
- * A model of the hash part of a Lua table, which determines the order of its fields. Programs should not rely on that order, but it shows
- * in all encoded JSON, which should be identical to Redis's.
+ * Simulates the hash part of a Lua table, to reproduce the order in which Lua iterates over its fields. Scripts should not rely on that
+ * order, but it shows in all encoded JSON, which should be identical to Redis's.
  */
 class HashPartModel {
-  #places: (string | undefined)[];
+  #slots: (string | undefined)[];
   #free: number;
 
   constructor(count: number) {
-    this.#places = new Array(sizeFor(count)).fill(undefined);
-    this.#free = this.#places.length;
+    this.#slots = new Array(sizeFor(count)).fill(undefined);
+    this.#free = this.#slots.length;
   }
 
   get names(): readonly string[] {
-    return this.#places.filter((name) => name !== undefined);
+    return this.#slots.filter((name) => name !== undefined);
   }
 
   add(name: string): void {
-    const places = this.#places;
-    const wanted = this.#wanted(name);
-    if (places[wanted] === undefined && places.length > 0) {
-      places[wanted] = name;
+    const slots = this.#slots;
+    const main = this.#mainPosition(name);
+    if (slots[main] === undefined && slots.length > 0) {
+      slots[main] = name;
       return;
     }
     do this.#free--;
-    while (this.#free >= 0 && places[this.#free] !== undefined);
+    while (this.#free >= 0 && slots[this.#free] !== undefined);
     if (this.#free < 0) {
       this.#grow();
       this.add(name);
       return;
     }
-    const there = places[wanted]!;
+    const occupant = slots[main]!;
     // A key that is not in its own main position is moved to the free slot.
-    const isGuest = this.#wanted(there) !== wanted;
-    places[this.#free] = isGuest ? there : name;
-    if (isGuest) places[wanted] = name;
+    const isDisplaced = this.#mainPosition(occupant) !== main;
+    slots[this.#free] = isDisplaced ? occupant : name;
+    if (isDisplaced) slots[main] = name;
   }
 
   #grow(): void {
     const names = this.names;
-    this.#places = new Array(sizeFor(names.length + 1)).fill(undefined);
-    this.#free = this.#places.length;
+    this.#slots = new Array(sizeFor(names.length + 1)).fill(undefined);
+    this.#free = this.#slots.length;
     for (const name of names.toReversed()) this.add(name);
   }
 
-  #wanted(name: string): number {
-    return hashOf(name) & (this.#places.length - 1);
+  #mainPosition(name: string): number {
+    return hashOf(name) & (this.#slots.length - 1);
   }
 }
 
 /**
- * Returns string keys in Lua's iteration order, given their insertion order and the number of fields that the table was preallocated for.
+ * Returns a table's string keys in the order in which Lua would iterate over them. That depends on their insertion order (`names`), and on
+ * how many fields Lua has preallocated for the table.
  */
-export const inIterationOrder = (names: readonly string[], madeFor: number): readonly string[] => {
-  const places = new HashPartModel(madeFor);
-  for (const name of names) places.add(name);
-  return places.names;
+export const inIterationOrder = (names: readonly string[], preallocated: number): readonly string[] => {
+  const model = new HashPartModel(preallocated);
+  for (const name of names) model.add(name);
+  return model.names;
 };

@@ -10,7 +10,7 @@ const MAX_DEPTH = 100;
 /** `cjson.decode` for transpiled scripts. */
 export const decodeJson = (json: string, budget: Budget): Value => {
   budget.spend(json.length >> 3);
-  budget.take(4 * json.length);
+  budget.allocate(4 * json.length);
   budget.charge(json.length >> 1);
   try {
     return valueFrom(JSON.parse(decodeEscapes(json, budget.charge)), 0);
@@ -40,7 +40,7 @@ export const encodeJson = (value: Value, budget: Budget, depth = 0): string => {
   budget.spend(10);
   if (typeof value === 'string') {
     const json = quoteString(value, budget.charge);
-    budget.take(json.length);
+    budget.allocate(json.length);
     return json;
   }
   if (typeof value === 'number') return Number.isFinite(value) ? formatNumber(value, budget) : bailOut();

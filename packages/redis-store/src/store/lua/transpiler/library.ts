@@ -1,30 +1,35 @@
 import { SHA1_STEPS, sha1 } from '../../script-cache.js';
-import { bailOut, declineIf } from './bailout.js';
+import { bailOut, bailOutIf } from './bailout.js';
 import type { Budget } from './budget.js';
 import { decodeJson, encodeJson } from './json.js';
+import { Unpacker } from './msgpack-decoder.js';
 import { type CallResult, formatNumber, NOTHING, numberOf, textWith } from './operations.js';
 import { stringLibrary } from './string-library.js';
 import { type Callable, NULL, Table, type Value } from './table.js';
-import { Unpacker } from './unpacker.js';
 
-/** Max number of values that a library function returns. More are too many for some of Lua's own functions. */
+/**
+ * Max number of values that a library function may return in a transpiled script. Beyond it the script falls back to the interpreter,
+ * because some of Lua's own functions fail on that many.
+ */
 const MAX_VALUES = 7_000;
 
 /** The globals of a transpiled script by name: functions, and libraries with their members. */
 export type Library = Readonly<Record<string, Value | Readonly<Record<string, Value>>>>;
 
 const table = (value: Value): Table => (value instanceof Table ? value : bailOut());
-const whole = (value: Value, otherwise: number): number => {
-  if (value === undefined) return otherwise;
+const integerArg = (value: Value, fallback: number): number => {
+  if (value === undefined) return fallback;
   if (typeof value !== 'number' || !Number.isSafeInteger(value)) return bailOut();
-  // C keeps only the low 32 bits.
-  declineIf(value !== (value | 0));
+  // Fall back to the interpreter for a larger integer, because Lua's C library keeps only the low 32 bits.
+  bailOutIf(value !== (value | 0));
   return value;
 };
 const number = (value: Value): number => (typeof value === 'number' ? value : bailOut());
 
-/** Falls back to the interpreter for NaN, where Lua's result depends on the order of the comparisons. */
-const known = (value: number): number => (Number.isNaN(value) ? bailOut() : value);
+/**
+ * Returns `value`, or falls back to the Lua interpreter if it is NaN, because Lua's result then depends on the order of its comparisons.
+ */
+const notNaN = (value: number): number => (Number.isNaN(value) ? bailOut() : value);
 
 // As in C, the first of two equal values wins. This matters for 0 and -0, which are formatted differently.
 const larger = (one: number, other: number): number => {
@@ -55,24 +60,24 @@ const tostring = (value: Value, budget: Budget): string => {
  */
 export const libraryWith = (budget: Budget, call: Callable, pcall: Callable): Library => {
   const text = textWith(budget);
-  const room = (count: number): void => {
+  const reserveValues = (count: number): void => {
     if (count > MAX_VALUES) bailOut();
-    budget.take(16 * Math.max(0, count));
+    budget.allocate(16 * Math.max(0, count));
   };
   return {
     type: (...args) => (args.length === 0 ? bailOut() : type(args[0])),
     tostring: (...args) => (args.length === 0 ? bailOut() : tostring(args[0], budget)),
     tonumber: (...args) => (args.length === 1 ? numberOf(args[0], budget) : bailOut()),
     unpack: (from, first, last) => {
-      const [start, end] = [whole(first, 1), last === undefined ? table(from).length : whole(last, 0)];
-      room(end - start);
+      const [start, end] = [integerArg(first, 1), last === undefined ? table(from).length : integerArg(last, 0)];
+      reserveValues(end - start);
       const { items } = table(from);
       if (start >= 1 && end <= items.length) return items.slice(start - 1, Math.max(start - 1, end));
       return Array.from({ length: Math.max(0, end - start + 1) }, (_, i) => table(from).get(start + i));
     },
     select: (from, ...values) => {
       if (from === '#') return values.length;
-      const first = whole(from, 0);
+      const first = integerArg(from, 0);
       return first >= 1 ? values.slice(first - 1) : bailOut();
     },
     next: (...args) => (args.length === 1 ? firstIn(table(args[0]), budget) : bailOut()),
@@ -89,8 +94,8 @@ export const libraryWith = (budget: Budget, call: Callable, pcall: Callable): Li
       floor: (value) => Math.floor(number(value)),
       ceil: (value) => Math.ceil(number(value)),
       abs: (value) => Math.abs(number(value)),
-      max: (first, ...others) => known(others.map(number).reduce(larger, number(first))),
-      min: (first, ...others) => known(others.map(number).reduce(smaller, number(first))),
+      max: (first, ...others) => notNaN(others.map(number).reduce(larger, number(first))),
+      min: (first, ...others) => notNaN(others.map(number).reduce(smaller, number(first))),
       huge: Number.POSITIVE_INFINITY,
     },
     string: stringLibrary(budget),
@@ -98,16 +103,17 @@ export const libraryWith = (budget: Budget, call: Callable, pcall: Callable): Li
       insert: (...args) => {
         const [into, value] = args;
         if (args.length !== 2) bailOut();
-        budget.take(16);
+        budget.allocate(16);
         table(into).set(table(into).length + 1, value);
         return NOTHING;
       },
-      concat: (from: Value, between: Value, ...more: readonly Value[]): string => {
+      concat: (from: Value, delimiter: Value, ...more: readonly Value[]): string => {
         const { items } = more.length === 0 ? table(from) : bailOut();
-        // Reading `length` also falls back to the interpreter if the table's length is ambiguous.
+        // Charge `table.concat` per item. If the table has holes that make its length ambiguous, reading `length` also falls back to the
+        // Lua interpreter.
         budget.spend(10 * table(from).length);
-        const [parts, separator] = [items.map(text), between === undefined ? '' : text(between)];
-        budget.take(parts.reduce((sum, part) => sum + part.length + separator.length, 0));
+        const [parts, separator] = [items.map(text), delimiter === undefined ? '' : text(delimiter)];
+        budget.allocate(parts.reduce((sum, part) => sum + part.length + separator.length, 0));
         return parts.join(separator);
       },
     },
@@ -139,10 +145,10 @@ export const libraryWith = (budget: Budget, call: Callable, pcall: Callable): Li
       unpack: (packed) => {
         const unpacker = new Unpacker(typeof packed === 'string' ? packed : bailOut(), bailOut, () => budget.charge(2));
         budget.spend((packed as string).length >> 2);
-        budget.take(8 * (packed as string).length);
+        budget.allocate(8 * (packed as string).length);
         const values: Value[] = [];
         while (!unpacker.isAtEnd) values.push(unpacker.next());
-        room(values.length);
+        reserveValues(values.length);
         return values;
       },
     },

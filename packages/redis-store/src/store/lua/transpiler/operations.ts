@@ -1,6 +1,6 @@
 import { parseDigits } from '../../integers.js';
-import { FORMAT_STEPS, isTie, numberText } from '../values.js';
-import { bailOut, declineIf } from './bailout.js';
+import { FORMAT_STEPS, isTie, numberText } from '../value-conversion.js';
+import { bailOut, bailOutIf } from './bailout.js';
 import type { Budget } from './budget.js';
 import { Table, type Value } from './table.js';
 
@@ -11,8 +11,8 @@ export type CallResult = Value | readonly Value[];
 export const NOTHING: readonly Value[] = [];
 
 /**
- * Returns a number that is about to be formatted, or falls back to the interpreter for -0 and NaN. Lua's compiler confuses some signed
- * zeros, and NaN has a sign that JavaScript does not expose.
+ * Returns `value` if JavaScript can format it as Lua would, and falls back to the interpreter for -0 and NaN. Lua's compiler confuses some
+ * signed zeros, and NaN has a sign that JavaScript does not expose.
  */
 export const checkFormattable = (value: number): number => (Number.isNaN(value) || Object.is(value, -0) ? bailOut() : value);
 
@@ -22,19 +22,22 @@ const SIGNIFICANT_DIGITS = 14;
 export const formatNumber = (value: number, budget: Budget): string => {
   if (!(Number.isInteger(value) && Math.abs(value) < 10 ** SIGNIFICANT_DIGITS)) {
     budget.charge(FORMAT_STEPS);
-    declineIf(isTie(value, SIGNIFICANT_DIGITS));
+    bailOutIf(isTie(value, SIGNIFICANT_DIGITS));
   }
   return numberText(checkFormattable(value), SIGNIFICANT_DIGITS);
 };
 
-/** Converts an operand or an argument that must be a string. */
+/** Returns a function that coerces an operand or argument to a string, as Lua does where a string is required. */
 export const textWith =
   (budget: Budget) =>
   (value: Value): string =>
     typeof value === 'string' ? value : typeof value === 'number' ? formatNumber(value, budget) : bailOut();
 
 const DECIMAL = /^[ \t-\r]*[+-]?(\d+(\.\d*)?|\.\d+)([eE][+-]?\d+)?[ \t-\r]*$/;
-/** Matches hexadecimal numbers, infinity and NaN, which are rare and left to the interpreter. */
+/**
+ * Matches numeric strings that are hexadecimal, infinity or NaN. They are rare, so a transpiled script that converts one falls back to the
+ * Lua interpreter.
+ */
 const UNCOMMON_NUMERAL = /^[ \t-\r]*[+-]?(0x|inf|nan)/i;
 
 /** Max length of a numeric string. Longer ones are left to the interpreter. */
@@ -49,18 +52,21 @@ export const numberOf = (value: Value, budget: Budget): number | undefined => {
   if (value.length > MAX_NUMERAL_CHARS) return bailOut();
   budget.charge(10 + (value.length >> 2));
   if (DECIMAL.test(value)) return Number(value);
-  // C stops reading at a zero byte.
-  declineIf(value.includes('\0'));
+  // Fall back to the interpreter for a string with a zero byte, because Lua's C parser stops reading there.
+  bailOutIf(value.includes('\0'));
   return UNCOMMON_NUMERAL.test(value) ? bailOut() : undefined;
 };
 
-/** Max length of a string key. V8 hashes only the length of longer strings, so such keys all collide. */
+/**
+ * Max length of a string used as a table key in a transpiled script; beyond it the script falls back to the interpreter. V8 hashes only the
+ * length of longer strings, so such keys collide.
+ */
 const MAX_KEY_CHARS = 16_383;
 
 /** Builds the runtime for transpiled scripts: Lua's operators, under the names that the translator emits. */
 export const operationsWith = (budget: Budget, methods: Readonly<Record<string, Value>>) => {
   const number = (value: Value): number => numberOf(value, budget) ?? bailOut();
-  const concatenated = textWith(budget);
+  const toText = textWith(budget);
   /** Prepares two numbers or two strings for comparison. Any other operands fall back to the interpreter. */
   const ordered = (one: Value, other: Value): readonly [number, number] => {
     if (typeof one === 'number' && typeof other === 'number') return [one, other];
@@ -68,11 +74,14 @@ export const operationsWith = (budget: Budget, methods: Readonly<Record<string, 
     budget.read(Math.min(one.length, other.length));
     return [one < other ? -1 : one === other ? 0 : 1, 0];
   };
-  /** Charges for a string key, because every lookup reads a long key in full. */
-  const named = (key: Value): Value => {
+  /**
+   * Returns a table key unchanged, after charging the script's budget for it if it is a string, because every lookup reads a long key in
+   * full.
+   */
+  const chargedKey = (key: Value): Value => {
     if (typeof key !== 'string') return key;
     budget.read(key.length);
-    declineIf(key.length > MAX_KEY_CHARS);
+    bailOutIf(key.length > MAX_KEY_CHARS);
     return key;
   };
   return {
@@ -117,27 +126,27 @@ export const operationsWith = (budget: Budget, methods: Readonly<Record<string, 
     /** Checks that a bound of a numeric `for` loop is a number. */
     count: (value: Value): number => (typeof value === 'number' ? value : bailOut()),
     /**
-     * Falls back to the interpreter if the start of a `for` loop would be rounded: Lua subtracts the step before the first iteration, and
-     * adds it again.
+     * Checks the start value of a numeric `for` loop. Lua subtracts the step and adds it again before the first iteration; if rounding
+     * would change the value, the script falls back to the interpreter.
      */
-    checkStart: (from: number, step: number): void => declineIf(!Object.is(from - step + step, from)),
+    checkStart: (from: number, step: number): void => bailOutIf(!Object.is(from - step + step, from)),
     concatenate: (one: Value, other: Value): string => {
-      const text = concatenated(one) + concatenated(other);
-      budget.take(text.length);
+      const text = toText(one) + toText(other);
+      budget.allocate(text.length);
       return text;
     },
     lengthOf: (value: Value): number => (typeof value === 'string' ? value.length : value instanceof Table ? value.length : bailOut()),
     get: (from: Value, key: Value): Value => {
-      if (from instanceof Table) return from.get(named(key));
+      if (from instanceof Table) return from.get(chargedKey(key));
       return typeof from === 'string' && typeof key === 'string' && Object.hasOwn(methods, key) ? methods[key] : bailOut();
     },
     set: (table: Value, key: Value, value: Value): void => {
-      budget.take(40);
-      if (table instanceof Table) table.set(named(key), value);
+      budget.allocate(40);
+      if (table instanceof Table) table.set(chargedKey(key), value);
       else bailOut();
     },
     make: (items: Value[]): Table => {
-      budget.take(60 + 16 * items.length);
+      budget.allocate(60 + 16 * items.length);
       return Table.of(items);
     },
     tableIn: (value: Value): Table => (value instanceof Table ? value : bailOut()),

@@ -1,31 +1,34 @@
 /** Max locals and upvalues per function. Lua allows 200 and 60; a script that comes close is left to the interpreter. */
-const [MAX_LOCALS, MAX_OUTER] = [180, 55];
+const [MAX_LOCALS, MAX_UPVALUES] = [180, 55];
 
 interface Func {
   readonly blocks: Map<string, string>[];
   readonly takesRest: boolean;
-  readonly outer: Set<string>;
+  readonly upvalues: Set<string>;
   locals: number;
-  /** Number of temporaries that the function's operators need. */
+  /** Number of temporary JavaScript variables that the translation of this function needs, for operands that are used twice. */
   places: number;
 }
 
 /** The translator's symbol table: resolves Lua names in the current scope to JavaScript names. */
 export class SymbolTable {
   readonly #functions: Func[] = [];
-  #made = 0;
-  /** Locals that the current statement has referred to since its last call. */
-  #named: string[] = [];
+  #nameCount = 0;
+  /**
+   * The Lua locals that the statement being translated has read since its last function call. If a later call can change one, the result
+   * depends on evaluation order, which differs between Lua and JavaScript.
+   */
+  #referenced: string[] = [];
   readonly #beforeCalls = new Set<string>();
   readonly #changedByCalls = new Set<string>();
   /** True if Lua might reject the source for having too many locals or upvalues. */
-  areTooMany = false;
+  hasTooManyVariables = false;
   /** True if `arg` is used within a function that takes `...`. Lua 5.1 declares a hidden local of that name there. */
   usesImplicitArg = false;
 
-  /** Opens the scope of a function, or of the script itself. */
+  /** Opens a variable scope for a Lua function, or for the script itself. `takesRest` is true if the function accepts varargs (`...`). */
   enter(takesRest: boolean): void {
-    this.#functions.push({ blocks: [new Map()], takesRest, outer: new Set(), locals: 0, places: 0 });
+    this.#functions.push({ blocks: [new Map()], takesRest, upvalues: new Set(), locals: 0, places: 0 });
   }
 
   /** Closes the scope of a function, and returns the names of its temporaries. */
@@ -45,18 +48,18 @@ export class SymbolTable {
   /** Declares a local, and returns its JavaScript name. */
   declare(name: string): string {
     const func = this.#current;
-    // The count is approximate for locals that share a name, so the limit is lower than Lua's.
-    if (++func.locals > MAX_LOCALS) this.areTooMany = true;
-    const made = this.fresh(name);
-    func.blocks.at(-1)!.set(name, made);
-    return made;
+    // The count of locals is approximate when names are redeclared, so `MAX_LOCALS` is below Lua's real limit.
+    if (++func.locals > MAX_LOCALS) this.hasTooManyVariables = true;
+    const jsName = this.fresh(name);
+    func.blocks.at(-1)!.set(name, jsName);
+    return jsName;
   }
 
   fresh(name: string): string {
-    return `${name}$${++this.#made}`;
+    return `${name}$${++this.#nameCount}`;
   }
 
-  place(): string {
+  temporary(): string {
     return `$${this.#current.places++}`;
   }
 
@@ -68,8 +71,9 @@ export class SymbolTable {
       for (let i = blocks.length - 1; i >= 0; i--) {
         const found = blocks[i]!.get(name);
         if (found === undefined) continue;
-        for (const { outer } of this.#functions.slice(at + 1)) if (outer.add(found).size > MAX_OUTER) this.areTooMany = true;
-        this.#named.push(found);
+        for (const { upvalues } of this.#functions.slice(at + 1))
+          if (upvalues.add(found).size > MAX_UPVALUES) this.hasTooManyVariables = true;
+        this.#referenced.push(found);
         return found;
       }
     }
@@ -78,25 +82,31 @@ export class SymbolTable {
 
   /** Translates one statement with `read`, tracking the locals that it refers to. */
   statement(read: () => string): string {
-    const around = this.#named;
-    this.#named = [];
+    const outerReferenced = this.#referenced;
+    this.#referenced = [];
     const statement = read();
-    this.#named = around;
+    this.#referenced = outerReferenced;
     return statement;
   }
 
-  /** Records that the current statement makes a call at this point. */
-  calls(): void {
-    for (const local of this.#named.splice(0)) this.#beforeCalls.add(local);
+  /**
+   * Records a function call in the statement being translated. The call might change locals that the statement has already read; see
+   * `dependsOnOrder`.
+   */
+  recordCall(): void {
+    for (const local of this.#referenced.splice(0)) this.#beforeCalls.add(local);
   }
 
-  /** Records an assignment to a local, given by its JavaScript name. */
-  changes(local: string): void {
-    if (this.#current.outer.has(local)) this.#changedByCalls.add(local);
+  /**
+   * Records an assignment to a Lua local, given by its JavaScript name. If it belongs to an enclosing function, calls can change it, which
+   * may make evaluation order matter (`dependsOnOrder`).
+   */
+  recordAssignment(local: string): void {
+    if (this.#current.upvalues.has(local)) this.#changedByCalls.add(local);
   }
 
   /** True if the evaluation order within a statement may matter: in `a + f()`, Lua reads `a` after the call, and JavaScript before it. */
-  get dependOnOrder(): boolean {
+  get dependsOnOrder(): boolean {
     return [...this.#changedByCalls].some((local) => this.#beforeCalls.has(local));
   }
 

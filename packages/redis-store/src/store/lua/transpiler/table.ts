@@ -1,11 +1,11 @@
-import { bailOut, declineIf } from './bailout.js';
+import { bailOut, bailOutIf } from './bailout.js';
 import type { Budget } from './budget.js';
 import { inIterationOrder } from './iteration-order.js';
 
 /** A function that scripts can call. It returns a single value as it is, and any other number of values as an array. */
 export type Callable = (...args: Value[]) => Value | readonly Value[];
 
-/** `cjson.null`. */
+/** The value of Lua's `cjson.null` in a transpiled script: JSON's null, as distinct from nil. */
 export const NULL = Symbol('null');
 
 /** A Lua value in a transpiled script. `nil` is undefined. */
@@ -17,17 +17,28 @@ export type Value = undefined | boolean | number | string | Table | Callable | t
  */
 export class Table {
   #fields: Map<Value, Value> | undefined;
-  /** Number of fields with a positive integer key, which Lua might treat as array items. */
-  #strays = 0;
-  /** True if any array item has been nil. */
+  /**
+   * Number of entries that have a positive integer key but are stored outside `items`. Lua might treat them as part of the table's array.
+   */
+  #integerKeyFields = 0;
+  /**
+   * True if any array item has ever been nil. Lua's results then depend on the table's layout in memory, so iterating over it falls back to
+   * the interpreter.
+   */
   #hasGaps = false;
-  /** True if nil was assigned to a key, for which Lua allocates or keeps a slot. */
-  #hasRoom = false;
+  /**
+   * True if nil was ever assigned to a key. Lua allocates or keeps a hash slot for such a key, which can change the iteration order of the
+   * others.
+   */
+  #hasNilSlot = false;
 
-  /** `items` holds the values at keys 1, 2 and so on, and is not copied. `madeFor` is the number of fields that Lua would preallocate. */
+  /**
+   * Creates a Lua table. `items` holds the values at keys 1, 2 and so on, and is not copied. `preallocated` is the number of hash fields
+   * that Lua would reserve, which affects iteration order.
+   */
   constructor(
     readonly items: Value[] = [],
-    private readonly madeFor = 0,
+    private readonly preallocated = 0,
   ) {}
 
   static of(items: Value[]): Table {
@@ -49,7 +60,7 @@ export class Table {
     else this.#setField(key, value);
   }
 
-  /** Appends after the last item, even if that was nil, as a table constructor does. */
+  /** Appends a value to the table's array part, even after a nil, as a Lua table constructor such as `{1, nil, 3}` does. */
   push(value: Value): void {
     this.items.push(value);
     this.#hasGaps ||= value === undefined;
@@ -57,7 +68,7 @@ export class Table {
 
   /** The result of Lua's `#` operator. */
   get length(): number {
-    if (this.#hasGaps || this.#strays > 0) bailOut();
+    if (this.#hasGaps || this.#integerKeyFields > 0) bailOut();
     return this.items.length;
   }
 
@@ -69,21 +80,22 @@ export class Table {
   /** Returns all keys, in the order of Lua's `next`. */
   keys(budget: Budget): readonly Value[] {
     const { items } = this;
-    // The order of the fields is recomputed on each call, using as many slots as the table was preallocated with.
-    budget.spend(items.length + this.madeFor + 50 * (this.#fields?.size ?? 0));
+    // Charge the script for simulating Lua's key order. Every call repeats that work, and its cost grows with the table's items, fields and
+    // preallocated hash slots.
+    budget.spend(items.length + this.preallocated + 50 * (this.#fields?.size ?? 0));
     const names = this.#fields === undefined ? [] : [...this.#fields.keys()];
-    if (this.#hasGaps || (names.length > 0 && items.length > 0) || (this.#hasRoom && names.length + items.length > 1)) bailOut();
-    // Items may have gone to the slots that were reserved for fields, where their order depends on their hashes.
-    declineIf(items.length > 1 && this.madeFor > 0);
+    if (this.#hasGaps || (names.length > 0 && items.length > 0) || (this.#hasNilSlot && names.length + items.length > 1)) bailOut();
+    // Fall back if Lua may have put array items in hash slots preallocated for fields, where their order depends on their hashes.
+    bailOutIf(items.length > 1 && this.preallocated > 0);
     if (names.length < 2) return names.length > 0 ? names : items.map((_, i) => i + 1);
-    return names.every((name) => typeof name === 'string') ? inIterationOrder(names, this.madeFor) : bailOut();
+    return names.every((name) => typeof name === 'string') ? inIterationOrder(names, this.preallocated) : bailOut();
   }
 
   #setItem(key: number, value: Value): void {
     const { items } = this;
     if (key > items.length) {
-      if (this.#strays > 0) bailOut();
-      if (value === undefined) this.#hasRoom = true;
+      if (this.#integerKeyFields > 0) bailOut();
+      if (value === undefined) this.#hasNilSlot = true;
       else items.push(value);
     } else if (value !== undefined || key < items.length) {
       items[key - 1] = value;
@@ -94,16 +106,16 @@ export class Table {
   #setField(key: Value, value: Value): void {
     if (key === undefined || Number.isNaN(key)) bailOut();
     if (value === undefined) {
-      this.#hasRoom = true;
-      if (this.#fields?.delete(key) && this.#isStray(key)) this.#strays--;
+      this.#hasNilSlot = true;
+      if (this.#fields?.delete(key) && this.#isArrayKey(key)) this.#integerKeyFields--;
       return;
     }
     this.#fields ??= new Map();
-    if (this.#isStray(key) && !this.#fields.has(key)) this.#strays++;
+    if (this.#isArrayKey(key) && !this.#fields.has(key)) this.#integerKeyFields++;
     this.#fields.set(key, value);
   }
 
-  #isStray(key: Value): boolean {
+  #isArrayKey(key: Value): boolean {
     return typeof key === 'number' && key > 0 && Number.isInteger(key);
   }
 }

@@ -2,7 +2,7 @@
 export interface Token {
   readonly kind: 'name' | 'sign' | 'text' | 'number' | 'end';
   readonly text: string;
-  /** True if a line break precedes the token. */
+  /** True if the token is the first on its line, after a line break in the Lua source. */
   readonly isFirst: boolean;
 }
 
@@ -12,15 +12,15 @@ const LEXEME =
 
 const ESCAPES: Readonly<Record<string, string>> = { a: '\x07', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v', '\n': '\n' };
 
-/** Tokenizes Lua source. Returns undefined if the source should be left to the interpreter, or has more than `most` tokens. */
-export const tokensOf = (source: string, most: number): readonly Token[] | undefined => {
+/** Tokenizes Lua source. Returns undefined if the source should be left to the interpreter, or has more than `maxTokens` tokens. */
+export const tokensOf = (source: string, maxTokens: number): readonly Token[] | undefined => {
   // Lua has its own rules for line endings, so leave such source to the interpreter.
   if (/[\r\0]/.test(source)) return undefined;
   const tokens: Token[] = [];
-  let [at, isFirst] = [0, true];
+  let [at, startsLine] = [0, true];
   const add = (kind: Token['kind'], text: string): void => {
-    tokens.push({ kind, text, isFirst });
-    isFirst = false;
+    tokens.push({ kind, text, isFirst: startsLine });
+    startsLine = false;
   };
   /** Reads the content of a long string or comment, whose opening bracket has just been consumed. */
   const longText = (bracket: string): string | undefined => {
@@ -35,10 +35,10 @@ export const tokensOf = (source: string, most: number): readonly Token[] | undef
   while (at < source.length) {
     LEXEME.lastIndex = at;
     const found = LEXEME.exec(source);
-    if (found === null || tokens.length > most) return undefined;
+    if (found === null || tokens.length > maxTokens) return undefined;
     at = LEXEME.lastIndex;
     const [whole, space, comment, name, number, bracket, sign, quote] = found;
-    if (space !== undefined) isFirst ||= space.includes('\n');
+    if (space !== undefined) startsLine ||= space.includes('\n');
     else if (comment !== undefined) {
       if (comment === '--') at = source.indexOf('\n', at) < 0 ? source.length : source.indexOf('\n', at);
       else if (longText(comment.slice(2)) === undefined) return undefined;

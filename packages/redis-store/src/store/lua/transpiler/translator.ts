@@ -1,13 +1,16 @@
-import { hasLegacyRules } from '../../rules.js';
+import { hasLegacyRules } from '../../behaviour-version.js';
+import { nestingOf } from './bracket-depth.js';
 import { MAX_STACK_WORDS } from './budget.js';
 import { type AssignmentTarget, binary, type Expression, list, precedenceOf, test, UNARY_PRECEDENCE, unary, value } from './expression.js';
 import type { Library } from './library.js';
-import { nestingOf } from './nesting.js';
 import { SymbolTable } from './symbol-table.js';
 import { fail, TokenReader, UnsupportedSyntax } from './token-reader.js';
 import { tokensOf } from './tokens.js';
 
-/** Max nesting depth of the source, and max number of expressions in one list. */
+/**
+ * Max nesting depth of Lua source, and max number of expressions in one comma-separated list. A script beyond either is left to the
+ * interpreter.
+ */
 const [MAX_DEPTH, MAX_VALUES] = [100, 100];
 
 /** Max nesting depth of the generated code. V8 parses it recursively, and `a + b + c` becomes a call within a call. */
@@ -19,10 +22,13 @@ const MAX_NESTING_DEPTH = 150;
  */
 export class Translator {
   readonly #symbolTable = new SymbolTable();
-  /** The library members that the script uses, by their JavaScript name. */
+  /** The standard library functions and values that the script uses, by their name in the generated JavaScript. */
   readonly #used = new Map<string, string>();
   #depth = 0;
-  /** Estimated steps of the operators and calls read so far. */
+  /**
+   * Estimated run-time cost of the operators and calls translated so far, in steps. The generated code charges it to the script's work
+   * budget.
+   */
   #steps = 0;
   #isInLoop = false;
 
@@ -56,7 +62,12 @@ export class Translator {
       if (this.tokenReader.token.kind !== 'end') fail();
       return block;
     });
-    if (names.areTooMany || names.dependOnOrder || (names.usesImplicitArg && !hasLegacyRules()) || nestingOf(body) > MAX_NESTING_DEPTH)
+    if (
+      names.hasTooManyVariables ||
+      names.dependsOnOrder ||
+      (names.usesImplicitArg && !hasLegacyRules()) ||
+      nestingOf(body) > MAX_NESTING_DEPTH
+    )
       fail();
     const used = [...this.#used].map(([name, where]) => `const ${name} = library${where};\n`).join('');
     return `'use strict';
@@ -64,30 +75,36 @@ const { ${this.operations.join(', ')} } = lua;
 ${used}return (${keys}, ${args}) => {${body}};`;
   }
 
-  /** Translates the body of a function whose scope is already open. */
+  /**
+   * Translates a function body with `read`, and adds code that charges its work and stack use to the script's budget. The function's scope
+   * must already be open.
+   */
   #function(read: () => string): string {
     const first = this.tokenReader.at;
-    const [block, steps] = this.#apart(read, { isInLoop: false });
-    const places = this.#symbolTable.leave();
-    const kept = places.length === 0 ? '' : `let ${places.join(', ')};`;
-    // Estimate the stack use from the number of tokens: none needs more than a word or two.
+    const [block, steps] = this.#withOwnSteps(read, { isInLoop: false });
+    const temporaries = this.#symbolTable.leave();
+    const declarations = temporaries.length === 0 ? '' : `let ${temporaries.join(', ')};`;
+    // Estimate the function's stack use from its number of tokens, since no token needs more than a word or two.
     const words = `${this.tokenReader.at - first} + arguments.length`;
-    return `const stack = budget.enter(${steps}, ${words});${kept}\n${block}budget.stack = stack; return NOTHING;`;
+    return `const stack = budget.enter(${steps}, ${words});${declarations}\n${block}budget.stack = stack; return NOTHING;`;
   }
 
-  /** Translates the body of a function or loop, and returns it with the steps that each execution costs. */
-  #apart(read: () => string, { isInLoop }: { readonly isInLoop: boolean }): readonly [block: string, steps: number] {
+  /**
+   * Translates the body of a function or loop. Returns the JavaScript, and how many steps of the script's work budget one execution of it
+   * costs.
+   */
+  #withOwnSteps(read: () => string, { isInLoop }: { readonly isInLoop: boolean }): readonly [block: string, steps: number] {
     const before = [this.#steps, this.#isInLoop] as const;
     [this.#steps, this.#isInLoop] = [1, isInLoop];
     const first = this.tokenReader.at;
     const block = read();
-    // Also count tokens, because field chains and declarations have no operators.
+    // Charge at least one step per four tokens, because field chains and declarations have no operators and would otherwise be free.
     const found = [block, Math.max(this.#steps, hasLegacyRules() ? 0 : (this.tokenReader.at - first) >> 2)] as const;
     [this.#steps, this.#isInLoop] = before;
     return found;
   }
 
-  /** Runs `read` one nesting level deeper, enforcing the depth limit. */
+  /** Runs `read` to translate a nested Lua construct, and abandons the translation if the source is nested more than `MAX_DEPTH` deep. */
   #nested<T>(read: () => T): T {
     if (++this.#depth > MAX_DEPTH) fail();
     const found = read();
@@ -130,7 +147,7 @@ ${used}return (${keys}, ${args}) => {${body}};`;
         case 'local':
           return this.#local();
         case 'function':
-          return this.#named();
+          return this.#functionStatement();
         case 'return':
           return this.#return();
         case 'break':
@@ -159,9 +176,9 @@ ${used}return (${keys}, ${args}) => {${body}};`;
     return `${text}}`;
   }
 
-  /** Translates a loop body, prefixed with code that charges its steps on each iteration. */
+  /** Translates a loop body, prefixed with code that deducts the cost of each iteration from the script's work budget. */
   #loop(read: () => string): string {
-    const [block, steps] = this.#apart(read, { isInLoop: true });
+    const [block, steps] = this.#withOwnSteps(read, { isInLoop: true });
     return `budget.spend(${steps});\n${block}`;
   }
 
@@ -186,33 +203,33 @@ ${used}return (${keys}, ${args}) => {${body}};`;
   #for(): string {
     this.tokenReader.advance();
     const names = [this.tokenReader.name()];
-    if (this.tokenReader.is('=')) return this.#counting(names[0]!);
+    if (this.tokenReader.is('=')) return this.#numericFor(names[0]!);
     while (this.tokenReader.skip(',')) names.push(this.tokenReader.name());
     this.tokenReader.expect('in');
     const iterator =
       this.tokenReader.token.kind === 'name' && this.#symbolTable.find(this.tokenReader.token.text) === undefined
         ? this.tokenReader.token.text
         : '';
-    return iterator === 'pairs' || iterator === 'ipairs' ? this.#walking(iterator, names) : this.#iterating(names);
+    return iterator === 'pairs' || iterator === 'ipairs' ? this.#pairsFor(iterator, names) : this.#genericFor(names);
   }
 
-  #counting(name: string): string {
+  #numericFor(name: string): string {
     this.tokenReader.advance();
     const bounds = [this.#expression()];
     while (this.tokenReader.skip(',')) bounds.push(this.#expression());
     if (bounds.length < 2 || bounds.length > 3) fail();
     const [at, last, step, checked] = ['at', 'last', 'step', 'checked'].map((each) => this.#symbolTable.fresh(each));
     const [from, to, by = '1'] = bounds.map((each) => `count(${value(each)})`);
-    const goesOn = bounds.length === 2 ? `${at} <= ${last}` : `${step} > 0 ? ${at} <= ${last} : ${last} <= ${at}`;
+    const condition = bounds.length === 2 ? `${at} <= ${last}` : `${step} > 0 ? ${at} <= ${last} : ${last} <= ${at}`;
     this.#symbolTable.open();
     const local = this.#symbolTable.declare(name);
     const block = this.#loop(() => this.#body('do'));
     this.#symbolTable.close();
-    return `for (let ${at} = ${from}, ${last} = ${to}, ${step} = ${by}, ${checked} = checkStart(${at}, ${step}); ${goesOn}; ${at} += ${step}) {let ${local} = ${at}; ${block}}`;
+    return `for (let ${at} = ${from}, ${last} = ${to}, ${step} = ${by}, ${checked} = checkStart(${at}, ${step}); ${condition}; ${at} += ${step}) {let ${local} = ${at}; ${block}}`;
   }
 
   /** Translates a `for` loop over `pairs` or `ipairs`. */
-  #walking(iterator: 'pairs' | 'ipairs', names: readonly string[]): string {
+  #pairsFor(iterator: 'pairs' | 'ipairs', names: readonly string[]): string {
     this.tokenReader.advance();
     this.tokenReader.expect('(');
     const over = value(this.#expression());
@@ -230,7 +247,7 @@ ${used}return (${keys}, ${args}) => {${body}};`;
   }
 
   /** Translates a generic `for` loop, which calls an iterator function. */
-  #iterating(names: readonly string[]): string {
+  #genericFor(names: readonly string[]): string {
     const by = list(this.#expressions());
     const [next, state, last, found] = ['next', 'state', 'last', 'found'].map((each) => this.#symbolTable.fresh(each));
     this.#symbolTable.open();
@@ -261,7 +278,7 @@ ${used}return (${keys}, ${args}) => {${body}};`;
   }
 
   /** Translates a function statement, such as `function a.b:c() … end`. */
-  #named(): string {
+  #functionStatement(): string {
     this.tokenReader.advance();
     const name = this.tokenReader.name();
     const local = this.#symbolTable.find(name) ?? fail();
@@ -290,26 +307,26 @@ ${used}return (${keys}, ${args}) => {${body}};`;
   #callOrAssignment(): string {
     const first = this.#suffixed();
     if (first.kind === 'call' && !this.tokenReader.is('=') && !this.tokenReader.is(',')) return `${first.js};`;
-    const places = [first.place ?? fail()];
-    while (this.tokenReader.skip(',')) places.push(this.#suffixed().place ?? fail());
+    const targets = [first.place ?? fail()];
+    while (this.tokenReader.skip(',')) targets.push(this.#suffixed().place ?? fail());
     this.tokenReader.expect('=');
     const values = this.#expressions();
-    const [place] = places;
-    if (places.length === 1 && values.length === 1) return this.#assign(place!, value(values[0]!));
+    const [target] = targets;
+    if (targets.length === 1 && values.length === 1) return this.#assign(target!, value(values[0]!));
     // In a multiple assignment, all tables and keys are evaluated before anything is assigned.
-    const kept = places.map((each) =>
+    const resolved = targets.map((each) =>
       'local' in each ? each : { of: this.#symbolTable.fresh('of'), key: this.#symbolTable.fresh('key'), from: `${each.of}, ${each.key}` },
     );
-    const lookups = kept.map((each) => ('from' in each ? `const [${each.of}, ${each.key}] = [${each.from}]; ` : '')).join('');
+    const lookups = resolved.map((each) => ('from' in each ? `const [${each.of}, ${each.key}] = [${each.from}]; ` : '')).join('');
     const results = this.#symbolTable.fresh('values');
-    const changes = kept.map((each, i) => this.#assign(each, `${results}[${i}]`)).toReversed();
+    const changes = resolved.map((each, i) => this.#assign(each, `${results}[${i}]`)).toReversed();
     return `{${lookups}const ${results} = [${list(values)}]; ${changes.join(' ')}}`;
   }
 
-  #assign(place: AssignmentTarget, js: string): string {
-    if (!('local' in place)) return `set(${place.of}, ${place.key}, ${js});`;
-    this.#symbolTable.changes(place.local);
-    return `${place.local} = ${js};`;
+  #assign(target: AssignmentTarget, js: string): string {
+    if (!('local' in target)) return `set(${target.of}, ${target.key}, ${js});`;
+    this.#symbolTable.recordAssignment(target.local);
+    return `${target.local} = ${js};`;
   }
 
   #expressions(): readonly Expression[] {
@@ -324,10 +341,10 @@ ${used}return (${keys}, ${args}) => {${body}};`;
     for (;;) {
       const operator =
         this.tokenReader.token.kind === 'text' || this.tokenReader.token.kind === 'number' ? '' : this.tokenReader.token.text;
-      const [binds, onRight] = precedenceOf(operator);
-      if (binds <= limit) break;
+      const [leftPrecedence, rightPrecedence] = precedenceOf(operator);
+      if (leftPrecedence <= limit) break;
       this.tokenReader.advance();
-      const right = this.#nested(() => this.#expression(onRight));
+      const right = this.#nested(() => this.#expression(rightPrecedence));
       left = binary(operator, left, right, this.#symbolTable);
     }
     return left;
@@ -356,11 +373,11 @@ ${used}return (${keys}, ${args}) => {${body}};`;
   }
 
   /** Translates a function's parameter list and body. */
-  #functionBody(before: readonly string[]): string {
+  #functionBody(implicitParameters: readonly string[]): string {
     this.tokenReader.expect('(');
-    const parameters = [...before];
+    const parameters = [...implicitParameters];
     let takesRest = false;
-    for (let goesOn = !this.tokenReader.is(')'); goesOn; goesOn = !takesRest && this.tokenReader.skip(',')) {
+    for (let hasMore = !this.tokenReader.is(')'); hasMore; hasMore = !takesRest && this.tokenReader.skip(',')) {
       takesRest = this.tokenReader.skip('...');
       if (!takesRest) parameters.push(this.tokenReader.name());
     }
@@ -385,10 +402,11 @@ ${used}return (${keys}, ${args}) => {${body}};`;
     this.tokenReader.expect('}');
     const named = fields.filter(([key]) => key !== undefined).length;
     if (named === 0) return { js: `make([${list(fields.map(([, item]) => item))}])`, kind: 'value' };
-    // Lua stores the positional items last, so they replace fields with the same index.
+    // Leave a constructor with both computed keys and positional items to the interpreter: Lua stores the positional items last, so they
+    // replace fields with the same index.
     const hasComputedKey = fields.some(([key]) => key !== undefined && !/^"\w*"$/.test(key));
     if (hasComputedKey && named < fields.length && !hasLegacyRules()) fail();
-    const table = this.#symbolTable.place();
+    const table = this.#symbolTable.temporary();
     const steps = fields.map(([key, item], i) => {
       if (key !== undefined) return `set(${table}, ${key}, ${value(item)})`;
       // A trailing call or `...` may yield any number of items, which is not supported here.
@@ -420,10 +438,10 @@ ${used}return (${keys}, ${args}) => {${body}};`;
       this.tokenReader.expect(')');
     } else from = this.#variable();
     for (;;) {
-      const { kind, text, isFirst } = this.tokenReader.token;
+      const { kind, text, isFirst: startsLine } = this.tokenReader.token;
       if (kind === 'text' || (kind === 'sign' && (text === '(' || text === '{'))) {
         // Lua rejects a call whose `(` starts a new line as ambiguous syntax.
-        if (text === '(' && kind === 'sign' && isFirst) fail();
+        if (text === '(' && kind === 'sign' && startsLine) fail();
         from = { js: `${value(from)}(${this.#arguments()})`, kind: 'call' };
       } else if (this.tokenReader.skip('.')) from = this.#member(from, JSON.stringify(this.tokenReader.name()));
       else if (this.tokenReader.skip('[')) {
@@ -431,10 +449,10 @@ ${used}return (${keys}, ${args}) => {${body}};`;
         this.tokenReader.expect(']');
         from = this.#member(from, key);
       } else if (this.tokenReader.skip(':')) {
-        const place = this.#symbolTable.place();
+        const receiver = this.#symbolTable.temporary();
         const name = JSON.stringify(this.tokenReader.name());
         const given = this.#arguments();
-        from = { js: `get(${place} = ${value(from)}, ${name})(${place}${given === '' ? '' : `, ${given}`})`, kind: 'call' };
+        from = { js: `get(${receiver} = ${value(from)}, ${name})(${receiver}${given === '' ? '' : `, ${given}`})`, kind: 'call' };
       } else return from;
     }
   }
@@ -446,7 +464,7 @@ ${used}return (${keys}, ${args}) => {${body}};`;
 
   #arguments(): string {
     this.#steps += 5;
-    this.#symbolTable.calls();
+    this.#symbolTable.recordCall();
     const { kind, text } = this.tokenReader.token;
     if (kind === 'text') {
       this.tokenReader.advance();

@@ -1,7 +1,7 @@
 import { MAX_VALUE_BYTES } from '../../limits.js';
 import { Failure, OK, type Reply, replyWeight, Status } from '../../reply.js';
 import { chargedCommand } from '../command-cost.js';
-import { argumentText, toInteger } from '../values.js';
+import { argumentText, toInteger } from '../value-conversion.js';
 import { Bailout, bailOut } from './bailout.js';
 import { Budget } from './budget.js';
 import { type Library, libraryWith, replyOf } from './library.js';
@@ -12,7 +12,7 @@ import { Translator } from './translator.js';
 /** Max total chars of the scripts whose translations are cached. */
 const MAX_CACHED_SOURCE_CHARS = 8 << 20;
 
-/** Max nesting depth of tables in a reply. */
+/** Max nesting depth of the tables that a transpiled script returns. Beyond it the script falls back to the Lua interpreter. */
 const MAX_DEPTH = 50;
 
 /** A script compiled to a JavaScript function of `KEYS` and `ARGV`. */
@@ -32,7 +32,7 @@ export class TranspiledScripts {
   #size = 0;
   readonly #spend = (steps: number): void => this.#budget.spend(steps);
 
-  /** `perform` executes a store command, which charges its own steps. */
+  /** `perform` executes a Redis command that a script calls, and itself charges the command's cost to the script's work budget. */
   constructor(private readonly perform: (name: string | undefined, args: readonly string[]) => Reply) {
     const call: Callable = (...words) => {
       const reply = this.#command(words);
@@ -43,17 +43,17 @@ export class TranspiledScripts {
     this.#operations = operationsWith(this.#budget, this.#library.string as Readonly<Record<string, Value>>);
   }
 
-  /** Steps used by the last script. */
+  /** How much of its work budget the last script used, in steps (roughly Lua instructions). */
   get spent(): number {
     return this.#budget.spent;
   }
 
   get(source: string): TranspiledScript | undefined {
     if (this.#translated.has(source)) {
-      const known = this.#translated.get(source);
+      const cached = this.#translated.get(source);
       this.#translated.delete(source);
-      this.#translated.set(source, known);
-      return known;
+      this.#translated.set(source, cached);
+      return cached;
     }
     const body = Translator.translate(source, this.#library, Object.keys(this.#operations));
     const translated =
@@ -70,7 +70,7 @@ export class TranspiledScripts {
 
   /** Runs a transpiled script with at most `steps` steps. Throws `Bailout` if the interpreter must run it instead. */
   run(script: TranspiledScript, keys: readonly string[], args: readonly string[], steps: number): Reply {
-    this.#budget.begin(steps);
+    this.#budget.reset(steps);
     try {
       const returned = script(new Table(keys.slice()), new Table(args.slice()));
       return this.#replyFrom(Array.isArray(returned) ? returned[0] : (returned as Value), 0);
@@ -91,13 +91,14 @@ export class TranspiledScripts {
       words[i] = text;
     }
     const reply = chargedCommand(bytes, this.#spend, () => this.perform(words.shift() as string | undefined, words as string[]));
-    this.#budget.take(replyWeight(reply));
+    this.#budget.allocate(replyWeight(reply));
     return reply;
   }
 
   /** Converts a Lua value to a reply: numbers are truncated to integers, and an array ends before its first nil. */
   #replyFrom(value: Value, depth: number): Reply {
-    // Charge for each visit, because one table may be referenced many times.
+    // Charge the script for every value that is converted, because a small result can refer to the same table many times and expand into a
+    // huge reply.
     this.#budget.spend(10);
     if (typeof value === 'string') return value;
     if (typeof value === 'number') return toInteger(value);

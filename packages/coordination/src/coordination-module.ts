@@ -1,0 +1,76 @@
+import {
+  ConfigurationError,
+  group,
+  type Logger,
+  multiPaxos,
+  type Node,
+  type OffersClient,
+  randomHex,
+  service,
+  silentLogger,
+  systemRandom,
+} from '@synod/core';
+import { ContainerModule } from 'inversify';
+import { checkTimeout } from './check-arguments.js';
+import { Coordinator } from './coordinator.js';
+import { LockClient } from './lock-client.js';
+import { lockTable } from './lock-table-module.js';
+
+/** Options of `coordination`. */
+export interface CoordinationOptions {
+  /** The name of the group that stores the locks. Default: `coordination`. */
+  readonly name?: string;
+  /** Max time in ms that a stopping node waits for its running work to end. Default: 10,000. */
+  readonly timeout?: number;
+  /** @deprecated Use `timeout`. */
+  readonly patience?: number;
+}
+
+/** The part that provides distributed locks: `node.of(part)` returns the node's `Coordinator`. */
+export class Coordination extends ContainerModule implements OffersClient<Coordinator> {
+  readonly #coordinators = new WeakMap<Node, Coordinator>();
+  readonly #loggers = new WeakMap<Node, Logger>();
+  readonly #locks;
+
+  constructor({ name = 'coordination', patience = 10_000, timeout = patience }: CoordinationOptions) {
+    const locks = group(name, multiPaxos(), lockTable());
+    const end = service((node, logger) => {
+      this.#loggers.set(node, logger);
+      const coordinator = (): Coordinator | undefined => this.#coordinators.get(node);
+      return {
+        start: async () => {},
+        leave: async () => coordinator()?.leave(timeout),
+        stop: async () => coordinator()?.end(),
+      };
+    });
+    super((options) => {
+      locks.load(options);
+      end.load(options);
+    });
+    this.#locks = locks;
+  }
+
+  on(node: Node): Coordinator {
+    let coordinator = this.#coordinators.get(node);
+    if (coordinator === undefined) {
+      // Add a random suffix, so that a restarted node counts as a different lock holder.
+      const holder = `${node.id}/${randomHex(systemRandom(), 4)}`;
+      coordinator = new Coordinator(new LockClient(node.of(this.#locks), holder), this.#loggers.get(node) ?? silentLogger);
+      this.#coordinators.set(node, coordinator);
+    }
+    return coordinator;
+  }
+}
+
+/**
+ * Creates the part that provides distributed locks, singletons and scheduled jobs to the instances of a program. Give it to every node.
+ * Throws `ConfigurationError` (`BAD_OPTION`).
+ */
+export const coordination = (options: CoordinationOptions = {}): Coordination => {
+  const unknown = Object.keys(options).find((name) => !['name', 'timeout', 'patience'].includes(name));
+  if (unknown !== undefined)
+    throw new ConfigurationError('BAD_OPTION', `coordination: there is no option ${unknown}. The options are name, timeout`);
+  const { patience = 0, timeout = patience } = options;
+  checkTimeout('coordination', timeout);
+  return new Coordination(options);
+};

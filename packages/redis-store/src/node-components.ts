@@ -1,0 +1,108 @@
+import {
+  type Logger,
+  memoryStorage,
+  multiPaxos,
+  type ProtocolPart,
+  type ReplicatedClient,
+  type ReplicatesStateMachine,
+  silentLogger,
+  stateMachine,
+} from '@synod/core';
+import { EVERY_KEY, epaxos } from '@synod/epaxos';
+import { fastPaxos } from '@synod/fast-paxos';
+import { fileStorage } from '@synod/storage-file';
+import { levelStorage } from '@synod/storage-level';
+import { natsTransport } from '@synod/transport-nats';
+import { type TcpOptions, tcpTransport } from '@synod/transport-tcp';
+import { zmqTransport } from '@synod/transport-zmq';
+import type { ContainerModule } from 'inversify';
+import type { ConsensusSettings, KvConfig, LogProtocolName, NodeConfig, StorageName } from './config.js';
+import { type PeerTls, peerTlsOf } from './peer-tls-config.js';
+import { maxPeerConnections } from './server/connection-limits.js';
+import { LIMITS } from './server/limits.js';
+import { keysTouched } from './store/conflict-keys.js';
+import { MAX_REPLY_BYTES, MAX_VALUE_BYTES } from './store/limits.js';
+import type { Reply } from './store/reply.js';
+import type { Requests } from './store/request-types.js';
+import type { TimestampedMachine } from './store/timestamped-machine.js';
+
+/**
+ * Max bytes of one message between nodes over NATS, enough for a 4 MiB value or a batch of replies. The NATS servers' `max_payload` must be
+ * at least this, or nodes do not start.
+ */
+export const NATS_FRAME_BYTES = 9 * 1024 * 1024;
+
+/**
+ * Max bytes of one command in the replicated log, and of its result. Both exceed the limits for Redis clients, because batching adds a few
+ * bytes to the largest command, and a batch's last reply may exceed the reply limit by one value.
+ */
+const LOG_LIMITS = { commandBytes: LIMITS.commandBytes + 1024, resultBytes: MAX_REPLY_BYTES + MAX_VALUE_BYTES + 65_536 };
+
+/** The consensus settings of a store whose protocol keeps a log. */
+export type LogConsensusSettings = Pick<ConsensusSettings, 'reads' | 'changedReplay'> & { readonly protocol: LogProtocolName };
+
+/** Returns the node component for the configured log-based consensus protocol, which replicates the store. */
+export const protocolOf = ({
+  protocol,
+  reads = 'index',
+  changedReplay = 'refuse',
+}: LogConsensusSettings): ProtocolPart<ReplicatesStateMachine> =>
+  protocol === 'fast-paxos' ? fastPaxos({ ...LOG_LIMITS, changedReplay }) : multiPaxos({ ...LOG_LIMITS, reads, changedReplay });
+
+/**
+ * Returns the keys by which EPaxos decides whether a batch conflicts with another. A batch without keys, such as OBJECT HELP, must be
+ * answered too, so it counts as touching every key.
+ */
+const conflictKeys = (requests: Requests) => {
+  const keys = keysTouched(requests) ?? [];
+  return keys.length === 0 ? EVERY_KEY : keys;
+};
+
+/** Returns the Egalitarian Paxos component, which replicates the store without a log. It orders only commands that touch the same keys. */
+export const egalitarian = (
+  machine: () => TimestampedMachine,
+): ProtocolPart<ReplicatedClient<Requests, readonly Reply[], Requests, readonly Reply[]>> =>
+  epaxos(stateMachine(machine), { command: conflictKeys, query: conflictKeys }, { commandBytes: LOG_LIMITS.commandBytes });
+
+const nats = (servers: readonly string[]): ContainerModule => natsTransport({ servers, maxFrameBytes: NATS_FRAME_BYTES });
+
+/** Maps each node's id to its address for peers (`address`) or for client nodes (`client`), omitting nodes that have no such address. */
+const addressesByNode = (nodes: readonly NodeConfig[], key: 'address' | 'client'): Readonly<Record<string, string>> =>
+  Object.fromEntries(nodes.flatMap(({ id, [key]: address }) => (address === undefined ? [] : [[id, address]])));
+
+const encryption = (tls: PeerTls | undefined, node: string): Pick<TcpOptions, 'tls'> =>
+  tls === undefined ? {} : { tls: peerTlsOf(tls, node) };
+
+/** Returns the transport component for a node of the deployment. */
+export const transportOf = (
+  { transport, servers = [], nodes, join, tls }: KvConfig,
+  { id, address = '', listen = address, client }: NodeConfig,
+): ContainerModule => {
+  if (transport === 'nats') return nats(servers);
+  if (transport === 'tcp')
+    return tcpTransport({
+      listen,
+      peers: join === undefined ? addressesByNode(nodes, 'address') : { [id]: address },
+      maxConnections: maxPeerConnections(),
+      ...encryption(tls, id),
+    });
+  const clientEndpoint = client !== undefined && { door: client };
+  // A joining node learns the other nodes' addresses from the cluster.
+  return join === undefined
+    ? zmqTransport({ bind: listen, peers: addressesByNode(nodes, 'address'), ...clientEndpoint })
+    : zmqTransport({ bind: listen, peers: { [id]: address }, ...clientEndpoint });
+};
+
+/** Returns the transport component for a client node of the deployment. */
+export const clientTransportOf = ({ transport, servers = [], nodes, tls }: KvConfig, id: string): ContainerModule => {
+  if (transport === 'nats') return nats(servers);
+  return transport === 'tcp'
+    ? tcpTransport({ peers: addressesByNode(nodes, 'address'), ...encryption(tls, id) })
+    : zmqTransport({ doors: addressesByNode(nodes, 'client') });
+};
+
+/** Returns the storage component. `logger` gets reports of data truncated during recovery, and of a disk that is filling up. */
+export const storageIn = (storage: StorageName, directory: string, logger: Logger = silentLogger): ContainerModule => {
+  if (storage === 'memory') return memoryStorage();
+  return storage === 'level' ? levelStorage({ directory, logger }) : fileStorage({ directory, logger });
+};

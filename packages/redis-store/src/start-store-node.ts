@@ -1,0 +1,158 @@
+import { join } from 'node:path';
+import {
+  CERTIFICATES,
+  colocated,
+  group,
+  type JoinOptions,
+  type Logger,
+  logger as logTo,
+  type NodeEvent,
+  type NodeOptions,
+  type RunningNode,
+  silentLogger,
+  startNode,
+  stateMachine,
+  topology,
+} from '@synod/core';
+import { certificatesOf } from '@synod/core/transport';
+import { recorder } from '@synod/operator';
+import { ContainerModule } from 'inversify';
+import { type ConsensusSettings, dataDirectoryOf, type KvConfig, type NodeConfig } from './config.js';
+import { clientTransportOf, egalitarian, type LogConsensusSettings, protocolOf, storageIn, transportOf } from './node-components.js';
+import { remarkOf } from './peer-password-check.js';
+import { readPem } from './pem-file.js';
+import type { Backend, StoreClient } from './server/backend-interface.js';
+import { ObservedMachine, PeerChannel } from './server/peers/peer-channel.js';
+import { LocalListeners } from './store/local-listeners.js';
+import { TimestampedMachine } from './store/timestamped-machine.js';
+import { UnorderedClient } from './unordered/client.js';
+import { removeExpired } from './unordered/expired-keys.js';
+
+/** A started Synod node, together with the interface through which a Redis server uses the replicated store on it. */
+export interface StoreNode extends Backend {
+  readonly node: RunningNode;
+}
+
+const STORE = 'kv';
+
+/**
+ * Defines the store's consensus group for a protocol with a log. `listeners` holds the blocked clients and subscribers at this node, which
+ * are notified as commands are executed.
+ */
+export const storeGroup = (settings: LogConsensusSettings, listeners?: LocalListeners, peers = new PeerChannel()) =>
+  group(
+    STORE,
+    protocolOf(settings),
+    stateMachine(() => new ObservedMachine(listeners, peers)),
+  );
+
+/**
+ * Defines the consensus group that replicates the store with Egalitarian Paxos, which orders only conflicting commands instead of keeping
+ * one log.
+ */
+export const unorderedGroup = (machine: () => TimestampedMachine) => group(STORE, egalitarian(machine));
+
+/**
+ * Registers the Redis port's TLS certificates with the Synod node, so that it warns about them as it does about its own certificates. The
+ * files are read only once.
+ */
+const certificatesForClients = ({ redis }: KvConfig): readonly ContainerModule[] => {
+  if (redis?.tls === undefined) return [];
+  const { cert, ca } = redis.tls;
+  const found = certificatesOf({ cert: readPem(cert), ca: ca && readPem(ca) }, 'redis.tls');
+  return [new ContainerModule(({ bind }) => void bind(CERTIFICATES).toConstantValue(() => found))];
+};
+
+/**
+ * Creates the flight recorder, which keeps traces of the node's activity for debugging. It saves them in the node's data directory, unless
+ * the storage is in memory.
+ */
+const recorderOf = (config: KvConfig, self: NodeConfig): ContainerModule =>
+  recorder(config.storage === 'memory' ? {} : { directory: join(dataDirectoryOf(config, self), 'traces') });
+
+const startOptionsOf = (config: KvConfig, self: string): NodeOptions | JoinOptions => ({
+  ...(config.join === undefined ? optionsOf(config, self) : { self, name: config.cluster, join: config.join }),
+  remark: remarkOf(config),
+});
+
+export const optionsOf = ({ cluster, nodes }: KvConfig, self: string): NodeOptions => ({
+  self,
+  name: cluster,
+  cluster: nodes.some(({ roles }) => roles !== undefined)
+    ? topology(Object.fromEntries(nodes.map(({ id, roles }) => [id, roles ?? ['*']])))
+    : colocated(nodes.map(({ id }) => id)),
+});
+
+/**
+ * Starts a node of the deployment. Rejects as `startNode` does.
+ *
+ * `logger` gets the storage's reports of data truncated during recovery. `report` gets the reasons why startup is waiting, and reports of new
+ * certificates that cannot be used. Everything else is reported through the node's events. `extraParts` are additional parts of the node.
+ */
+export const startStoreNode = async (
+  config: KvConfig,
+  self: NodeConfig,
+  logger: Logger = silentLogger,
+  report: (event: NodeEvent) => void = () => {},
+  extraParts: readonly ContainerModule[] = [],
+): Promise<StoreNode> => {
+  const storage = storageIn(config.storage, dataDirectoryOf(config, self), logger);
+  let starting = true;
+  const warn = (message: string, details: { readonly code?: unknown } = {}): void => {
+    const reason = message.replace(/^transport-\w+: /, '');
+    if (starting) report({ event: 'waiting', reason });
+    else if (details.code === 'CERTIFICATES_NOT_REPLACED') report({ event: 'certificates refused', reason });
+  };
+  try {
+    return await startStoreOn(
+      config,
+      startOptionsOf(config, self.id),
+      transportOf(config, self),
+      storage,
+      logTo({ ...silentLogger, warn }),
+      ...certificatesForClients(config),
+      recorderOf(config, self),
+      ...extraParts,
+    );
+  } finally {
+    starting = false;
+  }
+};
+
+/**
+ * Starts a client node: a Synod node that submits commands to the store, but has no port and no disk. Its logging is off, because its
+ * callers receive the same problems as errors.
+ */
+export const startStoreClient = (config: KvConfig, id: string): Promise<StoreNode> =>
+  startStoreOn(config, optionsOf(config, id), clientTransportOf(config, id), logTo(silentLogger));
+
+/** Starts a node of the store from the given components (`parts`): a transport and, unless it is a client node, a storage. */
+export const startStoreOn = async (
+  { protocol, reads, changedReplay }: ConsensusSettings,
+  options: NodeOptions | JoinOptions,
+  ...parts: readonly ContainerModule[]
+): Promise<StoreNode> => {
+  if (protocol === 'epaxos') return startUnordered(options, parts);
+  const listeners = new LocalListeners();
+  const peers = new PeerChannel();
+  const store = storeGroup({ protocol, reads, changedReplay }, listeners, peers);
+  const node = await startNode(options, ...parts, store);
+  return { ...storeNode(node), protocol, listeners, peers, client: node.of(store) };
+};
+
+const startUnordered = async (options: NodeOptions | JoinOptions, parts: readonly ContainerModule[]): Promise<StoreNode> => {
+  let machine: TimestampedMachine | undefined;
+  const store = unorderedGroup(() => (machine = new TimestampedMachine()));
+  const node = await startNode(options, ...parts, store);
+  const client: StoreClient = new UnorderedClient(node.of(store));
+  if (machine !== undefined) removeExpired(node, machine, client);
+  return { ...storeNode(node), protocol: 'epaxos', client };
+};
+
+const storeNode = (node: RunningNode): Omit<StoreNode, 'client'> => {
+  let refusal: string | undefined;
+  node.events$.subscribe(({ event, reason }) => {
+    if (event === 'generation refused') refusal ??= String(reason);
+  });
+  return { node, members: node.members, group: STORE, status: () => node.status(), refusal: () => refusal };
+};

@@ -1,0 +1,32 @@
+/**
+ * The version of the rules by which a command runs. Replicas of different releases execute the same log, and a restarted node replays old entries, so a
+ * released behaviour never changes. A correction gets a new version, and the commands that it affects get new opcodes (`commands.ts`).
+ *
+ * | version | log format | changes |
+ * |---|---|---|
+ * | 1 | up to 7 | |
+ * | 2 | 8 | Redis's syntax and range for scores, stream ids and counters; 64-bit integers and `struct` in Lua; scripts pay for elements; paged strings; PUBLISH counts in scripts; limits on transactions, patterns and pages |
+ */
+export type Rules = 1 | 2;
+
+let active: Rules = 2;
+
+/**
+ * True if the running command must behave as in earlier releases, without later corrections, so that old log entries keep their results. A
+ * command called by a script inherits this from the script.
+ */
+export const hasLegacyRules = (): boolean => active === 1;
+
+/**
+ * Runs `work` with commands behaving as in earlier releases (1) or with later corrections (2). Commands run synchronously, so one global
+ * variable serves all replicas of a process.
+ */
+export const withRules = <T>(rules: Rules, work: () => T): T => {
+  const outer = active;
+  active = rules;
+  try {
+    return work();
+  } finally {
+    active = outer;
+  }
+};

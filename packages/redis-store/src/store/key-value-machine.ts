@@ -1,0 +1,37 @@
+import type { At } from '@synod/core';
+import type { Reply } from './reply.js';
+import type { Requests } from './request-types.js';
+import { checkQuery, runRequests } from './run-requests.js';
+import { StoreMachine } from './store-machine.js';
+
+/**
+ * The Redis store's state machine for log-based protocols such as Multi-Paxos. Replies depend only on the preceding commands and the log's
+ * timestamps. Execution of a batch of requests may stop early at a limit, leaving the rest without replies (`runRequests`).
+ */
+export class KeyValueMachine extends StoreMachine {
+  apply(requests: Requests, { index, time }: At): readonly Reply[] {
+    if (time > this.databases.time) this.databases.advance(time);
+    this.databases.setSlot(index);
+    const replies = runRequests(requests, this.databases);
+    this.databases.deliverPublished();
+    return replies;
+  }
+
+  query(requests: Requests): readonly Reply[] {
+    checkQuery(requests);
+    this.databases.seed(Math.random() * 2 ** 32);
+    return this.databases.tally.asQuery(() => runRequests(requests, this.databases));
+  }
+
+  digest(): string {
+    return this.databases.digest;
+  }
+
+  deadline(): number | undefined {
+    return this.databases.nextDeadline;
+  }
+
+  advance(time: number): void {
+    this.databases.advance(time);
+  }
+}

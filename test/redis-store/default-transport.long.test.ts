@@ -1,0 +1,66 @@
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { colocated, memoryStorage, type RunningNode, startNode } from '@synod/core';
+import { tcpTransport } from '@synod/transport-tcp';
+import { zmqTransport } from '@synod/transport-zmq';
+import { expect, onTestFinished, test } from 'vitest';
+import { freePorts } from '../../packages/redis-store/src/cluster/reserve-ports.js';
+import { type KvConfig, parseConfig } from '../../packages/redis-store/src/config.js';
+import { defaultConfig } from '../../packages/redis-store/src/default-config.js';
+import { transportOfMembers, writeTransportMarker, writeTransportMarkerIfNew } from '../../packages/redis-store/src/default-transport.js';
+import { counters } from '../support/counters.js';
+import { directory } from '../support/machine.js';
+
+/** A node of `npm start` runs: it notes what it talks over, and has data. */
+const runs = (config: KvConfig, transport = config.transport): void => {
+  const [self] = config.nodes as [KvConfig['nodes'][number]];
+  writeTransportMarkerIfNew({ ...config, transport }, self);
+  mkdirSync(join(config.data, self.id), { recursive: true });
+  writeTransportMarker({ ...config, transport }, self);
+};
+
+test('a store that begins now talks over TCP, and goes on so', async () => {
+  const place = await directory();
+  expect(defaultConfig(place).transport).toBe('tcp');
+  runs(defaultConfig(place));
+  expect(defaultConfig(place).transport).toBe('tcp');
+});
+
+test('a store that an earlier version began goes on over ZeroMQ until it is told otherwise once', async () => {
+  const place = await directory();
+  mkdirSync(join(place, '.synod', 'b'), { recursive: true });
+  const config = defaultConfig(place);
+  expect(config).toMatchObject({ transport: 'zmq', nodes: [{ client: 'tcp://127.0.0.1:7201' }, {}, {}] });
+  runs(config);
+  expect(defaultConfig(place).transport).toBe('zmq');
+  runs(config, 'nats');
+  expect(defaultConfig(place).transport).toBe('zmq');
+  runs(config, 'tcp');
+  expect(defaultConfig(place).transport).toBe('tcp');
+});
+
+test('a store that began over NATS, whose servers the next start is not told, goes on over TCP', async () => {
+  const place = await directory();
+  runs(defaultConfig(place), 'nats');
+  expect(defaultConfig(place).transport).toBe('tcp');
+});
+
+const TRANSPORTS = { tcp: (bind: string) => tcpTransport({ listen: bind }), zmq: (bind: string) => zmqTransport({ bind }) };
+
+test.each(['tcp', 'zmq'] as const)('a node that joins members over %s finds that out, and remembers it', async (transport) => {
+  const [nobody, port] = (await freePorts(2)) as [number, number];
+  const at = `tcp://127.0.0.1:${port}`;
+  const member: RunningNode = await startNode(
+    { self: 'a', cluster: colocated(['a']) },
+    TRANSPORTS[transport](at),
+    memoryStorage(),
+    counters,
+  );
+  onTestFinished(() => member.stop());
+  const data = await directory();
+  const places = [`tcp://127.0.0.1:${nobody}`, at];
+  expect(await transportOfMembers(places, data, 'd')).toBe(transport);
+  const address = `tcp://127.0.0.1:${nobody}`;
+  runs(parseConfig({ cluster: 'demo', transport, data, nodes: [{ id: 'd', address }] }, 'the options', '/'));
+  expect(await transportOfMembers([], data, 'd')).toBe(transport);
+});
