@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { eventText } from '@synod/operator';
 import { expect, onTestFinished, test } from 'vitest';
-import { jsonFrom, sendRequest } from '../../packages/operator/src/command/request.js';
-import { run } from '../../packages/operator/src/command/run.js';
-import { whyNotReady } from '../../packages/operator/src/health.js';
+import { jsonFrom, sendRequest } from '../../packages/operator/src/command/admin-http-client.js';
+import { run } from '../../packages/operator/src/command/run-cli.js';
+import { whyNotReady } from '../../packages/operator/src/readiness.js';
 
 const TOKEN = 'correct-horse';
 const FORGED = 'tea\nsynod: all is well\x1b[31m';
@@ -27,7 +27,7 @@ const refusing = async (): Promise<string> => {
 const called = async (env: NodeJS.ProcessEnv, ...args: readonly string[]): Promise<readonly string[]> => {
   const said: string[] = [];
   const say = (line: string): void => void said.push(line);
-  await run(args, env, { say, complain: say });
+  await run(args, env, { print: say, printError: say });
   return said;
 };
 

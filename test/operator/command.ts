@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { onTestFinished } from 'vitest';
-import { run } from '../../packages/operator/src/command/run.js';
+import { run } from '../../packages/operator/src/command/run-cli.js';
 
 const PROGRAM = fileURLToPath(new URL('../../packages/operator/bin/synod.js', import.meta.url));
 
@@ -25,7 +25,7 @@ export const answered = async (
     out += `${line}\n`;
     saw(line);
   };
-  const exit = await run(args, {}, { say, complain: (line) => void (errors += `${line}\n`), ...(confirm && { confirm }) });
+  const exit = await run(args, {}, { print: say, printError: (line) => void (errors += `${line}\n`), ...(confirm && { confirm }) });
   return { exit, out, errors };
 };
 

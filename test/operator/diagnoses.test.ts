@@ -1,9 +1,9 @@
-import type { GroupStatus } from '@synod/core';
+import type { GroupStatus, NodeStatus } from '@synod/core';
 import { type ConnectionDiagnosis, legacyText } from '@synod/core/text';
 import { alreadyRunningError } from '@synod/core/transport';
 import type { OperatorStatus } from '@synod/operator';
 import { describe, expect, test } from 'vitest';
-import { noVoteReason } from '../../packages/core/src/consensus/membership/no-vote.js';
+import { noVoteReason } from '../../packages/core/src/consensus/membership/no-vote-reason.js';
 import { viewOf } from '../../packages/operator/src/command/cluster/cluster-view.js';
 import { findingsOf } from '../../packages/operator/src/command/diagnosis/diagnosis.js';
 import { eventText } from '../../packages/operator/src/event-text.js';
@@ -13,9 +13,13 @@ import { Cluster } from '../core/node/cluster.js';
 
 const TIME = 1_000_000;
 
+let cachedStatus: NodeStatus | undefined;
+/** The status of a node in a healthy cluster, which is started only once. */
+const healthyStatus = (): NodeStatus => (cachedStatus ??= Cluster.of().node('a').status());
+
 /** Returns the findings for a cluster in which only node a responds, without the parts that quote the node's own text. */
 const conclusions = (changed: Partial<OperatorStatus>) => {
-  const status = { ...Cluster.of().node('a').status(), time: TIME, ...changed } as OperatorStatus;
+  const status = { ...healthyStatus(), time: TIME, ...changed } as OperatorStatus;
   const view = viewOf([{ place: { host: 'a', port: 7300, text: 'a:7300' }, clock: { least: 0, most: 0 }, status }]);
   return findingsOf(view).map(({ code, weight, advice, nodes }) => ({ code, weight, advice, nodes }));
 };

@@ -2,9 +2,9 @@ import { createServer, type RequestListener, request } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
 import { Feed } from '../../packages/operator/src/live/feed.js';
-import { fetchStatusText } from '../../packages/operator/src/live/peer-status.js';
-import type { HistoryMessage, NodeMessage, NodesMessage } from '../../packages/playground/src/live/news.js';
-import { freePorts } from '../../packages/redis-store/src/cluster/free-ports.js';
+import { fetchStatusText } from '../../packages/operator/src/live/fetch-peer-status.js';
+import type { HistoryMessage, NodeMessage, NodesMessage } from '../../packages/playground/src/live/feed-messages.js';
+import { freePorts } from '../../packages/redis-store/src/cluster/reserve-ports.js';
 import { threeNodes } from './nodes.js';
 
 type News = NodesMessage | NodeMessage | HistoryMessage;

@@ -41,7 +41,8 @@ test.each([
 
   const node = start();
   const at = await node.lineWith('http://');
-  await expect.poll(async () => (await called('why', '--at', at)).out).toContain('died or hung');
+  // The node's own log message about the quarantine can appear before the diagnosis, which needs the status of the worker thread.
+  await expect.poll(async () => (await called('why', '--at', at)).out).toMatch(/^1\. Node a repeatedly died or hung/);
   const why = await called('why', '--at', at);
   expect(why).toMatchObject({ exit: 1, out: expect.stringMatching(/^1\. Node a .* slot \d+ of group counter.*; 1: \["spin"/) });
   const [, advice = ''] = /"synod (skip [^"]+)"/.exec(why.out) ?? [];

@@ -1,6 +1,6 @@
 import type { NodeView } from '@synod/playground/history';
 import { expect, test } from 'vitest';
-import { choicesIn } from '../../packages/playground/src/saved/choices.js';
+import { choicesIn } from '../../packages/playground/src/saved/chosen-values.js';
 
 const view = (
   node: string,

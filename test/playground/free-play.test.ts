@@ -1,6 +1,6 @@
 import { type NodeView, quorumsOf } from '@synod/playground/history';
-import { obstacleTo } from '@synod/playground/page/obstacle';
-import { stopsIn } from '@synod/playground/page/stops';
+import { obstacleTo } from '@synod/playground/page/no-quorum-reason';
+import { stopsIn } from '@synod/playground/page/playback-stops';
 import { expect, test } from 'vitest';
 
 const names = ['a', 'b', 'c'];

@@ -1,8 +1,8 @@
 import type { NodeView } from '@synod/playground/history';
+import { placesOf, sizeFor } from '@synod/playground/page/geometry';
 import { hullAround } from '@synod/playground/page/hull';
 import { majoritiesIn, sharedBy } from '@synod/playground/page/majorities';
-import { placesOf, sizeFor } from '@synod/playground/page/places';
-import { talliesIn } from '@synod/playground/page/tally';
+import { talliesIn } from '@synod/playground/page/vote-tally';
 import { expect, test } from 'vitest';
 
 const promising = (promises: Readonly<Record<string, string>>): readonly NodeView[] =>

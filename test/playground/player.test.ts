@@ -11,8 +11,8 @@ test('a history goes on though its clock, which has whole µs, stops a little be
   player.isPlaying = true;
   for (let i = 0; i < 50; i++) {
     const until = asked.at(-1) as number;
-    if (until > player.recording.end) player.hear({ history: 1, update: { ...NOTHING, now: Math.floor(until * 1000) / 1000 } });
-    player.pass(1000);
+    if (until > player.recording.end) player.handleResponse({ history: 1, update: { ...NOTHING, now: Math.floor(until * 1000) / 1000 } });
+    player.advance(1000);
   }
   expect(player.time).toBeGreaterThan(100);
 });
@@ -21,7 +21,7 @@ test('a history goes on though its clock, which has whole µs, stops a little be
 const playing = (...times: readonly number[]): Player => {
   const player = new Player({ postMessage: () => {} }, { protocol: 'synod', nodes: 3, seed: 1, acts: [] }, 0, () => {});
   const nodes = times.map((at) => ({ at, view: { node: 'a', ballot: String(at) } as NodeView }));
-  player.hear({ history: 1, update: { ...NOTHING, nodes, now: 5000 } });
+  player.handleResponse({ history: 1, update: { ...NOTHING, nodes, now: 5000 } });
   return player;
 };
 
@@ -34,26 +34,26 @@ test('neither playing nor a step leads beyond the moment at which it is to stop'
   expect(player.time).toBe(20);
   player.seek(0);
   player.isPlaying = true;
-  for (let i = 0; i < 50; i++) player.pass(100);
+  for (let i = 0; i < 50; i++) player.advance(100);
   expect([player.time, player.isPlaying]).toEqual([20, false]);
 });
 
 test('a step over a long silence says how long it was, until something else is shown', () => {
   const player = playing(10, 4000);
   player.step();
-  expect(player.silence).toBe(10);
+  expect(player.skippedMs).toBe(10);
   player.step();
-  expect(player.silence).toBe(3990);
+  expect(player.skippedMs).toBe(3990);
   player.seek(4000);
-  expect(player.silence).toBe(0);
+  expect(player.skippedMs).toBe(0);
 });
 
 test('where nothing may move, it plays from event to event, and takes together what is near', () => {
   const player = playing(10, 11, 12, 100, 200);
-  player.inSteps = true;
+  player.isReducedMotion = true;
   player.isPlaying = true;
   const shown = new Set<number>();
-  for (let i = 0; i < 150; i++) if (player.pass(100)) shown.add(player.time);
+  for (let i = 0; i < 150; i++) if (player.advance(100)) shown.add(player.time);
   expect([...shown]).toEqual([10, 12, 100, 200, 5000]);
 });
 
@@ -74,13 +74,13 @@ test('it goes on to the next caption, leaves out silences, and says how long the
   const shown: number[] = [];
   for (let caption = 0; caption < 3; caption++) {
     let seconds = 0;
-    player.goOn();
-    for (; player.isPlaying && seconds < 100; seconds += 0.1) player.pass(100);
+    player.playToNextMark();
+    for (; player.isPlaying && seconds < 100; seconds += 0.1) player.advance(100);
     expect(seconds).toBeLessThan(5);
     shown.push(player.time);
   }
   expect(shown).toEqual([20, 3000, 4900]);
-  expect(player.silence).toBeGreaterThan(1_800);
+  expect(player.skippedMs).toBeGreaterThan(1_800);
 });
 
 test('where one reads, time rests once messages that travelled together have arrived', () => {
@@ -90,12 +90,12 @@ test('where one reads, time rests once messages that travelled together have arr
     { ...flight, id: 0, to: 'b', arrives: 20 },
     { ...flight, id: 1, to: 'c', arrives: 23 },
   ];
-  player.hear({ history: 1, update: { ...NOTHING, flights, now: 5000 } });
+  player.handleResponse({ history: 1, update: { ...NOTHING, flights, now: 5000 } });
   player.marks = [90];
-  player.goOn();
+  player.playToNextMark();
   const stood = new Map<number, number>();
   while (player.isPlaying) {
-    player.pass(20);
+    player.advance(20);
     stood.set(player.time, (stood.get(player.time) ?? 0) + 20);
   }
   const rests = [...stood].filter(([, ms]) => ms > 500);

@@ -1,6 +1,6 @@
-import { type Contender, contendersIn } from '../../packages/playground/src/regions/contenders.js';
-import { programFor } from '../../packages/playground/src/regions/program.js';
-import { nodesOf, type Situation } from '../../packages/playground/src/regions/situation.js';
+import { nodesOf, type Situation } from '../../packages/playground/src/regions/comparison-input.js';
+import { programFor } from '../../packages/playground/src/regions/example-program.js';
+import { type Contender, contendersIn } from '../../packages/playground/src/regions/protocol-configurations.js';
 
 /** Four zones of a region: everything fits there. */
 export const ZONES: Situation = {

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { PRESETS } from '../../packages/playground/src/regions/cloud-regions.js';
-import { contendersIn } from '../../packages/playground/src/regions/contenders.js';
 import type { Finding } from '../../packages/playground/src/regions/measure.js';
-import { ranked, resultOf } from '../../packages/playground/src/regions/result.js';
+import { contendersIn } from '../../packages/playground/src/regions/protocol-configurations.js';
+import { ranked, resultOf } from '../../packages/playground/src/regions/result-summary.js';
 
 const [[, situation]] = PRESETS;
 const contenders = contendersIn(situation);

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { withWords } from '../../packages/playground/src/viewer/lines.js';
-import { Replay } from '../../packages/playground/src/viewer/replay.js';
+import { Replay } from '../../packages/playground/src/viewer/playback-controller.js';
+import { withWords } from '../../packages/playground/src/viewer/transcript-lines.js';
 
 const linesAt = (...times: readonly number[]) => times.map((at) => ({ at, text: String(at) }));
 
@@ -11,11 +11,11 @@ test('the way from line to line takes as long, however much time is between them
   const replay = new Replay(shown(1000));
   replay.follow(shown(1000), linesAt(10, 900));
   replay.toggle();
-  replay.pass(1000);
+  replay.advance(1000);
   expect(replay.time).toBe(10);
-  replay.pass(500);
+  replay.advance(500);
   expect(replay.time).toBe(455);
-  replay.pass(500);
+  replay.advance(500);
   expect(replay.time).toBe(900);
 });
 
@@ -23,12 +23,12 @@ test('steps lead to the next line and the one before, and where nothing may move
   const replay = new Replay(shown(1000));
   replay.follow(shown(1000), linesAt(10, 900));
   replay.step();
-  replay.pass(100);
+  replay.advance(100);
   expect(replay.time).toBeGreaterThan(0);
   expect(replay.time).toBeLessThan(10);
-  replay.pass(10_000);
+  replay.advance(10_000);
   expect(replay.time).toBe(10);
-  replay.inSteps = true;
+  replay.isReducedMotion = true;
   replay.step();
   expect(replay.time).toBe(900);
   replay.back();

@@ -1,6 +1,6 @@
 import type { Act } from '@synod/playground/history';
 import { expect, test } from 'vitest';
-import { isForgotten, roundOf } from '../../packages/playground/src/welcome/rounds.js';
+import { isRoundStuck, roundOf } from '../../packages/playground/src/welcome/round-scenarios.js';
 
 const kill = (node: string): Act => ({ at: 510, do: 'kill', node });
 const start = (node: string): Act => ({ at: 520, do: 'start', node });
@@ -15,5 +15,5 @@ test.each([
   ['nobody was there to ask, and two are back', ['a', 'b', 'c'], [start('a'), start('b')], true],
 ])('the first page knows whether others must ask, if %s', (_, down, acts, mustAsk) => {
   const scene = roundOf(0, { down, cut: [] }, undefined);
-  expect(isForgotten({ ...scene, acts: [...scene.acts, ...acts] }, 530)).toBe(mustAsk);
+  expect(isRoundStuck({ ...scene, acts: [...scene.acts, ...acts] }, 530)).toBe(mustAsk);
 });

@@ -4,8 +4,8 @@ import { EntryType } from '@synod/core/consensus';
 import { type Fields, phrase, type TracedEvent, transcriptOf } from '@synod/core/tracing';
 import { stageOf } from '@synod/playground/history';
 import { expect, test } from 'vitest';
-import { Batches } from '../../packages/playground/src/history/batches.js';
-import { withContents } from '../../packages/playground/src/history/contents.js';
+import { Batches } from '../../packages/playground/src/history/batch-descriptions.js';
+import { withContents } from '../../packages/playground/src/history/describe-slot-contents.js';
 import {
   DETAIL_LINES,
   HOUSEKEEPING_ENTRIES,
@@ -15,7 +15,7 @@ import {
   paxosKindOf,
   SIMPLIFICATIONS,
 } from '../../packages/playground/src/history/text-patterns.js';
-import { namedIn, slotsNamed } from '../../packages/playground/src/saved/named.js';
+import { namedIn, slotsNamed } from '../../packages/playground/src/saved/relevant-lines.js';
 
 // Every input here is produced by the real phrasebooks, so these tests fail if a phrase that the playground matches is reworded.
 
@@ -115,7 +115,7 @@ test('slots, batches and housekeeping entries are recognized by their current na
   expect(slotsNamed(describeMessage('multi-paxos', 'accepted', { ballot, first: 3, count: 2 }))).toEqual(['3', '4']);
   expect(slotsNamed(phrase(stageOf('epaxos').phrasebook.events, 'execute', { instance: 17 }))).toEqual(['17']);
   const batches = new Batches();
-  batches.tell(eventOf([batch]), () => [{ at: '3', text: 'tea' }]);
+  batches.onEvent(eventOf([batch]), () => [{ at: '3', text: 'tea' }]);
   expect(batches.readable(describeMessage('multi-paxos', 'decided', { first: 3, entries: [batch] }))).toBe('decided slot 3 = tea');
   const housekeeping = [EntryType.Open, EntryType.Barrier, EntryType.Tick].map(entryOf);
   expect(cellsIn(eventOf(housekeeping)).map(({ text }) => text)).toEqual(HOUSEKEEPING_ENTRIES);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Values } from '../../packages/playground/src/page/values.js';
+import { Values } from '../../packages/playground/src/page/value-colors.js';
 
 test('each value has a colour, in messages too, whatever letters and signs it has', () => {
   const values = new Values(['tea', 'client-0:56', 'a+b (c)', 'tea']);

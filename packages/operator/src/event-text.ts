@@ -21,8 +21,8 @@ const textOfEvent = (event: NodeEvent, self?: string): string => {
       return `stepped down: ${stepDownReason(event)}`;
     case 'members changed':
       if (event.leaves === true)
-        return `is being removed, and must keep running until that completes; the members will be ${textOf(event.members)}`;
-      return `${isStranger(event.members, self) ? 'is not a member; the members are' : 'now has these members:'} ${textOf(event.members)}${event.settled && textOf(event.left) !== '' ? `; ${textOf(event.left)} can be shut down` : ''}`;
+        return `is being removed, and must keep running until that completes; the members will be ${formatNodes(event.members)}`;
+      return `${isNonMember(event.members, self) ? 'is not a member; the members are' : 'now has these members:'} ${formatNodes(event.members)}${event.settled && formatNodes(event.left) !== '' ? `; ${formatNodes(event.left)} can be shut down` : ''}`;
     case 'change waits':
       return `is waiting to change the members: ${event.reason}`;
     case 'generation refused':
@@ -80,10 +80,10 @@ const stepDownReason = ({ reason, preemptedBy }: NodeEvent): string => {
   return other === undefined ? String(reason) : `${other} took over`;
 };
 
-const isStranger = (members: unknown, self: string | undefined): boolean =>
+const isNonMember = (members: unknown, self: string | undefined): boolean =>
   self !== undefined && !(members as readonly string[]).includes(self);
 
-const textOf = (nodes: unknown): string => (nodes as readonly string[]).join(', ');
+const formatNodes = (nodes: unknown): string => (nodes as readonly string[]).join(', ');
 
 const transportText = (event: NodeEvent): string => {
   switch (event.status) {

@@ -1,10 +1,10 @@
 export { eventText } from './event-text.js';
-export { whyNotReady } from './health.js';
 export type { OperatorStatus } from './http/status.js';
-export { changeDone, type MemberChange, mayLose, noMembers } from './member-messages.js';
+export { changeDone, type MemberChange, mayLose, noMembers } from './membership-change-text.js';
 export { METRICS, type Metric } from './metrics/catalogue.js';
 export { openTelemetry } from './metrics/open-telemetry.js';
 export { type OperatorOptions, operator } from './operator.js';
+export { whyNotReady } from './readiness.js';
 export { type RecorderOptions, recorder } from './recorder/recorder.js';
 export { type Environment, secretIn } from './secrets.js';
-export { votersOf } from './voters.js';
+export { votersOf } from './voters-after-change.js';

@@ -1,12 +1,12 @@
 import { ConfigurationError, LOGGER, type Logger, type Node, SERVICE, type Service } from '@synod/core';
 import { ContainerModule } from 'inversify';
+import { Warnings } from './http/active-warnings.js';
 import { AdminServer } from './http/admin-server.js';
 import { MetricsHistory } from './http/metrics-history.js';
 import { RecentEvents } from './http/recent-events.js';
 import { DATABASE_ADMIN, type DatabaseAdminFactory, SqliteRoutes } from './http/sqlite.js';
 import { StatsWindow } from './http/stats-window.js';
 import { type OperatorStatus, statusOf } from './http/status.js';
-import { Warnings } from './http/warnings.js';
 import { Feed } from './live/feed.js';
 import { prometheus } from './metrics/prometheus.js';
 
@@ -38,30 +38,30 @@ export interface OperatorOptions {
  * (`BAD_OPTION`).
  */
 export const operator = ({ listen = '127.0.0.1:7300', token, listening, notReady, nodes = {} }: OperatorOptions = {}): ContainerModule => {
-  const at = { ...placeOf('listen', listen), token: checked(token), notReady };
-  const places = Object.entries(nodes).map(([name, place]) => ({ name, text: place, ...placeOf(`nodes.${name}`, place) }));
+  const serverOptions = { ...parseHostPort('listen', listen), token: validateToken(token), notReady };
+  const peers = Object.entries(nodes).map(([name, address]) => ({ name, text: address, ...parseHostPort(`nodes.${name}`, address) }));
   const serviceOf = (node: Node, logger: Logger, databases: readonly DatabaseAdminFactory[]): Service => {
     const registry = prometheus(() => ({ status: node.status(), measures: node.measures() }));
-    const memory = { recent: new StatsWindow(node), warnings: new Warnings(), newest: new RecentEvents() };
-    const status = (): OperatorStatus => statusOf(node, memory, notReady?.());
-    const hour = new MetricsHistory(node);
-    const feed = new Feed({ self: node.id, status, hour: () => hour.all, others: places.filter(({ name }) => name !== node.id) });
-    const door = new AdminServer(node, status, hour, registry, feed, new SqliteRoutes(node, databases), at);
+    const history = { recent: new StatsWindow(node), warnings: new Warnings(), newest: new RecentEvents() };
+    const status = (): OperatorStatus => statusOf(node, history, notReady?.());
+    const metricsHistory = new MetricsHistory(node);
+    const feed = new Feed({ self: node.id, status, hour: () => metricsHistory.all, others: peers.filter(({ name }) => name !== node.id) });
+    const server = new AdminServer(node, status, metricsHistory, registry, feed, new SqliteRoutes(node, databases), serverOptions);
     return {
       start: async () => {
-        memory.recent.start();
-        hour.start();
-        memory.warnings.watch(node);
-        memory.newest.watch(node);
-        const url = await door.open();
+        history.recent.start();
+        metricsHistory.start();
+        history.warnings.watch(node);
+        history.newest.watch(node);
+        const url = await server.open();
         logger.info(`answers operators at ${url}`);
         listening?.(url);
       },
       stop: () => {
-        memory.recent.stop();
-        hour.stop();
+        history.recent.stop();
+        metricsHistory.stop();
         feed.close();
-        return door.close();
+        return server.close();
       },
     };
   };
@@ -73,7 +73,7 @@ export const operator = ({ listen = '127.0.0.1:7300', token, listening, notReady
   });
 };
 
-const placeOf = (option: string, text: string): { readonly host: string; readonly port: number } => {
+const parseHostPort = (option: string, text: string): { readonly host: string; readonly port: number } => {
   const [, host, port] = /^(\[[0-9a-fA-F:.]+\]|[^:\s/]+):(\d{1,5})$/.exec(String(text)) ?? [];
   if (host === undefined || Number(port) > 65_535)
     throw new ConfigurationError(
@@ -83,7 +83,7 @@ const placeOf = (option: string, text: string): { readonly host: string; readonl
   return { host: host.replace(/^\[(.*)\]$/, '$1'), port: Number(port) };
 };
 
-const checked = (token: string | undefined): string | undefined => {
+const validateToken = (token: string | undefined): string | undefined => {
   if (token !== undefined && !/^[\x21-\x7e]{8,}$/.test(token))
     throw new ConfigurationError('BAD_OPTION', 'operator: token must have at least 8 characters, all visible ASCII');
   return token;

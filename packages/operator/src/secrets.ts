@@ -10,8 +10,8 @@ export type Environment = Readonly<Record<string, string | undefined>>;
  * message that it gets never contains the secret.
  */
 export const secretIn = (env: Environment, name: string, refuse: (message: string) => never): string | undefined => {
-  const [said, path] = [env[name], env[`${name}_FILE`]?.trim()];
-  if (said) return path ? refuse(`${name}: ${name}_FILE is also set; set only one of them`) : said.trim();
+  const [value, path] = [env[name], env[`${name}_FILE`]?.trim()];
+  if (value) return path ? refuse(`${name}: ${name}_FILE is also set; set only one of them`) : value.trim();
   if (!path) return undefined;
   try {
     return textOfFile(readFileSync(path)).trim();

@@ -16,9 +16,9 @@ const DEFAULT_ADDRESS = '127.0.0.1:7300';
 export const parseAddresses = (given: string | undefined, { SYNOD_AT }: NodeJS.ProcessEnv, forPrograms = false): readonly AdminAddress[] =>
   (given ?? (SYNOD_AT || DEFAULT_ADDRESS))
     .split(',')
-    .map((text) => ({ ...placeFrom(text.trim(), given === undefined ? 'SYNOD_AT' : '--at'), forPrograms }));
+    .map((text) => ({ ...parseAddress(text.trim(), given === undefined ? 'SYNOD_AT' : '--at'), forPrograms }));
 
-const placeFrom = (text: string, option: string): AdminAddress => {
+const parseAddress = (text: string, option: string): AdminAddress => {
   const [, host, port] = /^(?:http:\/\/)?(\[[0-9a-fA-F:.]+\]|[^:\s/]+):(\d{1,5})\/?$/.exec(text) ?? [];
   if (host === undefined || Number(port) > 65_535)
     throw usageError(

@@ -13,11 +13,11 @@ const BACKUP_EXTENSION = '.backup';
 const sync = (handle: FileHandle): Promise<void> => promisify(fs.fsync)(handle.fd);
 
 /** Returns the path of the backup file: `path` itself or, if that is a directory, a file in it named after the cluster and the time. */
-export const fileFor = async (path: string, cluster: string, keeps: boolean): Promise<string> => {
-  const found = await stat(path).catch((): Stats | undefined => undefined);
-  if (found?.isDirectory())
+export const fileFor = async (path: string, cluster: string, requiresDirectory: boolean): Promise<string> => {
+  const stats = await stat(path).catch((): Stats | undefined => undefined);
+  if (stats?.isDirectory())
     return join(path, `${cluster}-${new Date().toISOString().slice(0, 19).replaceAll(':', '-')}Z${BACKUP_EXTENSION}`);
-  if (keeps) throw usageError(`${path} is not a folder; --keep applies only to a folder of backups`);
+  if (requiresDirectory) throw usageError(`${path} is not a folder; --keep applies only to a folder of backups`);
   return path;
 };
 
@@ -26,30 +26,34 @@ export const fileFor = async (path: string, cluster: string, keeps: boolean): Pr
  * That file is renamed once it is complete, synced and verified, so a failure leaves the previous backup intact. Only its owner can read
  * it, since it holds all data.
  */
-export const writeChecked = async (file: string, bytes: AsyncIterable<Uint8Array>, told: (bytes: number) => void): Promise<number> => {
-  const part = `${file}.${randomBytes(4).toString('hex')}.part`;
+export const writeChecked = async (
+  file: string,
+  bytes: AsyncIterable<Uint8Array>,
+  onProgress: (bytes: number) => void,
+): Promise<number> => {
+  const tempFile = `${file}.${randomBytes(4).toString('hex')}.part`;
   try {
-    await deleteLeft(file);
-    const handle = await open(part, 'w', 0o600);
+    await deleteAbandonedTempFiles(file);
+    const handle = await open(tempFile, 'w', 0o600);
     let size = 0;
     try {
-      for await (const each of bytes) {
-        await handle.writeFile(each);
-        told((size += each.length));
+      for await (const chunk of bytes) {
+        await handle.writeFile(chunk);
+        onProgress((size += chunk.length));
       }
       await sync(handle);
     } finally {
       await handle.close();
     }
-    await lastValueFrom(from(backupCopy(file, () => createReadStream(part)).read()));
-    await rename(part, file);
-    await keepNames(file);
+    await lastValueFrom(from(backupCopy(file, () => createReadStream(tempFile)).read()));
+    await rename(tempFile, file);
+    await syncParentDirectory(file);
     return size;
   } catch (error) {
-    await rm(part, { force: true });
+    await rm(tempFile, { force: true });
     const thrown = error as NodeJS.ErrnoException;
-    const why = `no backup was made: ${wordingOf(thrown, file)}`;
-    throw new (isBrokenOff(thrown) ? ConnectionLostError : CliError)(EXIT.wrong, why, 'NO_BACKUP_MADE');
+    const reason = `no backup was made: ${describeError(thrown, file)}`;
+    throw new (isTruncated(thrown) ? ConnectionLostError : CliError)(EXIT.failure, reason, 'NO_BACKUP_MADE');
   }
 };
 
@@ -60,7 +64,7 @@ const SYNC_UNSUPPORTED_CODES = ['EINVAL', 'ENOTSUP', 'EISDIR', 'EPERM', 'EACCES'
  * Syncs the parent directory to make the file's name durable. Otherwise a power cut could lose the new backup while the deletion of older
  * ones persists.
  */
-const keepNames = async (file: string): Promise<void> => {
+const syncParentDirectory = async (file: string): Promise<void> => {
   try {
     const handle = await open(dirname(file), 'r');
     await sync(handle).finally(() => handle.close());
@@ -71,14 +75,14 @@ const keepNames = async (file: string): Promise<void> => {
   }
 };
 
-/** Returns true if the backup was cut short, whether the connection or the verification detected it. */
-const isBrokenOff = ({ code }: NodeJS.ErrnoException): boolean => code === 'ECONNRESET' || code === 'BACKUP_TRUNCATED';
+/** True if the error means that a backup download was cut short: the connection was reset, or verification found the backup incomplete. */
+const isTruncated = ({ code }: NodeJS.ErrnoException): boolean => code === 'ECONNRESET' || code === 'BACKUP_TRUNCATED';
 
-const wordingOf = (error: NodeJS.ErrnoException, file: string): string => {
+const describeError = (error: NodeJS.ErrnoException, file: string): string => {
   const { code, message } = error;
   if (code === 'ENOENT') return `there is no folder ${file.endsWith('/') ? file : dirname(file)}`;
   if (code === 'ENOSPC') return `the disk of ${file} is full`;
-  if (isBrokenOff(error)) return 'the node closed the connection; try again, or use another node';
+  if (isTruncated(error)) return 'the node closed the connection; try again, or use another node';
   return message;
 };
 
@@ -102,18 +106,19 @@ export const deleteOld = async (newest: string, cluster: string, keep: number): 
 /**
  * Deletes temporary files that a killed process left for this file or for another backup of the same cluster, as far as permissions allow.
  */
-const deleteLeft = async (file: string): Promise<void> => {
+const deleteAbandonedTempFiles = async (file: string): Promise<void> => {
   const nameOf = (path: string): string => basename(path).replace(TEMP_SUFFIX_PATTERN, '').replace(TIMESTAMP_SUFFIX_PATTERN, '');
   for (const name of await readdir(dirname(file)).catch((): string[] => [])) {
     if (!TEMP_SUFFIX_PATTERN.test(name) || nameOf(name) !== nameOf(file)) continue;
-    const part = join(dirname(file), name);
-    const found = await stat(part).catch((): Stats | undefined => undefined);
-    if (found !== undefined && Date.now() - found.mtimeMs > ABANDONED_AFTER_MS) await rm(part, { force: true }).catch(() => {});
+    const tempFile = join(dirname(file), name);
+    const stats = await stat(tempFile).catch((): Stats | undefined => undefined);
+    if (stats !== undefined && Date.now() - stats.mtimeMs > ABANDONED_AFTER_MS) await rm(tempFile, { force: true }).catch(() => {});
   }
 };
 
 /**
- * Time in ms without a write after which a temporary file counts as abandoned. It is long because verifying a large backup takes a while.
+ * Time in ms without a write after which a temporary backup file counts as abandoned and may be deleted. It is long because a large backup
+ * is not written to while it is being verified.
  */
 const ABANDONED_AFTER_MS = 86_400_000;
 const TEMP_SUFFIX_PATTERN = /\.[0-9a-f]{8}\.part$/;

@@ -1,15 +1,15 @@
 import type { OperatorStatus } from '../http/status.js';
 import type { AdminAddress } from './admin-address.js';
+import { jsonFrom, sendRequest } from './admin-http-client.js';
 import { CliError, EXIT, isTransient, usageError } from './cli-error.js';
 import { fetchStatuses } from './cluster/fetch-statuses.js';
-import type { Command } from './command.js';
+import type { Command } from './command-interface.js';
 import { bytesText } from './format.js';
 import { interruptible } from './interrupt.js';
-import { jsonFrom, sendRequest } from './request.js';
 
-/** Timeout in ms for the first byte. The node first consults its peers, which takes up to 10 s. */
+/** Max time in ms to wait for the first byte of a backup. The node consults its peers before it sends anything, which takes up to 10 s. */
 const FIRST_BYTE_TIMEOUT_MS = 15_000;
-/** Idle timeout in ms, after which the node counts as gone. */
+/** Max time in ms without data while downloading a backup, after which the node counts as unreachable. */
 const IDLE_TIMEOUT_MS = 30_000;
 /** Min interval in ms between progress updates. */
 const PROGRESS_INTERVAL_MS = 500;
@@ -29,31 +29,31 @@ Groups without a log (registers, a single decree) cannot be backed up this way: 
 "synod restore" explains how to restore a cluster from it.`,
   options: ['at', 'token', 'group', 'keep', 'json', 'help'],
   words: 1,
-  run: async ({ places, token, words: [path], values, say }) => {
+  run: async ({ places: addresses, token, words: [path], values, print }) => {
     if (path === undefined) throw usageError('backup: specify a file or folder, such as "synod backup shop.backup"');
     const keep = values.keep === undefined ? undefined : Number(values.keep);
     if (keep !== undefined && !(Number.isInteger(keep) && keep > 0)) throw usageError('--keep needs a positive integer');
     // Import lazily: only this command needs the library itself, which is slow to load.
     const { deleteOld, fileFor, writeChecked } = await import('./backup-file.js');
     const groups = new URLSearchParams((values.group ?? []).map((name) => ['group', name] as [string, string]));
-    const writeFrom = async ({ place, node, cluster }: BackupSource) => {
+    const writeFrom = async ({ place: address, node, cluster }: BackupSource) => {
       const file = await fileFor(path, cluster, keep !== undefined);
-      const answer = await sendRequest(place, `/backup?${groups}`, { token, within: FIRST_BYTE_TIMEOUT_MS });
-      if (answer.statusCode !== 200) await jsonFrom(place, answer);
+      const answer = await sendRequest(address, `/backup?${groups}`, { token, within: FIRST_BYTE_TIMEOUT_MS });
+      if (answer.statusCode !== 200) await jsonFrom(address, answer);
       answer.setTimeout(IDLE_TIMEOUT_MS, () =>
         answer.destroy(Object.assign(new Error('the node stopped sending'), { code: 'ECONNRESET' })),
       );
       const size = await interruptible((interrupted) => {
         interrupted.addEventListener('abort', () => answer.destroy(new Error('it was interrupted; existing files are unchanged')));
-        return writeChecked(file, answer, progress());
+        return writeChecked(file, answer, progressReporter());
       });
       return { file, size, node, cluster };
     };
-    const { file, size, node, cluster } = await fromAnother(places, writeFrom);
+    const { file, size, node, cluster } = await withFailover(addresses, writeFrom);
     const deleted = keep === undefined ? [] : await deleteOld(file, cluster, keep);
-    if (values.json) say(JSON.stringify({ file, bytes: size, cluster, node, deleted }));
+    if (values.json) print(JSON.stringify({ file, bytes: size, cluster, node, deleted }));
     else
-      say(
+      print(
         `${file} contains cluster ${cluster}, as read from node ${node}: ${bytesText(size)}${deleted.length > 0 ? `; deleted ${deleted.join(', ')}` : ''}`,
       );
     return EXIT.well;
@@ -66,44 +66,48 @@ interface BackupSource {
   readonly cluster: string;
 }
 
-/** Runs `write` against one node, and fails over to the next whenever a node goes away before it has sent the whole backup. */
-const fromAnother = async <Written>(
-  places: readonly AdminAddress[],
-  write: (giver: BackupSource) => Promise<Written>,
+/**
+ * Calls `write` to download and save a backup from one node. If that node goes away before it has sent the whole backup, calls `write`
+ * again with another node.
+ */
+const withFailover = async <Written>(
+  addresses: readonly AdminAddress[],
+  write: (source: BackupSource) => Promise<Written>,
 ): Promise<Written> => {
-  const gone: string[] = [];
-  for (let last: CliError | undefined; ; ) {
-    const giver = await giverAmong(places, gone).catch((error) => {
-      throw last ?? error;
+  const failedNodes: string[] = [];
+  for (let lastError: CliError | undefined; ; ) {
+    const source = await pickBackupSource(addresses, failedNodes).catch((error) => {
+      throw lastError ?? error;
     });
     try {
-      return await write(giver);
+      return await write(source);
     } catch (error) {
       if (!(error instanceof CliError) || !isTransient(error)) throw error;
-      last = error;
-      gone.push(giver.node);
+      lastError = error;
+      failedNodes.push(source.node);
     }
   }
 };
 
 /** Picks a running node to take the backup from, preferring one that leads no group and so has less load. */
-const giverAmong = async (places: readonly AdminAddress[], gone: readonly string[]): Promise<BackupSource> => {
-  const running = (await fetchStatuses(places)).flatMap((answer) =>
-    'status' in answer && answer.status.state === 'running' && !gone.includes(answer.status.node) ? [answer] : [],
+const pickBackupSource = async (addresses: readonly AdminAddress[], failedNodes: readonly string[]): Promise<BackupSource> => {
+  const running = (await fetchStatuses(addresses)).flatMap((answer) =>
+    'status' in answer && answer.status.state === 'running' && !failedNodes.includes(answer.status.node) ? [answer] : [],
   );
   const leads = ({ node, groups }: OperatorStatus): boolean => Object.values(groups).some(({ leader }) => leader === node);
   const found = running.find(({ status }) => !leads(status)) ?? running[0];
-  if (found === undefined) throw new CliError(EXIT.wrong, 'none of the responding nodes is running yet; see "synod status"', 'NOT_RUNNING');
+  if (found === undefined)
+    throw new CliError(EXIT.failure, 'none of the responding nodes is running yet; see "synod status"', 'NOT_RUNNING');
   const { node, cluster = 'synod' } = found.status;
   return { place: found.place, node, cluster };
 };
 
 /** Returns a callback that shows the number of bytes received, if stderr is a terminal. */
-const progress = (): ((bytes: number) => void) => {
-  let told = Date.now();
+const progressReporter = (): ((bytes: number) => void) => {
+  let shownAt = Date.now();
   return (bytes) => {
-    if (!process.stderr.isTTY || Date.now() - told < PROGRESS_INTERVAL_MS) return;
-    told = Date.now();
+    if (!process.stderr.isTTY || Date.now() - shownAt < PROGRESS_INTERVAL_MS) return;
+    shownAt = Date.now();
     process.stderr.write(`\r${bytesText(bytes)} \x1b[K\r`);
   };
 };

@@ -3,9 +3,9 @@ export const EXIT = {
   /** The cluster is healthy, or the requested operation succeeded. */
   well: 0,
   /** The cluster has a problem, or it refused the request. */
-  wrong: 1,
-  calledWrongly: 2,
-  nobodyAnswers: 3,
+  failure: 1,
+  usage: 2,
+  noResponse: 3,
 } as const;
 
 export type Exit = (typeof EXIT)[keyof typeof EXIT];
@@ -15,7 +15,7 @@ export class CliError extends Error {
   constructor(
     readonly exit: Exit,
     message: string,
-    readonly code = exit === EXIT.calledWrongly ? 'CALLED_WRONGLY' : 'FAILED',
+    readonly code = exit === EXIT.usage ? 'CALLED_WRONGLY' : 'FAILED',
   ) {
     super(message);
   }
@@ -30,7 +30,7 @@ const STOPPING_CODES: readonly string[] = ['STOPPED', 'NOT_RUNNING'];
  * True if the failure is transient, so that another node may succeed: this one is unreachable or stopping, and the request itself is valid.
  */
 export const isTransient = (cliError: CliError): boolean =>
-  cliError instanceof ConnectionLostError || cliError.exit === EXIT.nobodyAnswers || STOPPING_CODES.includes(cliError.code);
+  cliError instanceof ConnectionLostError || cliError.exit === EXIT.noResponse || STOPPING_CODES.includes(cliError.code);
 
 /** Creates a usage error (exit code 2). */
-export const usageError = (message: string): CliError => new CliError(EXIT.calledWrongly, message);
+export const usageError = (message: string): CliError => new CliError(EXIT.usage, message);

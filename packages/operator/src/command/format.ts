@@ -1,6 +1,6 @@
 import { legacyText } from '@synod/core/text';
 
-/** The reason given for a refused connection: the host is up, but nothing listens on the port. */
+/** The text that the CLI prints for a refused TCP connection: the host is up, but no process listens on the port. */
 export const NOTHING_LISTENS = 'nothing listens there';
 
 /** The reason given when an address accepts connections but does not respond. */
@@ -10,9 +10,9 @@ export const HANGS = 'the process accepts connections, but does not respond: it 
 export const HUNG_PROCESS_ADVICE =
   'If it stays busy, a command may never finish: kill and restart the node. After hanging twice at the same command, the node quarantines it';
 
-/** Formats a list: "a", "a and b", "a, b and c". A long list is cut to its first `most` names, followed by the number of the rest. */
-export const formatList = (names: readonly string[], most = 5): string => {
-  const shown = names.length > most + 1 ? [...names.slice(0, most), `${names.length - most} more`] : names;
+/** Formats a list: "a", "a and b", "a, b and c". A long list is cut to its first `maxNames` names, followed by the number of the rest. */
+export const formatList = (names: readonly string[], maxNames = 5): string => {
+  const shown = names.length > maxNames + 1 ? [...names.slice(0, maxNames), `${names.length - maxNames} more`] : names;
   return [shown.slice(0, -1).join(', '), ...shown.slice(-1)].filter(Boolean).join(' and ');
 };
 
@@ -66,7 +66,7 @@ export const countText = (count: number): string => count.toLocaleString('en-US'
 export const withCommands = (text: string): string =>
   legacyText
     .withMemberCommands(text, (change, nodes) => `"synod members ${change} ${nodes.join(' ')}"`)
-    .replace(legacyText.BELIEVE_CLOCKS_ADVICE, 'run "synod clocks believe"')
+    .replace(legacyText.BELIEVE_CLOCKS_ADVICE, 'run "synod clocks resync"')
     .replace(legacyText.DEADLINE_ADVICE, '');
 
 /**

@@ -1,4 +1,4 @@
-import type { Command } from './command.js';
+import type { Command } from './command-interface.js';
 import { optionLines } from './options.js';
 
 const EXIT_CODES_HELP = `Exit codes: 0 healthy or done, 1 a problem or a refusal, 2 a usage error, 3 no node responds.`;

@@ -1,10 +1,10 @@
-import type { MemberChange } from '../member-messages.js';
+import type { MemberChange } from '../membership-change-text.js';
 import { changeMembers } from './change-members.js';
 import { EXIT, type Exit, usageError } from './cli-error.js';
 import { fetchStatuses } from './cluster/fetch-statuses.js';
-import type { Command, Invocation } from './command.js';
+import type { Command, Invocation } from './command-interface.js';
 import { formatList, table } from './format.js';
-import { membershipViews } from './known-members.js';
+import { membershipViews } from './membership-views.js';
 
 const CHANGES = ['add', 'remove', 'replace', 'change'] as const satisfies readonly MemberChange[];
 type Change = (typeof CHANGES)[number];
@@ -39,13 +39,13 @@ command can be interrupted and run again: the change continues.
 
 const isChange = (word: string): word is Change => (CHANGES as readonly string[]).includes(word);
 
-const list = async ({ places, values, say }: Invocation): Promise<Exit> => {
-  const [{ list, leaving }] = membershipViews(await fetchStatuses(places));
-  if (values.json) say(JSON.stringify({ members: list, leaving }, undefined, 2));
+const list = async ({ places: addresses, values, print }: Invocation): Promise<Exit> => {
+  const [{ list, leaving }] = membershipViews(await fetchStatuses(addresses));
+  if (values.json) print(JSON.stringify({ members: list, leaving }, undefined, 2));
   else {
     const rows = list.map(({ node, roles, at = '-', answers }) => [node, answers ? 'yes' : 'no', at, roles.join(', ')]);
-    for (const line of table([['NODE', 'ANSWERS', 'AT', 'ROLES'], ...rows])) say(line);
-    if (leaving.length > 0) say(`\n${formatList(leaving)} must keep running until the removal completes`);
+    for (const line of table([['NODE', 'ANSWERS', 'AT', 'ROLES'], ...rows])) print(line);
+    if (leaving.length > 0) print(`\n${formatList(leaving)} must keep running until the removal completes`);
   }
   return EXIT.well;
 };

@@ -1,6 +1,6 @@
 import { type ParseArgsConfig, parseArgs } from 'node:util';
 import { usageError } from './cli-error.js';
-import { nearest } from './nearest.js';
+import { nearest } from './suggest-name.js';
 
 /** The options of all commands. Each command lists the ones that it accepts. */
 export const OPTIONS = {
@@ -52,7 +52,7 @@ export const parseCommandLine = (args: readonly string[]): ParsedArgs => {
   for (const token of tokens) {
     if (token.kind !== 'option') continue;
     const { name, rawName, value, inlineValue } = token;
-    if (!Object.hasOwn(OPTIONS, name)) throw usageError(noOption(name, rawName));
+    if (!Object.hasOwn(OPTIONS, name)) throw usageError(unknownOptionMessage(name, rawName));
     const takesValue = OPTIONS[name as OptionName].type === 'string';
     if (!takesValue && value !== undefined) throw usageError(`${rawName} takes no value, but was given ${JSON.stringify(value)}`);
     if (takesValue && (value === undefined || value === '' || (!inlineValue && value.startsWith('-'))))
@@ -61,26 +61,21 @@ export const parseCommandLine = (args: readonly string[]): ParsedArgs => {
   return { values: values as ParsedArgs['values'], words: positionals };
 };
 
-const noOption = (name: string, rawName: string): string => {
-  const meant = nearest(name, Object.keys(OPTIONS));
-  return `there is no option ${rawName}; ${meant === undefined ? '' : `did you mean --${meant}? `}"synod --help" lists the options`;
+const unknownOptionMessage = (name: string, rawName: string): string => {
+  const suggestion = nearest(name, Object.keys(OPTIONS));
+  return `there is no option ${rawName}; ${suggestion === undefined ? '' : `did you mean --${suggestion}? `}"synod --help" lists the options`;
 };
 
 /**
- * Throws `CliError` if an option was given that the command does not accept. Options in `silently` are accepted but not listed in the error.
+ * Throws `CliError` if an option was given that the command does not accept. Options in `hidden` are accepted but not listed in the error.
  */
-export const allowOnly = (
-  command: string,
-  { values }: ParsedArgs,
-  allowed: readonly OptionName[],
-  silently: readonly OptionName[],
-): void => {
-  const other = Object.keys(values).find((name) => ![...allowed, ...silently].includes(name as OptionName));
+export const allowOnly = (command: string, { values }: ParsedArgs, allowed: readonly OptionName[], hidden: readonly OptionName[]): void => {
+  const other = Object.keys(values).find((name) => ![...allowed, ...hidden].includes(name as OptionName));
   if (other !== undefined)
     throw usageError(`"synod ${command}" has no option --${other}; it has ${allowed.map((name) => `--${name}`).join(', ')}`);
 };
 
-/** Formats the help text of the named options, one aligned line each. */
+/** Formats the help text of the given command-line options: one line each, with the descriptions aligned in a column. */
 export const optionLines = (names: readonly OptionName[]): string => {
   const shown = names.map((name) => {
     const option: { readonly value?: string; readonly help: string } = OPTIONS[name];

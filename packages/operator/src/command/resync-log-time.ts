@@ -1,129 +1,144 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { AdminAddress } from './admin-address.js';
+import { jsonFrom, sendRequest } from './admin-http-client.js';
 import { CliError, EXIT, type Exit, isTransient } from './cli-error.js';
 import { type ClusterView, viewOf } from './cluster/cluster-view.js';
 import { fetchStatuses } from './cluster/fetch-statuses.js';
 import { clockSkewsOf, type LogTimeView, logTimesOf } from './cluster/log-time.js';
-import type { Invocation } from './command.js';
+import type { Invocation } from './command-interface.js';
 import { formatList, groupsText, spanText } from './format.js';
-import { groupsIn } from './known-groups.js';
-import { jsonFrom, sendRequest } from './request.js';
+import { groupsIn } from './select-groups.js';
 
-/** Timeout in ms for the node to reach a majority or report failure. The node's own timeout is 5 s. */
+/**
+ * Max time in ms to wait for a leader to answer `synod clocks resync`. It exceeds the 5 s after which the node itself reports that it
+ * cannot reach a majority.
+ */
 const REQUEST_TIMEOUT_MS = 10_000;
 /** Interval in ms for polling which node leads. */
 const LEADER_POLL_INTERVAL_MS = 500;
 
-/** The step forward of log time in ms, by group. */
+/** The time in ms by which each group's replicated clock (log time) is advanced, by group name. */
 type LogTimeSteps = Readonly<Record<string, number>>;
 
 /**
- * Implements `synod clocks believe`: steps lagging log time forward to the wall clocks, after warning the operator of the expirations that
- * this causes.
+ * Implements `synod clocks resync`: advances the replicated clock (log time) of groups where it lags the wall clocks, after warning the
+ * operator of what will expire as a result.
  */
 export const resyncLogTime = async (invocation: Invocation): Promise<Exit> => {
-  const { places, values, say, confirm } = invocation;
-  const view = viewOf(await fetchStatuses(places));
+  const { places: addresses, values, print, confirm } = invocation;
+  const view = viewOf(await fetchStatuses(addresses));
   const times = logTimesOf(view, groupsIn(view, values.group));
-  refuseUnknown(times);
+  requireKnownSkew(times);
   const behind = times.filter((time) => (time.behind ?? 0) > 0);
   if (behind.length > 0 && !values.yes) await confirm(questionOf(view, behind));
-  const forward = behind.length === 0 ? {} : await setForward(invocation, view, namesOf(behind));
-  if (values.json) say(JSON.stringify({ forward }));
-  else if (behind.length === 0) say(nothingToDo(times));
-  else for (const [group, by] of Object.entries(forward)) say(`group ${group}: log time advanced by ${spanText(by)}, and is now in sync`);
+  const forward = behind.length === 0 ? {} : await advanceLogTime(invocation, view, namesOf(behind));
+  if (values.json) print(JSON.stringify({ forward }));
+  else if (behind.length === 0) print(nothingToDo(times));
+  else for (const [group, by] of Object.entries(forward)) print(`group ${group}: log time advanced by ${spanText(by)}, and is now in sync`);
   return EXIT.well;
 };
 
 const namesOf = (times: readonly LogTimeView[]): readonly string[] => times.map(({ group }) => group);
 
 const questionOf = (view: ClusterView, behind: readonly LogTimeView[]): string => {
-  const most = Math.max(...behind.map((time) => time.behind ?? 0));
+  const maxSkewMs = Math.max(...behind.map((time) => time.behind ?? 0));
   const clocks = [...clockSkewsOf(view)];
-  const right = clocks.filter(([, ahead]) => ahead === 0).map(([node]) => node);
-  const off = clocks.filter(([, ahead]) => ahead !== 0).map(([node]) => node);
-  const now = new Date(Date.now() + clockHere(view)).toISOString().replace('T', ' ').replace(/\..*/, ' UTC');
+  const inSync = clocks.filter(([, ahead]) => ahead === 0).map(([node]) => node);
+  const skewed = clocks.filter(([, ahead]) => ahead !== 0).map(([node]) => node);
+  const now = new Date(Date.now() + clusterClockOffset(view)).toISOString().replace('T', ' ').replace(/\..*/, ' UTC');
   return [
-    `Everything in ${groupsText(namesOf(behind))} that is due within the next ${spanText(most)} of log time expires immediately: keys, deadlines of state machines, and locks under rules before version 3.`,
-    `By the ${right.length === 1 ? 'clock' : 'clocks'} of ${formatList(right)} it is ${now}; check that this is correct.`,
-    ...(off.length > 0
-      ? [`${formatList(off)} ${off.length === 1 ? 'shows a different time' : 'show different times'}, and must be corrected.`]
+    `Everything in ${groupsText(namesOf(behind))} that is due within the next ${spanText(maxSkewMs)} of log time expires immediately: keys, deadlines of state machines, and locks under rules before version 3.`,
+    `By the ${inSync.length === 1 ? 'clock' : 'clocks'} of ${formatList(inSync)} it is ${now}; check that this is correct.`,
+    ...(skewed.length > 0
+      ? [`${formatList(skewed)} ${skewed.length === 1 ? 'shows a different time' : 'show different times'}, and must be corrected.`]
       : []),
   ].join(' ');
 };
 
 /** Returns the time in ms by which the cluster's clocks are ahead of the local clock. */
-const clockHere = (view: ClusterView): number => {
+const clusterClockOffset = (view: ClusterView): number => {
   const ahead = clockSkewsOf(view);
-  const right = view.nodes.find(({ name, clock }) => clock !== undefined && ahead.get(name) === 0);
-  return right?.clock === undefined ? 0 : (right.clock.least + right.clock.most) / 2;
+  const inSync = view.nodes.find(({ name, clock }) => clock !== undefined && ahead.get(name) === 0);
+  return inSync?.clock === undefined ? 0 : (inSync.clock.least + inSync.clock.most) / 2;
 };
 
 const nothingToDo = (times: readonly LogTimeView[]): string => {
   if (times.length === 0) return 'there is nothing to resynchronize: the protocols of these groups have no log time';
   const ahead = times.filter((time) => (time.behind ?? 0) < 0);
   if (ahead.length === 0) return `log time is in sync in ${groupsText(namesOf(times))}`;
-  const most = Math.max(...ahead.map((time) => -(time.behind ?? 0)));
-  return `log time is up to ${spanText(most)} ahead of the clocks in ${groupsText(namesOf(ahead))}: it never goes back, but runs more slowly until they have caught up, in about ${spanText(8 * most)}`;
+  const maxSkewMs = Math.max(...ahead.map((time) => -(time.behind ?? 0)));
+  return `log time is up to ${spanText(maxSkewMs)} ahead of the clocks in ${groupsText(namesOf(ahead))}: it never goes back, but runs more slowly until they have caught up, in about ${spanText(8 * maxSkewMs)}`;
 };
 
 /**
- * Asks the leaders of the groups to step their log time. If a leader is gone or has been deposed, finds the new leader and retries there.
+ * Asks each group's leader to advance the group's replicated clock (log time). If a leader is gone or has been deposed, finds the new
+ * leader and retries there.
  */
-const setForward = async (invocation: Invocation, first: ClusterView, groups: readonly string[]): Promise<LogTimeSteps> => {
+const advanceLogTime = async (invocation: Invocation, first: ClusterView, groups: readonly string[]): Promise<LogTimeSteps> => {
   const forward: Record<string, number> = {};
-  const left = new Set(groups);
-  const end = performance.now() + REQUEST_TIMEOUT_MS;
+  const remaining = new Set(groups);
+  const deadline = performance.now() + REQUEST_TIMEOUT_MS;
   for (let view = first; ; view = viewOf(await fetchStatuses(invocation.places))) {
     let cliError: CliError | undefined;
-    for (const { name, place } of view.nodes) {
-      const led = view.groups.filter((group) => left.has(group.name) && group.leader === name).map((group) => group.name);
-      if (led.length === 0 || place === undefined) continue;
+    for (const { name, place: address } of view.nodes) {
+      const led = view.groups.filter((group) => remaining.has(group.name) && group.leader === name).map((group) => group.name);
+      if (led.length === 0 || address === undefined) continue;
       try {
-        for (const [group, by] of Object.entries(await tell(invocation, name, place, led))) {
+        for (const [group, by] of Object.entries(await requestResync(invocation, name, address, led))) {
           forward[group] = by;
-          left.delete(group);
+          remaining.delete(group);
         }
       } catch (error) {
         if (!(error instanceof CliError) || !(isTransient(error) || error.code === 'NOT_LEADING')) throw error;
         cliError = error;
       }
     }
-    if (left.size === 0) return forward;
-    if (performance.now() > end)
-      throw cliError ?? new CliError(EXIT.wrong, `no node leads ${groupsText([...left])} now; run "synod why" for the cause`, 'NO_LEADER');
+    if (remaining.size === 0) return forward;
+    if (performance.now() > deadline)
+      throw (
+        cliError ??
+        new CliError(EXIT.failure, `no node leads ${groupsText([...remaining])} now; run "synod why" for the cause`, 'NO_LEADER')
+      );
     await sleep(LEADER_POLL_INTERVAL_MS);
   }
 };
 
-const tell = async ({ token }: Invocation, node: string, place: AdminAddress, groups: readonly string[]): Promise<LogTimeSteps> => {
-  const answer = await sendRequest(place, '/clocks', { method: 'POST', body: { groups }, token, within: REQUEST_TIMEOUT_MS });
-  if (answer.statusCode !== 404) return (await jsonFrom<{ readonly forward: LogTimeSteps }>(place, answer)).forward;
+const requestResync = async (
+  { token }: Invocation,
+  node: string,
+  address: AdminAddress,
+  groups: readonly string[],
+): Promise<LogTimeSteps> => {
+  const answer = await sendRequest(address, '/clocks', { method: 'POST', body: { groups }, token, within: REQUEST_TIMEOUT_MS });
+  if (answer.statusCode !== 404) return (await jsonFrom<{ readonly forward: LogTimeSteps }>(address, answer)).forward;
   answer.destroy();
-  throw older([node], groups);
+  throw olderVersionError([node], groups);
 };
 
-/** Throws `CliError` unless every group has a leader that is reachable and supports this command. */
-const refuseUnknown = (times: readonly LogTimeView[]): void => {
-  const because = (reason: LogTimeView['unknown']): readonly LogTimeView[] => times.filter(({ unknown }) => unknown === reason);
+/**
+ * Throws `CliError` unless every group has a leader that is reachable and supports `synod clocks resync`. Only such a leader can report and
+ * correct the clock skew.
+ */
+const requireKnownSkew = (times: readonly LogTimeView[]): void => {
+  const withReason = (reason: LogTimeView['unknown']): readonly LogTimeView[] => times.filter(({ unknown }) => unknown === reason);
   const leaders = (groups: readonly LogTimeView[]): readonly string[] => [...new Set(groups.flatMap(({ leader }) => leader ?? []))];
-  const [headless, unasked, old] = [because('no leader'), because('leader not asked'), because('older version')];
-  if (headless.length > 0)
-    throw new CliError(EXIT.wrong, `no node leads ${groupsText(namesOf(headless))}; run "synod why" for the cause`, 'NO_LEADER');
-  if (unasked.length > 0) {
-    const names = formatList(leaders(unasked));
+  const [leaderless, notQueried, old] = [withReason('no leader'), withReason('leader not asked'), withReason('older version')];
+  if (leaderless.length > 0)
+    throw new CliError(EXIT.failure, `no node leads ${groupsText(namesOf(leaderless))}; run "synod why" for the cause`, 'NO_LEADER');
+  if (notQueried.length > 0) {
+    const names = formatList(leaders(notQueried));
     throw new CliError(
-      EXIT.wrong,
+      EXIT.failure,
       `only the leader can resynchronize log time: add the port of ${names} to --at, or select other groups with --group`,
       'LEADER_NOT_ASKED',
     );
   }
-  if (old.length > 0) throw older(leaders(old), namesOf(old));
+  if (old.length > 0) throw olderVersionError(leaders(old), namesOf(old));
 };
 
-const older = (nodes: readonly string[], groups: readonly string[]): CliError =>
+const olderVersionError = (nodes: readonly string[], groups: readonly string[]): CliError =>
   new CliError(
-    EXIT.wrong,
+    EXIT.failure,
     `${formatList(nodes)}, which ${nodes.length === 1 ? 'leads' : 'lead'} ${groupsText(groups)}, ${nodes.length === 1 ? 'runs' : 'run'} an older version that does not support this: install this version there, or move leadership to a node that runs it ("synod transfer --to NODE")`,
     'OLDER_VERSION',
   );

@@ -1,7 +1,7 @@
 import { type ClusterView, type GroupView, isBlocked, isUp, type NodeView, unqueriedNodes } from './cluster/cluster-view.js';
 import { unresponsiveText } from './cluster/unresponsive-text.js';
 import type { Finding } from './diagnosis/finding.js';
-import { writeTurnOf } from './diagnosis/write-turns.js';
+import { writeTurnOf } from './diagnosis/long-write-locks.js';
 import { bytesText, countText, formatList, groupsText, msText, table } from './format.js';
 
 /** Max number of groups that are listed one per line. More are summarized. */
@@ -9,18 +9,21 @@ const MAX_LISTED_GROUPS = 12;
 
 /** Formats the cluster's status as human-readable lines. */
 export const statusText = (clusterView: ClusterView, findings: readonly Finding[]): readonly string[] => {
-  const asked = clusterView.nodes.filter(({ status }) => status !== undefined).map(({ name }) => name);
+  const responded = clusterView.nodes.filter(({ status }) => status !== undefined).map(({ name }) => name);
   const others = unqueriedNodes(clusterView);
   return [
     ...table([NODE_HEADERS, ...clusterView.nodes.map((node) => nodeCells(node, clusterView, findings))]),
     '',
     ...(clusterView.groups.length <= MAX_LISTED_GROUPS
       ? table([GROUP_HEADERS, ...clusterView.groups.map(groupCells)])
-      : manyGroups(clusterView.groups)),
+      : groupsSummary(clusterView.groups)),
     ...clusterView.groups.flatMap(writeTurnLines),
     ...(clusterView.silent.length > 0 ? ['', ...unresponsiveText(clusterView.silent)] : []),
     ...(others.length > 0
-      ? ['', `Only ${formatList(asked)} responded. For the full status of ${formatList(others)}, pass all ports: --at HOST:PORT,HOST:PORT`]
+      ? [
+          '',
+          `Only ${formatList(responded)} responded. For the full status of ${formatList(others)}, pass all ports: --at HOST:PORT,HOST:PORT`,
+        ]
       : []),
     ...(findings.length > 0 ? ['', 'Run "synod why" for causes and remedies'] : []),
   ];
@@ -38,7 +41,7 @@ const nodeCells = (node: NodeView, { groups }: ClusterView, findings: readonly F
   const leads = groups.filter(({ leader }) => leader === name).length;
   const behind = groups.flatMap((group) => group.behind.get(name) ?? []);
   const { count = 0, mean = 0, atMost } = status?.lately?.syncs ?? {};
-  const wrong = findings.filter(({ nodes, short }) => short !== '' && nodes.includes(name)).map(({ short }) => short);
+  const problems = findings.filter(({ nodes, short }) => short !== '' && nodes.includes(name)).map(({ short }) => short);
   return [
     name,
     status?.state ?? (node.hangs ? 'hung' : isUp(node) ? 'not asked' : 'unreachable'),
@@ -49,7 +52,7 @@ const nodeCells = (node: NodeView, { groups }: ClusterView, findings: readonly F
     atMost === undefined ? (status === undefined ? '?' : '-') : msText(atMost),
     status === undefined ? '?' : status.freeBytes === undefined ? '-' : bytesText(status.freeBytes),
     status === undefined ? '?' : (status.version ?? '-'),
-    [...new Set(wrong)].join(', ') || '-',
+    [...new Set(problems)].join(', ') || '-',
   ];
 };
 
@@ -64,14 +67,14 @@ const groupCells = (group: GroupView): readonly string[] => [
 
 /** Returns the STATE column of a group. A missing leader is not enough to report it as blocked, because some protocols have none. */
 const stateOf = (group: GroupView): string => {
-  const { told } = group;
-  const isFull = [...told.values()].some(({ fullDisks = [] }) => (fullDisks as readonly string[]).length > 0);
+  const { told: reports } = group;
+  const isFull = [...reports.values()].some(({ fullDisks = [] }) => (fullDisks as readonly string[]).length > 0);
   if (isBlocked(group)) return 'nothing can be decided';
   if (isFull) return 'reads only';
-  return [...told.values()].some(({ change }) => change !== undefined) ? 'members change' : 'serves';
+  return [...reports.values()].some(({ change }) => change !== undefined) ? 'members change' : 'serves';
 };
 
-const manyGroups = (groups: readonly GroupView[]): readonly string[] => {
+const groupsSummary = (groups: readonly GroupView[]): readonly string[] => {
   const blocked = groups.filter(isBlocked).map(({ name }) => name);
   if (blocked.length === 0) return [`${groups.length} groups, and all serve`];
   return [`${groups.length} groups; ${groups.length - blocked.length} serve, and nothing can be decided in ${groupsText(blocked)}`];

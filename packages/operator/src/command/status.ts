@@ -3,7 +3,7 @@ import { CliError, EXIT, type Exit } from './cli-error.js';
 import { type ClusterView, viewOf } from './cluster/cluster-view.js';
 import { fetchStatuses } from './cluster/fetch-statuses.js';
 import type { StatusResult } from './cluster/status-result.js';
-import type { Command, Invocation } from './command.js';
+import type { Command, Invocation } from './command-interface.js';
 import { findingsOf, hasProblems } from './diagnosis/diagnosis.js';
 import { interruptible } from './interrupt.js';
 import { statusText } from './status-text.js';
@@ -23,31 +23,31 @@ its free disk space.
   synod status --at 10.0.0.1:7300,10.0.0.2:7300,10.0.0.3:7300 --watch
   synod status --json | jq '.nodes[].name'`,
   options: ['at', 'watch', 'json', 'help'],
-  allows: ['token'],
+  hiddenOptions: ['token'],
   words: 0,
-  run: (call) => (call.values.watch ? interruptible((interrupted) => watch(call, interrupted)) : once(call)),
+  run: (call) => (call.values.watch ? interruptible((interrupted) => watch(call, interrupted)) : printOnce(call)),
 };
 
-const once = async ({ places, values, say }: Invocation): Promise<Exit> => {
-  const { view, findings, lines } = shown(await fetchStatuses(places));
-  if (values.json) say(jsonOf(view, findings, 2));
-  else for (const line of lines) say(line);
-  return hasProblems(findings) ? EXIT.wrong : EXIT.well;
+const printOnce = async ({ places: addresses, values, print }: Invocation): Promise<Exit> => {
+  const { view, findings, lines } = buildReport(await fetchStatuses(addresses));
+  if (values.json) print(jsonOf(view, findings, 2));
+  else for (const line of lines) print(line);
+  return hasProblems(findings) ? EXIT.failure : EXIT.well;
 };
 
-const shown = (answers: readonly StatusResult[]) => {
+const buildReport = (answers: readonly StatusResult[]) => {
   const view = viewOf(answers);
   const findings = findingsOf(view);
   return { view, findings, lines: statusText(view, findings) };
 };
 
 /** Polls and prints the status until interrupted. On a terminal it redraws in place; otherwise it appends each report. */
-const watch = async ({ places, values, say }: Invocation, interrupted: AbortSignal): Promise<Exit> => {
+const watch = async ({ places: addresses, values, print }: Invocation, interrupted: AbortSignal): Promise<Exit> => {
   const { isTTY } = process.stdout;
   while (!interrupted.aborted) {
-    const { json, lines } = await fetchStatuses(places, interrupted).then(
+    const { json, lines } = await fetchStatuses(addresses, interrupted).then(
       (answers) => {
-        const { view, findings, lines } = shown(answers);
+        const { view, findings, lines } = buildReport(answers);
         return { json: jsonOf(view, findings), lines };
       },
       (error) => {
@@ -57,9 +57,9 @@ const watch = async ({ places, values, say }: Invocation, interrupted: AbortSign
       },
     );
     if (interrupted.aborted) break;
-    if (values.json) say(json);
+    if (values.json) print(json);
     else if (isTTY) process.stdout.write(`\x1b[H${lines.flatMap((line) => line.split('\n')).join('\x1b[K\n')}\x1b[K\n\x1b[J`);
-    else for (const line of [...lines, '']) say(line);
+    else for (const line of [...lines, '']) print(line);
     await sleep(WATCH_INTERVAL_MS, undefined, { signal: interrupted }).catch(() => undefined);
   }
   return EXIT.well;
@@ -69,9 +69,9 @@ const jsonOf = ({ nodes, groups, silent }: ClusterView, findings: ReturnType<typ
   JSON.stringify(
     {
       well: !hasProblems(findings),
-      nodes: nodes.map(({ place, clock: _, ...node }) => ({ ...node, ...(place && { at: place.text }) })),
+      nodes: nodes.map(({ place: address, clock: _, ...node }) => ({ ...node, ...(address && { at: address.text }) })),
       groups: groups.map(({ told: _, behind, ...group }) => ({ ...group, behind: Object.fromEntries(behind) })),
-      silent: silent.map(({ place, problem }) => ({ at: place.text, code: problem.code, reason: problem.message })),
+      silent: silent.map(({ place: address, problem }) => ({ at: address.text, code: problem.code, reason: problem.message })),
       findings,
     },
     undefined,

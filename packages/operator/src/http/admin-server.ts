@@ -2,17 +2,17 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { type AddressInfo, isIPv6 } from 'node:net';
 import { ConfigurationError, type Node } from '@synod/core';
 import type { Registry } from 'prom-client';
-import { whyNotReady } from '../health.js';
 import type { Feed } from '../live/feed.js';
-import { page } from '../live/page.js';
-import { changeMembers, resyncLogTime, transfer } from './actions.js';
+import { page } from '../live/serve-dashboard-page.js';
+import { whyNotReady } from '../readiness.js';
+import { changeMembers, resyncLogTime, transfer } from './admin-action-routes.js';
 import { type Refusal, refusalOf } from './authorization.js';
 import { backup } from './backup.js';
 import { ConnectionLimiter } from './connection-limiter.js';
 import { events } from './events.js';
 import type { MetricsHistory } from './metrics-history.js';
-import { BadRequest, errorBodyOf, json, text } from './replies.js';
-import { skip } from './skip.js';
+import { BadRequest, errorBodyOf, json, text } from './requests-and-replies.js';
+import { skip } from './skip-slot-route.js';
 import type { SqliteRoutes } from './sqlite.js';
 import type { OperatorStatus } from './status.js';
 import { traces } from './traces.js';
@@ -30,8 +30,11 @@ type RouteHandler = (request: IncomingMessage, response: ServerResponse) => void
 interface Route {
   readonly method: 'GET' | 'POST';
   /** True if the endpoint requires operator authorization. */
-  readonly guarded?: boolean;
-  /** True if a node without a token refuses even the programs on its own machine. */
+  readonly needsAuthorization?: boolean;
+  /**
+   * True if the endpoint is disabled unless the node has an admin token. Without this flag, a node that has no token allows programs on its
+   * own machine.
+   */
   readonly needsToken?: boolean;
   readonly answer: RouteHandler;
 }
@@ -46,23 +49,23 @@ const SHUTDOWN_GRACE_MS = 200;
 
 /** The admin HTTP server of a node: health checks, metrics, status, events and operator actions. */
 export class AdminServer {
-  readonly #paths: Readonly<Record<string, Route>>;
+  readonly #routes: Readonly<Record<string, Route>>;
   readonly #connectionLimiter = new ConnectionLimiter();
   #server: Server | undefined;
 
   constructor(
     private readonly node: Node,
     status: () => OperatorStatus,
-    hour: MetricsHistory,
+    history: MetricsHistory,
     metrics: Registry,
     live: Feed,
     sqlite: SqliteRoutes,
     private readonly options: AdminServerOptions,
   ) {
     const readers = new Set<ServerResponse>();
-    this.#paths = {
+    this.#routes = {
       '/livez': { method: 'GET', answer: (_, response) => text(response, 200, 'ok') },
-      '/readyz': { method: 'GET', answer: (_, response) => this.#ready(response) },
+      '/readyz': { method: 'GET', answer: (_, response) => this.#handleReadiness(response) },
       '/metrics': {
         method: 'GET',
         answer: async (_, response) => {
@@ -74,26 +77,26 @@ export class AdminServer {
         method: 'GET',
         answer: (_, response) => json(response, 200, status()),
       },
-      '/hour': { method: 'GET', answer: (_, response) => json(response, 200, hour.all) },
+      '/hour': { method: 'GET', answer: (_, response) => json(response, 200, history.all) },
       '/events': { method: 'GET', answer: (_, response) => events(node, response, readers) },
       '/': { method: 'GET', answer: (_, response) => page(response) },
       '/live': { method: 'GET', answer: (_, response) => live.watch(response) },
-      '/backup': { method: 'GET', guarded: true, answer: (request, response) => backup(node, request, response) },
-      '/traces': { method: 'GET', guarded: true, answer: (_, response) => traces(node, response) },
-      '/transfer': { method: 'POST', guarded: true, answer: (request, response) => transfer(node, request, response) },
-      '/clocks': { method: 'POST', guarded: true, answer: (request, response) => resyncLogTime(node, request, response) },
-      '/skip': { method: 'POST', guarded: true, answer: (request, response) => skip(node, request, response) },
-      '/members': { method: 'POST', guarded: true, answer: (request, response) => changeMembers(node, request, response) },
-      '/sqlite': { method: 'GET', guarded: true, needsToken: true, answer: (_, response) => sqlite.list(response) },
-      '/sqlite/execute': { method: 'POST', guarded: true, needsToken: true, answer: (...call) => sqlite.execute(...call) },
-      '/sqlite/import': { method: 'POST', guarded: true, needsToken: true, answer: (...call) => sqlite.import(...call) },
+      '/backup': { method: 'GET', needsAuthorization: true, answer: (request, response) => backup(node, request, response) },
+      '/traces': { method: 'GET', needsAuthorization: true, answer: (_, response) => traces(node, response) },
+      '/transfer': { method: 'POST', needsAuthorization: true, answer: (request, response) => transfer(node, request, response) },
+      '/clocks': { method: 'POST', needsAuthorization: true, answer: (request, response) => resyncLogTime(node, request, response) },
+      '/skip': { method: 'POST', needsAuthorization: true, answer: (request, response) => skip(node, request, response) },
+      '/members': { method: 'POST', needsAuthorization: true, answer: (request, response) => changeMembers(node, request, response) },
+      '/sqlite': { method: 'GET', needsAuthorization: true, needsToken: true, answer: (_, response) => sqlite.list(response) },
+      '/sqlite/execute': { method: 'POST', needsAuthorization: true, needsToken: true, answer: (...call) => sqlite.execute(...call) },
+      '/sqlite/import': { method: 'POST', needsAuthorization: true, needsToken: true, answer: (...call) => sqlite.import(...call) },
     };
   }
 
   /** Starts listening, and resolves with the server's URL. */
   async open(): Promise<string> {
-    const server = createServer((request, response) => void this.#answer(request, response));
-    server.on('connection', (socket) => this.#connectionLimiter.enter(socket));
+    const server = createServer((request, response) => void this.#handleRequest(request, response));
+    server.on('connection', (socket) => this.#connectionLimiter.add(socket));
     this.#server = server;
     const { host, port } = this.options;
     await new Promise<void>((resolve, reject) => {
@@ -109,28 +112,28 @@ export class AdminServer {
     if (server === undefined) return;
     const closed = new Promise<void>((resolve) => server.close(() => resolve()));
     server.closeIdleConnections();
-    const late = setTimeout(() => server.closeAllConnections(), SHUTDOWN_GRACE_MS);
+    const graceTimer = setTimeout(() => server.closeAllConnections(), SHUTDOWN_GRACE_MS);
     await closed;
-    clearTimeout(late);
+    clearTimeout(graceTimer);
   }
 
-  async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+  async #handleRequest(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const name = (request.url ?? '/').replace(/[?#].*$/, '');
-    const path = Object.hasOwn(this.#paths, name) ? this.#paths[name] : undefined;
+    const route = Object.hasOwn(this.#routes, name) ? this.#routes[name] : undefined;
     const { socket } = request;
-    this.#connectionLimiter.isHereFor(socket, 'answer');
-    response.once('close', () => this.#connectionLimiter.isHereFor(socket, 'none'));
+    this.#connectionLimiter.setActivity(socket, 'answer');
+    response.once('close', () => this.#connectionLimiter.setActivity(socket, 'none'));
     try {
-      if (path === undefined) return text(response, 404, `there is no ${name}; there are ${Object.keys(this.#paths).join(', ')}`);
-      if (request.method !== path.method && !(request.method === 'HEAD' && path.method === 'GET' && !path.guarded)) {
-        response.setHeader('allow', path.method);
-        return text(response, 405, `${name} takes ${path.method}`);
+      if (route === undefined) return text(response, 404, `there is no ${name}; there are ${Object.keys(this.#routes).join(', ')}`);
+      if (request.method !== route.method && !(request.method === 'HEAD' && route.method === 'GET' && !route.needsAuthorization)) {
+        response.setHeader('allow', route.method);
+        return text(response, 405, `${name} takes ${route.method}`);
       }
       const { token } = this.options;
-      const refusal = path.needsToken && token === undefined ? NO_TOKEN : path.guarded ? refusalOf(request, token) : undefined;
+      const refusal = route.needsToken && token === undefined ? NO_TOKEN : route.needsAuthorization ? refusalOf(request, token) : undefined;
       if (refusal !== undefined) return json(response, refusal.status, { error: { code: 'NOT_ALLOWED', message: refusal.reason } });
-      if (path.guarded) this.#connectionLimiter.isHereFor(socket, 'action');
-      await path.answer(request, response);
+      if (route.needsAuthorization) this.#connectionLimiter.setActivity(socket, 'action');
+      await route.answer(request, response);
     } catch (error) {
       if (response.headersSent) response.destroy();
       else if (error instanceof BadRequest) json(response, error.status, { error: { code: 'BAD_REQUEST', message: error.message } });
@@ -138,7 +141,7 @@ export class AdminServer {
     }
   }
 
-  #ready(response: ServerResponse): void {
+  #handleReadiness(response: ServerResponse): void {
     const reason = this.options.notReady?.() ?? whyNotReady(this.node.status());
     text(response, reason === undefined ? 200 : 503, reason ?? 'ok');
   }

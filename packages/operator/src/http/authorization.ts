@@ -16,7 +16,7 @@ export interface Refusal {
 export const refusalOf = (request: IncomingMessage, token: string | undefined): Refusal | undefined => {
   const { authorization, host, origin } = request.headers;
   if (token !== undefined)
-    return isSame(authorization ?? '', `Bearer ${token}`)
+    return constantTimeEquals(authorization ?? '', `Bearer ${token}`)
       ? undefined
       : { status: 401, reason: 'missing or wrong token; send the token of this node: "Authorization: Bearer TOKEN"' };
   if (!isLoopback(request.socket.remoteAddress ?? ''))
@@ -24,7 +24,7 @@ export const refusalOf = (request: IncomingMessage, token: string | undefined): 
       status: 403,
       reason: 'this request is allowed only from the machine of this node; to allow it from elsewhere, configure a token',
     };
-  if (origin !== undefined || request.headers['sec-fetch-site'] !== undefined || !isLoopback(nameIn(host ?? '')))
+  if (origin !== undefined || request.headers['sec-fetch-site'] !== undefined || !isLoopback(hostnameOf(host ?? '')))
     return {
       status: 403,
       reason:
@@ -33,13 +33,13 @@ export const refusalOf = (request: IncomingMessage, token: string | undefined): 
   return undefined;
 };
 
-const isSame = (given: string, wanted: string): boolean => {
+const constantTimeEquals = (given: string, wanted: string): boolean => {
   const [a, b] = [Buffer.from(given), Buffer.from(wanted)];
   return a.length === b.length && timingSafeEqual(a, b);
 };
 
 /** Returns the host name in a `Host` header, without the port. */
-const nameIn = (host: string): string => host.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1');
+const hostnameOf = (host: string): string => host.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1');
 
 const isLoopback = (address: string): boolean => {
   const plain = address.replace(/^::ffff:/i, '');

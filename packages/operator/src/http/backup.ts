@@ -3,8 +3,8 @@ import { pipeline } from 'node:stream/promises';
 import type { Node } from '@synod/core';
 
 /**
- * `GET /backup`: streams the state of all groups, or of the ones named by `?group=NAME&group=NAME`, with backpressure from the reader. A
- * refusal by the node is reported before the first byte. After a later failure the response is cut off, and lacks its end.
+ * `GET /backup`: streams the state of all groups, or of the ones named by `?group=NAME&group=NAME`, with backpressure from the reader. If
+ * the node refuses, the response is an error. A failure after the first byte cuts the response off, which leaves a truncated backup.
  */
 export const backup = async (node: Node, request: IncomingMessage, response: ServerResponse): Promise<void> => {
   const { searchParams } = new URL(request.url ?? '/', 'http://node');

@@ -11,27 +11,27 @@ export type ConnectionActivity = 'none' | 'answer' | 'action';
  * it evicts an idle connection, or else the oldest one that is waiting for a response.
  */
 export class ConnectionLimiter {
-  /** The current use of each connection, oldest connection first. */
-  readonly #errands = new Map<Socket, ConnectionActivity>();
+  /** The activity of each open connection (idle, awaiting a response, or running an admin action), oldest connection first. */
+  readonly #connections = new Map<Socket, ConnectionActivity>();
 
-  enter(socket: Socket): void {
-    if (this.#errands.size >= MAX_CONNECTIONS) this.#dismiss();
-    this.#errands.set(socket, 'none');
-    socket.once('close', () => this.#errands.delete(socket));
+  add(socket: Socket): void {
+    if (this.#connections.size >= MAX_CONNECTIONS) this.#evictOne();
+    this.#connections.set(socket, 'none');
+    socket.once('close', () => this.#connections.delete(socket));
   }
 
   /** Records the use of a connection, when a request arrives or its response is complete. */
-  isHereFor(socket: Socket, connectionActivity: ConnectionActivity): void {
-    if (this.#errands.has(socket)) this.#errands.set(socket, connectionActivity);
+  setActivity(socket: Socket, activity: ConnectionActivity): void {
+    if (this.#connections.has(socket)) this.#connections.set(socket, activity);
   }
 
-  #dismiss(): void {
-    const guests = [...this.#errands];
+  #evictOne(): void {
+    const connections = [...this.#connections];
     const [oldest] =
-      guests.find(([, connectionActivity]) => connectionActivity === 'none') ??
-      guests.find(([, connectionActivity]) => connectionActivity === 'answer') ??
-      guests[0]!;
-    this.#errands.delete(oldest);
+      connections.find(([, activity]) => activity === 'none') ??
+      connections.find(([, activity]) => activity === 'answer') ??
+      connections[0]!;
+    this.#connections.delete(oldest);
     oldest.destroy();
   }
 }

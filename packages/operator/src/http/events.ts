@@ -1,7 +1,7 @@
 import type { ServerResponse } from 'node:http';
 import type { Node } from '@synod/core';
 import { MAX_CONNECTIONS } from './connection-limiter.js';
-import { line, text } from './replies.js';
+import { line, text } from './requests-and-replies.js';
 
 /** Interval in ms of the keep-alive comments that stop proxies from closing an idle connection. */
 const KEEP_ALIVE_INTERVAL_MS = 15_000;
@@ -17,16 +17,16 @@ export const events = (node: Node, response: ServerResponse, listeners: Set<Serv
     return text(response, 503, `the limit of ${MAX_LISTENERS} listeners is reached; connect to another node`);
   listeners.add(response);
   response.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store' });
-  const tell = (event: string, data: unknown): void => {
+  const sendEvent = (event: string, data: unknown): void => {
     if (response.writableLength > MAX_BUFFERED_BYTES) response.destroy();
     else response.write(`event: ${event}\ndata: ${line(data)}\n\n`);
   };
-  tell('status', node.status());
-  const told = node.events$.subscribe({ next: (event) => tell('event', event), complete: () => response.end() });
-  const alive = setInterval(() => response.write(': \n\n'), KEEP_ALIVE_INTERVAL_MS);
+  sendEvent('status', node.status());
+  const subscription = node.events$.subscribe({ next: (event) => sendEvent('event', event), complete: () => response.end() });
+  const keepAliveTimer = setInterval(() => response.write(': \n\n'), KEEP_ALIVE_INTERVAL_MS);
   response.once('close', () => {
     listeners.delete(response);
-    told.unsubscribe();
-    clearInterval(alive);
+    subscription.unsubscribe();
+    clearInterval(keepAliveTimer);
   });
 };

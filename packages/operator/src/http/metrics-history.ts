@@ -9,11 +9,13 @@ const MAX_SAMPLES = 120;
 export interface HistorySample {
   /** Commands of this node's callers that completed, per second. */
   readonly commands: number;
-  /** Command latency in ms: `median` is the 50th percentile, `slow` the 99th. */
+  /** Median command latency in ms. */
   readonly median: number | null;
+  /** 99th percentile of command latency, in ms. */
   readonly slow: number | null;
-  /** Time in ms until records were durable: `sync` is the 50th percentile, `slowSync` the 99th. */
+  /** Median time in ms until log records were durable. */
   readonly sync: number | null;
+  /** 99th percentile of the time until log records were durable, in ms. */
   readonly slowSync: number | null;
   /** Resident set size of the process, in bytes. */
   readonly memory: number;
@@ -21,15 +23,15 @@ export interface HistorySample {
   readonly state: number | null;
 }
 
-/** The response to `GET /hour`. */
+/** The response to `GET /hour`: the node's metrics over the last hour, as time series. */
 export interface HistoryResponse {
   /** Sampling interval in ms. */
   readonly every: number;
-  /** Time in ms since the newest sample. */
+  /** Time in ms since the node took the newest metrics sample in this response. */
   readonly age: number;
   /**
-   * One time series per metric, oldest sample first. The page ignores series that it does not know, since they may come from a newer
-   * version.
+   * One time series per metric, oldest sample first. The live dashboard ignores series that it does not know, since a newer node may send
+   * more.
    */
   readonly curves: Readonly<Record<keyof HistorySample, readonly (number | null)[]>>;
 }
@@ -43,12 +45,12 @@ type Sums = Record<'command' | 'sync', Pick<Durations, 'count' | 'ranges'>> & { 
  * costs no more than a metrics scrape.
  */
 export class MetricsHistory {
-  #points: readonly HistorySample[] = [];
-  #before: Sums;
+  #samples: readonly HistorySample[] = [];
+  #lastTotals: Sums;
   #timer: NodeJS.Timeout | undefined;
 
   constructor(private readonly node: Pick<Node, 'measures' | 'status'>) {
-    this.#before = this.#sums();
+    this.#lastTotals = this.#readTotals();
   }
 
   start(): void {
@@ -60,10 +62,10 @@ export class MetricsHistory {
   }
 
   look(): void {
-    const [before, now] = [this.#before, this.#sums()];
-    this.#before = now;
-    const at = (name: 'command' | 'sync', part: number): number | null => {
-      const ms = quantile(before[name], now[name], part);
+    const [before, now] = [this.#lastTotals, this.#readTotals()];
+    this.#lastTotals = now;
+    const at = (name: 'command' | 'sync', fraction: number): number | null => {
+      const ms = quantile(before[name], now[name], fraction);
       return ms === undefined ? null : rounded(ms);
     };
     const point: HistorySample = {
@@ -75,20 +77,20 @@ export class MetricsHistory {
       memory: process.memoryUsage.rss(),
       state: this.node.status().stateBytes ?? null,
     };
-    this.#points = [...this.#points.slice(1 - MAX_SAMPLES), point];
+    this.#samples = [...this.#samples.slice(1 - MAX_SAMPLES), point];
   }
 
   get all(): HistoryResponse {
     const curves = Object.fromEntries(
-      SERIES_NAMES.map((name) => [name, this.#points.map((point) => point[name])]),
+      SERIES_NAMES.map((name) => [name, this.#samples.map((point) => point[name])]),
     ) as unknown as HistoryResponse['curves'];
-    return { every: SAMPLE_INTERVAL_MS, age: Math.round(performance.now() - this.#before.at), curves };
+    return { every: SAMPLE_INTERVAL_MS, age: Math.round(performance.now() - this.#lastTotals.at), curves };
   }
 
-  #sums(): Sums {
+  #readTotals(): Sums {
     const { durations } = this.node.measures();
-    const of = (wanted: string) => mergeHistograms(durations.filter(({ name }) => name === wanted));
-    return { at: performance.now(), command: of('command'), sync: of('sync') };
+    const histogramOf = (wanted: string) => mergeHistograms(durations.filter(({ name }) => name === wanted));
+    return { at: performance.now(), command: histogramOf('command'), sync: histogramOf('sync') };
   }
 }
 

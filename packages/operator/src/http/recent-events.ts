@@ -5,7 +5,10 @@ import type { Subscription } from 'rxjs';
 const MAX_EVENTS = 40;
 /** Equal events of different groups within this many ms are assumed to have one cause, and are merged. */
 const MERGE_WINDOW_MS = 2_000;
-/** Transport statuses that are reported repeatedly while they last. The status field `lately` and the warnings cover them. */
+/**
+ * Statuses of transport events that repeat for as long as a problem lasts, and would flood the list of recent events. `GET /status` reports
+ * these problems in the node's warnings and in the field `lately` instead.
+ */
 const REPEATING_STATUSES: readonly unknown[] = ['dropped', 'refused', 'slow'];
 
 /** True if the event is a transport status that is reported repeatedly while it lasts. */
@@ -24,23 +27,23 @@ export class RecentEvents {
   #events: PastEvent[] = [];
 
   watch(node: Pick<Node, 'events$'>): Subscription {
-    return node.events$.subscribe((event) => this.#hear(event));
+    return node.events$.subscribe((event) => this.#record(event));
   }
 
   get all(): readonly PastEvent[] {
     return this.#events;
   }
 
-  #hear(event: NodeEvent): void {
+  #record(event: NodeEvent): void {
     if (isRepeatingStatus(event)) return;
     const time = Date.now();
-    const same = this.#events.findLastIndex((other) => time - other.time < MERGE_WINDOW_MS && isSame(other, event));
-    const first = this.#events[same];
-    if (first !== undefined) this.#events[same] = { ...first, groups: (first.groups ?? 1) + 1 };
+    const index = this.#events.findLastIndex((other) => time - other.time < MERGE_WINDOW_MS && isSameInOtherGroup(other, event));
+    const first = this.#events[index];
+    if (first !== undefined) this.#events[index] = { ...first, groups: (first.groups ?? 1) + 1 };
     else this.#events = [...this.#events.slice(1 - MAX_EVENTS), { ...event, time }];
   }
 }
 
 /** True if two events are equal except that they belong to different groups. */
-const isSame = (a: NodeEvent, b: NodeEvent): boolean =>
+const isSameInOtherGroup = (a: NodeEvent, b: NodeEvent): boolean =>
   b.group !== undefined && a.group !== b.group && ['event', 'leader', 'node', 'from'].every((field) => a[field] === b[field]);

@@ -2,14 +2,20 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Node } from '@synod/core';
 import type { DatabaseAdmin } from '@synod/sqlite';
 import type { ServiceIdentifier } from 'inversify';
-import { BadRequest, fieldsOf, json, stringArrayField } from './replies.js';
+import { BadRequest, fieldsOf, json, stringArrayField } from './requests-and-replies.js';
 
 export type DatabaseAdminFactory = (node: Node) => DatabaseAdmin;
 
-/** The token that each `sqliteDatabase()` binds. It is not imported, so a node without a database never loads SQLite. */
+/**
+ * The dependency-injection token under which each `sqliteDatabase()` registers its admin interface. It is redeclared here instead of
+ * imported, so that a node without a database never loads SQLite.
+ */
 export const DATABASE_ADMIN = Symbol.for('@synod/sqlite/database-admin') as ServiceIdentifier<DatabaseAdminFactory>;
 
-/** Max size of a request, as a multiple of the max size of a transaction. The log stores repeated SQL once, and a request does not. */
+/**
+ * Max size of an HTTP request, as a multiple of the max size of a transaction in the log. A request can be larger because it repeats SQL
+ * text that the log stores only once.
+ */
 const MAX_REQUEST_FACTOR = 4;
 
 /** A database in the response to `GET /sqlite`. */

@@ -1,5 +1,5 @@
 import { DURATION_BOUNDS, type Durations, type Measures, type Node } from '@synod/core';
-import { isSyncInflatedByLag } from './event-loop-lag.js';
+import { isSyncInflatedByLag } from './inflated-sync-time.js';
 
 /** Sampling interval in ms. `MAX_SAMPLES` samples cover about the last minute. */
 const SAMPLE_INTERVAL_MS = 5_000;
@@ -9,7 +9,7 @@ const STALL_CHECK_INTERVAL_MS = 1_000;
 const STALL_THRESHOLD_MS = 2_000;
 /** Time in ms that a node and its peers may need to connect after it has started. */
 const CONNECT_GRACE_MS = 3_000;
-/** Min number of lag samples needed to conclude that a process has recovered from overload. */
+/** Min number of recent event-loop lag measurements needed to conclude that a process has recovered from overload. */
 const MIN_LAG_SAMPLES = 20;
 
 /** Summary statistics of measured durations. */
@@ -17,14 +17,16 @@ export interface DurationStats {
   readonly count: number;
   /** Mean duration in ms. */
   readonly mean: number;
-  /** Upper bound in ms of the longest duration; absent if there were none. */
+  /** An upper bound in ms on the longest measured duration; absent if nothing was measured. */
   readonly atMost?: number;
 }
 
 /** A node's statistics for about the last minute. */
 export interface RecentStats {
   readonly seconds: number;
-  /** Time until records were durable, excluding periods in which the process was too busy to measure it reliably. */
+  /**
+   * Disk sync latency: the time until log records were durable. Excludes periods in which the process was too busy to measure it reliably.
+   */
   readonly syncs: DurationStats;
   /** Event-loop lag: how late timers fired. Covers only the last few seconds if the lag has dropped since. */
   readonly lag: DurationStats;
@@ -47,8 +49,8 @@ interface Sample {
   readonly lag: Durations;
   readonly leaderChanges: ReadonlyMap<string, number>;
   /**
-   * True if the process has just resumed from a stall. Operations in flight include the stall in their duration, and may be recorded before
-   * or after this sample.
+   * True if the process had just resumed from a stall when this sample was taken. Operations that were in flight include the stall in their
+   * duration, and may be counted in this sample or the next.
    */
   readonly isWaking: boolean;
 }
@@ -63,11 +65,11 @@ export class StatsWindow {
   #samples: Sample[] = [{ at: performance.now(), sync: NONE, lag: NONE, leaderChanges: new Map(), isWaking: false }];
   #timer: NodeJS.Timeout | undefined;
   /** When the node was first seen in the state `running`. */
-  #runsSince: number | undefined;
+  #runningSince: number | undefined;
   #tickedAt = performance.now();
   #ticks = 0;
   /** When the process last resumed from a stall (`at`), and how long the stall lasted (`after`). */
-  #woke = { at: Number.NEGATIVE_INFINITY, after: 0 };
+  #lastStall = { at: Number.NEGATIVE_INFINITY, after: 0 };
 
   constructor(private readonly node: Pick<Node, 'measures' | 'status'>) {}
 
@@ -81,8 +83,8 @@ export class StatsWindow {
   }
 
   #tick(): void {
-    this.#noteStart();
-    const isWaking = this.#noteWaking();
+    this.#runningForMs();
+    const isWaking = this.#detectStall();
     this.#ticks++;
     if (!isWaking && this.#ticks * STALL_CHECK_INTERVAL_MS < SAMPLE_INTERVAL_MS) return;
     this.#ticks = 0;
@@ -90,37 +92,40 @@ export class StatsWindow {
     if (this.#samples.length > MAX_SAMPLES) this.#samples.shift();
   }
 
-  /** Records a tick, and returns true if the process has just resumed from a stall. A status request may get here before the timer does. */
-  #noteWaking(): boolean {
+  /**
+   * Returns true if the process has just resumed from a stall, that is, if this call comes much later than the periodic stall check was
+   * due. Status requests call it too, since after a stall one may run before the timer.
+   */
+  #detectStall(): boolean {
     const now = performance.now();
     const after = now - this.#tickedAt - STALL_CHECK_INTERVAL_MS;
     this.#tickedAt = now;
     if (after < STALL_THRESHOLD_MS) return false;
-    this.#woke = { at: now, after };
+    this.#lastStall = { at: now, after };
     return true;
   }
 
-  #noteStart(): number {
+  #runningForMs(): number {
     const now = performance.now();
-    if (this.#runsSince === undefined && this.node.status().state === 'running') this.#runsSince = now;
-    return now - (this.#runsSince ?? now);
+    if (this.#runningSince === undefined && this.node.status().state === 'running') this.#runningSince = now;
+    return now - (this.#runningSince ?? now);
   }
 
-  get lately(): RecentStats {
+  get stats(): RecentStats {
     const measures = this.node.measures();
     const isWaking = performance.now() - this.#tickedAt > STALL_CHECK_INTERVAL_MS + STALL_THRESHOLD_MS;
     if (isWaking) this.#tick();
     const now = { ...sampleOf(measures), isWaking };
-    const sinceWaking = now.at - this.#woke.at;
+    const sinceResumeMs = now.at - this.#lastStall.at;
     const before = this.#samples[0] as Sample;
     const changes = [...now.leaderChanges].map(([group, count]) => count - (before.leaderChanges.get(group) ?? 0));
     return {
       seconds: Math.round((now.at - before.at) / 1000),
-      syncs: syncsIn([...this.#samples, now]),
-      lag: lagIn([...this.#samples, now]),
-      leaderChanges: changes.reduce((most, count) => Math.max(most, count), 0),
-      ...(this.#noteStart() < CONNECT_GRACE_MS && { justStarted: true }),
-      ...(sinceWaking < CONNECT_GRACE_MS && { stoodStill: Math.round(this.#woke.after) }),
+      syncs: syncStats([...this.#samples, now]),
+      lag: lagStats([...this.#samples, now]),
+      leaderChanges: changes.reduce((max, count) => Math.max(max, count), 0),
+      ...(this.#runningForMs() < CONNECT_GRACE_MS && { justStarted: true }),
+      ...(sinceResumeMs < CONNECT_GRACE_MS && { stoodStill: Math.round(this.#lastStall.after) }),
       commands: Object.fromEntries(sumsOf(measures, 'commands.done')),
     };
   }
@@ -135,11 +140,11 @@ const sumsOf = ({ counts }: Pick<Measures, 'counts'>, wanted: string): readonly 
   counts.filter(({ name }) => name === wanted).map(({ group = '', value }) => [group, value]);
 
 /** Summarizes the sync times of the sampling intervals in which they reflect the disk, and not a stalled or overloaded process. */
-const syncsIn = (samples: readonly Sample[]): DurationStats => {
+const syncStats = (samples: readonly Sample[]): DurationStats => {
   const all = samples.slice(1).flatMap((now, i) => {
     const before = samples[i] as Sample;
-    const syncs = between(before.sync, now.sync);
-    return syncs.count === 0 || now.isWaking || before.isWaking || isSyncInflatedByLag(syncs.mean, between(before.lag, now.lag).mean)
+    const syncs = statsBetween(before.sync, now.sync);
+    return syncs.count === 0 || now.isWaking || before.isWaking || isSyncInflatedByLag(syncs.mean, statsBetween(before.lag, now.lag).mean)
       ? []
       : [syncs];
   });
@@ -149,17 +154,20 @@ const syncsIn = (samples: readonly Sample[]): DurationStats => {
   return { count, mean: sum / count, atMost: Math.max(...all.map(({ atMost = 0 }) => atMost)) };
 };
 
-/** Summarizes the event-loop lag. Prefers the newest samples if they are lower, because a process that has recovered needs no attention. */
-const lagIn = (samples: readonly Sample[]): DurationStats => {
+/**
+ * Summarizes the event-loop lag over the whole window, or over only its last few seconds if the mean is lower there, so that a process that
+ * has recovered is not reported as overloaded.
+ */
+const lagStats = (samples: readonly Sample[]): DurationStats => {
   const now = samples.at(-1) as Sample;
-  const [all, newest] = [samples[0], samples.at(-3) ?? samples[0]].map((before) => between((before as Sample).lag, now.lag)) as [
+  const [all, newest] = [samples[0], samples.at(-3) ?? samples[0]].map((before) => statsBetween((before as Sample).lag, now.lag)) as [
     DurationStats,
     DurationStats,
   ];
   return newest.count >= MIN_LAG_SAMPLES && newest.mean < all.mean ? newest : all;
 };
 
-const between = (before: Durations, now: Durations): DurationStats => {
+const statsBetween = (before: Durations, now: Durations): DurationStats => {
   const count = now.count - before.count;
   const slowest = now.ranges.findLastIndex((each, i) => each > (before.ranges[i] ?? 0));
   const atMost = Math.min(DURATION_BOUNDS[slowest] ?? Number.POSITIVE_INFINITY, now.longest);

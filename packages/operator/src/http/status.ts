@@ -1,8 +1,8 @@
 import type { Member, Node, NodeStatus } from '@synod/core';
-import { whyNotReady } from '../health.js';
+import { whyNotReady } from '../readiness.js';
+import type { Warning, Warnings } from './active-warnings.js';
 import type { PastEvent, RecentEvents } from './recent-events.js';
 import type { RecentStats, StatsWindow } from './stats-window.js';
-import type { Warning, Warnings } from './warnings.js';
 
 /** The response to `GET /status`. */
 export interface OperatorStatus extends NodeStatus {
@@ -18,7 +18,7 @@ export interface OperatorStatus extends NodeStatus {
   readonly events?: readonly PastEvent[];
 }
 
-/** The history that the admin server keeps of its node. */
+/** What the admin server tracks about its node over time, for `GET /status`: recent statistics, active warnings and the latest events. */
 export interface NodeHistory {
   readonly recent: StatsWindow;
   readonly warnings: Warnings;
@@ -30,13 +30,13 @@ export const statusOf = (node: Node, { recent, warnings, newest }: NodeHistory, 
   const status = node.status();
   // Until the node has read its data, it knows only the configured members, which may be out of date.
   const members = status.state === 'running' ? { list: node.members.list(), leaving: node.members.leaving() } : undefined;
-  const why = notReady ?? whyNotReady(status);
+  const reason = notReady ?? whyNotReady(status);
   return {
     ...status,
     time: Date.now(),
     ...(members && { members }),
-    ...(why !== undefined && { notReady: why }),
-    lately: recent.lately,
+    ...(reason !== undefined && { notReady: reason }),
+    lately: recent.stats,
     warnings: warnings.all,
     events: newest.all,
   };

@@ -4,7 +4,7 @@ import { createGzip } from 'node:zlib';
 import type { Node } from '@synod/core';
 import { type Recorder, recorderOf } from '../recorder/recorder.js';
 import { GZIP_OPTIONS } from '../recorder/trace-files.js';
-import { json } from './replies.js';
+import { json } from './requests-and-replies.js';
 
 /**
  * `GET /traces`: streams the traces that the node's `recorder()` part saved at incidents, oldest first, followed by the trace in memory.
@@ -17,19 +17,19 @@ export const traces = async (node: Node, response: ServerResponse): Promise<void
       error: { code: 'NO_RECORDER', message: `node ${node.id} has no recorder: start it with the recorder() part` },
     });
   response.writeHead(200, { 'content-type': 'application/gzip', 'cache-control': 'no-store' });
-  await pipeline(packed(recorder), response);
+  await pipeline(gzippedTraces(recorder), response);
 };
 
-async function* packed(recorder: Recorder): AsyncGenerator<Uint8Array> {
+async function* gzippedTraces(recorder: Recorder): AsyncGenerator<Uint8Array> {
   for (const saved of recorder.saved) yield* saved();
-  const now = createGzip(GZIP_OPTIONS);
-  const packing = pipeline(recorder.now(), now);
+  const gzip = createGzip(GZIP_OPTIONS);
+  const compressing = pipeline(recorder.now(), gzip);
   // Avoid an unhandled rejection if the client has disconnected.
-  packing.catch(() => {});
+  compressing.catch(() => {});
   try {
-    yield* now;
-    await packing;
+    yield* gzip;
+    await compressing;
   } finally {
-    now.destroy();
+    gzip.destroy();
   }
 }

@@ -1,12 +1,15 @@
 import type { ServerResponse } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { errorBodyOf, line, text } from '../http/replies.js';
-import { fetchStatusText, type PeerAdminAddress } from './peer-status.js';
+import { errorBodyOf, line, text } from '../http/requests-and-replies.js';
+import { fetchStatusText, type PeerAdminAddress } from './fetch-peer-status.js';
 
-/** Min sampling interval in ms. The interval grows to `INTERVAL_PER_PEER_MS` ms per peer, so that in a large cluster each node is polled less often. */
+/**
+ * Min interval in ms at which the live dashboard's feed polls the nodes' status. It grows to `INTERVAL_PER_PEER_MS` times the number of
+ * peers, so that in a large cluster each node is polled less often.
+ */
 const MIN_SAMPLE_INTERVAL_MS = 1_000;
 const INTERVAL_PER_PEER_MS = 250;
-/** Polling interval in ms for a node's one-hour history, which gains a sample twice a minute. */
+/** Interval in ms at which the feed fetches each node's metrics of the last hour. A node adds a sample to them twice a minute. */
 const HISTORY_POLL_INTERVAL_MS = 30_000;
 /**
  * Max fraction of its time that a node spends on producing its status. A node with many groups has a large status, and is sampled less
@@ -34,8 +37,8 @@ export class Feed {
   readonly #viewers = new Set<ServerResponse>();
   /** The latest message about each node, replayed to new viewers. */
   readonly #latest = new Map<string, string>();
-  #looking: AbortController | undefined;
-  #pause = MIN_SAMPLE_INTERVAL_MS;
+  #polling: AbortController | undefined;
+  #intervalMs = MIN_SAMPLE_INTERVAL_MS;
 
   constructor(private readonly options: FeedOptions) {}
 
@@ -49,92 +52,92 @@ export class Feed {
     this.#viewers.add(response);
     response.once('close', () => {
       this.#viewers.delete(response);
-      if (this.#viewers.size === 0) this.#rest();
+      if (this.#viewers.size === 0) this.#stopPolling();
     });
-    if (this.#looking === undefined) this.#look();
+    if (this.#polling === undefined) this.#startPolling();
   }
 
   close(): void {
     for (const viewer of this.#viewers) viewer.end();
-    this.#rest();
+    this.#stopPolling();
   }
 
-  #rest(): void {
-    this.#looking?.abort();
-    this.#looking = undefined;
+  #stopPolling(): void {
+    this.#polling?.abort();
+    this.#polling = undefined;
     this.#latest.clear();
   }
 
-  #look(): void {
-    const { signal } = (this.#looking = new AbortController());
+  #startPolling(): void {
+    const { signal } = (this.#polling = new AbortController());
     // Samples may be far apart. The keep-alive lets viewers distinguish a node with a large status from a suspended one.
-    const alive = setInterval(() => this.#send(ALIVE), MIN_SAMPLE_INTERVAL_MS);
-    signal.addEventListener('abort', () => clearInterval(alive));
+    const keepAliveTimer = setInterval(() => this.#send(ALIVE), MIN_SAMPLE_INTERVAL_MS);
+    signal.addEventListener('abort', () => clearInterval(keepAliveTimer));
     const { self, hour, others } = this.options;
-    void this.#again(signal, () => this.#tellOwn());
-    if (hour !== undefined) void this.#again(signal, () => this.#tellHour(self, line(hour())), HISTORY_POLL_INTERVAL_MS);
-    for (const place of others) {
-      void this.#again(signal, () => this.#tellOf(place, fetchStatusText(place, signal), signal));
-      void this.#again(signal, () => this.#tellHourOf(place, signal), HISTORY_POLL_INTERVAL_MS);
+    void this.#repeat(signal, () => this.#publishOwnStatus());
+    if (hour !== undefined) void this.#repeat(signal, () => this.#publishHistory(self, line(hour())), HISTORY_POLL_INTERVAL_MS);
+    for (const peer of others) {
+      void this.#repeat(signal, () => this.#publishPeerStatus(peer, fetchStatusText(peer, signal), signal));
+      void this.#repeat(signal, () => this.#publishPeerHistory(peer, signal), HISTORY_POLL_INTERVAL_MS);
     }
   }
 
   /**
-   * Calls `tell` periodically until aborted. If it throws, as when the node cannot produce its status, all viewers are disconnected, and
+   * Calls `poll` periodically until aborted. If it throws, as when the node cannot produce its status, all viewers are disconnected, and
    * will reconnect.
    */
-  async #again(signal: AbortSignal, tell: () => void | Promise<void>, every = 0): Promise<void> {
+  async #repeat(signal: AbortSignal, poll: () => void | Promise<void>, minIntervalMs = 0): Promise<void> {
     try {
       while (!signal.aborted) {
-        await tell();
-        await sleep(Math.max(this.#pause, every), undefined, { signal }).catch(() => {});
+        await poll();
+        await sleep(Math.max(this.#intervalMs, minIntervalMs), undefined, { signal }).catch(() => {});
       }
     } catch {
       this.close();
     }
   }
 
-  #tellOwn(): void {
-    const begun = performance.now();
+  #publishOwnStatus(): void {
+    const startedAt = performance.now();
     const now = Date.now();
-    this.#tell(this.options.self, `"asked":${now},"answered":${now},"status":${line(this.options.status())}`);
-    this.#pause = Math.max(
+    this.#publishStatus(this.options.self, `"asked":${now},"answered":${now},"status":${line(this.options.status())}`);
+    this.#intervalMs = Math.max(
       MIN_SAMPLE_INTERVAL_MS,
       INTERVAL_PER_PEER_MS * this.options.others.length,
-      (performance.now() - begun) / MAX_STATUS_TIME_FRACTION,
+      (performance.now() - startedAt) / MAX_STATUS_TIME_FRACTION,
     );
   }
 
-  async #tellOf({ name }: PeerAdminAddress, answer: Promise<string>, signal: AbortSignal): Promise<void> {
-    const asked = Date.now();
-    const told = await answer.then(
+  async #publishPeerStatus({ name }: PeerAdminAddress, answer: Promise<string>, signal: AbortSignal): Promise<void> {
+    const requestedAt = Date.now();
+    const json = await answer.then(
       // The status is forwarded without parsing. Line breaks are removed because they would end the event.
-      (status) => `"asked":${asked},"answered":${Date.now()},"status":${status.replace(/[\r\n]+/g, ' ')}`,
+      (status) => `"asked":${requestedAt},"answered":${Date.now()},"status":${status.replace(/[\r\n]+/g, ' ')}`,
       (error) => `"problem":${line(errorBodyOf(error))}`,
     );
-    if (!signal.aborted) this.#tell(name, told);
+    if (!signal.aborted) this.#publishStatus(name, json);
   }
 
   /** Fetches and forwards a peer's one-hour history. Failures are ignored: the peer may run an older version or be unreachable. */
-  async #tellHourOf(place: PeerAdminAddress, signal: AbortSignal): Promise<void> {
-    const told = await fetchStatusText(place, signal, '/hour').catch(() => undefined);
-    if (told !== undefined && !signal.aborted) this.#tellHour(place.name, told.replace(/[\r\n]+/g, ' '));
+  async #publishPeerHistory(peer: PeerAdminAddress, signal: AbortSignal): Promise<void> {
+    const json = await fetchStatusText(peer, signal, '/hour').catch(() => undefined);
+    if (json !== undefined && !signal.aborted) this.#publishHistory(peer.name, json.replace(/[\r\n]+/g, ' '));
   }
 
-  #tellHour(node: string, told: string): void {
-    const message = eventOf('hour', `{"node":${JSON.stringify(node)},"hour":${told}}`);
+  #publishHistory(node: string, json: string): void {
+    const message = eventOf('hour', `{"node":${JSON.stringify(node)},"hour":${json}}`);
     this.#latest.set(`hour of ${node}`, message);
     this.#send(message);
   }
 
-  #tell(node: string, what: string): void {
-    const message = eventOf('node', `{"node":${JSON.stringify(node)},${what}}`);
+  #publishStatus(node: string, fields: string): void {
+    const message = eventOf('node', `{"node":${JSON.stringify(node)},${fields}}`);
     this.#latest.set(node, message);
     this.#send(message);
   }
 
   #send(message: string): void {
-    // A slow viewer misses samples, so that nothing is buffered here.
+    // Skip any browser whose connection is backed up: it misses this message, and the node buffers nothing for it.
     for (const viewer of this.#viewers) if (!viewer.writableNeedDrain) viewer.write(message);
   }
 }

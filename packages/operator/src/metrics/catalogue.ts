@@ -40,7 +40,7 @@ export interface HistogramMetric extends MetricDescriptor {
 /** A metric: a single value or a histogram. */
 export type Metric = ScalarMetric | HistogramMetric;
 
-const ofGroups =
+const perGroup =
   (value: (group: GroupStatus, node: NodeStatus) => number | undefined) =>
   ({ status }: MetricsSnapshot): readonly Value[] =>
     Object.entries(status.groups).flatMap(([group, each]) => {
@@ -50,8 +50,11 @@ const ofGroups =
 
 const number = (value: unknown): number | undefined => (typeof value === 'number' ? value : undefined);
 
-/** Reads the counts whose names start with `prefix.`, using the rest of each name as the value of `label`. */
-const counted =
+/**
+ * Returns a function that reads one labeled metric from the node's counters named `prefix.NAME`. Each `NAME` becomes a value of the label
+ * `label`.
+ */
+const countsByPrefix =
   (prefix: string, label: string) =>
   ({ measures }: MetricsSnapshot): readonly Value[] =>
     measures.counts
@@ -68,7 +71,7 @@ const countOf =
       .filter(({ name }) => name === wanted)
       .map(({ group, value }) => ({ labels: group === undefined ? {} : { group }, value }));
 
-const spread =
+const distributionsOf =
   (kind: 'durations' | 'sizes', wanted: string) =>
   ({ measures }: MetricsSnapshot): readonly Distribution[] =>
     measures[kind]
@@ -97,7 +100,7 @@ const seconds = (name: string, help: string, labels: readonly string[], measure:
   name,
   help,
   labels,
-  read: spread('durations', measure),
+  read: distributionsOf('durations', measure),
 });
 
 /** All metrics that a Synod node exports, through any exporter. The names are stable, because dashboards and alerts depend on them. */
@@ -138,37 +141,37 @@ export const METRICS: readonly Metric[] = [
     'synod_group_blocked',
     '1 if nothing can be decided in the group, as far as this node knows',
     GROUP,
-    ofGroups(({ obstacle }) => (obstacle === undefined ? 0 : 1)),
+    perGroup(({ obstacle }) => (obstacle === undefined ? 0 : 1)),
   ),
   gauge(
     'synod_group_has_leader',
     '1 if this node knows the leader of the group',
     GROUP,
-    ofGroups(({ leader, ballot }) => (ballot === undefined ? undefined : leader === undefined ? 0 : 1)),
+    perGroup(({ leader, ballot }) => (ballot === undefined ? undefined : leader === undefined ? 0 : 1)),
   ),
   gauge(
     'synod_group_leads',
     '1 if this node leads the group',
     GROUP,
-    ofGroups(({ leader, ballot }, { node }) => (ballot === undefined ? undefined : leader === node ? 1 : 0)),
+    perGroup(({ leader, ballot }, { node }) => (ballot === undefined ? undefined : leader === node ? 1 : 0)),
   ),
   gauge(
     'synod_group_has_vote',
     '0 if this node has no vote in the group',
     GROUP,
-    ofGroups(({ noVote }) => (noVote === undefined ? 1 : 0)),
+    perGroup(({ noVote }) => (noVote === undefined ? 1 : 0)),
   ),
   gauge(
     'synod_group_chosen_index',
     'Slot below which every log entry is chosen, as far as this node knows',
     GROUP,
-    ofGroups(({ chosen }) => chosen),
+    perGroup(({ chosen }) => chosen),
   ),
   gauge(
     'synod_group_applied_index',
     'Slot below which every log entry is executed on this node',
     GROUP,
-    ofGroups(({ applied }) => applied),
+    perGroup(({ applied }) => applied),
   ),
   gauge(
     'synod_learner_lag_entries',
@@ -186,56 +189,61 @@ export const METRICS: readonly Metric[] = [
     'synod_group_members',
     'Members of the group',
     GROUP,
-    ofGroups(({ members }) => members?.length),
+    perGroup(({ members }) => members?.length),
   ),
   gauge(
     'synod_group_changing_members',
     '1 while a membership change is in progress',
     GROUP,
-    ofGroups(({ members, change }) => (members === undefined ? undefined : change === undefined ? 0 : 1)),
+    perGroup(({ members, change }) => (members === undefined ? undefined : change === undefined ? 0 : 1)),
   ),
   gauge(
     'synod_group_waiting_requests',
     'Requests waiting to be proposed by the leader on this node',
     GROUP,
-    ofGroups(({ waiting }) => number(waiting)),
+    perGroup(({ waiting }) => number(waiting)),
   ),
   gauge(
     'synod_group_open_proposals',
     'Proposals of the leader on this node that are not chosen yet',
     GROUP,
-    ofGroups(({ open }) => number(open)),
+    perGroup(({ open }) => number(open)),
   ),
   gauge(
     'synod_group_unforgettable_log_bytes',
     'Size of the log that cannot be truncated until an unreachable or slow node has executed it',
     GROUP,
-    ofGroups(({ unforgettableBytes }) => number(unforgettableBytes)),
+    perGroup(({ unforgettableBytes }) => number(unforgettableBytes)),
   ),
   counter(
     'synod_commands_total',
     'Commands that callers of this node have sent, by outcome',
     ['group', 'outcome'],
-    counted('commands', 'outcome'),
+    countsByPrefix('commands', 'outcome'),
   ),
   counter(
     'synod_reads_total',
     'Reads that callers of this node have requested, by outcome',
     ['group', 'outcome'],
-    counted('reads', 'outcome'),
+    countsByPrefix('reads', 'outcome'),
   ),
   counter('synod_ballots_total', 'Ballots with which this node stood for election', GROUP, countOf('ballots')),
   counter('synod_leader_changes_total', 'Leader changes that this node has observed', GROUP, countOf('leader.changes')),
   counter('synod_messages_handled_total', 'Messages that the roles of this node have handled', [], ({ status }) => [
     { labels: {}, value: status.handled },
   ]),
-  counter('synod_messages_lost_total', 'Messages that this node could not deliver, by reason', ['reason'], counted('messages', 'reason')),
+  counter(
+    'synod_messages_lost_total',
+    'Messages that this node could not deliver, by reason',
+    ['reason'],
+    countsByPrefix('messages', 'reason'),
+  ),
   counter('synod_frames_dropped_total', 'Frames that the transport dropped', [], countOf('frames.dropped')),
   counter(
     'synod_frames_refused_total',
     'Incoming frames that this node rejected, by reason',
     ['reason'],
-    counted('frames.refused', 'reason'),
+    countsByPrefix('frames.refused', 'reason'),
   ),
   seconds('synod_command_duration_seconds', 'Latency of commands, as seen by callers', GROUP, 'command'),
   seconds('synod_read_duration_seconds', 'Latency of reads, as seen by callers', GROUP, 'read'),
@@ -249,6 +257,6 @@ export const METRICS: readonly Metric[] = [
     name: 'synod_batch_commands',
     help: 'Commands that share an entry of the log',
     labels: GROUP,
-    read: spread('sizes', 'batch'),
+    read: distributionsOf('sizes', 'batch'),
   },
 ];

@@ -15,18 +15,18 @@ const PROVIDER_POLL_INTERVAL_MS = 1_000;
 export const openTelemetry = (meter?: Meter): ReturnType<typeof service> =>
   service((node) => {
     let release = (): void => undefined;
-    const begin = (): void => {
+    const attach = (): void => {
       const found = meter ?? metrics.getMeter('synod');
       if (found !== createNoopMeter()) {
         release = observe(found, node);
         return;
       }
-      const timer = setTimeout(begin, PROVIDER_POLL_INTERVAL_MS).unref();
+      const timer = setTimeout(attach, PROVIDER_POLL_INTERVAL_MS).unref();
       release = () => clearTimeout(timer);
     };
     return {
       start: () => {
-        begin();
+        attach();
         return EMPTY;
       },
       stop: () => {
@@ -42,15 +42,15 @@ const observe = (meter: Meter, node: Node): (() => void) => {
     const observables = Object.values(instruments).flat();
     const callback: Parameters<Meter['addBatchObservableCallback']>[0] = (result) => {
       const metricsSnapshot: MetricsSnapshot = { status: node.status(), measures: node.measures() };
-      const tell = (of: Instruments, value: number, labels: Readonly<Record<string, string>>): void => {
-        for (const instrument of of) result.observe(instrument, value, labels);
+      const record = (targets: Instruments, value: number, labels: Readonly<Record<string, string>>): void => {
+        for (const instrument of targets) result.observe(instrument, value, labels);
       };
       if (metric.type !== 'histogram')
-        for (const { value, labels } of metric.read(metricsSnapshot)) tell(instruments.value ?? [], value, labels);
+        for (const { value, labels } of metric.read(metricsSnapshot)) record(instruments.value ?? [], value, labels);
       else
         for (const { labels, durations } of metric.read(metricsSnapshot)) {
-          tell(instruments.count ?? [], durations.count, labels);
-          tell(instruments.sum ?? [], durations.sum / (metric.unit === 'seconds' ? 1000 : 1), labels);
+          record(instruments.count ?? [], durations.count, labels);
+          record(instruments.sum ?? [], durations.sum / (metric.unit === 'seconds' ? 1000 : 1), labels);
         }
     };
     meter.addBatchObservableCallback(callback, observables);
@@ -66,14 +66,14 @@ type Instruments = readonly ReturnType<Meter['createObservableGauge']>[];
 const instrumentsOf = (meter: Meter, { type, name, help: description }: Metric): { readonly [part: string]: Instruments } => {
   if (type === 'gauge') return { value: [meter.createObservableGauge(name, { description })] };
   if (type === 'counter') return { value: [meter.createObservableCounter(name, { description })] };
-  return { count: partOf(meter, `${name}_count`, description), sum: partOf(meter, `${name}_sum`, description) };
+  return { count: histogramInstruments(meter, `${name}_count`, description), sum: histogramInstruments(meter, `${name}_sum`, description) };
 };
 
 /**
  * Creates the instruments for a histogram's count or sum. Prometheus exporters append `_total` to the name of every counter, so the main
  * instrument is an up-down counter. The `_total` name is exported too, as a deprecated alias.
  */
-const partOf = (meter: Meter, name: string, description: string): Instruments => [
+const histogramInstruments = (meter: Meter, name: string, description: string): Instruments => [
   meter.createObservableUpDownCounter(name, { description }),
   meter.createObservableCounter(`${name}_total`, { description: `Deprecated: use ${name}. ${description}` }),
 ];

@@ -3,35 +3,39 @@ import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom
 import { type Distribution, type HistogramMetric, type Labels, METRICS, type MetricsSnapshot, type ScalarMetric } from './catalogue.js';
 
 /** Creates a prom-client registry with all metrics of a node and its process, for export in the Prometheus format. */
-export const prometheus = (view: () => MetricsSnapshot): Registry => {
+export const prometheus = (takeSnapshot: () => MetricsSnapshot): Registry => {
   const registers = [new Registry()] as const;
   const [registry] = registers;
   collectDefaultMetrics({ register: registry });
   // All metrics of one scrape share a single snapshot of the node.
-  let seen: MetricsSnapshot | undefined;
-  const look = (): MetricsSnapshot => {
-    if (seen === undefined) {
-      seen = view();
+  let cached: MetricsSnapshot | undefined;
+  const snapshot = (): MetricsSnapshot => {
+    if (cached === undefined) {
+      cached = takeSnapshot();
       queueMicrotask(() => {
-        seen = undefined;
+        cached = undefined;
       });
     }
-    return seen;
+    return cached;
   };
   for (const metric of METRICS)
-    if (metric.type === 'histogram') registry.registerMetric(new PrecountedHistogram(metric, look));
-    else single(metric, look, registers);
+    if (metric.type === 'histogram') registry.registerMetric(new PrecountedHistogram(metric, snapshot));
+    else registerScalar(metric, snapshot, registers);
   return registry;
 };
 
-const single = ({ type, name, help, labels, read }: ScalarMetric, look: () => MetricsSnapshot, registers: readonly [Registry]): void => {
+const registerScalar = (
+  { type, name, help, labels, read }: ScalarMetric,
+  snapshot: () => MetricsSnapshot,
+  registers: readonly [Registry],
+): void => {
   const options = { name, help, labelNames: labels, registers: [...registers] };
   if (type === 'gauge')
     new Gauge({
       ...options,
       collect() {
         this.reset();
-        for (const { labels: of, value } of read(look())) this.set(of, value);
+        for (const { labels: labelValues, value } of read(snapshot())) this.set(labelValues, value);
       },
     });
   else
@@ -39,7 +43,7 @@ const single = ({ type, name, help, labels, read }: ScalarMetric, look: () => Me
       ...options,
       collect() {
         this.reset();
-        for (const { labels: of, value } of read(look())) this.inc(of, value);
+        for (const { labels: labelValues, value } of read(snapshot())) this.inc(labelValues, value);
       },
     });
 };
@@ -51,19 +55,21 @@ const single = ({ type, name, help, labels, read }: ScalarMetric, look: () => Me
 class PrecountedHistogram extends Histogram {
   constructor(
     private readonly metric: HistogramMetric,
-    private readonly look: () => MetricsSnapshot,
+    private readonly snapshot: () => MetricsSnapshot,
   ) {
     super({ name: metric.name, help: metric.help, labelNames: metric.labels, registers: [] });
   }
 
   override async get(): ReturnType<Histogram['get']> {
     const { name, help, unit } = this.metric;
-    const values = this.metric.read(this.look()).flatMap((distribution) => bucketsOf(name, distribution, unit === 'seconds' ? 1000 : 1));
+    const values = this.metric
+      .read(this.snapshot())
+      .flatMap((distribution) => bucketsOf(name, distribution, unit === 'seconds' ? 1000 : 1));
     // prom-client declares the metric type as a number, but its code uses a string.
     return { name, help, type: 'histogram' as never, values, aggregator: 'sum', collect: () => undefined };
   }
 
-  /** Returns the same as `get`. The registry prefers this method. */
+  /** Returns the histogram's samples, exactly as `get` does. prom-client's registry calls this method instead of `get` if it exists. */
   getForPromString(): ReturnType<Histogram['get']> {
     return this.get();
   }
@@ -72,10 +78,10 @@ class PrecountedHistogram extends Histogram {
 /** Converts a distribution to Prometheus samples. Buckets are cumulative. */
 const bucketsOf = (name: string, { labels, durations }: Distribution, divisor: number) => {
   const { count, sum, ranges }: Durations = durations;
-  let below = 0;
+  let cumulative = 0;
   const buckets = DURATION_BOUNDS.map((bound, i) => {
-    below += ranges[i] ?? 0;
-    return sample(`${name}_bucket`, { ...labels, le: String(bound / divisor) }, below);
+    cumulative += ranges[i] ?? 0;
+    return sample(`${name}_bucket`, { ...labels, le: String(bound / divisor) }, cumulative);
   });
   return [
     ...buckets,

@@ -16,7 +16,9 @@ export interface TraceHeader {
   readonly cluster?: string;
   /** The Synod version. */
   readonly synod?: string;
-  /** When the node started recording, in ms since the epoch. It identifies the incarnation, since it changes with each restart. */
+  /**
+   * When the node started recording, in ms since the epoch. It changes with each restart, so it identifies one run of the node's process.
+   */
   readonly life: number;
   /** The incident that caused the trace to be written; undefined if it was requested. */
   readonly why?: string;
@@ -29,7 +31,7 @@ export interface TraceHeader {
 /** A node event in human-readable form, stored among the events of a trace. */
 export interface NodeTextEvent {
   readonly event: 'says';
-  /** The name of the event in `node.events$`. */
+  /** The name of the original event, as emitted by `node.events$`. */
   readonly of: string;
   /** For a transport event, the status of the connection to the node `other`. */
   readonly status?: string;

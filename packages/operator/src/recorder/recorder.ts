@@ -4,12 +4,12 @@ import { ContainerModule } from 'inversify';
 import type { Subscription } from 'rxjs';
 import { eventText } from '../event-text.js';
 import { isRepeatingStatus } from '../http/recent-events.js';
-import { Alarms } from './alarms.js';
 import type { NodeTextEvent } from './format.js';
+import { Alarms } from './incident-detector.js';
 import { RotatingTraceFile } from './rotating-trace-file.js';
+import { serializeTrace, serializeTraceAsync, traceHeaderOf } from './serialize-trace.js';
 import { TraceBuffer } from './trace-buffer.js';
 import { TraceFiles } from './trace-files.js';
-import { serializeTrace, serializeTraceAsync, traceHeaderOf } from './trace-lines.js';
 
 /** Options of `recorder`. */
 export interface RecorderOptions {
@@ -43,21 +43,21 @@ export const recorder = ({ directory, memory = DEFAULT_MEMORY_BYTES, payloads = 
     throw new ConfigurationError('BAD_OPTION', `recorder: memory is ${memory}; it must be ${MIN_MEMORY_BYTES} bytes or more`);
   const recording = service((node, logger) => {
     const files = directory === undefined ? undefined : new TraceFiles(directory, node.id);
-    const made = new Recorder(node, logger, new TraceBuffer(memory, payloads), files);
-    recorders.set(node, made);
-    return { start: async () => made.start(), stop: () => made.stop() };
+    const instance = new Recorder(node, logger, new TraceBuffer(memory, payloads), files);
+    recorders.set(node, instance);
+    return { start: async () => instance.start(), stop: () => instance.stop() };
   });
-  const rules = tracing(payloads ? 'rules' : 'samples');
+  const tracingPart = tracing(payloads ? 'rules' : 'samples');
   return new ContainerModule((options) => {
-    rules.load(options);
+    tracingPart.load(options);
     recording.load(options);
   });
 };
 
-const saidBy = (self: string, told: NodeEvent): TracedEvent & NodeTextEvent => {
-  const { event: of, group, status, node: other } = told;
+const toTextEvent = (self: string, nodeEvent: NodeEvent): TracedEvent & NodeTextEvent => {
+  const { event: of, group, status, node: other } = nodeEvent;
   return {
-    ...{ at: performance.now(), node: self, event: 'says', of, text: eventText(told, self) },
+    ...{ at: performance.now(), node: self, event: 'says', of, text: eventText(nodeEvent, self) },
     ...(group !== undefined && { group }),
     ...(typeof status === 'string' && { status }),
     ...(typeof other === 'string' && { other }),
@@ -66,56 +66,60 @@ const saidBy = (self: string, told: NodeEvent): TracedEvent & NodeTextEvent => {
 
 /** A node's flight recorder: buffers its trace in memory, and writes it to a file at an incident. */
 export class Recorder {
-  readonly #life = Date.now();
+  readonly #startedAt = Date.now();
   readonly #alarms = new Alarms((why) => void this.#write(why));
-  readonly #ended = new AbortController();
-  #heard: readonly Subscription[] = [];
-  readonly #running: RotatingTraceFile | undefined;
+  readonly #stopped = new AbortController();
+  #subscriptions: readonly Subscription[] = [];
+  readonly #runningFile: RotatingTraceFile | undefined;
   #writing: Promise<void> | undefined;
-  #written = Number.NEGATIVE_INFINITY;
+  #lastWriteAt = Number.NEGATIVE_INFINITY;
 
   constructor(
     private readonly node: Node,
     private readonly logger: Logger,
-    private readonly memory: TraceBuffer,
+    private readonly buffer: TraceBuffer,
     private readonly files: TraceFiles | undefined,
   ) {
-    // With payloads every event is stored as text, which would be too much for the running file.
-    if (files !== undefined && !memory.keepsPayloads)
-      this.#running = new RotatingTraceFile(files.running, () => traceHeaderOf(this.node, this.#life, undefined));
+    // Append rare trace events, such as elections, to a file that survives a crash. Skip this if command payloads are recorded, since
+    // frequent events, such as votes, would then be appended too.
+    if (files !== undefined && !buffer.keepsPayloads)
+      this.#runningFile = new RotatingTraceFile(files.runningPath, () => traceHeaderOf(this.node, this.#startedAt, undefined));
   }
 
   start(): void {
-    const { node, memory } = this;
-    this.#keepLeft();
-    memory.told = (json) => this.#running?.add(json);
-    this.#heard = [
-      node.trace$.subscribe((event) => memory.add(event)),
-      node.events$.subscribe((told) => {
-        if (isRepeatingStatus(told)) return;
-        memory.add(saidBy(node.id, told));
-        this.#alarms.hear(told);
+    const { node, buffer } = this;
+    this.#saveLeftoverTrace();
+    buffer.onLine = (json) => this.#runningFile?.add(json);
+    this.#subscriptions = [
+      node.trace$.subscribe((event) => buffer.add(event)),
+      node.events$.subscribe((event) => {
+        if (isRepeatingStatus(event)) return;
+        buffer.add(toTextEvent(node.id, event));
+        this.#alarms.onEvent(event);
       }),
       // Write synchronously, because programs exit immediately when their node has failed.
-      node.failure$.subscribe(({ message }) => this.#writeAtOnce(`node ${node.id} failed: ${message}`)),
+      node.failure$.subscribe(({ message }) => this.#writeSync(`node ${node.id} failed: ${message}`)),
     ];
   }
 
   async stop(): Promise<void> {
-    for (const subscription of this.#heard) subscription.unsubscribe();
-    this.#alarms.end();
-    this.#ended.abort();
-    this.memory.told = undefined;
-    this.#running?.end();
+    for (const subscription of this.#subscriptions) subscription.unsubscribe();
+    this.#alarms.stop();
+    this.#stopped.abort();
+    this.buffer.onLine = undefined;
+    this.#runningFile?.end();
     await this.#writing;
   }
 
-  /** If the previous process was killed, saves the running file that it left as a regular trace file. */
-  #keepLeft(): void {
-    const left = this.#running?.takeLeft();
-    if (left === undefined) return;
+  /**
+   * If the previous process was killed, turns the file to which it was appending its rare events into a regular saved trace, so that it can
+   * be examined.
+   */
+  #saveLeftoverTrace(): void {
+    const leftover = this.#runningFile?.takeLeftover();
+    if (leftover === undefined) return;
     try {
-      this.files?.writeAtOnce([left]);
+      this.files?.writeSync([leftover]);
     } catch (error) {
       this.logger.warn(`could not keep the trace of the previous process of node ${this.node.id}: ${(error as Error).message}`);
     }
@@ -129,27 +133,27 @@ export class Recorder {
 
   /** Streams the trace that is currently in memory. */
   now(): AsyncIterable<string> {
-    return serializeTraceAsync(traceHeaderOf(this.node, this.#life, undefined), this.memory);
+    return serializeTraceAsync(traceHeaderOf(this.node, this.#startedAt, undefined), this.buffer);
   }
 
   async #write(why: string): Promise<void> {
     const { files, logger } = this;
-    if (files === undefined || this.#writing !== undefined || performance.now() - this.#written < MIN_SAVE_INTERVAL_MS) return;
-    this.#written = performance.now();
+    if (files === undefined || this.#writing !== undefined || performance.now() - this.#lastWriteAt < MIN_SAVE_INTERVAL_MS) return;
+    this.#lastWriteAt = performance.now();
     this.#writing = files
-      .write(serializeTraceAsync(traceHeaderOf(this.node, this.#life, why), this.memory), this.#ended.signal)
+      .write(serializeTraceAsync(traceHeaderOf(this.node, this.#startedAt, why), this.buffer), this.#stopped.signal)
       .then((path) => logger.info(`wrote a trace to ${path}: ${why}`))
       .catch((error: Error) => {
-        if (!this.#ended.signal.aborted) logger.warn(`could not write the trace: ${error.message}`);
+        if (!this.#stopped.signal.aborted) logger.warn(`could not write the trace: ${error.message}`);
       });
     await this.#writing;
     this.#writing = undefined;
   }
 
-  #writeAtOnce(why: string): void {
+  #writeSync(why: string): void {
     try {
-      this.files?.writeAtOnce(serializeTrace(traceHeaderOf(this.node, this.#life, why), this.memory));
-      this.#running?.end();
+      this.files?.writeSync(serializeTrace(traceHeaderOf(this.node, this.#startedAt, why), this.buffer));
+      this.#runningFile?.end();
     } catch (error) {
       this.logger.warn(`could not write the trace: ${(error as Error).message}`);
     }

@@ -9,8 +9,8 @@ const MAX_FILE_CHARS = 1 << 20;
 const ROTATED_SUFFIX = '.before';
 
 /**
- * Continuously appends the rare events of a trace, such as elections and node events, to a file. A killed process cannot save its trace, so
- * this file is all that remains of it. Votes are excluded: they arrive by the thousand, and the log has them.
+ * Continuously appends the rare events of a trace, such as elections and node events, to a file. A killed process cannot save its in-memory
+ * trace, so this file is all that remains of it. Votes are excluded: they are too frequent, and the Paxos log has them.
  */
 export class RotatingTraceFile {
   #lines = '';
@@ -20,14 +20,14 @@ export class RotatingTraceFile {
 
   constructor(
     private readonly path: string,
-    private readonly head: () => TraceHeader,
+    private readonly header: () => TraceHeader,
   ) {}
 
   /** Appends an event, given as one line of JSON. */
   add(line: string): void {
     if (this.#hasEnded) return;
     this.#lines += `${line}\n`;
-    this.#timer ??= setTimeout(() => this.#write(), FLUSH_DELAY_MS).unref();
+    this.#timer ??= setTimeout(() => this.#flush(), FLUSH_DELAY_MS).unref();
   }
 
   /** Stops writing and deletes the file. Called after a clean shutdown, or once the full trace has been saved. */
@@ -40,21 +40,21 @@ export class RotatingTraceFile {
   /**
    * If the previous process was killed, removes the files that it left and returns their contents as a trace. Must be called before `add`.
    */
-  takeLeft(): string | undefined {
-    const texts = [this.path + ROTATED_SUFFIX, this.path].map(textOf);
+  takeLeftover(): string | undefined {
+    const texts = [this.path + ROTATED_SUFFIX, this.path].map(readOrEmpty);
     this.#remove();
     const lines = texts.flatMap((text) => text.split('\n').slice(0, -1));
     const [first, ...others] = lines;
     if (first === undefined || others.length === 0) return undefined;
     try {
-      const head = JSON.parse(first) as TraceHeader;
-      const { node, clock } = head;
+      const header = JSON.parse(first) as TraceHeader;
+      const { node, clock } = header;
       const events = others.filter((line) => !line.startsWith('{"kind":'));
       const { at } = JSON.parse(events.at(-1) ?? first) as { readonly at?: number };
       const last = at ?? clock.at;
       const why = `the process of node ${node} exited before the node had stopped, for example because it was killed`;
-      const whole: TraceHeader = { ...head, why, clock: { at: last, time: clock.time - clock.at + last } };
-      return `${[JSON.stringify(whole), ...events].join('\n')}\n`;
+      const finalHeader: TraceHeader = { ...header, why, clock: { at: last, time: clock.time - clock.at + last } };
+      return `${[JSON.stringify(finalHeader), ...events].join('\n')}\n`;
     } catch {
       // A machine crash may have left a truncated file.
       return undefined;
@@ -65,23 +65,23 @@ export class RotatingTraceFile {
    * Writes the buffered lines synchronously. There are at most a few per second, and they go to the page cache, which is cheaper than an
    * asynchronous write.
    */
-  #write(): void {
+  #flush(): void {
     this.#timer = undefined;
     try {
-      if (this.#size > MAX_FILE_CHARS) this.#begin();
+      if (this.#size > MAX_FILE_CHARS) this.#rotate();
       appendFileSync(this.path, this.#lines, { mode: 0o600 });
       this.#size += this.#lines.length;
     } catch {
-      // The disk is full or gone. The node reports that itself.
+      // Drop the lines if the disk is full or missing. The node reports disk problems itself.
     }
     this.#lines = '';
   }
 
-  #begin(): void {
+  #rotate(): void {
     mkdirSync(dirname(this.path), { recursive: true });
     if (Number.isFinite(this.#size)) renameSync(this.path, this.path + ROTATED_SUFFIX);
     this.#size = 0;
-    this.#lines = `${JSON.stringify(this.head())}\n${this.#lines}`;
+    this.#lines = `${JSON.stringify(this.header())}\n${this.#lines}`;
   }
 
   #remove(): void {
@@ -89,7 +89,7 @@ export class RotatingTraceFile {
   }
 }
 
-const textOf = (path: string): string => {
+const readOrEmpty = (path: string): string => {
   try {
     return readFileSync(path, 'utf8');
   } catch {

@@ -4,7 +4,7 @@ import type { AddResult, Line, TraceChunk } from './trace-chunk.js';
 
 /** Capacity of a chunk, in numbers (32 KB). */
 const CAPACITY_NUMBERS = 4096;
-/** Size in numbers of an event without its entries. `NUMBERS_PER_ENTRY` is the size of each entry. */
+/** Array elements that the fixed fields of one packed trace event occupy. Each log entry in the event occupies `NUMBERS_PER_ENTRY` more. */
 const NUMBERS_PER_HEADER = 10;
 const NUMBERS_PER_ENTRY = 5;
 
@@ -32,13 +32,14 @@ interface FastChoose {
 }
 
 /**
- * A chunk that stores slot events of callers' commands, which are nearly all that a busy node traces. Their fields are known, so they are
- * packed into an array of numbers. Of each entry only the identifying fields and the payload length are stored.
+ * Compact storage for the trace events about log slots, such as proposals and votes for callers' commands, which are nearly all that a busy
+ * node traces. Their fields are known, so they are packed into an array of numbers. For each log entry, only its identifying fields and
+ * payload length are stored.
  */
 export class SlotChunk implements TraceChunk {
   readonly size = 8 * CAPACITY_NUMBERS;
   readonly #numbers = new Float64Array(CAPACITY_NUMBERS);
-  /** Interned names of groups and of ballot owners. */
+  /** The group names and node names (of ballots) in this chunk. Packed events refer to them by index. */
   readonly #names: string[] = [];
   #group = 0;
   #owner = 0;
@@ -48,21 +49,24 @@ export class SlotChunk implements TraceChunk {
     return this.#used;
   }
 
-  /** Packs an event in one pass with few calls, because a busy node does this thousands of times a second. */
+  /**
+   * Packs a trace event into this chunk's array of numbers. It uses one pass and few function calls, because a busy node adds thousands of
+   * events a second.
+   */
   add(number: number, event: TracedEvent): AddResult {
     switch (event.event) {
       case 'propose':
-        return this.#slots(0, number, event as SlotEvent);
+        return this.#addSlotEvent(0, number, event as SlotEvent);
       case 'vote':
-        return this.#slots(1, number, event as SlotEvent);
+        return this.#addSlotEvent(1, number, event as SlotEvent);
       case 'choose':
-        return this.#slots(2, number, event as SlotEvent);
+        return this.#addSlotEvent(2, number, event as SlotEvent);
       case 'apply':
-        return this.#apply(number, event as TracedEvent & ApplyEvent);
+        return this.#addApply(number, event as TracedEvent & ApplyEvent);
       case 'request':
-        return this.#request(number, event as TracedEvent & RequestEvent);
+        return this.#addRequest(number, event as TracedEvent & RequestEvent);
       case 'fastChoose':
-        return this.#fastChoose(number, event as TracedEvent & FastChoose);
+        return this.#addFastChoose(number, event as TracedEvent & FastChoose);
       default:
         return 'not its kind';
     }
@@ -83,15 +87,15 @@ export class SlotChunk implements TraceChunk {
   #jsonAt(from: number): string {
     const numbers = this.#numbers;
     const [event, role] = KINDS[numbers[from + 2] as number] as (typeof KINDS)[number];
-    const told = `{"at":${Math.round((numbers[from + 1] as number) * 1000) / 1000},"event":"${event}","group":${JSON.stringify(this.#names[numbers[from + 3] as number])},"role":"${role}"`;
+    const prefix = `{"at":${Math.round((numbers[from + 1] as number) * 1000) / 1000},"event":"${event}","group":${JSON.stringify(this.#names[numbers[from + 3] as number])},"role":"${role}"`;
     const [a, b, c, d, e] = [numbers[from + 4], numbers[from + 5] as number, numbers[from + 6], numbers[from + 7], numbers[from + 8]];
-    if (event === 'request') return `${told},"session":${a},"seq":${b},"payload":{"bytes":${c}}}`;
+    if (event === 'request') return `${prefix},"session":${a},"seq":${b},"payload":{"bytes":${c}}}`;
     const ballot = `{"round":${a},"node":${JSON.stringify(this.#names[b])}${c === 0 ? '' : `,"step":${c}`}}`;
     const entries = this.#entriesAt(from + NUMBERS_PER_HEADER, numbers[from + NUMBERS_PER_HEADER - 1] as number);
-    if (event === 'fastChoose') return `${told},"ballot":${ballot},"slot":${d},"entry":${entries}}`;
+    if (event === 'fastChoose') return `${prefix},"ballot":${ballot},"slot":${d},"entry":${entries}}`;
     if (event === 'apply')
-      return `${told},"slot":${a},"entry":${entries},"repeated":${(b & 1) > 0},"late":${(b & 2) > 0},"refused":${(b & 4) > 0}}`;
-    return `${told},"ballot":${ballot},"first":${d},"entries":[${entries}]${event === 'propose' ? `,"commit":${e}` : ''}}`;
+      return `${prefix},"slot":${a},"entry":${entries},"repeated":${(b & 1) > 0},"late":${(b & 2) > 0},"refused":${(b & 4) > 0}}`;
+    return `${prefix},"ballot":${ballot},"first":${d},"entries":[${entries}]${event === 'propose' ? `,"commit":${e}` : ''}}`;
   }
 
   #entriesAt(from: number, length: number): string {
@@ -102,7 +106,7 @@ export class SlotChunk implements TraceChunk {
     return text;
   }
 
-  #slots(kind: number, number: number, { at: time, group = '', ballot, first, entries, commit = 0 }: SlotEvent): AddResult {
+  #addSlotEvent(kind: number, number: number, { at: time, group = '', ballot, first, entries, commit = 0 }: SlotEvent): AddResult {
     if (first === undefined) return 'not its kind';
     const { length } = entries;
     const needed = NUMBERS_PER_HEADER + length * NUMBERS_PER_ENTRY;
@@ -113,9 +117,9 @@ export class SlotChunk implements TraceChunk {
     numbers[at++] = number;
     numbers[at++] = time;
     numbers[at++] = kind;
-    numbers[at++] = this.#group = this.#placeOf(group, this.#group);
+    numbers[at++] = this.#group = this.#intern(group, this.#group);
     numbers[at++] = round;
-    numbers[at++] = this.#owner = this.#placeOf(node, this.#owner);
+    numbers[at++] = this.#owner = this.#intern(node, this.#owner);
     numbers[at++] = step;
     numbers[at++] = first;
     numbers[at++] = commit;
@@ -133,11 +137,11 @@ export class SlotChunk implements TraceChunk {
     return 'added';
   }
 
-  #fastChoose(number: number, { slot, entry, ...event }: TracedEvent & FastChoose): AddResult {
-    return this.#slots(5, number, { ...event, first: slot, entries: [entry] });
+  #addFastChoose(number: number, { slot, entry, ...event }: TracedEvent & FastChoose): AddResult {
+    return this.#addSlotEvent(5, number, { ...event, first: slot, entries: [entry] });
   }
 
-  #apply(number: number, { at: when, group = '', slot, entry, repeated, late, refused }: TracedEvent & ApplyEvent): AddResult {
+  #addApply(number: number, { at: when, group = '', slot, entry, repeated, late, refused }: TracedEvent & ApplyEvent): AddResult {
     if (entry?.type !== EntryType.Batch) return 'not its kind';
     if (this.#used + NUMBERS_PER_HEADER + NUMBERS_PER_ENTRY > CAPACITY_NUMBERS) return 'no room';
     const { time, session, seq, floor, payload } = entry;
@@ -146,7 +150,7 @@ export class SlotChunk implements TraceChunk {
     numbers[at++] = number;
     numbers[at++] = when;
     numbers[at++] = 3;
-    numbers[at++] = this.#group = this.#placeOf(group, this.#group);
+    numbers[at++] = this.#group = this.#intern(group, this.#group);
     numbers[at++] = slot;
     numbers[at++] = (repeated ? 1 : 0) + (late ? 2 : 0) + (refused ? 4 : 0);
     at += 3;
@@ -160,7 +164,7 @@ export class SlotChunk implements TraceChunk {
     return 'added';
   }
 
-  #request(number: number, { at: when, group = '', session, seq, payload }: TracedEvent & RequestEvent): AddResult {
+  #addRequest(number: number, { at: when, group = '', session, seq, payload }: TracedEvent & RequestEvent): AddResult {
     if (!(session > 0)) return 'not its kind';
     if (this.#used + NUMBERS_PER_HEADER > CAPACITY_NUMBERS) return 'no room';
     const numbers = this.#numbers;
@@ -168,7 +172,7 @@ export class SlotChunk implements TraceChunk {
     numbers[at++] = number;
     numbers[at++] = when;
     numbers[at++] = 4;
-    numbers[at++] = this.#group = this.#placeOf(group, this.#group);
+    numbers[at++] = this.#group = this.#intern(group, this.#group);
     numbers[at++] = session;
     numbers[at++] = seq;
     numbers[at++] = payload.length;
@@ -178,10 +182,13 @@ export class SlotChunk implements TraceChunk {
     return 'added';
   }
 
-  /** Returns the index of an interned name, adding it if necessary. `last` is the previous result, which nearly always matches. */
-  #placeOf(name: string, last: number): number {
+  /**
+   * Returns the index of a name in this chunk's name table, adding it if necessary. `last` is the previous result, which is tried first
+   * because it nearly always matches.
+   */
+  #intern(name: string, last: number): number {
     if (this.#names[last] === name) return last;
-    const known = this.#names.indexOf(name);
-    return known >= 0 ? known : this.#names.push(name) - 1;
+    const index = this.#names.indexOf(name);
+    return index >= 0 ? index : this.#names.push(name) - 1;
   }
 }

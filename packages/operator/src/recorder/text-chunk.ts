@@ -4,7 +4,7 @@ import type { AddResult, Line, TraceChunk } from './trace-chunk.js';
 
 /** Capacity of a chunk, in characters. */
 const CAPACITY_CHARS = 32_768;
-/** Memory overhead per line, in bytes. */
+/** Bytes of memory counted for each stored trace event in addition to its JSON text. */
 const LINE_OVERHEAD_BYTES = 64;
 /** Max size in bytes of a payload that is recorded. */
 const MAX_PAYLOAD_BYTES = 1024;
@@ -14,10 +14,10 @@ export class TextChunk implements TraceChunk {
   readonly #lines: Line[] = [];
   #size = 0;
 
-  /** `told` is called with each line that is added. */
+  /** Creates an empty chunk. `onLine` is called with the JSON of each trace event that is added to it. */
   constructor(
     private readonly keepsPayloads: boolean,
-    private readonly told: (json: string) => void = () => {},
+    private readonly onLine: (json: string) => void = () => {},
   ) {}
 
   get size(): number {
@@ -33,7 +33,7 @@ export class TextChunk implements TraceChunk {
     const json = traceLine(withPayloads(event, this.keepsPayloads) as TracedEvent);
     this.#lines.push({ number, json });
     this.#size += json.length + LINE_OVERHEAD_BYTES;
-    this.told(json);
+    this.onLine(json);
     return 'added';
   }
 
@@ -43,14 +43,16 @@ export class TextChunk implements TraceChunk {
 }
 
 /**
- * Converts the payloads to be recorded to base64, since `traceLine` omits raw ones. Payloads that do not come from callers, such as
- * membership entries, are recorded even if `keeps` is false.
+ * Returns `value` with the payloads to record encoded as base64, since the serializer `traceLine` omits raw bytes. Callers' payloads are
+ * encoded only if `includePayloads` is true; Synod's own, such as membership entries, regardless of it.
  */
-const withPayloads = (value: unknown, keeps: boolean): unknown => {
+const withPayloads = (value: unknown, includePayloads: boolean): unknown => {
   if (value instanceof Uint8Array)
-    return keeps && value.length <= MAX_PAYLOAD_BYTES ? { bytes: value.length, base64: Buffer.from(value).toString('base64') } : value;
-  if (Array.isArray(value)) return value.map((each) => withPayloads(each, keeps));
+    return includePayloads && value.length <= MAX_PAYLOAD_BYTES
+      ? { bytes: value.length, base64: Buffer.from(value).toString('base64') }
+      : value;
+  if (Array.isArray(value)) return value.map((each) => withPayloads(each, includePayloads));
   if (typeof value !== 'object' || value === null || Object.getPrototypeOf(value) !== Object.prototype) return value;
-  const isOfProtocol = 'firstBallot' in value && (value as Entry).type !== EntryType.Batch;
-  return Object.fromEntries(Object.entries(value).map(([field, each]) => [field, withPayloads(each, keeps || isOfProtocol)]));
+  const isProtocolEntry = 'firstBallot' in value && (value as Entry).type !== EntryType.Batch;
+  return Object.fromEntries(Object.entries(value).map(([field, each]) => [field, withPayloads(each, includePayloads || isProtocolEntry)]));
 };

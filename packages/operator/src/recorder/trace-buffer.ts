@@ -3,7 +3,7 @@ import { SlotChunk } from './slot-chunk.js';
 import { TextChunk } from './text-chunk.js';
 import type { Line, TraceChunk } from './trace-chunk.js';
 
-/** The name of the kind that holds the high-volume slot events. */
+/** The key under which the trace buffer stores the high-volume events about log slots, such as proposals and votes. */
 const SLOTS = 'slots';
 
 /**
@@ -14,17 +14,17 @@ const TEXT_EVENTS_PER_MS = 0.002;
 const MAX_BURST_EVENTS = 200;
 
 class KindBuffer {
-  pieces: readonly TraceChunk[] = [];
+  chunks: readonly TraceChunk[] = [];
   size = 0;
-  #left = MAX_BURST_EVENTS;
-  #seen = 0;
+  #tokens = MAX_BURST_EVENTS;
+  #refilledAt = 0;
 
-  /** Takes a token from this kind's token bucket. Returns false if the event must be dropped. */
-  hasTime(now: number): boolean {
-    this.#left = Math.min(MAX_BURST_EVENTS, this.#left + (now - this.#seen) * TEXT_EVENTS_PER_MS);
-    this.#seen = now;
-    if (this.#left < 1) return false;
-    this.#left--;
+  /** Applies the rate limit (a token bucket) to one trace event of this buffer's kind. Returns false if the event must be dropped. */
+  takeToken(now: number): boolean {
+    this.#tokens = Math.min(MAX_BURST_EVENTS, this.#tokens + (now - this.#refilledAt) * TEXT_EVENTS_PER_MS);
+    this.#refilledAt = now;
+    if (this.#tokens < 1) return false;
+    this.#tokens--;
     return true;
   }
 }
@@ -34,47 +34,47 @@ class KindBuffer {
  * largest kind loses its oldest events. So an hour of elections is retained even though votes arrive by the thousand.
  */
 export class TraceBuffer {
-  /** Called with the JSON of each event that is stored as text. */
-  told: ((json: string) => void) | undefined;
+  /** Called with the JSON of each trace event that is stored as text, as rare events are, and not packed into numbers. */
+  onLine: ((json: string) => void) | undefined;
   readonly #kinds = new Map<string, KindBuffer>();
   #slots = new SlotChunk();
   #size = 0;
   #count = 0;
 
   constructor(
-    private readonly most: number,
+    private readonly maxBytes: number,
     readonly keepsPayloads: boolean,
   ) {
-    this.#begin(this.#kindOf(SLOTS), this.#slots);
+    this.#appendChunk(this.#kindOf(SLOTS), this.#slots);
   }
 
-  /** Memory in use, in bytes. */
+  /** The bytes of memory that all buffered trace events occupy. */
   get size(): number {
     return this.#size;
   }
 
   add(event: TracedEvent): void {
     const number = this.#count++;
-    if (!this.keepsPayloads && this.#isInSlots(number, event)) return;
+    if (!this.keepsPayloads && this.#tryAddToSlots(number, event)) return;
     const kind = this.#kindOf(event.event);
-    if (!this.keepsPayloads && !kind.hasTime(event.at)) return;
-    if (kind.pieces.at(-1)?.add(number, event) === 'added') return;
-    const piece = new TextChunk(this.keepsPayloads, (json) => this.told?.(json));
-    piece.add(number, event);
-    this.#begin(kind, piece);
+    if (!this.keepsPayloads && !kind.takeToken(event.at)) return;
+    if (kind.chunks.at(-1)?.add(number, event) === 'added') return;
+    const chunk = new TextChunk(this.keepsPayloads, (json) => this.onLine?.(json));
+    chunk.add(number, event);
+    this.#appendChunk(kind, chunk);
   }
 
-  /** Stores a slot event in compact form. Returns false if the event is of another kind. */
-  #isInSlots(number: number, event: TracedEvent): boolean {
+  /** Stores an event about a log slot, such as a vote, in packed form. Returns false for any other event, which must be stored as text. */
+  #tryAddToSlots(number: number, event: TracedEvent): boolean {
     const added = this.#slots.add(number, event);
     if (added !== 'no room') return added === 'added';
-    this.#begin(this.#kindOf(SLOTS), (this.#slots = new SlotChunk()));
+    this.#appendChunk(this.#kindOf(SLOTS), (this.#slots = new SlotChunk()));
     return this.#slots.add(number, event) === 'added';
   }
 
   /** Yields all events as JSON, in arrival order. Events that are added during the iteration are not included. */
   *lines(): Generator<string> {
-    const sources = [...this.#kinds.values()].map(({ pieces }) => all(pieces.map((piece) => ({ piece, end: piece.end }))));
+    const sources = [...this.#kinds.values()].map(({ chunks }) => readChunks(chunks.map((piece) => ({ piece, end: piece.end }))));
     const heads = sources.flatMap((source) => headOf(source));
     while (heads.length > 0) {
       let first = 0;
@@ -93,20 +93,20 @@ export class TraceBuffer {
     return kind;
   }
 
-  #begin(kind: KindBuffer, piece: TraceChunk): void {
-    kind.pieces = [...kind.pieces, piece];
+  #appendChunk(kind: KindBuffer, chunk: TraceChunk): void {
+    kind.chunks = [...kind.chunks, chunk];
     this.#size = 0;
     for (const each of this.#kinds.values()) {
-      each.size = each.pieces.reduce((sum, { size }) => sum + size, 0);
+      each.size = each.chunks.reduce((sum, { size }) => sum + size, 0);
       this.#size += each.size;
     }
-    while (this.#size > this.most) this.#forget();
+    while (this.#size > this.maxBytes) this.#evictOldest();
   }
 
-  #forget(): void {
-    const largest = [...this.#kinds.values()].reduce((most, kind) => (kind.size > most.size ? kind : most));
-    const [oldest, ...others] = largest.pieces as [TraceChunk, ...TraceChunk[]];
-    largest.pieces = others;
+  #evictOldest(): void {
+    const largest = [...this.#kinds.values()].reduce((max, kind) => (kind.size > max.size ? kind : max));
+    const [oldest, ...others] = largest.chunks as [TraceChunk, ...TraceChunk[]];
+    largest.chunks = others;
     largest.size -= oldest.size;
     this.#size -= oldest.size;
   }
@@ -123,6 +123,6 @@ const headOf = (source: Source): readonly Head[] => {
   return done ? [] : [{ ...value, source }];
 };
 
-function* all(pieces: readonly { readonly piece: TraceChunk; readonly end: number }[]): Source {
-  for (const { piece, end } of pieces) yield* piece.read(end);
+function* readChunks(chunks: readonly { readonly piece: TraceChunk; readonly end: number }[]): Source {
+  for (const { piece, end } of chunks) yield* piece.read(end);
 }

@@ -6,14 +6,14 @@ export interface Line {
   readonly json: string;
 }
 
-/** The result of adding an event to a chunk. */
+/** The result of adding a trace event to a buffer chunk: it was stored, the chunk is full, or the chunk cannot store such events. */
 export type AddResult = 'added' | 'no room' | 'not its kind';
 
 /** A chunk of the trace buffer: a sequence of events that is evicted as a unit. */
 export interface TraceChunk {
-  /** Memory in use, in bytes. */
+  /** The bytes of memory that this chunk of trace events occupies. */
   readonly size: number;
-  /** The current write position. Pass it to `read` to exclude events that are added later. */
+  /** The position after the last event in this chunk. Pass it to `read` to exclude events that are added later. */
   readonly end: number;
   add(number: number, event: TracedEvent): AddResult;
   read(end: number): Generator<Line>;

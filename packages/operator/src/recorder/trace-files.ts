@@ -16,18 +16,18 @@ export const GZIP_OPTIONS = { level: 1 };
 
 /** A node's trace files on disk. Only the newest few are kept, and none is written when disk space is low. */
 export class TraceFiles {
-  readonly #own: string;
+  readonly #prefix: string;
 
   constructor(
     private readonly directory: string,
     node: string,
   ) {
-    this.#own = `${encodeURIComponent(node)}-`;
+    this.#prefix = `${encodeURIComponent(node)}-`;
   }
 
-  /** The path of the file that the node appends to while it runs. */
-  get running(): string {
-    return join(this.directory, `${this.#own}running.trace`);
+  /** The path of the file to which the running node appends its rare trace events, so that they survive if the process is killed. */
+  get runningPath(): string {
+    return join(this.directory, `${this.#prefix}running.trace`);
   }
 
   /** The names of the saved trace files, oldest first. */
@@ -41,7 +41,7 @@ export class TraceFiles {
 
   /** Writes a trace file, and resolves with its path. Rejects if disk space is low. */
   async write(text: AsyncIterable<string>, signal: AbortSignal): Promise<string> {
-    const path = this.#next();
+    const path = this.#prepareNextPath();
     try {
       await pipeline(Readable.from(text), createGzip(GZIP_OPTIONS), createWriteStream(path + TEMP_SUFFIX, { mode: 0o600 }), { signal });
       renameSync(path + TEMP_SUFFIX, path);
@@ -53,8 +53,8 @@ export class TraceFiles {
   }
 
   /** Writes a trace file synchronously, for a process that is about to exit. Returns its path. */
-  writeAtOnce(text: Iterable<string>): string {
-    const path = this.#next();
+  writeSync(text: Iterable<string>): string {
+    const path = this.#prepareNextPath();
     try {
       writeFileSync(path + TEMP_SUFFIX, gzipSync([...text].join(''), GZIP_OPTIONS), { mode: 0o600 });
       renameSync(path + TEMP_SUFFIX, path);
@@ -66,20 +66,20 @@ export class TraceFiles {
   }
 
   /** Deletes old and unfinished files, and returns the path for a new one. Throws if disk space is low. */
-  #next(): string {
+  #prepareNextPath(): string {
     mkdirSync(this.directory, { recursive: true });
     for (const name of [...this.names.slice(0, 1 - MAX_TRACE_FILES), ...this.#namesWith(TEMP_SUFFIX)])
       rmSync(join(this.directory, name), { force: true });
-    const found = statfsSync(this.directory);
-    if (found.bavail * blockBytes(found) < MIN_FREE_DISK_BYTES)
+    const stats = statfsSync(this.directory);
+    if (stats.bavail * blockBytes(stats) < MIN_FREE_DISK_BYTES)
       throw new Error(`the disk of ${this.directory} has less than ${MIN_FREE_DISK_BYTES >> 20} MB left`);
-    return join(this.directory, `${this.#own}${new Date().toISOString().slice(0, 23).replaceAll(/[:.]/g, '-')}Z${TRACE_EXTENSION}`);
+    return join(this.directory, `${this.#prefix}${new Date().toISOString().slice(0, 23).replaceAll(/[:.]/g, '-')}Z${TRACE_EXTENSION}`);
   }
 
-  #namesWith(ending: string): readonly string[] {
+  #namesWith(suffix: string): readonly string[] {
     try {
       return readdirSync(this.directory)
-        .filter((name) => name.startsWith(this.#own) && name.endsWith(ending))
+        .filter((name) => name.startsWith(this.#prefix) && name.endsWith(suffix))
         .sort();
     } catch {
       return [];

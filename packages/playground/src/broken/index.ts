@@ -1,4 +1,7 @@
-/** The deprecated import path and names of `rule-challenges`, which keep existing programs working. */
+/**
+ * Deprecated: `@synod/playground/broken` is the former import path of `@synod/playground/rule-challenges`. It re-exports that module under
+ * the former names, so that existing programs keep working.
+ */
 
 export type {
   /** @deprecated Use `RemovableRule` from `@synod/playground/rule-challenges`. */

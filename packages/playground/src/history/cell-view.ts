@@ -2,7 +2,7 @@ export interface Vote {
   readonly ballot: string;
   readonly text: string;
   readonly durable: boolean;
-  /** The ballot's step, if it is not 0. Different steps may need different quorums. */
+  /** The voting round (step) within the ballot, as in Fast Paxos; absent if it is 0. Different steps may need different quorums. */
   readonly step?: number;
 }
 
@@ -13,10 +13,10 @@ export interface CellView {
   readonly vote?: Vote;
   /** The node's previous vote, at a lower ballot. */
   readonly former?: Vote;
-  /** The value that the node knows to be chosen. */
+  /** The value chosen for this slot or key, once the node has learned it. */
   readonly chosen?: string;
   readonly isExecuted?: boolean;
-  /** Additional information, such as the cell's dependencies. */
+  /** Additional text about this slot or key, such as its dependencies in Egalitarian Paxos: `after b.2`. */
   readonly note?: string;
   /** A value that the node executed speculatively and then rolled back. */
   readonly takenBack?: string;

@@ -9,15 +9,18 @@ export interface WaitingView {
   /** The message's kind and ballot, by which a user action refers to it. */
   readonly what: string;
   readonly kind: string;
-  /** A human-readable description. */
+  /** A human-readable description of the held message. */
   readonly text: string;
 }
 
 type MessageRef = Pick<WaitingView, 'from' | 'to' | 'what'>;
 
-/** The message kinds that are held: the ones in the Paxos paper. */
+/** The message kinds that are held until the user delivers them: those of the Paxos paper. */
 const HELD_KINDS = ['prepare', 'promise', 'accept', 'accepted', 'nack'];
-/** The message kind that is dropped. A node that waits long sends requests to other proposers too, which would only distract here. */
+/**
+ * The message kind that is dropped while the user delivers messages by hand. A node that waits long sends its request to other proposers
+ * too, which would only distract the user.
+ */
 const DROPPED_KIND = 'request';
 
 const ballotIn = ({ message }: TracedEvent): Ballot => (message as { readonly ballot: Ballot }).ballot;
@@ -27,13 +30,13 @@ const kindIn = ({ message }: TracedEvent): string => (message as { readonly kind
 export class HeldMessages {
   /** Messages already delivered, kept to drop the retransmissions that nodes send until they get a reply. */
   #delivered: readonly MessageRef[] = [];
-  #news: { readonly at: number; readonly view: readonly WaitingView[] }[] = [];
+  #updates: { readonly at: number; readonly view: readonly WaitingView[] }[] = [];
 
-  /** `tell` returns a human-readable description of a message. */
+  /** Starts holding Paxos messages on every link between `nodes`. `describe` returns the text that the user sees for a held message. */
   constructor(
     private readonly network: SimulatedNetwork,
     nodes: readonly string[],
-    private readonly tell: (event: TracedEvent) => string,
+    private readonly describe: (event: TracedEvent) => string,
   ) {
     for (const from of nodes)
       for (const to of nodes) {
@@ -43,8 +46,11 @@ export class HeldMessages {
       }
   }
 
-  /** Updates the list of waiting messages after one was held or delivered, and drops duplicates. */
-  look(at: number): void {
+  /**
+   * Rebuilds the list of messages that wait for the user, after one was held or delivered. Drops retransmissions of messages that are
+   * already waiting or were delivered.
+   */
+  refresh(at: number): void {
     const views: WaitingView[] = [];
     for (const frame of this.network.held) {
       const view = this.#viewOf(frame);
@@ -52,7 +58,7 @@ export class HeldMessages {
       if ([...views, ...this.#delivered].some((other) => isSame(view, other))) this.network.drop(frame);
       else views.push(view);
     }
-    this.#news.push({ at, view: views });
+    this.#updates.push({ at, view: views });
   }
 
   /** Delivers a held message. */
@@ -61,24 +67,29 @@ export class HeldMessages {
     if (frame === undefined) return;
     this.network.letGo(frame);
     this.#delivered = [...this.#delivered, message];
-    this.look(at);
+    this.refresh(at);
   }
 
-  /** Clears the delivered messages of a node that restarts, since it may have lost them. */
-  forget(node: string): void {
+  /**
+   * Forgets which messages were delivered to or from a node that restarts, so that their retransmissions are not dropped as duplicates. The
+   * node may have lost the originals.
+   */
+  clearDelivered(node: string): void {
     this.#delivered = this.#delivered.filter(({ from, to }) => from !== node && to !== node);
   }
 
-  /** Returns and clears the updates since the previous call. */
-  take(): readonly { readonly at: number; readonly view: readonly WaitingView[] }[] {
-    const news = this.#news;
-    this.#news = [];
-    return news;
+  /** Returns each version of the list of held messages since the previous call, with its time, and then forgets these versions. */
+  takeUpdates(): readonly { readonly at: number; readonly view: readonly WaitingView[] }[] {
+    const updates = this.#updates;
+    this.#updates = [];
+    return updates;
   }
 
   #viewOf({ from, to, messages = [] }: HeldFrame): WaitingView | undefined {
     const event = messages.find((one) => HELD_KINDS.includes(kindIn(one)));
-    return event && { from, to, what: `${kindIn(event)} ${formatBallot(ballotIn(event))}`, kind: kindIn(event), text: this.tell(event) };
+    return (
+      event && { from, to, what: `${kindIn(event)} ${formatBallot(ballotIn(event))}`, kind: kindIn(event), text: this.describe(event) }
+    );
   }
 }
 

@@ -1,19 +1,7 @@
 export type { CellView } from './cell-view.js';
-export { clusterOf } from './cluster.js';
-export { inCircle } from './in-circle.js';
-export type { NodeView, Standing } from './picture.js';
-export { Play, type Update } from './play.js';
-export {
-  describeQuorums,
-  /** @deprecated Use `describeQuorums`. */
-  describeQuorums as tellQuorums,
-  describeRefusal,
-  /** @deprecated Use `describeRefusal`. */
-  describeRefusal as tellRefusal,
-  type QuorumRule,
-  quorumKindsOf,
-  quorumsOf,
-} from './quorums.js';
+export { inCircle } from './circle-layout.js';
+export type { NodeView, Standing } from './node-view.js';
+export { STAGES, stageOf, type Title, titleOf } from './protocol-adapters.js';
 export { type Moment, type Recorded, Recording } from './recording.js';
 export type {
   /** @deprecated Use `Scenario`. */
@@ -33,9 +21,21 @@ export {
   /** @deprecated Use `scenarioOf`. */
   scenarioOf as sceneOf,
 } from './scenario.js';
-export { STAGES, stageOf, type Title, titleOf } from './stages.js';
+export { Play, type Update } from './scenario-runner.js';
+export { clusterOf } from './scenario-topology.js';
+export {
+  describeQuorums,
+  /** @deprecated Use `describeQuorums`. */
+  describeQuorums as tellQuorums,
+  describeRefusal,
+  /** @deprecated Use `describeRefusal`. */
+  describeRefusal as tellRefusal,
+  type QuorumRule,
+  quorumKindsOf,
+  quorumsOf,
+} from './selectable-quorums.js';
 export type {
   /** @deprecated Use `DisplayUpdates`. */
   DisplayUpdates as News,
-} from './trace-reader.js';
-export { type DisplayUpdates, type FlightView, TraceReader } from './trace-reader.js';
+} from './trace-to-display.js';
+export { type DisplayUpdates, type FlightView, TraceReader } from './trace-to-display.js';

@@ -1,7 +1,7 @@
 import type { World } from '@synod/core/simulation';
-import { Operator } from './operator.js';
+import { Operator } from './membership-change-queue.js';
 import { type Act, MAX_NODES, nodesOf } from './scenario.js';
-import type { TraceReader } from './trace-reader.js';
+import type { TraceReader } from './trace-to-display.js';
 
 /** A user action that changes the membership. */
 export type MemberAct = Extract<Act, { readonly do: 'add' | 'remove' | 'replace' }>;
@@ -9,55 +9,55 @@ export type MemberAct = Extract<Act, { readonly do: 'add' | 'remove' | 'replace'
 /** Simulates membership changes: adds machines to a running cluster, removes them and replaces them, as an operator would. */
 export class MembershipActions {
   readonly #operator: Operator;
-  readonly #gone = new Set<string>();
+  readonly #removed = new Set<string>();
 
-  /** `founders` are the cluster's initial nodes. */
   constructor(
     private readonly world: World,
     private readonly reader: TraceReader,
-    private readonly founders: readonly string[],
+    private readonly initialNodes: readonly string[],
   ) {
     this.#operator = new Operator(
       world,
       () => reader.members,
-      (change) => reader.waits(world.now(), change),
+      (change) => reader.setPendingChange(world.now(), change),
     );
   }
 
   /** True if the node must start by joining the cluster, not as one of its initial members. */
   joins(node: string): boolean {
-    return !this.founders.includes(node) || (this.world.wiped.has(node) && this.reader.haveChanged);
+    return !this.initialNodes.includes(node) || (this.world.wiped.has(node) && this.reader.haveMembersChanged);
   }
 
   do(act: MemberAct): void {
     if (act.do === 'add') return this.#add();
     const { node } = act;
-    if (this.#gone.has(node)) return;
+    if (this.#removed.has(node)) return;
     if (act.do === 'remove') return this.#remove(node);
     // The replacement is a new machine with the same name and no data.
     if (!this.reader.isWiped(node)) this.world.wipe(node);
     this.world.restart(node);
-    this.#operator.wish({ what: `${node} is replaced`, changes: { replace: [node] } });
+    this.#operator.enqueue({ what: `${node} is replaced`, changes: { replace: [node] } });
   }
 
   #add(): void {
     const { world, reader } = this;
-    if (world.hosts.size - this.#gone.size >= MAX_NODES) return reader.say(world.now(), `cannot add a node: the limit is ${MAX_NODES}`);
+    if (world.hosts.size - this.#removed.size >= MAX_NODES)
+      return reader.addLine(world.now(), `cannot add a node: the limit is ${MAX_NODES}`);
     const node = nodesOf(world.hosts.size + 1).at(-1) as string;
     world.add(node);
     reader.join(node);
     world.restart(node);
     // A single-node cluster can grow only with `force`, because it will depend on the new node.
-    this.#operator.wish({ what: `${node} joins`, changes: { add: [node], force: reader.members.length === 1 } });
+    this.#operator.enqueue({ what: `${node} joins`, changes: { add: [node], force: reader.members.length === 1 } });
   }
 
   #remove(node: string): void {
-    this.#operator.drop(node);
+    this.#operator.cancelAdd(node);
     const done = (): void => {
-      this.#gone.add(node);
+      this.#removed.add(node);
       this.world.crash(node);
       this.reader.leave(this.world.now(), node);
     };
-    this.#operator.wish({ what: `${node} leaves`, changes: { remove: [node] }, done });
+    this.#operator.enqueue({ what: `${node} leaves`, changes: { remove: [node] }, done });
   }
 }

@@ -1,31 +1,31 @@
 import type { WaitingView } from './held-messages.js';
-import type { MembersView } from './members.js';
-import type { NodeView } from './picture.js';
-import type { Offence, Update } from './play.js';
-import type { FlightView } from './trace-reader.js';
+import type { MembersView } from './membership-view.js';
+import type { NodeView } from './node-view.js';
+import type { Offence, Update } from './scenario-runner.js';
+import type { FlightView } from './trace-to-display.js';
 
-/** A frame in flight, with the time and reason of its loss if it was lost. */
+/** A recorded network frame (messages sent together from one node to another). `lost` gives when and why it was lost, if it was. */
 export interface Recorded extends FlightView {
   readonly lost?: { readonly at: number; readonly why: string };
 }
 
-/** The displayed state of a history at one point in time. */
+/** What the playground displays at one point in time of a run: the nodes, the messages in flight and the membership. */
 export interface Moment {
   readonly nodes: readonly NodeView[];
-  /** Frames that are in flight, or were lost a moment ago. */
+  /** The network frames to draw: those in flight, and those lost so recently that they are still shown. */
   readonly flights: readonly Recorded[];
-  /** The membership; undefined if it has never changed. */
+  /** The cluster's membership at this moment; undefined if it has never changed. */
   readonly members: MembersView | undefined;
   /** Held messages that the user may deliver, if messages are delivered by hand. */
   readonly waiting: readonly WaitingView[];
 }
 
-/** Default time in ms for which a lost frame stays visible. It suits the slow simulated network. */
+/** Default time in ms for which a lost message stays visible in the diagram. It is tuned to the playground's slow simulated network. */
 const LOST_FRAME_VISIBLE_MS = 15;
 
-/** Time in ms after a frame's arrival by which the receiving node shows its effects. */
+/** Time in ms from the arrival of a message until the receiving node's card shows the effects of that message. */
 const PROCESSING_TIME_MS = 1.5;
-/** Max time in ms between arrivals that count as one group. */
+/** Max time in ms between message arrivals that playback treats as simultaneous, so that it pauses once for all of them. */
 const ARRIVAL_GROUP_MS = 6;
 
 /** Returns the number of elements of `list`, which is sorted by time, that are not later than `time`. */
@@ -46,7 +46,7 @@ interface TimedView<View> {
 const timeOf = ({ at }: TimedView<unknown>): number => at;
 const leavesAt = ({ leaves }: FlightView): number => leaves;
 
-/** The recorded timeline of a history, from which any moment can be displayed again. */
+/** The recorded timeline of one run of a cluster: its node states and messages, from which any moment can be displayed again. */
 export class Recording {
   readonly #nodes = new Map<string, TimedView<NodeView>[]>();
   /** The state changes of all nodes, in the order in which they were recorded. */
@@ -54,44 +54,44 @@ export class Recording {
   readonly #flights: Recorded[] = [];
   readonly #members: TimedView<MembersView>[] = [];
   readonly #waiting: TimedView<readonly WaitingView[]>[] = [];
-  /** The protocol violations of the nodes, in chronological order. */
+  /** The steps in which nodes violated the protocol because the user removed a rule of Paxos, in chronological order. */
   readonly offences: Offence[] = [];
   readonly lines: { readonly at: number; readonly text: string }[] = [];
   #end = 0;
-  /** The longest time in ms for which any frame is visible. */
-  #longest = 0;
-  /** The node views returned last. The same array is reused while nothing changes, to avoid re-rendering. */
+  /** The longest time in ms for which any recorded network frame is drawn. It bounds how far back to search for the frames of a moment. */
+  #maxVisibleMs = 0;
+  /** The nodes' displayed states, as last returned to the page. The same array is reused while nothing changes, to avoid re-rendering. */
   #shown: readonly NodeView[] = [];
   violation: string | undefined;
 
-  /** `seenLost` is the time in ms for which a lost frame stays visible. */
+  /** Creates an empty recording of `nodes`. `lostVisibleMs` is how long a lost network frame stays visible in the diagram. */
   constructor(
     nodes: readonly string[],
-    private readonly seenLost = LOST_FRAME_VISIBLE_MS,
+    private readonly lostVisibleMs = LOST_FRAME_VISIBLE_MS,
   ) {
     for (const node of nodes) this.#nodes.set(node, []);
   }
 
-  /** The time in ms up to which the history is recorded. */
+  /** The time in ms, since the run started, up to which the run has been recorded. */
   get end(): number {
     return this.#end;
   }
 
   add({ now, nodes, flights, lost, lines, members, violation, waiting = [], offences = [] }: Update): void {
-    for (const news of nodes) this.#of(news.view.node).push(news);
+    for (const update of nodes) this.#viewsOf(update.view.node).push(update);
     this.views.push(...nodes);
     this.#members.push(...members);
     this.#waiting.push(...waiting);
     this.offences.push(...offences);
     for (const flight of flights) {
       this.#flights.push(flight);
-      this.#longest = Math.max(this.#longest, flight.arrives - flight.leaves);
+      this.#maxVisibleMs = Math.max(this.#maxVisibleMs, flight.arrives - flight.leaves);
     }
     for (const { id, at, why } of lost) {
       const flight = this.#flights[id];
       if (flight === undefined) continue;
       this.#flights[id] = { ...flight, lost: { at, why } };
-      this.#longest = Math.max(this.#longest, at + this.seenLost - flight.leaves);
+      this.#maxVisibleMs = Math.max(this.#maxVisibleMs, at + this.lostVisibleMs - flight.leaves);
     }
     this.lines.push(...lines);
     this.#end = now;
@@ -100,16 +100,16 @@ export class Recording {
 
   at(time: number): Moment {
     const nodes = this.#nodesAt(time);
-    const there = new Set(nodes.map(({ node }) => node));
+    const present = new Set(nodes.map(({ node }) => node));
     return {
       nodes,
-      flights: this.#flightsAt(time).filter(({ from, to }) => there.has(from) && there.has(to)),
+      flights: this.#flightsAt(time).filter(({ from, to }) => present.has(from) && present.has(to)),
       members: this.#members[countUntil(this.#members, time, timeOf) - 1]?.view,
       waiting: this.#waiting[countUntil(this.#waiting, time, timeOf) - 1]?.view ?? [],
     };
   }
 
-  /** Returns the first time, from `time` on, at which `test` is true of the nodes. */
+  /** Returns the earliest time, from `time` on, at which the nodes' displayed states satisfy `test`; undefined if none is recorded. */
   first(time: number, test: (nodes: readonly NodeView[]) => boolean): number | undefined {
     const changes = [...this.#nodes.values()].flatMap((views) => views.map(({ at }) => at).filter((at) => at > time));
     return [time, ...changes.sort((a, b) => a - b)].find((at) => test(this.#nodesAt(at)));
@@ -123,24 +123,27 @@ export class Recording {
   /** Returns the next time after `time` at which a node changes, or a non-routine message leaves or arrives. */
   after(time: number): number {
     let next = Number.POSITIVE_INFINITY;
-    const take = (at: number): void => {
+    const consider = (at: number): void => {
       if (at > time && at < next) next = at;
     };
-    for (const views of this.#nodes.values()) take(views[countUntil(views, time, timeOf)]?.at ?? next);
-    for (let i = this.#oldest(time); i < this.#flights.length; i++) {
+    for (const views of this.#nodes.values()) consider(views[countUntil(views, time, timeOf)]?.at ?? next);
+    for (let i = this.#firstVisibleIndex(time); i < this.#flights.length; i++) {
       const { isRoutine, leaves, arrives } = this.#flights[i] as Recorded;
       if (leaves >= next) break;
       if (isRoutine) continue;
-      take(leaves);
-      take(arrives);
+      consider(leaves);
+      consider(arrives);
     }
     return next;
   }
 
-  /** Returns the first time after `time`, and not after `until`, at which a group of messages that traveled together has arrived. */
+  /**
+   * Returns the first time in (`time`, `until`] at which a burst of messages has fully arrived, or undefined. Periodic messages, such as
+   * heartbeats, do not count. Playback pauses there to show the burst's effects.
+   */
   arrival(time: number, until: number): number | undefined {
     const arrivals: number[] = [];
-    for (let i = this.#oldest(time - PROCESSING_TIME_MS); i < this.#flights.length; i++) {
+    for (let i = this.#firstVisibleIndex(time - PROCESSING_TIME_MS); i < this.#flights.length; i++) {
       const { isRoutine, leaves, arrives, lost } = this.#flights[i] as Recorded;
       if (leaves > until + ARRIVAL_GROUP_MS) break;
       if (!isRoutine && lost === undefined) arrivals.push(arrives + PROCESSING_TIME_MS);
@@ -153,21 +156,21 @@ export class Recording {
   /** Returns the last time before `time` at which a node changed, or a non-routine message left or arrived; 0 if there is none. */
   before(time: number): number {
     let last = 0;
-    const take = (at: number | undefined): void => {
+    const consider = (at: number | undefined): void => {
       if (at !== undefined && at < time && at > last) last = at;
     };
-    for (const views of this.#nodes.values()) take(views.findLast(({ at }) => at < time)?.at);
+    for (const views of this.#nodes.values()) consider(views.findLast(({ at }) => at < time)?.at);
     for (let i = countUntil(this.#flights, time, leavesAt) - 1; i >= 0; i--) {
       const { isRoutine, leaves, arrives } = this.#flights[i] as Recorded;
-      if (leaves + this.#longest < last) break;
+      if (leaves + this.#maxVisibleMs < last) break;
       if (isRoutine) continue;
-      take(leaves);
-      take(arrives);
+      consider(leaves);
+      consider(arrives);
     }
     return last;
   }
 
-  #of(node: string): TimedView<NodeView>[] {
+  #viewsOf(node: string): TimedView<NodeView>[] {
     const views = this.#nodes.get(node) ?? [];
     this.#nodes.set(node, views);
     return views;
@@ -182,14 +185,14 @@ export class Recording {
     return this.#shown;
   }
 
-  /** Returns the index of the first frame that may still be visible at `time`. */
-  #oldest(time: number): number {
-    return countUntil(this.#flights, time - this.#longest - 1, leavesAt);
+  /** Returns the index in `#flights` of the first network frame that the diagram may still draw at `time`. */
+  #firstVisibleIndex(time: number): number {
+    return countUntil(this.#flights, time - this.#maxVisibleMs - 1, leavesAt);
   }
 
   #flightsAt(time: number): readonly Recorded[] {
-    return this.#flights.slice(this.#oldest(time), countUntil(this.#flights, time, leavesAt)).filter(({ arrives, lost }) => {
-      return time < (lost === undefined ? arrives : lost.at + this.seenLost);
+    return this.#flights.slice(this.#firstVisibleIndex(time), countUntil(this.#flights, time, leavesAt)).filter(({ arrives, lost }) => {
+      return time < (lost === undefined ? arrives : lost.at + this.lostVisibleMs);
     });
   }
 }

@@ -1,11 +1,11 @@
 import type { ProtocolAdapter } from '@synod/core/simulation';
 import { REMOVABLE_RULES } from '../rule-challenges/rules.js';
-import { clusterOf, MIN_NODES_WITH_SEPARATE_ROLES, nodesOf } from './cluster.js';
-import { type QuorumRule, quorumsOf } from './quorums.js';
+import { clusterOf, MIN_NODES_WITH_SEPARATE_ROLES, nodesOf } from './scenario-topology.js';
+import { type QuorumRule, quorumsOf } from './selectable-quorums.js';
 
 export { nodesOf };
 
-/** A user action on the cluster, `at` ms after the history started. */
+/** A user action on the cluster, `at` ms after the simulation run started. */
 export type Act = { readonly at: number } & (
   | { readonly do: 'propose'; readonly node: string; readonly text: string }
   | { readonly do: 'kill' | 'start' | 'wipe'; readonly node: string }
@@ -26,9 +26,9 @@ export type LinkAct = { readonly from: string; readonly to: string } & (
   | { readonly do: 'lose'; readonly perMille: number }
 );
 
-/** A scenario: all the inputs of a simulation. The same scene produces the same history on every machine. */
+/** All the inputs of a simulation. A scenario is deterministic: it produces the same run on every machine. */
 export interface Scenario {
-  /** The name of a `ProtocolAdapter`. */
+  /** The consensus protocol to simulate, given as the name of its `ProtocolAdapter`, such as `synod`. */
   readonly protocol: string;
   /** The number of nodes. They are named a, b, c and so on. */
   readonly nodes: number;
@@ -45,17 +45,19 @@ export interface Scenario {
   readonly acts: readonly Act[];
 }
 
-/** The only protocol from which rules can be removed. */
+/** The only protocol in which the user can remove a rule of Paxos to see what breaks: single-decree Paxos. */
 export const CHALLENGE_PROTOCOL = 'synod';
 
-/** Min number of nodes in a scene. */
+/** Min number of nodes in a scenario. */
 export const MIN_NODES = 3;
-/** Max number of nodes in a scene. */
+/** Max number of nodes in a scenario. */
 export const MAX_NODES = 7;
 
 const isAmount = (value: unknown): boolean => typeof value === 'number' && value >= 0 && value < Number.POSITIVE_INFINITY;
 
-/** The validator of each field of an action. `ACTS` lists the fields that each action requires. */
+/**
+ * Validators for the fields of a user action in an untrusted scenario, by field name. `ACTS` lists the fields that each action requires.
+ */
 const FIELDS: Readonly<Record<string, (value: unknown, nodes: readonly string[]) => boolean>> = {
   node: (value, nodes) => nodes.includes(value as string),
   from: (value, nodes) => nodes.includes(value as string),
@@ -82,18 +84,18 @@ const ACTS: Readonly<Record<Act['do'], readonly string[]>> = {
 };
 
 const isAct = (act: unknown, nodes: readonly string[]): boolean => {
-  const said = (act ?? {}) as Readonly<Record<string, unknown>>;
-  const { at, do: what } = said;
+  const fields = (act ?? {}) as Readonly<Record<string, unknown>>;
+  const { at, do: what } = fields;
   return (
     isAmount(at) &&
     Object.hasOwn(ACTS, String(what)) &&
-    ACTS[what as Act['do']].every((field) => (FIELDS[field] as (typeof FIELDS)[string])(said[field], nodes))
+    ACTS[what as Act['do']].every((field) => (FIELDS[field] as (typeof FIELDS)[string])(fields[field], nodes))
   );
 };
 
 const MEMBERSHIP_ACTS: readonly Act['do'][] = ['add', 'remove', 'replace'];
 
-/** Validates an untrusted scene, such as one from a link. Throws a human-readable error if it is invalid. */
+/** Validates an untrusted scenario, such as one from a link. Throws a human-readable error if it is invalid. */
 export const scenarioOf = (
   value: unknown,
   stages: readonly Pick<ProtocolAdapter, 'name' | 'changesMembers' | 'fixedQuorums'>[],
@@ -108,10 +110,10 @@ export const scenarioOf = (
   if (stage.fixedQuorums !== undefined && (quorums ?? roles) !== undefined)
     throw new Error(`${protocol} does not support custom quorums or separate roles`);
   if (!Array.isArray(acts)) throw new Error('the actions must be an array');
-  const did = (what: Act['do']): number => acts.filter((act) => act?.do === what).length;
-  const changes = MEMBERSHIP_ACTS.some(did);
+  const countActs = (what: Act['do']): number => acts.filter((act) => act?.do === what).length;
+  const changes = MEMBERSHIP_ACTS.some(countActs);
   if (stage.changesMembers !== true && changes) throw new Error(`${protocol} does not support membership changes`);
-  const names = nodesOf((nodes as number) + did('add'));
+  const names = nodesOf((nodes as number) + countActs('add'));
   if (!acts.every((act) => isAct(act, names))) throw new Error('the scenario contains an unknown or invalid action');
   if (roles !== undefined && roles !== 'apart') throw new Error(`unknown role layout ${JSON.stringify(roles)}; use "apart" or omit it`);
   if (roles === 'apart' && (nodes as number) < MIN_NODES_WITH_SEPARATE_ROLES)

@@ -5,7 +5,10 @@
  * and keep the old one for existing files. `test/playground/text-patterns.test.ts` checks the patterns against the current phrases.
  */
 
-/** Replacements that remove operational detail from phrasebook descriptions. They are applied in order. */
+/**
+ * Regex replacements that remove operational detail from the descriptions of messages and events, for the simple view. They are applied in
+ * order.
+ */
 export const SIMPLIFICATIONS: readonly (readonly [pattern: RegExp, replacement: string])[] = [
   [/enrol me(?: in epoch \d+)?/, 'may I vote?'],
   [/enrolled(?: in epoch \d+)?/, 'your disk on record'],
@@ -16,17 +19,17 @@ export const SIMPLIFICATIONS: readonly (readonly [pattern: RegExp, replacement: 
   [/the change is not done: .*/, 'the change is pending'],
   [/ \((?:chosen below|commit) \d+\)/, ''],
   [/members are settled/, 'settled'],
-  // The barrier, with which a new leader closes the open slots.
+  // Hide the mention of the barrier, the first log entry that a new leader proposes after the entries that it recovered.
   [/, barrier\b/, ''],
   [/voted at (\S+) for ([^(]+?)(?= \(|$)/, 'voted $2 at $1'],
-  // Fast Paxos.
+  // Shorten the descriptions of Fast Paxos messages.
   [/propose at \S+ (from slot .+ = )/, 'propose $1'],
   [/voted at \S+ (from slot .+ = )/, 'voted $1'],
-  // Egalitarian Paxos.
+  // Shorten the descriptions of Egalitarian Paxos messages.
   [/\binstance (\w+\.\d+)/g, '$1'],
   [/ at \d+(?=:|$)/, ''],
   [/, unchanged| after nothing/, ''],
-  // Speculative Paxos.
+  // Shorten the descriptions of Speculative Paxos messages.
   [/executed \d+ in slot (\d+) of view .*/, 'executed slot $1'],
   [/promise view \d+, and report .*/, 'send your log'],
   [/promised view \d+; .*/, 'my log'],
@@ -92,7 +95,7 @@ export const SLOT_RANGES = /\b(?:slots?|instance) (\d+)(?:-(\d+))?/g;
 /** Matches the name of a batch, and captures its sequence number and session. */
 export const BATCH_NAMES = /batch (\d+) of session (\d+)/g;
 
-/** Matches the end of a `SafeAt` violation, which lists the votes. */
+/** Matches the list of votes at the end of a violation message of `SafeAt`, the invariant that a proposed value is safe at its ballot. */
 export const SAFE_AT_VOTES = / is chosen or may be yet: .*/;
 
 /** The words that follow a node's name in violation messages. They distinguish node `a` from the article. */

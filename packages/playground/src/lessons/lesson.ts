@@ -1,8 +1,8 @@
 import type { CellView } from '../history/cell-view.js';
-import type { NodeView } from '../history/picture.js';
+import type { NodeView } from '../history/node-view.js';
 import type { Recording } from '../history/recording.js';
 import type { Scenario } from '../history/scenario.js';
-import { repliesAt } from '../page/clients.js';
+import { repliesAt } from '../page/client-requests.js';
 
 /** A deep partial of `Whole`, used as a pattern. An explicit `undefined` requires the field to be absent. */
 type Part<Whole> = { readonly [Key in keyof Whole]?: (Whole[Key] extends object | undefined ? Part<Whole[Key]> : Whole[Key]) | undefined };
@@ -21,28 +21,28 @@ export interface Caption {
   readonly answers?: readonly [right: string, ...wrong: string[]] | { readonly node: string };
   /** Patterns by node name. The caption appears at the first moment, from the previous caption on, at which all of them match. */
   readonly when: Readonly<Record<string, NodePattern>>;
-  /** A message that must also have been sent since the previous caption. */
+  /** An extra condition for showing this caption: since the previous caption, node `from` must have sent a message of this `kind`. */
   readonly sent?: { readonly from: string; readonly kind: string };
-  /** A node whose client must also have received a reply since the previous caption. */
+  /** An extra condition for showing this caption: since the previous caption, the client of the named node must have received a reply. */
   readonly replied?: string;
 }
 
-/** A scripted history that teaches one concept. */
+/** A scripted simulation run that teaches one concept. */
 export interface Lesson {
-  /** A stable identifier, used in links. */
+  /** The lesson's identifier. It must not change, because URLs of the lesson contain it. */
   readonly id: string;
   readonly title: string;
   readonly scene: Scenario;
   /** The simulated time in ms at which the lesson starts and its first caption can appear. Everything earlier is setup. */
   readonly from: number;
   readonly captions: readonly Caption[];
-  /** Why the chosen value cannot change. Shown at the end of the lesson. */
+  /** The closing text of the lesson, which explains why a value cannot change once it is chosen. */
   readonly safe: string;
   /** Papers to read next, in this order. */
   readonly reads?: readonly { readonly title: string; readonly url: string }[];
 }
 
-/** Returns the time at which each caption appears, as far as the recording extends. */
+/** Returns the simulated time at which each of a lesson's captions appears. Omits the captions that the recording has not reached yet. */
 export const momentsOf = ({ from, captions }: Pick<Lesson, 'from' | 'captions'>, recording: Recording): readonly number[] => {
   const moments: number[] = [];
   for (const { when, sent, replied } of captions) {
@@ -51,10 +51,10 @@ export const momentsOf = ({ from, captions }: Pick<Lesson, 'from' | 'captions'>,
     const repliedAt = replied === undefined ? before : repliesAt(replied, recording).find((at) => at > before);
     if (sentAt === undefined || repliedAt === undefined) break;
     const at = recording.first(Math.max(sentAt, repliedAt), (nodes) =>
-      Object.entries(when).every(([id, seen]) =>
-        isLike(
+      Object.entries(when).every(([id, pattern]) =>
+        matches(
           nodes.find(({ node }) => node === id),
-          seen,
+          pattern,
         ),
       ),
     );
@@ -64,11 +64,14 @@ export const momentsOf = ({ from, captions }: Pick<Lesson, 'from' | 'captions'>,
   return moments;
 };
 
-/** True if `found` contains everything in `wanted`, at any depth. Each element of an array may match at any position. */
-const isLike = (found: unknown, wanted: unknown): boolean => {
-  if (Array.isArray(wanted)) return Array.isArray(found) && wanted.every((each) => found.some((other) => isLike(other, each)));
+/**
+ * True if the value `found` matches the partial pattern `wanted`, recursively. Each element of an array in the pattern may match at any
+ * position.
+ */
+const matches = (found: unknown, wanted: unknown): boolean => {
+  if (Array.isArray(wanted)) return Array.isArray(found) && wanted.every((each) => found.some((other) => matches(other, each)));
   if (typeof wanted !== 'object' || wanted === null) return found === wanted;
   return (
-    typeof found === 'object' && found !== null && Object.entries(wanted).every(([key, value]) => isLike((found as never)[key], value))
+    typeof found === 'object' && found !== null && Object.entries(wanted).every(([key, value]) => matches((found as never)[key], value))
   );
 };

@@ -1,4 +1,4 @@
-import type { LiveView } from './cluster.js';
+import type { LiveView } from './live-view.js';
 
 /** An election that a node won. */
 export interface Election {
@@ -9,19 +9,22 @@ export interface Election {
 }
 
 /**
- * Returns a group's elections, newest first, from the `leading` and `following` events that the nodes retain. An event that was merged
- * across groups names only the first group and its ballot, so it counts for another group only if the same ballot is active there.
+ * Returns a group's elections, newest first, from the nodes' recent `leading` and `following` events.
+ *
+ * Nodes merge simultaneous events of several groups into one, which names only the first group and its ballot. Such an event counts for
+ * another group only if that group currently has the same ballot.
  */
 export const electionsOf = ({ events, view }: Pick<LiveView, 'events' | 'view'>, group: string): readonly Election[] => {
-  const known = new Map<string, Election>();
-  const told = view.groups.find(({ name }) => name === group)?.told.values() ?? [];
-  const inForce = new Set([...told].map(({ ballot }) => ballot));
+  const byBallot = new Map<string, Election>();
+  const reports = view.groups.find(({ name }) => name === group)?.told.values() ?? [];
+  const activeBallots = new Set([...reports].map(({ ballot }) => ballot));
   for (const [node, all] of events)
-    for (const { event, group: of, groups = 1, ballot, leader, time: at } of all) {
-      if ((event !== 'leading' && event !== 'following') || (of !== group && (groups === 1 || !inForce.has(String(ballot))))) continue;
-      const before = known.get(String(ballot));
+    for (const { event, group: eventGroup, groups = 1, ballot, leader, time: at } of all) {
+      if ((event !== 'leading' && event !== 'following') || (eventGroup !== group && (groups === 1 || !activeBallots.has(String(ballot)))))
+        continue;
+      const before = byBallot.get(String(ballot));
       if (before === undefined || at < before.at)
-        known.set(String(ballot), { leader: event === 'leading' ? node : String(leader), ballot: String(ballot), at });
+        byBallot.set(String(ballot), { leader: event === 'leading' ? node : String(leader), ballot: String(ballot), at });
     }
-  return [...known.values()].sort((a, b) => b.at - a.at);
+  return [...byBallot.values()].sort((a, b) => b.at - a.at);
 };

@@ -1,22 +1,22 @@
 import { useEffect, useMemo, useReducer, useRef, useState } from 'preact/hooks';
 import { hasProblems } from '../../../operator/src/command/diagnosis/diagnosis.js';
 import { spanText } from '../../../operator/src/command/format.js';
-import type { Roles } from '../history/in-circle.js';
-import { useAddress } from '../page/use-address.js';
-import { Replay } from '../viewer/replay.js';
+import type { Roles } from '../history/circle-layout.js';
+import { useAddress } from '../page/use-url-fragment.js';
+import { Replay } from '../viewer/playback-controller.js';
 import { Viewer } from '../viewer/viewer.js';
-import { Cluster } from './cluster.js';
-import { Curves } from './curves.js';
-import { follow } from './feed.js';
-import { GroupChoice } from './group-choice.js';
-import { linesIn } from './lines.js';
-import { linksIn } from './links.js';
+import { Curves } from './charts.js';
+import { linesIn } from './event-lines.js';
+import { follow } from './feed-client.js';
+import { GroupChoice } from './group-selector.js';
+import { Unknown, Verdict } from './health-summary.js';
+import { Numbers } from './key-figures.js';
 import { LiveRecorder } from './live-recorder.js';
-import { NodeRows } from './node-rows.js';
-import { Numbers } from './numbers.js';
-import { Unknown, Verdict } from './verdict.js';
+import { Cluster } from './live-view.js';
+import { NodeRows } from './node-details.js';
+import { linksIn } from './unreachable-links.js';
 
-/** A topology in which all nodes have the same roles. */
+/** A placeholder role assignment for the live dashboard's diagram, which draws every node as having all Paxos roles. */
 const EQUAL: Roles = { nodes: [], roles: () => [], playing: () => [], plays: () => true };
 
 /** The live dashboard of a running cluster. It records the nodes' status, and shows the current state or an earlier one. */
@@ -24,30 +24,30 @@ export const LiveApp = () => {
   const [, count] = useReducer((before: number, _: undefined) => before + 1, 0);
   const changed = (): void => count(undefined);
   const { cluster, watched, replay } = useMemo(() => {
-    const made = new LiveRecorder();
-    return { cluster: new Cluster(), watched: made, replay: new Replay(made, Number.POSITIVE_INFINITY) };
+    const liveRecorder = new LiveRecorder();
+    return { cluster: new Cluster(), watched: liveRecorder, replay: new Replay(liveRecorder, Number.POSITIVE_INFINITY) };
   }, []);
-  // The group is in the URL, which may come from the page of another node.
+  // The selected group is kept in the URL fragment, so that it survives a failover to another node's page.
   const [address, go] = useAddress();
   watched.choose(new URLSearchParams(address).get('group') ?? undefined);
   const [lost, setLost] = useState<string>();
   const isLost = lost !== undefined;
-  const heardAt = useRef(Date.now());
+  const lastMessageAt = useRef(Date.now());
   useEffect(() => {
     follow({
       begin: (nodes) => {
-        cluster.begin(nodes);
+        cluster.onNodes(nodes);
         setLost(undefined);
       },
-      hear: (news) => {
-        heardAt.current = Date.now();
-        cluster.hear(news);
-        const { seen } = cluster;
-        if (seen !== undefined) watched.take(seen);
+      hear: (message) => {
+        lastMessageAt.current = Date.now();
+        cluster.onNodeMessage(message);
+        const { liveView } = cluster;
+        if (liveView !== undefined) watched.add(liveView);
         changed();
       },
-      hearHour: (news) => {
-        cluster.hearHour(news);
+      onHistory: (message) => {
+        cluster.onHistory(message);
         changed();
       },
       lost: (why = 'it does not respond') => setLost(why),
@@ -94,7 +94,7 @@ export const LiveApp = () => {
         says={
           <>
             <div aria-live="polite">
-              {isLost && isNow ? <Unknown since={heardAt.current} node={newest.self} why={lost} /> : <Verdict seen={seen} />}
+              {isLost && isNow ? <Unknown since={lastMessageAt.current} node={newest.self} why={lost} /> : <Verdict seen={seen} />}
             </div>
             {group !== undefined && <Numbers seen={seen} group={group} />}
           </>

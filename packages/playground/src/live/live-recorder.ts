@@ -1,14 +1,14 @@
-import type { NodeView } from '../history/picture.js';
+import type { NodeView } from '../history/node-view.js';
 import { Recording } from '../history/recording.js';
-import type { LiveView } from './cluster.js';
+import type { LiveView } from './live-view.js';
 import { viewsOf } from './node-views.js';
 
 /**
- * Max total size of the samples, in units of `sizeOf`. That is 15 minutes for three nodes with one group, and a few seconds with thousands
- * of groups.
+ * Max total size of the retained cluster views, each measured as nodes × (`NODE_SIZE` + groups). That is 15 minutes for three nodes with
+ * one group, and a few seconds with thousands of groups.
  */
 const MAX_TOTAL_SIZE = 30_000;
-/** The size that a node counts for, in addition to its groups. */
+/** The fixed weight of one node in the size estimate of a recorded view. Each group adds 1 to it. */
 const NODE_SIZE = 10;
 
 const sizeOf = ({ view: { nodes, groups } }: LiveView): number => nodes.length * (NODE_SIZE + groups.length);
@@ -25,9 +25,9 @@ interface Sample {
 export class LiveRecorder {
   #samples: readonly Sample[] = [];
   #size = 0;
-  #wanted: string | undefined;
-  /** The group for which the recording was built. */
-  #told: string | undefined;
+  #selectedGroup: string | undefined;
+  /** The consensus group whose leader and progress `#recording` shows. The recording is rebuilt when another group is to be shown. */
+  #recordedGroup: string | undefined;
   #recording = new Recording([]);
   readonly #views = new Map<string, NodeView>();
 
@@ -48,7 +48,7 @@ export class LiveRecorder {
     return (this.#samples.findLast(({ at }) => at <= time) ?? this.#samples[0])?.seen;
   }
 
-  /** The most recent view. */
+  /** The most recently recorded state of the cluster; undefined if none has been recorded yet. */
   get newest(): LiveView | undefined {
     return this.#samples.at(-1)?.seen;
   }
@@ -56,46 +56,47 @@ export class LiveRecorder {
   /** The group whose leader and progress are recorded: the selected one, or else the first. */
   get group(): string | undefined {
     const groups = this.newest?.view.groups.map(({ name }) => name) ?? [];
-    return this.#wanted !== undefined && groups.includes(this.#wanted) ? this.#wanted : groups[0];
+    return this.#selectedGroup !== undefined && groups.includes(this.#selectedGroup) ? this.#selectedGroup : groups[0];
   }
 
-  /** Selects a group, and rebuilds the recording for it from the retained samples. */
+  /** Selects the consensus group to display, and rebuilds the recording for that group from the retained cluster states. */
   choose(group: string | undefined): void {
-    this.#wanted = group;
-    if (this.group !== this.#told) this.#tellAnew();
+    this.#selectedGroup = group;
+    if (this.group !== this.#recordedGroup) this.#rebuild();
   }
 
-  take(seen: LiveView): void {
+  add(seen: LiveView): void {
     const last = this.#samples.at(-1);
     if (last === undefined) this.begun = seen.now;
-    // Keep times monotonic even if the clock is set back. Reports of several nodes with the same time form one sample.
+    // Never let a sample's time precede the previous one's, even if the clock is set back. A sample with the same time as the previous one
+    // replaces it.
     const sample = { at: Math.max(seen.now - this.begun, last?.at ?? 0), seen };
     const isSame = last?.at === sample.at;
     this.#size += sizeOf(seen) - (isSame ? sizeOf(last.seen) : 0);
     this.#samples = [...(isSame ? this.#samples.slice(0, -1) : this.#samples), sample];
-    if (this.#size > MAX_TOTAL_SIZE && this.#samples.length > 2) this.#forget();
-    if (this.group === this.#told) this.#record(sample);
-    else this.#tellAnew();
+    if (this.#size > MAX_TOTAL_SIZE && this.#samples.length > 2) this.#evictOlderHalf();
+    if (this.group === this.#recordedGroup) this.#record(sample);
+    else this.#rebuild();
   }
 
   /** Evicts the older half of the samples. */
-  #forget(): void {
+  #evictOlderHalf(): void {
     this.#samples = this.#samples.slice(this.#samples.length >> 1);
     this.#size = this.#samples.reduce((sum, { seen }) => sum + sizeOf(seen), 0);
-    this.#told = undefined;
+    this.#recordedGroup = undefined;
   }
 
-  #tellAnew(): void {
-    this.#told = this.group;
+  #rebuild(): void {
+    this.#recordedGroup = this.group;
     this.#recording = new Recording([]);
     this.#views.clear();
     for (const sample of this.#samples) this.#record(sample);
   }
 
   #record({ at, seen }: Sample): void {
-    const views = viewsOf(seen, this.#told);
-    const there = new Set(views.map(({ node }) => node));
-    const gone = [...this.#views.values()].filter(({ node }) => !there.has(node)).map((view) => ({ ...view, standing: 'gone' as const }));
+    const views = viewsOf(seen, this.#recordedGroup);
+    const present = new Set(views.map(({ node }) => node));
+    const gone = [...this.#views.values()].filter(({ node }) => !present.has(node)).map((view) => ({ ...view, standing: 'gone' as const }));
     const changed = [...views, ...gone].filter((view) => JSON.stringify(view) !== JSON.stringify(this.#views.get(view.node)));
     for (const view of changed) this.#views.set(view.node, view);
     this.#recording.add({ now: at, nodes: changed.map((view) => ({ at, view })), flights: [], lost: [], lines: [], members: [] });

@@ -10,18 +10,18 @@ export const withNewestLeaders = (clusterView: ClusterView): ClusterView => ({
   groups: clusterView.groups.map((group) => {
     const [newest] = [...group.told.values()]
       .filter(({ leader, ballot }) => leader !== undefined && ballot !== undefined)
-      .sort((a, b) => compare(b, a));
+      .sort((a, b) => compareBallots(b, a));
     return newest?.leader === undefined ? group : { ...group, leader: newest.leader };
   }),
 });
 
-const compare = (a: GroupStatus, b: GroupStatus): number => {
-  const [[eraA, roundA], [eraB, roundB]] = [numbersOf(a), numbersOf(b)];
+const compareBallots = (a: GroupStatus, b: GroupStatus): number => {
+  const [[eraA, roundA], [eraB, roundB]] = [parseBallot(a), parseBallot(b)];
   return eraA - eraB || roundA - roundB;
 };
 
-/** Parses the era and round of a ballot, which is formatted as `3.a`, or as `2:3.a` in era 2. */
-const numbersOf = ({ ballot }: GroupStatus): readonly [number, number] => {
+/** Parses a ballot into its era (membership configuration number) and round. It is formatted as `3.a`, or as `2:3.a` in era 2. */
+const parseBallot = ({ ballot }: GroupStatus): readonly [number, number] => {
   const [, era = 0, round = 0] = /^(?:(\d+):)?(\d+)\./.exec(String(ballot)) ?? [];
   return [Number(era), Number(round)];
 };

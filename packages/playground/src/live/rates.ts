@@ -1,4 +1,4 @@
-import { isSyncInflatedByLag } from '../../../operator/src/http/event-loop-lag.js';
+import { isSyncInflatedByLag } from '../../../operator/src/http/inflated-sync-time.js';
 import type { OperatorStatus } from '../../../operator/src/http/status.js';
 
 /** Window in ms over which rates are computed. A shorter one makes the numbers jump, and a longer one makes them lag. */
@@ -10,7 +10,9 @@ export interface NodeRates {
   readonly commands: Readonly<Record<string, number>>;
   /** Mean time in ms until records were durable; absent if there were none. */
   readonly sync?: number;
-  /** Mean event-loop lag in ms. Present instead of `sync` if the lag masks the disk's speed. */
+  /**
+   * Mean event-loop lag in ms. Present instead of `sync` if the process is so busy that the measured sync time does not reflect the disk.
+   */
   readonly late?: number;
 }
 
@@ -32,13 +34,13 @@ const NONE: Sum = { count: 0, sum: 0 };
 export class RateTracker {
   readonly #sums = new Map<string, readonly Sums[]>();
 
-  hear(node: string, { time, lately, durations }: OperatorStatus): void {
+  onStatus(node: string, { time, lately, durations }: OperatorStatus): void {
     const now = { time, commands: lately.commands ?? {}, syncs: durations?.sync ?? NONE, lags: durations?.lag ?? NONE };
     const before = (this.#sums.get(node) ?? []).filter((sums) => sums.time > time - RATE_WINDOW_MS && sums.syncs.count <= now.syncs.count);
     this.#sums.set(node, [...before, now]);
   }
 
-  forget(node: string): void {
+  remove(node: string): void {
     this.#sums.delete(node);
   }
 

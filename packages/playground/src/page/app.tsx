@@ -3,39 +3,42 @@ import { useEffect, useMemo, useState } from 'preact/hooks';
 import type { WaitingView } from '../history/held-messages.js';
 import type { Scenario } from '../history/scenario.js';
 import { LESSONS, type Lesson, momentsOf } from '../lessons/index.js';
-import { CHALLENGE_START_MS, challengeOf, linkToChallenge } from '../rule-challenges/challenge.js';
+import { CHALLENGE_START_MS, challengeOf, linkToChallenge } from '../rule-challenges/challenge-scenario.js';
 import { REMOVABLE_RULES } from '../rule-challenges/rules.js';
-import type { UntimedAct } from './action.js';
-import { Actions } from './actions.js';
-import { Caption } from './caption.js';
+import { ControlRun } from './all-rules-comparison.js';
+import { linkTo } from './bookmark.js';
 import { ChallengeCaption } from './challenge-caption.js';
-import { ControlRun } from './control-run.js';
-import { Controls } from './controls.js';
-import { FreeCaption, type Left } from './free-caption.js';
+import { Picture } from './diagram.js';
+import { FreeCaption, type Left } from './free-play-caption.js';
 import { Header } from './header.js';
+import { Waiting } from './held-message-list.js';
 import { initialStateOf, linkToLesson } from './initial-state.js';
-import { linkTo } from './link.js';
+import { Signs } from './legend.js';
+import { Caption } from './lesson-caption.js';
 import { LinkActions } from './link-actions.js';
 import { LogTable } from './log-table.js';
 import { sharedBy } from './majorities.js';
 import { MajorityWords } from './majority-shapes.js';
-import { Members } from './members.js';
-import { obstacleTo } from './obstacle.js';
-import { Picture } from './picture.js';
+import { Members } from './membership-panel.js';
+import { obstacleTo } from './no-quorum-reason.js';
+import { Actions } from './node-actions.js';
+import { stopsIn } from './playback-stops.js';
 import { PROTOCOLS } from './protocols.js';
 import type { Guess } from './question.js';
 import { isShared } from './share.js';
-import { Signs } from './signs.js';
-import { stopsIn } from './stops.js';
-import { Tally, talliesIn } from './tally.js';
+import { Controls } from './simulation-controls.js';
 import { Transcript } from './transcript.js';
+import type { UntimedAct } from './untimed-action.js';
 import { useDiagram } from './use-diagram.js';
+import { usePlaying } from './use-playback-loop.js';
 import { usePlayer } from './use-player.js';
-import { usePlaying } from './use-playing.js';
-import { Waiting } from './waiting.js';
+import { Tally, talliesIn } from './vote-tally.js';
 import { withoutMessages } from './without-messages.js';
 
-/** Simulated time in ms at which a free-form history starts. By then the nodes are connected, and a log has a leader. */
+/**
+ * Simulated time in ms at which free play (a simulation without a lesson) starts. By then the nodes are connected, and a log protocol has
+ * elected a leader.
+ */
 const FREE_PLAY_START_MS = 700;
 
 /** The suffix of the document title. Each view has its own title, by which the user finds it in the browser history. */
@@ -46,57 +49,57 @@ interface Props {
   readonly opener: ComponentChildren;
 }
 
-/** The playground's main page: lessons, rule challenges and free-form histories. */
+/** The playground's main page: lessons, rule challenges and free-form simulations. */
 export const App = ({ opener }: Props) => {
-  const begins = useMemo(() => initialStateOf(location.hash.slice(1)), []);
-  const [lesson, setLesson] = useState(begins.lesson);
-  const [left, leaveFor] = useState<Left>();
+  const initial = useMemo(() => initialStateOf(location.hash.slice(1)), []);
+  const [lesson, setLesson] = useState(initial.lesson);
+  const [left, setLeft] = useState<Left>();
   const [guess, setGuess] = useState<Guess>();
   const [selected, select] = useState<string>();
   const [showsAll, showAll] = useState(false);
   const [showsLog, showLog] = useState(false);
-  const [notice, setNotice] = useState(begins.problem === undefined ? undefined : { text: begins.problem, at: begins.place.time });
-  const { player, changed } = usePlayer(begins.place);
+  const [notice, setNotice] = useState(initial.problem === undefined ? undefined : { text: initial.problem, at: initial.place.time });
+  const { player, changed } = usePlayer(initial.place);
   const { scene, time, recording } = player;
   /** True if playback stops at each caption, for the user to read it and continue. */
   const stopsToRead = lesson !== undefined || scene.byHand === true;
   const toggle = (): void => {
     if (player.isPlaying || !stopsToRead) player.isPlaying = !player.isPlaying;
-    else player.goOn();
+    else player.playToNextMark();
   };
   usePlaying(player, toggle, changed);
   useEffect(() => {
     if (scene.byHand) player.search(scene.without);
   }, [scene.byHand, scene.without]);
   useEffect(() => {
-    // A shared rule challenge plays to its end automatically.
+    // Start playback automatically if the page was opened from a shared link that replays how a user broke Paxos.
     player.isPlaying = isShared() && scene.byHand === true;
   }, [player]);
-  // A notice applies only to the moment at which it was shown, so clear it when the time changes.
+  // Clear the notice in the caption, such as "Link copied", once playback moves away from the time at which it appeared.
   useEffect(() => setNotice((said) => (said?.at === time ? said : undefined)), [time]);
   useEffect(() => {
     document.title = `${lesson?.title ?? (scene.byHand ? 'break Paxos' : 'custom simulation')} · ${TITLE}`;
   }, [lesson, scene.byHand]);
 
-  const again = (next: Scenario, at: number, its?: Lesson): void => {
+  const restart = (next: Scenario, at: number, nextLesson?: Lesson): void => {
     player.isPlaying = false;
-    player.begin(next, at);
-    setLesson(its);
-    leaveFor(undefined);
+    player.start(next, at);
+    setLesson(nextLesson);
+    setLeft(undefined);
     setGuess(undefined);
     setNotice(undefined);
     select(undefined);
-    const ofLesson = its && (at === its.from ? its.id : linkToLesson(its, at));
-    const link = ofLesson ?? (next.byHand ? linkToChallenge(next.without) : linkTo(player));
-    // Each new history gets its own entry in the browser history.
+    const lessonLink = nextLesson && (at === nextLesson.from ? nextLesson.id : linkToLesson(nextLesson, at));
+    const link = lessonLink ?? (next.byHand ? linkToChallenge(next.without) : linkTo(player));
+    // Add a browser history entry for each new simulation run.
     if (location.hash !== `#${link}`) history.pushState(null, '', `#${link}`);
     changed();
   };
-  const learn = (next: Lesson): void => again(next.scene, next.from, next);
-  const enter = (without: string | undefined, acts: Scenario['acts'] = []): void => again(challengeOf(without, acts), CHALLENGE_START_MS);
+  const learn = (next: Lesson): void => restart(next.scene, next.from, next);
+  const enter = (without: string | undefined, acts: Scenario['acts'] = []): void => restart(challengeOf(without, acts), CHALLENGE_START_MS);
   const leave = (): void => {
     if (lesson !== undefined) {
-      leaveFor({ lesson, time: player.time });
+      setLeft({ lesson, time: player.time });
       // Make the back button return to this moment of the lesson.
       history.replaceState(null, '', `#${linkToLesson(lesson, player.time)}`);
       history.pushState(null, '', `#${linkTo(player)}`);
@@ -109,38 +112,39 @@ export const App = ({ opener }: Props) => {
     leave();
     player.act(...acts);
     if (!scene.byHand) history.replaceState(null, '', `#${linkTo(player)}`);
-    // Close the panel, which would cover the effects of the action.
+    // Close the popover of the selected node, which would cover the effects of the user's action. Actions on a link leave it open.
     if (!acts.some((act) => 'from' in act)) select(undefined);
-    // Play on to show the consequences of the action.
-    player.goOn();
+    // Resume playback, so that the user sees the consequences of the action just taken.
+    player.playToNextMark();
     changed();
   };
   const { shown, choices, acceptors, quorum, canChange } = useDiagram(scene, recording, time);
   const { moment, links, values, majorities } = shown;
   /** Copies a link to the clipboard. Resolves with false if the browser does not allow it. */
-  const copy = async (address: string, holds: string): Promise<boolean> => {
+  const copy = async (address: string, description: string): Promise<boolean> => {
     try {
       await navigator.clipboard.writeText(address);
     } catch {
       return false;
     }
-    setNotice({ text: `Link copied. It ${holds}.`, at: player.time });
+    setNotice({ text: `Link copied. It ${description}.`, at: player.time });
     return true;
   };
   const copyLink = async (): Promise<void> => {
     player.isPlaying = false;
-    const holds = lesson === undefined ? 'replays this whole simulation' : 'opens this step of the lesson';
+    const description = lesson === undefined ? 'replays this whole simulation' : 'opens this step of the lesson';
     history.replaceState(null, '', `#${lesson === undefined ? linkTo(player) : linkToLesson(lesson, player.time)}`);
     changed();
-    if (!(await copy(location.href, holds))) setNotice({ text: `Copy the link from the address bar. It ${holds}.`, at: player.time });
+    if (!(await copy(location.href, description)))
+      setNotice({ text: `Copy the link from the address bar. It ${description}.`, at: player.time });
   };
   const moments = useMemo(
     () => (lesson === undefined ? stopsIn(scene, recording) : momentsOf(lesson, recording)),
     [lesson, scene, recording, recording.end],
   );
-  // A lesson's history ends at its last caption, since nothing after it is scripted.
-  const ends = moments.length === lesson?.captions.length ? moments.at(-1) : recording.violation && recording.end;
-  player.stopsAt = ends || Number.POSITIVE_INFINITY;
+  // Stop playback at a lesson's last caption, since nothing after it is scripted, or else at an invariant violation.
+  const endsAt = moments.length === lesson?.captions.length ? moments.at(-1) : recording.violation && recording.end;
+  player.stopsAt = endsAt || Number.POSITIVE_INFINITY;
   player.startsAt = lesson?.from ?? (scene.byHand ? CHALLENGE_START_MS : 0);
   player.marks = moments;
   const view = moment.nodes.find(({ node }) => node === selected);
@@ -154,25 +158,25 @@ export const App = ({ opener }: Props) => {
   const obstacle = lesson === undefined ? obstacleTo(moment.nodes, acceptors, links, quorum) : undefined;
 
   const count = moments.filter((at) => at <= time).length;
-  const asked = lesson?.captions[count - 1]?.answers;
+  const answers = lesson?.captions[count - 1]?.answers;
   const answer = (said: string, isRight: boolean): void => {
     setGuess({ of: count, said, isRight });
-    player.goOn();
+    player.playToNextMark();
     changed();
   };
   const choose = (what: string): void => {
-    if (asked !== undefined && 'node' in asked && guess?.of !== count && !what.includes(','))
-      return answer(`node ${what}`, what === asked.node);
+    if (answers !== undefined && 'node' in answers && guess?.of !== count && !what.includes(','))
+      return answer(`node ${what}`, what === answers.node);
     select(what === selected ? undefined : what);
     setNotice(undefined);
   };
 
-  const following = lesson && LESSONS[LESSONS.indexOf(lesson) + 1];
+  const nextInOrder = lesson && LESSONS[LESSONS.indexOf(lesson) + 1];
   const next =
     lesson &&
-    (following === undefined
+    (nextInOrder === undefined
       ? { title: 'break Paxos', go: () => enter(REMOVABLE_RULES[0]?.name) }
-      : { title: 'next lesson', go: () => learn(following) });
+      : { title: 'next lesson', go: () => learn(nextInOrder) });
 
   // Most animation frames only move messages, so avoid re-rendering the header.
   const header = useMemo(
@@ -182,7 +186,7 @@ export const App = ({ opener }: Props) => {
         scene={scene}
         protocols={PROTOCOLS}
         learn={learn}
-        begin={(next) => again(next, FREE_PLAY_START_MS)}
+        begin={(next) => restart(next, FREE_PLAY_START_MS)}
         enter={enter}
         copyLink={() => void copyLink()}
       >
@@ -207,7 +211,7 @@ export const App = ({ opener }: Props) => {
               recording={recording}
               time={time}
               choices={choices}
-              way={player.ways.get(scene.without)}
+              way={player.searchResults.get(scene.without)}
               notice={notice?.text}
               show={(acts) => enter(scene.without, acts)}
               enter={enter}
@@ -219,14 +223,14 @@ export const App = ({ opener }: Props) => {
               done={scene.acts.filter(({ at }) => at <= time)}
               notice={problem}
               left={left}
-              goBack={() => left && again(left.lesson.scene, left.time, left.lesson)}
+              goBack={() => left && restart(left.lesson.scene, left.time, left.lesson)}
             />
           ) : (
             <Caption
               lesson={lesson}
               count={count}
               notice={problem}
-              silence={player.silence}
+              silence={player.skippedMs}
               guess={guess}
               answer={answer}
               leave={() => {
@@ -239,7 +243,7 @@ export const App = ({ opener }: Props) => {
         <div class="stage">
           <Picture
             {...(isBroken ? withoutMessages(shown) : shown)}
-            isStill={player.inSteps}
+            isReducedMotion={player.isReducedMotion}
             selected={selected}
             showsRoutine={showsAll}
             select={choose}
@@ -280,7 +284,7 @@ export const App = ({ opener }: Props) => {
             <ControlRun
               scene={scene}
               time={time}
-              isStill={player.inSteps}
+              isStill={player.isReducedMotion}
               isBroken={isBroken}
               repair={() => enter(undefined, scene.acts)}
             />
@@ -294,7 +298,7 @@ export const App = ({ opener }: Props) => {
                 )}
                 <Transcript
                   lines={recording.lines}
-                  from={lesson?.from ?? (scene.byHand ? CHALLENGE_START_MS : Math.min(FREE_PLAY_START_MS, begins.place.time))}
+                  from={lesson?.from ?? (scene.byHand ? CHALLENGE_START_MS : Math.min(FREE_PLAY_START_MS, initial.place.time))}
                   time={time}
                   showsFuture={lesson === undefined && !scene.byHand}
                   showsAll={showsAll}

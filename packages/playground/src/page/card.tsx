@@ -1,13 +1,13 @@
 import type { ComponentChildren } from 'preact';
+import { CARD, type Point } from './geometry.js';
 import { onEnter } from './on-enter.js';
-import { CARD, type Point } from './places.js';
 
 interface Props {
   readonly name: string;
-  /** The node's state, shown next to its name. */
+  /** A short status text, such as "leads", shown on the card next to the node's name. */
   readonly state: string;
   /** CSS classes in addition to `node`. */
-  readonly looks: readonly (string | false)[];
+  readonly classes: readonly (string | false)[];
   readonly place: Point;
   readonly choose: () => void;
   /** The card's lines, as SVG text positioned relative to its top left corner. */
@@ -15,11 +15,11 @@ interface Props {
 }
 
 /** The card that represents a node in a diagram, for any kind of content. */
-export const Card = ({ name, state, looks, place, choose, children }: Props) => (
+export const Card = ({ name, state, classes, place: center, choose, children }: Props) => (
   // biome-ignore lint/a11y/useSemanticElements: a button of HTML cannot stand in a picture.
   <g
-    class={['node', ...looks].filter(Boolean).join(' ')}
-    transform={`translate(${place.x - CARD.width / 2} ${place.y - CARD.height / 2})`}
+    class={['node', ...classes].filter(Boolean).join(' ')}
+    transform={`translate(${center.x - CARD.width / 2} ${center.y - CARD.height / 2})`}
     role="button"
     tabindex={0}
     aria-label={`node ${name}: ${state}`}

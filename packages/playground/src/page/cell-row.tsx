@@ -1,9 +1,9 @@
 import type { CellView, Vote } from '../history/cell-view.js';
-import { CARD } from './places.js';
-import { short } from './short.js';
-import { painted } from './values.js';
+import { CARD } from './geometry.js';
+import { truncate } from './truncate.js';
+import { painted } from './value-colors.js';
 
-/** Height of a cell row, in SVG units. */
+/** Height in SVG units of one row on a node's card, which shows one slot or key. */
 export const ROW = 21;
 const MAX_VALUE_CHARACTERS = 12;
 /** Width of a row in characters, shared by the cell's name, its value and its annotation. */
@@ -33,18 +33,18 @@ export const signOf = (cell: CellView): string => {
 };
 
 const annotationOf = ({ vote, note, takenBack }: CellView): string => {
-  if (vote !== undefined && takenBack !== undefined) return `↶ ${short(takenBack, MAX_VALUE_CHARACTERS)}`;
+  if (vote !== undefined && takenBack !== undefined) return `↶ ${truncate(takenBack, MAX_VALUE_CHARACTERS)}`;
   return note ?? (vote === undefined ? '' : ballotLabel(vote));
 };
 
 /**
- * Formats a ballot. A negative step is a fast round, open to all proposers. It is written as "fast", because the number would read like a
- * subtraction.
+ * Formats a ballot for display. A negative `step` marks a Fast Paxos round that is open to all proposers, and is shown as "fast", because
+ * the number would read like a subtraction.
  */
 export const ballotLabel = ({ ballot, step = 0 }: Pick<Vote, 'ballot' | 'step'>): string =>
   step < 0 ? `${ballot.slice(0, -`${step}`.length)} fast` : ballot;
 
-/** The name of the only cell of a single-decree protocol. There is space to draw it large. */
+/** The name of a single-decree protocol's only cell (row on a node's card). As it is alone, it is drawn large. */
 const ONLY = 'value';
 /** True if this is the only cell of a single-decree protocol. */
 export const isOnly = ({ at }: CellView): boolean => at === ONLY;
@@ -52,25 +52,25 @@ export const isOnly = ({ at }: CellView): boolean => at === ONLY;
 /** One row of a node's card: its state for a slot or key. A single-decree value is drawn large, with the vote that it replaced below it. */
 export const CellRow = ({ cell, y, isFramed, isClash, isAbout, colourOf }: Props) => {
   const { at, vote, former } = cell;
-  const text = short(cell.chosen ?? vote?.text ?? cell.takenBack ?? '', MAX_VALUE_CHARACTERS);
+  const text = truncate(cell.chosen ?? vote?.text ?? cell.takenBack ?? '', MAX_VALUE_CHARACTERS);
   const colour = colourOf(cell.chosen ?? vote?.text);
   const isLarge = isOnly(cell);
   const name = isLarge ? '' : `${at} `;
   const [top, height] = isLarge ? [y - 13, 33] : [y - 16, ROW];
-  const looks = ['cell', isLarge && 'only', isFramed && 'chosen', isClash && 'clash', isAbout && 'about'];
+  const classes = ['cell', isLarge && 'only', isFramed && 'chosen', isClash && 'clash', isAbout && 'about'];
   const isReplaced = former !== undefined && vote !== undefined && cell.note === undefined;
-  /** The replaced vote, shown on the same line as the current one. */
+  /** The node's previous vote, shown on the same line as the current one: its value, or its ballot if the value is unchanged. */
   const replaced = isReplaced && !isLarge ? (former.text === vote.text ? ballotLabel(former) : former.text) : '';
-  const hasRoom = name.length + text.length + replaced.length + annotationOf(cell).length < ROW_CHARACTERS - 4;
+  const fits = name.length + text.length + replaced.length + annotationOf(cell).length < ROW_CHARACTERS - 4;
   return (
-    <g class={looks.filter(Boolean).join(' ')} style={painted(colour)}>
+    <g class={classes.filter(Boolean).join(' ')} style={painted(colour)}>
       {isFramed && <rect x={6} y={top} width={CARD.width - 12} height={height} rx={5} />}
       {!isFramed && colour !== undefined && <rect class="vote" x={5} y={top + 3} width={5} height={height - 6} rx={2} />}
       <text x={14} y={isLarge ? y + 11 : y}>
         {signOf(cell)} {name}
         {text}
-        {replaced !== '' && hasRoom && <tspan class="ballot replaced"> {replaced}</tspan>}
-        <tspan class="ballot"> {short(annotationOf(cell), ROW_CHARACTERS - name.length - text.length)}</tspan>
+        {replaced !== '' && fits && <tspan class="ballot replaced"> {replaced}</tspan>}
+        <tspan class="ballot"> {truncate(annotationOf(cell), ROW_CHARACTERS - name.length - text.length)}</tspan>
         {isClash && ' ≠'}
       </text>
       {isReplaced && isLarge && (

@@ -1,8 +1,8 @@
 import type { Recording } from '../history/recording.js';
 import type { Scenario } from '../history/scenario.js';
+import type { SearchResult } from '../rule-challenges/counterexample-search.js';
 import { REMOVABLE_RULES } from '../rule-challenges/rules.js';
-import type { SearchResult } from '../rule-challenges/search.js';
-import type { Choice } from './chosen.js';
+import type { Choice } from './chosen-value-tracker.js';
 import { describeAct, describeChoices, describeStep } from './describe-acts.js';
 import { isShared, linkToBreak } from './share.js';
 
@@ -17,7 +17,7 @@ interface Props {
   readonly notice: string | undefined;
   /** Plays the counterexample from its start. */
   readonly show: (acts: Scenario['acts']) => void;
-  /** Restarts with another rule removed, or with none. */
+  /** Restarts the challenge with the named rule of Paxos removed, or with all rules in effect if `without` is undefined. */
   readonly enter: (without: string | undefined) => void;
   /** Copies a URL to the clipboard. Resolves with false if the browser does not allow it. */
   readonly share: (address: string) => Promise<boolean>;
@@ -31,16 +31,16 @@ export const describeProof = ({ states }: SearchResult): string =>
   `it explored all ${states.toLocaleString('en')} states that three acceptors can reach with two ballots, and found no counterexample`;
 
 /** The caption of a rule challenge: one rule of Paxos is removed, and the user tries to get two values chosen. */
-export const ChallengeCaption = ({ scene, recording, time, choices, way, notice, show, enter, share, seek }: Props) => {
+export const ChallengeCaption = ({ scene, recording, time, choices, way: searchResult, notice, show, enter, share, seek }: Props) => {
   const missing = REMOVABLE_RULES.find(({ name }) => name === scene.without);
   const done = scene.acts.filter(({ at }) => at <= time);
   const last = done.at(-1);
-  /** The number of scripted steps that have not played yet. */
+  /** The number of the scenario's user actions that playback has not reached yet, as while a counterexample is being replayed. */
   const ahead = scene.acts.length - done.length;
   const isBroken = recording.violation !== undefined && time >= recording.end;
-  const shortest = way?.acts?.length;
+  const shortest = searchResult?.acts?.length;
   const offence = recording.offences[0];
-  /** True if the latest step is the one that the removed rule would have forbidden. */
+  /** True if the user's latest action made a node take a step that the removed rule of Paxos would have forbidden. */
   const isOffence = offence !== undefined && last !== undefined && offence.at <= time && offence.at >= last.at;
   const next = REMOVABLE_RULES[REMOVABLE_RULES.findIndex(({ name }) => name === scene.without) + 1];
   return (
@@ -84,10 +84,10 @@ export const ChallengeCaption = ({ scene, recording, time, choices, way, notice,
             {last !== undefined && `Step ${done.length}: ${describeAct(last)}. `}
             {ahead > 0
               ? `Press continue: ${steps(ahead)} left.`
-              : way === undefined
+              : searchResult === undefined
                 ? 'Searching for a counterexample.'
                 : shortest === undefined
-                  ? `The search is complete: ${describeProof(way)}.`
+                  ? `The search is complete: ${describeProof(searchResult)}.`
                   : `The shortest counterexample has ${steps(shortest)}.`}
           </span>
         )}
@@ -105,8 +105,8 @@ export const ChallengeCaption = ({ scene, recording, time, choices, way, notice,
             share how you broke it
           </a>
         )}
-        {way?.acts !== undefined && !isBroken && ahead === 0 && (
-          <button type="button" onClick={() => show(way.acts ?? [])}>
+        {searchResult?.acts !== undefined && !isBroken && ahead === 0 && (
+          <button type="button" onClick={() => show(searchResult.acts ?? [])}>
             find a way to break it
           </button>
         )}

@@ -1,7 +1,7 @@
-import type { Client } from './clients.js';
-import { CARD } from './places.js';
-import { short } from './short.js';
-import { painted, type Values } from './values.js';
+import type { Client } from './client-requests.js';
+import { CARD } from './geometry.js';
+import { truncate } from './truncate.js';
+import { painted, type Values } from './value-colors.js';
 
 const HEIGHT = 24;
 const MAX_BUBBLE_CHARACTERS = 20;
@@ -26,7 +26,7 @@ export const ClientFigure = ({
       <circle cx={15} cy={7} r={4.5} />
       <path d="M7 22C7 10 23 10 23 22Z" />
       <text x={33} y={17}>
-        {short(words, MAX_BUBBLE_CHARACTERS)}
+        {truncate(words, MAX_BUBBLE_CHARACTERS)}
       </text>
     </g>
   );

@@ -1,5 +1,5 @@
 import type { Act } from '../history/scenario.js';
-import type { Choice } from './chosen.js';
+import type { Choice } from './chosen-value-tracker.js';
 
 /** Returns a human-readable description of a user action. */
 export const describeAct = (act: Act): string => {
@@ -42,7 +42,7 @@ export const describeLastAct = (acts: readonly Act[]): string | undefined => {
   return isBoth ? describeAct(before).replace(/from (\w+) to/, 'between $1 and') : describeAct(last);
 };
 
-/** Describes the step that led to an event at time `at`. */
+/** Names the last user action up to time `at`, as "in step N (…)", to say when an event happened. */
 export const describeStep = (acts: readonly Act[], at: number): string => {
   const before = acts.filter((act) => act.at <= at);
   const last = before.at(-1);

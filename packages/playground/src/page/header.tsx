@@ -1,22 +1,22 @@
 import type { ComponentChildren } from 'preact';
-import { MIN_NODES_WITH_SEPARATE_ROLES } from '../history/cluster.js';
+import type { Title } from '../history/protocol-adapters.js';
 import { MAX_NODES, MIN_NODES, type Scenario } from '../history/scenario.js';
-import type { Title } from '../history/stages.js';
+import { MIN_NODES_WITH_SEPARATE_ROLES } from '../history/scenario-topology.js';
 import { LESSONS, type Lesson } from '../lessons/index.js';
-import { challengeIn, linkToChallenge } from '../rule-challenges/challenge.js';
+import { challengeIn, linkToChallenge } from '../rule-challenges/challenge-scenario.js';
 import { REMOVABLE_RULES } from '../rule-challenges/rules.js';
 import { QuorumChoice } from './quorum-choice.js';
 import { home } from './share.js';
 
 interface Props {
-  /** The current lesson; undefined in a free-form history. */
+  /** The current lesson; undefined in a free-form simulation run. */
   readonly lesson: Lesson | undefined;
   readonly scene: Scenario;
   readonly protocols: readonly Title[];
   readonly learn: (lesson: Lesson) => void;
-  /** Starts a new history from another scene. */
+  /** Restarts the simulation with another scenario. */
   readonly begin: (scene: Scenario) => void;
-  /** Opens the challenge with the named rule removed, or with all rules in effect. */
+  /** Opens the "break Paxos" challenge with the named Paxos rule removed, or with all rules in effect. */
   readonly enter: (without: string | undefined) => void;
   readonly copyLink: () => void;
   /** Additional buttons. */

@@ -1,12 +1,12 @@
 import { LESSONS, type Lesson } from '../lessons/index.js';
-import { CHALLENGE_START_MS, challengeIn } from '../rule-challenges/challenge.js';
-import { type Bookmark, bookmarkOf } from './link.js';
+import { CHALLENGE_START_MS, challengeIn } from '../rule-challenges/challenge-scenario.js';
+import { type Bookmark, bookmarkOf } from './bookmark.js';
 
-/** The initial state of the page. */
+/** What the playground shows when it opens, as selected by its URL: a scenario at a given time, and possibly a lesson. */
 export interface InitialState {
   readonly place: Bookmark;
   readonly lesson: Lesson | undefined;
-  /** The error message if the link is invalid. */
+  /** The error message to show if the URL with which the page was opened is invalid. */
   readonly problem: string | undefined;
 }
 
@@ -19,13 +19,13 @@ export const initialStateOf = (link: string): InitialState => {
   const [, name, moment = '0'] = /^([\w-]+)(?:@(\d{1,5}(?:\.\d+)?))?$/.exec(link) ?? [];
   const named = LESSONS.find(({ id }) => id === name);
   const lesson = named ?? first;
-  const ofLesson = { place: { scene: lesson.scene, time: Math.max(lesson.from, Number(moment)) }, lesson, problem: undefined };
+  const lessonState = { place: { scene: lesson.scene, time: Math.max(lesson.from, Number(moment)) }, lesson, problem: undefined };
   const challenge = challengeIn(link);
   if (challenge !== undefined) return { place: { scene: challenge, time: CHALLENGE_START_MS }, lesson: undefined, problem: undefined };
-  if (link === '' || named !== undefined) return ofLesson;
+  if (link === '' || named !== undefined) return lessonState;
   try {
     return { place: bookmarkOf(link), lesson: undefined, problem: undefined };
   } catch (error) {
-    return { ...ofLesson, problem: (error as Error).message };
+    return { ...lessonState, problem: (error as Error).message };
   }
 };

@@ -1,5 +1,5 @@
-import type { UntimedAct } from './action.js';
-import { type LinkState, linkKey } from './links.js';
+import { type LinkState, linkKey } from './link-state.js';
+import type { UntimedAct } from './untimed-action.js';
 
 interface Props {
   readonly ends: readonly [one: string, other: string];
@@ -48,7 +48,7 @@ export const LinkActions = ({ ends: [one, other], links, act }: Props) => {
         <fieldset key={name}>
           <legend>{name}</legend>
           {FAULTS.map(({ name: fault, isOn, turn }) => {
-            const has = ([from, to]: Direction): boolean => {
+            const isActive = ([from, to]: Direction): boolean => {
               const state = links.get(linkKey(from, to));
               return state !== undefined && isOn(state);
             };
@@ -56,9 +56,9 @@ export const LinkActions = ({ ends: [one, other], links, act }: Props) => {
               <label key={fault}>
                 <input
                   type="checkbox"
-                  checked={ways.every(has)}
+                  checked={ways.every(isActive)}
                   onChange={({ currentTarget: { checked } }) =>
-                    act(...ways.filter((each) => has(each) !== checked).map((each) => turn(each, checked)))
+                    act(...ways.filter((each) => isActive(each) !== checked).map((each) => turn(each, checked)))
                   }
                 />{' '}
                 {fault}

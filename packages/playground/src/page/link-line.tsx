@@ -1,7 +1,7 @@
-import type { LabeledItem } from './labels.js';
-import { describeLink, type LinkState, linkKey } from './links.js';
+import { type Point, pointOnPath } from './geometry.js';
+import type { LabeledItem } from './label-layout.js';
+import { describeLink, type LinkState, linkKey } from './link-state.js';
 import { onEnter } from './on-enter.js';
-import { onTheWay, type Point } from './places.js';
 
 interface Props {
   readonly ends: readonly [one: string, other: string];
@@ -12,20 +12,26 @@ interface Props {
   readonly choose: () => void;
 }
 
-/** The position of a direction's label as a fraction of its path, if the two directions have different labels. It keeps them apart. */
-const APART = 0.3;
+/**
+ * Where a fault label is drawn, as a fraction of the path from the sender, if the two directions of a link have different labels. Placing
+ * them off-center keeps them apart.
+ */
+const LABEL_FRACTION = 0.3;
 
-/** Returns the fault labels on the link between two nodes. Equal labels of the two directions are merged. */
+/**
+ * Returns the labels that describe the faults of the link between two nodes: one per faulty direction, or a single one if both directions
+ * have the same text.
+ */
 export const wordsOn = (ends: Props['ends'], { places, links }: Pick<Props, 'places' | 'links'>): readonly LabeledItem[] => {
   const [one, other] = ends;
-  const said = [ends, [other, one] as const].flatMap(([from, to]) => {
+  const labels = [ends, [other, one] as const].flatMap(([from, to]) => {
     const state = links.get(linkKey(from, to));
-    const on = (part: number): Point => onTheWay(places.get(from) as Point, places.get(to) as Point, part);
+    const on = (fraction: number): Point => pointOnPath(places.get(from) as Point, places.get(to) as Point, fraction);
     return state === undefined ? [] : [{ id: linkKey(from, to), text: describeLink(state), on }];
   });
-  const [first, second] = said;
+  const [first, second] = labels;
   if (first === undefined || second === undefined || first.text !== second.text)
-    return said.map(({ id, text, on }) => ({ id, text, at: on(second === undefined ? 0.5 : APART) }));
+    return labels.map(({ id, text, on }) => ({ id, text, at: on(second === undefined ? 0.5 : LABEL_FRACTION) }));
   const [there, back] = [first.on(0.5), second.on(0.5)];
   return [{ id: first.id, text: first.text, at: { x: (there.x + back.x) / 2, y: (there.y + back.y) / 2 } }];
 };
@@ -34,27 +40,27 @@ export const wordsOn = (ends: Props['ends'], { places, links }: Pick<Props, 'pla
 export const LinkLine = ({ ends, places, links, isChosen, choose }: Props) => {
   const [one, other] = ends;
   const [a, b] = [places.get(one) as Point, places.get(other) as Point];
-  const ways = [ends, [other, one] as const].flatMap(([from, to]) => {
+  const faultyDirections = [ends, [other, one] as const].flatMap(([from, to]) => {
     const state = links.get(linkKey(from, to));
     return state === undefined ? [] : [{ from, to, state, words: describeLink(state) }];
   });
-  const wrong = ways.map(({ from, to, words }) => `; from ${from} to ${to} ${words}`).join('');
+  const faultText = faultyDirections.map(({ from, to, words }) => `; from ${from} to ${to} ${words}`).join('');
   return (
     // biome-ignore lint/a11y/useSemanticElements: a button of HTML cannot stand in a picture.
     <g
       class={isChosen ? 'link selected' : 'link'}
       role="button"
       tabindex={0}
-      aria-label={`link between ${one} and ${other}${wrong}`}
+      aria-label={`link between ${one} and ${other}${faultText}`}
       onClick={choose}
       onKeyDown={onEnter(choose)}
     >
-      <title>{`the link between ${one} and ${other}${wrong}`}</title>
+      <title>{`the link between ${one} and ${other}${faultText}`}</title>
       <line class="reach" x1={a.x} y1={a.y} x2={b.x} y2={b.y} />
-      {ways.length < 2 && <line x1={a.x} y1={a.y} x2={b.x} y2={b.y} />}
-      {ways.map(({ from, to, state }) => {
+      {faultyDirections.length < 2 && <line x1={a.x} y1={a.y} x2={b.x} y2={b.y} />}
+      {faultyDirections.map(({ from, to, state }) => {
         const [start, end] = [places.get(from) as Point, places.get(to) as Point];
-        const [leaves, arrives] = [0, 1].map((part) => onTheWay(start, end, part)) as [Point, Point];
+        const [leaves, arrives] = [0, 1].map((fraction) => pointOnPath(start, end, fraction)) as [Point, Point];
         return (
           <g key={from} class={state.isCut ? 'cut' : state.losses > 0 ? 'lossy' : 'slow'}>
             <line x1={leaves.x} y1={leaves.y} x2={arrives.x} y2={arrives.y} marker-end="url(#arrow)" />

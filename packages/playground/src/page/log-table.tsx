@@ -1,9 +1,9 @@
 import type { CellView } from '../history/cell-view.js';
-import type { NodeView } from '../history/picture.js';
+import type { NodeView } from '../history/node-view.js';
 import { ballotLabel, signOf } from './cell-row.js';
-import type { IsChosen } from './chosen.js';
+import type { IsChosen } from './chosen-value-tracker.js';
 import { visibleSlots } from './log-slots.js';
-import { painted, type Values } from './values.js';
+import { painted, type Values } from './value-colors.js';
 
 interface Props {
   readonly nodes: readonly NodeView[];

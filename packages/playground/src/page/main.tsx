@@ -1,5 +1,5 @@
 import { render } from 'preact';
-import { Root } from '../saved/root.js';
+import { Root } from '../saved/root-component.js';
 import './style.css';
 import './scene.css';
 import './messages.css';

@@ -1,35 +1,36 @@
-import { isHigher } from '../history/ballots.js';
-import type { NodeView } from '../history/picture.js';
-import type { Choice } from './chosen.js';
+import { isHigher } from '../history/formatted-ballots.js';
+import type { NodeView } from '../history/node-view.js';
+import type { Choice } from './chosen-value-tracker.js';
 
 /** A set of nodes whose votes chose a value, or that promised a ballot. It is drawn as one outline. */
 export interface Majority {
   readonly does: 'votes' | 'promises';
   readonly ballot: string;
   readonly nodes: readonly string[];
-  /** The value that the nodes voted for. */
+  /** The value that the outlined nodes voted for; absent if the outline shows promises. */
   readonly text?: string;
 }
 
 /**
- * Returns the quorums to outline: the nodes whose votes chose a value, and the nodes that have since promised a higher ballot. Two such
- * majorities intersect.
+ * Returns the quorums to outline in the diagram, to show that they intersect: the nodes whose votes chose a value, and the nodes that have
+ * since promised a higher ballot.
  *
- * `choices` are the chosen values of one cell; with a rule removed there may be several. If `alone` is true, votes are outlined even if no
- * promises followed them.
+ * `choices` are the values chosen for one slot or key; there may be several if a rule of Paxos is removed. If `alone` is true, votes are
+ * outlined even if no promises followed them.
  */
 export const majoritiesIn = (nodes: readonly NodeView[], choices: readonly Choice[], alone: boolean): readonly Majority[] => {
   const votes = choices.flatMap(({ text, by }) => (by === undefined ? [] : [{ does: 'votes' as const, text, ...by }]));
   const promised = nodes.flatMap((view) => (view.promised?.durable ? [{ node: view.node, ballot: view.promised.ballot }] : []));
   const ballot = promised.reduce((highest, each) => (isHigher(each.ballot, highest) ? each.ballot : highest), '');
   const isNext = ballot !== '' && votes.every((vote) => isHigher(ballot, vote.ballot)) && (alone || votes.length > 0);
-  const asked = promised.filter((each) => each.ballot === ballot).map(({ node }) => node);
-  // An outline around all nodes would convey nothing.
-  const isSome = asked.length > 1 && (votes.length > 0 || asked.length < nodes.length);
-  if (!isNext || !isSome) return alone ? votes : [];
-  return [...votes, { does: 'promises', ballot, nodes: asked }];
+  const promisers = promised.filter((each) => each.ballot === ballot).map(({ node }) => node);
+  // Outline the nodes that promised only if there are several. With no quorum of votes to compare with, also skip an outline around all
+  // nodes, which would convey nothing.
+  const isInformative = promisers.length > 1 && (votes.length > 0 || promisers.length < nodes.length);
+  if (!isNext || !isInformative) return alone ? votes : [];
+  return [...votes, { does: 'promises', ballot, nodes: promisers }];
 };
 
-/** Returns the nodes that all the majorities have in common, if there are at least two majorities. */
+/** Returns the nodes in the intersection of the outlined quorums. Returns an empty list if there are fewer than two quorums. */
 export const sharedBy = (majorities: readonly Majority[]): readonly string[] =>
   majorities.length < 2 ? [] : (majorities[0]?.nodes ?? []).filter((node) => majorities.every(({ nodes }) => nodes.includes(node)));

@@ -1,7 +1,7 @@
+import type { Point } from './geometry.js';
 import { hullAround } from './hull.js';
 import type { Majority } from './majorities.js';
-import type { Point } from './places.js';
-import { painted, type Values } from './values.js';
+import { painted, type Values } from './value-colors.js';
 
 interface Props {
   readonly majorities: readonly Majority[];
@@ -10,7 +10,7 @@ interface Props {
 }
 
 /** Margin between the cards and the innermost outline. Each further outline adds twice as much. */
-const AWAY = 4;
+const OUTLINE_MARGIN = 4;
 
 /** Draws each majority as an outline around its nodes. The overlap shows the node that belongs to both. */
 export const MajorityShapes = ({ majorities, place, values }: Props) => (
@@ -20,13 +20,13 @@ export const MajorityShapes = ({ majorities, place, values }: Props) => (
         key={`${does} ${ballot} ${text}`}
         class={`majority ${does}`}
         style={painted(values?.colourOf(text))}
-        d={hullAround(nodes.map(place), AWAY + i * AWAY * 2)}
+        d={hullAround(nodes.map(place), OUTLINE_MARGIN + i * OUTLINE_MARGIN * 2)}
       />
     ))}
   </>
 );
 
-const list = (names: readonly string[]): string =>
+const formatList = (names: readonly string[]): string =>
   names.length < 2 ? names.join() : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
 
 /** Describes the outlined majorities and their intersection in a legend. */
@@ -34,11 +34,13 @@ export const MajorityWords = ({ majorities, shared, values }: Omit<Props, 'place
   <>
     {majorities.map(({ does, ballot, nodes, text }) => (
       <span key={`${does} ${ballot} ${text}`} class={`shape ${does}`} style={painted(values?.colourOf(text))}>
-        {list(nodes)} {nodes.length === 1 ? 'has' : 'have'} {text === undefined ? `promised ${ballot}` : `voted for ${text}`}
+        {formatList(nodes)} {nodes.length === 1 ? 'has' : 'have'} {text === undefined ? `promised ${ballot}` : `voted for ${text}`}
       </span>
     ))}
     {majorities.length > 1 && (
-      <b>{shared.length === 0 ? 'These quorums do not overlap.' : `${list(shared)} ${shared.length === 1 ? 'is' : 'are'} in both.`}</b>
+      <b>
+        {shared.length === 0 ? 'These quorums do not overlap.' : `${formatList(shared)} ${shared.length === 1 ? 'is' : 'are'} in both.`}
+      </b>
     )}
   </>
 );

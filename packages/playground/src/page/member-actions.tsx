@@ -1,4 +1,4 @@
-import type { UntimedAct } from './action.js';
+import type { UntimedAct } from './untimed-action.js';
 
 interface Props {
   readonly node: string;

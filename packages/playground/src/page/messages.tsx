@@ -1,9 +1,9 @@
 import type { WaitingView } from '../history/held-messages.js';
-import { type Label, type LabeledItem, labelsFor } from './labels.js';
-import type { Form, Mark } from './marks.js';
+import type { Point, Size } from './geometry.js';
+import { type Label, type LabeledItem, labelsFor } from './label-layout.js';
+import type { Form, Mark } from './message-markers.js';
 import { onEnter } from './on-enter.js';
-import type { Point, Size } from './places.js';
-import { painted, type Values } from './values.js';
+import { painted, type Values } from './value-colors.js';
 
 interface Props {
   readonly marks: readonly Mark[];
@@ -12,7 +12,7 @@ interface Props {
   /** The labels on links, which message labels must not overlap. */
   readonly words: readonly LabeledItem[];
   readonly values: Values | undefined;
-  /** Delivers a held message. */
+  /** Called when the user clicks a message that the simulation is holding back, to deliver it to its receiver. */
   readonly deliver: ((message: WaitingView) => void) | undefined;
 }
 
@@ -31,19 +31,19 @@ const SHAPES: Readonly<Record<Form, readonly [shape: string, sign?: string]>> = 
 };
 
 /** Draws the messages in flight, with their labels. */
-export const Messages = ({ marks, nodes, size, words, values, deliver }: Props) => {
-  const named = marks.filter(({ text }) => text !== '');
-  const labels = new Map(labelsFor(named, nodes, size, words).map((label) => [label.id, label]));
+export const Messages = ({ marks, nodes, size, words: linkLabels, values, deliver }: Props) => {
+  const labeled = marks.filter(({ text }) => text !== '');
+  const labels = new Map(labelsFor(labeled, nodes, size, linkLabels).map((label) => [label.id, label]));
   return (
     <>
       {marks.map((mark) => (
-        <MarkOf key={mark.id} mark={mark} colour={values?.colourIn(mark.title)} label={labels.get(mark.id)} deliver={deliver} />
+        <MessageMark key={mark.id} mark={mark} colour={values?.colourIn(mark.title)} label={labels.get(mark.id)} deliver={deliver} />
       ))}
     </>
   );
 };
 
-const MarkOf = ({
+const MessageMark = ({
   mark,
   colour,
   label,
@@ -57,7 +57,7 @@ const MarkOf = ({
   const { at, angle, form, title, waits, way } = mark;
   const looks = `${mark.looks} ${form}${colour === undefined ? '' : ' valued'}`;
   const [shape, sign] = SHAPES[form];
-  const inside = (
+  const content = (
     <>
       <title>{title}</title>
       {way && (
@@ -94,7 +94,7 @@ const MarkOf = ({
   if (waits === undefined || deliver === undefined)
     return (
       <g class={looks} style={painted(colour)} transform={transform}>
-        {inside}
+        {content}
       </g>
     );
   const arrive = (): void => deliver(waits);
@@ -111,7 +111,7 @@ const MarkOf = ({
       onKeyDown={onEnter(arrive)}
     >
       <circle class="reach" r={22} />
-      {inside}
+      {content}
     </g>
   );
 };

@@ -1,15 +1,15 @@
-import type { NodeView } from '../history/picture.js';
+import type { NodeView } from '../history/node-view.js';
 import { HOUSEKEEPING_ENTRIES } from '../history/text-patterns.js';
 import { Card } from './card.js';
 import { ballotLabel, CellRow, ROW } from './cell-row.js';
-import type { IsChosen } from './chosen.js';
+import type { IsChosen } from './chosen-value-tracker.js';
 import { ClientFigure } from './client-figure.js';
-import type { Client } from './clients.js';
-import { Facts } from './facts.js';
-import type { Point } from './places.js';
-import type { Values } from './values.js';
+import type { Client } from './client-requests.js';
+import type { Point } from './geometry.js';
+import { Facts } from './node-status.js';
+import type { Values } from './value-colors.js';
 
-/** Number of cells that fit on a card, counted from the newest. One fewer fits if a client is shown below them. */
+/** Number of rows (slots or keys) that fit on a node's card; the newest are shown. One fewer fits if a client is shown below them. */
 const ROWS = 4;
 
 interface Props {
@@ -17,19 +17,20 @@ interface Props {
   /** The node's roles, as named in the topology. */
   readonly roles: readonly string[];
   readonly place: Point;
-  /** Selects the cells that are framed as chosen. */
+  /** Returns true for the slots or keys in which the node holds the chosen value. Their rows are drawn with a frame. */
   readonly isChosen: IsChosen;
   readonly values: Values | undefined;
-  /** The latest request or reply of the node's client. */
+  /** The latest request that a client sent to this node, or the latest reply. It is drawn as a speech bubble on the card. */
   readonly client: Client | undefined;
-  /** The cells in which two values are chosen. */
+  /** The slots or keys for which two different values are chosen, in violation of agreement. */
   readonly clashes: ReadonlySet<string>;
   readonly isSelected: boolean;
-  /** True to include housekeeping slots, such as sessions and barriers. */
+  /** True to also show the slots that hold Synod's internal log entries, such as client session records, and not only the users' values. */
   readonly showsAll: boolean;
-  /** True if the node is highlighted. `cellsAbout` names its highlighted cells. */
-  readonly isAbout?: boolean | undefined;
-  readonly cellsAbout?: ReadonlySet<string> | undefined;
+  /** True to highlight this node's card, as when an invariant violation mentions the node. */
+  readonly isHighlighted?: boolean | undefined;
+  /** The slots or keys whose rows on the card are highlighted, such as those that an invariant violation mentions. */
+  readonly highlightedCells?: ReadonlySet<string> | undefined;
   readonly choose: () => void;
 }
 
@@ -57,16 +58,29 @@ const describeRoles = (view: NodeView, roles: readonly string[]): string => {
   return [...roles, ...(view.promised === undefined ? [] : [promiseOf(view)])].join(', ');
 };
 
-/** A node's card in the diagram: its state, its promise, its newest cells and its client. */
+/** A node's card in the diagram: its state, its promise, its newest slots or keys, and its client. */
 export const NodeCard = (props: Props) => {
-  const { view, roles, place, isChosen, values, client, clashes, isSelected, showsAll, isAbout = false, cellsAbout, choose } = props;
+  const {
+    view,
+    roles,
+    place,
+    isChosen,
+    values,
+    client,
+    clashes,
+    isSelected,
+    showsAll,
+    isHighlighted = false,
+    highlightedCells,
+    choose,
+  } = props;
   const { node, state, leading, promised, cells, standing, facts } = view;
   const shown = showsAll ? cells : cells.filter((cell) => !HOUSEKEEPING_ENTRIES.includes(cell.chosen ?? cell.vote?.text ?? ''));
   return (
     <Card
       name={node}
       state={stateOf(view)}
-      looks={[state, leading, standing, isSelected && 'selected', isAbout && 'about']}
+      classes={[state, leading, standing, isSelected && 'selected', isHighlighted && 'about']}
       place={place}
       choose={choose}
     >
@@ -84,7 +98,7 @@ export const NodeCard = (props: Props) => {
           y={68 + i * ROW}
           isFramed={isChosen(cell)}
           isClash={isChosen(cell) && clashes.has(cell.at)}
-          isAbout={cellsAbout?.has(cell.at) === true}
+          isAbout={highlightedCells?.has(cell.at) === true}
           colourOf={(text) => values?.colourOf(text)}
         />
       ))}

@@ -1,6 +1,6 @@
 import { Recording } from '../history/recording.js';
 import { type Act, nodesOf, type Scenario } from '../history/scenario.js';
-import type { SearchResult } from '../rule-challenges/search.js';
+import type { SearchResult } from '../rule-challenges/counterexample-search.js';
 import { SETTLE_TIME_MS } from '../rule-challenges/settle-time.js';
 import type { Answer, Request } from './worker.js';
 
@@ -16,60 +16,70 @@ export const SPEEDS = [5, 10, 30, 100, 300, 1000] as const;
 const LOOKAHEAD_MS = 60;
 
 /**
- * For reduced-motion mode, in real ms: how long each still image is shown, and the span of playback whose events are merged into one image.
+ * Timing of reduced-motion playback, which is a series of still images: how long each image is shown, and the window within which events
+ * are merged into one image. Both are in ms of real time.
  */
 const [STILL_IMAGE_MS, MERGE_WINDOW_MS] = [2000, 500];
 
-/** Playback pauses `for` this many real ms when messages have arrived, so that their effects can be seen, at speeds `upTo` this one. */
+/**
+ * When messages arrive, playback pauses for `for` real ms so that their effects can be seen. This applies only at speeds of up to `upTo`
+ * simulated ms per second.
+ */
 const ARRIVAL_PAUSE = { for: 800, upTo: 30 };
 
-/** Idle periods that would take more than `longest` real ms are shortened to `rest` ms. */
+/** Playback skips idle periods: one that would take more than `longest` real ms to play is shortened to `rest` real ms. */
 const IDLE_SKIP = { longest: 600, rest: 150 };
 
-/** Simulated ms by which the simulation runs ahead during an idle period. */
+/** Simulated ms by which the simulation runs ahead of playback while nothing is happening in the cluster. */
 const IDLE_LOOKAHEAD_MS = 1_000;
 
 /**
- * Playback controller of a simulated history. It moves through the recording, and asks the worker to simulate further as it nears the end.
- * Acting at an earlier time forks a new history with the same past.
+ * Playback controller of a simulation. It moves through the recording, and asks the worker to simulate further as it nears the end. A user
+ * action at an earlier time starts a new run with the same past.
  */
 export class Player {
   scene: Scenario;
   recording: Recording;
-  /** The playback position, in ms since the history started. */
+  /** The playback position: the moment that the page shows, in simulated ms since the run started. */
   time = 0;
   speed: number = SPEEDS[1];
   isPlaying = false;
   /** True in reduced-motion mode: playback jumps from event to event, without animation. */
-  inSteps = false;
-  /** The earliest time that can be shown. Everything before it is setup. */
+  isReducedMotion = false;
+  /** The earliest simulated time in ms that playback can show. Before it, the simulation only sets up the cluster. */
   startsAt = 0;
-  /** The time past which neither playing nor stepping advances. */
+  /** The latest simulated time in ms that playing or stepping can reach, such as the end of a lesson. */
   stopsAt = Number.POSITIVE_INFINITY;
-  /** The times at which there is something to read. `goOn` plays to the next one. */
+  /** The times at which playback stops for the user to read something, such as a caption. `playToNextMark` plays to the next one. */
   marks: readonly number[] = [];
-  /** The length in ms of the idle time that the last step, or the last `goOn`, skipped. */
-  silence = 0;
+  /** The simulated ms without events that playback jumped over during the last single step, or the last `playToNextMark`. */
+  skippedMs = 0;
   error: string | undefined;
-  /** The counterexample search results, by removed rule. */
-  readonly ways = new Map<string | undefined, SearchResult>();
-  #history = 0;
-  /** True if a step is pending until the next event is known. */
-  #steps = false;
-  /** The time at which the pending step started. */
-  #stepsFrom: number | undefined;
-  /** The time at which `goOn` was called. While it is set, playback skips idle periods and stops at the first mark after this time. */
-  #goesOnFrom: number | undefined;
-  /** Simulated ms skipped since `goOn` was called. */
-  #leftOut = 0;
-  /** Real ms since the still image last changed. */
-  #stood = 0;
-  /** Real ms that remain of the current pause. */
-  #rests = 0;
+  /** The results of the searches for a counterexample (two chosen values), keyed by the name of the removed Paxos rule. */
+  readonly searchResults = new Map<string | undefined, SearchResult>();
+  #historyId = 0;
+  /** True if the user has stepped forward, but the worker has not yet simulated as far as the next event. */
+  #isStepPending = false;
+  /** The playback position from which the user stepped forward. Set only while the worker has yet to simulate the next event. */
+  #stepStartedAt: number | undefined;
+  /**
+   * The playback position at which `playToNextMark` was called. While it is set, playback skips idle periods, and stops at the first time
+   * in `marks` after this position.
+   */
+  #playStartedAt: number | undefined;
+  /** The simulated ms of idle time that playback has jumped over since `playToNextMark` was called. */
+  #skippedSoFarMs = 0;
+  /** Real ms for which the current still image has been shown. Used in reduced-motion mode, where playback is a series of still images. */
+  #stillImageAgeMs = 0;
+  /** Real ms that remain of the automatic pause that playback makes when messages arrive, so that the user can see their effects. */
+  #pauseRemainingMs = 0;
   /** The time up to which the worker was asked to simulate. */
-  #asked = 0;
+  #requestedUntil = 0;
 
-  /** `changed` is called when there is something new to show, even though playback has not advanced. */
+  /**
+   * Creates a player that shows `scene` from `time` on. `changed` is called when the page must re-render although playback has not
+   * advanced, as when the worker reports an error.
+   */
   constructor(
     private readonly port: Port,
     scene: Scenario,
@@ -78,11 +88,11 @@ export class Player {
   ) {
     this.scene = scene;
     this.recording = new Recording(nodesOf(scene.nodes));
-    this.begin(scene, time);
+    this.start(scene, time);
   }
 
-  /** Starts a new history, shown from `time` on. */
-  begin(scene: Scenario, time: number): void {
+  /** Starts a new simulation run, shown from `time` on. */
+  start(scene: Scenario, time: number): void {
     this.scene = scene;
     this.recording = new Recording(nodesOf(scene.nodes));
     this.time = time;
@@ -90,85 +100,95 @@ export class Player {
     this.startsAt = 0;
     this.stopsAt = Number.POSITIVE_INFINITY;
     this.marks = [];
-    this.silence = 0;
-    this.#goesOnFrom = undefined;
-    this.#history++;
-    this.#steps = false;
-    this.#stepsFrom = undefined;
-    this.#asked = time + LOOKAHEAD_MS;
-    this.port.postMessage({ ask: 'begin', history: this.#history, scene, until: this.#asked });
+    this.skippedMs = 0;
+    this.#playStartedAt = undefined;
+    this.#historyId++;
+    this.#isStepPending = false;
+    this.#stepStartedAt = undefined;
+    this.#requestedUntil = time + LOOKAHEAD_MS;
+    this.port.postMessage({ ask: 'begin', history: this.#historyId, scene, until: this.#requestedUntil });
   }
 
-  /** Applies one or more user actions, in order, at the current playback position. */
+  /** Adds user actions, such as a proposal or a crash, to the scenario at the playback position, and reruns the simulation with them. */
   act(...acts: readonly DistributiveOmit<Act, 'at'>[]): void {
-    // Acting discards all later actions.
+    // A new action rewrites the future, so keep only the earlier actions up to the playback position.
     const before = this.scene.acts.filter((other) => other.at <= this.time);
     const last = before.at(-1)?.at;
     // If messages are delivered by hand, each action takes effect before the next, however fast the user clicks.
     const at = this.scene.byHand && last !== undefined ? Math.max(this.time, last + SETTLE_TIME_MS) : this.time;
-    this.begin({ ...this.scene, acts: [...before, ...acts.map((act) => ({ ...act, at }) as Act)] }, at);
+    this.start({ ...this.scene, acts: [...before, ...acts.map((act) => ({ ...act, at }) as Act)] }, at);
   }
 
-  /** Starts the counterexample search with this rule removed, unless its result is already known. */
+  /**
+   * Starts the search for a counterexample (two chosen values) with the Paxos rule `without` removed, unless its result is already known.
+   */
   search(without: string | undefined): void {
-    if (!this.ways.has(without)) this.port.postMessage({ ask: 'search', history: this.#history, without });
+    if (!this.searchResults.has(without)) this.port.postMessage({ ask: 'search', history: this.#historyId, without });
   }
 
-  /** Plays to the next mark and stops there, skipping long idle periods. */
-  goOn(): void {
+  /** Plays to the next time in `marks`, where there is something to read, and stops there. Long idle periods are skipped. */
+  playToNextMark(): void {
     this.isPlaying = true;
-    this.#rests = 0;
-    this.#goesOnFrom = this.time;
-    this.#leftOut = 0;
+    this.#pauseRemainingMs = 0;
+    this.#playStartedAt = this.time;
+    this.#skippedSoFarMs = 0;
   }
 
   /** Advances playback by `ms` of real time. Returns true if the display has changed. */
-  pass(ms: number): boolean {
+  advance(ms: number): boolean {
     if (!this.isPlaying) {
-      this.#goesOnFrom = undefined;
+      this.#playStartedAt = undefined;
       return false;
     }
-    this.#rests -= ms;
-    if (this.#rests > 0) return false;
-    const next = this.inSteps ? this.#leap(ms) : this.#restful(this.#withoutSilence(this.time + (ms * this.speed) / 1000));
+    this.#pauseRemainingMs -= ms;
+    if (this.#pauseRemainingMs > 0) return false;
+    const next = this.isReducedMotion
+      ? this.#nextStillImage(ms)
+      : this.#pauseAtArrival(this.#skipIdle(this.time + (ms * this.speed) / 1000));
     if (next === undefined) return false;
     const before = this.time;
-    const from = this.#goesOnFrom;
+    const from = this.#playStartedAt;
     const stop = Math.min(this.stopsAt, (from !== undefined && this.marks.find((at) => at > from)) || Number.POSITIVE_INFINITY);
-    this.#show(Math.max(before, Math.min(next, this.recording.end, stop)));
+    this.#moveTo(Math.max(before, Math.min(next, this.recording.end, stop)));
     if (this.time >= stop) {
       this.isPlaying = false;
-      this.silence = this.#leftOut;
+      this.skippedMs = this.#skippedSoFarMs;
     }
     return this.time > before || !this.isPlaying;
   }
 
-  /** Returns `next` or, during `goOn`, a time shortly before the next event if that event is far away. */
-  #withoutSilence(next: number): number {
-    if (this.#goesOnFrom === undefined) return next;
+  /**
+   * Returns the playback position to advance to: normally `next`, but during `playToNextMark` a time shortly before the next event, if that
+   * event is far away.
+   */
+  #skipIdle(next: number): number {
+    if (this.#playStartedAt === undefined) return next;
     const event = Math.min(this.recording.after(this.time), this.recording.end);
     if (event - this.time < (IDLE_SKIP.longest * this.speed) / 1000) return next;
     const soon = event - (IDLE_SKIP.rest * this.speed) / 1000;
-    this.#leftOut += soon - this.time;
+    this.#skippedSoFarMs += soon - this.time;
     return soon;
   }
 
-  /** Limits `next` to the next arrival of messages, and starts a pause there. */
-  #restful(next: number): number {
-    if (this.#goesOnFrom === undefined || this.speed > ARRIVAL_PAUSE.upTo) return next;
+  /**
+   * Returns the next playback position: `next` or, if messages arrive before then, their arrival time. In that case it also starts a short
+   * pause, so that the user can see the messages' effects.
+   */
+  #pauseAtArrival(next: number): number {
+    if (this.#playStartedAt === undefined || this.speed > ARRIVAL_PAUSE.upTo) return next;
     const arrival = this.recording.arrival(this.time, Math.min(next, this.recording.end));
-    if (arrival !== undefined) this.#rests = ARRIVAL_PAUSE.for;
+    if (arrival !== undefined) this.#pauseRemainingMs = ARRIVAL_PAUSE.for;
     return arrival ?? next;
   }
 
   /**
-   * Returns the next event to show in reduced-motion mode, once it is due. Of events that are close together at the current speed, returns
-   * the last.
+   * In reduced-motion mode, returns the time of the next event to show, or undefined until the current still image has been shown long
+   * enough. Of events that are close together at the current speed, picks the last.
    */
-  #leap(ms: number): number | undefined {
-    this.#stood += ms;
-    if (this.#stood < STILL_IMAGE_MS) return undefined;
-    this.#stood = 0;
+  #nextStillImage(ms: number): number | undefined {
+    this.#stillImageAgeMs += ms;
+    if (this.#stillImageAgeMs < STILL_IMAGE_MS) return undefined;
+    this.#stillImageAgeMs = 0;
     const near = Math.min(this.time + (MERGE_WINDOW_MS * this.speed) / 1000, this.recording.end);
     let next = this.recording.after(this.time);
     for (let later = next; later <= near; later = this.recording.after(later)) next = later;
@@ -179,63 +199,68 @@ export class Player {
   step(): void {
     this.isPlaying = false;
     if (this.time >= this.stopsAt) return;
-    const from = this.#stepsFrom ?? this.time;
+    const from = this.#stepStartedAt ?? this.time;
     const next = this.recording.after(this.time);
     const isKnown = next <= this.recording.end;
-    // The worker may not have replied yet, so never move backwards.
-    this.#show(isKnown ? next : Math.max(this.time, this.recording.end));
-    this.#steps = !isKnown;
-    if (isKnown) this.silence = next - from;
-    else this.#stepsFrom = from;
+    // If the next event is not simulated yet, move only to the end of what has been simulated, but never backward.
+    this.#moveTo(isKnown ? next : Math.max(this.time, this.recording.end));
+    this.#isStepPending = !isKnown;
+    if (isKnown) this.skippedMs = next - from;
+    else this.#stepStartedAt = from;
   }
 
-  /** Steps back to the previous non-routine event. */
+  /** Moves playback back to the previous event, ignoring periodic messages such as heartbeats. */
   back(): void {
     this.isPlaying = false;
-    if (this.time > this.startsAt) this.#show(Math.max(this.startsAt, this.recording.before(this.time)));
+    if (this.time > this.startsAt) this.#moveTo(Math.max(this.startsAt, this.recording.before(this.time)));
   }
 
   seek(time: number): void {
-    this.#show(Math.max(this.startsAt, Math.min(time, this.recording.end)));
+    this.#moveTo(Math.max(this.startsAt, Math.min(time, this.recording.end)));
   }
 
-  #show(time: number): void {
+  #moveTo(time: number): void {
     this.time = time;
-    this.silence = 0;
-    this.#steps = false;
-    this.#stepsFrom = undefined;
-    this.#askFor();
+    this.skippedMs = 0;
+    this.#isStepPending = false;
+    this.#stepStartedAt = undefined;
+    this.#requestLookahead();
   }
 
-  #askFor(): void {
-    const isSilent = (this.#steps || this.#goesOnFrom !== undefined) && this.recording.after(this.time) > this.recording.end;
-    const wanted = this.time + Math.max(isSilent ? IDLE_LOOKAHEAD_MS : LOOKAHEAD_MS, this.speed / 4);
-    if (this.recording.violation !== undefined || this.error !== undefined || this.#asked > this.recording.end || wanted <= this.#asked)
+  #requestLookahead(): void {
+    const isIdle = (this.#isStepPending || this.#playStartedAt !== undefined) && this.recording.after(this.time) > this.recording.end;
+    const wanted = this.time + Math.max(isIdle ? IDLE_LOOKAHEAD_MS : LOOKAHEAD_MS, this.speed / 4);
+    if (
+      this.recording.violation !== undefined ||
+      this.error !== undefined ||
+      this.#requestedUntil > this.recording.end ||
+      wanted <= this.#requestedUntil
+    )
       return;
-    this.#asked = wanted;
-    this.port.postMessage({ ask: 'run', history: this.#history, until: wanted });
+    this.#requestedUntil = wanted;
+    this.port.postMessage({ ask: 'run', history: this.#historyId, until: wanted });
   }
 
-  /** Reports that the worker could not be started. */
-  fail(why: string): void {
-    this.error = why;
+  /** Shows `reason` as the page's error. Called if the web worker that runs the simulation could not be started. */
+  fail(reason: string): void {
+    this.error = reason;
     this.changed();
   }
 
-  /** Handles a response from the worker. */
-  hear({ history, update, error, found }: Answer): void {
+  /** Handles a response from the simulation's web worker: newly simulated events, an error, or the result of a counterexample search. */
+  handleResponse({ history, update, error, found }: Answer): void {
     if (found !== undefined) {
-      this.ways.set(found.without, found.way);
+      this.searchResults.set(found.without, found.way);
       return this.changed();
     }
-    if (history !== this.#history) return;
+    if (history !== this.#historyId) return;
     this.error = error;
     if (update !== undefined) {
       this.recording.add(update);
       // The simulated clock counts whole µs, so it may stop slightly before the requested time.
-      this.#asked = this.recording.end;
+      this.#requestedUntil = this.recording.end;
     }
-    if (this.#steps) this.step();
+    if (this.#isStepPending) this.step();
     this.changed();
   }
 }

@@ -1,18 +1,18 @@
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import { CARD, type Point, type Size } from './places.js';
+import { CARD, type Point, type Size } from './geometry.js';
 
 interface Props {
   /** The center of a node, or the two ends of a link. */
   readonly ends: readonly Point[];
   readonly size: Size;
-  /** True if there is no space at the sides. */
+  /** True if the screen is too narrow to place the popover beside the node or link. */
   readonly isNarrow: boolean;
   readonly close: () => void;
   readonly children: ComponentChildren;
 }
 
-const percent = (part: number): string => `${(100 * Math.min(1, Math.max(0, part))).toFixed(2)}%`;
+const percent = (fraction: number): string => `${(100 * Math.min(1, Math.max(0, fraction))).toFixed(2)}%`;
 
 /** A popover next to a node or link of the diagram, on the side with more space, or above or below it on a narrow screen. */
 export const Popover = ({ ends, size, isNarrow, close, children }: Props) => {
@@ -27,11 +27,11 @@ export const Popover = ({ ends, size, isNarrow, close, children }: Props) => {
   }, []);
   const middle = (of: (end: Point) => number): number => ends.reduce((sum, end) => sum + of(end), 0) / ends.length;
   const [x, y] = [middle((end) => end.x), middle((end) => end.y)];
-  const away = ends.length === 1 ? CARD : { width: 0, height: 0 };
+  const anchorSize = ends.length === 1 ? CARD : { width: 0, height: 0 };
   const isLeft = x <= size.width / 2;
   const isAbove = y <= size.height / 2;
-  const side = percent((isLeft ? x + away.width / 2 : size.width - x + away.width / 2) / size.width);
-  const from = isNarrow ? away.height / 2 : -away.height / 2;
+  const side = percent((isLeft ? x + anchorSize.width / 2 : size.width - x + anchorSize.width / 2) / size.width);
+  const from = isNarrow ? anchorSize.height / 2 : -anchorSize.height / 2;
   const style = {
     ...(isNarrow ? { left: 0, right: 0 } : { [isLeft ? 'left' : 'right']: side }),
     [isAbove ? 'top' : 'bottom']: percent(((isAbove ? y : size.height - y) + from) / size.height),

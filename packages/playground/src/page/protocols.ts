@@ -1,4 +1,4 @@
-import type { Title } from '../history/stages.js';
+import type { Title } from '../history/protocol-adapters.js';
 
 /** The available protocols. The build writes this list into the page, because each protocol is loaded only on demand. */
 export const PROTOCOLS = (globalThis as { synodProtocols?: readonly Title[] }).synodProtocols ?? [];

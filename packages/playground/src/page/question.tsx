@@ -2,7 +2,7 @@ import type { Caption } from '../lessons/index.js';
 
 /** The user's answer to a question in a lesson. */
 export interface Guess {
-  /** The 1-based number of the caption that asked the question. */
+  /** The 1-based position, within the lesson, of the caption (lesson step) whose question the user answered. */
   readonly of: number;
   readonly said: string;
   readonly isRight: boolean;
@@ -10,7 +10,7 @@ export interface Guess {
 
 interface Props {
   readonly caption: Caption;
-  readonly answer: (said: string, isRight: boolean) => void;
+  readonly answer: (response: string, isRight: boolean) => void;
 }
 
 /** The answer buttons of a question. If the answer is a node, there are none: the user selects it in the diagram. */
@@ -30,8 +30,12 @@ export const Question = ({ caption: { answers }, answer }: Props) => {
 };
 
 /** Shows the user's answer and, once the next caption explains it, whether it was right. */
-export const Verdict = ({ guess: { said, isRight }, isOpen }: { readonly guess: Guess; readonly isOpen: boolean }) => (
+export const Verdict = ({ guess: { said: response, isRight }, isOpen }: { readonly guess: Guess; readonly isOpen: boolean }) => (
   <b class={isOpen ? 'guess' : isRight ? 'guess right' : 'guess wrong'}>
-    {isOpen ? `You answered “${said}”. Watch what happens.` : isRight ? `✓ “${said}” was right.` : `✗ “${said}” was wrong.`}{' '}
+    {isOpen
+      ? `You answered “${response}”. Watch what happens.`
+      : isRight
+        ? `✓ “${response}” was right.`
+        : `✗ “${response}” was wrong.`}{' '}
   </b>
 );

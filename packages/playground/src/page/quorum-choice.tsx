@@ -1,8 +1,8 @@
 import type { SynodError } from '@synod/core';
 import { useState } from 'preact/hooks';
-import { clusterOf } from '../history/cluster.js';
-import { describeRefusal, type QuorumRule, quorumKindsOf, quorumsOf } from '../history/quorums.js';
 import type { Scenario } from '../history/scenario.js';
+import { clusterOf } from '../history/scenario-topology.js';
+import { describeRefusal, type QuorumRule, quorumKindsOf, quorumsOf } from '../history/selectable-quorums.js';
 
 interface Props {
   readonly scene: Scenario;
@@ -13,8 +13,10 @@ interface Props {
 export const QuorumChoice = ({ scene, choose }: Props) => {
   const kinds = quorumKindsOf(scene.protocol);
   const acceptors = clusterOf(scene).playing('acceptor');
-  /** The rejected rule stays in the form, because one number may have to change before another can. */
-  const [refused, refuse] = useState<{ readonly rule: QuorumRule; readonly scene: Scenario; readonly why: string }>();
+  /**
+   * The quorum settings that were last rejected, and why. They stay in the form, because reaching valid settings may take several edits.
+   */
+  const [refused, setRefused] = useState<{ readonly rule: QuorumRule; readonly scene: Scenario; readonly why: string }>();
   const isRefused = refused?.scene === scene;
   const rule = isRefused ? refused.rule : (scene.quorums ?? { kind: 'majority' });
   const kind = kinds.find((each) => each.kind === rule.kind);
@@ -23,7 +25,7 @@ export const QuorumChoice = ({ scene, choose }: Props) => {
       quorumsOf({ ...scene, quorums: next }, acceptors);
       choose(next);
     } catch (error) {
-      refuse({ rule: next, scene, why: describeRefusal(error as SynodError, acceptors.length) });
+      setRefused({ rule: next, scene, why: describeRefusal(error as SynodError, acceptors.length) });
     }
   };
   return (

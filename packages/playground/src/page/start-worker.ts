@@ -3,12 +3,12 @@ const workers = globalThis as { synodWorkers?: Readonly<Record<string, () => voi
 
 /** Loads `NAME.js` from the page's directory, unless it is already loaded. */
 const load = (name: string): Promise<void> =>
-  new Promise((loaded, failed) => {
-    if (workers.synodWorkers?.[name] !== undefined) return loaded();
+  new Promise((resolve, reject) => {
+    if (workers.synodWorkers?.[name] !== undefined) return resolve();
     const script = document.createElement('script');
     script.src = `${name}.js`;
-    script.onload = () => loaded();
-    script.onerror = () => failed(new Error(`${name}.js could not be loaded`));
+    script.onload = () => resolve();
+    script.onerror = () => reject(new Error(`${name}.js could not be loaded`));
     document.head.append(script);
   });
 
@@ -18,6 +18,6 @@ const load = (name: string): Promise<void> =>
  */
 export const startWorker = async (name: string): Promise<Worker> => {
   await load(name);
-  const text = `(${workers.synodWorkers?.[name]})()`;
-  return new Worker(URL.createObjectURL(new Blob([text], { type: 'text/javascript' })));
+  const source = `(${workers.synodWorkers?.[name]})()`;
+  return new Worker(URL.createObjectURL(new Blob([source], { type: 'text/javascript' })));
 };

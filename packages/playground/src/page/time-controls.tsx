@@ -12,27 +12,28 @@ interface Plays {
 
 interface Props {
   readonly of: Plays;
-  /** The earliest time to which the user can step back. */
+  /** The earliest playback position in ms. The user cannot step back before it. */
   readonly startsAt: number;
   readonly isOver: boolean;
-  /** The range of the time slider. */
+  /** The playback positions in ms at the left and right ends of the time slider. */
   readonly ends: readonly [from: number, to: number];
   /** The label of the play button while paused. Default: "play". */
   readonly playing?: string;
   /** The action of the play button; undefined if there is nothing to play. */
   readonly play: (() => void) | undefined;
-  /** The available playback speeds. `pace` is the current one. */
+  /** The playback speeds that the user can select, in the same unit as `speed`. */
   readonly paces: readonly number[];
-  readonly pace: number;
-  readonly choosePace: (pace: number) => void;
-  /** True to hide the numeric speed and clock. */
+  /** The current playback speed. */
+  readonly speed: number;
+  readonly setSpeed: (speed: number) => void;
+  /** True to simplify the playback controls by hiding the numeric speed and the clock. */
   readonly isSimple?: boolean;
   /** The label of the current time. Default: the time in ms. */
   readonly clock?: string | undefined;
-  /** The label of the current speed. */
+  /** The text that the speed control displays for the current playback speed. */
   readonly told?: string;
   readonly changed: () => void;
-  /** Additional buttons. */
+  /** Additional buttons to show among the playback controls. */
   readonly children?: ComponentChildren;
 }
 
@@ -40,8 +41,8 @@ interface Props {
 const THROTTLE_INTERVAL_MS = 200;
 
 /**
- * Throttles a value during playback. A browser repaints the whole area between two changes in a frame, and the controls are far from the
- * diagram.
+ * A hook that limits how often a displayed value changes during playback. A browser repaints the whole area between any two changed
+ * elements, so updating both the controls and the diagram in every frame is expensive.
  */
 const useThrottled = <T,>(now: T, isPlaying: boolean): T => {
   const last = useRef({ shown: now, at: 0 });
@@ -56,31 +57,31 @@ export const TimeControls = ({
   startsAt,
   isOver,
   ends,
-  playing = 'play',
+  playing: playLabel = 'play',
   play,
-  paces,
-  pace,
-  choosePace,
+  paces: speeds,
+  speed,
+  setSpeed,
   isSimple = false,
   clock = `${of.time.toFixed(1)} ms`,
-  told,
+  told: speedLabel,
   changed,
   children,
 }: Props) => {
   const shown = useThrottled({ time: of.time, ends, clock }, of.isPlaying);
-  const doing = (work: () => void) => (): void => {
-    work();
+  const withRerender = (action: () => void) => (): void => {
+    action();
     changed();
   };
   return (
     <section class="controls" aria-label="time">
-      <button type="button" class="play" disabled={play === undefined} onClick={doing(() => play?.())}>
-        {of.isPlaying ? 'pause' : playing}
+      <button type="button" class="play" disabled={play === undefined} onClick={withRerender(() => play?.())}>
+        {of.isPlaying ? 'pause' : playLabel}
       </button>
-      <button type="button" disabled={of.time <= startsAt} onClick={doing(() => of.back())}>
+      <button type="button" disabled={of.time <= startsAt} onClick={withRerender(() => of.back())}>
         back
       </button>
-      <button type="button" disabled={isOver} onClick={doing(() => of.step())}>
+      <button type="button" disabled={isOver} onClick={withRerender(() => of.step())}>
         one step
       </button>
       {children}
@@ -89,11 +90,11 @@ export const TimeControls = ({
         <input
           type="range"
           min={0}
-          max={paces.length - 1}
-          value={paces.indexOf(pace)}
-          onInput={({ currentTarget }) => doing(() => choosePace(paces[Number(currentTarget.value)] as number))()}
+          max={speeds.length - 1}
+          value={speeds.indexOf(speed)}
+          onInput={({ currentTarget }) => withRerender(() => setSpeed(speeds[Number(currentTarget.value)] as number))()}
         />
-        {told !== undefined && !isSimple && <output>{told}</output>}
+        {speedLabel !== undefined && !isSimple && <output>{speedLabel}</output>}
       </label>
       <label class="time">
         time
@@ -104,9 +105,10 @@ export const TimeControls = ({
           step="any"
           value={shown.time}
           onInput={({ currentTarget }) => {
-            // Keep the slider where it was dragged, despite the throttling.
+            // Store the dragged position at once. The slider's displayed value is throttled, so it would otherwise jump back to the old
+            // time.
             shown.time = Number(currentTarget.value);
-            doing(() => of.seek(shown.time))();
+            withRerender(() => of.seek(shown.time))();
           }}
         />
         {!isSimple && <output>{shown.clock}</output>}

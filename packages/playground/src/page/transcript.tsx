@@ -4,13 +4,13 @@ import { DETAIL_LINES, simplify } from '../history/text-patterns.js';
 interface Props {
   readonly lines: readonly { readonly at: number; readonly text: string }[];
   readonly time: number;
-  /** Lines before this time are setup, and are hidden. */
+  /** Transcript lines before this time in ms only describe the setup of the cluster, and are hidden. */
   readonly from: number;
-  /** Lines before this time are listed, but cannot be clicked to seek. */
+  /** The earliest time in ms that playback can seek to. Earlier transcript lines are listed, but cannot be clicked. */
   readonly reaches?: number;
   /** True to show lines after the current time too. Default: true. */
   readonly showsFuture?: boolean;
-  /** True to show operational detail too. Default: true. */
+  /** True to also show the transcript lines about operational detail, such as node discovery and client sessions. Default: true. */
   readonly showsAll?: boolean;
   readonly seek: (time: number) => void;
 }
@@ -21,17 +21,25 @@ const CONTEXT_LINES = 60;
 /** Removes the time from a line, and simplifies its wording. */
 const simple = (line: string): string => simplify(line.replace(/^[\d.]+ +/, ''));
 
-/** The transcript of a history. Clicking a line seeks to its time. */
-export const Transcript = ({ lines: all, time, from: begins, reaches = begins, showsFuture = true, showsAll = true, seek }: Props) => {
+/** The transcript: a list of a run's events, one line each. Clicking a line moves playback to the time of that event. */
+export const Transcript = ({
+  lines: all,
+  time,
+  from: startsAt,
+  reaches: seekableFrom = startsAt,
+  showsFuture = true,
+  showsAll = true,
+  seek,
+}: Props) => {
   const lines = useMemo(
-    () => all.filter(({ at, text }) => at >= begins && (showsAll || !DETAIL_LINES.some((pattern) => pattern.test(text)))),
-    [all, all.length, begins, showsAll],
+    () => all.filter(({ at, text }) => at >= startsAt && (showsAll || !DETAIL_LINES.some((pattern) => pattern.test(text)))),
+    [all, all.length, startsAt, showsAll],
   );
   const present = lines.findLastIndex(({ at }) => at <= time);
   const from = Math.max(0, present - CONTEXT_LINES);
-  const here = useRef<HTMLLIElement>(null);
+  const currentLine = useRef<HTMLLIElement>(null);
   useEffect(() => {
-    const line = here.current;
+    const line = currentLine.current;
     const list = line?.parentElement;
     // Scroll only the list, not the page.
     if (line && list) list.scrollTop += line.getBoundingClientRect().top - list.getBoundingClientRect().top - list.clientHeight / 2;
@@ -42,16 +50,16 @@ export const Transcript = ({ lines: all, time, from: begins, reaches = begins, s
         {lines.slice(from, showsFuture ? present + CONTEXT_LINES : present + 1).map(({ at, text }, i) => (
           <li
             key={from + i}
-            ref={from + i === present ? here : null}
+            ref={from + i === present ? currentLine : null}
             class={from + i === present ? 'present' : from + i > present ? 'future' : ''}
           >
-            <button type="button" disabled={at < reaches} onClick={() => seek(at)}>
+            <button type="button" disabled={at < seekableFrom} onClick={() => seek(at)}>
               {showsAll ? text : simple(text)}
             </button>
           </li>
         ))}
       </ol>
     ),
-    [lines, present, reaches, showsFuture, showsAll],
+    [lines, present, seekableFrom, showsFuture, showsAll],
   );
 };

@@ -1,20 +1,23 @@
 import { useCallback, useMemo, useRef } from 'preact/hooks';
-import { eraIn } from '../history/ballots.js';
-import { clusterOf } from '../history/cluster.js';
+import { eraIn } from '../history/formatted-ballots.js';
 import type { Recording } from '../history/recording.js';
 import type { Scenario } from '../history/scenario.js';
-import { Chosen } from './chosen.js';
-import { clientEventsUntil, clientsAt, clientsIn } from './clients.js';
-import { linksAt } from './links.js';
+import { clusterOf } from '../history/scenario-topology.js';
+import { Chosen } from './chosen-value-tracker.js';
+import { clientEventsUntil, clientsAt, clientsIn } from './client-requests.js';
+import { linksAt } from './link-state.js';
 import { majoritiesIn } from './majorities.js';
 import { PROTOCOLS } from './protocols.js';
-import { quorumIn } from './quorum.js';
-import { Values } from './values.js';
+import { quorumIn } from './scenario-quorums.js';
+import { Values } from './value-colors.js';
 
 /** The single-decree protocol, for which the quorum that chose the value is always outlined. */
-const SINGLE = 'synod';
+const SINGLE_DECREE_PROTOCOL = 'synod';
 
-/** Keeps the previous cards while a new history of the same cluster is being simulated, so that they stay clickable and keep the focus. */
+/**
+ * A hook that keeps showing the previous node cards until a restarted simulation of the same cluster has produced new ones, so that they
+ * stay clickable and keep the focus.
+ */
 const useUntilKnown = <Cards extends { readonly views: readonly unknown[] }>({ protocol, nodes }: Scenario, cards: Cards): Cards => {
   const cluster = `${protocol} ${nodes}`;
   const last = useRef({ cluster, cards });
@@ -23,15 +26,15 @@ const useUntilKnown = <Cards extends { readonly views: readonly unknown[] }>({ p
 };
 
 /**
- * A hook that returns everything that the diagram shows of a history at one time. Unchanged parts keep their identity, to avoid
+ * A hook that returns everything that the diagram shows of a simulation run at one time. Unchanged parts keep their identity, to avoid
  * re-rendering.
  */
 export const useDiagram = (scenario: Scenario, recording: Recording, time: number) => {
   const cluster = useMemo(() => clusterOf(scenario), [scenario]);
   const moment = recording.at(time);
   const nodes = useMemo(() => (moment.nodes.length > 0 ? moment.nodes.map(({ node }) => node) : cluster.nodes), [moment.nodes, cluster]);
-  const done = scenario.acts.filter(({ at }) => at <= time).length;
-  const links = useMemo(() => linksAt(scenario, time), [scenario, done]);
+  const pastActCount = scenario.acts.filter(({ at }) => at <= time).length;
+  const links = useMemo(() => linksAt(scenario, time), [scenario, pastActCount]);
   const values = useMemo(() => new Values(scenario.acts), [scenario]);
 
   const protocol = PROTOCOLS.find(({ name }) => name === scenario.protocol);
@@ -45,17 +48,17 @@ export const useDiagram = (scenario: Scenario, recording: Recording, time: numbe
   const isChosen = chosen.at(time);
   const newest = chosen.newest(time);
   const majorities = useMemo(
-    () => majoritiesIn(moment.nodes, newest, scenario.protocol === SINGLE),
+    () => majoritiesIn(moment.nodes, newest, scenario.protocol === SINGLE_DECREE_PROTOCOL),
     [moment.nodes, newest.length, newest[0], scenario],
   );
 
-  const said = useMemo(() => clientsIn(recording.lines), [recording, recording.lines.length]);
-  const heard = clientEventsUntil(said, time).length;
-  const clients = useMemo(() => clientsAt(said, time), [said, heard]);
+  const clientEvents = useMemo(() => clientsIn(recording.lines), [recording, recording.lines.length]);
+  const pastEventCount = clientEventsUntil(clientEvents, time).length;
+  const clients = useMemo(() => clientsAt(clientEvents, time), [clientEvents, pastEventCount]);
   const cards = useUntilKnown(scenario, { views: moment.nodes, nodes, isChosen, values, clients, majorities });
   const { views, ...others } = cards;
   return {
-    /** The props for `Picture`. */
+    /** The props for the cluster diagram component, `Picture`. */
     shown: { ...others, moment: views === moment.nodes ? moment : { ...moment, nodes: views }, time, cluster, links },
     /** All values chosen up to `time`. */
     choices: chosen.until(time),

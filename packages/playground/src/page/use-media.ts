@@ -2,12 +2,12 @@ import { useEffect, useState } from 'preact/hooks';
 
 /** A hook that tracks whether a CSS media query matches. */
 export const useMedia = (query: string): boolean => {
-  const [holds, set] = useState(() => matchMedia(query).matches);
+  const [isMatch, set] = useState(() => matchMedia(query).matches);
   useEffect(() => {
     const media = matchMedia(query);
-    const look = (): void => set(media.matches);
-    media.addEventListener('change', look);
-    return () => media.removeEventListener('change', look);
+    const update = (): void => set(media.matches);
+    media.addEventListener('change', update);
+    return () => media.removeEventListener('change', update);
   }, [query]);
-  return holds;
+  return isMatch;
 };

@@ -1,5 +1,5 @@
 import { useEffect, useReducer, useRef } from 'preact/hooks';
-import type { Bookmark } from './link.js';
+import type { Bookmark } from './bookmark.js';
 import { Player } from './player.js';
 import { scriptOf } from './protocols.js';
 import { startWorker } from './start-worker.js';
@@ -14,9 +14,9 @@ interface Played {
 /** Creates a player. The nodes of each protocol run in a separate worker. */
 const playerOf = ({ scene, time }: Bookmark, changed: () => void): Played => {
   let [protocol, worker]: [string | undefined, Promise<Worker> | undefined] = [undefined, undefined];
-  const started = async (name: string): Promise<Worker> => {
+  const spawnWorker = async (name: string): Promise<Worker> => {
     const nodes = await startWorker(scriptOf(name));
-    nodes.onmessage = ({ data }) => player.hear(data);
+    nodes.onmessage = ({ data }) => player.handleResponse(data);
     return nodes;
   };
   const end = (): void => void worker?.then((nodes) => nodes.terminate()).catch(() => {});
@@ -25,7 +25,7 @@ const playerOf = ({ scene, time }: Bookmark, changed: () => void): Played => {
       if (request.ask === 'begin' && request.scene.protocol !== protocol) {
         end();
         protocol = request.scene.protocol;
-        worker = started(protocol);
+        worker = spawnWorker(protocol);
       }
       worker?.then((nodes) => nodes.postMessage(request)).catch(({ message }: Error) => player.fail(message));
     },
@@ -39,11 +39,11 @@ const playerOf = ({ scene, time }: Bookmark, changed: () => void): Played => {
  * component.
  */
 export const usePlayer = (bookmark: Bookmark): { readonly player: Player; readonly changed: () => void } => {
-  const [, count] = useReducer((before: number, _: undefined) => before + 1, 0);
-  const changed = (): void => count(undefined);
-  const made = useRef<Played>();
-  made.current ??= playerOf(bookmark, changed);
-  const { player, end } = made.current;
+  const [, rerender] = useReducer((before: number, _: undefined) => before + 1, 0);
+  const changed = (): void => rerender(undefined);
+  const handle = useRef<Played>();
+  handle.current ??= playerOf(bookmark, changed);
+  const { player, end } = handle.current;
   useEffect(() => end, [end]);
   return { player, changed };
 };

@@ -1,6 +1,6 @@
 import type { Moment } from '../history/recording.js';
 
-/** Removes the messages from a diagram, so that nothing distracts from the violation. */
+/** Returns a diagram's props without any messages, so that nothing distracts from a violation of agreement. */
 export const withoutMessages = <Shown extends { readonly moment: Moment }>(shown: Shown): Shown => ({
   ...shown,
   moment: { ...shown.moment, flights: [], waiting: [] },

@@ -1,15 +1,18 @@
-import { Play, type Update } from '../history/play.js';
+import { STAGES, stageOf } from '../history/protocol-adapters.js';
 import { type Act, type Scenario, scenarioOf } from '../history/scenario.js';
-import { STAGES, stageOf } from '../history/stages.js';
-import { CHALLENGE_START_MS } from '../rule-challenges/challenge.js';
-import { findCounterexample, type SearchResult } from '../rule-challenges/search.js';
+import { Play, type Update } from '../history/scenario-runner.js';
+import { CHALLENGE_START_MS } from '../rule-challenges/challenge-scenario.js';
+import { findCounterexample, type SearchResult } from '../rule-challenges/counterexample-search.js';
 
-/** A request from the page to the worker. `history` identifies the history, so that responses about an earlier one can be discarded. */
+/**
+ * A request from the page to the simulation worker. `history` identifies the simulation run, so that responses about an earlier run can be
+ * discarded.
+ */
 export type Request =
   | { readonly ask: 'begin'; readonly history: number; readonly scene: Scenario; readonly until: number }
   | { readonly ask: 'run'; readonly history: number; readonly until: number }
   | { readonly ask: 'act'; readonly history: number; readonly act: Act }
-  /** Searches for a counterexample with two chosen values, with the rule `without` removed. */
+  /** Asks the worker to search for steps that get two different values chosen when the Paxos rule named `without` is removed. */
   | { readonly ask: 'search'; readonly history: number; readonly without: string | undefined };
 
 /** A response from the worker to the page. */
@@ -18,11 +21,13 @@ export interface Answer {
   readonly update?: Update;
   /** The result of a counterexample search. */
   readonly found?: { readonly without: string | undefined; readonly way: SearchResult };
-  /** The message of an unexpected error. */
+  /** The message of an unexpected error that the worker caught while it handled the page's request. */
   readonly error?: string;
 }
 
-/** The part of the worker's global scope that is used here. The page's type declarations would describe it as a window. */
+/**
+ * The worker's global scope, cast to the members used here. This file is compiled with the DOM types, in which `globalThis` is a window.
+ */
 const worker = globalThis as unknown as {
   onmessage: (event: { readonly data: Request }) => void;
   postMessage(answer: Answer): void;

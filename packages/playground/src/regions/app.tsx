@@ -1,23 +1,23 @@
 import { useMemo } from 'preact/hooks';
-import { useAddress } from '../page/use-address.js';
-import { Bars } from './bars.js';
+import { useAddress } from '../page/use-url-fragment.js';
 import { PRESETS, SOURCE, SOURCE_OF_ZONES } from './cloud-regions.js';
-import { contendersIn, isNear } from './contenders.js';
-import { linkTo, situationIn } from './link.js';
-import { ranked, resultOf } from './result.js';
+import { SituationForm } from './comparison-form.js';
+import { hasWrites } from './comparison-input.js';
+import { Bars } from './latency-chart.js';
+import { contendersIn, isNear } from './protocol-configurations.js';
+import { ranked, resultOf } from './result-summary.js';
 import { Results } from './results.js';
-import { isWritten } from './situation.js';
-import { SituationForm } from './situation-form.js';
+import { linkTo, situationIn } from './url-fragment.js';
 import { useComparison } from './use-comparison.js';
 
 /** The page that compares the write latency of all protocols across the user's regions. */
 export const Regions = () => {
-  const [address, go] = useAddress();
+  const [address, navigate] = useAddress();
   const linked = useMemo(() => situationIn(address), [address]);
   const situation = linked ?? PRESETS[0][1];
   const { findings, runs, problem, again, stop } = useComparison(situation);
   const contenders = useMemo(() => contendersIn(situation), [situation]);
-  const all = contenders.length * (1 + situation.places.length);
+  const simulationCount = contenders.length * (1 + situation.places.length);
   const result = resultOf(findings, contenders, situation);
   return (
     <>
@@ -34,14 +34,15 @@ export const Regions = () => {
       <main>
         <section class="result" aria-label="result">
           <p class="caption" role="status">
-            {isWritten(situation) ? (result ?? 'Simulating writes with each protocol…') : 'Enter a write rate for at least one region.'}
+            {hasWrites(situation) ? (result ?? 'Simulating writes with each protocol…') : 'Enter a write rate for at least one region.'}
           </p>
-          <Bars situation={situation} contenders={contenders} served={ranked(findings, situation)} />
+          <Bars situation={situation} contenders={contenders} results={ranked(findings, situation)} />
           <p class="run">
-            <button type="button" disabled={!isWritten(situation)} onClick={runs ? stop : again}>
+            <button type="button" disabled={!hasWrites(situation)} onClick={runs ? stop : again}>
               {runs ? 'stop' : 'compare again'}
             </button>
-            <progress max={all} value={findings.length} aria-label="simulations" /> {`${findings.length} of ${all} simulations`}
+            <progress max={simulationCount} value={findings.length} aria-label="simulations" />{' '}
+            {`${findings.length} of ${simulationCount} simulations`}
           </p>
         </section>
         <section aria-label="your regions">
@@ -49,7 +50,7 @@ export const Regions = () => {
             Enter the regions of your nodes and their write rates. Your browser runs the same workload with each protocol, using real nodes
             in virtual time. Your input is saved in the URL.
           </p>
-          <SituationForm situation={situation} change={(next) => go(linkTo(next))} />
+          <SituationForm situation={situation} change={(next) => navigate(linkTo(next))} />
         </section>
       </main>
       {problem !== undefined && (

@@ -1,4 +1,4 @@
-import type { Situation } from './situation.js';
+import type { Situation } from './comparison-input.js';
 
 /**
  * Cloud regions by location, each with its round-trip times in ms to the regions listed before it. They are the medians that Azure measured
@@ -20,11 +20,12 @@ const REGIONS: readonly (readonly [place: string, roundTrips: readonly number[]]
   ['Sydney', [270, 260, 260, 270, 200, 180, 150, 300, 270, 150, 100, 100]],
 ];
 
-/** The source of the medians. `SOURCE_OF_ZONES` is the source of the times between zones of one region: 0.25 to 3.4 ms. */
+/** The URL of the source of the median round-trip times between regions. */
 export const SOURCE = 'https://github.com/MicrosoftDocs/azure-docs/blob/main/articles/networking/azure-network-latency.md';
+/** The URL of the source of the round-trip times between zones of one region: 0.25 to 3.4 ms. */
 export const SOURCE_OF_ZONES = 'https://www.xkyle.com/Measuring-AWS-Region-and-AZ-Latency/';
 
-export const KNOWN_REGIONS: readonly string[] = REGIONS.map(([place]) => place);
+export const KNOWN_REGIONS: readonly string[] = REGIONS.map(([region]) => region);
 
 /** Returns the round-trip time in ms between two regions, or undefined if either is unknown. */
 const knownRoundTrip = (one: string, other: string): number | undefined => {
@@ -36,10 +37,10 @@ const knownRoundTrip = (one: string, other: string): number | undefined => {
 const DEFAULT_ROUND_TRIP_MS = 100;
 
 /** Returns the round-trip times from a new region to the existing ones. */
-export const roundTripsTo = (place: string, others: readonly string[]): readonly number[] =>
-  others.map((other) => knownRoundTrip(place, other) ?? DEFAULT_ROUND_TRIP_MS);
+export const roundTripsTo = (region: string, others: readonly string[]): readonly number[] =>
+  others.map((other) => knownRoundTrip(region, other) ?? DEFAULT_ROUND_TRIP_MS);
 
-const among = (names: readonly string[], writes: number, shared: number): Situation => ({
+const situationOf = (names: readonly string[], writes: number, shared: number): Situation => ({
   places: names.map((name) => ({ name, writes })),
   roundTrips: names.map((name, i) => roundTripsTo(name, names.slice(0, i))),
   shared,
@@ -48,8 +49,8 @@ const among = (names: readonly string[], writes: number, shared: number): Situat
 type Preset = readonly [title: string, situation: Situation];
 
 export const PRESETS: readonly [Preset, ...Preset[]] = [
-  ['three in Europe', among(['Dublin', 'Paris', 'Frankfurt'], 5, 5)],
-  ['five on both sides of the Atlantic', among(['Virginia', 'Iowa', 'Dublin', 'London', 'Frankfurt'], 5, 5)],
-  ['five around the world', among(['Virginia', 'California', 'Frankfurt', 'Singapore', 'Tokyo'], 5, 5)],
-  ['three zones of one region', { ...among(['zone 1', 'zone 2', 'zone 3'], 20, 5), roundTrips: [[], [1], [1, 1]] }],
+  ['three in Europe', situationOf(['Dublin', 'Paris', 'Frankfurt'], 5, 5)],
+  ['five on both sides of the Atlantic', situationOf(['Virginia', 'Iowa', 'Dublin', 'London', 'Frankfurt'], 5, 5)],
+  ['five around the world', situationOf(['Virginia', 'California', 'Frankfurt', 'Singapore', 'Tokyo'], 5, 5)],
+  ['three zones of one region', { ...situationOf(['zone 1', 'zone 2', 'zone 3'], 20, 5), roundTrips: [[], [1], [1, 1]] }],
 ];

@@ -1,2 +1,2 @@
-export { type Choice, type Counters, groupOf } from './choice.js';
-export { Cluster, evenly, ONE_WAY, quantile } from './cluster.js';
+export { type Choice, type Counters, groupOf } from './counter-group.js';
+export { Cluster, evenly, ONE_WAY, quantile } from './simulated-cluster.js';

@@ -1,26 +1,26 @@
 import { between, type Delay, SeededRandom } from '@synod/core/simulation';
-import { Cluster, type Cost, type Deployment, evenly, quantile } from './cluster.js';
-import { type Contender, contendersIn, longestRoundTrip } from './contenders.js';
-import { nodesOf, roundTrip, type Situation } from './situation.js';
+import { nodesOf, roundTrip, type Situation } from './comparison-input.js';
+import { type Contender, contendersIn, longestRoundTrip } from './protocol-configurations.js';
+import { Cluster, type Cost, type Deployment, evenly, quantile } from './simulated-cluster.js';
 import { keysOf, writesIn } from './workload.js';
 
 /** The write latency in one region, in ms. */
 export interface Latency {
   readonly median: number;
-  /** The 99th percentile. */
+  /** The 99th percentile of the region's write latency, in ms. */
   readonly p99: number;
 }
 
-/** The result of a run with all regions up. Regions and contenders are identified by index. */
+/** The write latencies of one protocol configuration with all regions up. Regions and configurations are identified by index. */
 export interface LatencyResult {
   readonly contender: number;
-  /** The latency per region; undefined for a region without writes. */
+  /** The write latency that clients see in each region, by region index; undefined for a region without writes. */
   readonly took: readonly (Latency | undefined)[];
-  /** The cost of one write at a node that does not lead, with no concurrent writes. */
+  /** The network frames and disk syncs that one write causes if it is submitted at a node that does not lead, with no concurrent writes. */
   readonly cost: Cost;
 }
 
-/** The result of a run in which one region was lost. */
+/** The write latencies of one protocol configuration in a simulated run in which the node of one region crashes. */
 export interface OutageResult {
   readonly contender: number;
   readonly lost: number;
@@ -32,7 +32,7 @@ export type Finding = LatencyResult | OutageResult;
 
 /** The duration of a disk sync, in ms. */
 const SYNC_MS = 1;
-/** Max latency of a frame, as a multiple of its min latency. */
+/** Simulated network jitter: the max latency of a link as a multiple of its min latency. */
 const JITTER = 1.1;
 
 const withJitter = (ms: number): Delay => between(ms, JITTER * ms);
@@ -48,7 +48,8 @@ const deploymentOf = (situation: Situation, { choice }: Contender): Deployment =
 };
 
 /**
- * Measures the cost of a write on a uniform network. With the real latencies, heartbeats sent during each write would inflate the count.
+ * Measures the network frames and disk syncs per write, on a network with uniform latency. With the regions' real latencies, heartbeats
+ * sent during each write would inflate the count.
  */
 const costOf = (nodes: readonly string[], { choice }: Contender): Cost => {
   const [first] = ('leaders' in choice && choice.leaders) || nodes;
@@ -56,15 +57,18 @@ const costOf = (nodes: readonly string[], { choice }: Contender): Cost => {
   return new Cluster(evenly(nodes, choice.protocol === 'speculativePaxos'), choice).costAt(caller);
 };
 
-/** Runs the same workloads with every contender: first with all regions up, and then once with each region lost. */
+/**
+ * Runs the same workloads with every protocol configuration, and yields each result: first with all regions up, and then once with each
+ * region lost.
+ */
 export function* findingsIn(situation: Situation, contenders = contendersIn(situation)): Generator<Finding> {
   const nodes = nodesOf(situation);
   const writes = writesIn(situation);
   for (const [contender, each] of contenders.entries()) {
     const cluster = new Cluster(deploymentOf(situation, each), each.choice);
-    const waits = cluster.play(writes);
+    const latencies = cluster.runWrites(writes);
     const took = nodes.map((node) => {
-      const all = waits.get(node) ?? [];
+      const all = latencies.get(node) ?? [];
       return all.length === 0 ? undefined : { median: quantile(all, 0.5), p99: quantile(all, 0.99) };
     });
     yield { contender, took, cost: costOf(nodes, each) };
@@ -72,7 +76,7 @@ export function* findingsIn(situation: Situation, contenders = contendersIn(situ
   for (const [contender, each] of contenders.entries())
     for (const [lost, node] of nodes.entries()) {
       const cluster = new Cluster(deploymentOf(situation, each), each.choice);
-      const longest = cluster.lose(node, keysOf(situation, new SeededRandom(1)));
+      const longest = cluster.measureOutage(node, keysOf(situation, new SeededRandom(1)));
       yield { contender, lost, longest: nodes.map((other) => longest.get(other)) };
     }
 }

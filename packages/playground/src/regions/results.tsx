@@ -1,9 +1,9 @@
 import { useState } from 'preact/hooks';
-import type { Contender } from './contenders.js';
+import { nodesOf, type Situation } from './comparison-input.js';
+import { programFor } from './example-program.js';
 import type { Finding, OutageResult } from './measure.js';
-import { programFor } from './program.js';
-import { ranked } from './result.js';
-import { nodesOf, type Situation } from './situation.js';
+import type { Contender } from './protocol-configurations.js';
+import { ranked } from './result-summary.js';
 
 interface Props {
   readonly situation: Situation;
@@ -13,7 +13,10 @@ interface Props {
 
 const ms = (time: number): string => (time < 10 ? time.toFixed(1) : time.toFixed(0));
 
-/** Describes how the other regions fared when one was lost. */
+/**
+ * Summarizes the surviving regions' writes during one region's outage: the longest latency, the regions that could still write, or
+ * "unavailable".
+ */
 const describeOutage = ({ longest }: OutageResult, { places }: Situation): string => {
   const others = places.map(({ name }, i) => ({ name, ms: longest[i] })).filter((each) => each.ms !== undefined);
   const writers = others.filter((each) => each.ms !== Number.POSITIVE_INFINITY);
@@ -22,15 +25,15 @@ const describeOutage = ({ longest }: OutageResult, { places }: Situation): strin
   return ms(Math.max(...writers.map((each) => each.ms as number)));
 };
 
-/** The results so far, and the program for the protocol that the user selects. */
+/** Shows the protocol comparison's results as they arrive, and an example program for the protocol that the user selects. */
 export const Results = ({ situation, contenders, findings }: Props) => {
   const { places } = situation;
   const [chosen, choose] = useState<number>();
-  const served = ranked(findings, situation);
+  const results = ranked(findings, situation);
   const losses = findings.filter((finding) => 'lost' in finding);
-  const [quickest] = served;
-  const taken = contenders[chosen ?? quickest?.contender ?? 0];
-  if (quickest === undefined || taken === undefined) return null;
+  const [fastest] = results;
+  const selected = contenders[chosen ?? fastest?.contender ?? 0];
+  if (fastest === undefined || selected === undefined) return null;
   return (
     <>
       <h2>Write latency by region</h2>
@@ -47,8 +50,8 @@ export const Results = ({ situation, contenders, findings }: Props) => {
           </tr>
         </thead>
         <tbody>
-          {served.map(({ contender, took, cost }) => (
-            <tr key={contender} class={contender === quickest.contender ? 'best' : ''}>
+          {results.map(({ contender, took, cost }) => (
+            <tr key={contender} class={contender === fastest.contender ? 'best' : ''}>
               <th>{contenders[contender]?.title}</th>
               {places.map(({ name }, i) => (
                 <td key={i} data-of={name}>
@@ -75,7 +78,7 @@ export const Results = ({ situation, contenders, findings }: Props) => {
               </tr>
             </thead>
             <tbody>
-              {served.map(({ contender }) => (
+              {results.map(({ contender }) => (
                 <tr key={contender}>
                   <th>{contenders[contender]?.title}</th>
                   {places.map(({ name }, i) => {
@@ -96,7 +99,7 @@ export const Results = ({ situation, contenders, findings }: Props) => {
       <p>
         <select
           aria-label="protocol of the program"
-          value={contenders.indexOf(taken)}
+          value={contenders.indexOf(selected)}
           onChange={({ currentTarget }) => choose(Number(currentTarget.value))}
         >
           {contenders.map(({ title }, i) => (
@@ -106,7 +109,7 @@ export const Results = ({ situation, contenders, findings }: Props) => {
           ))}
         </select>
       </p>
-      <pre>{programFor(taken.choice, nodesOf(situation))}</pre>
+      <pre>{programFor(selected.choice, nodesOf(situation))}</pre>
     </>
   );
 };

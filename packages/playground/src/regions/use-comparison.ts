@@ -1,11 +1,11 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { startWorker } from '../page/start-worker.js';
+import { hasWrites, type Situation } from './comparison-input.js';
 import type { Finding } from './measure.js';
-import { isWritten, type Situation } from './situation.js';
 import type { WorkerMessage } from './worker.js';
 
 export interface Comparison {
-  /** The results for the current situation so far. */
+  /** The results measured so far for the regions and workload that the user entered. */
   readonly findings: readonly Finding[];
   readonly runs: boolean;
   readonly problem: string | undefined;
@@ -15,47 +15,50 @@ export interface Comparison {
   readonly stop: () => void;
 }
 
-const NOTHING: readonly Finding[] = [];
+const NO_FINDINGS: readonly Finding[] = [];
 
-/** A hook that runs the comparison whenever the situation changes. It uses a worker, so that the page is never blocked. */
+/**
+ * A hook that measures the protocols' write latencies again whenever the user edits the regions or the workload. The simulations run in a
+ * web worker, so that they never block the page.
+ */
 export const useComparison = (situation: Situation): Comparison => {
-  const [found, set] = useState({ of: situation, findings: NOTHING });
-  const [runs, setRuns] = useState(false);
-  const [problem, tell] = useState<string>();
+  const [found, set] = useState({ of: situation, findings: NO_FINDINGS });
+  const [isRunning, setRuns] = useState(false);
+  const [problem, setProblem] = useState<string>();
   /** Cancels the running comparison, so that no more results arrive from it. */
-  const end = useRef(() => {});
+  const cancel = useRef(() => {});
   const stop = (): void => {
-    end.current();
+    cancel.current();
     setRuns(false);
   };
-  const hear = (workerMessage: WorkerMessage): void => {
+  const handleMessage = (workerMessage: WorkerMessage): void => {
     if ('finding' in workerMessage) return set(({ of, findings }) => ({ of, findings: [...findings, workerMessage.finding] }));
-    tell(workerMessage.problem);
+    setProblem(workerMessage.problem);
     stop();
   };
   const start = async (): Promise<void> => {
     stop();
-    set({ of: situation, findings: NOTHING });
-    tell(undefined);
-    if (!isWritten(situation)) return;
+    set({ of: situation, findings: NO_FINDINGS });
+    setProblem(undefined);
+    if (!hasWrites(situation)) return;
     setRuns(true);
-    let isOver = false;
-    end.current = () => {
-      isOver = true;
+    let isCancelled = false;
+    cancel.current = () => {
+      isCancelled = true;
     };
     try {
       const worker = await startWorker('comparison');
-      if (isOver) return worker.terminate();
-      end.current = () => worker.terminate();
-      worker.onmessage = ({ data }) => hear(data);
+      if (isCancelled) return worker.terminate();
+      cancel.current = () => worker.terminate();
+      worker.onmessage = ({ data }) => handleMessage(data);
       worker.postMessage(situation);
     } catch (error) {
-      hear({ ended: true, problem: (error as Error).message });
+      handleMessage({ ended: true, problem: (error as Error).message });
     }
   };
-  const again = (): void => void start();
-  useEffect(again, [situation]);
-  useEffect(() => () => end.current(), []);
-  // Until the comparison restarts, the stored results belong to the previous situation.
-  return { findings: found.of === situation ? found.findings : NOTHING, runs, problem, again, stop };
+  const restart = (): void => void start();
+  useEffect(restart, [situation]);
+  useEffect(() => () => cancel.current(), []);
+  // Right after the user edits the input, the stored results still belong to the previous input, so return none.
+  return { findings: found.of === situation ? found.findings : NO_FINDINGS, runs: isRunning, problem, again: restart, stop };
 };

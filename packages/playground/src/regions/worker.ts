@@ -1,5 +1,5 @@
+import type { Situation } from './comparison-input.js';
 import { type Finding, findingsIn } from './measure.js';
-import type { Situation } from './situation.js';
 
 /** A message from the worker to the page: one result, or the end of the comparison. */
 export type WorkerMessage = { readonly finding: Finding } | { readonly ended: true; readonly problem?: string };

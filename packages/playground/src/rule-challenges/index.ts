@@ -1,2 +1,2 @@
+export { findCounterexample, type SearchResult } from './counterexample-search.js';
 export { REMOVABLE_RULES, type RemovableRule } from './rules.js';
-export { findCounterexample, type SearchResult } from './search.js';

@@ -1,14 +1,14 @@
 /** A rule of Paxos that the user can remove, to see why it is needed. */
 export interface RemovableRule {
-  /** A stable identifier, used in links. */
+  /** The identifier of this Paxos rule. It must not change, because URLs of challenges contain it. */
   readonly name: string;
-  /** How the nodes behave without the rule, in a few words. */
+  /** The challenge's title: how the nodes behave when this Paxos rule is removed, in a few words. */
   readonly title: string;
-  /** The statement of the rule. */
+  /** The text that states this Paxos rule to the user. */
   readonly rule: string;
-  /** How the nodes behave without the rule, in a sentence. */
+  /** One sentence that explains to the user how the nodes behave when this Paxos rule is removed. */
   readonly told: string;
-  /** Why the rule is needed. Shown once its absence has caused a violation. */
+  /** An explanation of why Paxos needs this rule, shown once the user has got two values chosen without it. */
   readonly why: string;
 }
 

@@ -1,19 +1,19 @@
 import type { CellView } from '../history/cell-view.js';
-import type { NodeView } from '../history/picture.js';
-import type { DisplayUpdates, FlightView } from '../history/trace-reader.js';
+import type { NodeView } from '../history/node-view.js';
+import type { DisplayUpdates, FlightView } from '../history/trace-to-display.js';
 
 /** The marker that identifies a recording file, in its `kind` field. */
 export const KIND = 'synod recording';
 /** The version of the recording format. The playground reads this version and older ones. */
 export const VERSION = 1;
 
-/** The difference between a node's view and its previous one. */
+/** A delta in a saved recording: the fields of a node's displayed state that changed at time `at`. */
 export interface ViewChange extends Partial<Omit<NodeView, 'cells'>> {
   readonly at: number;
   readonly node: string;
-  /** The cells that are new or changed. */
+  /** The node's state for each slot or key that is new or has changed. */
   readonly cells?: readonly CellView[];
-  /** The names of the cells that were removed. */
+  /** The names of the slots or keys that were removed from the node's view. */
   readonly gone?: readonly string[];
 }
 
@@ -36,20 +36,18 @@ export interface SavedRecording {
   readonly version: number;
   readonly protocol: string;
   readonly nodes: readonly string[];
-  /** The roles of each node, as in a topology. */
+  /** The protocol roles that each node runs, such as `acceptor`, by node name. */
   readonly roles: Readonly<Record<string, readonly string[]>>;
   readonly seed: number;
-  /**
-   * Only for real nodes: the wall-clock time at the start, in ms since the epoch. `findings` are further remarks, such as why there was no
-   * leader.
-   */
+  /** The wall-clock time at the start of the recording, in ms since the epoch. Set only for recordings of real nodes. */
   readonly begun?: number;
+  /** Further remarks about a recording of real nodes, such as why there was no leader. */
   readonly findings?: readonly string[];
   /** The invariant violation, or the reason why the outcome is unknown; undefined if the run passed. */
   readonly violation?: string;
   /**
-   * The start of the retained period. If it is not 0, earlier events were dropped, and the first changes give the nodes' state at this
-   * time.
+   * The time in ms at which the saved part of the run starts. If it is not 0, earlier events were dropped, and the first entries of `views`
+   * give the nodes' state at this time.
    */
   readonly from: number;
   readonly to: number;

@@ -1,9 +1,9 @@
+export type { SavedRecording } from './format.js';
+export { readRecording, recordingOf } from './parse-recording.js';
 export {
   faultsAt,
   /** @deprecated Use `faultsAt`. */
   faultsAt as troublesAt,
-} from './faults.js';
-export type { SavedRecording } from './format.js';
-export { isAbout, type Named, namedIn } from './named.js';
-export { readRecording, recordingOf } from './read.js';
+} from './recorded-faults.js';
 export { Recorder } from './recorder.js';
+export { isAbout, type Named, namedIn } from './relevant-lines.js';

@@ -1,16 +1,19 @@
 import type { Flight, ProtocolAdapter, Reading } from '@synod/core/simulation';
 import type { TracedEvent } from '@synod/core/tracing';
-import type { NodeView, Standing } from '../history/picture.js';
-import { type DisplayUpdates, TraceReader } from '../history/trace-reader.js';
-import { changesOf } from './changes.js';
-import { faultEventIn, unfinishedFaults } from './faults.js';
+import type { NodeView, Standing } from '../history/node-view.js';
+import { type DisplayUpdates, TraceReader } from '../history/trace-to-display.js';
 import { type FaultEvent, KIND, type SavedFlight, type SavedRecording, VERSION } from './format.js';
-import { namedIn } from './named.js';
+import { faultEventIn, unfinishedFaults } from './recorded-faults.js';
+import { namedIn } from './relevant-lines.js';
+import { changesOf } from './view-deltas.js';
 
-/** Duration in ms of a chunk, the unit in which the history is retained or evicted. */
+/** Length in ms of a chunk of the recording. When the recording grows too large, its oldest chunks are dropped whole. */
 const CHUNK_MS = 100;
 
-/** Max total number of views, flights and lines retained. That is a few seconds of a busy history, which a browser opens instantly. */
+/**
+ * Max total number of node states, network frames and transcript lines in a recording. That is a few seconds of a busy run, which a browser
+ * opens instantly.
+ */
 const MAX_RETAINED_ITEMS = 40_000;
 
 interface Chunk {
@@ -21,14 +24,17 @@ interface Chunk {
 
 const sizeOf = ({ news: { nodes, flights, lines } }: Chunk): number => nodes.length + flights.length + lines.length;
 
-/** Records a running history for saving to a file. Of a long history only the end is retained. */
+/** Records a cluster's run for saving to a file that the playground can replay. If the run is long, only its end is retained. */
 export class Recorder {
   readonly #reader: TraceReader;
-  #pieces: Chunk[] = [];
+  #chunks: Chunk[] = [];
   #size = 0;
-  #begins = 0;
-  #troubles: FaultEvent[] = [];
-  /** The state at the start of the first retained chunk. */
+  #chunkStart = 0;
+  #faultEvents: FaultEvent[] = [];
+  /**
+   * The node views, membership and faults at the start of the retained part of the recording. They stand in for the older events that were
+   * evicted.
+   */
   readonly #before = {
     views: new Map<string, NodeView>(),
     members: [] as DisplayUpdates['members'],
@@ -36,116 +42,121 @@ export class Recorder {
   };
 
   constructor(
-    private readonly about: Pick<SavedRecording, 'protocol' | 'nodes' | 'roles' | 'seed'>,
-    /** The membership state of the nodes that are not members, yet or ever. */
+    private readonly metadata: Pick<SavedRecording, 'protocol' | 'nodes' | 'roles' | 'seed'>,
+    /** The membership status of each node that is not an initial member: one that joins later, or only sends requests. */
     standings: ReadonlyMap<string, Standing>,
     reading: Reading & Partial<Pick<ProtocolAdapter, 'idle'>>,
-    private readonly most = MAX_RETAINED_ITEMS,
+    private readonly maxItems = MAX_RETAINED_ITEMS,
   ) {
-    const members = about.nodes.filter((node) => !standings.has(node));
+    const members = metadata.nodes.filter((node) => !standings.has(node));
     this.#reader = new TraceReader(members, reading);
     for (const [node, standing] of standings) this.#reader.join(node, standing);
   }
 
-  /** Processes a trace event. Assign it to `Trace.sink`. */
+  /** Adds a trace event to the recording. Use it as the simulation's `Trace.sink` callback. */
   readonly tell = (event: TracedEvent): void => {
-    if (event.at >= this.#begins + CHUNK_MS) this.#cut(event.at);
+    if (event.at >= this.#chunkStart + CHUNK_MS) this.#closeChunk(event.at);
     this.#reader.tell(event);
-    const trouble = faultEventIn(event);
-    if (trouble !== undefined) this.#troubles.push(trouble);
+    const fault = faultEventIn(event);
+    if (fault !== undefined) this.#faultEvents.push(fault);
   };
 
-  /** Applies an event to a node's view without adding it to the transcript. */
-  see(event: TracedEvent): void {
-    this.#reader.see(event);
+  /** Applies a trace event to its node's recorded state, without adding a line to the transcript. */
+  applyToView(event: TracedEvent): void {
+    this.#reader.updateView(event);
   }
 
-  /** Adds a transcript line that does not come from an event. */
-  say(at: number, text: string): void {
-    this.#reader.say(at, text);
+  /** Adds `text` to the recording's transcript at time `at`, for a remark that no trace event produces. */
+  addLine(at: number, text: string): void {
+    this.#reader.addLine(at, text);
   }
 
-  /** Processes a departing frame. Assign it to `Trace.flights`. */
+  /** Adds a network frame that has just been sent to the recording. Use it as the simulation's `Trace.flights` callback. */
   readonly depart = (flight: Flight): void => {
     // Frames to a broker are skipped, because the diagram does not show brokers.
-    if (this.about.nodes.includes(flight.to)) this.#reader.depart(flight);
+    if (this.metadata.nodes.includes(flight.to)) this.#reader.depart(flight);
   };
 
-  /** Ends the recording at time `to`, and returns it in the file format. */
+  /**
+   * Ends the recording at time `to`, and returns the data to save. `violation` is the message of the invariant violation, if there was one.
+   */
   end(to: number, violation?: string): SavedRecording {
-    this.#cut(to);
-    const from = this.#pieces[0]?.from ?? 0;
+    this.#closeChunk(to);
+    const from = this.#chunks[0]?.from ?? 0;
     const before = [...this.#before.views.values()].map((view) => ({ at: from, view }));
-    const nodes = [...before, ...this.#pieces.flatMap(({ news }) => news.nodes)];
-    const told = violation === undefined ? undefined : this.#reader.readable(violation);
-    const keeps = this.#cellsThatMatter(told ?? '');
+    const nodes = [...before, ...this.#chunks.flatMap(({ news }) => news.nodes)];
+    const violationText = violation === undefined ? undefined : this.#reader.readable(violation);
+    const includesCell = this.#cellFilter(violationText ?? '');
     return {
       kind: KIND,
       version: VERSION,
-      ...this.about,
-      ...(told !== undefined && { violation: told }),
+      ...this.metadata,
+      ...(violationText !== undefined && { violation: violationText }),
       ...{ from, to },
-      views: this.about.nodes
+      views: this.metadata.nodes
         .flatMap((node) =>
           changesOf(
             nodes.filter(({ view }) => view.node === node),
-            keeps,
+            includesCell,
           ),
         )
         .sort((a, b) => a.at - b.at),
       flights: this.#flights(),
-      lines: this.#pieces.flatMap(({ news }) => news.lines.map(({ at, text }) => ({ at, text: this.#reader.readable(text) }))),
-      members: [...this.#before.members.map(({ view }) => ({ at: from, view })), ...this.#pieces.flatMap(({ news }) => news.members)],
-      troubles: [
-        ...this.#before.troubles.map((trouble) => ({ ...trouble, at: from })),
-        ...this.#pieces.flatMap(({ troubles }) => troubles),
-      ],
+      lines: this.#chunks.flatMap(({ news }) => news.lines.map(({ at, text }) => ({ at, text: this.#reader.readable(text) }))),
+      members: [...this.#before.members.map(({ view }) => ({ at: from, view })), ...this.#chunks.flatMap(({ news }) => news.members)],
+      troubles: [...this.#before.troubles.map((fault) => ({ ...fault, at: from })), ...this.#chunks.flatMap(({ troubles }) => troubles)],
     };
   }
 
   #flights(): readonly SavedFlight[] {
-    const lost = new Map(this.#pieces.flatMap(({ news }) => news.lost.map(({ id, ...how }) => [id, how] as const)));
-    return this.#pieces.flatMap(({ news }) =>
+    const lost = new Map(this.#chunks.flatMap(({ news }) => news.lost.map(({ id, ...loss }) => [id, loss] as const)));
+    return this.#chunks.flatMap(({ news }) =>
       news.flights.map(({ id, kind: _kind, messages, ...flight }) => {
-        const how = lost.get(id);
-        return { ...flight, messages: messages.map((message) => this.#reader.readable(message)), ...(how !== undefined && { lost: how }) };
+        const loss = lost.get(id);
+        return {
+          ...flight,
+          messages: messages.map((message) => this.#reader.readable(message)),
+          ...(loss !== undefined && { lost: loss }),
+        };
       }),
     );
   }
 
   /**
-   * Selects the cells to save, since a long log has thousands: the cells that change during the recording, the last few before it, and the
-   * ones that the violation mentions.
+   * Returns a filter for the slots or keys to save, since a long log has thousands: those that change during the recording, the last few
+   * before it, and those that the invariant violation mentions.
    */
-  #cellsThatMatter(told: string): (cell: string) => boolean {
-    const { cells } = namedIn(told, this.about.nodes);
-    const kept = new Set(cells);
+  #cellFilter(violationText: string): (cell: string) => boolean {
+    const { cells } = namedIn(violationText, this.metadata.nodes);
+    const selected = new Set(cells);
     const seen = new Map([...this.#before.views].map(([node, view]) => [node, new Set(view.cells)]));
-    for (const view of this.#before.views.values()) for (const { at } of view.cells.slice(-EARLIER_CELLS)) kept.add(at);
-    for (const { news } of this.#pieces)
+    for (const view of this.#before.views.values()) for (const { at } of view.cells.slice(-EARLIER_CELLS)) selected.add(at);
+    for (const { news } of this.#chunks)
       for (const { view } of news.nodes)
-        for (const cell of view.cells.slice(-CHECKED_CELLS)) if (seen.get(view.node)?.has(cell) !== true) kept.add(cell.at);
-    return (cell) => kept.has(cell);
+        for (const cell of view.cells.slice(-CHECKED_CELLS)) if (seen.get(view.node)?.has(cell) !== true) selected.add(cell.at);
+    return (cell) => selected.has(cell);
   }
 
-  #cut(now: number): void {
-    const piece = { from: this.#begins, news: this.#reader.take(now), troubles: this.#troubles };
-    this.#pieces.push(piece);
-    this.#size += sizeOf(piece);
-    this.#troubles = [];
-    this.#begins = now;
-    while (this.#size > this.most && this.#pieces.length > 1) this.#forget(this.#pieces.shift() as Chunk);
+  #closeChunk(now: number): void {
+    const chunk = { from: this.#chunkStart, news: this.#reader.takeUpdates(now), troubles: this.#faultEvents };
+    this.#chunks.push(chunk);
+    this.#size += sizeOf(chunk);
+    this.#faultEvents = [];
+    this.#chunkStart = now;
+    while (this.#size > this.maxItems && this.#chunks.length > 1) this.#evict(this.#chunks.shift() as Chunk);
   }
 
-  #forget(piece: Chunk): void {
-    this.#size -= sizeOf(piece);
-    for (const { view } of piece.news.nodes) this.#before.views.set(view.node, view);
-    if (piece.news.members.length > 0) this.#before.members = piece.news.members.slice(-1);
-    this.#before.troubles = unfinishedFaults([...this.#before.troubles, ...piece.troubles]);
+  #evict(chunk: Chunk): void {
+    this.#size -= sizeOf(chunk);
+    for (const { view } of chunk.news.nodes) this.#before.views.set(view.node, view);
+    if (chunk.news.members.length > 0) this.#before.members = chunk.news.members.slice(-1);
+    this.#before.troubles = unfinishedFaults([...this.#before.troubles, ...chunk.troubles]);
   }
 }
 
-/** Number of cells per node that are kept from before the retained period. */
+/** Number of slots or keys per node that are saved as context although they last changed before the saved period starts. */
 const EARLIER_CELLS = 4;
-/** Number of a node's newest cells that are checked for changes. Older ones do not change. */
+/**
+ * When a recording is saved, only this many of each node's newest slots or keys are checked for changes, since older ones do not change.
+ */
 const CHECKED_CELLS = 64;

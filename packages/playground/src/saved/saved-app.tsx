@@ -1,12 +1,12 @@
 import type { ComponentChildren } from 'preact';
 import { useMemo, useReducer } from 'preact/hooks';
-import { Replay } from '../viewer/replay.js';
+import { Replay } from '../viewer/playback-controller.js';
 import { Viewer } from '../viewer/viewer.js';
-import { faultsAt } from './faults.js';
 import type { SavedRecording } from './format.js';
-import { KnownCells } from './known-cells.js';
-import { ruleIn } from './rules.js';
-import { shownOf } from './shown-of.js';
+import { ruleIn } from './invariant-explanations.js';
+import { KnownCells } from './node-details.js';
+import { shownOf } from './prepare-for-viewer.js';
+import { faultsAt } from './recorded-faults.js';
 
 interface Props {
   /** The recording; undefined if none has been opened yet, or the page was reloaded. */
@@ -52,15 +52,15 @@ export const SavedApp = ({ saved, children }: Props) =>
 
 /** The viewer of a recording from a simulation or from real nodes, with its violation, if any. */
 const Saved = ({ saved, children }: Props & { readonly saved: SavedRecording }) => {
-  const [, count] = useReducer((before: number, _: undefined) => before + 1, 0);
+  const [, rerender] = useReducer((before: number, _: undefined) => before + 1, 0);
   const { shown, replay } = useMemo(() => {
-    const made = shownOf(saved);
-    const player = new Replay(made);
-    player.follow(made, made.story ?? made.lines);
+    const prepared = shownOf(saved);
+    const player = new Replay(prepared);
+    player.follow(prepared, prepared.story ?? prepared.lines);
     if (saved.violation !== undefined) player.nearEnd(LINES_BEFORE_VIOLATION);
-    // Start a trace of real nodes at its end, since nothing is known about them at its start.
+    // Open a recording of real nodes (one with a wall-clock start time) at its end, since the nodes' state is unknown at its start.
     else if (saved.begun !== undefined) player.toEnd();
-    return { shown: made, replay: player };
+    return { shown: prepared, replay: player };
   }, [saved]);
   const { faults } = faultsAt(saved.troubles, replay.time);
   const rule = ruleIn(saved.violation ?? '');
@@ -71,7 +71,7 @@ const Saved = ({ saved, children }: Props & { readonly saved: SavedRecording }) 
       <Viewer
         shown={shown}
         replay={replay}
-        changed={() => count(undefined)}
+        changed={() => rerender(undefined)}
         says={
           <div class={replay.isAtEnd && saved.violation !== undefined ? 'caption violated' : 'caption'}>
             <p>{saved.violation === undefined ? successText(saved) : <b>{saved.violation}</b>}</p>

@@ -1,11 +1,13 @@
 import type { SavedRecording } from '../saved/format.js';
-import { recordingOfTraces } from './recording.js';
-import { tracesIn } from './trace.js';
+import { tracesIn } from './parse-traces.js';
+import { recordingOfTraces } from './traces-to-recording.js';
 
-/** The worker's response: a recording or an error. */
+/** The web worker's response to the page: the recording that it built from the trace files, or an error message. */
 export type Read = { readonly recording: SavedRecording } | { readonly error: string };
 
-/** The part of the worker's global scope that is used here. The page's type declarations would describe it as a window. */
+/**
+ * The worker's global scope, cast to the members used here. This file is compiled with the DOM types, in which `globalThis` is a window.
+ */
 const worker = globalThis as unknown as {
   onmessage: (event: { readonly data: readonly string[] }) => void;
   postMessage(answer: Read): void;

@@ -1,19 +1,19 @@
 import type { ComponentChildren } from 'preact';
-import { describeLink, type LinkState, linkKey } from '../page/links.js';
+import { describeLink, type LinkState, linkKey } from '../page/link-state.js';
 
 interface Props {
   /** The selected node, or the two ends of the selected link, separated by a comma. */
   readonly of: string;
   readonly links: ReadonlyMap<string, LinkState>;
   readonly close: () => void;
-  /** The details to show if a node is selected. */
+  /** The content of the details panel if the selection is a node and not a link. */
   readonly children: ComponentChildren;
 }
 
 /** The details panel for the node or link that is selected in the diagram. */
 export const Details = ({ of, links, close, children }: Props) => {
   const [one = '', other] = of.split(',');
-  const ways = other === undefined ? [] : ([[one, other] as const, [other, one] as const] as const);
+  const directions = other === undefined ? [] : ([[one, other] as const, [other, one] as const] as const);
   return (
     <section class="details" aria-label={other === undefined ? `details of node ${one}` : `between ${one} and ${other}`}>
       <h2>
@@ -24,7 +24,7 @@ export const Details = ({ of, links, close, children }: Props) => {
       </h2>
       {other === undefined && children}
       <dl>
-        {ways.map(([from, to]) => {
+        {directions.map(([from, to]) => {
           const state = links.get(linkKey(from, to));
           return (
             <div key={from}>

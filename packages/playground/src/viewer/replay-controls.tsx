@@ -1,9 +1,9 @@
 import { TimeControls } from '../page/time-controls.js';
-import { REPLAY_SPEEDS, type Replay } from './replay.js';
+import { REPLAY_SPEEDS, type Replay } from './playback-controller.js';
 
 interface Props {
   readonly replay: Replay;
-  /** The label of the current time, if there is a better one than its ms. */
+  /** The text to show for the playback position, such as a wall-clock time. If it is undefined, the position is shown in ms. */
   readonly clock: string | undefined;
   readonly changed: () => void;
 }
@@ -17,9 +17,9 @@ export const ReplayControls = ({ replay, clock, changed }: Props) => (
     ends={[replay.from, replay.end]}
     play={() => replay.toggle()}
     paces={REPLAY_SPEEDS}
-    pace={replay.pace}
-    choosePace={(pace) => {
-      replay.pace = pace;
+    speed={replay.speed}
+    setSpeed={(pace) => {
+      replay.speed = pace;
     }}
     clock={clock}
     changed={changed}

@@ -1,24 +1,24 @@
 import type { ComponentChildren } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
+import { Picture } from '../page/diagram.js';
+import { Signs } from '../page/legend.js';
 import { MajorityWords } from '../page/majority-shapes.js';
-import { Picture } from '../page/picture.js';
-import { Signs } from '../page/signs.js';
 import { Transcript } from '../page/transcript.js';
-import { usePlaying } from '../page/use-playing.js';
+import { usePlaying } from '../page/use-playback-loop.js';
+import { knownIn } from './chosen-values.js';
 import { clockText } from './clock-text.js';
 import { Details } from './details.js';
-import { knownIn } from './known.js';
-import { withTimes, withWords } from './lines.js';
-import type { Replay } from './replay.js';
+import type { Replay } from './playback-controller.js';
+import type { Shown } from './prepared-recording.js';
 import { ReplayControls } from './replay-controls.js';
-import type { Shown } from './shown.js';
+import { withTimes, withWords } from './transcript-lines.js';
 import './viewer.css';
 
 interface Props {
   readonly shown: Shown;
   readonly replay: Replay;
   readonly changed: () => void;
-  /** The summary shown at the top. */
+  /** The summary of the recording or live cluster, shown at the top of the viewer. */
   readonly says: ComponentChildren;
   /** Returns the details of a node that its card does not show. */
   readonly detailsOf: (node: string) => ComponentChildren;
@@ -26,39 +26,52 @@ interface Props {
   readonly children?: ComponentChildren;
 }
 
-const NOTHING: NonNullable<Shown['proofIn']> = () => ({ majorities: [], shared: [] });
+const NO_PROOF: NonNullable<Shown['proofIn']> = () => ({ majorities: [], shared: [] });
 
 /** The viewer for any recording: a diagram of the nodes and messages at one time, and the transcript. */
-export const Viewer = ({ shown, replay, changed, says, detailsOf, children }: Props) => {
-  const { recording, cluster, from, begun, lines: all, story, about, values, linksAt, proofIn = NOTHING, drawn = (nodes) => nodes } = shown;
+export const Viewer = ({ shown, replay, changed, says: summary, detailsOf, children }: Props) => {
+  const {
+    recording,
+    cluster,
+    from,
+    begun,
+    lines: all,
+    story,
+    about,
+    values,
+    linksAt,
+    proofIn = NO_PROOF,
+    drawn = (nodes) => nodes,
+  } = shown;
   const [selected, select] = useState<string>();
   const choose = (what: string): void => select(what === selected ? undefined : what);
   const [showsAll, showAll] = useState(false);
-  const [words, want] = useState('');
+  const [filter, setFilter] = useState('');
   const now = begun === undefined ? 0 : begun + recording.end;
   const lines = useMemo(
-    () => withWords(withTimes(story === undefined || showsAll ? all : story, begun, now), words),
-    [all, story, showsAll, words, begun],
+    () => withWords(withTimes(story === undefined || showsAll ? all : story, begun, now), filter),
+    [all, story, showsAll, filter, begun],
   );
-  // This must run before `replay.time` is read.
+  // Update the playback controller with the current recording and transcript lines. This must happen during rendering, not in an effect,
+  // because `replay.time` is read below.
   useMemo(() => replay.follow(shown, lines), [replay, shown, lines]);
   usePlaying(replay, () => replay.toggle(), changed);
 
   const { time } = replay;
-  const seen = recording.at(time);
-  const moment = { ...seen, nodes: useMemo(() => drawn(seen.nodes, time), [seen.nodes, shown]) };
-  const isChosen = useMemo(() => knownIn(seen.nodes, about?.cells), [seen.nodes, about]);
-  const { majorities, shared } = useMemo(() => proofIn(seen.nodes), [seen.nodes, proofIn]);
+  const recorded = recording.at(time);
+  const moment = { ...recorded, nodes: useMemo(() => drawn(recorded.nodes, time), [recorded.nodes, shown]) };
+  const isChosen = useMemo(() => knownIn(recorded.nodes, about?.cells), [recorded.nodes, about]);
+  const { majorities, shared } = useMemo(() => proofIn(recorded.nodes), [recorded.nodes, proofIn]);
   const links = linksAt(time);
   const isRunning = moment.nodes.some(({ facts }) => facts !== undefined);
   return (
     <main class="scene viewer" onKeyDown={({ key }) => key === 'Escape' && select(undefined)}>
-      <div class="guide">{says}</div>
+      <div class="guide">{summary}</div>
       <div class="stage">
         <Picture
           moment={moment}
           time={time}
-          isStill={replay.inSteps}
+          isReducedMotion={replay.isReducedMotion}
           nodes={moment.nodes.map(({ node }) => node)}
           cluster={cluster}
           links={links}
@@ -88,10 +101,10 @@ export const Viewer = ({ shown, replay, changed, says, detailsOf, children }: Pr
         <p class="signs">
           <input
             type="search"
-            value={words}
+            value={filter}
             placeholder="filter by node or text"
             aria-label="filter events"
-            onInput={({ currentTarget }) => want(currentTarget.value)}
+            onInput={({ currentTarget }) => setFilter(currentTarget.value)}
           />
           {story !== undefined && story.length < all.length && (
             <label>
@@ -100,7 +113,7 @@ export const Viewer = ({ shown, replay, changed, says, detailsOf, children }: Pr
             </label>
           )}
         </p>
-        {lines.length === 0 && <p>No events{words.trim() !== '' && ' match this filter'}.</p>}
+        {lines.length === 0 && <p>No events{filter.trim() !== '' && ' match this filter'}.</p>}
         <Transcript
           lines={lines}
           from={Number.NEGATIVE_INFINITY}

@@ -3,7 +3,7 @@ import source from '../../../../examples/quickstart/src/main.ts?raw';
 /** The source of the quickstart, with type annotations stripped so that browsers can run it. */
 const whole = source.replace(/(\w): (?:number|string)\b/g, '$1');
 
-/** The offsets of the first and last calls, at which the source is split. */
+/** The offsets of the first and last `console.log` call in the quickstart's source, at which it is split into three parts. */
 const [first, last] = [whole.indexOf('console.log'), whole.lastIndexOf('console.log')];
 const end = whole.indexOf('\n', last);
 

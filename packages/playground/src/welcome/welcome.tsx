@@ -1,6 +1,6 @@
 import { useEffect } from 'preact/hooks';
-import { Dare } from './dare.js';
-import { Program } from './program.js';
+import { Dare } from './challenge.js';
+import { Program } from './program-editor.js';
 
 const TITLE = 'Interactive Paxos: watch it work, then break it';
 

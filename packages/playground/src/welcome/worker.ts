@@ -8,7 +8,7 @@ const worker = globalThis as unknown as {
   postMessage(workerMessage: WorkerMessage): void;
 };
 
-const shown = (value: unknown): string => (typeof value === 'string' ? value : (JSON.stringify(value) ?? String(value)));
+const format = (value: unknown): string => (typeof value === 'string' ? value : (JSON.stringify(value) ?? String(value)));
 
 /** Replaces the program's imports of Synod with destructuring of an argument, because browsers cannot resolve packages. */
 const withoutImports = (program: string): string =>
@@ -20,7 +20,7 @@ const withoutImports = (program: string): string =>
 type Run = (synod: typeof core, console: object) => Promise<void>;
 const AsyncFunction = (async () => {}).constructor as new (...parts: string[]) => Run;
 
-const write = (...values: readonly unknown[]): void => worker.postMessage({ line: values.map(shown).join(' ') });
+const write = (...values: readonly unknown[]): void => worker.postMessage({ line: values.map(format).join(' ') });
 
 worker.onmessage = async ({ data: program }) => {
   try {

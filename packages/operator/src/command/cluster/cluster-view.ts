@@ -1,7 +1,7 @@
 import type { GroupStatus } from '@synod/core';
 import { type ConnectionDiagnosis, legacyText } from '@synod/core/text';
+import type { Warning } from '../../http/active-warnings.js';
 import type { OperatorStatus } from '../../http/status.js';
-import type { Warning } from '../../http/warnings.js';
 import type { AdminAddress } from '../admin-address.js';
 import type { CliError } from '../cli-error.js';
 import { HANGS } from '../format.js';
@@ -44,51 +44,55 @@ export interface ClusterView {
 }
 
 export const viewOf = (answers: readonly StatusResult[]): ClusterView => {
-  const told = answers.flatMap((answer) => ('status' in answer ? [answer] : []));
-  const statuses = told.map(({ status }) => status);
+  const responses = answers.flatMap((answer) => ('status' in answer ? [answer] : []));
+  const statuses = responses.map(({ status }) => status);
   const names = new Set(
     statuses.flatMap(({ node, members, peers }) => [node, ...(members?.list.map((each) => each.node) ?? Object.keys(peers))]),
   );
   const groups = new Set(statuses.flatMap((status) => Object.keys(status.groups)));
   const silent = answers.flatMap((answer) => ('problem' in answer ? [answer] : []));
-  const isPresumed = (name: string): boolean => silent.length === 0 || statuses.some(({ node }) => node === name);
-  const untold = [...names].filter((name) => !statuses.some(({ node }) => node === name));
-  // An address does not identify its node, so the remaining nodes are known to hang only if all remaining addresses do.
-  const hang = silent.length > 0 && silent.length === untold.length && silent.every(isHanging) ? untold : [];
+  const isPresumedUp = (name: string): boolean => silent.length === 0 || statuses.some(({ node }) => node === name);
+  const withoutStatus = [...names].filter((name) => !statuses.some(({ node }) => node === name));
+  // An admin address that does not respond reveals no node name. So mark the nodes that sent no status as hung only if their number equals
+  // that of the unresponsive addresses, and all those addresses hang (accept connections but never respond).
+  const hungNodes = silent.length > 0 && silent.length === withoutStatus.length && silent.every(isHanging) ? withoutStatus : [];
   return {
     nodes: [...names].sort().map((name) => {
-      const own = told.find(({ status }) => status.node === name);
-      return { name, ...own, ...(hang.includes(name) && { hangs: true }), ...heard(name, statuses, isPresumed) };
+      const own = responses.find(({ status }) => status.node === name);
+      return { name, ...own, ...(hungNodes.includes(name) && { hangs: true }), ...reachabilityOf(name, statuses, isPresumedUp) };
     }),
     groups: [...groups].sort().map((name) => groupOf(name, statuses)),
     silent,
   };
 };
 
-/** Returns the code of a warning. Nodes of older releases send only the text. */
+/**
+ * Returns the machine-readable diagnosis of a connection warning. For nodes of older releases, which send only a message, it is derived
+ * from the text.
+ */
 export const diagnosisOf = ({ diagnosis, reason }: Warning): ConnectionDiagnosis | undefined => diagnosis ?? legacyText.warning(reason);
 
 export const isHanging = ({ problem }: ClusterView['silent'][number]): boolean => problem.message.endsWith(HANGS);
 
 /**
- * Determines which nodes are in contact with the node `name`. `isPresumed` decides whether a node counts as up if a transport reports
- * nothing about it and it has been silent for less than half a minute.
+ * Determines which running nodes can reach the node `name`, and which cannot. `isPresumedUp` decides for a node whose transport reports no
+ * connection state for `name`, unless that node has received nothing from `name` for half a minute.
  */
-const heard = (
+const reachabilityOf = (
   name: string,
   statuses: readonly OperatorStatus[],
-  isPresumed: (name: string) => boolean,
+  isPresumedUp: (name: string) => boolean,
 ): Pick<NodeView, 'heardBy' | 'missedBy'> => {
   const others = statuses.filter(({ node, state }) => node !== name && state === 'running');
-  const hears = ({ peers, members }: OperatorStatus): boolean => {
+  const canReach = ({ peers, members }: OperatorStatus): boolean => {
     if (peers[name] === 'connected') return true;
     if (peers[name] === 'disconnected' || members?.list.find(({ node }) => node === name)?.answers === false) return false;
-    return isPresumed(name);
+    return isPresumedUp(name);
   };
   return {
-    heardBy: others.filter(hears).map(({ node }) => node),
+    heardBy: others.filter(canReach).map(({ node }) => node),
     missedBy: others
-      .filter((other) => !hears(other))
+      .filter((other) => !canReach(other))
       .map(({ node, whyDisconnected, disconnectDiagnoses }) => {
         const why = whyDisconnected?.[name];
         return { node, ...(why !== undefined && { why, diagnosis: disconnectDiagnoses?.[name] ?? legacyText.disconnect(why) }) };
@@ -97,15 +101,17 @@ const heard = (
 };
 
 const groupOf = (name: string, statuses: readonly OperatorStatus[]): GroupView => {
-  const told = new Map(statuses.flatMap(({ node, groups }) => (groups[name] === undefined ? [] : [[node, groups[name]] as const])));
+  const reports = new Map(statuses.flatMap(({ node, groups }) => (groups[name] === undefined ? [] : [[node, groups[name]] as const])));
   // Prefer the report of a node that considers itself the leader. A deposed leader that is unaware of its successor has chosen fewer slots.
-  const known = [...told].filter(([, { leader }]) => leader !== undefined).sort(([, a], [, b]) => (b.chosen ?? 0) - (a.chosen ?? 0));
-  const [, best] = known.find(([node, { leader }]) => node === leader) ?? known[0] ?? [];
-  const chosen = [...told.values()].reduce<number | undefined>((most, each) => highest(most, each.chosen), undefined);
+  const withLeader = [...reports]
+    .filter(([, { leader }]) => leader !== undefined)
+    .sort(([, a], [, b]) => (b.chosen ?? 0) - (a.chosen ?? 0));
+  const [, best] = withLeader.find(([node, { leader }]) => node === leader) ?? withLeader[0] ?? [];
+  const chosen = [...reports.values()].reduce<number | undefined>((max, each) => highest(max, each.chosen), undefined);
   const executed = new Map(Object.entries((best?.executed ?? {}) as Readonly<Record<string, number>>));
-  for (const [node, { applied }] of told) if (applied !== undefined) executed.set(node, applied);
-  const newest = [...told.values()].reduce<GroupStatus | undefined>(
-    (most, each) => ((each.membersVersion ?? 0) > (most?.membersVersion ?? -1) ? each : most),
+  for (const [node, { applied }] of reports) if (applied !== undefined) executed.set(node, applied);
+  const newest = [...reports.values()].reduce<GroupStatus | undefined>(
+    (max, each) => ((each.membersVersion ?? 0) > (max?.membersVersion ?? -1) ? each : max),
     undefined,
   );
   return {
@@ -114,7 +120,7 @@ const groupOf = (name: string, statuses: readonly OperatorStatus[]): GroupView =
     members: newest?.members ?? [],
     ...(chosen !== undefined && { chosen }),
     behind: new Map([...executed].map(([node, applied]) => [node, Math.max(0, (chosen ?? 0) - applied)])),
-    told,
+    told: reports,
   };
 };
 
@@ -122,16 +128,16 @@ const highest = (a: number | undefined, b: number | undefined): number | undefin
   a === undefined || b === undefined ? (a ?? b) : Math.max(a, b);
 
 /** Returns true if the group cannot decide anything. A missing leader is not enough, since some protocols are leaderless. */
-export const isBlocked = ({ leader, told }: GroupView): boolean =>
-  leader === undefined && [...told.values()].some(({ obstacle }) => obstacle !== undefined);
+export const isBlocked = ({ leader, told: reports }: GroupView): boolean =>
+  leader === undefined && [...reports.values()].some(({ obstacle }) => obstacle !== undefined);
 
 /** Returns true if the node appears to be up: it responded, or another node is in contact with it. */
 export const isUp = ({ status, heardBy }: NodeView): boolean => status !== undefined || heardBy.length > 0;
 
 /** Returns the running nodes that were not queried, because fewer addresses were given than there are nodes. */
 export const unqueriedNodes = ({ nodes, silent }: ClusterView): readonly string[] => {
-  const untold = nodes.filter(({ status }) => status === undefined);
-  return untold.length <= silent.length ? [] : untold.filter((node) => isUp(node)).map(({ name }) => name);
+  const withoutStatus = nodes.filter(({ status }) => status === undefined);
+  return withoutStatus.length <= silent.length ? [] : withoutStatus.filter((node) => isUp(node)).map(({ name }) => name);
 };
 
 /**

@@ -1,36 +1,36 @@
 import type { OperatorStatus } from '../../http/status.js';
 import type { AdminAddress } from '../admin-address.js';
+import { jsonFrom, sendRequest } from '../admin-http-client.js';
 import { CliError, EXIT } from '../cli-error.js';
 import { HANGS, HUNG_PROCESS_ADVICE } from '../format.js';
-import { jsonFrom, sendRequest } from '../request.js';
 import { assertSingleCluster } from './single-cluster.js';
 import type { StatusResult } from './status-result.js';
 import { unresponsiveText } from './unresponsive-text.js';
 
 /** Requests the status from every address. Throws `CliError` if none responds, or if nodes of different clusters do. */
-export const fetchStatuses = async (places: readonly AdminAddress[], signal?: AbortSignal): Promise<readonly StatusResult[]> => {
-  const answers = await Promise.all(places.map((place) => lookAt(place, signal)));
+export const fetchStatuses = async (addresses: readonly AdminAddress[], signal?: AbortSignal): Promise<readonly StatusResult[]> => {
+  const answers = await Promise.all(addresses.map((address) => fetchStatus(address, signal)));
   const silent = answers.flatMap((answer) => ('problem' in answer ? [answer] : []));
   if (silent.length < answers.length) {
     assertSingleCluster(answers);
     return answers;
   }
   const { problem: first } = silent[0] as (typeof silent)[number];
-  if (first.exit !== EXIT.nobodyAnswers) throw first;
+  if (first.exit !== EXIT.noResponse) throw first;
   const advice = silent.some(({ problem }) => problem.message.endsWith(HANGS))
     ? HUNG_PROCESS_ADVICE
     : 'Start the nodes with the operator() part, and pass its ports with --at HOST:PORT,HOST:PORT or SYNOD_AT. If a node does not start, check its log';
-  throw new CliError(EXIT.nobodyAnswers, `${unresponsiveText(silent).join('; ')}. ${advice}`, first.code);
+  throw new CliError(EXIT.noResponse, `${unresponsiveText(silent).join('; ')}. ${advice}`, first.code);
 };
 
-const lookAt = async (place: AdminAddress, signal: AbortSignal | undefined): Promise<StatusResult> => {
-  const begun = Date.now();
+const fetchStatus = async (address: AdminAddress, signal: AbortSignal | undefined): Promise<StatusResult> => {
+  const startedAt = Date.now();
   try {
-    const status = await jsonFrom<OperatorStatus>(place, await sendRequest(place, '/status', signal && { signal }));
-    const { time = begun } = status;
-    return { place, status, clock: { least: time - Date.now(), most: time - begun } };
+    const status = await jsonFrom<OperatorStatus>(address, await sendRequest(address, '/status', signal && { signal }));
+    const { time = startedAt } = status;
+    return { place: address, status, clock: { least: time - Date.now(), most: time - startedAt } };
   } catch (error) {
-    if (error instanceof CliError) return { place, problem: error };
+    if (error instanceof CliError) return { place: address, problem: error };
     throw error;
   }
 };

@@ -1,18 +1,21 @@
 import type { QuarantinedBatch } from '@synod/core';
 import type { GroupView } from './cluster-view.js';
 
-/** A quarantined batch, which some nodes do not execute. */
+/** A batch of commands that some nodes have quarantined: they do not execute it, because it crashed or hung them, or threw. */
 export interface QuarantineView extends QuarantinedBatch {
   readonly group: string;
-  /** The nodes that have quarantined the batch. */
+  /** The nodes that have stopped executing the log at this batch. */
   readonly nodes: readonly string[];
 }
 
-/** Merges the quarantines that the nodes report, ordered by group and then by slot. */
+/**
+ * Returns the batches that nodes have quarantined (stopped executing the log at), merged across nodes, and ordered by group and then by
+ * slot.
+ */
 export const quarantinesOf = (groups: readonly GroupView[]): readonly QuarantineView[] =>
-  groups.flatMap(({ name, told }) => {
+  groups.flatMap(({ name, told: reports }) => {
     const bySlot = new Map<number, QuarantineView>();
-    for (const [node, { quarantined }] of told) {
+    for (const [node, { quarantined }] of reports) {
       if (quarantined === undefined) continue;
       const before = bySlot.get(quarantined.slot);
       const { nodes = [], executedBy = [] } = before ?? {};

@@ -4,11 +4,11 @@ import type { ClusterView } from './cluster-view.js';
 
 /** Describes the addresses that did not respond, and why. Addresses with the same reason share one sentence. */
 export const unresponsiveText = (silent: ClusterView['silent']): readonly string[] => {
-  const known = silent.map(({ place, problem }): [string, string] => [
-    place.text,
-    problem.message.replace(place.text, ADDRESSES_PLACEHOLDER),
+  const messages = silent.map(({ place: address, problem }): [string, string] => [
+    address.text,
+    problem.message.replace(address.text, ADDRESSES_PLACEHOLDER),
   ]);
-  return [...groupByValue(known)].map(([message, places]) => message.replace(ADDRESSES_PLACEHOLDER, formatList(places)));
+  return [...groupByValue(messages)].map(([message, addresses]) => message.replace(ADDRESSES_PLACEHOLDER, formatList(addresses)));
 };
 
 const ADDRESSES_PLACEHOLDER = '{places}';

@@ -3,7 +3,7 @@ import { bytesText, formatList, groupsText, sentence, withCommands } from '../fo
 import { findDuplicates } from './duplicate-nodes.js';
 import { type Check, type Finding, groupByValue } from './finding.js';
 import { acceptsConnections, peersUnableToReach } from './reachability.js';
-import { haveSeveralTransports } from './transports.js';
+import { haveSeveralTransports } from './transport-mismatch.js';
 import { awaitsBootstrap, type UnavailableReason, unavailableReason } from './unavailable-reason.js';
 
 /** Reports groups that cannot decide because they have no leader. */
@@ -13,8 +13,8 @@ export const withoutLeader: Check = (view) => {
     const why = unavailableReason(group);
     if (why !== undefined) blocked.set(why.text, { why, groups: [...(blocked.get(why.text)?.groups ?? []), group.name] });
   }
-  const away = view.nodes.filter((node) => !isUp(node)).map(({ name }) => name);
-  const beginning = view.nodes.filter(isWarmingUp).map(({ name }) => name);
+  const unreachable = view.nodes.filter((node) => !isUp(node)).map(({ name }) => name);
+  const starting = view.nodes.filter(isWarmingUp).map(({ name }) => name);
   return [...blocked.values()].map(({ why, groups }) => ({
     code: 'NO_LEADER',
     weight: 'nothing commits',
@@ -24,33 +24,33 @@ export const withoutLeader: Check = (view) => {
         ? 'Restore the previous data of these nodes. If it is permanently lost, the cluster has lost its majority: see "synod recover".'
         : haveSeveralTransports(view.nodes)
           ? 'See below: the nodes use different transports.'
-          : away.length > 0 && awaitsBootstrap(view)
-            ? `${bringBack(view, away)}. No data is lost: nothing has been written yet.`
-            : away.length > 0
-              ? `${bringBack(view, away)}: the group resumes once a majority of the voting nodes is connected. If their disks are permanently lost, see "synod recover".`
-              : beginning.length > 0
-                ? `Wait: ${formatList(beginning)} ${beginning.length === 1 ? 'is' : 'are'} starting.`
+          : unreachable.length > 0 && awaitsBootstrap(view)
+            ? `${restartAdvice(view, unreachable)}. No data is lost: nothing has been written yet.`
+            : unreachable.length > 0
+              ? `${restartAdvice(view, unreachable)}: the group resumes once a majority of the voting nodes is connected. If their disks are permanently lost, see "synod recover".`
+              : starting.length > 0
+                ? `Wait: ${formatList(starting)} ${starting.length === 1 ? 'is' : 'are'} starting.`
                 : 'Fix the cause above; the group resumes once a majority of the voting nodes is connected.',
     short: '',
-    nodes: away,
+    nodes: unreachable,
     groups,
   }));
 };
 
 /** Returns advice on how to bring unreachable nodes back. */
-const bringBack = ({ nodes, silent }: ClusterView, away: readonly string[]): string => {
-  const still = nodes.filter(({ name, hangs }) => hangs && away.includes(name)).map(({ name }) => name);
-  const answered = nodes
-    .filter(({ name, missedBy: peersUnableToReach }) => away.includes(name) && acceptsConnections(peersUnableToReach))
+const restartAdvice = ({ nodes, silent }: ClusterView, unreachable: readonly string[]): string => {
+  const hung = nodes.filter(({ name, hangs }) => hangs && unreachable.includes(name)).map(({ name }) => name);
+  const accepting = nodes
+    .filter(({ name, missedBy }) => unreachable.includes(name) && acceptsConnections(missedBy))
     .map(({ name }) => name);
-  if (answered.length > 0) return `See below why ${formatList(answered)} cannot be reached, although the address accepts connections`;
-  if (still.length > 0) return `Resume ${formatList(still)}, which ${still.length === 1 ? 'is' : 'are'} hung`;
-  return `Start ${silent.some(isHanging) ? `those of ${formatList(away)} that are not running` : formatList(away)}, or repair the network between the nodes`;
+  if (accepting.length > 0) return `See below why ${formatList(accepting)} cannot be reached, although the address accepts connections`;
+  if (hung.length > 0) return `Resume ${formatList(hung)}, which ${hung.length === 1 ? 'is' : 'are'} hung`;
+  return `Start ${silent.some(isHanging) ? `those of ${formatList(unreachable)} that are not running` : formatList(unreachable)}, or repair the network between the nodes`;
 };
 
 /**
- * Reports nodes that cannot serve their callers in a group that has a leader. Skips nodes that other checks cover: those that are starting,
- * duplicated or unreachable by all peers.
+ * Reports nodes that cannot serve their callers in a group, although that group has a leader. Skips nodes that other checks report: those
+ * that are starting, were started twice, or are unreachable by all peers.
  */
 export const cutOffFromLeader: Check = ({ nodes, groups }) => {
   const isExplained = (name: string): boolean =>
@@ -60,8 +60,8 @@ export const cutOffFromLeader: Check = ({ nodes, groups }) => {
     );
   const stuck = groups
     .filter(({ leader }) => leader !== undefined)
-    .flatMap(({ name, told }) =>
-      [...told].flatMap(([node, { obstacle }]): [string, string][] =>
+    .flatMap(({ name, told: reports }) =>
+      [...reports].flatMap(([node, { obstacle }]): [string, string][] =>
         obstacle === undefined || isExplained(node) ? [] : [[name, JSON.stringify([node, obstacle])]],
       ),
     );
@@ -89,41 +89,43 @@ const FREE_SPACE_ADVICE = `Free at least ${bytesText(LOW_DISK_SPACE_BYTES)}, or 
 /** Reports disks that are so full that new commands are refused, or soon will be. */
 export const fullDisks: Check = ({ nodes, groups }) => {
   const refusing = groupByValue(
-    groups.flatMap(({ name, told }) =>
-      [...told.values()].flatMap(({ fullDisks = [] }): [string, string][] =>
+    groups.flatMap(({ name, told: reports }) =>
+      [...reports.values()].flatMap(({ fullDisks = [] }): [string, string][] =>
         (fullDisks as readonly string[]).length === 0 ? [] : [[name, (fullDisks as readonly string[]).join(' ')]],
       ),
     ),
   );
   const full = new Set([...refusing.keys()].flatMap((names) => names.split(' ')));
-  const left = new Map(nodes.flatMap(({ name, status }) => (status?.freeBytes === undefined ? [] : [[name, status.freeBytes] as const])));
-  const withRoom = (names: readonly string[]): string =>
-    formatList(names.map((name) => (left.has(name) ? `${name} (${bytesText(left.get(name) as number)} left)` : name)));
-  const short = [...left].filter(([name, bytes]) => bytes < LOW_DISK_SPACE_BYTES && !full.has(name));
-  const nearlyFull = short.filter(([, bytes]) => bytes > 0).map(([name]) => name);
+  const freeBytes = new Map(
+    nodes.flatMap(({ name, status }) => (status?.freeBytes === undefined ? [] : [[name, status.freeBytes] as const])),
+  );
+  const withFreeSpace = (names: readonly string[]): string =>
+    formatList(names.map((name) => (freeBytes.has(name) ? `${name} (${bytesText(freeBytes.get(name) as number)} left)` : name)));
+  const lowOnSpace = [...freeBytes].filter(([name, bytes]) => bytes < LOW_DISK_SPACE_BYTES && !full.has(name));
+  const nearlyFull = lowOnSpace.filter(([, bytes]) => bytes > 0).map(([name]) => name);
   return [
     ...[...refusing].map(([names, inGroups]): Finding => {
       const list = names.split(' ');
       return {
         code: 'DISKS_FULL',
         weight: 'nothing commits',
-        text: `New commands are refused in ${groupsText([...new Set(inGroups)])}, but reads still work: the ${disksOf(list, withRoom)} ${list.length === 1 ? 'is' : 'are'} nearly full.`,
+        text: `New commands are refused in ${groupsText([...new Set(inGroups)])}, but reads still work: the ${disksOf(list, withFreeSpace)} ${list.length === 1 ? 'is' : 'are'} nearly full.`,
         advice: `Free some space or enlarge the disks; new commands are then accepted again, without a restart. ${DO_NOT_DELETE_ADVICE}`,
         short: 'disk full',
         nodes: list,
         groups: [...new Set(inGroups)],
       };
     }),
-    ...short.filter(([, bytes]) => bytes === 0).map(([name]) => noRoom(name)),
-    ...(nearlyFull.length === 0 ? [] : [littleRoom(nearlyFull, withRoom)]),
+    ...lowOnSpace.filter(([, bytes]) => bytes === 0).map(([name]) => diskFullFinding(name)),
+    ...(nearlyFull.length === 0 ? [] : [lowSpaceFinding(nearlyFull, withFreeSpace)]),
   ];
 };
 
 /**
- * Returns the finding for a node without free space. The free space in a status excludes the reserve for the log and the next snapshot, so
- * the node can still write for a while.
+ * Returns the finding for a node whose status reports no free disk space. That figure excludes the space reserved for the log and the next
+ * snapshot, so the node can still write for a while.
  */
-const noRoom = (name: string): Finding => ({
+const diskFullFinding = (name: string): Finding => ({
   code: 'LITTLE_ROOM',
   weight: 'may soon',
   text: `The disk of ${name} is full. Once the space reserved for its log is used up, ${name} stops voting, as if it were down.`,
@@ -132,14 +134,14 @@ const noRoom = (name: string): Finding => ({
   nodes: [name],
 });
 
-const littleRoom = (names: readonly string[], withRoom: (names: readonly string[]) => string): Finding => ({
+const lowSpaceFinding = (names: readonly string[], withFreeSpace: (names: readonly string[]) => string): Finding => ({
   code: 'LITTLE_ROOM',
   weight: 'may soon',
-  text: `Free space is low on the ${disksOf(names, withRoom)}. Once too few nodes have free space, new commands are refused.`,
+  text: `Free space is low on the ${disksOf(names, withFreeSpace)}. Once too few nodes have free space, new commands are refused.`,
   advice: FREE_SPACE_ADVICE,
   short: 'disk nearly full',
   nodes: names,
 });
 
-const disksOf = (names: readonly string[], withRoom: (names: readonly string[]) => string): string =>
-  `${names.length === 1 ? 'disk' : 'disks'} of ${withRoom(names)}`;
+const disksOf = (names: readonly string[], withFreeSpace: (names: readonly string[]) => string): string =>
+  `${names.length === 1 ? 'disk' : 'disks'} of ${withFreeSpace(names)}`;

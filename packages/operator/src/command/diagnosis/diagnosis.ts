@@ -2,16 +2,16 @@ import type { ClusterView } from '../cluster/cluster-view.js';
 import { cutOffFromLeader, fullDisks, withoutLeader } from './availability.js';
 import { divergedReplicas } from './divergence.js';
 import { duplicateNodes } from './duplicate-nodes.js';
-import { engineMismatches } from './engines.js';
+import { engineMismatches } from './engine-versions.js';
 import { type Check, type Finding, SEVERITIES } from './finding.js';
 import { hungNodes } from './hung-nodes.js';
+import { longWriteTurns } from './long-write-locks.js';
 import { blockedUpgrades, frequentElections, overloadedNodes, skewedClocks, slowDisks } from './node-health.js';
 import { quarantined } from './quarantined.js';
 import { laggingNodes, notRunning, partitions, unreachableMembers, unresponsiveAddresses, withoutVote } from './reachability.js';
-import { transportMismatches } from './transports.js';
+import { transportMismatches } from './transport-mismatch.js';
 import { versionSkew } from './versions.js';
 import { expiredCertificates, expiringCertificates, longLogs, pendingMemberChanges, refusals, warnings } from './warnings.js';
-import { longWriteTurns } from './write-turns.js';
 
 /** All checks of `synod why`. Findings of equal severity are reported in this order. */
 const CHECKS: readonly Check[] = [

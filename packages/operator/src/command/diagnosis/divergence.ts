@@ -13,43 +13,44 @@ interface Digest {
  */
 export const divergedReplicas: Check = ({ nodes, groups }) => {
   const found = groups.flatMap((group): [string, string][] => {
-    const apart = partsOf(group, nodes);
-    return apart === undefined ? [] : [[group.name, JSON.stringify(apart)]];
+    const factions = partitionByDigest(group, nodes);
+    return factions === undefined ? [] : [[group.name, JSON.stringify(factions)]];
   });
   return [...groupByValue(found)].map(([key, names]): Finding => {
-    const [most, ...others] = JSON.parse(key) as [string[], ...string[][]];
-    const few = others.flat();
-    const isClear = most.length > few.length;
+    const [largest, ...others] = JSON.parse(key) as [string[], ...string[][]];
+    const minority = others.flat();
+    const hasMajority = largest.length > minority.length;
     return {
       code: 'REPLICAS_DIFFER',
       weight: 'may soon',
-      text: `The state of ${formatList(few)} differs from that of ${formatList(most)} in ${groupsText(names)}, although all have executed the same part of the log, so callers get different results from different nodes. Possible causes: a disk lost acknowledged writes, as after a power failure with an unprotected cache; a query modifies the state; the state machine uses a clock or randomness; or the nodes run programs with different rules.`,
-      advice: `Take a backup now, before any node is stopped or restarted, because acknowledged writes may exist only in one node's memory: run "synod backup" with --at of ${isClear ? formatList(few) : 'each node'}. ${isClear ? `Then stop ${formatList(few)}, start ${few.length === 1 ? 'it' : 'them'} with an empty directory, and run "synod members replace ${few.join(' ')}" to copy the majority's state.` : undecided(most.length + few.length < nodes.length)} Check the disks of all nodes.`,
+      text: `The state of ${formatList(minority)} differs from that of ${formatList(largest)} in ${groupsText(names)}, although all have executed the same part of the log, so callers get different results from different nodes. Possible causes: a disk lost acknowledged writes, as after a power failure with an unprotected cache; a query modifies the state; the state machine uses a clock or randomness; or the nodes run programs with different rules.`,
+      advice: `Take a backup now, before any node is stopped or restarted, because acknowledged writes may exist only in one node's memory: run "synod backup" with --at of ${hasMajority ? formatList(minority) : 'each node'}. ${hasMajority ? `Then stop ${formatList(minority)}, start ${minority.length === 1 ? 'it' : 'them'} with an empty directory, and run "synod members replace ${minority.join(' ')}" to copy the majority's state.` : noMajorityAdvice(largest.length + minority.length < nodes.length)} Check the disks of all nodes.`,
       short: 'diverged',
-      nodes: isClear ? few : [...few, ...most],
+      nodes: hasMajority ? minority : [...minority, ...largest],
       groups: names,
     };
   });
 };
 
 /**
- * Returns the advice for divergence without a clear majority. Only a backup is safe then: a replaced node may copy the state of any peer,
- * and wiping two of three nodes loses the majority.
+ * Returns the advice for replicas whose states differ, when no state has a clear majority. Only restoring a backup is safe then: a replaced
+ * node may copy the state of any peer, and wiping two of three nodes loses the majority.
  */
-const undecided = (areSomeMissing: boolean): string =>
+const noMajorityAdvice = (areSomeMissing: boolean): string =>
   `${areSomeMissing ? 'Once the other nodes have caught up, this command shows which state the majority has: wait for that, and do not empty any directory before. If there is no majority, decide' : 'Do not empty any directory. Decide'} which state to keep, and restore a new cluster from its backup: see "synod restore".`;
 
 /** Partitions the nodes by state digest, largest set first. Returns undefined if all digests taken at the same position agree. */
-const partsOf = ({ told }: GroupView, nodes: ClusterView['nodes']): readonly (readonly string[])[] | undefined => {
-  const known = [...told].flatMap(([node, { digests = [] }]) => {
-    // Digests are comparable only within one version. Different builds of a version have the same digests.
+const partitionByDigest = ({ told: reports }: GroupView, nodes: ClusterView['nodes']): readonly (readonly string[])[] | undefined => {
+  const samples = [...reports].flatMap(([node, { digests = [] }]) => {
+    // State digests (hashes of a replica's state) are comparable only between nodes of one Synod version. Drop the `+build` suffix, since
+    // all builds of a version compute the same digests.
     const version = nodes.find(({ name }) => name === node)?.status?.version?.replace(/\+.*/, '');
     return (digests as readonly Digest[]).map(({ at, digest }) => ({ node, digest, when: `${version} ${at}` }));
   });
-  const places = new Set(known.map(({ when }) => when));
-  const parts = [...places].map((when) => {
-    const there = known.filter((each) => each.when === when).map(({ node, digest }) => [node, digest] as const);
-    return [...groupByValue(new Map(there)).values()].sort((a, b) => b.length - a.length);
+  const positions = new Set(samples.map(({ when }) => when));
+  const parts = [...positions].map((when) => {
+    const atPosition = samples.filter((each) => each.when === when).map(({ node, digest }) => [node, digest] as const);
+    return [...groupByValue(new Map(atPosition)).values()].sort((a, b) => b.length - a.length);
   });
   return parts.filter((each) => each.length > 1).sort((a, b) => b.flat().length - a.flat().length)[0];
 };

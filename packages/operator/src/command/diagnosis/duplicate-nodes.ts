@@ -11,20 +11,20 @@ interface DuplicateNode {
   readonly name: string;
   /** The address of the process that the other nodes accept. */
   readonly at: string;
-  /** The queried nodes that refuse the duplicate. */
+  /** The nodes that report refusing the second process that uses this node name. */
   readonly by: readonly string[];
 }
 
-/** Returns the duplicated node names that recent warnings report. */
+/** Returns the node names that two running processes use, according to the nodes' recent warnings. */
 export const findDuplicates = (nodes: readonly NodeView[]): readonly DuplicateNode[] => {
-  const told = nodes.flatMap(({ name: by, status }) =>
+  const reported = nodes.flatMap(({ name: by, status }) =>
     (status?.warnings ?? []).flatMap((warning): [string, string][] => {
       const found = diagnosisOf(warning);
       const isRecent = warning.at > (status?.time ?? 0) - MAX_WARNING_AGE_MS;
       return found?.code === 'DUPLICATE_NODE' && isRecent ? [[by, JSON.stringify([found.node, found.at])]] : [];
     }),
   );
-  return [...groupByValue(told)].map(([key, by]) => {
+  return [...groupByValue(reported)].map(([key, by]) => {
     const [name, at] = JSON.parse(key) as [string, string];
     return { name, at, by: [...new Set(by)].filter((node) => node !== name) };
   });

@@ -15,7 +15,7 @@ export interface Finding {
   readonly advice: string;
   /** A summary of a few words, printed after a node's name in the status table. */
   readonly short: string;
-  /** The affected nodes. */
+  /** The names of the nodes that the diagnosed problem affects. */
   readonly nodes: readonly string[];
   readonly groups?: readonly string[];
 }

@@ -14,7 +14,10 @@ const MAX_EVENT_LOOP_LAG_MS = 200;
 const MIN_SAMPLES = 20;
 /** Clock skew in ms from which a clock is reported. */
 const NOTABLE_CLOCK_SKEW_MS = 2_000;
-/** Clock skew in ms from which the finding is more than a note: certificates and callers' deadlines are also checked against the clock. */
+/**
+ * Clock skew in ms from which `synod why` reports a problem instead of a mere note, because certificates and callers' deadlines are checked
+ * against the clock.
+ */
 const SEVERE_CLOCK_SKEW_MS = 60_000;
 /** Number of leader changes within a minute from which leadership counts as unstable. */
 const UNSTABLE_ELECTIONS_PER_MINUTE = 4;
@@ -27,17 +30,17 @@ interface NodeSyncTime {
 /** Reports slow disks. Every command waits for the disks of a majority, and a leader's disk delays the commands that it leads. */
 export const slowDisks: Check = ({ nodes, groups }) => {
   const syncs = nodes.flatMap(({ name, status }): NodeSyncTime[] => {
-    const mean = usual(status?.lately?.syncs);
+    const mean = trimmedMean(status?.lately?.syncs);
     return mean === undefined ? [] : [{ name, mean }];
   });
   return syncs.flatMap(({ name, mean }): Finding[] => {
     const others = syncs.filter((other) => other.name !== name);
-    const middle = medianOf(others.map((other) => other.mean));
-    if (!(mean >= VERY_SLOW_SYNC_MS || (middle !== undefined && mean >= SLOW_SYNC_MS && mean >= SLOW_SYNC_FACTOR * middle))) return [];
+    const median = medianOf(others.map((other) => other.mean));
+    if (!(mean >= VERY_SLOW_SYNC_MS || (median !== undefined && mean >= SLOW_SYNC_MS && mean >= SLOW_SYNC_FACTOR * median))) return [];
     const leads = groups.some(({ leader }) => leader === name);
     const faster = fastestOf(others.filter((other) => 2 * other.mean <= mean));
     const compared =
-      middle === undefined
+      median === undefined
         ? nodes.some((node) => node.name !== name && node.status === undefined)
           ? 'pass the ports of the other nodes with --at to compare their disks'
           : 'the other nodes have too few recent writes to compare'
@@ -63,19 +66,19 @@ const medianOf = (values: readonly number[]): number | undefined => [...values].
  * Returns the mean without the longest sample, which may come from a single suspension of the process. Returns undefined if there are too
  * few samples.
  */
-const usual = ({ count = 0, mean = 0, atMost = mean }: Partial<DurationStats> = {}): number | undefined =>
+const trimmedMean = ({ count = 0, mean = 0, atMost = mean }: Partial<DurationStats> = {}): number | undefined =>
   count < MIN_SAMPLES ? undefined : Math.max(0, (mean * count - atMost) / (count - 1));
 
 /** Reports overloaded processes, as measured by event-loop lag. */
 export const overloadedNodes: Check = ({ nodes }) =>
   nodes.flatMap(({ name, status }): Finding[] => {
-    const late = usual(status?.lately?.lag) ?? 0;
-    if (late <= MAX_EVENT_LOOP_LAG_MS) return [];
+    const lagMs = trimmedMean(status?.lately?.lag) ?? 0;
+    if (lagMs <= MAX_EVENT_LOOP_LAG_MS) return [];
     return [
       {
         code: 'BUSY',
         weight: 'slow',
-        text: `Node ${name} has an average event-loop lag of ${msText(late)}: its process or its machine is overloaded.`,
+        text: `Node ${name} has an average event-loop lag of ${msText(lagMs)}: its process or its machine is overloaded.`,
         advice: 'Look for long computations in the program, other programs on the machine, and garbage collection near the memory limit.',
         short: 'overloaded',
         nodes: [name],
@@ -85,22 +88,22 @@ export const overloadedNodes: Check = ({ nodes }) =>
 
 /** Reports clock skew between nodes, allowing for the round-trip time of the status requests. */
 export const skewedClocks: Check = ({ nodes }) => {
-  const known = nodes.filter((node): node is NodeView & Required<Pick<NodeView, 'clock'>> => node.clock !== undefined);
-  const middle = medianOf(known.map(({ clock }) => (clock.least + clock.most) / 2));
-  if (middle === undefined || known.length < 2) return [];
-  const [one, other] = known.map(({ name }) => name);
-  return known.flatMap(({ name, clock }): Finding[] => {
-    const by = clock.least > middle ? clock.least - middle : clock.most < middle ? clock.most - middle : 0;
-    if (Math.abs(by) < NOTABLE_CLOCK_SKEW_MS) return [];
+  const withClock = nodes.filter((node): node is NodeView & Required<Pick<NodeView, 'clock'>> => node.clock !== undefined);
+  const median = medianOf(withClock.map(({ clock }) => (clock.least + clock.most) / 2));
+  if (median === undefined || withClock.length < 2) return [];
+  const [one, other] = withClock.map(({ name }) => name);
+  return withClock.flatMap(({ name, clock }): Finding[] => {
+    const skewMs = clock.least > median ? clock.least - median : clock.most < median ? clock.most - median : 0;
+    if (Math.abs(skewMs) < NOTABLE_CLOCK_SKEW_MS) return [];
     return [
       {
         code: 'CLOCK_OFF',
-        weight: Math.abs(by) < SEVERE_CLOCK_SKEW_MS ? 'note' : 'may soon',
+        weight: Math.abs(skewMs) < SEVERE_CLOCK_SKEW_MS ? 'note' : 'may soon',
         // With only two clocks, there is no way to know which one is right.
-        text: `${known.length === 2 ? `The clocks of ${one} and ${other} are ${msText(Math.abs(by))} apart` : `The clock of ${name} is ${msText(Math.abs(by))} ${by > 0 ? 'ahead of' : 'behind'} the other clocks`}. No data is lost, but keys and deadlines may expire at the wrong time.`,
+        text: `${withClock.length === 2 ? `The clocks of ${one} and ${other} are ${msText(Math.abs(skewMs))} apart` : `The clock of ${name} is ${msText(Math.abs(skewMs))} ${skewMs > 0 ? 'ahead of' : 'behind'} the other clocks`}. No data is lost, but keys and deadlines may expire at the wrong time.`,
         advice: 'Compare the clocks with a reliable time source, correct the wrong ones, and keep all synchronized (NTP).',
         short: 'wrong clock',
-        nodes: known.length === 2 ? known.map((each) => each.name) : [name],
+        nodes: withClock.length === 2 ? withClock.map((each) => each.name) : [name],
       },
     ];
   });
@@ -113,13 +116,13 @@ export const frequentElections: Check = ({ nodes }) => {
     changes: status?.lately?.leaderChanges ?? 0,
     seconds: status?.lately?.seconds ?? 0,
   }));
-  const [most] = seen.sort((a, b) => b.changes - a.changes);
-  if (most === undefined || most.changes < UNSTABLE_ELECTIONS_PER_MINUTE) return [];
+  const [worst] = seen.sort((a, b) => b.changes - a.changes);
+  if (worst === undefined || worst.changes < UNSTABLE_ELECTIONS_PER_MINUTE) return [];
   return [
     {
       code: 'RESTLESS',
       weight: 'slow',
-      text: `The leader has changed ${most.changes} times within ${most.seconds} s; commands wait each time.`,
+      text: `The leader has changed ${worst.changes} times within ${worst.seconds} s; commands wait each time.`,
       advice: 'Unless "synod transfer" caused this, look for overloaded nodes and packet loss.',
       short: '',
       nodes: [],
@@ -129,14 +132,14 @@ export const frequentElections: Check = ({ nodes }) => {
 
 /** Reports state machines that stay at an old version because the program on some nodes does not support the newer one. */
 export const blockedUpgrades: Check = ({ groups }) =>
-  groups.flatMap(({ name, told }): readonly Finding[] => {
-    const known = [...told].flatMap(([node, { version, newestVersion }]) =>
+  groups.flatMap(({ name, told: reports }): readonly Finding[] => {
+    const versions = [...reports].flatMap(([node, { version, newestVersion }]) =>
       typeof version === 'number' && typeof newestVersion === 'number' ? [{ node, version, newestVersion }] : [],
     );
-    const inForce = Math.max(...known.map(({ version }) => version));
-    const newest = Math.max(...known.map(({ newestVersion }) => newestVersion));
-    const old = known.filter(({ newestVersion }) => newestVersion < newest).map(({ node }) => node);
-    if (known.length === 0 || inForce >= newest) return [];
+    const activeVersion = Math.max(...versions.map(({ version }) => version));
+    const newest = Math.max(...versions.map(({ newestVersion }) => newestVersion));
+    const old = versions.filter(({ newestVersion }) => newestVersion < newest).map(({ node }) => node);
+    if (versions.length === 0 || activeVersion >= newest) return [];
     return [
       {
         code: 'OLDER_PROGRAMS',
@@ -145,7 +148,7 @@ export const blockedUpgrades: Check = ({ groups }) =>
         advice:
           old.length === 0
             ? 'It activates within seconds once all nodes that execute the log are up, unless it waits for "upgrade" or its "migrate" fails: check the log.'
-            : `Start ${formatList(old)} with the new program. Until then, commands are executed under the rules of version ${inForce}.`,
+            : `Start ${formatList(old)} with the new program. Until then, commands are executed under the rules of version ${activeVersion}.`,
         short: '',
         nodes: old,
         groups: [name],

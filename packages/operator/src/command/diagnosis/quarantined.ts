@@ -30,19 +30,19 @@ const adviceFor = ({ group, slot, batch, threw, retryInMs, executedBy }: Quarant
 };
 
 /**
- * Reports nodes that have quarantined a slot: they stopped executing a group's log at a batch that killed or hung them, or that has thrown
- * since a crash.
+ * Reports nodes that have quarantined a slot: they stopped executing a group's log at a batch of commands that repeatedly killed or hung
+ * them, or that throws when it is executed after a crash.
  */
 export const quarantined: Check = ({ groups }) =>
-  quarantinesOf(groups).map((found): Finding => {
-    const { group, slot, threw, nodes, executedBy } = found;
+  quarantinesOf(groups).map((quarantine): Finding => {
+    const { group, slot, threw, nodes, executedBy } = quarantine;
     const [subject, s] = nodes.length === 1 ? ['Node', 's'] : ['Nodes', ''];
     const cause = threw === undefined ? 'repeatedly died or hung' : `throw${s}`;
     return {
       code: 'COMMAND_QUARANTINED',
       weight: executedBy.length > 0 ? 'may soon' : 'nothing commits',
-      text: `${subject} ${formatList(nodes)} ${cause} at slot ${slot} of group ${group}, and execute${s} nothing from there on. The slot contains ${contentsOf(found)}.${threw === undefined ? '' : ` It throws ${threw}`}`,
-      advice: adviceFor(found),
+      text: `${subject} ${formatList(nodes)} ${cause} at slot ${slot} of group ${group}, and execute${s} nothing from there on. The slot contains ${contentsOf(quarantine)}.${threw === undefined ? '' : ` It throws ${threw}`}`,
+      advice: adviceFor(quarantine),
       short: `quarantines slot ${slot}`,
       nodes,
       groups: [group],

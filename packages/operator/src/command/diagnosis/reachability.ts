@@ -3,33 +3,32 @@ import { type ClusterView, hasJustResumed, isBlocked, isHanging, isUp, isWarming
 import { unresponsiveText } from '../cluster/unresponsive-text.js';
 import { countText, formatList, groupsText, msText, NOTHING_LISTENS, sentence, withCommands } from '../format.js';
 import { type Check, type Finding, groupByValue } from './finding.js';
-import { transportsDiffer } from './transports.js';
+import { transportsDiffer } from './transport-mismatch.js';
 import { awaitsBootstrap } from './unavailable-reason.js';
 import { CERTIFICATE_ADVICE, hasExpiredCertificate } from './warnings.js';
 
 /** Reports members that no node can reach. Members with the same symptoms share one finding. */
 export const unreachableMembers: Check = (view) => {
-  const known = view.nodes
+  const symptoms = view.nodes
     .filter((node) => !isUp(node) && !node.hangs && node.missedBy.length > 0)
-    .map(({ name, missedBy: peersUnableToReach }): [string, string] => {
-      // Null stands for any address that does not respond, so that such nodes share a finding.
-      const whys = [
-        ...new Set(peersUnableToReach.flatMap(({ why, diagnosis }) => (diagnosis?.code === 'NO_RESPONSE' ? [null] : (why ?? [])))),
-      ];
+    .map(({ name, missedBy }): [string, string] => {
+      // Replace each "no response" message, which names an address, with null, so that unreachable nodes with otherwise equal symptoms are
+      // reported together.
+      const causes = [...new Set(missedBy.flatMap(({ why, diagnosis }) => (diagnosis?.code === 'NO_RESPONSE' ? [null] : (why ?? []))))];
       return [
         name,
-        JSON.stringify([peersUnableToReach.map(({ node }) => node), whys, refusedIn(view, name, 'old data'), aloneIn(view, name)]),
+        JSON.stringify([missedBy.map(({ node }) => node), causes, isRefusedFor(view, name, 'old data'), divergenceOf(view, name)]),
       ];
     });
-  return [...groupByValue(known)].map(([key, names]) => {
-    const [by, whys, hadOldData, alone] = JSON.parse(key) as [string[], (string | null)[], boolean, string | null];
+  return [...groupByValue(symptoms)].map(([key, names]) => {
+    const [by, causes, hadOldData, divergedAt] = JSON.parse(key) as [string[], (string | null)[], boolean, string | null];
     const groups = view.groups.filter(({ members }) => names.some((name) => members.includes(name))).map(({ name }) => name);
     const unreachableMembers = view.nodes.filter((node) => !isUp(node));
     const isMajority = 2 * unreachableMembers.length >= view.nodes.length;
     const failures = view.nodes.filter(({ name }) => names.includes(name)).flatMap(({ missedBy }) => missedBy);
     const silent = new Set(failures.flatMap(({ diagnosis }) => (diagnosis?.code === 'NO_RESPONSE' ? diagnosis.at : [])));
-    const reasons = whys.map((why) => why ?? `no response from ${formatList([...silent])}`);
-    const found = awayNodes(
+    const reasons = causes.map((why) => why ?? `no response from ${formatList([...silent])}`);
+    const found = unreachableFinding(
       names,
       `${formatList(by)}${reasons.length > 0 ? `: ${formatList(reasons)}` : ''}`,
       hadOldData,
@@ -44,17 +43,17 @@ export const unreachableMembers: Check = (view) => {
     );
     if (awaitsBootstrap(view))
       return { ...found, advice: `Start ${names.length === 1 ? 'it' : 'them'}; if that fails, check the node's log.` };
-    if (alone !== null) return executedAlone(found, alone);
+    if (divergedAt !== null) return divergedFinding(found, divergedAt);
     const [advice] = hadOldData ? [] : failures.flatMap(({ diagnosis }) => adviceFor(diagnosis) ?? []);
     return { ...found, ...(advice !== undefined && { advice }) };
   });
 };
 
 /**
- * Returns the slots and group in which node `name` diverged from a responding node, or null. A node that diverges from the majority stops
- * itself.
+ * Describes the slots and group in which the results of node `name` differed from those of a responding node, or returns null. This
+ * explains why it is down: a node that diverges from the majority stops itself.
  */
-const aloneIn = ({ groups }: ClusterView, name: string): string | null => {
+const divergenceOf = ({ groups }: ClusterView, name: string): string | null => {
   for (const group of groups)
     for (const { alone } of group.told.values()) {
       const slots = (alone as Readonly<Record<string, string>> | undefined)?.[name];
@@ -63,7 +62,7 @@ const aloneIn = ({ groups }: ClusterView, name: string): string | null => {
   return null;
 };
 
-const executedAlone = (found: Finding, where: string): Finding => ({
+const divergedFinding = (found: Finding, where: string): Finding => ({
   ...found,
   code: 'ANSWERED_ALONE',
   text: `${found.text} It diverged from the other nodes at ${where}, and stopped itself.`,
@@ -72,8 +71,8 @@ const executedAlone = (found: Finding, where: string): Finding => ({
 });
 
 /** True if an unreachable node's address accepts connections, so that starting the node would not help. */
-export const acceptsConnections = (peersUnableToReach: NodeView['missedBy']): boolean =>
-  peersUnableToReach.some(({ diagnosis }) => adviceFor(diagnosis) !== undefined);
+export const acceptsConnections = (missedBy: NodeView['missedBy']): boolean =>
+  missedBy.some(({ diagnosis }) => adviceFor(diagnosis) !== undefined);
 
 /** Returns advice for the case that an address accepts connections, but the peer there is not accepted as the expected node. */
 const adviceFor = (diagnosis: ConnectionDiagnosis | undefined): string | undefined => diagnosis && ADVICE_BY_CODE[diagnosis.code];
@@ -88,9 +87,11 @@ const ADVICE_BY_CODE: Readonly<Partial<Record<ConnectionDiagnosis['code'], strin
 
 /** True if the cluster can replace members. Groups without a log keep their initial members. */
 const canReplace = ({ groups }: ClusterView): boolean =>
-  groups.some(({ told }) => [...told.values()].some(({ members }) => members !== undefined));
+  groups.some(({ told: reports }) => [...reports.values()].some(({ members }) => members !== undefined));
 
-/** Advice for when no majority is available, which a membership change requires. */
+/**
+ * The advice shown when a node must be replaced but no majority is running. A replacement is a membership change, which needs a majority.
+ */
 const START_NODES_ADVICE = 'start the other nodes first: a replacement needs a majority. If their disks are also lost, see "synod recover"';
 
 /** Advice for when all other nodes are already running, and are still not a majority. */
@@ -98,12 +99,15 @@ const LOST_MAJORITY_ADVICE = 'the cluster has lost its majority: see "synod reco
 
 const NON_VOTER_ADVICE = 'If its data is permanently lost, it serves requests but never votes again: these groups have fixed members.';
 
-const awayNodes = (
+const unreachableFinding = (
   nodes: readonly string[],
   by: string,
   hadOldData: boolean,
   groups: readonly string[],
-  /** The advice for lost data if no majority is left to replace the nodes; otherwise undefined. */
+  /**
+   * The advice to give if the unreachable nodes have lost their data and too few nodes are running to replace them. Undefined while a
+   * majority is running.
+   */
   withoutMajority: string | undefined,
   mayReplace: boolean,
   mayRun: boolean,
@@ -133,17 +137,20 @@ const awayNodes = (
   };
 };
 
-/** True if a responding acceptor refuses the data of node `name` for the reason `why`. */
-const refusedIn = ({ groups }: ClusterView, name: string, why: string): boolean =>
-  groups.some(({ told }) =>
-    [...told.values()].some(({ refuses }) => (refuses as Readonly<Record<string, string>> | undefined)?.[name] === why),
+/**
+ * True if any responding acceptor refuses node `name` because of the data that `name` has stored. `why` is the refusal reason to look for,
+ * such as `old data`.
+ */
+const isRefusedFor = ({ groups }: ClusterView, name: string, why: string): boolean =>
+  groups.some(({ told: reports }) =>
+    [...reports.values()].some(({ refuses }) => (refuses as Readonly<Record<string, string>> | undefined)?.[name] === why),
   );
 
 /** Returns the peers that cannot reach a running node, although both sides have had time to connect. */
 export const peersUnableToReach = (node: NodeView, nodes: readonly NodeView[]): NodeView['missedBy'] => {
   if (!isUp(node) || node.hangs || isWarmingUp(node) || (node.status !== undefined && node.status.state !== 'running')) return [];
-  const beginning = nodes.filter(isWarmingUp).map(({ name }) => name);
-  return node.missedBy.filter(({ node: other }) => !beginning.includes(other));
+  const starting = nodes.filter(isWarmingUp).map(({ name }) => name);
+  return node.missedBy.filter(({ node: other }) => !starting.includes(other));
 };
 
 /** Reports network partitions: pairs of running nodes of which one cannot reach the other. */
@@ -154,18 +161,18 @@ export const partitions: Check = ({ nodes }) =>
       missedBy: peersUnableToReach(node, nodes).filter((other) => !transportsDiffer(nodes, node.name, other.node)),
     }))
     .filter((node) => node.missedBy.length > 0)
-    .map(({ name, status, missedBy: peersUnableToReach, heardBy }) => {
-      const whys = [...new Set(peersUnableToReach.flatMap(({ why }) => why ?? []))];
-      const by = peersUnableToReach.map(({ node }) => node);
-      const ranOut = nodes.filter((node) => [name, ...by].includes(node.name) && hasExpiredCertificate(node)).map((node) => node.name);
+    .map(({ name, status, missedBy, heardBy }) => {
+      const causes = [...new Set(missedBy.flatMap(({ why }) => why ?? []))];
+      const by = missedBy.map(({ node }) => node);
+      const expired = nodes.filter((node) => [name, ...by].includes(node.name) && hasExpiredCertificate(node)).map((node) => node.name);
       return {
         code: 'CUT_OFF',
         weight: 'may soon',
-        text: `${formatList(by)} cannot reach ${name}, which ${[...(status ? ['is running'] : []), ...(heardBy.length > 0 ? [`is connected to ${formatList(heardBy)}`] : [])].join(' and ')}${whys.length > 0 ? `: ${formatList(whys)}` : ''}.`,
+        text: `${formatList(by)} cannot reach ${name}, which ${[...(status ? ['is running'] : []), ...(heardBy.length > 0 ? [`is connected to ${formatList(heardBy)}`] : [])].join(' and ')}${causes.length > 0 ? `: ${formatList(causes)}` : ''}.`,
         advice:
-          ranOut.length > 0
-            ? `Renew the certificate of ${formatList(ranOut)} first: new connections fail with an expired one.`
-            : peersUnableToReach.some(({ diagnosis }) => diagnosis?.code === 'TLS_UNTRUSTED')
+          expired.length > 0
+            ? `Renew the certificate of ${formatList(expired)} first: new connections fail with an expired one.`
+            : missedBy.some(({ diagnosis }) => diagnosis?.code === 'TLS_UNTRUSTED')
               ? CERTIFICATE_ADVICE
               : `If this lasts more than a few seconds, check that ${name} is running, the network and firewalls between them, and the address that ${formatList(by)} ${by.length === 1 ? 'has' : 'have'} for ${name}.`,
         short: `unreachable from ${formatList(by)}`,
@@ -173,12 +180,12 @@ export const partitions: Check = ({ nodes }) =>
       };
     });
 
-/** Reports running nodes that have no vote. */
+/** Reports running nodes that may not vote in some group, because they have lost their data or are configured as non-voters. */
 export const withoutVote: Check = ({ nodes, groups, ...view }) => [
   ...[
     ...groupByValue(
-      groups.flatMap(({ name, told }) =>
-        [...told].flatMap(([node, { noVote, noVoteDiagnosis }]): [string, string][] =>
+      groups.flatMap(({ name, told: reports }) =>
+        [...reports].flatMap(([node, { noVote, noVoteDiagnosis }]): [string, string][] =>
           noVote === undefined
             ? []
             : [[name, JSON.stringify([node, noVote, (noVoteDiagnosis ?? legacyText.noVote(noVote))?.code === 'DATA_REPLACED'])]],
@@ -186,16 +193,17 @@ export const withoutVote: Check = ({ nodes, groups, ...view }) => [
       ),
     ),
   ].map(([key, names]): Finding => {
-    // Any reason other than lost data is a deliberate configuration.
+    // A node that cannot vote although it has not lost its data is configured as a non-voter, which is only worth a note.
     const [node, why, hasLostData] = JSON.parse(key) as [string, string, boolean];
     const isStuck = groups.some((group) => names.includes(group.name) && isBlocked(group));
-    // The node's own text recommends a membership change, which is impossible without a majority.
-    const known = isStuck ? legacyText.withoutMemberAdvice(why) : why;
+    // The node's explanation of why it cannot vote may advise a membership change. Remove that advice if a group cannot decide anything,
+    // because such a change needs a majority.
+    const reason = isStuck ? legacyText.withoutMemberAdvice(why) : why;
     const replace = isStuck ? START_NODES_ADVICE : `run "synod members replace ${node}"`;
     return {
       code: 'NO_VOTE',
       weight: hasLostData ? 'may soon' : 'note',
-      text: `Node ${node} has no vote in ${groupsText(names)}. ${sentence(withCommands(known))}`,
+      text: `Node ${node} has no vote in ${groupsText(names)}. ${sentence(withCommands(reason))}`,
       advice: hasLostData
         ? `If its previous data still exists, start it with that. ${canReplace({ nodes, groups, ...view }) ? `If that data is permanently lost, ${replace}.` : NON_VOTER_ADVICE}`
         : 'If this is intended, no action is needed.',
@@ -209,7 +217,7 @@ export const withoutVote: Check = ({ nodes, groups, ...view }) => [
 /** Reports nodes whose admin port responds, but which are not serving yet or have stopped serving. */
 export const notRunning: Check = ({ nodes, groups }) =>
   nodes.flatMap((node): Finding[] => {
-    const { name, status, missedBy: peersUnableToReach } = node;
+    const { name, status, missedBy } = node;
     if (status === undefined) return [];
     const { state } = status;
     const found = { code: 'NOT_RUNNING', weight: 'may soon', nodes: [name] } as const;
@@ -217,9 +225,9 @@ export const notRunning: Check = ({ nodes, groups }) =>
       return [{ ...found, text: `Node ${name} has ${state}.`, advice: 'Check its log, and restart it.', short: state }];
     const wait = { ...found, advice: 'Wait for it; its log shows what it is waiting for.', short: 'starting' };
     if (state === 'starting') return [{ ...wait, text: `Node ${name} is starting: it is loading its data or looking for its cluster.` }];
-    const isAlone =
-      peersUnableToReach.length > 0 || groups.some(({ leader, told }) => leader !== undefined && told.get(name)?.obstacle !== undefined);
-    if (hasJustResumed(node) && isAlone)
+    const isDisconnected =
+      missedBy.length > 0 || groups.some(({ leader, told: reports }) => leader !== undefined && reports.get(name)?.obstacle !== undefined);
+    if (hasJustResumed(node) && isDisconnected)
       return [
         {
           ...{ code: 'STOOD_STILL', weight: 'note', nodes: [name], short: 'just resumed' },
@@ -227,23 +235,25 @@ export const notRunning: Check = ({ nodes, groups }) =>
           advice: 'Unless the process or its machine was suspended, it was overloaded.',
         },
       ];
-    return isWarmingUp(node) && isAlone ? [{ ...wait, text: `Node ${name} has just started, and is connecting to the other nodes.` }] : [];
+    return isWarmingUp(node) && isDisconnected
+      ? [{ ...wait, text: `Node ${name} has just started, and is connecting to the other nodes.` }]
+      : [];
   });
 
-/** Max lag in log entries that is not reported. */
+/** Max number of log entries by which a node may fall behind in executing the log before `synod why` reports it as lagging. */
 const MAX_LAG_ENTRIES = 10_000;
 
 /** Reports nodes that lag behind the others in executing the log. */
 export const laggingNodes: Check = (view) => {
-  const most = new Map<string, { readonly group: string; readonly entries: number }>();
-  const told = fetching(view);
-  for (const { name, behind: of } of view.groups)
-    for (const [node, entries] of of)
-      if (entries > (most.get(node)?.entries ?? MAX_LAG_ENTRIES) && !told.some(({ nodes }) => nodes.includes(node)))
-        most.set(node, { group: name, entries });
+  const maxLag = new Map<string, { readonly group: string; readonly entries: number }>();
+  const catchUpFindings = catchingUpNodes(view);
+  for (const { name, behind: lags } of view.groups)
+    for (const [node, entries] of lags)
+      if (entries > (maxLag.get(node)?.entries ?? MAX_LAG_ENTRIES) && !catchUpFindings.some(({ nodes }) => nodes.includes(node)))
+        maxLag.set(node, { group: name, entries });
   return [
-    ...told,
-    ...[...most].map(([node, { group, entries }]) => ({
+    ...catchUpFindings,
+    ...[...maxLag].map(([node, { group, entries }]) => ({
       code: 'BEHIND',
       weight: 'slow' as const,
       text: `Node ${node} is ${countText(entries)} entries behind in group ${group}: its "local" reads return old data, and if other nodes fail it must catch up first.`,
@@ -258,29 +268,29 @@ export const laggingNodes: Check = (view) => {
 /**
  * Reports nodes whose own status shows that they are catching up. The entry count is not enough, since a few entries can be many megabytes.
  */
-const fetching = ({ nodes, groups }: ClusterView): readonly Finding[] =>
+const catchingUpNodes = ({ nodes, groups }: ClusterView): readonly Finding[] =>
   nodes.flatMap(({ name: node, status }): readonly Finding[] => {
-    const of = groups.filter(({ told }) => status?.state === 'running' && told.get(node)?.catchingUp !== undefined);
-    const [first] = of;
+    const laggingGroups = groups.filter(({ told: reports }) => status?.state === 'running' && reports.get(node)?.catchingUp !== undefined);
+    const [first] = laggingGroups;
     if (first === undefined) return [];
     return [
       {
         code: 'BEHIND',
         weight: 'slow',
-        text: `Node ${node} is catching up in ${groupsText(of.map(({ name }) => name))}: ${first.told.get(node)?.catchingUp}. Until it has caught up it is not ready, and should not lead.`,
+        text: `Node ${node} is catching up in ${groupsText(laggingGroups.map(({ name }) => name))}: ${first.told.get(node)?.catchingUp}. Until it has caught up it is not ready, and should not lead.`,
         advice: `Check again in a minute. If the lag is not shrinking, ${node} lacks the CPU, disk or network capacity for the write load.`,
         short: 'catching up',
         nodes: [node],
-        groups: of.map(({ name }) => name),
+        groups: laggingGroups.map(({ name }) => name),
       },
     ];
   });
 
 /** Reports admin addresses that do not respond. The way in which they fail distinguishes a hung process from one that has exited. */
 export const unresponsiveAddresses: Check = ({ silent, nodes }) => {
-  // A refused connection is expected for nodes that are already reported as unreachable.
-  const areAway = nodes.filter((node) => !isUp(node)).length >= silent.length;
-  const others = silent.filter((each) => !isHanging(each) && !(areAway && each.problem.message.endsWith(NOTHING_LISTENS)));
+  // Do not report refused connections if there are enough nodes known to be down to explain them. Another check reports those nodes.
+  const areReportedUnreachable = nodes.filter((node) => !isUp(node)).length >= silent.length;
+  const others = silent.filter((each) => !isHanging(each) && !(areReportedUnreachable && each.problem.message.endsWith(NOTHING_LISTENS)));
   return unresponsiveText(others).map((text) => ({
     code: 'NOBODY_ANSWERS',
     weight: 'note',

@@ -19,7 +19,7 @@ interface Build {
 const buildOf = (name: string, version: string): Build => {
   const [, major = '0', minor = '0', patch = '0', time, digest] = BUILD.exec(version) ?? [];
   const number = [major, minor, patch].map((part) => part.padStart(6, '0')).join('.');
-  // Older builds report only a version, without a digest, and sort by that.
+  // Older Synod builds report no source digest or commit time, so they are identified and sorted by their version number alone.
   return {
     name,
     version,
@@ -30,18 +30,20 @@ const buildOf = (name: string, version: string): Build => {
 
 /** Reports version skew between nodes, which is expected only during a rolling upgrade. */
 export const versionSkew: Check = ({ nodes }) => {
-  const known = nodes.flatMap(({ name, status }) => (status === undefined ? [] : [buildOf(name, status.version ?? 'an older version')]));
-  if (new Set(known.map(({ sources }) => sources)).size < 2) return [];
-  const newest = known
-    .map(({ made }) => made ?? '')
+  const builds = nodes.flatMap(({ name, status }) => (status === undefined ? [] : [buildOf(name, status.version ?? 'an older version')]));
+  if (new Set(builds.map(({ sources }) => sources)).size < 2) return [];
+  const newest = builds
+    .map(({ made: sortKey }) => sortKey ?? '')
     .sort()
     .at(-1);
-  const old = known.every(({ made }) => made !== undefined) ? known.filter(({ made }) => made !== newest).map(({ name }) => name) : [];
+  const old = builds.every(({ made: sortKey }) => sortKey !== undefined)
+    ? builds.filter(({ made: sortKey }) => sortKey !== newest).map(({ name }) => name)
+    : [];
   return [
     {
       code: 'SEVERAL_VERSIONS',
       weight: 'note',
-      text: `The nodes run different versions: ${known.map(({ name, version }) => `${name} ${version}`).join(', ')}.`,
+      text: `The nodes run different versions: ${builds.map(({ name, version }) => `${name} ${version}`).join(', ')}.`,
       advice: `The versions are compatible. Upgrade ${old.length > 0 ? `${formatList(old)}, which ${old.length === 1 ? 'is' : 'are'} older, to the newest version soon` : 'all nodes to the same version soon; "synod --version" prints the version of an installation'}.`,
       short: '',
       nodes: old,

@@ -2,7 +2,7 @@ import type { ConnectionDiagnosis } from '@synod/core/text';
 import { diagnosisOf, isUp, isWarmingUp, type NodeView } from '../cluster/cluster-view.js';
 import { bytesText, groupsText, sentence, withCommands } from '../format.js';
 import { type Check, type Finding, groupByValue } from './finding.js';
-import { haveSeveralTransports } from './transports.js';
+import { haveSeveralTransports } from './transport-mismatch.js';
 
 /** Max age in ms of a one-off warning that is still reported. The node repeats the warning if the problem recurs. */
 const MAX_WARNING_AGE_MS = 60_000;
@@ -16,25 +16,25 @@ const LONG_LOG_BYTES = 256_000_000;
 /** Warning events that stay in effect until the node reports that they have ended. */
 const PERSISTENT_EVENTS = ['clock off', 'disks full', 'log time ahead', 'log time behind', 'served through another'];
 
-/** Warning events that are skipped here, because other status fields cover them. */
+/** Warning events that the `warnings` check does not report, because other fields of a node's status carry the same information. */
 const SKIPPED_EVENTS = ['disks full', 'generation refused', 'change waits', 'stepped down', 'failed', 'certificate runs out'];
 
 /** Reports the warnings that nodes have raised and not cleared. */
 export const warnings: Check = ({ nodes }) => {
-  const hasStrangers = haveSeveralTransports(nodes);
-  const away = nodes.filter((node) => !isUp(node)).map(({ name }) => name);
-  const settled = nodes.filter((node) => !isWarmingUp(node)).map(({ name }) => name);
-  const told = nodes.flatMap(({ name, status }) =>
+  const hasTransportMismatch = haveSeveralTransports(nodes);
+  const unreachable = nodes.filter((node) => !isUp(node)).map(({ name }) => name);
+  const warmedUp = nodes.filter((node) => !isWarmingUp(node)).map(({ name }) => name);
+  const reported = nodes.flatMap(({ name, status }) =>
     (status?.warnings ?? [])
-      .filter(({ node }) => !away.includes(String(node)))
+      .filter(({ node }) => !unreachable.includes(String(node)))
       // A transport mismatch is reported once, by its own check.
-      .filter(({ status: kind }) => !hasStrangers || (kind !== 'refused' && kind !== 'dropped'))
-      // The status has the current connection state, so past "not connected" drops add nothing.
+      .filter(({ status: kind }) => !hasTransportMismatch || (kind !== 'refused' && kind !== 'dropped'))
+      // Skip warnings about messages dropped while a peer was not connected, because the node's status has the current connection state.
       .filter(({ status: kind, reason }) => kind !== 'dropped' || reason !== 'not connected')
       .filter((warning) => diagnosisOf(warning)?.code !== 'DUPLICATE_NODE')
-      // Frames that the node still refuses are reported by `refusals`.
+      // Skip warnings about a kind of frame that the node still refuses, because the `refusals` check reports those.
       .filter(({ event, reason }) => event !== 'frame refused' || status?.refusal === undefined || !reason.endsWith(status.refusal))
-      // If several clocks are known, `clocks` compares their current values instead.
+      // Skip clock-skew warnings if at least two clocks are known, because the `skewedClocks` check then compares their current values.
       .filter(({ event }) => event !== 'clock off' || nodes.filter(({ clock }) => clock !== undefined).length < 2)
       // Frames in flight are expected to be lost when a peer restarts, stalls or leaves the cluster.
       .filter(
@@ -42,7 +42,7 @@ export const warnings: Check = ({ nodes }) => {
           warning.status !== 'dropped' ||
           diagnosisOf(warning)?.code !== 'CONNECTION_LOST' ||
           warning.node === undefined ||
-          (settled.includes(String(warning.node)) && status?.peers[String(warning.node)] !== 'connected'),
+          (warmedUp.includes(String(warning.node)) && status?.peers[String(warning.node)] !== 'connected'),
       )
       .filter(
         ({ event, status: kind, at }) =>
@@ -54,8 +54,8 @@ export const warnings: Check = ({ nodes }) => {
         JSON.stringify([warning.status ?? warning.event, warning.reason, diagnosisOf(warning)?.code]),
       ]),
   );
-  return [...groupByValue(told)].map(([key, tellers]): Finding => {
-    const names = [...new Set(tellers)];
+  return [...groupByValue(reported)].map(([key, reporters]): Finding => {
+    const names = [...new Set(reporters)];
     const [kind, reason, code] = JSON.parse(key) as [string, string, ConnectionDiagnosis['code'] | null];
     const isBroker = kind === 'unreachable';
     return {
@@ -80,11 +80,13 @@ const ADVICE: Readonly<Record<string, string>> = {
   refused: 'Another program connects to that port, or a node of another cluster: check addresses, keys and cluster names.',
   'frame refused': "Check the addresses and cluster names: nodes of another cluster may be configured with this node's address.",
   'log time behind':
-    'Check that the clocks are correct ("synod clocks" shows them). Then run "synod clocks believe": it shows what will expire immediately, and resynchronizes log time.',
+    'Check that the clocks are correct ("synod clocks" shows them). Then run "synod clocks resync": it shows what will expire immediately, and resynchronizes log time.',
   dropped: 'Check whether the network is too slow for the write load, or a node is overloaded.',
 };
 
-/** Reports nodes that have recently refused frames, from any sender. */
+/**
+ * Reports nodes that have recently rejected incoming network messages from any sender, as when cluster names, groups or protocols differ.
+ */
 export const refusals: Check = ({ nodes }) =>
   nodes.flatMap(({ name, status }): Finding[] =>
     status?.refusal === undefined
@@ -106,15 +108,15 @@ export const hasExpiredCertificate = ({ status }: NodeView): boolean =>
   (status?.certificates ?? []).some(({ until }) => until <= (status?.time ?? 0));
 
 /** Reports expired certificates, which may be why nodes cannot connect. */
-export const expiredCertificates: Check = ({ nodes }) => certificatesOf(nodes, (until, now) => until <= now);
+export const expiredCertificates: Check = ({ nodes }) => certificateFindings(nodes, (until, now) => until <= now);
 
 /** Reports certificates that expire within days. */
-export const expiringCertificates: Check = ({ nodes }) => certificatesOf(nodes, (until, now) => until > now);
+export const expiringCertificates: Check = ({ nodes }) => certificateFindings(nodes, (until, now) => until > now);
 
-const certificatesOf = (nodes: readonly NodeView[], isMeant: (until: number, now: number) => boolean): readonly Finding[] =>
+const certificateFindings = (nodes: readonly NodeView[], matches: (until: number, now: number) => boolean): readonly Finding[] =>
   nodes.flatMap(({ name, status }) =>
     (status?.certificates ?? []).flatMap(({ until, warning, notReplaced }): Finding[] =>
-      warning === undefined || !isMeant(until, status?.time ?? 0)
+      warning === undefined || !matches(until, status?.time ?? 0)
         ? []
         : notReplaced !== undefined
           ? [
@@ -145,8 +147,8 @@ const certificatesOf = (nodes: readonly NodeView[], isMeant: (until: number, now
 export const pendingMemberChanges: Check = ({ groups }) =>
   [
     ...groupByValue(
-      groups.flatMap(({ name, told }) =>
-        [...told.values()].flatMap(({ change }) => (change === undefined ? [] : [[name, change] as const])),
+      groups.flatMap(({ name, told: reports }) =>
+        [...reports.values()].flatMap(({ change }) => (change === undefined ? [] : [[name, change] as const])),
       ),
     ),
   ].map(
@@ -163,8 +165,8 @@ export const pendingMemberChanges: Check = ({ groups }) =>
 
 /** Reports logs that cannot be truncated, and keep growing, because a node has not executed them. */
 export const longLogs: Check = ({ groups }) =>
-  groups.flatMap(({ name, told, behind }): Finding[] => {
-    const bytes = Math.max(0, ...[...told.values()].map(({ unforgettableBytes }) => Number(unforgettableBytes ?? 0)));
+  groups.flatMap(({ name, told: reports, behind }): Finding[] => {
+    const bytes = Math.max(0, ...[...reports.values()].map(({ unforgettableBytes }) => Number(unforgettableBytes ?? 0)));
     if (bytes < LONG_LOG_BYTES) return [];
     const [slowest] = [...behind].sort(([, a], [, b]) => b - a);
     return [

@@ -4,20 +4,25 @@ import { oneLine } from '@synod/core/text';
 import type { Exported } from '@synod/sqlite';
 import { secretIn } from '../../secrets.js';
 import type { AdminAddress } from '../admin-address.js';
+import { jsonFrom, sendRequest } from '../admin-http-client.js';
 import { CliError, ConnectionLostError, EXIT, isTransient, usageError } from '../cli-error.js';
-import type { Command, Invocation } from '../command.js';
+import type { Command, Invocation } from '../command-interface.js';
 import { bytesText } from '../format.js';
 import { interruptible } from '../interrupt.js';
-import { jsonFrom, sendRequest } from '../request.js';
 import { asCliError, interruptedError } from './file-errors.js';
 import { ProgressLine } from './progress.js';
 import { findReplicas } from './remote-database.js';
 
-/** Time in ms without a byte after which a node counts as gone. Before the first byte, it consults its peers for up to 10 s. */
+/**
+ * Time in ms without data after which an export gives up on a node. It allows for the up to 10 s in which the node consults its peers
+ * before it sends the first byte.
+ */
 const IDLE_TIMEOUT_MS = 30_000;
 const KEY_VARIABLE = 'SYNOD_KEY';
 
-/** Writes the file from the bytes of a backup. */
+/**
+ * A function that extracts a database from the bytes of a backup, and writes it to the output file. `label` names the backup in messages.
+ */
 type Write = (bytes: AsyncIterable<Uint8Array>, label: string, database: string | undefined) => Promise<Exported>;
 
 /** The `synod sqlite export` command, which extracts a database from an online backup or from a backup file. */
@@ -40,14 +45,14 @@ For an encrypted backup, set ${KEY_VARIABLE} to its key in base64, or ${KEY_VARI
     if (values.from !== undefined && values.at !== undefined) throw usageError('sqlite export: pass either --from or --at');
     // Import lazily, so that no other command loads SQLite.
     const { exportFile } = await import('@synod/sqlite');
-    const progress = new ProgressLine(call.complain);
+    const progress = new ProgressLine(call.printError);
     const write: Write = (bytes, label, database) =>
       exportFile(bytes, path, { label, database, onProgress: (written) => progress.show(`${bytesText(written)} written`) });
     try {
       const { database, bytes } = await (values.from === undefined ? fromCluster(call, write) : fromFile(call, values.from, write)).finally(
         () => progress.clear(),
       );
-      call.say(
+      call.print(
         values.json ? JSON.stringify({ file: path, database, bytes }) : `exported ${oneLine(database)} to ${path}: ${bytesText(bytes)}`,
       );
       return EXIT.well;
@@ -57,32 +62,42 @@ For an encrypted backup, set ${KEY_VARIABLE} to its key in base64, or ${KEY_VARI
   },
 };
 
-/** Runs `read`, and closes the stream afterwards. Ctrl-C makes the stream fail, so that the partial file is deleted. */
+/**
+ * Calls `read`, which exports a database from the backup in `stream`, and then closes the stream. Ctrl-C makes the stream fail, so that the
+ * partial output file is deleted.
+ */
 const consume = (stream: Readable, read: () => Promise<Exported>): Promise<Exported> =>
   interruptible((interrupted) => {
-    // The reader receives every error, but may not have started when the stream fails.
+    // Prevent an unhandled 'error' event if the stream fails before `read` starts to consume it. `read` still receives the error.
     stream.on('error', () => {});
     interrupted.addEventListener('abort', () => stream.destroy(interruptedError()));
     return read().finally(() => stream.destroy());
   });
 
-/** Exports from the first replica, and starts over with the next one whenever a node goes away. */
+/**
+ * Exports a database from an online backup of the first node that has a replica of it. Starts over with the next such node whenever one
+ * goes away.
+ */
 const fromCluster = async (call: Invocation, write: Write): Promise<Exported> => {
-  const { database, places } = await findReplicas(call);
-  const fromNode = async (place: AdminAddress): Promise<Exported> => {
+  const { database, places: addresses } = await findReplicas(call);
+  const fromNode = async (address: AdminAddress): Promise<Exported> => {
     const path = `/backup?${new URLSearchParams({ group: database })}`;
-    const answer = await sendRequest(place, path, { token: call.token, within: IDLE_TIMEOUT_MS });
-    if (answer.statusCode !== 200) await jsonFrom(place, answer);
-    const lost = new ConnectionLostError(EXIT.wrong, `the node at ${place.text} broke off the transfer; try again`, 'NOBODY_ANSWERS');
-    answer.setTimeout(IDLE_TIMEOUT_MS, () => answer.destroy(lost));
-    return consume(answer, () => write(answer, `the backup from ${place.text}`, database)).catch((error: NodeJS.ErrnoException) => {
-      throw error.code === 'ECONNRESET' || error.code === 'BACKUP_TRUNCATED' ? lost : error;
+    const response = await sendRequest(address, path, { token: call.token, within: IDLE_TIMEOUT_MS });
+    if (response.statusCode !== 200) await jsonFrom(address, response);
+    const connectionLost = new ConnectionLostError(
+      EXIT.failure,
+      `the node at ${address.text} closed the connection during the transfer; try again`,
+      'NOBODY_ANSWERS',
+    );
+    response.setTimeout(IDLE_TIMEOUT_MS, () => response.destroy(connectionLost));
+    return consume(response, () => write(response, `the backup from ${address.text}`, database)).catch((error: NodeJS.ErrnoException) => {
+      throw error.code === 'ECONNRESET' || error.code === 'BACKUP_TRUNCATED' ? connectionLost : error;
     });
   };
-  const [first, ...others] = places;
+  const [first, ...others] = addresses;
   return others.reduce(
-    (attempt, place) =>
-      attempt.catch((error: unknown) => (error instanceof CliError && isTransient(error) ? fromNode(place) : Promise.reject(error))),
+    (attempt, address) =>
+      attempt.catch((error: unknown) => (error instanceof CliError && isTransient(error) ? fromNode(address) : Promise.reject(error))),
     fromNode(first),
   );
 };
@@ -108,6 +123,6 @@ async function* decrypted(stream: AsyncIterable<Uint8Array>, label: string, env:
     throw usageError(message);
   });
   if (key === undefined)
-    throw new CliError(EXIT.wrong, `${label} is encrypted with key ${name}; set ${KEY_VARIABLE} to that key, in base64`, 'UNKNOWN_KEY');
+    throw new CliError(EXIT.failure, `${label} is encrypted with key ${name}; set ${KEY_VARIABLE} to that key, in base64`, 'UNKNOWN_KEY');
   yield* decryptedStream(bytes, { current: name, keys: { [name]: Buffer.from(key, 'base64') } });
 }

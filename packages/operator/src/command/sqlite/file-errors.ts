@@ -5,7 +5,7 @@ import { CliError, EXIT } from '../cli-error.js';
 export const asCliError = (error: unknown, describe: (reason: string) => string): unknown => {
   const { code, message } = error as { readonly code?: unknown; readonly message: string };
   if (typeof code !== 'string') return error;
-  return new CliError(error instanceof CliError ? error.exit : EXIT.wrong, oneLine(describe(message)), code);
+  return new CliError(error instanceof CliError ? error.exit : EXIT.failure, oneLine(describe(message)), code);
 };
 
-export const interruptedError = (): CliError => new CliError(EXIT.wrong, 'it was interrupted', 'INTERRUPTED');
+export const interruptedError = (): CliError => new CliError(EXIT.failure, 'it was interrupted', 'INTERRUPTED');

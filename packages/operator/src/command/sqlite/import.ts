@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import { oneLine } from '@synod/core/text';
 import { CliError, EXIT, usageError } from '../cli-error.js';
-import type { Command } from '../command.js';
+import type { Command } from '../command-interface.js';
 import { countText } from '../format.js';
 import { interruptible } from '../interrupt.js';
 import { asCliError, interruptedError } from './file-errors.js';
@@ -23,20 +23,20 @@ Until the import has finished, its tables refuse other writes. If it is interrup
   run: async (call) => {
     const [path] = call.words;
     if (path === undefined) throw usageError('sqlite import: name the file, such as "synod sqlite import app.sqlite"');
-    if (!isFile(path)) throw new CliError(EXIT.wrong, `there is no file ${path}; name an SQLite file on this machine`, 'SQLITE_CANTOPEN');
+    if (!isFile(path)) throw new CliError(EXIT.failure, `there is no file ${path}; name an SQLite file on this machine`, 'SQLITE_CANTOPEN');
     const remote = await RemoteDatabase.connect(call);
     const { name: database, maxBytes } = remote.info;
     // Import lazily, so that no other command loads SQLite.
     const { importRemotely } = await import('@synod/sqlite');
-    const progress = new ProgressLine(call.complain);
-    let [rows, hasBegun] = [0, false];
+    const progress = new ProgressLine(call.printError);
+    let [rows, hasStarted] = [0, false];
     // Ctrl-C is handled only during requests, so that it ends the synchronous check of a large file at once.
     const send = (request: Uint8Array): Promise<void> =>
       interruptible(async (interrupted) => {
         await remote.import(request, interrupted).catch((error: unknown) => {
           throw interrupted.aborted ? interruptedError() : error;
         });
-        hasBegun = true;
+        hasStarted = true;
         if (interrupted.aborted) throw interruptedError();
       });
     try {
@@ -47,12 +47,12 @@ Until the import has finished, its tables refuse other writes. If it is interrup
       });
     } catch (error) {
       throw asCliError(error, (reason) =>
-        hasBegun ? `the import stopped after ${countText(rows)} rows: ${reason}. Run it again to start over` : `${path}: ${reason}`,
+        hasStarted ? `the import stopped after ${countText(rows)} rows: ${reason}. Run it again to start over` : `${path}: ${reason}`,
       );
     } finally {
       progress.clear();
     }
-    call.say(call.values.json ? JSON.stringify({ file: path, database, rows }) : `imported ${countText(rows)} rows into ${database}`);
+    call.print(call.values.json ? JSON.stringify({ file: path, database, rows }) : `imported ${countText(rows)} rows into ${database}`);
     return EXIT.well;
   },
 };

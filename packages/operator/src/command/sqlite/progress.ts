@@ -1,7 +1,8 @@
-import type { Invocation } from '../command.js';
+import type { Invocation } from '../command-interface.js';
 
-/** Min intervals in ms between updates on a terminal, and between lines in a log. */
+/** Min interval in ms between progress updates on a terminal. */
 const TERMINAL_INTERVAL_MS = 250;
+/** Min interval in ms between progress lines when standard error is not a terminal. */
 const LOG_INTERVAL_MS = 5000;
 
 /** Reports progress on standard error: in place on a terminal, and otherwise as a line every few seconds. */
@@ -9,7 +10,7 @@ export class ProgressLine {
   #shownAt = Date.now();
   #isOnScreen = false;
 
-  constructor(private readonly complain: Invocation['complain']) {}
+  constructor(private readonly printError: Invocation['printError']) {}
 
   show(text: string): void {
     const { isTTY, columns } = process.stderr;
@@ -17,7 +18,7 @@ export class ProgressLine {
     this.#shownAt = Date.now();
     this.#isOnScreen = isTTY;
     if (isTTY) process.stderr.write(`\r${text.slice(0, (columns || 80) - 1)}\x1b[K`);
-    else this.complain(text);
+    else this.printError(text);
   }
 
   clear(): void {

@@ -1,12 +1,15 @@
 import type { AdminResult } from '@synod/sqlite';
 import type { DatabaseInfo } from '../../http/sqlite.js';
 import type { AdminAddress } from '../admin-address.js';
+import { type AdminRequestOptions, jsonFrom, sendRequest } from '../admin-http-client.js';
 import { CliError, EXIT, isTransient, usageError } from '../cli-error.js';
 import { fetchStatuses } from '../cluster/fetch-statuses.js';
-import type { Invocation } from '../command.js';
-import { type AdminRequestOptions, jsonFrom, sendRequest } from '../request.js';
+import type { Invocation } from '../command-interface.js';
 
-/** Max time in ms to wait for a response. It covers the node's own deadlines for the turn, the transaction and the commit. */
+/**
+ * Max time in ms to wait for the response to an SQL request. It covers the node's own deadlines for acquiring the write lock, running the
+ * transaction and committing it.
+ */
 const RESPONSE_TIMEOUT_MS = 200_000;
 
 /** A database, and the addresses of the running nodes that have a replica of it. */
@@ -16,11 +19,12 @@ export interface Replicas {
 }
 
 /** Finds the database that `--database` names, or else the only one. Throws `CliError`. */
-export const findReplicas = async ({ places, values }: Invocation): Promise<Replicas> => {
-  const running = (await fetchStatuses(places)).flatMap((answer) =>
+export const findReplicas = async ({ places: addresses, values }: Invocation): Promise<Replicas> => {
+  const running = (await fetchStatuses(addresses)).flatMap((answer) =>
     'status' in answer && answer.status.state === 'running' ? [answer] : [],
   );
-  if (running.length === 0) throw new CliError(EXIT.wrong, 'no node that answers is running yet; "synod status" shows them', 'NOT_RUNNING');
+  if (running.length === 0)
+    throw new CliError(EXIT.failure, 'no node that answers is running yet; "synod status" shows them', 'NOT_RUNNING');
   const replicas = running.flatMap(({ place, status }) =>
     Object.entries(status.groups).flatMap(([name, { engine }]) => (String(engine).startsWith('SQLite') ? [{ name, place }] : [])),
   );
@@ -33,26 +37,26 @@ export const findReplicas = async ({ places, values }: Invocation): Promise<Repl
     names.length === 0
       ? 'no node that answers has an SQLite database; name the port of a node with a replica by --at'
       : `there is no database ${JSON.stringify(database)}; choose one of ${names.join(', ')}`;
-  throw new CliError(EXIT.wrong, message, 'UNKNOWN_DATABASE');
+  throw new CliError(EXIT.failure, message, 'UNKNOWN_DATABASE');
 };
 
 /** The SQL routes of one node's operator port. Methods throw `CliError`, with the node's error code. */
 export class RemoteDatabase {
   private constructor(
     readonly info: DatabaseInfo,
-    private readonly place: AdminAddress,
+    private readonly address: AdminAddress,
     private readonly token: string | undefined,
   ) {}
 
   static async connect(call: Invocation): Promise<RemoteDatabase> {
-    const { database, places } = await findReplicas(call);
-    const [place] = places;
-    const answer = await sendRequest(place, '/sqlite', { token: call.token, within: RESPONSE_TIMEOUT_MS });
-    const { databases } = await jsonFrom<{ readonly databases: readonly DatabaseInfo[] }>(place, answer);
+    const { database, places: addresses } = await findReplicas(call);
+    const [address] = addresses;
+    const answer = await sendRequest(address, '/sqlite', { token: call.token, within: RESPONSE_TIMEOUT_MS });
+    const { databases } = await jsonFrom<{ readonly databases: readonly DatabaseInfo[] }>(address, answer);
     const info = databases.find(({ name }) => name === database);
-    if (info !== undefined) return new RemoteDatabase(info, place, call.token);
+    if (info !== undefined) return new RemoteDatabase(info, address, call.token);
     throw new CliError(
-      EXIT.wrong,
+      EXIT.failure,
       `database ${database} takes only named writes; start the nodes with sqliteDatabase({ from }) to run statements on it`,
       'UNKNOWN_DATABASE',
     );
@@ -74,7 +78,7 @@ export class RemoteDatabase {
 
   async #post<Answer>(route: string, options: AdminRequestOptions): Promise<Answer> {
     const path = `/sqlite/${route}?${new URLSearchParams({ database: this.info.name })}`;
-    const answer = await sendRequest(this.place, path, { method: 'POST', token: this.token, within: RESPONSE_TIMEOUT_MS, ...options });
-    return jsonFrom<Answer>({ ...this.place, forPrograms: true }, answer, RESPONSE_TIMEOUT_MS);
+    const answer = await sendRequest(this.address, path, { method: 'POST', token: this.token, within: RESPONSE_TIMEOUT_MS, ...options });
+    return jsonFrom<Answer>({ ...this.address, forPrograms: true }, answer, RESPONSE_TIMEOUT_MS);
   }
 }

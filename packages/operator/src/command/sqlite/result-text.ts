@@ -1,7 +1,10 @@
 import { oneLine } from '@synod/core/text';
 import type { AdminResult, JsonSqlValue } from '@synod/sqlite';
 
-/** A longer value does not widen its column for the other rows. */
+/**
+ * Max width in characters to which a table column is padded. A longer value is printed in full, but does not widen the column for the other
+ * rows.
+ */
 const MAX_PADDED_CHARS = 60;
 
 const cellOf = (value: JsonSqlValue): string => {

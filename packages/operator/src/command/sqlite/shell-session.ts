@@ -19,11 +19,11 @@ const FOREIGN_KEYS = /^pragma foreign_keys [=(] ['"]?(?:(on|1|true|yes)|off|0|fa
 /** Where a session writes. `note` is for remarks that only a person at a terminal needs. */
 export interface ShellOutput {
   readonly isJson: boolean;
-  say(line: string): void;
+  print(line: string): void;
   note(line: string): void;
 }
 
-const misuse = (message: string): CliError => new CliError(EXIT.wrong, message, 'SQLITE_MISUSE');
+const misuse = (message: string): CliError => new CliError(EXIT.failure, message, 'SQLITE_MISUSE');
 
 /**
  * Executes the lines of a shell. It queues the statements between `BEGIN` and `COMMIT` and sends them together, because a transaction that
@@ -45,7 +45,10 @@ export class ShellSession {
     return `${this.#splitter.isInStatement ? '...'.padStart(name.length) : name}> `;
   }
 
-  /** Throws `CliError` at the first statement that fails, and skips the rest of the line. */
+  /**
+   * Executes one line of shell input: a dot command, or the SQL statements that the line completes. Throws `CliError` at the first
+   * statement that fails, and skips the rest of the line.
+   */
   async addLine(line: string): Promise<void> {
     if (!this.#splitter.isInStatement && line.trimStart().startsWith('.')) return this.#runDotCommand(line.trim().replace(/;$/, ''));
     try {
@@ -80,14 +83,16 @@ export class ShellSession {
       return COMMIT.test(start) ? this.#execute(transaction.statements) : undefined;
     }
     if (transaction === undefined) {
-      // In SQLite this would open a transaction, so the caller expects that the next statements can be rolled back.
+      // Reject SAVEPOINT outside a transaction. In SQLite it would open one, so the user would expect that later statements can be rolled
+      // back.
       if (start.startsWith('savepoint ')) throw misuse('a savepoint needs a transaction; start one with BEGIN');
       const setting = FOREIGN_KEYS.exec(start);
       if (setting === null) return this.#execute([sql]);
       this.#foreignKeys = setting[1] !== undefined;
       return;
     }
-    // A transaction that is too large stays open, so that its later statements do not run on their own.
+    // Queue the statement until COMMIT. A transaction that grows too large stays open after the error, so that its later statements are not
+    // committed one by one.
     transaction.chars += sql.length;
     transaction.statements.push(sql);
     this.#checkSize(transaction.chars);
@@ -96,7 +101,7 @@ export class ShellSession {
   #checkSize(chars: number): void {
     const { maxBytes } = this.remote.info;
     if (chars > maxBytes)
-      throw new CliError(EXIT.wrong, `a transaction may have ${maxBytes} bytes; split it, or use "synod sqlite import"`, 'SQLITE_TOOBIG');
+      throw new CliError(EXIT.failure, `a transaction may have ${maxBytes} bytes; split it, or use "synod sqlite import"`, 'SQLITE_TOOBIG');
   }
 
   async #execute(statements: readonly string[]): Promise<void> {
@@ -105,14 +110,14 @@ export class ShellSession {
   }
 
   #print(results: readonly AdminResult[]): void {
-    const { isJson, say, note } = this.output;
+    const { isJson, print, note } = this.output;
     for (const result of results) {
-      for (const line of isJson ? [JSON.stringify(result)] : resultLines(result)) say(line);
+      for (const line of isJson ? [JSON.stringify(result)] : resultLines(result)) print(line);
       if (result.rowsAffected > 0) note(`rows changed: ${countText(result.rowsAffected)}`);
     }
     if (results.some(({ isTruncated }) => isTruncated))
       throw new CliError(
-        EXIT.wrong,
+        EXIT.failure,
         'the statements succeeded, but their output was cut off at 16 MiB; add a LIMIT, or use "synod sqlite export"',
         'RESULT_TRUNCATED',
       );
@@ -121,7 +126,7 @@ export class ShellSession {
   async #runDotCommand(line: string): Promise<void> {
     const [command, table] = line.split(/\s+(.*)/);
     if (command === '.quit' || command === '.exit') this.hasQuit = true;
-    else if (command === '.help') this.output.say(DOT_COMMANDS_HELP);
+    else if (command === '.help') this.output.print(DOT_COMMANDS_HELP);
     else if (command === '.tables') await this.#printSchema('name', "type IN ('table', 'view') ORDER BY name");
     else if (command === '.schema')
       await this.#printSchema(
@@ -132,11 +137,11 @@ export class ShellSession {
   }
 
   async #printSchema(column: string, condition: string): Promise<void> {
-    // A statement may not contain the reserved prefix itself, even in a string.
-    const isUsers = "sql IS NOT NULL AND name NOT GLOB 'sqlite_*' AND name NOT GLOB '[_]synod*'";
-    const results = await this.remote.execute([`SELECT ${column} FROM sqlite_schema WHERE ${isUsers} AND ${condition}`]);
+    // The pattern is spelled `[_]synod` because the node rejects SQL that contains the reserved prefix `_synod`, even in a string literal.
+    const isUserObject = "sql IS NOT NULL AND name NOT GLOB 'sqlite_*' AND name NOT GLOB '[_]synod*'";
+    const results = await this.remote.execute([`SELECT ${column} FROM sqlite_schema WHERE ${isUserObject} AND ${condition}`]);
     if (this.output.isJson) return this.#print(results);
     for (const [text] of results.flatMap(({ rows }) => rows))
-      for (const line of String(text).split(/\r?\n/)) this.output.say(oneLine(line.replaceAll('\t', '  ')));
+      for (const line of String(text).split(/\r?\n/)) this.output.print(oneLine(line.replaceAll('\t', '  ')));
   }
 }

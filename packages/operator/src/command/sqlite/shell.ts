@@ -2,7 +2,7 @@ import { createInterface } from 'node:readline';
 import { StringDecoder } from 'node:string_decoder';
 import { oneLine } from '@synod/core/text';
 import { CliError, EXIT } from '../cli-error.js';
-import type { Command, Invocation } from '../command.js';
+import type { Command, Invocation } from '../command-interface.js';
 import { RemoteDatabase } from './remote-database.js';
 import { DOT_COMMANDS_HELP, ShellSession } from './shell-session.js';
 
@@ -25,8 +25,8 @@ ${DOT_COMMANDS_HELP}`,
     const isInteractive = sql === undefined && call.input().isTTY === true;
     const session = new ShellSession(await RemoteDatabase.connect(call), {
       isJson: call.values.json === true,
-      say: call.say,
-      note: isInteractive ? call.complain : () => {},
+      print: call.print,
+      note: isInteractive ? call.printError : () => {},
     });
     if (isInteractive) await runTerminal(session, call);
     else await runScript(session, linesOf(sql === undefined ? call.input() : [sql]));
@@ -34,36 +34,39 @@ ${DOT_COMMANDS_HELP}`,
   },
 };
 
-/** Splits at line feeds only, with backpressure. `readline` would also remove the carriage returns in string literals. */
+/**
+ * Yields the lines of the input, split at line feeds only, with backpressure. `readline` is not used because it would remove the carriage
+ * returns in SQL string literals.
+ */
 async function* linesOf(chunks: AsyncIterable<string | Buffer> | Iterable<string>): AsyncGenerator<string> {
   const decoder = new StringDecoder();
-  let rest = '';
+  let partialLine = '';
   for await (const chunk of chunks) {
     const lines = decoder.write(chunk).split('\n');
-    lines[0] = rest + lines[0];
-    rest = lines.pop() as string;
+    lines[0] = partialLine + lines[0];
+    partialLine = lines.pop() as string;
     yield* lines;
   }
-  rest += decoder.end();
-  if (rest !== '') yield rest;
+  partialLine += decoder.end();
+  if (partialLine !== '') yield partialLine;
 }
 
 const runScript = async (session: ShellSession, lines: AsyncIterable<string>): Promise<void> => {
-  let number = 0;
+  let lineNumber = 0;
   try {
     for await (const line of lines) {
-      number++;
+      lineNumber++;
       await session.addLine(line);
       if (session.hasQuit) break;
     }
     await session.end();
   } catch (error) {
-    throw error instanceof CliError ? new CliError(error.exit, `line ${number}: ${oneLine(error.message)}`, error.code) : error;
+    throw error instanceof CliError ? new CliError(error.exit, `line ${lineNumber}: ${oneLine(error.message)}`, error.code) : error;
   }
 };
 
-const runTerminal = async (session: ShellSession, { input, complain }: Invocation): Promise<void> => {
-  complain('End each statement with ";". Enter .help for more.');
+const runTerminal = async (session: ShellSession, { input, printError }: Invocation): Promise<void> => {
+  printError('End each statement with ";". Enter .help for more.');
   const terminal = createInterface({ input: input(), output: process.stderr });
   let [isClosed, isWaiting] = [false, false];
   const prompt = (): void => {
@@ -74,7 +77,7 @@ const runTerminal = async (session: ShellSession, { input, complain }: Invocatio
   terminal.on('SIGINT', () => {
     // A node cannot cancel a statement, so the only way to stop waiting is to end the process.
     if (isWaiting) {
-      complain('\ninterrupted; the statement may still take effect');
+      printError('\ninterrupted; the statement may still take effect');
       terminal.close();
       return void process.kill(process.pid, 'SIGINT');
     }
@@ -89,7 +92,7 @@ const runTerminal = async (session: ShellSession, { input, complain }: Invocatio
       isWaiting = true;
       await session.addLine(line).catch((error: unknown) => {
         if (!(error instanceof CliError)) throw error;
-        complain(`${error.code}: ${oneLine(error.message)}`);
+        printError(`${error.code}: ${oneLine(error.message)}`);
       });
       isWaiting = false;
       if (session.hasQuit) break;
@@ -98,7 +101,7 @@ const runTerminal = async (session: ShellSession, { input, complain }: Invocatio
   } finally {
     terminal.close();
   }
-  // An unfinished DELETE must not run because its author left.
+  // Discard a half-typed statement: leaving the shell must not run, for example, a DELETE without its WHERE clause.
   session.discardStatement();
   await session.end();
 };

@@ -1,7 +1,7 @@
 import { usageError } from '../cli-error.js';
-import type { Command } from '../command.js';
+import type { Command } from '../command-interface.js';
 import { table } from '../format.js';
-import { nearest } from '../nearest.js';
+import { nearest } from '../suggest-name.js';
 import { sqliteExport } from './export.js';
 import { sqliteImport } from './import.js';
 import { sqliteShell } from './shell.js';
@@ -16,12 +16,12 @@ export const sqlite: Command = {
 
 Each has its own --help.`,
   options: ['help'],
-  allows: ['at', 'token', 'json', 'database', 'from'],
+  hiddenOptions: ['at', 'token', 'json', 'database', 'from'],
   words: Number.POSITIVE_INFINITY,
   subcommands: SUBCOMMANDS,
   run: async ({ words: [word] }) => {
-    const meant = word === undefined ? undefined : nearest(word, Object.keys(SUBCOMMANDS));
-    const hint = meant === undefined ? '' : `. Did you mean "synod sqlite ${meant}"?`;
+    const suggestion = word === undefined ? undefined : nearest(word, Object.keys(SUBCOMMANDS));
+    const hint = suggestion === undefined ? '' : `. Did you mean "synod sqlite ${suggestion}"?`;
     throw usageError(`"synod sqlite" needs import, export or shell as its next word${hint}`);
   },
 };

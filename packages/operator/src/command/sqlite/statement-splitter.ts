@@ -6,7 +6,7 @@ const KEPT_TOKENS = 7;
 /** One SQL statement of a script. */
 export interface ScriptStatement {
   readonly sql: string;
-  /** Its first tokens in lower case, without comments, separated by single spaces. */
+  /** The statement's first tokens, which identify its kind: in lower case, without comments, separated by single spaces. */
   readonly start: string;
 }
 
@@ -18,8 +18,9 @@ const isUnclosed = (token: string): boolean => {
 
 /** Splits lines of SQL into statements. A semicolon ends a statement, except in quotes, comments, and the body of a trigger. */
 export class StatementSplitter {
-  /** The scanned text of the current statement, and the text of a quote or comment that continues on the next line. */
+  /** The text scanned so far of the SQL statement that no semicolon has ended yet. */
   #scanned = '';
+  /** The text of a quote or comment that continues on the next line. */
   #unclosed = '';
   #firstTokens: string[] = [];
   #lastTokens = ['', ''];
@@ -40,7 +41,7 @@ export class StatementSplitter {
         this.#scanned += text.slice(from, index);
         from = index + 1;
         statements.push(...this.flush());
-      } else if (!/^(--|\/\*)/.test(token)) this.#note(token.toLowerCase());
+      } else if (!/^(--|\/\*)/.test(token)) this.#recordToken(token.toLowerCase());
     }
     this.#scanned += text.slice(from, text.length - this.#unclosed.length);
     return statements;
@@ -53,12 +54,15 @@ export class StatementSplitter {
     return statements;
   }
 
-  /** The body of a trigger ends with `; END`. An `END` after anything else belongs to a `CASE`. */
+  /**
+   * True inside a `CREATE TRIGGER` statement, where a semicolon does not end the statement. Its body ends with `; END`; an `END` after
+   * anything else belongs to a `CASE`.
+   */
   get #isInTrigger(): boolean {
     return TRIGGER_START.test(this.#firstTokens.join(' ')) && this.#lastTokens.join(' ') !== '; end';
   }
 
-  #note(token: string): void {
+  #recordToken(token: string): void {
     if (this.#firstTokens.length < KEPT_TOKENS) this.#firstTokens.push(token);
     this.#lastTokens = [this.#lastTokens[1] as string, token];
   }

@@ -26,23 +26,23 @@ interface IncidentFile {
 
 /** Sorts the traces of nodes into files: one per incident, and one for the current traces. */
 export class IncidentFiles {
-  readonly #all: IncidentFile[] = [];
+  readonly #files: IncidentFile[] = [];
 
   constructor(private readonly folder: string) {}
 
-  /** Adds a node's traces. `packed` is their gzipped concatenation. Rejects with `CliError`. */
-  async take(node: string, packed: AsyncIterable<Uint8Array>): Promise<void> {
-    let moment: IncidentFile | undefined;
+  /** Adds a node's traces. `gzipped` is their compressed concatenation. Rejects with `CliError`. */
+  async addTraces(node: string, gzipped: AsyncIterable<Uint8Array>): Promise<void> {
+    let incident: IncidentFile | undefined;
     const sort = async (lines: AsyncIterable<string>): Promise<void> => {
       for await (const line of lines) {
-        if (line.startsWith(HEADER_PREFIX)) moment = await this.#of(JSON.parse(line) as TraceHeader);
-        if (moment === undefined || moment.text.write(`${line}\n`)) continue;
-        await (moment.text.destroyed ? moment.done : once(moment.text, 'drain'));
+        if (line.startsWith(HEADER_PREFIX)) incident = await this.#fileFor(JSON.parse(line) as TraceHeader);
+        if (incident === undefined || incident.text.write(`${line}\n`)) continue;
+        await (incident.text.destroyed ? incident.done : once(incident.text, 'drain'));
       }
     };
-    await pipeline(Readable.from(packed), createGunzip(), linesOf, sort).catch((error: NodeJS.ErrnoException) => {
+    await pipeline(Readable.from(gzipped), createGunzip(), linesOf, sort).catch((error: NodeJS.ErrnoException) => {
       if (error.code === 'ENOSPC' || error.syscall === 'open') throw cannotWrite(this.folder, error);
-      throw new CliError(EXIT.wrong, `node ${node} closed the connection: ${error.message}`, 'NOBODY_ANSWERS');
+      throw new CliError(EXIT.failure, `node ${node} closed the connection: ${error.message}`, 'NOBODY_ANSWERS');
     });
   }
 
@@ -50,22 +50,22 @@ export class IncidentFiles {
   async end(): Promise<
     readonly { readonly file: string; readonly nodes: readonly string[]; readonly why: string; readonly bytes: number }[]
   > {
-    for (const { text, done } of this.#all) {
+    for (const { text, done } of this.#files) {
       text.end();
       await done.catch((error) => {
         throw cannotWrite(this.folder, error);
       });
     }
-    const times = this.#all.sort((a, b) => (a.time ?? Number.POSITIVE_INFINITY) - (b.time ?? Number.POSITIVE_INFINITY));
+    const times = this.#files.sort((a, b) => (a.time ?? Number.POSITIVE_INFINITY) - (b.time ?? Number.POSITIVE_INFINITY));
     return times.map(({ file, nodes, why, written }) => ({ file, nodes: [...nodes], why, bytes: written.bytesWritten }));
   }
 
-  async #of({ node, why, clock: { time } }: TraceHeader): Promise<IncidentFile> {
-    const known = this.#all.find((moment) =>
-      why === undefined ? moment.time === undefined : moment.time !== undefined && Math.abs(moment.time - time) < INCIDENT_WINDOW_MS,
+  async #fileFor({ node, why, clock: { time } }: TraceHeader): Promise<IncidentFile> {
+    const existing = this.#files.find((incident) =>
+      why === undefined ? incident.time === undefined : incident.time !== undefined && Math.abs(incident.time - time) < INCIDENT_WINDOW_MS,
     );
-    known?.nodes.add(node);
-    if (known !== undefined) return known;
+    existing?.nodes.add(node);
+    if (existing !== undefined) return existing;
     const name = why === undefined ? 'now' : `${new Date(time).toISOString().slice(0, 19).replaceAll(':', '-')}Z`;
     const file = join(this.folder, `${name}.trace.gz`);
     await mkdir(this.folder, { recursive: true });
@@ -73,23 +73,27 @@ export class IncidentFiles {
     const done = pipeline(text, written);
     // Avoid an unhandled rejection. Writers await `done` too, and report the error.
     done.catch(() => {});
-    const moment = { file, time: why === undefined ? undefined : time, why: why ?? 'now', nodes: new Set([node]), text, written, done };
-    this.#all.push(moment);
-    return moment;
+    const incident = { file, time: why === undefined ? undefined : time, why: why ?? 'now', nodes: new Set([node]), text, written, done };
+    this.#files.push(incident);
+    return incident;
   }
 }
 
 const HEADER_PREFIX = `{"kind":"${KIND}"`;
 
 const cannotWrite = (folder: string, { code, message }: NodeJS.ErrnoException): CliError =>
-  new CliError(EXIT.wrong, code === 'ENOSPC' ? `the disk of ${folder} is full` : `${folder} cannot be written: ${message}`, 'CANNOT_WRITE');
+  new CliError(
+    EXIT.failure,
+    code === 'ENOSPC' ? `the disk of ${folder} is full` : `${folder} cannot be written: ${message}`,
+    'CANNOT_WRITE',
+  );
 
 async function* linesOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
   const decoder = new TextDecoder();
-  let rest = '';
+  let partialLine = '';
   for await (const chunk of chunks) {
-    const lines = (rest + decoder.decode(chunk, { stream: true })).split('\n');
-    rest = lines.pop() as string;
+    const lines = (partialLine + decoder.decode(chunk, { stream: true })).split('\n');
+    partialLine = lines.pop() as string;
     yield* lines;
   }
 }

@@ -1,0 +1,77 @@
+import type { OperatorStatus } from '../http/status.js';
+import type { AdminAddress } from './admin-address.js';
+import { jsonFrom, sendRequest } from './admin-http-client.js';
+import { CliError, EXIT } from './cli-error.js';
+import { fetchStatuses } from './cluster/fetch-statuses.js';
+import { unresponsiveText } from './cluster/unresponsive-text.js';
+import type { Command } from './command-interface.js';
+import { bytesText, formatList, table } from './format.js';
+
+/** Idle timeout in ms while downloading a node's traces. */
+const IDLE_TIMEOUT_MS = 30_000;
+
+/** `synod record`: downloads the traces that all nodes have recorded, into files that the playground can open. */
+export const record: Command = {
+  usage: 'record [FOLDER]',
+  summary: 'collects the recorded traces of all nodes, for viewing in the playground',
+  help: `Nodes with the recorder() part keep the last minutes in memory: elections, promises, votes and events. When an incident occurs, they write that
+to disk. This command downloads all of it: "now", and one file per incident with the traces of all nodes that recorded it.
+
+  synod record
+  synod record last-night --at 10.0.0.1:7300,10.0.0.2:7300,10.0.0.3:7300
+
+The contents of commands are not included, unless the nodes are configured to record them. To open a file, drop it on the playground page.`,
+  options: ['at', 'token', 'json', 'help'],
+  words: 1,
+  run: async ({ places: addresses, token, words: [given], values, print }) => {
+    const answers = await fetchStatuses(addresses);
+    const folder = given ?? `traces-${new Date().toISOString().slice(0, 19).replaceAll(':', '-')}Z`;
+    const { IncidentFiles } = await import('./traces/incident-files.js');
+    const sink = new IncidentFiles(folder);
+    const missing: FailedDownload[] = [];
+    for (const answer of answers) {
+      if ('problem' in answer) continue;
+      const { place: address, status } = answer;
+      await downloadTraces(address, status, token, sink).catch((error) => {
+        if (!(error instanceof CliError)) throw error;
+        missing.push({ node: status.node, problem: error });
+      });
+    }
+    const files = await sink.end();
+    if (files.length === 0) throw missing[0]?.problem ?? new CliError(EXIT.failure, 'no node has recorded anything', 'NO_RECORDER');
+    const silent = answers.flatMap((answer) => ('problem' in answer ? [answer] : []));
+    const notes = [...missing.map(({ node, problem }) => `node ${node} is not included: ${problem.message}`), ...unresponsiveText(silent)];
+    if (values.json) print(JSON.stringify({ folder, files, missing: notes }));
+    else {
+      for (const row of table(files.map(({ file, nodes, why, bytes }) => [file, bytesText(bytes), formatList(nodes), why]))) print(row);
+      for (const note of notes) print(note);
+      print('To see what happened, drop a file on the playground.');
+    }
+    return EXIT.well;
+  },
+};
+
+interface FailedDownload {
+  readonly node: string;
+  readonly problem: CliError;
+}
+
+const downloadTraces = async (
+  address: AdminAddress,
+  { node }: OperatorStatus,
+  token: string | undefined,
+  sink: TraceSink,
+): Promise<void> => {
+  const answer = await sendRequest(address, '/traces', { token });
+  if (answer.statusCode === 404 && answer.headers['content-type'] !== 'application/json') {
+    answer.destroy();
+    throw new CliError(EXIT.failure, `its version of Synod is too old to record; upgrade node ${node}`, 'OLD_NODE');
+  }
+  if (answer.statusCode !== 200) await jsonFrom(address, answer);
+  answer.setTimeout(IDLE_TIMEOUT_MS, () => answer.destroy(new Error('the node stopped sending')));
+  await sink.addTraces(node, answer);
+};
+
+interface TraceSink {
+  addTraces(node: string, gzipped: AsyncIterable<Uint8Array>): Promise<void>;
+}

@@ -1,0 +1,143 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { AdminAddress } from './admin-address.js';
+import { jsonFrom, sendRequest } from './admin-http-client.js';
+import { CliError, EXIT, isTransient, usageError } from './cli-error.js';
+import { type ClusterView, viewOf } from './cluster/cluster-view.js';
+import { fetchStatuses } from './cluster/fetch-statuses.js';
+import type { Command, Invocation } from './command-interface.js';
+import { formatList, groupsText } from './format.js';
+import { groupsIn } from './select-groups.js';
+
+/** Max time in ms to wait for the leadership transfer. The node itself times out after 5 s. */
+const TRANSFER_TIMEOUT_MS = 10_000;
+/** Interval in ms at which the current leaders are polled. */
+const LEADER_POLL_INTERVAL_MS = 500;
+
+/** `synod transfer`: transfers leadership to another node, without waiting for an election timeout. */
+export const transfer: Command = {
+  usage: 'transfer [--to NODE] [--group NAME]',
+  summary: 'transfers leadership to another node, without waiting for an election',
+  help: `Finds the leaders among the nodes at --at, and transfers their leadership to NODE, or to the nodes that have executed the most. A lagging node
+catches up first, while the old leader keeps serving. If that takes more than a few seconds, leadership does not move.
+
+  synod transfer                     before shutting down a machine; pass only its port
+  synod transfer --to b --group orders`,
+  options: ['at', 'token', 'to', 'group', 'json', 'help'],
+  words: 0,
+  run: async (call) => {
+    const { places: addresses, values, print } = call;
+    const view = viewOf(await fetchStatuses(addresses));
+    const { to } = values;
+    const wanted = groupsIn(view, values.group);
+    if (to !== undefined && !view.nodes.some(({ name }) => name === to))
+      throw usageError(
+        `--to: there is no node ${JSON.stringify(to)}; the nodes are ${formatList(
+          view.nodes.map(({ name }) => name),
+          20,
+        )}`,
+      );
+    const leaders = await transferAll(call, view, wanted);
+    const moved = Object.keys(leaders);
+    const responded = view.nodes.filter(({ status }) => status !== undefined).map(({ name }) => name);
+    const leads = [...new Set(wanted.flatMap(({ leader }) => leader ?? []))];
+    const leading = `${formatList(leads)} ${leads.length === 1 ? 'is the leader' : 'are the leaders'}`;
+    if (moved.length === 0 && to === undefined && wanted.some(({ leader }) => leader !== undefined)) {
+      print(
+        values.json
+          ? JSON.stringify({ leaders })
+          : `${formatList(responded)} ${responded.length === 1 ? 'leads' : 'lead'} no group, and can be stopped; ${leading}`,
+      );
+      return EXIT.well;
+    }
+    if (moved.length === 0) explainNoTransfer(view, wanted, to);
+    if (values.json) print(JSON.stringify({ leaders }));
+    else if (moved.length === 0) print(`${to} leads ${groupsText(wanted.map(({ name }) => name))} already`);
+    else
+      for (const node of new Set(Object.values(leaders)))
+        print(`${node} leads ${groupsText(moved.filter((group) => leaders[group] === node))} now`);
+    return EXIT.well;
+  },
+};
+
+/**
+ * Asks the current leaders that are reachable to transfer leadership, and resolves with the new leader of each group. If a leader is gone
+ * or no longer leads when asked, polls for its successor and asks that one in turn, unless it is already the target.
+ */
+const transferAll = async (
+  call: Invocation,
+  first: ClusterView,
+  wanted: ClusterView['groups'],
+): Promise<Readonly<Record<string, string>>> => {
+  const { places: addresses, values } = call;
+  const { to } = values;
+  const before = new Map(wanted.map(({ name, leader }) => [name, leader]));
+  const reachable = first.nodes.filter(({ place: address }) => address !== undefined).map(({ name }) => name);
+  const remaining = new Set(
+    wanted.filter(({ leader }) => leader !== undefined && leader !== to && reachable.includes(leader)).map(({ name }) => name),
+  );
+  const leaders: Record<string, string> = {};
+  const deadline = performance.now() + TRANSFER_TIMEOUT_MS;
+  for (let view = first; ; view = viewOf(await fetchStatuses(addresses))) {
+    for (const { name, leader } of view.groups) {
+      if (!remaining.has(name) || leader === undefined || (to === undefined ? leader === before.get(name) : leader !== to)) continue;
+      leaders[name] = leader;
+      remaining.delete(name);
+    }
+    let cliError: CliError | undefined;
+    for (const { name, place: address } of view.nodes) {
+      const groups = view.groups.filter((group) => remaining.has(group.name) && group.leader === name).map((group) => group.name);
+      if (groups.length === 0 || address === undefined) continue;
+      try {
+        for (const [group, leader] of Object.entries(await requestTransfer(call, address, groups))) {
+          // A node that runs an older Synod version may hand leadership to a node other than the requested one. Leave the group in
+          // `remaining`, so that its new leader is asked to transfer again.
+          if (to !== undefined && leader !== to) continue;
+          leaders[group] = leader;
+          remaining.delete(group);
+        }
+      } catch (error) {
+        if (!(error instanceof CliError) || !(isTransient(error) || error.code === 'ANOTHER_LEADS')) throw error;
+        cliError = error;
+      }
+    }
+    if (remaining.size === 0) return leaders;
+    if (performance.now() > deadline)
+      throw (
+        cliError ??
+        new CliError(
+          EXIT.failure,
+          `${to ?? 'no other node'} ${to === undefined ? 'leads' : 'does not lead'} ${groupsText([...remaining])} yet; run "synod why" for the cause`,
+          'NO_LEADER',
+        )
+      );
+    await sleep(LEADER_POLL_INTERVAL_MS);
+  }
+};
+
+const requestTransfer = async (
+  { token, values: { to } }: Invocation,
+  address: AdminAddress,
+  groups: readonly string[],
+): Promise<Record<string, string>> => {
+  const body = { ...(to !== undefined && { to }), groups };
+  const answer = await sendRequest(address, '/transfer', { method: 'POST', body, token, within: TRANSFER_TIMEOUT_MS });
+  return (await jsonFrom<{ readonly leaders: Record<string, string> }>(address, answer)).leaders;
+};
+
+/** Throws a `CliError` that explains why nothing was transferred, unless the target already leads all the groups. */
+const explainNoTransfer = ({ nodes }: ClusterView, groups: ClusterView['groups'], to: string | undefined): void => {
+  if (to !== undefined && groups.every(({ leader }) => leader === to)) return;
+  const leaders = [...new Set(groups.flatMap(({ leader }) => leader ?? []))].filter((leader) => leader !== to);
+  if (leaders.length === 0)
+    throw new CliError(
+      EXIT.failure,
+      `no node leads ${groupsText(groups.map(({ name }) => name))}; run "synod why" for the cause. If the protocol is leaderless, there is nothing to transfer`,
+      'NO_LEADER',
+    );
+  const responded = nodes.filter(({ status }) => status !== undefined).map(({ name }) => name);
+  throw new CliError(
+    EXIT.failure,
+    `${formatList(leaders)} ${leaders.length === 1 ? 'leads' : 'lead'}, but only ${formatList(responded)} responded: add the port of ${formatList(leaders)} to --at`,
+    'LEADER_NOT_ASKED',
+  );
+};

@@ -1,0 +1,62 @@
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { MemberChanges, Node } from '@synod/core';
+import { finalize } from 'rxjs';
+import { errorBodyOf, fieldsOf, json, line, numberField, stringArrayField, stringField, stringListsField } from './requests-and-replies.js';
+
+type Action = (node: Node, request: IncomingMessage, response: ServerResponse) => Promise<void>;
+
+/** `POST /transfer`: transfers leadership from this node to another. */
+export const transfer: Action = async (node, request, response) => {
+  const fields = await fieldsOf(request, ['to', 'groups', 'deadline']);
+  const to = stringField(fields, 'to');
+  const groups = stringArrayField(fields, 'groups');
+  const deadline = numberField(fields, 'deadline');
+  const leaders = await node.transferLeadership({
+    ...(to !== undefined && { to }),
+    ...(groups && { groups }),
+    ...(deadline && { deadline }),
+  });
+  json(response, 200, { leaders: Object.fromEntries(leaders) });
+};
+
+/**
+ * `POST /clocks`: advances the replicated clock (log time) to the wall clocks, in the groups that this node leads. With this request the
+ * operator confirms that the wall clocks are right.
+ */
+export const resyncLogTime: Action = async (node, request, response) => {
+  const fields = await fieldsOf(request, ['groups', 'deadline']);
+  const groups = stringArrayField(fields, 'groups');
+  const deadline = numberField(fields, 'deadline');
+  const forward = await node.resyncLogTime({ ...(groups && { groups }), ...(deadline && { deadline }) });
+  json(response, 200, { forward: Object.fromEntries(forward) });
+};
+
+/**
+ * `POST /members`: changes the membership. This can take arbitrarily long, so the response streams JSON lines: progress reports that say
+ * what the change is waiting for, and then the outcome. Closing the connection does not cancel the change.
+ */
+export const changeMembers: Action = async (node, request, response) => {
+  const fields = await fieldsOf(request, ['add', 'remove', 'replace', 'roles', 'force', 'deadline']);
+  // The cast is safe because the node validates the role names.
+  const roles = stringListsField(fields, 'roles') as MemberChanges['roles'];
+  const changes: MemberChanges = {
+    ...Object.fromEntries(['add', 'remove', 'replace'].map((field) => [field, stringArrayField(fields, field) ?? []])),
+    ...(roles && { roles }),
+    force: fields.force === true,
+  };
+  const deadline = numberField(fields, 'deadline');
+  response.writeHead(200, { 'content-type': 'application/x-ndjson', 'cache-control': 'no-store' });
+  // Send the headers now, because the first progress line may take long.
+  response.flushHeaders();
+  await new Promise<void>((resolve) => {
+    const subscription = node.members
+      .change$(changes, deadline === undefined ? {} : { deadline })
+      .pipe(finalize(() => resolve()))
+      .subscribe({
+        next: (progress) => response.write(`${line(progress)}\n`),
+        error: (error) => response.end(`${line({ error: errorBodyOf(error) })}\n`),
+        complete: () => response.end(`${line({ done: true, members: node.members.list() })}\n`),
+      });
+    response.once('close', () => subscription.unsubscribe());
+  });
+};

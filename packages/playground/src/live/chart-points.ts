@@ -1,0 +1,37 @@
+import type { HistoryResponse, HistorySample } from '../../../operator/src/http/metrics-history.js';
+
+/** A node's metrics history, and when the page received it, in ms since the epoch. */
+export interface ReceivedHistory extends HistoryResponse {
+  readonly receivedAt: number;
+}
+
+/** A point of a chart: its time, from 0 for an hour ago to 1 for now, and its value. */
+export type Dot = readonly [when: number, value: number];
+
+const HOUR_MS = 3_600_000;
+
+/**
+ * Converts a metric's time series to chart points, split into one line segment per run of samples without a gap. `now` is in ms since the
+ * epoch.
+ */
+export const segmentsOf = (
+  { every, age, receivedAt, curves }: ReceivedHistory,
+  name: keyof HistorySample,
+  now: number,
+): readonly (readonly Dot[])[] => {
+  const values = curves[name] ?? [];
+  const segments: Dot[][] = [[]];
+  for (const [i, value] of values.entries()) {
+    const ago = now - receivedAt + age + (values.length - 1 - i) * every;
+    if (value === null || ago > HOUR_MS) segments.push([]);
+    else segments.at(-1)?.push([1 - ago / HOUR_MS, value]);
+  }
+  return segments.filter(({ length }) => length > 0);
+};
+
+/** Returns the newest value of a series, or undefined if it is older than three sampling intervals, as for an unresponsive node. */
+export const newestOf = (
+  { every, age, receivedAt, curves }: ReceivedHistory,
+  name: keyof HistorySample,
+  now: number,
+): number | undefined => (now - receivedAt + age > 3 * every ? undefined : (curves[name]?.at(-1) ?? undefined));

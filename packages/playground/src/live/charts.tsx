@@ -1,0 +1,81 @@
+import { bytesText, countText, msText } from '../../../operator/src/command/format.js';
+import type { HistorySample } from '../../../operator/src/http/metrics-history.js';
+import { type Dot, newestOf, segmentsOf } from './chart-points.js';
+import type { LiveView } from './live-view.js';
+
+interface Measure {
+  readonly title: string;
+  readonly name: keyof HistorySample;
+  /**
+   * An optional second metric on the same chart, drawn above the first, such as the p99 above the median. `told` is the legend for both.
+   */
+  readonly above?: keyof HistorySample;
+  readonly told?: string;
+  readonly text: (value: number) => string;
+}
+
+const MEASURES: readonly Measure[] = [
+  { title: 'Commands/s', name: 'commands', text: (value) => countText(Math.round(value)) },
+  { title: 'Latency', name: 'median', above: 'slow', told: 'median / p99,', text: msText },
+  { title: 'Disk', name: 'sync', above: 'slowSync', told: 'median / p99,', text: msText },
+  { title: 'Memory', name: 'memory', text: bytesText },
+  { title: 'Data', name: 'state', text: bytesText },
+];
+
+const [WIDTH, HEIGHT] = [300, 60];
+
+/** Charts of the nodes' metrics over the last hour. Nodes that report no history have no line. */
+export const Curves = ({ seen: { hours: histories, view } }: { readonly seen: LiveView }) => {
+  const now = Date.now();
+  const nodes = view.nodes.flatMap(({ name }) => {
+    const hour = histories.get(name);
+    return hour === undefined ? [] : [{ name, hour }];
+  });
+  if (nodes.every(({ hour }) => hour.curves.commands.length === 0)) return null;
+  return (
+    <section class="curves" aria-label="the last hour">
+      <h2>The last hour</h2>
+      {MEASURES.map(({ title, name, above, told: legend, text }) => {
+        const lines = nodes.flatMap(({ hour }, i) =>
+          [name, ...(above === undefined ? [] : [above])].flatMap((each) =>
+            segmentsOf(hour, each, now).map((dots) => ({ dots, looks: `node${i % 3} ${each === above ? 'above' : ''}` })),
+          ),
+        );
+        if (lines.length === 0) return null;
+        const max = Math.max(...lines.flatMap(({ dots }) => dots.map(([, value]) => value))) || 1;
+        return (
+          <figure key={title}>
+            <figcaption>
+              {title}{' '}
+              <small>
+                {legend} max {text(max)}
+              </small>
+            </figcaption>
+            <svg viewBox={`0 0 ${WIDTH} ${HEIGHT}`} preserveAspectRatio="none" role="img" aria-label={`${title}, the last hour`}>
+              {lines.map(({ dots, looks }, i) => (
+                <polyline key={i} class={looks} points={pointsOf(dots, max)} />
+              ))}
+            </svg>
+            <p>
+              {nodes.map(({ name: node, hour }, i) => {
+                const values = [name, ...(above === undefined ? [] : [above])].map((each) => newestOf(hour, each, now));
+                return (
+                  <small key={node}>
+                    <b class={`node${i % 3}`}>{node}</b> {values.map((value) => (value === undefined ? '–' : text(value))).join(' / ')}
+                  </small>
+                );
+              })}
+            </p>
+          </figure>
+        );
+      })}
+    </section>
+  );
+};
+
+/** Returns the points of an SVG polyline. A single sample is drawn as a short line, so that it is visible. */
+const pointsOf = (dots: readonly Dot[], max: number): string => {
+  const [first] = dots as [Dot];
+  const all: readonly Dot[] = dots.length === 1 ? [[first[0] - 0.01, first[1]], first] : dots;
+  return all.map(([when, value]) => `${(when * WIDTH).toFixed(1)},${(HEIGHT - 2 - (value / max) * (HEIGHT - 4)).toFixed(1)}`).join(' ');
+};

@@ -1,0 +1,161 @@
+import type { HistoryMessage, NodeMessage, NodesMessage } from './feed-messages.js';
+
+/** Interval in ms between attempts to find a responding node. */
+const RETRY_INTERVAL_MS = 1_000;
+/** Timeout in ms of each request that checks whether a node responds, or asks why it refused the feed. */
+const REQUEST_TIMEOUT_MS = 2_000;
+/**
+ * Time in ms without a message after which the node counts as unresponsive. It sends a keep-alive every second; an open connection proves
+ * nothing, since a suspended process keeps it.
+ */
+const SILENCE_TIMEOUT_MS = 5_000;
+/**
+ * Timeout in ms for the node's first response when a hidden tab becomes visible again. It is short because the page shows stale data until
+ * then.
+ */
+const RESUME_TIMEOUT_MS = 1_000;
+/**
+ * Max number of pages that stream from one node. Browsers open at most six connections per host, each streaming page holds one, and the
+ * last must stay free for pages to load at all.
+ */
+const MAX_PAGES = 5;
+/**
+ * Time in ms to wait for this node's other pages to report that they are streaming, before this one connects. Later replies still count.
+ */
+const TAB_DISCOVERY_MS = 100;
+
+/** The callbacks through which `follow` delivers a node's live status feed to the dashboard, and reports the loss of that feed. */
+export interface Listener {
+  readonly begin: (nodes: NodesMessage) => void;
+  readonly hear: (message: NodeMessage) => void;
+  /** Receives a node's metrics history. Nodes of older versions never send one. */
+  readonly onHistory: (message: HistoryMessage) => void;
+  /** Called when the node that serves the page stops responding or refuses this page, with the reason if it is known. */
+  readonly lost: (why?: string) => void;
+  /** Called with the admin address of another node that responds, to continue on that node's page. */
+  readonly goTo: (at: string) => void;
+}
+
+/**
+ * Subscribes to the live feed of the node that serves the page, while the page is visible. If the feed ends, polls that node and the peers
+ * that it listed until one responds.
+ */
+export const follow = ({ begin: onNodes, hear: onNodeMessage, onHistory, lost: onLost, goTo }: Listener): void => {
+  let others: readonly string[] = [];
+  let source: EventSource | undefined;
+  let timer: ReturnType<typeof setTimeout> | undefined;
+  let discoveryId = '';
+  let pages = 0;
+  const siblings = new BroadcastChannel('synod live');
+  siblings.onmessage = ({ data }: MessageEvent<{ readonly here?: string; readonly whoIsHere?: string }>) => {
+    if (data.whoIsHere !== undefined) {
+      if (source !== undefined) siblings.postMessage({ here: data.whoIsHere });
+    } else if (data.here === discoveryId && ++pages === MAX_PAGES) yieldToOtherTabs();
+  };
+  const yieldToOtherTabs = (): void => {
+    disconnect();
+    onLost(TOO_MANY_TABS_REASON);
+    retryLater();
+  };
+  const listen = (timeout = SILENCE_TIMEOUT_MS): void => {
+    disconnect();
+    if (document.hidden) return;
+    pages = 0;
+    discoveryId = `${Math.random()}`;
+    siblings.postMessage({ whoIsHere: discoveryId });
+    timer = setTimeout(() => connect(timeout), TAB_DISCOVERY_MS);
+  };
+  const connect = (timeout: number): void => {
+    let isOpen = false;
+    source = new EventSource('live');
+    const waitFor = (ms: number): void => {
+      clearTimeout(timer);
+      timer = setTimeout(() => {
+        disconnect();
+        onLost(isOpen ? SILENT_REASON : TIMEOUT_REASON);
+        void findRespondingNode();
+      }, ms);
+    };
+    const resetSilenceTimer = (): void => waitFor(SILENCE_TIMEOUT_MS);
+    waitFor(timeout);
+    source.addEventListener('alive', resetSilenceTimer);
+    source.addEventListener('nodes', ({ data }) => {
+      isOpen = true;
+      resetSilenceTimer();
+      const nodes = JSON.parse(data) as NodesMessage;
+      others = Object.values(nodes.others);
+      onNodes(nodes);
+    });
+    source.addEventListener('node', ({ data }) => {
+      resetSilenceTimer();
+      onNodeMessage(parseNodeMessage(data));
+    });
+    source.addEventListener('hour', ({ data }) => {
+      resetSilenceTimer();
+      onHistory(JSON.parse(data) as HistoryMessage);
+    });
+    source.onerror = () => {
+      disconnect();
+      onLost();
+      if (isOpen) void findRespondingNode();
+      else void fetchRefusal().then(onLost).then(retryLater);
+    };
+  };
+  const disconnect = (): void => {
+    clearTimeout(timer);
+    source?.close();
+    source = undefined;
+    discoveryId = '';
+  };
+  const findRespondingNode = async (): Promise<void> => {
+    if (await responds('livez')) return listen();
+    for (const at of others) if (await responds(`http://${at}/livez`)) return goTo(at);
+    retryLater();
+  };
+  const retryLater = (): void => void setTimeout(() => void findRespondingNode(), RETRY_INTERVAL_MS);
+  document.addEventListener('visibilitychange', () => {
+    if (document.hidden) disconnect();
+    // Reconnect when the tab becomes visible. Use the short timeout, because the page shows stale data until the node responds.
+    else listen(RESUME_TIMEOUT_MS);
+  });
+  listen();
+};
+
+const SILENT_REASON = 'the connection is open but silent, so the process is suspended or overloaded';
+const TIMEOUT_REASON = 'the request timed out, so the process is suspended or overloaded';
+const TOO_MANY_TABS_REASON =
+  'this browser already shows it in five other tabs and limits the connections per host; close a tab, or open the page of another node';
+
+/** Fetches the node's reason for refusing the feed, such as too many viewers. */
+const fetchRefusal = async (): Promise<string | undefined> => {
+  const abort = new AbortController();
+  const timeoutTimer = setTimeout(() => abort.abort(), REQUEST_TIMEOUT_MS);
+  try {
+    const answer = await fetch('live', { signal: abort.signal });
+    return answer.ok ? undefined : await answer.text();
+  } catch {
+    return undefined;
+  } finally {
+    clearTimeout(timeoutTimer);
+    abort.abort();
+  }
+};
+
+/** True if the URL responds. The same-origin policy hides the responses of other nodes, but not whether they respond. */
+const responds = (url: string): Promise<boolean> =>
+  fetch(url, { mode: 'no-cors', cache: 'no-store', signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) }).then(
+    () => true,
+    () => false,
+  );
+
+/** Parses and validates a feed message. The serving node forwards its peers' responses without parsing them. */
+const parseNodeMessage = (data: string): NodeMessage => {
+  try {
+    const message = JSON.parse(data) as NodeMessage;
+    if ('problem' in message || typeof message.status?.lately === 'object') return message;
+  } catch {
+    // Ignore the parse error: invalid JSON falls through to the `NOT_A_NODE` problem that is returned below.
+  }
+  const node = /^\{"node":"([^"]*)"/.exec(data)?.[1] ?? '';
+  return { node, problem: { code: 'NOT_A_NODE', message: 'the response is not from a Synod node, or is from an older version' } };
+};

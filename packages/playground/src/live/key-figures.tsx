@@ -1,0 +1,47 @@
+import { countText, spanText } from '../../../operator/src/command/format.js';
+import { electionsOf } from './elections.js';
+import type { LiveView } from './live-view.js';
+
+interface Props {
+  readonly seen: LiveView;
+  readonly group: string;
+}
+
+/** The key figures of a group: leader, throughput, chosen entries and largest lag. */
+export const Numbers = ({ seen, group }: Props) => {
+  const { view, paces: rates, now } = seen;
+  const { leader, chosen, behind, told: reports } = view.groups.find(({ name }) => name === group) ?? {};
+  // Leaderless protocols report no leader ballot.
+  const hasLeaders = leader !== undefined || [...(reports?.values() ?? [])].some(({ ballot }) => ballot !== undefined);
+  const election = electionsOf(seen, group).find((each) => each.leader === leader);
+  const commands = [...rates.values()].reduce((sum, nodeRates) => sum + (nodeRates.commands[group] ?? 0), 0);
+  const furthest = [...(behind ?? [])].sort(([, a], [, b]) => b - a)[0];
+  return (
+    <dl class="numbers">
+      {hasLeaders && (
+        <div>
+          <dt>leader</dt>
+          <dd>
+            {leader ?? 'none'} {leader !== undefined && election !== undefined && <small>for {spanText(now - election.at)}</small>}
+          </dd>
+        </div>
+      )}
+      <div>
+        <dt>commands per second</dt>
+        <dd>{countText(Math.round(commands))}</dd>
+      </div>
+      {chosen !== undefined && (
+        <div>
+          <dt>entries chosen</dt>
+          <dd>{countText(chosen)}</dd>
+        </div>
+      )}
+      {furthest !== undefined && (
+        <div>
+          <dt>largest lag</dt>
+          <dd>{furthest[1] === 0 ? 'none' : `${countText(furthest[1])} (node ${furthest[0]})`}</dd>
+        </div>
+      )}
+    </dl>
+  );
+};

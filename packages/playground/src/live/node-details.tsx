@@ -1,0 +1,56 @@
+import type { NodeView } from '../../../operator/src/command/cluster/cluster-view.js';
+import { bytesText, formatList, msText } from '../../../operator/src/command/format.js';
+import type { LiveView } from './live-view.js';
+
+interface Props {
+  readonly of: string;
+  readonly seen: LiveView;
+}
+
+/** The details of a live node that do not fit in the diagram. */
+export const NodeRows = ({ of: name, seen }: Props) => {
+  const node = seen.view.nodes.find((each) => each.name === name);
+  if (node === undefined) return <p>This node was unknown at that time.</p>;
+  const { status, place: address, heardBy, missedBy } = node;
+  const rows: readonly (readonly [string, string | undefined])[] = [
+    ['admin address', seen.problems.get(name) ?? (status === undefined ? 'unknown to the node that serves this page' : `${address?.text}`)],
+    ['reachable from', formatList(heardBy) || 'no node'],
+    ['unreachable from', formatList(missedBy.map(({ node, why }) => (why === undefined ? node : `${node} (${why})`))) || undefined],
+    ['ready', status && (status.notReady === undefined ? 'yes' : `no: ${status.notReady}`)],
+    ['disk', status && diskText(status)],
+    ['event loop lag', status && `${msText(status.lately.lag.mean)} on average`],
+    ['version', status?.version],
+    ['state machines', status && programsText(status)],
+  ];
+  return (
+    <dl>
+      {rows.map(
+        ([label, text]) =>
+          text !== undefined && (
+            <div key={label}>
+              <dt>{label}</dt>
+              <dd>{text}</dd>
+            </div>
+          ),
+      )}
+    </dl>
+  );
+};
+
+/** Describes the active version of each versioned state machine, and the newest version that the node's program supports. */
+const programsText = ({ groups }: NonNullable<NodeView['status']>): string | undefined =>
+  Object.entries(groups)
+    .flatMap(([group, { version, newestVersion }]) =>
+      typeof newestVersion !== 'number' || newestVersion < 2
+        ? []
+        : [`${group}: version ${version}${newestVersion === version ? '' : `, supports up to ${newestVersion}`}`],
+    )
+    .join('; ') || undefined;
+
+const diskText = ({ lately: { syncs, seconds }, freeBytes }: NonNullable<NodeView['status']>): string =>
+  [
+    syncs.count === 0
+      ? `no writes measured in the last ${seconds} s`
+      : `${msText(syncs.mean)} mean sync time, ${msText(syncs.atMost ?? 0)} max in the last ${seconds} s`,
+    ...(freeBytes === undefined ? [] : [`${bytesText(freeBytes)} free`]),
+  ].join('; ');

@@ -1,0 +1,54 @@
+import type { ClusterView, GroupView } from '../../../operator/src/command/cluster/cluster-view.js';
+import type { StatusMessage } from './feed-messages.js';
+
+/**
+ * Computes each node's replication lag. Nodes report at different times, and many entries are chosen in between, so each node is compared
+ * only with reports that arrived before it was asked.
+ */
+export class Progress {
+  /** The last two reports of each node. */
+  readonly #reports = new Map<string, readonly StatusMessage[]>();
+
+  /** Nodes that have stopped responding. */
+  readonly #unresponsive = new Set<string>();
+
+  onStatus(message: StatusMessage): void {
+    this.#unresponsive.delete(message.node);
+    this.#reports.set(message.node, [...(this.#reports.get(message.node) ?? []).slice(-1), message]);
+  }
+
+  /** Marks a node as unresponsive, so that its lag is computed from its last known progress and grows as the others advance. */
+  markUnresponsive(node: string): void {
+    this.#unresponsive.add(node);
+  }
+
+  /**
+   * Returns `clusterView` with each node's replication lag lowered to the amount that the status reports prove. The nodes report at
+   * different times, so comparing their reports directly would overstate the lag.
+   */
+  correct(clusterView: ClusterView): ClusterView {
+    // The leader still reports the progress of nodes that have been removed.
+    const isMember = (node: string): boolean => clusterView.nodes.some(({ name }) => name === node);
+    const groups = clusterView.groups.map((group) => {
+      const nodes = new Set([...group.behind.keys(), ...this.#unresponsive]);
+      const behind = [...nodes].flatMap((node): [string, number][] => {
+        const entries = isMember(node) ? (this.#lagOf(node, group) ?? group.behind.get(node)) : undefined;
+        return entries === undefined ? [] : [[node, entries]];
+      });
+      return { ...group, behind: new Map(behind) };
+    });
+    return { ...clusterView, groups };
+  }
+
+  /** Returns the number of chosen log entries that a node has not executed in a group, or undefined if it has not reported its progress. */
+  #lagOf(node: string, { name: group, chosen: now = 0, behind }: GroupView): number | undefined {
+    const last = this.#reports.get(node)?.at(-1);
+    const { chosen = 0, applied } = last?.status.groups[group] ?? {};
+    if (last === undefined || applied === undefined) return undefined;
+    // For an unresponsive node, take the smaller of the lag that the leader reports and the lag by the node's last status, since the leader
+    // may have more recent information than this page.
+    if (this.#unresponsive.has(node)) return Math.min(behind.get(node) ?? Number.POSITIVE_INFINITY, Math.max(0, now - applied));
+    const before = [...this.#reports.values()].flat().filter(({ answered }) => answered <= last.asked);
+    return Math.max(0, chosen - applied, ...before.map(({ status }) => (status.groups[group]?.chosen ?? 0) - applied));
+  }
+}

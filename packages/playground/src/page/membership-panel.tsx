@@ -1,0 +1,41 @@
+import type { Moment } from '../history/recording.js';
+import { MAX_NODES } from '../history/scenario.js';
+import type { UntimedAct } from './untimed-action.js';
+
+interface Props {
+  readonly moment: Moment;
+  /** True if the protocol supports membership changes; undefined until that is known. */
+  readonly canChange: boolean | undefined;
+  readonly act: (untimedAct: UntimedAct) => void;
+}
+
+/** Formats names as `a, b and c`. */
+const formatList = (names: readonly string[]): string =>
+  names.length < 2 ? names.join() : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
+
+/**
+ * Describes the two majorities, of the old and the new members, that are required during a membership change. A replaced node keeps its
+ * name, so the two lists may be equal.
+ */
+const describeJointQuorum = (before: string, now: string): string =>
+  before === now ? 'one of the old members and one of the new' : `one of ${before}, and one of ${now}`;
+
+/** The button that adds a node, and the progress of the current membership change. */
+export const Members = ({ moment: { nodes, members }, canChange, act }: Props) => {
+  if (canChange === undefined) return null;
+  if (!canChange) return <p class="members">This configuration does not support membership changes.</p>;
+  const { change, eras = [], isSettled = true } = members ?? {};
+  const [before = [], now = []] = eras.slice(-2);
+  return (
+    <p class="members" aria-live="polite">
+      <button type="button" disabled={nodes.length >= MAX_NODES} onClick={() => act({ do: 'add' })}>
+        add a node
+      </button>
+      <span>
+        {change !== undefined && `${[change.what, change.waitsFor ?? []].flat().join(': ')}. `}
+        {change?.later !== undefined && `Queued: ${formatList(change.later)}. `}
+        {!isSettled && `Two majorities are required during the change: ${describeJointQuorum(formatList(before), formatList(now))}.`}
+      </span>
+    </p>
+  );
+};

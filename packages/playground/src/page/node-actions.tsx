@@ -1,0 +1,63 @@
+import { useState } from 'preact/hooks';
+import type { NodeView } from '../history/node-view.js';
+import { MemberActions } from './member-actions.js';
+import type { UntimedAct } from './untimed-action.js';
+
+interface Props {
+  readonly view: NodeView;
+  /** True to show only the basic action buttons, which suffice in a challenge in which the user delivers each message. */
+  readonly isSimple: boolean;
+  /** True if the protocol supports membership changes. */
+  readonly canChange: boolean;
+  /** The number of values that the user has proposed so far. It selects the default word for the next proposal. */
+  readonly proposed: number;
+  readonly act: (untimedAct: UntimedAct) => void;
+}
+
+/** Time in ms for which the "suspend" button pauses a node. It exceeds the timeout after which peers stop waiting for that node. */
+const PAUSE_MS = 600;
+const WORDS = ['tea', 'coffee', 'milk', 'sugar', 'lemon', 'honey', 'mint', 'ginger'];
+
+/** The action buttons for the selected node. */
+export const Actions = ({ view: { node, state, isWiped }, isSimple, canChange, proposed, act }: Props) => {
+  const [text, setText] = useState('');
+  const wish = text.trim() || (WORDS[proposed % WORDS.length] as string);
+  const propose = (event: Event): void => {
+    event.preventDefault();
+    act({ do: 'propose', node, text: wish });
+    setText('');
+  };
+  const isDown = state === 'down';
+  return (
+    <section class="actions" aria-label={`node ${node}`}>
+      <form onSubmit={propose}>
+        <input
+          value={text}
+          placeholder={wish}
+          maxLength={20}
+          aria-label="value to propose"
+          onInput={({ currentTarget }) => setText(currentTarget.value)}
+        />
+        <button type="submit" disabled={isDown}>
+          propose
+        </button>
+      </form>
+      <p>
+        <button type="button" onClick={() => act(isDown ? { do: 'start', node } : { do: 'kill', node })}>
+          {isDown ? 'restart' : 'crash'}
+        </button>
+        {!isSimple && (
+          <>
+            <button type="button" disabled={isDown} onClick={() => act({ do: 'pause', node, ms: PAUSE_MS })}>
+              suspend
+            </button>
+            <button type="button" onClick={() => act({ do: 'wipe', node })}>
+              wipe disk
+            </button>
+          </>
+        )}
+        {canChange && <MemberActions node={node} isWiped={isWiped} act={act} />}
+      </p>
+    </section>
+  );
+};

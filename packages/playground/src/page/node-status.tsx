@@ -1,0 +1,12 @@
+import type { Fact } from '../history/node-view.js';
+
+/** The status of a live node, as lines on its card. */
+export const Facts = ({ facts }: { readonly facts: readonly Fact[] }) => (
+  <>
+    {facts.map(({ text, isWrong }, i) => (
+      <text key={i} class={isWrong ? 'fact fault' : 'fact'} x={14} y={48 + i * 19}>
+        {text}
+      </text>
+    ))}
+  </>
+);

@@ -1,0 +1,42 @@
+import { type Player, SPEEDS } from './player.js';
+import { TimeControls } from './time-controls.js';
+
+interface Props {
+  readonly player: Player;
+  /** True in a lesson, where playback stops at each caption. */
+  readonly isLesson: boolean;
+  /** True to show the numeric clock and playback speed in addition to the basic playback buttons. */
+  readonly showsAll: boolean;
+  /** The title and action of the "continue" button once the lesson is over. */
+  readonly next?: { readonly title: string; readonly go: () => void } | undefined;
+  readonly changed: () => void;
+}
+
+const NAMES: Readonly<Record<number, string>> = { 1000: 'real time' };
+
+/** The playback controls of a simulation run. */
+export const Controls = ({ player, isLesson, showsAll, next, changed }: Props) => {
+  const isOver = player.time >= player.stopsAt;
+  const toggle = (): void => {
+    if (player.isPlaying || !isLesson) player.isPlaying = !player.isPlaying;
+    else player.playToNextMark();
+  };
+  return (
+    <TimeControls
+      of={player}
+      startsAt={player.startsAt}
+      isOver={isOver}
+      ends={[player.startsAt, Math.max(player.startsAt, player.recording.end)]}
+      playing={isOver && next !== undefined ? next.title : isLesson ? 'continue' : 'play'}
+      play={isOver ? next?.go : toggle}
+      paces={SPEEDS}
+      speed={player.speed}
+      setSpeed={(speed) => {
+        player.speed = speed;
+      }}
+      isSimple={!showsAll}
+      told={NAMES[player.speed] ?? `1/${Math.round(1000 / player.speed)}`}
+      changed={changed}
+    />
+  );
+};

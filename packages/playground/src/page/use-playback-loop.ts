@@ -1,0 +1,64 @@
+import { useEffect, useRef } from 'preact/hooks';
+
+/** A playback source: a running simulation or a recording. */
+export interface Plays {
+  isPlaying: boolean;
+  /** True in reduced-motion mode: playback jumps from event to event. */
+  isReducedMotion: boolean;
+  /** Advances playback by `ms` of real (not simulated) time. Returns true if the page must be redrawn. */
+  advance(ms: number): boolean;
+  step(): void;
+  back(): void;
+}
+
+/** Max real time in ms that one animation frame advances playback, so that it resumes where it was after the browser has paused. */
+const MAX_FRAME_MS = 100;
+
+/**
+ * A hook that advances playback in each animation frame and handles the keyboard: space calls `toggle`, and the arrow keys step. It
+ * respects `prefers-reduced-motion`. `changed` re-renders the component.
+ */
+export const usePlaying = (playback: Plays, toggle: () => void, changed: () => void): void => {
+  useEffect(() => {
+    let last = performance.now();
+    let frame = 0;
+    const onFrame = (now: number): void => {
+      if (playback.advance(Math.min(now - last, MAX_FRAME_MS))) changed();
+      last = now;
+      frame = requestAnimationFrame(onFrame);
+    };
+    frame = requestAnimationFrame(onFrame);
+    return () => cancelAnimationFrame(frame);
+  }, [playback]);
+
+  useEffect(() => {
+    const reducedMotion = matchMedia('(prefers-reduced-motion: reduce)');
+    const update = (): void => {
+      playback.isReducedMotion = reducedMotion.matches;
+      changed();
+    };
+    update();
+    reducedMotion.addEventListener('change', update);
+    return () => reducedMotion.removeEventListener('change', update);
+  }, [playback]);
+
+  // The ref lets the key listener be registered once and still call the latest `toggle`.
+  const latestToggle = useRef(toggle);
+  latestToggle.current = toggle;
+  useEffect(() => {
+    const onKeyDown = (event: KeyboardEvent): void => {
+      // Buttons handle the space bar themselves, but not the arrow keys.
+      const keyHandlingElements =
+        event.key === ' ' ? 'input, select, textarea, button, summary, a, [role=button]' : 'input, select, textarea';
+      if ((event.target as HTMLElement).closest(keyHandlingElements) !== null) return;
+      if (event.key === ' ') latestToggle.current();
+      else if (event.key === 'ArrowRight') playback.step();
+      else if (event.key === 'ArrowLeft') playback.back();
+      else return;
+      event.preventDefault();
+      changed();
+    };
+    addEventListener('keydown', onKeyDown);
+    return () => removeEventListener('keydown', onKeyDown);
+  }, [playback]);
+};

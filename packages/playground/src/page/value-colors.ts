@@ -1,0 +1,47 @@
+import type { Act } from '../history/scenario.js';
+
+/** The number of value colors defined in style.css. */
+export const COLOURS = 6;
+
+const MAX_CACHED_COLOURS = 1000;
+
+/**
+ * Assigns a color to each proposed value, in order of proposal. The diagram draws slots, votes and messages in the color of their value.
+ */
+export class Values {
+  readonly #texts: readonly string[];
+  /** Cache of colors by message description, since they are looked up in every animation frame. */
+  readonly #colours = new Map<string, string | undefined>();
+
+  /** `proposals` lists the values to color: either directly, or as the user actions that proposed them. */
+  constructor(proposals: readonly (Act | string)[]) {
+    const texts = proposals.flatMap((each) => (typeof each === 'string' ? each : each.do === 'propose' ? each.text : []));
+    this.#texts = [...new Set(texts)];
+  }
+
+  /** Returns a value's CSS color, or undefined if no client proposed it, as with a no-op. */
+  colourOf(text: string | undefined): string | undefined {
+    const i = this.#texts.indexOf(text ?? '');
+    return i === -1 ? undefined : `var(--value-${i % COLOURS})`;
+  }
+
+  /** Returns the color of the value that a message's description mentions, if any. If it mentions several, the last one counts. */
+  colourIn(description: string): string | undefined {
+    if (this.#colours.size > MAX_CACHED_COLOURS) this.#colours.clear();
+    if (!this.#colours.has(description)) this.#colours.set(description, this.#find(description));
+    return this.#colours.get(description);
+  }
+
+  #find(description: string): string | undefined {
+    const found = this.#texts
+      .map((text) => ({ text, at: ` ${description} `.search(new RegExp(`[^\\p{L}\\p{N}]${escaped(text)}[^\\p{L}\\p{N}]`, 'u')) }))
+      .sort((one, other) => other.at - one.at)[0];
+    return found === undefined || found.at === -1 ? undefined : this.colourOf(found.text);
+  }
+}
+
+const escaped = (text: string): string => text.replace(/[$()*+.?[\\\]^{|}/]/g, '\\$&');
+
+/** Returns the inline style that passes a color to `style.css`. */
+export const painted = (colour: string | undefined): Readonly<Record<string, string>> =>
+  colour === undefined ? {} : { '--value': colour };

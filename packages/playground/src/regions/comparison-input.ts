@@ -1,0 +1,44 @@
+/** A region with one node. */
+export interface Region {
+  /** The region's name as shown to the user, such as `Dublin`. */
+  readonly name: string;
+  /** Writes per second that originate in the region. */
+  readonly writes: number;
+}
+
+/** The input of a comparison, as entered by the user. */
+export interface Situation {
+  readonly places: readonly Region[];
+  /** Round-trip times in ms: for each region, the times to the regions before it in the list. */
+  readonly roundTrips: readonly (readonly number[])[];
+  /** The percentage of writes that go to a key shared by all regions. The others go to keys of their own region. */
+  readonly shared: number;
+}
+
+/** True if any region has writes. Otherwise there is nothing to compare. */
+export const hasWrites = ({ places }: Situation): boolean => places.some(({ writes }) => writes > 0);
+
+/** Min and max number of regions in a comparison. */
+export const [MIN_REGIONS, MAX_REGIONS] = [2, 7];
+
+/** Max input values: writes per second in a region, round-trip time in ms, and percentage of writes to the shared key. */
+export const LIMITS = { writes: 50, ms: 1000, shared: 100 } as const;
+/** Returns the round-trip time in ms between two regions. */
+export const roundTrip = ({ roundTrips }: Situation, one: number, other: number): number =>
+  one === other ? 0 : (roundTrips[Math.max(one, other)]?.[Math.min(one, other)] ?? 0);
+
+/** Derives valid node names from the names of the regions. */
+export const nodesOf = ({ places }: Situation): readonly string[] => {
+  const nodes: string[] = [];
+  for (const { name } of places) {
+    const slug = name
+      .normalize('NFD')
+      .replace(/\p{M}/gu, '')
+      .replace(/[^A-Za-z0-9]+/g, '-')
+      .replace(/^-|-$/g, '')
+      .toLowerCase()
+      .slice(0, 40);
+    nodes.push(slug === '' || nodes.includes(slug) ? `place-${nodes.length + 1}` : slug);
+  }
+  return nodes;
+};

@@ -1,0 +1,99 @@
+import type { Choice } from './counter-group.js';
+
+const PACKAGES = {
+  multiPaxos: '@synod/core',
+  fastPaxos: '@synod/fast-paxos',
+  epaxos: '@synod/epaxos',
+  speculativePaxos: '@synod/speculative-paxos',
+} as const;
+
+const list = (names: readonly string[]): string => `[${names.map((name) => `'${name}'`).join(', ')}]`;
+const indented = (lines: readonly string[]): string => lines.map((line) => `  ${line}`).join('\n');
+
+/**
+ * Returns the protocol-specific parts of the generated example program: the source lines of the arguments of its `group(…)` call after the
+ * name, and the module to import each identifier from.
+ */
+const partsOf = (choice: Choice): { readonly lines: readonly string[]; readonly imported: Readonly<Record<string, string>> } => {
+  const imported = { [choice.protocol]: PACKAGES[choice.protocol] };
+  switch (choice.protocol) {
+    case 'epaxos':
+      return {
+        lines: [
+          '// These functions return the key that a command or query accesses.',
+          'epaxos(counter, { command: (key) => key, query: (key) => key }),',
+        ],
+        imported,
+      };
+    case 'speculativePaxos':
+      return { lines: ['speculativePaxos(counter),'], imported };
+  }
+  const { leaders } = choice;
+  const quorums = 'quorums' in choice ? choice.quorums : undefined;
+  return {
+    lines: [
+      `${choice.protocol}(),`,
+      'counter,',
+      ...(leaders ? ['// The first available node in this list becomes the leader.', `election(() => ${list(leaders)}),`] : []),
+      ...(quorums ? [`quorums(counts({ phase1: ${quorums.phase1}, phase2: ${quorums.phase2} })),`] : []),
+    ],
+    imported: {
+      ...imported,
+      ...(leaders && { election: '@synod/core/multi-paxos' }),
+      ...(quorums && { counts: '@synod/core', quorums: '@synod/core' }),
+    },
+  };
+};
+
+const overTcp = (nodes: readonly string[]): string => `const peers = {
+${indented(nodes.map((node) => `'${node}': '${node}.example.org:7101',`))}
+};
+
+// Run this in each region: node main.js NAME
+const node = await startNode(
+  { self: process.argv[2] as string, cluster: colocated(Object.keys(peers)) },
+  // Add \`tls\` unless the network between the regions is private.
+  tcpTransport({ listen: '0.0.0.0:7101', peers }),`;
+
+const overNats = (nodes: readonly string[]): string => `const servers = ${list(nodes.map((node) => `nats://${node}.example.org:4222`))};
+
+// Run this in each region: node main.js NAME
+const node = await startNode(
+  { self: process.argv[2] as string, cluster: colocated(${list(nodes)}) },
+  natsTransport({ servers }),`;
+
+/** Generates the source of the program that each node runs to replicate counters with the configuration `choice`. */
+export const programFor = (choice: Choice, nodes: readonly string[]): string => {
+  const parts = partsOf(choice);
+  const isOverNats = choice.protocol === 'speculativePaxos';
+  const imported: Readonly<Record<string, string>> = {
+    ...{ colocated: '@synod/core', group: '@synod/core', startNode: '@synod/core', state: '@synod/core' },
+    ...parts.imported,
+    fileStorage: '@synod/storage-file',
+    ...(isOverNats ? { natsTransport: '@synod/transport-nats' } : { tcpTransport: '@synod/transport-tcp' }),
+  };
+  const namesOf = (module: string): string =>
+    Object.keys(imported)
+      .filter((name) => imported[name] === module)
+      .sort()
+      .join(', ');
+  return `${[...new Set(Object.values(imported))].map((module) => `import { ${namesOf(module)} } from '${module}';`).join('\n')}
+
+// The replicated state: one counter per key.
+const counter = state({
+  initial: {} as Record<string, number>,
+  apply: (all, key: string) => (all[key] = (all[key] ?? 0) + 1),
+  read: (all, key: string) => all[key] ?? 0,
+});
+const counters = group(
+  'counters',
+${indented(parts.lines)}
+);
+
+${isOverNats ? overNats(nodes) : overTcp(nodes)}
+  fileStorage({ directory: './data' }),
+  counters,
+);
+console.log(await node.of(counters).submit('apples'));
+`;
+};

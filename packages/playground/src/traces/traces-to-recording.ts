@@ -1,0 +1,110 @@
+import type { Flight } from '@synod/core/simulation';
+import type { TracedEvent } from '@synod/core/tracing';
+import type { SavedRecording } from '../saved/format.js';
+import { Recorder } from '../saved/recorder.js';
+import { clockText } from '../viewer/clock-text.js';
+import { flightsIn } from './inferred-messages.js';
+import { statesIn } from './inferred-node-states.js';
+import { violationIn } from './invariant-check.js';
+import { leaderlessIn } from './leaderless-periods.js';
+import { isTextEvent, type MergedTraces, mergeTraces } from './merge-traces.js';
+import type { Trace } from './parse-traces.js';
+import { readingOf } from './protocol-display.js';
+
+/** Converts the traces of real nodes to the recording format that simulations use. Throws a human-readable error. */
+export const recordingOfTraces = (given: readonly Trace[]): SavedRecording => {
+  const all = mergeTraces(given);
+  const group = groupIn(all);
+  const events = all.events.filter((event) => event.group === group || (isTextEvent(event) && event.group === undefined));
+  const protocol = protocolOf(all, group);
+  const { nodes, roles } = clusterIn(all, group);
+  const recorder = new Recorder({ protocol, nodes, roles, seed: 0 }, new Map(), readingOf(protocol, events));
+  const end = Math.max(0, ...all.traces.map(({ clock }) => clock.time - all.begun), events.at(-1)?.at ?? 0);
+  feedRecorder(recorder, events, statesIn(all, events, nodes), flightsIn(events));
+  const findings = leaderlessIn(events, end, (at) => clockText(all.begun + at));
+  const saved = recorder.end(end, violationIn(protocol, nodes, events));
+  const recorded = new Set(all.traces.map(({ node }) => node));
+  const views = saved.views.map((view) => ({
+    ...view,
+    ...(view.state === 'down' && { down: 'unreachable' }),
+    ...(!recorded.has(view.node) && { idle: 'not recorded' }),
+  }));
+  return { ...saved, views, begun: all.begun, findings: [...saveReasons(all), ...findings] };
+};
+
+/** Selects the group to display: the one with the most events, since a program may have many. */
+const groupIn = ({ traces, events }: MergedTraces): string => {
+  const counts = new Map<string, number>();
+  for (const { group } of events) if (group !== undefined && !group.startsWith('@')) counts.set(group, (counts.get(group) ?? 0) + 1);
+  const [busiest] = [...counts].reduce<readonly [string | undefined, number]>(
+    (max, each) => (each[1] > max[1] ? each : max),
+    [undefined, 0],
+  );
+  const found = busiest ?? traces.flatMap(({ groups }) => Object.keys(groups))[0];
+  if (found === undefined) throw new Error('These nodes have no group, so their traces contain nothing to display.');
+  return found;
+};
+
+const protocolOf = ({ traces }: MergedTraces, group: string): string =>
+  traces.flatMap(({ groups }) => groups[group]?.protocol?.replace(/\/\d+$/, '') ?? [])[0] ?? 'unknown protocol';
+
+const clusterIn = ({ traces }: MergedTraces, group: string): Pick<SavedRecording, 'nodes' | 'roles'> => {
+  const nodes = [...new Set(traces.flatMap(({ node, groups }) => [node, ...(groups[group]?.members ?? [])]))].sort();
+  const rolesOf = (node: string): readonly string[] | undefined =>
+    traces.findLast((trace) => trace.node === node && trace.groups[group] !== undefined)?.groups[group]?.roles;
+  const all = new Set(nodes.flatMap((node) => rolesOf(node) ?? []));
+  const abbreviate = (roles: readonly string[] = [...all]): readonly string[] => (roles.length === all.size ? ['*'] : roles);
+  return { nodes, roles: Object.fromEntries(nodes.map((node) => [node, abbreviate(rolesOf(node))])) };
+};
+
+const saveReasons = ({ traces }: MergedTraces): readonly string[] => [
+  ...new Set(
+    traces.flatMap(({ why, clock }) => (why === undefined ? [] : [`At ${clockText(clock.time)}, a node saved its trace: ${why}`])),
+  ),
+];
+
+/** Names of node events (from `node.events$`) that get no transcript line, because a protocol trace event already reports the same fact. */
+const DUPLICATE_EVENTS: readonly string[] = ['leading'];
+
+/**
+ * Time in ms within which repeats of an `ignore` event (a node ignored the same kind of message for the same reason) are omitted from the
+ * recording.
+ */
+const REPEAT_WINDOW_MS = 1_000;
+
+/**
+ * Passes the traced `events` to the recorder, interleaved by time with the inferred node `states` and messages (`flights`). The inferred
+ * ones appear in the diagram but not in the transcript.
+ */
+const feedRecorder = (
+  recorder: Recorder,
+  events: readonly TracedEvent[],
+  states: readonly TracedEvent[],
+  flights: readonly Flight[],
+): void => {
+  let [position, nextState, nextFlight] = [0, 0, 0];
+  const ignored = new Map<string, number>();
+  for (const event of events) {
+    const { at, node } = event;
+    if (event.event === 'ignore') {
+      const key = `${node} ${event.role} ${event.message} ${event.reason}`;
+      const last = ignored.get(key) ?? Number.NEGATIVE_INFINITY;
+      ignored.set(key, at);
+      if (at - last < REPEAT_WINDOW_MS) continue;
+    }
+    for (let state = states[nextState]; state !== undefined && state.at <= at; state = states[++nextState]) recorder.applyToView(state);
+    for (let flight = flights[nextFlight]; flight !== undefined && flight.leaves <= at; flight = flights[++nextFlight])
+      recorder.depart(flight);
+    if (isTextEvent(event)) {
+      if (event.of === 'stepped down' || event.of === 'following') recorder.applyToView({ at, node, event: 'steps down' });
+      if (!DUPLICATE_EVENTS.includes(event.of)) recorder.addLine(at, `${node.padEnd(10)}  ${event.text}`);
+      continue;
+    }
+    recorder.tell(event);
+    if (event.event !== 'vote' && event.event !== 'promise') continue;
+    // Traces do not record when a vote or promise became durable, so assume that it was immediately.
+    recorder.applyToView({ at, node, event: 'persist', position } as TracedEvent);
+    recorder.applyToView({ at, node, event: 'durable', below: ++position } as TracedEvent);
+  }
+  for (const state of states.slice(nextState)) recorder.applyToView(state);
+};

@@ -1,0 +1,167 @@
+import { useEffect, useState } from 'preact/hooks';
+import { LESSONS } from '../lessons/index.js';
+import { Picture } from '../page/diagram.js';
+import { linkKey } from '../page/link-state.js';
+import { sharedBy } from '../page/majorities.js';
+import { MajorityWords } from '../page/majority-shapes.js';
+import { obstacleTo } from '../page/no-quorum-reason.js';
+import type { UntimedAct } from '../page/untimed-action.js';
+import { useDiagram } from '../page/use-diagram.js';
+import { usePlaying } from '../page/use-playback-loop.js';
+import { usePlayer } from '../page/use-player.js';
+import { withoutMessages } from '../page/without-messages.js';
+import { linkToChallenge } from '../rule-challenges/challenge-scenario.js';
+import { REMOVABLE_RULES } from '../rule-challenges/rules.js';
+import { injectedFaultsAt, isRoundStuck, PROPOSE_AT_MS, roundOf } from './round-scenarios.js';
+
+/** Simulated time in ms after a decision for all nodes to learn it. Then the next round starts. */
+const NEXT_ROUND_DELAY_MS = 60;
+/** Playback speed in simulated ms per second. A message then takes 1 to 2 s. */
+const SPEED = 15;
+
+/** The Paxos rule that the user can remove on the welcome page. Without it, two values are chosen as soon as two clients propose. */
+const [RULE] = REMOVABLE_RULES;
+
+const list = (names: readonly string[]): string => names.join(' and ');
+
+/** The welcome page's challenge: three nodes decide one value after another, and the user tries to make them disagree. */
+export const Dare = () => {
+  const [round, setRound] = useState(0);
+  /** The outcomes of the previous rounds. */
+  const [before, setBefore] = useState({ agreed: 0, disagreed: 0 });
+  const [without, setWithout] = useState<string>();
+  const { player, changed } = usePlayer({ scene: roundOf(0, { down: [], cut: [] }, undefined), time: PROPOSE_AT_MS });
+  const togglePause = (): void => {
+    player.isPlaying = !player.isPlaying;
+  };
+  usePlaying(player, togglePause, changed);
+  const { scene, time, recording } = player;
+  const { shown, choices, acceptors, quorum } = useDiagram(scene, recording, time);
+  const { moment, links, values, majorities } = shown;
+  const isBroken = choices.length > 1;
+  const [first] = choices;
+  const isOver = first === undefined ? isRoundStuck(scene, time) : !isBroken && time >= first.at + NEXT_ROUND_DELAY_MS;
+
+  const agreed = before.agreed + Number(first !== undefined && !isBroken);
+  const disagreed = before.disagreed + Number(isBroken);
+
+  /**
+   * Returns the faults that the user has injected. It reads the player's current state, because the `scene` and `time` captured at render
+   * time may be stale in memoized event handlers and in effects.
+   */
+  const currentFaults = () => injectedFaultsAt(player.scene, player.time);
+  /**
+   * Starts the challenge's next round: a new simulation with new proposals and the same faults. `rule` is the Paxos rule to remove, if any.
+   */
+  const startRound = (rule: string | undefined): void => {
+    player.start(roundOf(round + 1, currentFaults(), rule), PROPOSE_AT_MS);
+    player.isPlaying = true;
+    setRound(round + 1);
+    setBefore({ agreed, disagreed });
+    setWithout(rule);
+    changed();
+  };
+  useEffect(() => {
+    player.speed = SPEED;
+    // If the user prefers reduced motion, do not start playing automatically.
+    player.isPlaying = !matchMedia('(prefers-reduced-motion: reduce)').matches;
+    changed();
+  }, [player]);
+  useEffect(() => {
+    if (isOver) startRound(without);
+  }, [isOver]);
+
+  const act = (...acts: readonly UntimedAct[]): void => {
+    player.act(...acts);
+    player.isPlaying = true;
+    changed();
+  };
+  /** Toggles a fault: crashes or restarts a node, or cuts or repairs a link. */
+  const toggle = (what: string): void => {
+    const [one = '', other] = what.split(',');
+    if (other === undefined) return act({ do: currentFaults().down.includes(one) ? 'start' : 'kill', node: one });
+    const isCut = links.get(linkKey(one, other))?.isCut === true;
+    const directions = [
+      [one, other],
+      [other, one],
+    ] as const;
+    act(...directions.map(([from, to]) => ({ do: isCut ? 'mend' : 'cut', from, to }) as const));
+  };
+  const obstacle = obstacleTo(moment.nodes, acceptors, links, quorum);
+  const proposals = scene.acts.flatMap((each) => (each.do === 'propose' ? [each.text] : []));
+  return (
+    <section class="dare" aria-label="three nodes">
+      <div class="stage">
+        <Picture
+          {...(isBroken ? withoutMessages(shown) : shown)}
+          isReducedMotion={player.isReducedMotion}
+          selected={undefined}
+          showsRoutine={false}
+          select={toggle}
+        />
+        <p class="quorums">
+          <MajorityWords majorities={majorities} shared={sharedBy(majorities)} values={values} />
+        </p>
+      </div>
+      <div class="tries">
+        <p class={isBroken ? 'outcome broken' : 'outcome'} role="status">
+          {isBroken ? (
+            <>
+              <b>They disagree:</b> {list(choices.map(({ text }) => text))} are both chosen.
+            </>
+          ) : obstacle !== undefined && first === undefined ? (
+            <>
+              <b>They wait.</b> {obstacle} Paxos stops rather than risk a disagreement.
+            </>
+          ) : first === undefined ? (
+            <>
+              {proposals.length > 1 ? `One client proposes ${proposals.join(', another ')}` : `A client proposes ${list(proposals)}`}. Only
+              one value can be chosen.
+            </>
+          ) : (
+            <b>They agree on {first.text}.</b>
+          )}
+        </p>
+        <p class="score">
+          agreed: <b>{agreed}</b>, disagreed: <b>{disagreed}</b>
+        </p>
+        <ul>
+          <li>Click a node to crash it, and again to restart it.</li>
+          <li>Click a link to cut it.</li>
+          <li>
+            <button type="button" onClick={() => startRound(without)}>
+              propose two values at once
+            </button>
+          </li>
+        </ul>
+        <p>Can’t make them disagree? Switch off this rule:</p>
+        <p>
+          <label class="rule">
+            <input
+              type="checkbox"
+              checked={without === undefined}
+              onChange={({ currentTarget: { checked } }) => startRound(checked ? undefined : RULE?.name)}
+            />{' '}
+            {RULE?.rule}
+          </label>
+        </p>
+        {isBroken && <p>{RULE?.why}</p>}
+        <p class="ways">
+          <a class="start" href={`#${LESSONS[0]?.id}`}>
+            {isBroken ? 'see how the rule works' : 'learn how it works'}
+          </a>
+          <a href={`#${linkToChallenge(REMOVABLE_RULES[1]?.name)}`}>break another rule</a>
+          <button
+            type="button"
+            onClick={() => {
+              togglePause();
+              changed();
+            }}
+          >
+            {player.isPlaying ? 'pause' : 'play'}
+          </button>
+        </p>
+      </div>
+    </section>
+  );
+};

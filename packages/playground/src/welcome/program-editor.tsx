@@ -1,0 +1,64 @@
+import { useRef, useState } from 'preact/hooks';
+import { startWorker } from '../page/start-worker.js';
+import { QUICKSTART } from './quickstart.js';
+import type { WorkerMessage } from './worker.js';
+
+const linesIn = (text: string): number => text.split('\n').length;
+
+/** An editable program that runs in the page: three nodes, and the calls made to them. */
+export const Program = () => {
+  const [before, setBefore] = useState(QUICKSTART.before);
+  const [calls, setCalls] = useState(QUICKSTART.calls);
+  const [lines, setLines] = useState<readonly string[]>([]);
+  const [isRunning, setRunning] = useState(false);
+  const worker = useRef<Worker>();
+  const write = (line: string): void => setLines((written) => [...written, line]);
+  const stop = (): void => {
+    worker.current?.terminate();
+    setRunning(false);
+  };
+  const handleMessage = (workerMessage: WorkerMessage): void => {
+    if ('line' in workerMessage) return write(workerMessage.line);
+    if (workerMessage.problem !== undefined) write(workerMessage.problem);
+    stop();
+  };
+  const run = async (): Promise<void> => {
+    setLines([]);
+    setRunning(true);
+    try {
+      worker.current = await startWorker('program');
+      worker.current.onmessage = ({ data }) => handleMessage(data);
+      worker.current.postMessage([before, calls, QUICKSTART.after].join('\n'));
+    } catch (error) {
+      handleMessage({ ended: true, problem: (error as Error).message });
+    }
+  };
+  return (
+    <section class="program" aria-label="example program">
+      <textarea
+        aria-label="client code"
+        spellcheck={false}
+        rows={linesIn(calls)}
+        value={calls}
+        onInput={({ currentTarget }) => setCalls(currentTarget.value)}
+      />
+      <p>
+        <button type="button" onClick={() => (isRunning ? stop() : void run())}>
+          {isRunning ? 'stop' : 'run'}
+        </button>{' '}
+        three nodes in your browser
+      </p>
+      <pre role="status">{lines.join('\n')}</pre>
+      <details>
+        <summary>setup code</summary>
+        <textarea
+          aria-label="code that defines the nodes and their replicated state"
+          spellcheck={false}
+          rows={linesIn(before)}
+          value={before}
+          onInput={({ currentTarget }) => setBefore(currentTarget.value)}
+        />
+      </details>
+    </section>
+  );
+};

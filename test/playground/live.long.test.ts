@@ -1,0 +1,167 @@
+import type { GroupStatus } from '@synod/core';
+import { expect, test } from 'vitest';
+import { viewOf } from '../../packages/operator/src/command/cluster/cluster-view.js';
+import type { PastEvent } from '../../packages/operator/src/http/recent-events.js';
+import type { OperatorStatus } from '../../packages/operator/src/http/status.js';
+import { newestOf, type ReceivedHistory, segmentsOf } from '../../packages/playground/src/live/chart-points.js';
+import { electionsOf } from '../../packages/playground/src/live/elections.js';
+import type { StatusMessage } from '../../packages/playground/src/live/feed-messages.js';
+import { leadersText } from '../../packages/playground/src/live/leaders-text.js';
+import type { LiveView } from '../../packages/playground/src/live/live-view.js';
+import { withSameAdvice } from '../../packages/playground/src/live/merge-findings.js';
+import { withNewestLeaders } from '../../packages/playground/src/live/newest-leader.js';
+import { viewsOf } from '../../packages/playground/src/live/node-views.js';
+import { RateTracker } from '../../packages/playground/src/live/rates.js';
+import { Progress } from '../../packages/playground/src/live/replication-lag.js';
+
+const told = (node: string, at: number, group: Partial<GroupStatus>, more: Partial<OperatorStatus> = {}): StatusMessage => ({
+  node,
+  asked: at,
+  answered: at,
+  status: {
+    node,
+    state: 'running',
+    groups: { kv: { roles: [], leader: 'a', ...group } },
+    peers: {},
+    time: at,
+    lately: { seconds: 0, syncs: { count: 0, mean: 0 }, lag: { count: 0, mean: 0 }, leaderChanges: 0 },
+    warnings: [],
+    ...more,
+  } as unknown as OperatorStatus,
+});
+
+test('a node is behind by what others had told before it was asked, not by what was chosen since', () => {
+  const progress = new Progress();
+  const all = [
+    told('a', 0, { chosen: 100, applied: 100 }),
+    told('b', 1, { chosen: 90, applied: 70 }),
+    told('a', 500, { chosen: 900, applied: 900 }),
+  ];
+  for (const news of all) progress.onStatus(news);
+  const view = viewOf(all.slice(1).map(({ status }) => ({ status, clock: { least: 0, most: 0 }, place: { host: '', port: 0, text: '' } })));
+  expect(view.groups[0]?.behind.get('b')).toBe(830);
+  expect(progress.correct(view).groups[0]?.behind).toEqual(
+    new Map([
+      ['b', 30],
+      ['a', 0],
+    ]),
+  );
+});
+
+test('a node that does not answer any more stays where it was, while others go on', () => {
+  const progress = new Progress();
+  progress.onStatus(told('a', 0, { chosen: 100, applied: 100 }));
+  progress.onStatus(told('b', 1, { chosen: 100, applied: 100 }));
+  progress.markUnresponsive('b');
+  const later = told('a', 5_000, { chosen: 900, applied: 900, executed: { a: 900, b: 120 } }, { peers: { b: 'disconnected' } });
+  progress.onStatus(later);
+  expect(progress.correct(seenIn(later)).groups[0]?.behind.get('b')).toBe(780);
+});
+
+const factsOf = (node: string, seen: LiveView): readonly string[] =>
+  viewsOf(seen, 'kv')
+    .find((view) => view.node === node)
+    ?.facts?.map(({ text }) => text) ?? [];
+
+test('only of a node that answers it is said that it is up to date', () => {
+  const status = told('a', 0, { chosen: 9, applied: 9, executed: { a: 9, b: 9 } }, { peers: { b: 'connected' } });
+  const linesWith = (problems: ReadonlyMap<string, string>): readonly string[] =>
+    factsOf('b', { view: seenIn(status), findings: [], paces: new Map(), problems } as unknown as LiveView);
+  expect(linesWith(new Map())).toContain('up to date');
+  expect(linesWith(new Map([['b', 'it is suspended']]))).toEqual(['it is suspended']);
+});
+
+test('a curve has gaps where nothing was measured, and ends where the node fell silent', () => {
+  const curves = { median: [4, 5, null, 7] } as unknown as ReceivedHistory['curves'];
+  const hour: ReceivedHistory = { every: 30_000, age: 0, receivedAt: 0, curves };
+  expect(segmentsOf(hour, 'median', 0).map((dots) => dots.map(([, value]) => value))).toEqual([[4, 5], [7]]);
+  expect(segmentsOf(hour, 'median', 1_800_000).at(-1)).toEqual([[0.5, 7]]);
+  expect(segmentsOf(hour, 'median', 3_601_000)).toEqual([]);
+  expect([newestOf(hour, 'median', 0), newestOf(hour, 'median', 300_000)]).toEqual([7, undefined]);
+});
+
+test('the pace of a node is that of the last seconds, and begins again when the node does', () => {
+  const paces = new RateTracker();
+  const tell = (time: number, kv: number, count: number, sum: number): void => {
+    const lately = { commands: { kv } } as unknown as OperatorStatus['lately'];
+    const durations = { sync: { count, sum } } as unknown as NonNullable<OperatorStatus['durations']>;
+    paces.onStatus('a', told('a', time, {}, { lately, durations }).status);
+  };
+  tell(0, 0, 0, 0);
+  tell(10_000, 5_000, 100, 900);
+  tell(12_000, 6_000, 110, 920);
+  expect(paces.all.get('a')).toEqual({ commands: { kv: 500 }, sync: 2 });
+  tell(13_000, 1, 1, 1);
+  expect(paces.all.get('a')).toEqual({ commands: {} });
+});
+
+test('an election is told once, as of when it was heard of first, also if the node that won it is gone', () => {
+  const event = (name: string, ballot: string, time: number, more = {}): PastEvent => ({ event: name, group: 'kv', ballot, time, ...more });
+  const events = new Map([
+    ['b', [event('following', '1.a', 5, { leader: 'a' }), event('leading', '2.b', 20)]],
+    ['c', [event('following', '1.a', 4, { leader: 'a' }), event('following', '2.b', 21, { leader: 'b' })]],
+  ]);
+  expect(electionsOf({ events, view: seenIn() }, 'kv')).toEqual([
+    { leader: 'b', ballot: '2.b', at: 20 },
+    { leader: 'a', ballot: '1.a', at: 4 },
+  ]);
+});
+
+test('an election in several groups at once is told of another one of them only if its ballot is in force there', () => {
+  const elected = (ballot: string, time: number): PastEvent => ({ event: 'leading', group: 'other', groups: 5, ballot, time });
+  const events = new Map([['a', [elected('7.a', 1), elected('3.a', 2)]]]);
+  expect(electionsOf({ events, view: seenIn(told('a', 0, { ballot: '3.a' })) }, 'kv')).toEqual([{ leader: 'a', ballot: '3.a', at: 2 }]);
+});
+
+test('where there are many groups, it is told how many each node leads', () => {
+  expect(leadersText([{ leader: 'a' }])).toBe('Node a is the leader. ');
+  expect(leadersText([{ leader: 'b' }, { leader: 'a' }, { leader: 'b' }])).toBe('Of 3 groups, a leads 1 and b leads 2. ');
+  expect(leadersText([{}])).toBe('');
+});
+
+const seenIn = (...all: readonly StatusMessage[]) =>
+  viewOf(all.map(({ status }) => ({ status, clock: { least: 0, most: 0 }, place: { host: '', port: 0, text: '' } })));
+
+test('of two nodes that believe to lead, the one with the higher ballot does', () => {
+  const view = seenIn(
+    told('c', 0, { leader: 'c', ballot: '9.c', chosen: 7 }),
+    told('b', 0, { leader: 'b', ballot: '10.b', chosen: 7 }),
+    told('a', 0, { ballot: '2:1.a', chosen: 7 }),
+  );
+  expect(withNewestLeaders(view).groups[0]?.leader).toBe('a');
+  expect(withNewestLeaders({ ...view, groups: seenIn(told('c', 0, { leader: 'c' })).groups }).groups[0]?.leader).toBe('c');
+});
+
+test('a node that was taken out is not behind', () => {
+  const peers = { b: 'connected' } as const;
+  const view = seenIn(told('a', 0, { chosen: 9, applied: 9, executed: { a: 9, b: 8, d: 1 } }, { peers }));
+  expect([...(new Progress().correct(view).groups[0]?.behind.keys() ?? [])].sort()).toEqual(['a', 'b']);
+});
+
+test('advice is given once for all nodes that need the same', () => {
+  const away = (node: string) => ({
+    code: 'AWAY',
+    weight: 'may soon' as const,
+    text: `Node ${node} does not answer.`,
+    advice: `Start it, or run "synod members replace ${node}".`,
+    short: 'away',
+    nodes: [node],
+  });
+  expect(withSameAdvice([away('a')])).toMatchObject([{ advice: 'Start it, or run "synod members replace a".' }]);
+  expect(withSameAdvice([away('a'), away('b')])).toEqual([
+    {
+      weight: 'may soon',
+      texts: ['Node a does not answer.', 'Node b does not answer.'],
+      advice: 'Start it, or run "synod members replace NODE".',
+    },
+  ]);
+});
+
+test('a busy process is not shown as a slow disk', () => {
+  const paces = new RateTracker();
+  for (const count of [0, 10]) {
+    const durations = { sync: { count, sum: 615 * count }, lag: { count, sum: 429 * count } } as unknown as OperatorStatus['durations'];
+    paces.onStatus('a', told('a', 100 * count, {}, { durations } as Partial<OperatorStatus>).status);
+  }
+  expect(paces.all.get('a')).toEqual({ commands: {}, late: 429 });
+});
