@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { withRecursionLimit } from '../../packages/sqlite/dist/recursion-limit.js';
-import { planOf } from '../../packages/sqlite/dist/statements/plan.js';
+import { planOf } from '../../packages/sqlite/dist/statements/classify-statement.js';
 
 // Nothing here needs a driver, which `npm test` does not compile.
 

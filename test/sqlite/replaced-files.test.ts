@@ -1,7 +1,7 @@
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { ReplacedFiles } from '../../packages/sqlite/dist/replaced-files.js';
+import { ReplacedFiles } from '../../packages/sqlite/dist/database-quarantine.js';
 import { directory } from '../support/machine.js';
 
 test('marked databases are kept with their WAL, but only the last two', async () => {

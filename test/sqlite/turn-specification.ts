@@ -3,6 +3,9 @@ import type { BoundedModel, Specification } from '@synod/core/specification';
 /*
  * The turn and the base rule of `sqliteDatabase`. The log is one sequence, and entries may reach it late, in any order, or never. The turn is
  * deliberately absent from the rules: any writer may run at any time, because a lease can expire unnoticed. So safety does not depend on it.
+ *
+ * Replicas are correct here. A corrupt replica is outside the model: a transaction that fails in a replay is skipped, but still counts as
+ * accepted, so the bases of all replicas stay equal until the minority is repaired.
  */
 
 /** A transaction, with the history of the replica on which it ran. */

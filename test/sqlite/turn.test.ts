@@ -1,7 +1,13 @@
 import { explore, rulesOf, without } from '@synod/core/specification';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { advanceTurn, INITIAL_TURN, LEASE_MS, type TurnRequest, type TurnState } from '../../packages/sqlite/dist/statements/write-turn.js';
+import {
+  advanceTurn,
+  INITIAL_TURN,
+  LEASE_MS,
+  type TurnRequest,
+  type TurnState,
+} from '../../packages/sqlite/dist/statements/write-lease-state.js';
 import { turnSpecification, turnWorld } from './turn-specification.js';
 
 const world = turnWorld(['x', 'y', 'z']);

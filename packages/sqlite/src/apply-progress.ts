@@ -2,28 +2,29 @@ import { msgpack } from '@synod/core';
 import type { Connection, Statement } from './driver-types.js';
 
 /**
- * Max result rows that a commit deletes, while it adds one. Deleting old rows may need disk reads, so deleting all at once would stall the
- * node.
+ * Max number of obsolete rows of stored call results that one commit deletes; each commit adds only one such row. Deleting them may need
+ * disk reads, so deleting all at once would stall the node.
  */
 const MAX_PRUNED_ROWS_PER_COMMIT = 4;
 
-/** The results returned to the callers of one slot. */
+/** A log slot and the encoded results of its calls, in execution order. */
 type SlotResults = [slot: number, results: Uint8Array[]];
-const toldCodec = msgpack<SlotResults[]>();
+const slotResultsCodec = msgpack<SlotResults[]>();
 
 const statementsOf = (db: Connection) => {
-  const own = (sql: string): Statement => db.prepare(sql);
+  const prepare = (sql: string): Statement => db.prepare(sql);
   return {
-    found: own('SELECT next, come, knows FROM _synod'),
-    next: own('UPDATE _synod SET next = ?, digest = ?, come = ?'),
-    tell: own('INSERT INTO _synod_results VALUES (?, ?)'),
-    told: own('SELECT results FROM _synod_results WHERE first <= ? ORDER BY first DESC LIMIT 1').pluck(),
-    // One row holds the results of all slots in a transaction, and a checkpoint may fall in the middle of that range.
-    forget: own(`
+    found: prepare('SELECT next, come, knows FROM _synod'),
+    next: prepare('UPDATE _synod SET next = ?, digest = ?, come = ?'),
+    tell: prepare('INSERT INTO _synod_results VALUES (?, ?)'),
+    told: prepare('SELECT results FROM _synod_results WHERE first <= ? ORDER BY first DESC LIMIT 1').pluck(),
+    // Deletes stored call results below a slot. A row holds the results of all slots of one transaction, so the row that may contain the
+    // given slot is kept.
+    forget: prepare(`
       DELETE FROM _synod_results WHERE first IN (
         SELECT first FROM _synod_results WHERE first < (SELECT max(first) FROM _synod_results WHERE first <= ?) ORDER BY first LIMIT ${MAX_PRUNED_ROWS_PER_COMMIT})`),
-    knows: own('UPDATE _synod SET knows = ?'),
-    come: own('UPDATE _synod SET come = ? WHERE come <> ?'),
+    knows: prepare('UPDATE _synod SET knows = ?'),
+    come: prepare('UPDATE _synod SET come = ? WHERE come <> ?'),
   };
 };
 
@@ -36,29 +37,29 @@ export class ApplyProgress {
   /** The first slot that was not in the database when it was opened. Replayed calls of lower slots have already been executed. */
   readonly found: number;
   /**
-   * The replay position: all calls of lower slots have been seen since the database was opened, or will not be replayed. Later calls that
-   * the database contains are still to be replayed.
+   * How far the log replay after a restart has got: calls of lower slots have been replayed since the database was opened, or never will
+   * be. Any later calls that the database already contains are still to be replayed.
    */
   come: number;
-  readonly #own: ReturnType<typeof statementsOf>;
+  readonly #statements: ReturnType<typeof statementsOf>;
   #next: number;
-  /** Stored results, by slot, of the transaction whose calls are being replayed. */
-  #known = new Map<number, Uint8Array[]>();
-  /** Results, by slot, of the open transaction. */
+  /** Call results by log slot, loaded from one stored SQLite transaction. They answer the calls that the log replays after a restart. */
+  #replayResults = new Map<number, Uint8Array[]>();
+  /** Results of the calls in the open SQLite transaction, by log slot. They are stored in the database when it commits. */
   #slotResults: SlotResults[] = [];
-  /** Upcoming commits delete the stored results below this slot. */
-  #forgets: number | undefined;
+  /** A log slot below which stored call results are obsolete. Upcoming commits delete them. */
+  #pruneBelow: number | undefined;
 
   constructor(db: Connection) {
-    this.#own = statementsOf(db);
-    const { next, come } = this.#stored;
+    this.#statements = statementsOf(db);
+    const { next, come } = this.#storedProgress;
     this.found = next;
     this.come = come;
     this.#next = next;
   }
 
-  get #stored(): Readonly<Record<'next' | 'come' | 'knows', number>> {
-    return this.#own.found.get() as never;
+  get #storedProgress(): Readonly<Record<'next' | 'come' | 'knows', number>> {
+    return this.#statements.found.get() as never;
   }
 
   /** The next slot to apply. All lower slots are in the database. */
@@ -66,71 +67,80 @@ export class ApplyProgress {
     return this.#next;
   }
 
-  /** The first slot whose results are retained. Results of lower slots have been discarded. */
+  /** The first log slot whose call results the database still stores. Results of lower slots have been discarded. */
   get knows(): number {
-    return this.#stored.knows;
+    return this.#storedProgress.knows;
   }
 
-  /** True while the database contains calls that the log has yet to replay. */
+  /** True while the log replay after a restart has not caught up with the calls that the database file already contains. */
   get isAhead(): boolean {
     return this.come < this.found;
   }
 
-  /** The slot at which the log continues. */
+  /**
+   * The slot that the log will deliver next: the replay position while the log is replayed after a restart, and afterwards the first
+   * unapplied slot.
+   */
   get reached(): number {
     return this.isAhead ? this.come : this.#next;
   }
 
-  /** Returns the result that the next call of this slot had before the restart, or undefined if the database does not have it. */
-  toldBefore(slot: number): Uint8Array | undefined {
+  /**
+   * Advances the log replay by one call in `slot`. Returns the result that this call had before the restart, or undefined if the database
+   * does not store it.
+   */
+  replayedResult(slot: number): Uint8Array | undefined {
     this.come = slot + 1;
     if (slot >= this.found) return undefined;
-    if (!this.#known.has(slot)) {
-      const kept = this.#own.told.get(slot) as Uint8Array | undefined;
-      this.#known = new Map(kept && toldCodec.decode(kept));
+    if (!this.#replayResults.has(slot)) {
+      const stored = this.#statements.told.get(slot) as Uint8Array | undefined;
+      this.#replayResults = new Map(stored && slotResultsCodec.decode(stored));
     }
-    return this.#known.get(slot)?.shift();
+    return this.#replayResults.get(slot)?.shift();
   }
 
-  /** Returns the number of calls executed in this slot. */
+  /** Returns how many calls of the log slot being applied have been executed so far. */
   countIn(slot: number): number {
     const last = this.#slotResults.at(-1);
     return last?.[0] === slot ? last[1].length : 0;
   }
 
-  /** Records the result of a call executed in this slot. */
-  tell(slot: number, result: Uint8Array): void {
+  /** Records the result of a call executed in this log slot, so that a replay after a restart can return it again. */
+  recordResult(slot: number, result: Uint8Array): void {
     const last = this.#slotResults.at(-1);
     if (last?.[0] === slot) last[1].push(result);
     else this.#slotResults.push([slot, [result]]);
-    this.pass(slot);
+    this.markApplied(slot);
   }
 
-  /** Marks this slot as applied. */
-  pass(slot: number): void {
+  /** Marks a log slot as applied to the database, so that the following slot is expected next. */
+  markApplied(slot: number): void {
     this.#next = slot + 1;
     this.come = slot + 1;
   }
 
-  /** Schedules deletion of the results below this slot, which will never be replayed. */
-  forget(slot: number): void {
-    this.#forgets = slot;
+  /** Schedules deletion of the stored call results below this log slot. The log will never replay those calls. */
+  schedulePrune(slot: number): void {
+    this.#pruneBelow = slot;
   }
 
-  /** Stores `next`, the digest and the pending results. Call it as the last step of a transaction. */
+  /**
+   * Writes the next slot to apply, the digest of all writes, and the results of this transaction's calls to the internal tables. Call it as
+   * the last step of a transaction.
+   */
   write(next: number, digest: number): void {
-    const told = this.#slotResults;
+    const pending = this.#slotResults;
     this.#slotResults = [];
-    this.#own.next.run(next, digest, next);
-    if (told[0] === undefined) return;
-    this.#own.tell.run(told[0][0], toldCodec.encode(told));
-    if (this.#forgets === undefined) return;
-    this.#own.knows.run(this.#forgets);
-    if (this.#own.forget.run(this.#forgets).changes < MAX_PRUNED_ROWS_PER_COMMIT) this.#forgets = undefined;
+    this.#statements.next.run(next, digest, next);
+    if (pending[0] === undefined) return;
+    this.#statements.tell.run(pending[0][0], slotResultsCodec.encode(pending));
+    if (this.#pruneBelow === undefined) return;
+    this.#statements.knows.run(this.#pruneBelow);
+    if (this.#statements.forget.run(this.#pruneBelow).changes < MAX_PRUNED_ROWS_PER_COMMIT) this.#pruneBelow = undefined;
   }
 
-  /** Stores the replay position in the database, which identifies the calls that are still to be replayed. */
+  /** Stores in the database how far the log replay after a restart has got, which shows which calls are still to be replayed. */
   writeReached(): void {
-    this.#own.come.run(this.reached, this.reached);
+    this.#statements.come.run(this.reached, this.reached);
   }
 }

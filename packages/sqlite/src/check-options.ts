@@ -1,6 +1,6 @@
 import { ConfigurationError } from '@synod/core';
+import { sharedTransactionProblem } from './forbidden-sql.js';
 import { migrationProblem } from './migration.js';
-import { sharedTransactionProblem } from './shared-transaction.js';
 
 const FIRST_VERSION_OPTIONS = ['name', 'schema', 'write', 'read', 'settings'];
 const NEXT_VERSION_OPTIONS = ['version', 'before', 'migrate', 'write', 'read'];
@@ -13,8 +13,8 @@ const refuse = (what: string): never => {
  * Validates the options of `sqlite()` up front instead of at the first call. Throws `ConfigurationError` (`BAD_OPTION`, `BAD_VERSION`) for
  * an invalid or unknown option.
  */
-export const checkOptions = (given: object): void => {
-  const options = given as Readonly<Record<string, unknown>>;
+export const checkOptions = (input: object): void => {
+  const options = input as Readonly<Record<string, unknown>>;
   const isNext = 'before' in options;
   const allowed = isNext ? NEXT_VERSION_OPTIONS : FIRST_VERSION_OPTIONS;
   const unknown = Object.keys(options).find((name) => !allowed.includes(name));
@@ -23,8 +23,8 @@ export const checkOptions = (given: object): void => {
   const sql = isNext ? 'migrate' : 'schema';
   if (typeof options[sql] !== 'string')
     refuse(`${sql} is ${typeof options[sql]}. Pass the SQL that ${isNext ? 'changes' : 'creates'} the tables`);
-  const harm = sharedTransactionProblem(options[sql] as string) ?? migrationProblem(options[sql] as string);
-  if (harm !== undefined) refuse(`${sql} ${harm}`);
+  const problem = sharedTransactionProblem(options[sql] as string) ?? migrationProblem(options[sql] as string);
+  if (problem !== undefined) refuse(`${sql} ${problem}`);
   for (const kind of ['write', 'read']) {
     const functions = options[kind];
     if (typeof functions !== 'object' || functions === null)
@@ -35,8 +35,8 @@ export const checkOptions = (given: object): void => {
         refuse(`${kind}.${name} is async, but SQLite calls are synchronous. Await before the call instead`);
     }
   }
-  const both = Object.keys(options.write as object).find((name) => Object.hasOwn(options.read as object, name));
-  if (both !== undefined) refuse(`write and read both have ${both}. Rename one of them`);
+  const duplicate = Object.keys(options.write as object).find((name) => Object.hasOwn(options.read as object, name));
+  if (duplicate !== undefined) refuse(`write and read both have ${duplicate}. Rename one of them`);
   if (!isNext) return;
   const { version, before } = options as {
     readonly version: unknown;

@@ -8,12 +8,18 @@ import { plainData } from '@synod/core/consensus';
  */
 
 const FORMAT_8_MARK = 0xc1;
-/** Time in ms after a refusal during which named calls are sent without the prefix. */
+/**
+ * Time in ms for which write calls omit the prefix byte that requests log format 8 (row checksums and recursion limits), after a log in an
+ * older format has refused that prefix.
+ */
 const UNMARKED_MS = 600_000;
 
 const firstOfMarkedBatch = new WeakSet<object>();
 
-/** Returns true for the first command of a batch that only a log of format 8 can hold. */
+/**
+ * True if the command shows that the log has reached format 8 (row checksums and recursion limits): it is the first of a batch that carried
+ * that format's prefix byte.
+ */
 export const provesFormat8 = (command: object): boolean => firstOfMarkedBatch.has(command);
 
 const isMarked = (bytes: Uint8Array): boolean => bytes[0] === FORMAT_8_MARK;

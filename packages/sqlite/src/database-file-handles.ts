@@ -2,18 +2,18 @@ import { close, closeSync, fdatasync, fstatSync, fsync, open, openSync, readSync
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { StorageError } from '@synod/core';
-import { holdOpenLocks } from './file-locks.js';
+import { holdOpenLocks } from './duplicate-sqlite-locks.js';
 import type { IncomingFile } from './incoming-file.js';
 
-/** Uses the callback API, because file handles from `node:fs/promises` cannot sync under Yarn Plug'n'Play. */
-const [opens, closes, syncs, syncsData] = [promisify(open), promisify(close), promisify(fsync), promisify(fdatasync)];
+/** Promisified callback functions, because file handles from `node:fs/promises` cannot sync under Yarn Plug'n'Play. */
+const [openAsync, closeAsync, fsyncAsync, fdatasyncAsync] = [promisify(open), promisify(close), promisify(fsync), promisify(fdatasync)];
 
 const syncDirectory = async (path: string): Promise<void> => {
-  const file = await opens(path, 'r');
+  const file = await openAsync(path, 'r');
   try {
-    await syncs(file);
+    await fsyncAsync(file);
   } finally {
-    await closes(file);
+    await closeAsync(file);
   }
 };
 
@@ -32,10 +32,10 @@ const CHECKPOINTED_COUNT_OFFSET = 96;
  */
 const INDEX_BLOCK_BYTES = 32_768;
 const PAGES_IN_BLOCK = 4096;
-/** Number of page-number entries that the header displaces in the first block of the WAL index. */
+/** Size of the WAL index header, counted in page-number entries. The first block of the index holds this many fewer entries. */
 const INDEX_HEADER_ENTRIES = 34;
 
-const isLittle = new Uint8Array(new Uint32Array([1]).buffer)[0] === 1;
+const isLittleEndian = new Uint8Array(new Uint32Array([1]).buffer)[0] === 1;
 
 interface SharedHandles {
   users: number;
@@ -46,7 +46,7 @@ interface SharedHandles {
  * Reference-counted descriptors, keyed by the database file's device and inode. A node may restart in this process while a thread of its
  * previous incarnation is still running.
  */
-const uses = new Map<string, SharedHandles>();
+const handlesByFile = new Map<string, SharedHandles>();
 
 /**
  * File descriptors for reading and syncing a database's files. They are closed last, because on any close POSIX drops all of the process's
@@ -56,29 +56,32 @@ export class DatabaseFileHandles {
   readonly file: number;
   readonly wal: number;
   /** Descriptor of the WAL index (`-shm`) file. */
-  readonly #index: number;
+  readonly #walIndex: number;
   readonly #key: string;
   readonly #sharedHandles: SharedHandles;
   /** True once the database file and its directory entry are durable. SQLite syncs later changes to that file itself. */
-  #isThere = false;
-  /** Releases the duplicate file locks. Call it before the last connection closes, so that SQLite can checkpoint and remove the WAL. */
+  #isFileDurable = false;
+  /**
+   * Releases this package's copies of SQLite's file locks (see `holdOpenLocks`). Call it before the last connection closes, so that SQLite
+   * can checkpoint and remove the WAL.
+   */
   readonly releaseLocks: () => void;
 
-  /** `written` is the file that SQLite opened at `path`, if it was received from another node. */
+  /** Opens descriptors for the database at `path`. If that file was received from another node, `incoming` provides its descriptor. */
   constructor(
     readonly path: string,
-    private readonly written?: IncomingFile,
+    private readonly incoming?: IncomingFile,
   ) {
-    this.file = written?.file ?? openSync(path, 'r+');
+    this.file = incoming?.file ?? openSync(path, 'r+');
     this.wal = openSync(`${path}-wal`, 'r+');
-    this.#index = openSync(`${path}-shm`, 'r');
+    this.#walIndex = openSync(`${path}-shm`, 'r');
     const { dev, ino } = fstatSync(this.file, { bigint: true });
     this.#key = `${dev} ${ino}`;
-    this.#sharedHandles = uses.get(this.#key) ?? { users: 0, descriptors: [] };
-    uses.set(this.#key, this.#sharedHandles);
-    this.#sharedHandles.descriptors.push(this.file, this.wal, this.#index);
-    this.use();
-    this.releaseLocks = holdOpenLocks(this.file, this.#index);
+    this.#sharedHandles = handlesByFile.get(this.#key) ?? { users: 0, descriptors: [] };
+    handlesByFile.set(this.#key, this.#sharedHandles);
+    this.#sharedHandles.descriptors.push(this.file, this.wal, this.#walIndex);
+    this.retain();
+    this.releaseLocks = holdOpenLocks(this.file, this.#walIndex);
   }
 
   /** Throws if the database or its WAL was deleted or replaced, because further commits would be lost on restart. */
@@ -96,48 +99,48 @@ export class DatabaseFileHandles {
    */
   get frames(): { readonly count: number; readonly moved: number } {
     const head = this.#read(0, CHECKPOINTED_COUNT_OFFSET + 4);
-    return { count: head.getUint32(FRAME_COUNT_OFFSET, isLittle), moved: head.getUint32(CHECKPOINTED_COUNT_OFFSET, isLittle) };
+    return { count: head.getUint32(FRAME_COUNT_OFFSET, isLittleEndian), moved: head.getUint32(CHECKPOINTED_COUNT_OFFSET, isLittleEndian) };
   }
 
   /** Yields the page number of each WAL frame from `first` (zero-based) up to, but excluding, `end`. */
   *pagesOfFrames(first: number, end: number): Generator<readonly [frame: number, page: number]> {
     for (let frame = first; frame < end; ) {
-      const place = (frame + INDEX_HEADER_ENTRIES) % PAGES_IN_BLOCK;
-      const count = Math.min(end - frame, PAGES_IN_BLOCK - place);
-      const pages = this.#read(Math.floor((frame + INDEX_HEADER_ENTRIES) / PAGES_IN_BLOCK) * INDEX_BLOCK_BYTES + place * 4, count * 4);
-      for (let i = 0; i < count; i++) yield [frame++, pages.getUint32(i * 4, isLittle)];
+      const entryIndex = (frame + INDEX_HEADER_ENTRIES) % PAGES_IN_BLOCK;
+      const count = Math.min(end - frame, PAGES_IN_BLOCK - entryIndex);
+      const pages = this.#read(Math.floor((frame + INDEX_HEADER_ENTRIES) / PAGES_IN_BLOCK) * INDEX_BLOCK_BYTES + entryIndex * 4, count * 4);
+      for (let i = 0; i < count; i++) yield [frame++, pages.getUint32(i * 4, isLittleEndian)];
     }
   }
 
   /** Makes all commits durable. A commit is either still in the WAL, or SQLite has checkpointed it and synced both files. */
   async sync(): Promise<void> {
-    this.use();
+    this.retain();
     try {
-      if (!this.#isThere) {
-        await this.written?.sync();
+      if (!this.#isFileDurable) {
+        await this.incoming?.sync();
         // Windows makes directory entries durable without an explicit sync.
         if (process.platform !== 'win32') for (const directory of directoriesOf(this.path)) await syncDirectory(directory);
-        this.#isThere = true;
+        this.#isFileDurable = true;
       }
-      await syncsData(this.wal);
+      await fdatasyncAsync(this.wal);
     } finally {
       this.release();
     }
   }
 
-  use(): void {
+  retain(): void {
     this.#sharedHandles.users++;
   }
 
   release(): void {
     if (--this.#sharedHandles.users > 0) return;
-    uses.delete(this.#key);
+    handlesByFile.delete(this.#key);
     for (const descriptor of this.#sharedHandles.descriptors) closeSync(descriptor);
   }
 
   #read(at: number, bytes: number): DataView {
     const view = new DataView(new ArrayBuffer(bytes));
-    readSync(this.#index, view, 0, bytes, at);
+    readSync(this.#walIndex, view, 0, bytes, at);
     return view;
   }
 }

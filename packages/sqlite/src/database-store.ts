@@ -8,11 +8,11 @@ import type { Connection } from './driver-types.js';
  */
 export type OpenArguments = readonly [schema: string, moment: () => SqlEnvironment];
 
-/** Receives a database in chunks, or a checkpoint that refers to an existing file. */
+/** Restores a database from chunks: either its full contents, or a checkpoint record that names an existing local file. */
 export interface SnapshotReceiver {
-  add(piece: Uint8Array): void;
+  add(chunk: Uint8Array): void;
   /** Opens the database after the last chunk. Throws `StorageError` (`STATE_LOST`) if the database that a checkpoint refers to is gone. */
-  open(...how: OpenArguments): Database;
+  open(...args: OpenArguments): Database;
 }
 
 /** Prefix of a checkpoint record. It is followed by the file number, the log position reached, and the database version. */
@@ -20,24 +20,24 @@ export const CHECKPOINT_PREFIX = 'synod sqlite ';
 
 /** Storage location of a node's database: a directory or memory. */
 export interface DatabaseStore {
-  /** Checkpoint operations; present only if the database outlives the process. */
+  /** Operations for checkpointing the database file. Absent for an in-memory database. */
   readonly onDisk?: {
-    /** Returns a checkpoint record that refers to the database's current contents, and starts making them durable. */
+    /** Starts syncing the database to disk, and returns a checkpoint record that refers to its current contents instead of copying them. */
     checkpoint(db: Database): Uint8Array;
-    /** Resolves once the checkpointed contents are durable. */
+    /** Resolves once the database contents that the checkpoints refer to are durable. */
     sync(): Promise<void>;
-    /** Called when the last checkpoint record is itself durable. */
+    /** Called once the last checkpoint record is durable in the log. Older database files and stored call results can then be deleted. */
     saved(db: Database): void;
-    /** Keeps the current file for inspection when another one replaces it. */
+    /** Marks the current database file to be kept for inspection, instead of deleted, when another file replaces it. */
     keepWhenReplaced(): void;
-    /** Ends all page streams that are still open. */
+    /** Closes all snapshot streams returned by `pagesOf` that are still being read. */
     close(): void;
   };
   /** Creates a new database. */
-  begin(...how: OpenArguments): Database;
-  /** Returns a snapshot of the whole database, in the form that `take` accepts. */
+  create(...args: OpenArguments): Database;
+  /** Returns a snapshot of the whole database, in the form that `receiveSnapshot` accepts. */
   pagesOf(db: Database): Iterable<Uint8Array>;
   /** Commits, and opens a second connection to the database's contents. The caller closes it. */
   readerOf(db: Database): Connection;
-  take(): SnapshotReceiver;
+  receiveSnapshot(): SnapshotReceiver;
 }

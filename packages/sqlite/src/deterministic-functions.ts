@@ -1,5 +1,5 @@
-import { connect } from './driver.js';
 import type { Connection, Statement } from './driver-types.js';
+import { connect } from './load-driver.js';
 import { blankCommentsAndQuoted } from './sql-text.js';
 
 /** The time and randomness available to SQL while a call runs. */
@@ -15,7 +15,7 @@ export const localEnvironment = (): SqlEnvironment => ({ time: Date.now(), rando
 
 const refuseInSchema = (): never => {
   throw new Error(
-    'each node makes the tables by itself, so their first rows can have no time and no chance that all agree on. Give such values, also for columns with a default, or insert these rows in a write',
+    'the schema uses the current time or randomness, which would differ between nodes, because each node creates the tables by itself. Specify such values explicitly, also for columns with a default, or insert these rows in a write',
   );
 };
 
@@ -34,15 +34,15 @@ const CURRENT_TIME_VALUES = ['now', 'subsec', 'subsecond'];
 const TIME_ZONE_MODIFIERS = ['localtime', 'utc'];
 const NONDETERMINISTIC_FUNCTIONS = ['sqlite_version', 'sqlite_source_id', 'total_changes'];
 
-/** Name prefix of each time function's twin, which throws instead of reading the current time. */
+/** Name prefix of the strict variant of each SQL time function, which throws instead of reading the current time. */
 const STRICT_FUNCTION_PREFIX = '_synod_';
 const TIME_FUNCTION_NAMES = Object.keys(TIME_FUNCTIONS).join('|');
 const CALL = new RegExp(`\\b(${TIME_FUNCTION_NAMES})\\s*\\(`, 'gi');
 const QUOTED_CALL = new RegExp(`["\`[](${TIME_FUNCTION_NAMES})["\`\\]]\\s*\\(`, 'gi');
 
 /** Rewrites an expression so that it throws if it reads the current time. */
-export const forbidCurrentTime = (given: string): string => {
-  const sql = given.replace(QUOTED_CALL, ' $1(');
+export const forbidCurrentTime = (expression: string): string => {
+  const sql = expression.replace(QUOTED_CALL, ' $1(');
   return [...blankCommentsAndQuoted(sql).matchAll(CALL)].reduceRight(
     (text, { index }) => text.slice(0, index) + STRICT_FUNCTION_PREFIX + text.slice(index),
     sql,
@@ -55,33 +55,33 @@ const refuseNow = (): never => {
   );
 };
 
-let asked = 0;
+let currentTimeReads = 0;
 
 /** Returns how often time functions have read the current time, across all databases. */
-export const currentTimeReadCount = (): number => asked;
+export const currentTimeReadCount = (): number => currentTimeReads;
 
 /** Returns 32 random bits. */
-const bits = ({ random }: SqlEnvironment): number => Math.floor(random() * 2 ** 32);
+const randomBits = ({ random }: SqlEnvironment): number => Math.floor(random() * 2 ** 32);
 
-/** Reads a keyword argument as SQLite does: from text or a blob, up to the first NUL. */
+/** Returns a keyword argument of a SQL time function, such as 'now', in lower case. Like SQLite, it reads text or a blob up to a NUL. */
 const wordOf = (value: unknown): string =>
   typeof value === 'string' || Buffer.isBuffer(value) ? String(value).replace(/\0.*/s, '').toLowerCase() : '';
 
 const isoOf = (time: number): string => new Date(time).toISOString().slice(0, -1);
 
 /**
- * Makes SQL functions deterministic, so that all nodes write the same data. Time and random functions take their values from `moment`, also
+ * Makes SQL functions deterministic, so that all nodes write the same data. Time and random functions take their values from `environment`, also
  * in defaults, triggers and views. Functions that depend on the machine throw.
  */
-export const makeFunctionsDeterministic = (db: Connection, moment: () => SqlEnvironment): void => {
+export const makeFunctionsDeterministic = (db: Connection, environment: () => SqlEnvironment): void => {
   const plain = connect(':memory:');
-  const present = (): number => {
-    asked++;
-    return moment().time;
+  const currentTime = (): number => {
+    currentTimeReads++;
+    return environment().time;
   };
-  for (const [name, places] of Object.entries(TIME_FUNCTIONS)) {
+  for (const [name, timeArgIndexes] of Object.entries(TIME_FUNCTIONS)) {
     const byCount = new Map<number, Statement>();
-    const real = (args: readonly unknown[]): unknown => {
+    const callBuiltIn = (args: readonly unknown[]): unknown => {
       let statement = byCount.get(args.length);
       if (statement === undefined) {
         statement = plain
@@ -92,33 +92,33 @@ export const makeFunctionsDeterministic = (db: Connection, moment: () => SqlEnvi
       }
       return statement.get(...args);
     };
-    const answer = (now: () => number, given: readonly unknown[]): unknown => {
-      const args = [...given];
-      const hasModifiers = places.length === 1;
-      for (const place of places) {
-        const wanted = hasModifiers && args.length <= place ? 'now' : wordOf(args[place]);
-        if (!CURRENT_TIME_VALUES.includes(wanted)) continue;
-        args[place] = isoOf(now());
-        if (hasModifiers && wanted !== 'now') args.push('subsec');
+    const evaluate = (now: () => number, rawArgs: readonly unknown[]): unknown => {
+      const args = [...rawArgs];
+      const hasModifiers = timeArgIndexes.length === 1;
+      for (const index of timeArgIndexes) {
+        const keyword = hasModifiers && args.length <= index ? 'now' : wordOf(args[index]);
+        if (!CURRENT_TIME_VALUES.includes(keyword)) continue;
+        args[index] = isoOf(now());
+        if (hasModifiers && keyword !== 'now') args.push('subsec');
       }
-      const zone = args.slice(places[0] + 1).find((each) => TIME_ZONE_MODIFIERS.includes(wordOf(each).trim()));
+      const zone = args.slice(timeArgIndexes[0] + 1).find((each) => TIME_ZONE_MODIFIERS.includes(wordOf(each).trim()));
       if (zone !== undefined)
         throw new Error(`${name}(…, '${zone}') depends on the time zone of each machine; store UTC, and convert it where you show it`);
-      return real(args);
+      return callBuiltIn(args);
     };
-    db.function(name, { varargs: true, deterministic: true }, (...given: unknown[]) => answer(present, given));
-    db.function(STRICT_FUNCTION_PREFIX + name, { varargs: true }, (...given: unknown[]) => answer(refuseNow, given));
+    db.function(name, { varargs: true, deterministic: true }, (...given: unknown[]) => evaluate(currentTime, given));
+    db.function(STRICT_FUNCTION_PREFIX + name, { varargs: true }, (...given: unknown[]) => evaluate(refuseNow, given));
   }
-  db.function('current_timestamp', {}, () => isoOf(moment().time).slice(0, 19).replace('T', ' '));
-  db.function('current_date', {}, () => isoOf(moment().time).slice(0, 10));
-  db.function('current_time', {}, () => isoOf(moment().time).slice(11, 19));
+  db.function('current_timestamp', {}, () => isoOf(environment().time).slice(0, 19).replace('T', ' '));
+  db.function('current_date', {}, () => isoOf(environment().time).slice(0, 10));
+  db.function('current_time', {}, () => isoOf(environment().time).slice(11, 19));
   db.function('random', {}, () => {
-    const [high, low] = [bits(moment()), bits(moment())];
+    const [high, low] = [randomBits(environment()), randomBits(environment())];
     return BigInt.asIntN(64, (BigInt(high) << 32n) | BigInt(low));
   });
   db.function('randomblob', {}, (size: unknown) => {
-    const now = moment();
-    return Buffer.from(Array.from({ length: Math.max(1, Number(size)) }, () => bits(now) & 255));
+    const now = environment();
+    return Buffer.from(Array.from({ length: Math.max(1, Number(size)) }, () => randomBits(now) & 255));
   });
   for (const name of NONDETERMINISTIC_FUNCTIONS)
     db.function(name, {}, () => {

@@ -14,7 +14,9 @@ export const digestOf = (value: unknown): number => {
   return Object.values(value).reduce((digest: number, part) => extendDigest(digest, digestOf(part)), 0);
 };
 
-/** Returns the digest of a write before log format 8, which covers the statement's text, its parameter values and its result. */
+/**
+ * Returns a digest of a writing statement's text, parameter values and result. Logs older than format 8 use it instead of row checksums.
+ */
 export const statementDigest = (text: number, values: readonly unknown[], how: 'run' | 'rows', result: unknown): number => {
   const run = result as { readonly changes: number; readonly lastInsertRowid: number | bigint };
   const outcome = how === 'run' ? extendDigest(run.changes, Number(run.lastInsertRowid)) : digestOf(result);

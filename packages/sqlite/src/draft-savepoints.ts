@@ -1,24 +1,27 @@
 import type { Connection, Statement } from './driver-types.js';
 
-/** The part of the database's interface that `DraftSavepoints` needs. */
+/** The schema state and connection operations that `DraftSavepoints` needs from its owner to roll back speculative transactions. */
 interface Host {
   readonly schemaEpoch: number;
   readonly isSchemaStateless: boolean;
   deferKeys(isOn: boolean): void;
   prepareSchemaRollback(): void;
-  /** Called after schema changes were rolled back. */
+  /** Notifies the connection's owner that schema changes were rolled back. */
   schemaRolledBack(): void;
 }
 
-/** The savepoints around tentative changes: one for the draft, and optionally one for the draft's open transaction. */
+/**
+ * Manages the SQLite savepoints of a draft: transactions that have run on this node but are not in the log yet. One savepoint covers the
+ * whole draft, and an optional second one its open transaction.
+ */
 export class DraftSavepoints {
   readonly #statements: Readonly<Record<'open' | 'undoAll' | 'releaseAll' | 'rollback' | 'mark' | 'undo' | 'release', Statement>>;
   #open: { readonly owner: object; readonly isNested: boolean; readonly areKeysOff: boolean; readonly schemaEpoch: number } | undefined;
   #markedEpoch = 0;
   #markedChecksums = 0;
-  /** The id of the entry in flight that has exactly the changes of the open draft. */
-  #entry: string | undefined;
-  /** The row checksum of each writing statement of the open draft, in order. */
+  /** The id of the submitted log entry that contains exactly the open draft's tentative changes, once `seal` has been called. */
+  #sealedEntry: string | undefined;
+  /** For each writing statement among the tentative changes, in order, the checksum of the rows that it wrote. */
   checksums: number[] = [];
 
   constructor(
@@ -40,16 +43,19 @@ export class DraftSavepoints {
     return this.#open !== undefined;
   }
 
-  /** True if the open draft waits for its entry. */
+  /** True if the tentative changes were submitted as a log entry, and are being kept until that entry is applied. */
   get isSealed(): boolean {
-    return this.#entry !== undefined;
+    return this.#sealedEntry !== undefined;
   }
 
   isOpenFor(owner: object): boolean {
     return this.#open?.owner === owner && this.db.inTransaction;
   }
 
-  /** Opens a draft. With `areKeysOff`, no transaction may be open. */
+  /**
+   * Opens a draft: sets the savepoint under which `owner` makes tentative changes. `areKeysOff` turns foreign keys off, which requires that
+   * no transaction is open.
+   */
   open(owner: object, areKeysOff: boolean): void {
     if (areKeysOff) this.db.pragma('foreign_keys = OFF');
     this.#open = { owner, isNested: this.db.inTransaction, areKeysOff, schemaEpoch: this.host.schemaEpoch };
@@ -58,30 +64,30 @@ export class DraftSavepoints {
   }
 
   /**
-   * Declares that this entry has exactly the changes of the draft, which then accepts no further ones. Returns false if a replay of the
-   * entry could differ from the draft.
+   * Records that the log entry with this id contains exactly the uncommitted speculative changes, so that `adopt` can keep them instead of
+   * replaying the entry. No changes may follow. Returns false if a replay could give a different result.
    */
   seal(owner: object, entry: string): boolean {
     const open = this.#open;
     if (open === undefined || !this.isOpenFor(owner) || open.areKeysOff) return false;
     if (open.schemaEpoch !== this.host.schemaEpoch || !this.host.isSchemaStateless) return false;
-    this.#entry = entry;
+    this.#sealedEntry = entry;
     return true;
   }
 
   /**
-   * If the draft is sealed for this entry, leaves its changes in the open transaction and returns their checksums. Every other use of the
-   * connection closes the draft, so it ran on the state to which the entry applies.
+   * Keeps the uncommitted speculative changes instead of replaying this log entry, if `seal` tied them to it, and returns their checksums.
+   * They ran on the state to which the entry applies, because any other use of the connection would have rolled them back.
    */
   adopt(entry: string): readonly number[] | undefined {
-    if (this.#entry !== entry || !this.db.inTransaction) return undefined;
-    // Releasing the savepoint that started the transaction would commit.
+    if (this.#sealedEntry !== entry || !this.db.inTransaction) return undefined;
+    // Release the savepoint only if it is nested in a transaction. Releasing one that started the transaction would commit.
     if (this.#open?.isNested === true) this.#statements.releaseAll.run();
-    this.#open = this.#entry = undefined;
+    this.#open = this.#sealedEntry = undefined;
     return this.checksums;
   }
 
-  /** Sets the savepoint at which a transaction of the draft starts. */
+  /** Sets a savepoint at the start of one tentative transaction, so that `undo` can roll back only that one. */
   mark(): void {
     this.#statements.mark.run();
     this.#markedChecksums = this.checksums.length;
@@ -92,7 +98,7 @@ export class DraftSavepoints {
     this.#statements.release.run();
   }
 
-  /** Rolls back to the savepoint set by `mark`. Returns false if the draft of `owner` is not open. */
+  /** Rolls back the current tentative transaction to its savepoint. Returns false if `owner` has no tentative changes (draft) open. */
   undo(owner: object): boolean {
     if (!this.isOpenFor(owner)) return false;
     if (this.host.schemaEpoch !== this.#markedEpoch) this.host.prepareSchemaRollback();
@@ -104,11 +110,11 @@ export class DraftSavepoints {
     return true;
   }
 
-  /** Rolls back the whole draft, if there is one. */
+  /** Rolls back all tentative changes (the draft), if there are any. */
   close(): void {
     const open = this.#open;
     if (open === undefined) return;
-    this.#entry = undefined;
+    this.#sealedEntry = undefined;
     if (this.db.inTransaction && open.isNested) {
       if (this.host.schemaEpoch !== open.schemaEpoch) this.host.prepareSchemaRollback();
       this.#statements.undoAll.run();

@@ -34,7 +34,7 @@ export interface Connection {
   function(
     name: string,
     options: { readonly varargs?: boolean; readonly deterministic?: boolean },
-    run: (...given: never[]) => unknown,
+    run: (...args: never[]) => unknown,
   ): unknown;
   serialize(): Uint8Array;
   close(): unknown;

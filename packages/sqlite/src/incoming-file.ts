@@ -11,22 +11,22 @@ export const PARTIAL_FILE_SUFFIX = '.part';
 /** A database file that is received from another node and written chunk by chunk. */
 export class IncomingFile {
   readonly file: number;
-  #unsynced = 0;
+  #unsyncedBytes = 0;
   #isSyncing = false;
   /** The chain of background syncs. It stays rejected after a failure, because a later sync would not report that failure. */
   #synced: Promise<unknown> = Promise.resolve();
 
   constructor(private readonly path: string) {
-    this.file = this.#attempt(() => openSync(path + PARTIAL_FILE_SUFFIX, 'w+'));
+    this.file = this.#withStorageError(() => openSync(path + PARTIAL_FILE_SUFFIX, 'w+'));
   }
 
-  add(piece: Uint8Array): void {
-    this.#attempt(() => {
-      for (let at = 0; at < piece.length; ) at += writeSync(this.file, piece, at);
+  add(chunk: Uint8Array): void {
+    this.#withStorageError(() => {
+      for (let at = 0; at < chunk.length; ) at += writeSync(this.file, chunk, at);
     });
-    this.#unsynced += piece.length;
-    if (this.#unsynced < SYNC_INTERVAL_BYTES || this.#isSyncing) return;
-    this.#unsynced = 0;
+    this.#unsyncedBytes += chunk.length;
+    if (this.#unsyncedBytes < SYNC_INTERVAL_BYTES || this.#isSyncing) return;
+    this.#unsyncedBytes = 0;
     this.#isSyncing = true;
     this.#synced = this.#synced.then(() => promisify(fdatasync)(this.file));
     this.#synced.then(
@@ -39,7 +39,7 @@ export class IncomingFile {
 
   /** Renames the file to its final name. Call it after the last chunk. */
   finish(): void {
-    this.#attempt(() => renameSync(this.path + PARTIAL_FILE_SUFFIX, this.path));
+    this.#withStorageError(() => renameSync(this.path + PARTIAL_FILE_SUFFIX, this.path));
   }
 
   async sync(): Promise<void> {
@@ -53,7 +53,7 @@ export class IncomingFile {
     this.#synced.catch(() => {}).finally(() => close(this.file, () => {}));
   }
 
-  #attempt<T>(work: () => T): T {
+  #withStorageError<T>(work: () => T): T {
     try {
       return work();
     } catch (cause) {

@@ -1,8 +1,8 @@
 import { StorageError } from '@synod/core';
 import { Database } from './database.js';
 import { CHECKPOINT_PREFIX, type DatabaseStore, type OpenArguments, type SnapshotReceiver } from './database-store.js';
-import { connect } from './driver.js';
 import type { Connection } from './driver-types.js';
+import { connect } from './load-driver.js';
 
 const CHUNK_BYTES = 64 * 1024;
 /**
@@ -13,29 +13,29 @@ const WAL_FLAG_OFFSETS = { first: 18, end: 20 };
 
 /** Keeps a database in memory. Used for simulations and for inspecting copies of a state. */
 export class MemoryDatabaseStore implements DatabaseStore {
-  begin(...how: OpenArguments): Database {
-    return new Database(':memory:', ...how);
+  create(...args: OpenArguments): Database {
+    return new Database(':memory:', ...args);
   }
 
   pagesOf(db: Database): Iterable<Uint8Array> {
-    const all = db.serialized();
+    const all = db.serialize();
     return (function* () {
       for (let at = 0; at < all.length; at += CHUNK_BYTES) yield all.subarray(at, at + CHUNK_BYTES);
     })();
   }
 
-  /** An in-memory database has no WAL that could pin a snapshot, so the reader gets a copy. */
+  /** Opens a connection to a copy of the database, because an in-memory database has no WAL with which a reader could keep a snapshot. */
   readerOf(db: Database): Connection {
-    return connect(db.serialized());
+    return connect(db.serialize());
   }
 
-  take(): SnapshotReceiver {
-    const pieces: Uint8Array[] = [];
+  receiveSnapshot(): SnapshotReceiver {
+    const chunks: Uint8Array[] = [];
     return {
-      add: (piece) => pieces.push(piece),
-      open: (...how) => {
+      add: (chunk) => chunks.push(chunk),
+      open: (...args) => {
         if (
-          Buffer.from((pieces[0] ?? Buffer.alloc(0)).subarray(0, 64))
+          Buffer.from((chunks[0] ?? Buffer.alloc(0)).subarray(0, 64))
             .toString('latin1')
             .startsWith(CHECKPOINT_PREFIX)
         )
@@ -43,7 +43,7 @@ export class MemoryDatabaseStore implements DatabaseStore {
             'STATE_ELSEWHERE',
             'this database is stored in its own files, in the directory "state" next to the log. Open them with any SQLite tool, or take a backup from a running node',
           );
-        return new Database(Buffer.concat(pieces).fill(1, WAL_FLAG_OFFSETS.first, WAL_FLAG_OFFSETS.end), ...how);
+        return new Database(Buffer.concat(chunks).fill(1, WAL_FLAG_OFFSETS.first, WAL_FLAG_OFFSETS.end), ...args);
       },
     };
   }

@@ -2,7 +2,10 @@ import type { Connection, Statement } from './driver-types.js';
 
 type Key = 'format' | 'failedVersion' | 'turn';
 
-/** Replicated key-value metadata of this package, which files from earlier releases lack. The first `set` creates the table. */
+/**
+ * A replicated key-value table for this package's own bookkeeping. Database files from earlier releases lack it; the first `set` creates
+ * it.
+ */
 export class Metadata {
   #exists: boolean;
   #replace: Statement | undefined;

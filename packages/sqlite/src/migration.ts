@@ -1,8 +1,8 @@
 import type { Connection } from './driver-types.js';
-import { withGuardTriggers } from './guards.js';
+import { withGuardTriggers } from './guard-triggers.js';
 import { quoteIdentifier, stripCommentsAndQuoted } from './sql-text.js';
 
-/** Pragmas that tools put in migrations and that behave the same on every node, regardless of when the node started. */
+/** Pragmas allowed in a schema migration: migration tools emit them, and they behave the same on every node, whenever it started. */
 const HARMLESS_PRAGMAS =
   /^(foreign_keys|defer_foreign_keys|foreign_key_check|user_version|application_id)\b|^journal_mode\s*=\s*(wal|'')\s*$/i;
 const FOREIGN_KEYS_ON = /^foreign_keys\s*[=(]\s*['"]?(on|1|true|yes)\b/i;
@@ -20,7 +20,10 @@ const statementsIn = (sql: string): readonly string[] =>
 
 const pragmasIn = (sql: string): readonly string[] => statementsIn(sql).flatMap((each) => /^pragma\b\s*(.*)/is.exec(each)?.[1] ?? []);
 
-/** If this SQL is not valid as a schema or migration, returns the reason and the remedy, as a sentence without its subject. */
+/**
+ * Checks SQL for use as a schema or migration. If it is not allowed, returns the reason and the remedy, as the rest of a sentence whose
+ * subject the caller adds.
+ */
 export const migrationProblem = (sql: string): string | undefined => {
   const setting = pragmasIn(sql).find((text) => !HARMLESS_PRAGMAS.test(text));
   if (setting !== undefined) return `has PRAGMA ${setting}, which would not take effect on every node, or would not persist. Remove it`;
@@ -53,7 +56,7 @@ export const runMigration = (
         db.exec(each);
         dropTemporary(db);
       });
-      if (areKeysOff || pragmasIn(each).some((text) => /^defer_foreign_keys/i.test(text))) checkKeys(db);
+      if (areKeysOff || pragmasIn(each).some((text) => /^defer_foreign_keys/i.test(text))) checkForeignKeys(db);
       db.pragma('defer_foreign_keys = OFF');
     }
     db.exec(end());
@@ -68,8 +71,8 @@ export const runMigration = (
 };
 
 /**
- * Executes one schema-changing statement within a call. Rolls the statement back if it throws, because the call may catch the error and
- * continue.
+ * Executes one schema-changing statement under a savepoint, and rolls it back if it throws. The application's write function may catch the
+ * error and continue.
  */
 export const changeSchemaInCall = <T>(db: Connection, run: () => T): T => {
   db.exec('SAVEPOINT change');
@@ -93,13 +96,14 @@ export const reloadSchema = (db: Connection): void => void db.pragma('writable_s
 const dropTemporary = (db: Connection): void => {
   // SQLite refuses to drop the temporary `sqlite_sequence` table, and it would shadow the one in the main database.
   if (db.prepare("SELECT 1 FROM temp.sqlite_schema WHERE name = 'sqlite_sequence'").get() !== undefined)
-    throw new Error('a temporary table has AUTOINCREMENT, of which something would stay until the next start. Leave that word out');
-  const made = "SELECT type, name FROM temp.sqlite_schema WHERE type <> 'index' AND name NOT GLOB '_synod*' AND name NOT GLOB 'sqlite_*'";
-  for (const [type, name] of db.prepare(made).raw().all() as [string, string][])
+    throw new Error('a temporary table has AUTOINCREMENT, which would leave state behind until the next start. Remove AUTOINCREMENT');
+  const temporaryObjectsSql =
+    "SELECT type, name FROM temp.sqlite_schema WHERE type <> 'index' AND name NOT GLOB '_synod*' AND name NOT GLOB 'sqlite_*'";
+  for (const [type, name] of db.prepare(temporaryObjectsSql).raw().all() as [string, string][])
     db.exec(`DROP ${type} IF EXISTS temp.${quoteIdentifier(name)}`);
 };
 
-const checkKeys = (db: Connection): void => {
+const checkForeignKeys = (db: Connection): void => {
   const found = db.prepare('SELECT "table", parent FROM pragma_foreign_key_check').raw().get() as readonly [string, string] | undefined;
   if (found !== undefined) throw new Error(`rows of ${found[0]} would refer to rows that ${found[1]} does not have`);
 };

@@ -21,7 +21,7 @@ interface DatabaseSync {
   readonly isTransaction: boolean;
   prepare(sql: string): NativeStatement;
   exec(sql: string): void;
-  function(name: string, options: object, run: (...given: never[]) => unknown): void;
+  function(name: string, options: object, run: (...args: never[]) => unknown): void;
   setAuthorizer(callback: (action: number, first: string | null) => number): void;
   serialize(): Uint8Array;
   deserialize(bytes: Uint8Array): void;
@@ -34,11 +34,11 @@ interface Module {
 }
 
 /**
- * The most recently added `node:sqlite` methods that this driver needs. The Node version does not imply them: 24.16 has them all, but 25
- * does not.
+ * The newest `node:sqlite` methods that this driver needs. A Node version check cannot replace testing for them: Node 24.16 has them all,
+ * but Node 25 does not.
  */
 const REQUIRED_METHODS = ['function', 'setAuthorizer', 'serialize', 'deserialize'];
-/** Authorizer actions of a read-only statement. */
+/** The actions that SQLite reports to its authorizer callback for a read-only statement. */
 const READ_ACTIONS = ['SELECT', 'READ', 'FUNCTION', 'RECURSIVE'];
 /**
  * Authorizer actions that may harmlessly touch this package's own triggers and tables. For example, `DROP TABLE` drops the table's rowid
@@ -49,7 +49,7 @@ const ALLOWED_ACTIONS = ['DROP_TEMP_TRIGGER', 'ANALYZE'];
 const REFUSED_ACTIONS = /^(PRAGMA|TRANSACTION|SAVEPOINT|ATTACH|DETACH|(CREATE|DROP)_TEMP_.*)$/;
 const RESERVED_NAME = /^(_synod|pragma_)/i;
 
-/** The authorizer's findings about the statement being prepared. */
+/** What SQLite's authorizer callback has found out about the statement being prepared, such as whether it must be refused. */
 interface AuthorizerFindings {
   readonly isUsers: boolean;
   isRefused: boolean;
@@ -78,23 +78,23 @@ export const nodeSqlite = (): Driver | undefined => {
 
   return class implements Connection {
     readonly #db: DatabaseSync;
-    /** The authorizer's findings; set only while a statement is being prepared. */
+    /** What SQLite's authorizer callback has found out about the statement being prepared. Undefined between preparations. */
     #authorizerFindings: AuthorizerFindings | undefined;
 
     constructor(at: string | Uint8Array, { readonly = false }: { readonly readonly?: boolean } = {}) {
-      const db = named(() => new module.DatabaseSync(typeof at === 'string' ? at : ':memory:', { readOnly: readonly }));
+      const db = withErrorCodes(() => new module.DatabaseSync(typeof at === 'string' ? at : ':memory:', { readOnly: readonly }));
       this.#db = db;
-      if (typeof at !== 'string') named(() => db.deserialize(at));
+      if (typeof at !== 'string') withErrorCodes(() => db.deserialize(at));
       // Match the busy timeout of better-sqlite3.
       db.exec('PRAGMA busy_timeout = 5000');
       db.setAuthorizer((action, first) => {
-        const seen = this.#authorizerFindings;
+        const findings = this.#authorizerFindings;
         const name = actions.get(action) ?? '';
-        if (seen === undefined) return constants.SQLITE_OK as number;
-        seen.reads &&= READ_ACTIONS.includes(name);
-        const isNotYours = !ALLOWED_ACTIONS.includes(name) && (REFUSED_ACTIONS.test(name) || RESERVED_NAME.test(first ?? ''));
-        if (!seen.isUsers || !isNotYours) return constants.SQLITE_OK as number;
-        seen.isRefused = true;
+        if (findings === undefined) return constants.SQLITE_OK as number;
+        findings.reads &&= READ_ACTIONS.includes(name);
+        const isForbidden = !ALLOWED_ACTIONS.includes(name) && (REFUSED_ACTIONS.test(name) || RESERVED_NAME.test(first ?? ''));
+        if (!findings.isUsers || !isForbidden) return constants.SQLITE_OK as number;
+        findings.isRefused = true;
         return constants.SQLITE_DENY as number;
       });
     }
@@ -110,29 +110,29 @@ export const nodeSqlite = (): Driver | undefined => {
     prepareForCall(sql: string): Statement {
       // Prepare the statement once unchecked: on first use, a virtual table prepares internal statements, which the authorizer would
       // attribute to this one.
-      if (!isEmpty(sql)) named(() => this.#db.prepare(sql));
+      if (!isEmpty(sql)) withErrorCodes(() => this.#db.prepare(sql));
       return this.#prepare(sql, true);
     }
 
-    #prepare(sql: string, isUsers: boolean): DriverStatement {
+    #prepare(sql: string, isUserStatement: boolean): DriverStatement {
       if (isEmpty(sql)) throw new RangeError('The supplied SQL string contains no statements');
-      const seen = { isUsers, isRefused: false, reads: true };
-      this.#authorizerFindings = seen;
+      const findings = { isUsers: isUserStatement, isRefused: false, reads: true };
+      this.#authorizerFindings = findings;
       try {
         return new NodeStatement(
-          named(() => this.#db.prepare(sql)),
+          withErrorCodes(() => this.#db.prepare(sql)),
           sql,
-          seen,
+          findings,
         );
       } catch (error) {
-        throw seen.isRefused ? new Error(`a call may not do that: ${sql}`, { cause: error }) : error;
+        throw findings.isRefused ? new Error(`a call may not do that: ${sql}`, { cause: error }) : error;
       } finally {
         this.#authorizerFindings = undefined;
       }
     }
 
     exec(sql: string): void {
-      named(() => this.#db.exec(sql));
+      withErrorCodes(() => this.#db.exec(sql));
     }
 
     pragma(text: string, { simple = false } = {}): unknown {
@@ -141,15 +141,15 @@ export const nodeSqlite = (): Driver | undefined => {
       return simple ? statement.pluck().get() : statement.all();
     }
 
-    function(name: string, options: object, run: (...given: never[]) => unknown): void {
-      const answer = (...given: Value[]): unknown => run(...(given.map(usual) as never[]));
-      // The driver takes the SQL function's argument count from `length`.
-      Object.defineProperty(answer, 'length', { value: run.length });
-      this.#db.function(name, { ...options, useBigIntArguments: true }, answer as (...given: never[]) => unknown);
+    function(name: string, options: object, run: (...args: never[]) => unknown): void {
+      const wrapper = (...args: Value[]): unknown => run(...(args.map(toDriverValue) as never[]));
+      // `node:sqlite` takes a SQL function's argument count from the callback's `length`, so copy that to the wrapper.
+      Object.defineProperty(wrapper, 'length', { value: run.length });
+      this.#db.function(name, { ...options, useBigIntArguments: true }, wrapper as (...args: never[]) => unknown);
     }
 
     serialize(): Uint8Array {
-      return named(() => this.#db.serialize());
+      return withErrorCodes(() => this.#db.serialize());
     }
 
     close(): void {
@@ -174,27 +174,27 @@ class NodeStatement implements DriverStatement {
     this.reader = statement.columns().length > 0;
   }
 
-  run(...given: unknown[]): ReturnType<Statement['run']> {
-    const { changes, lastInsertRowid } = named(() => this.#statement.run(...given));
+  run(...args: unknown[]): ReturnType<Statement['run']> {
+    const { changes, lastInsertRowid } = withErrorCodes(() => this.#statement.run(...args));
     return { changes: this.readonly ? 0 : Number(changes), lastInsertRowid: (this.#hasBigInts ? BigInt : Number)(lastInsertRowid) };
   }
 
-  get(...given: unknown[]): unknown {
-    const row = named(() => this.#statement.get(...given));
+  get(...args: unknown[]): unknown {
+    const row = withErrorCodes(() => this.#statement.get(...args));
     return row && this.#row(row, this.#columns);
   }
 
-  all(...given: unknown[]): unknown[] {
-    const rows = named(() => this.#statement.all(...given));
+  all(...args: unknown[]): unknown[] {
+    const rows = withErrorCodes(() => this.#statement.all(...args));
     const columns = this.#columns;
     return rows.map((row) => this.#row(row, columns));
   }
 
-  *iterate(...given: unknown[]): IterableIterator<unknown> {
-    const rows = named(() => this.#statement.iterate(...given));
+  *iterate(...args: unknown[]): IterableIterator<unknown> {
+    const rows = withErrorCodes(() => this.#statement.iterate(...args));
     let columns: readonly string[] | undefined;
     try {
-      for (let next = named(() => rows.next()); next.done !== true; next = named(() => rows.next())) {
+      for (let next = withErrorCodes(() => rows.next()); next.done !== true; next = withErrorCodes(() => rows.next())) {
         columns ??= this.#columns;
         yield this.#row(next.value, columns);
       }
@@ -208,11 +208,11 @@ class NodeStatement implements DriverStatement {
   }
 
   pluck(isOn = true): this {
-    return this.#as('first', isOn);
+    return this.#setShape('first', isOn);
   }
 
   raw(isOn = true): this {
-    return this.#as('array', isOn);
+    return this.#setShape('array', isOn);
   }
 
   safeIntegers(isOn = true): this {
@@ -220,7 +220,7 @@ class NodeStatement implements DriverStatement {
     return this;
   }
 
-  #as(shape: 'array' | 'first', isOn: boolean): this {
+  #setShape(shape: 'array' | 'first', isOn: boolean): this {
     if (isOn) this.#shape = shape;
     else if (this.#shape === shape) this.#shape = 'object';
     return this;
@@ -234,25 +234,25 @@ class NodeStatement implements DriverStatement {
   }
 
   #row(values: readonly Value[], columns: readonly string[]): unknown {
-    const told = this.#hasBigInts ? exact : usual;
-    if (this.#shape === 'first') return told(values[0] as Value);
-    if (this.#shape === 'array') return values.map(told);
+    const convert = this.#hasBigInts ? toDriverValueWithBigInts : toDriverValue;
+    if (this.#shape === 'first') return convert(values[0] as Value);
+    if (this.#shape === 'array') return values.map(convert);
     const row: Record<string, unknown> = {};
-    for (const [i, name] of columns.entries()) row[name] = told(values[i] as Value);
+    for (const [i, name] of columns.entries()) row[name] = convert(values[i] as Value);
     return row;
   }
 }
 
 /** Converts a value to the type that `better-sqlite3` would return. */
-const usual = (value: Value): unknown => {
+const toDriverValue = (value: Value): unknown => {
   if (typeof value === 'bigint') return Number(value);
   return value instanceof Uint8Array ? Buffer.from(value.buffer, value.byteOffset, value.byteLength) : value;
 };
 
-const exact = (value: Value): unknown => (typeof value === 'bigint' ? value : usual(value));
+const toDriverValueWithBigInts = (value: Value): unknown => (typeof value === 'bigint' ? value : toDriverValue(value));
 
 /** Calls `run`, and rethrows SQLite errors with the codes that `better-sqlite3` uses. */
-const named = <T>(run: () => T): T => {
+const withErrorCodes = <T>(run: () => T): T => {
   try {
     return run();
   } catch (error) {

@@ -1,7 +1,7 @@
 import { readSync } from 'node:fs';
 import type { DatabaseFileHandles } from './database-file-handles.js';
-import { connect } from './driver.js';
 import type { Connection } from './driver-types.js';
+import { connect } from './load-driver.js';
 import { ReadAhead } from './read-ahead.js';
 
 const CHUNK_BYTES = 64 * 1024;
@@ -16,31 +16,31 @@ const FRAME_HEADER_BYTES = 24;
 export class PageStream implements IterableIterator<Uint8Array> {
   /** The connection that pins the snapshot; undefined once iteration has ended. */
   #reader: Connection | undefined;
-  readonly #size: number;
-  readonly #count: number;
+  readonly #pageBytes: number;
+  readonly #pageCount: number;
   /** WAL offset of the newest content of each page that is not yet checkpointed into the file. */
-  readonly #inWal = new Map<number, number>();
-  readonly #file: ReadAhead;
-  #next = 1;
+  readonly #walOffsets = new Map<number, number>();
+  readonly #readAhead: ReadAhead;
+  #nextPage = 1;
 
   constructor(
-    private readonly opened: DatabaseFileHandles,
-    private readonly ended: () => void,
+    private readonly handles: DatabaseFileHandles,
+    private readonly onEnd: () => void,
   ) {
-    const reader = connect(opened.path, { readonly: true });
+    const reader = connect(handles.path, { readonly: true });
     this.#reader = reader;
     reader.exec('BEGIN');
     reader.prepare('SELECT next FROM _synod').get();
-    this.#size = reader.pragma('page_size', { simple: true }) as number;
-    this.#count = reader.pragma('page_count', { simple: true }) as number;
-    // Read the counters only after the snapshot is pinned. If the checkpoint thread finished in between, the reader would not protect these
-    // frames from being overwritten.
-    const { count, moved } = opened.frames;
-    // Pages that appear only in frames before `moved` are already in the database file.
-    for (const [frame, page] of opened.pagesOfFrames(moved, count))
-      this.#inWal.set(page, WAL_HEADER_BYTES + frame * (FRAME_HEADER_BYTES + this.#size) + FRAME_HEADER_BYTES);
-    opened.use();
-    this.#file = new ReadAhead(opened, this.#count * this.#size);
+    this.#pageBytes = reader.pragma('page_size', { simple: true }) as number;
+    this.#pageCount = reader.pragma('page_count', { simple: true }) as number;
+    // Read the WAL's frame counts only after the read transaction has pinned the snapshot. If they were read earlier and a WAL checkpoint
+    // finished in between, the transaction would not protect those frames from being overwritten.
+    const { count, moved } = handles.frames;
+    // Record the offsets of only those WAL frames that are not checkpointed yet. All other pages are read from the database file.
+    for (const [frame, page] of handles.pagesOfFrames(moved, count))
+      this.#walOffsets.set(page, WAL_HEADER_BYTES + frame * (FRAME_HEADER_BYTES + this.#pageBytes) + FRAME_HEADER_BYTES);
+    handles.retain();
+    this.#readAhead = new ReadAhead(handles, this.#pageCount * this.#pageBytes);
   }
 
   [Symbol.iterator](): this {
@@ -48,25 +48,25 @@ export class PageStream implements IterableIterator<Uint8Array> {
   }
 
   next(): IteratorResult<Uint8Array> {
-    const [first, size] = [this.#next, this.#size];
-    if (first > this.#count) return this.return();
+    const [first, size] = [this.#nextPage, this.#pageBytes];
+    if (first > this.#pageCount) return this.return();
     if (this.#reader === undefined) throw new Error('the database was closed before all of it was read');
-    const pages = Math.min(Math.max(1, Math.floor(CHUNK_BYTES / size)), this.#count - first + 1);
-    const piece = this.#file.take(pages * size);
+    const pages = Math.min(Math.max(1, Math.floor(CHUNK_BYTES / size)), this.#pageCount - first + 1);
+    const chunk = this.#readAhead.take(pages * size);
     for (let i = 0; i < pages; i++) {
-      const at = this.#inWal.get(first + i);
-      if (at !== undefined) readSync(this.opened.wal, piece, i * size, size, at);
+      const at = this.#walOffsets.get(first + i);
+      if (at !== undefined) readSync(this.handles.wal, chunk, i * size, size, at);
     }
-    this.#next += pages;
-    return { done: false, value: piece };
+    this.#nextPage += pages;
+    return { done: false, value: chunk };
   }
 
   return(): IteratorResult<Uint8Array> {
     if (this.#reader !== undefined) {
       this.#reader.close();
       this.#reader = undefined;
-      this.opened.release();
-      this.ended();
+      this.handles.release();
+      this.onEnd();
     }
     return { done: true, value: undefined };
   }

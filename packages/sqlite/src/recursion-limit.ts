@@ -1,4 +1,4 @@
-import type { TransactionError } from './calls.js';
+import type { TransactionError } from './call-types.js';
 import type { Connection } from './driver-types.js';
 import { sqliteError } from './result-codes.js';
 import { blankCommentsAndQuoted } from './sql-text.js';
@@ -8,11 +8,11 @@ export const MAX_RECURSION_STEPS = 2_000_000;
 
 const TOKENS =
   /[()]|(?<![\w$:@])(?:as\s*(?:(?:not\s+)?materialized\s*)?\(|(?:union(?:\s+all)?\s+select|union|except|intersect|where|group|having|order|limit|window(?=\s+\w*\s+as\b))(?![\w$]))/gi;
-/** Matches the name and column list of a common table expression at the end of the text before its `AS`. */
+/** Matches a common table expression's name and optional column list, such as `tree(id, depth)`, in the text that ends at its `AS`. */
 const TABLE_NAME = /([\w$]+)["'`\]]?\s*(?:\([^()]*\)\s*)?$/;
 const MAX_HEAD_CHARS = 1000;
 
-/** Parser state for one level of parentheses. */
+/** State of the SQL scanner for one level of parentheses, used to find the recursive terms of common table expressions. */
 interface Scope {
   /** Name of the common table expression whose body this scope is, if any; empty if the name was not found. */
   readonly table?: string;

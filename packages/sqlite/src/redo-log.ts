@@ -1,7 +1,10 @@
 import type { SqlEnvironment } from './deterministic-functions.js';
 import type { CachedStatement } from './statement.js';
 
-/** Max size of the log. A statement, a changed row, a time or random value, and a KiB of bound bytes each count as one. */
+/**
+ * Max cost of the recorded writes; beyond it, write function calls use savepoints instead of the redo log. Each statement, changed row,
+ * time or random value, and KiB of bound bytes costs 1.
+ */
 const MAX_SIZE = 4096;
 
 interface RecordedWrite {
@@ -14,12 +17,12 @@ interface RecordedWrite {
 const NO_INPUTS: readonly number[] = [];
 
 /**
- * The writing statements of the named calls in the open transaction. While the log is complete, calls need no savepoints: to undo one, the
- * database rolls the whole transaction back and runs the statements of the earlier calls again. User functions never run twice.
+ * Lets a failed write function call be undone without a savepoint: the shared SQLite transaction is rolled back, and the statements
+ * recorded here for the earlier calls are repeated. That works only while the record is complete. User functions never run twice.
  */
 export class RedoLog {
   #writes: RecordedWrite[] = [];
-  /** Number of writes that belong to calls before the current one. */
+  /** Number of recorded statements that belong to earlier calls. They are repeated if the current call is rolled back. */
   #earlierWrites = 0;
   #size = 0;
   #inputs: number[] | undefined;
@@ -38,15 +41,18 @@ export class RedoLog {
     };
   }
 
-  /** Forwards to `source`, and records the values that the current statement reads. */
+  /**
+   * The source of time and randomness for SQL functions. It forwards to `source`, and records the values so that a repeated statement gets
+   * the same ones.
+   */
   readonly environment: SqlEnvironment;
 
-  /** True if the log can reproduce every change of the open transaction. */
+  /** True if the recorded statements can reproduce every change of the open SQLite transaction. */
   get isComplete(): boolean {
     return this.#isComplete;
   }
 
-  /** True if the current call has certainly changed nothing. */
+  /** True if the current write function call has certainly changed nothing in the database. */
   get isCallEmpty(): boolean {
     return this.#isComplete && this.#writes.length === this.#earlierWrites;
   }
@@ -70,7 +76,10 @@ export class RedoLog {
     this.#inputs = undefined;
   }
 
-  /** Notes a change that the log cannot reproduce. The current call can still be undone, but later calls need savepoints. */
+  /**
+   * Marks the redo log as incomplete, after a change that it cannot reproduce. The current write function call can still be undone, but
+   * later calls need savepoints.
+   */
   invalidate(): void {
     this.#isComplete = false;
   }
@@ -81,7 +90,7 @@ export class RedoLog {
     this.#writes.push({ statement, values: values.map(this.#copy), inputs: this.#inputs ?? NO_INPUTS });
   }
 
-  /** Passes the writes of the calls before the current one to `run`, and empties the log, so that no statement is repeated twice. */
+  /** Repeats, through `run`, the statements of the calls before the current one. Empties the redo log, so that none is repeated twice. */
   redoEarlierCalls(run: (statement: CachedStatement, values: readonly unknown[], environment: SqlEnvironment) => void): void {
     const writes = this.#writes.slice(0, this.#earlierWrites);
     this.endTransaction();

@@ -1,4 +1,4 @@
-import { TransactionError } from './calls.js';
+import { TransactionError } from './call-types.js';
 
 /** Names of SQLite's primary result codes, indexed by number. (https://www.sqlite.org/rescode.html) */
 const PRIMARY = [
@@ -34,7 +34,7 @@ const PRIMARY = [
     'NOTADB',
   ],
 ];
-/** Names of the extended constraint codes, which callers see, indexed by the code's second byte. */
+/** Suffixes of the `SQLITE_CONSTRAINT_*` error codes that callers see, indexed by the second byte of the numeric code. */
 const CONSTRAINTS = [
   ...[
     '',
@@ -63,15 +63,15 @@ export const codeOf = (result: number): string => {
   return EXTENDED[result] ?? `SQLITE_${primary}${more ? `_${more}` : ''}`;
 };
 
-/** Creates an error of this package, using SQLite's code for the same situation. */
+/** Creates a `TransactionError` for a problem that this package detects itself, with the code that SQLite uses for such a problem. */
 export const sqliteError = (
   name: 'ERROR' | 'BUSY' | 'INTERRUPT' | 'TOOBIG' | 'MISUSE' | 'ABORT' | 'CONSTRAINT_FOREIGNKEY',
   message: string,
 ): TransactionError => new TransactionError(`SQLITE_${name}`, message);
 
 /**
- * Error codes of local failures. Excludes the codes that a statement causes identically on every node, by deleting an entry that a
- * full-text index never had, or by writing to an R*Tree that it is reading.
+ * SQLite error codes for failures specific to this machine, such as a full disk. Two similar codes are left out, because a statement causes
+ * them on every node: by deleting an entry that a full-text index never had, or by writing to an R*Tree while reading it.
  */
 const LOCAL_FAILURE_CODES = /^SQLITE_(FULL|IOERR|CORRUPT(?!_VTAB)|NOTADB|BUSY|NOMEM|READONLY|CANTOPEN|PERM|PROTOCOL|INTERNAL)/;
 

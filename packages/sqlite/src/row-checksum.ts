@@ -3,7 +3,7 @@ import { digestOf } from './digest.js';
 import type { Connection } from './driver-types.js';
 import { quoteIdentifier } from './sql-text.js';
 
-/** Every supported SQLite accepts a function call with this many arguments. */
+/** Max number of arguments in one SQL function call. Every supported SQLite version accepts this many. */
 const MAX_ARGUMENTS = 100;
 
 const UNWATCHED_TABLES = `
@@ -36,14 +36,16 @@ export class RowChecksum {
     this.#sum = (this.#sum + digest) | 0;
   }
 
-  /** Returns the checksum since the previous call. */
+  /** Returns the checksum of the rows written since the previous `take`, and resets it. */
   take(): number {
     const sum = this.#sum;
     this.#sum = 0;
     return sum;
   }
 
-  /** Creates checksum triggers for the tables that have none. Call it after `guard`, which skips tables that have a temporary trigger. */
+  /**
+   * Creates checksum triggers for the tables that have none. Call it after `guardRowids`, which skips tables that have a temporary trigger.
+   */
   watchTables(): void {
     const { db } = this;
     for (const [table, isWithoutRowid] of db.prepare(UNWATCHED_TABLES).raw().all() as [string, number][]) {

@@ -6,9 +6,9 @@ const isComment = (found: string): boolean => /^[-/]/.test(found);
 
 export const stripComments = (sql: string): string => sql.replace(QUOTED, (found) => (isComment(found) ? ' ' : found));
 
-/** Strips comments from SQL and empties all quoted text, except text that matches `kept`. */
-export const stripCommentsAndQuoted = (sql: string, kept?: RegExp): string =>
-  sql.replace(QUOTED, (found) => (kept?.test(found) ? found : isComment(found) ? ' ' : "''"));
+/** Strips comments from SQL and empties all quoted text, except text that matches `keepPattern`. */
+export const stripCommentsAndQuoted = (sql: string, keepPattern?: RegExp): string =>
+  sql.replace(QUOTED, (found) => (keepPattern?.test(found) ? found : isComment(found) ? ' ' : "''"));
 
 /** Replaces comments and quoted text with spaces, so that everything else keeps its offset. */
 export const blankCommentsAndQuoted = (sql: string): string => sql.replace(QUOTED, (found) => ' '.repeat(found.length));
@@ -44,24 +44,24 @@ export class Placeholders {
   readonly #names: readonly string[];
 
   constructor(private readonly sql: string) {
-    const places: (string | undefined)[] = [];
+    const parameters: (string | undefined)[] = [];
     for (const [, number, name = number || undefined] of stripCommentsAndQuoted(sql).matchAll(PARAMETER)) {
-      if (number) places[Number(number) - 1] = number;
-      else if (name === undefined || !places.includes(name)) places.push(name);
+      if (number) parameters[Number(number) - 1] = number;
+      else if (name === undefined || !parameters.includes(name)) parameters.push(name);
     }
-    this.#names = places.filter((name) => name !== undefined);
-    this.#count = places.length - this.#names.length;
+    this.#names = parameters.filter((name) => name !== undefined);
+    this.#count = parameters.length - this.#names.length;
   }
 
   /**
    * Arranges the arguments in the form that every driver accepts: an object of named values first, then the positional ones. Throws if they
    * do not match the parameters, with the same message on every node.
    */
-  fill(given: readonly unknown[]): readonly unknown[] {
+  fill(args: readonly unknown[]): readonly unknown[] {
     const names = this.#names;
-    if (names.length === 0 && given.length === this.#count && given.every(isPlain)) return given;
-    const flat = given.flat();
-    const values = flat.filter((value) => !isNamed(value)).map((value, i) => this.#taken(`${i + 1}`, value));
+    if (names.length === 0 && args.length === this.#count && args.every(isPlain)) return args;
+    const flat = args.flat();
+    const values = flat.filter((value) => !isNamed(value)).map((value, i) => this.#checkValue(`${i + 1}`, value));
     if (values.length !== this.#count) {
       const others = flat.length > values.length ? ', beside an object, which holds values by their names' : '';
       this.#refuse(`this statement has ${this.#count} of "?", and was given ${values.length} values${others}`);
@@ -69,12 +69,12 @@ export class Placeholders {
     if (names.length === 0) return values;
     const byName = flat.find(isNamed) ?? {};
     const named = names.map((name) =>
-      Object.hasOwn(byName, name) ? [name, this.#taken(name, byName[name])] : this.#refuse(`no value was given for the name ${name}`),
+      Object.hasOwn(byName, name) ? [name, this.#checkValue(name, byName[name])] : this.#refuse(`no value was given for the name ${name}`),
     );
     return [Object.fromEntries(named), ...values];
   }
 
-  #taken(name: string, value: unknown): unknown {
+  #checkValue(name: string, value: unknown): unknown {
     if (value === undefined) return null;
     const fits = isPlain(value) || (typeof value === 'bigint' && BigInt.asIntN(64, value) === value);
     return fits ? value : this.#refuse(`value ${name} is ${adviceFor(value)}`);

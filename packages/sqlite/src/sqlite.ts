@@ -19,9 +19,9 @@ import {
   type Reply,
   TransactionError,
   type Write,
-} from './calls.js';
+} from './call-types.js';
 import { checkOptions } from './check-options.js';
-import { machinePart } from './machine-part.js';
+import { machinePart } from './state-machine-module.js';
 
 type Writes = Readonly<Record<string, Write>>;
 type Reads = Readonly<Record<string, Read>>;
@@ -47,7 +47,7 @@ export interface SqliteOptions<W, R> extends Functions<W, R> {
 
 /** Options of `sqlite()` for a later version of a database. All nodes switch to it together, once every node supports it. */
 export interface NextSqliteOptions<W, R> extends Functions<W, R> {
-  /** The version number. It must be higher than that of `before`, which is 1 unless specified. */
+  /** This schema version's number. It must be higher than that of the previous version, `before`. The first version is 1. */
   readonly version: number;
   readonly before: Sqlite<unknown>;
   /** SQL that migrates the tables from the previous version. */
@@ -62,8 +62,8 @@ type Call<Run, Options> = Run extends (db: Db, ...rest: infer Rest) => infer Res
   : never;
 
 /**
- * The client methods of a database, by name. Writes settle like a group's `submit`, or reject with a `TransactionError`. Reads settle like
- * `query`.
+ * A database client's methods, one per named function. A write resolves and rejects like a consensus group's `submit`, or rejects with a
+ * `TransactionError`. A read behaves like the group's `query`.
  */
 export type SqliteCalls<W, R> = { readonly [Name in keyof W]: Call<W[Name], SubmitOptions> } & {
   readonly [Name in keyof R]: Call<R[Name], QueryOptions>;
@@ -76,9 +76,9 @@ export class Sqlite<Client, W = unknown, R = unknown> extends ContainerModule im
   readonly #clients = new WeakMap<Node, Client>();
 
   constructor(
-    /** The underlying group, for group-wide operations such as `upgrade` or `changeMembers`. */
+    /** The consensus group that replicates this database, for group-wide operations such as `upgrade` or `changeMembers`. */
     readonly group: Group<Log>,
-    /** All versions, oldest first. */
+    /** The definitions of all the database's schema versions, oldest first. */
     readonly versions: readonly [DatabaseDefinition, ...DatabaseDefinition[]],
     readonly settings: MultiPaxosSettings,
     /** The write functions of this version, so that the next version can reuse the unchanged ones. */
@@ -103,7 +103,7 @@ export class Sqlite<Client, W = unknown, R = unknown> extends ContainerModule im
       ]),
       ...Object.keys(read).map((name) => [name, (argument?: unknown, options?: QueryOptions) => log.query(named(name, argument), options)]),
     ];
-    // A user function named `position` shadows this getter.
+    // Put the log `position` getter on the client's prototype, so that an application function with that name takes precedence.
     const members = Object.defineProperty({}, 'position', { get: () => log.position });
     return Object.freeze(Object.create(members, Object.getOwnPropertyDescriptors(Object.fromEntries(calls)))) as Client;
   }

@@ -1,16 +1,16 @@
 import { extendDigest } from '@synod/core/consensus';
-import { isSchemaStateless } from './connection-state.js';
+import { isSchemaStateless } from './connection-state-usage.js';
 import { makeFunctionsDeterministic, type SqlEnvironment } from './deterministic-functions.js';
 import { digestOf, statementDigest } from './digest.js';
 import { DraftSavepoints } from './draft-savepoints.js';
 import type { Connection, Statement } from './driver-types.js';
+import { prepareForCall } from './forbidden-sql.js';
 import { changeSchemaInCall, reloadSchema } from './migration.js';
 import { MAX_RECURSION_STEPS, RecursionLimit } from './recursion-limit.js';
 import { RedoLog } from './redo-log.js';
 import { isLocalFailure } from './result-codes.js';
 import { RowChecksum } from './row-checksum.js';
 import { schemaDigest } from './schema-digest.js';
-import { prepareForCall } from './shared-transaction.js';
 import { CachedStatement, type DatabaseAccess } from './statement.js';
 
 const MAX_CACHED_STATEMENTS = 1000;
@@ -23,13 +23,15 @@ export interface GuardedStatement {
   readonly maxSteps: number;
 }
 
-/** The database that owns the runner. It stops after a local failure, such as a full disk. */
+/** The database that owns a `StatementRunner`. The runner calls `giveUp` to stop it after a local failure, such as a full disk. */
 interface Host {
-  trouble(): unknown;
+  failure(): unknown;
   giveUp(error: unknown): void;
 }
 
-/** Runs user statements on a connection with the guards in place, and maintains a digest of their writes. */
+/**
+ * Runs user statements on a connection, with the checks that keep them deterministic and bounded, and maintains a digest of their writes.
+ */
 export class StatementRunner {
   /** Digest of all writes so far, in log order. */
   digest = 0;
@@ -42,28 +44,28 @@ export class StatementRunner {
    */
   readonly #statements = new Map<string, CachedStatement>();
   readonly #recursion: RecursionLimit;
-  readonly #rows: RowChecksum;
-  readonly #zero: Statement;
-  readonly #flush: readonly Statement[];
+  readonly #rowChecksum: RowChecksum;
+  readonly #resetLastInsertStatement: Statement;
+  readonly #flushStatements: readonly Statement[];
   #isFormat8 = false;
   #schemaEpoch = 0;
   #isStateless: boolean | undefined;
   #defersKeys = false;
-  /** Time and randomness of the statement that `run` is executing. */
+  /** The time and randomness that SQL functions use while `run` executes a statement. */
   #sqlEnvironment: SqlEnvironment | undefined;
 
   constructor(
     private readonly db: Connection,
-    moment: () => SqlEnvironment,
+    environment: () => SqlEnvironment,
     private readonly host: Host,
   ) {
     this.#recursion = new RecursionLimit(db);
-    this.#rows = new RowChecksum(db);
-    this.redo = new RedoLog(moment);
+    this.#rowChecksum = new RowChecksum(db);
+    this.redo = new RedoLog(environment);
     makeFunctionsDeterministic(db, () => this.#sqlEnvironment ?? this.redo.environment);
     db.exec('CREATE TEMP TABLE _synod_zero (id INTEGER PRIMARY KEY)');
-    this.#zero = db.prepare('REPLACE INTO temp._synod_zero VALUES (0)');
-    this.#flush = [db.prepare('SAVEPOINT flush'), db.prepare('RELEASE flush')];
+    this.#resetLastInsertStatement = db.prepare('REPLACE INTO temp._synod_zero VALUES (0)');
+    this.#flushStatements = [db.prepare('SAVEPOINT flush'), db.prepare('RELEASE flush')];
     this.drafts = new DraftSavepoints(db, this);
   }
 
@@ -72,7 +74,7 @@ export class StatementRunner {
     return this.#schemaEpoch;
   }
 
-  /** True if no part of the schema depends on the state that earlier transactions left in the connection. */
+  /** True if no part of the schema depends on connection state left by earlier transactions, such as `last_insert_rowid()`. */
   get isSchemaStateless(): boolean {
     this.#isStateless ??= isSchemaStateless(this.db);
     return this.#isStateless;
@@ -88,16 +90,16 @@ export class StatementRunner {
   }
 
   useFormat8(): void {
-    this.#rows.watchTables();
+    this.#rowChecksum.watchTables();
     this.#statements.clear();
     this.#isFormat8 = true;
   }
 
   /** Returns the cached prepared statement for this SQL, preparing it on first use. */
   readonly #prepared = (sql: string): CachedStatement => {
-    if (this.host.trouble() !== undefined) throw this.host.trouble();
+    if (this.host.failure() !== undefined) throw this.host.failure();
     this.#recursion.remaining = MAX_RECURSION_STEPS;
-    this.#rows.take();
+    this.#rowChecksum.take();
     this.redo.startStatement();
     let prepared = this.#statements.get(sql);
     if (prepared === undefined) {
@@ -109,10 +111,10 @@ export class StatementRunner {
     return prepared;
   };
 
-  readonly toRead: DatabaseAccess = { prepared: this.#prepared, taken: (sql) => this.#statements.delete(sql) };
-  readonly toWrite: DatabaseAccess = {
+  readonly readAccess: DatabaseAccess = { prepared: this.#prepared, onIteratorOpened: (sql) => this.#statements.delete(sql) };
+  readonly writeAccess: DatabaseAccess = {
     prepared: this.#prepared,
-    wrote: (prepared, values, how, result) => {
+    onWrite: (prepared, values, how, result) => {
       const changes = how === 'run' ? (result as ReturnType<Statement['run']>).changes : 0;
       if (!this.#isFormat8) this.digest = extendDigest(this.digest, statementDigest(prepared.digest, values, how, result));
       else this.#checksumWrite(values, changes > 0);
@@ -120,7 +122,8 @@ export class StatementRunner {
     },
     changing: (sql, run) => this.#changeSchema(sql, run),
     threw: (error) => {
-      // With `OR FAIL`, the statement has left some of its rows.
+      // Mark the redo log as incomplete: a failed `OR FAIL` statement keeps the rows that it has already changed, and only successful
+      // statements are recorded.
       this.redo.invalidate();
       if (!this.db.inTransaction || isLocalFailure(error)) this.host.giveUp(error);
     },
@@ -128,20 +131,23 @@ export class StatementRunner {
 
   #checksumWrite(values: readonly unknown[], hasChanges: boolean): void {
     // Virtual tables have no checksum triggers, so fall back to a digest of the bound values.
-    const digest = this.#rows.take() || (hasChanges ? digestOf(values) : 0);
+    const digest = this.#rowChecksum.take() || (hasChanges ? digestOf(values) : 0);
     if (digest === 0) return;
     if (this.drafts.isOpen) this.drafts.checksums.push(digest);
     else this.digest = extendDigest(this.digest, digest);
   }
 
-  /** Turns the open draft into applied writes if it consists of exactly this entry, and returns true if so. */
+  /**
+   * Keeps this node's uncommitted speculative changes if they are exactly those of the log entry with this id, and adds them to the digest
+   * of all writes. Returns true if so, in which case the entry needs no replay.
+   */
   adoptDraft(entry: string): boolean {
     const checksums = this.drafts.adopt(entry);
     if (checksums !== undefined) this.digest = checksums.reduce(extendDigest, this.digest);
     return checksums !== undefined;
   }
 
-  /** After a rollback of the whole transaction, repeats the writes of the named calls before the current one. */
+  /** After a failed call has rolled back the shared SQLite transaction, repeats the writes of the earlier write function calls in it. */
   redoEarlierCalls(): void {
     try {
       this.redo.redoEarlierCalls((statement, values, environment) => {
@@ -155,24 +161,24 @@ export class StatementRunner {
   }
 
   #changeSchema<T>(sql: string, run: () => T): T {
-    const result = this.changingTables(sql, () => changeSchemaInCall(this.db, run));
+    const result = this.withSchemaChange(sql, () => changeSchemaInCall(this.db, run));
     if (!this.#isFormat8) return result;
-    // The connection may cache statistics that the file no longer has. A restarted node would plan differently, and return rows in another
-    // order.
+    // Reload the schema, because the connection may cache `ANALYZE` statistics that the file no longer has. A restarted node would then
+    // choose other query plans, and return rows in another order.
     if (this.db.prepare("SELECT 1 FROM sqlite_schema WHERE name = 'sqlite_stat1'").get() !== undefined) reloadSchema(this.db);
     // Exclude the statistics tables, because which ones ANALYZE creates depends on the driver.
-    this.#rows.add(schemaDigest(this.db, (name) => !name.startsWith('sqlite_stat')));
+    this.#rowChecksum.add(schemaDigest(this.db, (name) => !name.startsWith('sqlite_stat')));
     return result;
   }
 
   /** Runs `change`, which executes `sql`, and keeps the checksum triggers in sync with the schema. */
-  changingTables<T>(sql: string, change: () => T): T {
+  withSchemaChange<T>(sql: string, change: () => T): T {
     this.#schemaChanged();
     try {
-      this.#rows.unwatchTables(sql);
+      this.#rowChecksum.unwatchTables(sql);
       return change();
     } finally {
-      if (this.#isFormat8) this.#rows.watchTables();
+      if (this.#isFormat8) this.#rowChecksum.watchTables();
     }
   }
 
@@ -183,14 +189,14 @@ export class StatementRunner {
   }
 
   /**
-   * Call it before schema changes are rolled back to a savepoint. An FTS5 table that was created after the savepoint would keep its buffer,
-   * and later flush it into tables that no longer exist.
+   * Flushes virtual tables; call it before schema changes are rolled back to a savepoint. An FTS5 table that was created after the
+   * savepoint would otherwise keep its buffer, and later flush it into tables that no longer exist.
    */
   prepareSchemaRollback(): void {
     try {
       this.flushVirtualTables();
     } catch {
-      // The rollback discards whatever the flush would have written.
+      // Ignore a failed flush, because the rollback that follows would discard its writes anyway.
     }
   }
 
@@ -199,11 +205,14 @@ export class StatementRunner {
     reloadSchema(this.db);
   }
 
-  /** Runs one statement of a read, a draft or an entry, with the guards and the checksum. */
+  /**
+   * Runs one SQL statement, for a read, a speculative transaction or the replay of a log entry. Applies the statement's recursion limit,
+   * time and randomness, and checksums the rows that it writes.
+   */
   run<Result extends { readonly rowsAffected: number }>(statement: GuardedStatement, run: () => Result): Result {
     this.#recursion.remaining = statement.maxSteps;
     this.#sqlEnvironment = statement.moment;
-    this.#rows.take();
+    this.#rowChecksum.take();
     try {
       const result = statement.isSchemaChange ? this.#changeSchema(statement.sql, run) : run();
       this.#checksumWrite(statement.values, result.rowsAffected > 0);
@@ -218,12 +227,12 @@ export class StatementRunner {
 
   /** Flushes the writes that FTS5 buffers until the next savepoint. Flushing can change `last_insert_rowid()` and `changes()`. */
   flushVirtualTables(): void {
-    for (const statement of this.#flush) statement.run();
+    for (const statement of this.#flushStatements) statement.run();
   }
 
   /** Makes `last_insert_rowid()` and `changes()` independent of earlier transactions, which a restarted node has not executed. */
   resetLastInsert(): void {
-    this.#zero.run();
+    this.#resetLastInsertStatement.run();
   }
 
   deferKeys(isOn: boolean): void {

@@ -1,6 +1,6 @@
 import { digestText } from '@synod/core/consensus';
-import type { Db } from './calls.js';
-import { usesCounters } from './connection-state.js';
+import type { Db } from './call-types.js';
+import { usesCounters } from './connection-state-usage.js';
 import type { Statement } from './driver-types.js';
 import { isSchemaChange, Placeholders } from './sql-text.js';
 
@@ -14,7 +14,7 @@ export class CachedStatement {
   readonly reader: boolean;
   readonly changesSchema: boolean;
   readonly usesCounters: boolean;
-  #rows: Rows = 'objects';
+  #rowFormat: Rows = 'objects';
   #hasBigInts = false;
 
   constructor(
@@ -26,17 +26,17 @@ export class CachedStatement {
     this.reader = statement.reader;
     this.changesSchema = isSchemaChange(sql);
     this.usesCounters = usesCounters(sql);
-    // A schema change that is currently a no-op because of IF EXISTS may write later.
+    // Never treat a schema change as read-only: one that `IF EXISTS` makes a no-op now may write when it runs later.
     this.readonly = statement.readonly && !this.changesSchema;
   }
 
   /** Returns the driver's statement, configured for this row format and integer type. */
   as(rows: Rows, hasBigInts: boolean): Statement {
     const { statement } = this;
-    if (this.reader && rows !== this.#rows) {
+    if (this.reader && rows !== this.#rowFormat) {
       if (rows === 'objects') statement.raw(false).pluck(false);
       else statement[rows]();
-      this.#rows = rows;
+      this.#rowFormat = rows;
     }
     if (hasBigInts !== this.#hasBigInts) statement.safeIntegers(hasBigInts);
     this.#hasBigInts = hasBigInts;
@@ -48,32 +48,32 @@ export class CachedStatement {
 export interface DatabaseAccess {
   prepared(sql: string): CachedStatement;
   /** Called after each statement that may have written. `result` is the return value of `run`, or the rows. Absent in a read. */
-  readonly wrote?: (prepared: CachedStatement, values: readonly unknown[], how: 'run' | 'rows', result: unknown) => void;
-  /** Runs a statement that changes the schema. Absent in a read. */
+  readonly onWrite?: (prepared: CachedStatement, values: readonly unknown[], how: 'run' | 'rows', result: unknown) => void;
+  /** Wraps the execution (`run`) of a statement that changes the schema. Absent while a read function runs. */
   readonly changing?: (sql: string, run: () => unknown) => unknown;
-  /** Called when an open iterator occupies the statement for this SQL, so that the next user gets a fresh statement. */
-  readonly taken?: (sql: string) => void;
-  /** Called with a statement's error, before the user function can catch it. */
+  /** Called when an open row iterator occupies the cached prepared statement for this SQL, so that its next use prepares a fresh one. */
+  readonly onIteratorOpened?: (sql: string) => void;
+  /** Called with the error of a failed SQL statement, before the application's function can catch it. */
   readonly threw?: (error: unknown) => void;
 }
 
 /** The call in progress. Calls are synchronous, so there is at most one across all databases. */
-let running: { readonly access: DatabaseAccess; readonly iterators: IterableIterator<unknown>[] } | undefined;
+let activeCall: { readonly access: DatabaseAccess; readonly iterators: IterableIterator<unknown>[] } | undefined;
 
-const call = (sql: string): NonNullable<typeof running> => {
-  if (running !== undefined) return running;
+const requireActiveCall = (sql: string): NonNullable<typeof activeCall> => {
+  if (activeCall !== undefined) return activeCall;
   throw new Error(`the database is used after its call has ended. A write or a read must do all its work before it returns: ${sql}`);
 };
 
 /** Runs a user function, then closes the iterators that it left open, which would keep the database busy for later calls. */
 export const withAccess = <T>(access: DatabaseAccess, run: (db: Db) => T): T => {
-  const around = running;
+  const outerCall = activeCall;
   const iterators: IterableIterator<unknown>[] = [];
-  running = { access, iterators };
+  activeCall = { access, iterators };
   try {
     return run(DB);
   } finally {
-    running = around;
+    activeCall = outerCall;
     for (const rows of iterators) rows.return?.();
   }
 };
@@ -86,7 +86,7 @@ export const withAccess = <T>(access: DatabaseAccess, run: (db: Db) => T): T => 
 class CallStatement implements Statement {
   readonly readonly: boolean;
   readonly reader: boolean;
-  #rows: Rows = 'objects';
+  #rowFormat: Rows = 'objects';
   #hasBigInts = false;
 
   constructor(private readonly sql: string) {
@@ -95,35 +95,35 @@ class CallStatement implements Statement {
     this.reader = reader;
   }
 
-  run(...given: unknown[]): ReturnType<Statement['run']> {
-    return this.#execute('run', given) as ReturnType<Statement['run']>;
+  run(...args: unknown[]): ReturnType<Statement['run']> {
+    return this.#execute('run', args) as ReturnType<Statement['run']>;
   }
 
-  get(...given: unknown[]): unknown {
-    return this.#execute('get', given);
+  get(...args: unknown[]): unknown {
+    return this.#execute('get', args);
   }
 
-  all(...given: unknown[]): unknown[] {
-    return this.#execute('all', given) as unknown[];
+  all(...args: unknown[]): unknown[] {
+    return this.#execute('all', args) as unknown[];
   }
 
-  iterate(...given: unknown[]): IterableIterator<unknown> {
-    const { access, iterators } = call(this.sql);
-    // In a write, fetch all rows up front. One driver cannot write while an iterator is open, and with the other the rows would depend on
-    // interleaved writes.
-    if (access.wrote !== undefined) return this.all(...given).values();
-    const rows = this.#execute('iterate', given) as IterableIterator<unknown>;
+  iterate(...args: unknown[]): IterableIterator<unknown> {
+    const { access, iterators } = requireActiveCall(this.sql);
+    // Inside a write function, fetch all rows up front. One of the two SQLite drivers cannot write while an iterator is open, and with the
+    // other the rows would depend on interleaved writes.
+    if (access.onWrite !== undefined) return this.all(...args).values();
+    const rows = this.#execute('iterate', args) as IterableIterator<unknown>;
     iterators.push(rows);
-    access.taken?.(this.sql);
+    access.onIteratorOpened?.(this.sql);
     return rows;
   }
 
   pluck(isOn = true): this {
-    return this.#giving('pluck', isOn);
+    return this.#setRowFormat('pluck', isOn);
   }
 
   raw(isOn = true): this {
-    return this.#giving('raw', isOn);
+    return this.#setRowFormat('raw', isOn);
   }
 
   safeIntegers(isOn = true): this {
@@ -131,17 +131,17 @@ class CallStatement implements Statement {
     return this;
   }
 
-  #giving(rows: Rows, isOn: boolean): this {
-    if (isOn) this.#rows = rows;
-    else if (this.#rows === rows) this.#rows = 'objects';
+  #setRowFormat(rows: Rows, isOn: boolean): this {
+    if (isOn) this.#rowFormat = rows;
+    else if (this.#rowFormat === rows) this.#rowFormat = 'objects';
     return this;
   }
 
   get #prepared(): CachedStatement {
-    const { access } = call(this.sql);
+    const { access } = requireActiveCall(this.sql);
     try {
       const prepared = access.prepared(this.sql);
-      if (access.wrote === undefined && !prepared.readonly) throw new Error(`a read must not write: ${this.sql}`);
+      if (access.onWrite === undefined && !prepared.readonly) throw new Error(`a read must not write: ${this.sql}`);
       return prepared;
     } catch (error) {
       access.threw?.(error);
@@ -149,18 +149,18 @@ class CallStatement implements Statement {
     }
   }
 
-  #execute(how: 'run' | 'get' | 'all' | 'iterate', given: readonly unknown[]): unknown {
+  #execute(how: 'run' | 'get' | 'all' | 'iterate', args: readonly unknown[]): unknown {
     const prepared = this.#prepared;
     if (how !== 'run' && !this.reader) throw new Error(`this statement returns no rows, so it has run(), and no ${how}(): ${this.sql}`);
-    const values = prepared.placeholders.fill(given);
-    const { access } = call(this.sql);
+    const values = prepared.placeholders.fill(args);
+    const { access } = requireActiveCall(this.sql);
     try {
-      const run = (): unknown => prepared.as(this.#rows, this.#hasBigInts)[how](...values);
+      const run = (): unknown => prepared.as(this.#rowFormat, this.#hasBigInts)[how](...values);
       const result = prepared.changesSchema ? access.changing?.(this.sql, run) : run();
       if (this.readonly) return result;
-      // After a schema change, drivers would report the count of an earlier statement, or of SQLite's internal rows.
+      // Report 0 changed rows for a schema change. Drivers would report an earlier statement's count, or that of SQLite's internal rows.
       if (prepared.changesSchema) Object.assign(result as object, { changes: 0 });
-      access.wrote?.(prepared, values, how === 'run' ? how : 'rows', result);
+      access.onWrite?.(prepared, values, how === 'run' ? how : 'rows', result);
       return result;
     } catch (error) {
       access.threw?.(error);
@@ -169,7 +169,7 @@ class CallStatement implements Statement {
   }
 }
 
-const absent = (name: string, instead: string) => (): never => {
+const unsupportedMethod = (name: string, instead: string) => (): never => {
   throw new Error(`there is no db.${name}() here: ${instead}`);
 };
 
@@ -179,7 +179,7 @@ const absent = (name: string, instead: string) => (): never => {
  */
 const DB = {
   prepare: (sql: string) => new CallStatement(sql),
-  exec: absent('exec', 'write db.prepare(…).run() for each statement'),
-  transaction: absent('transaction', 'each write is a transaction already'),
-  pragma: absent('pragma', 'settings must be the same at every node'),
+  exec: unsupportedMethod('exec', 'write db.prepare(…).run() for each statement'),
+  transaction: unsupportedMethod('transaction', 'each write is a transaction already'),
+  pragma: unsupportedMethod('pragma', 'settings must be the same at every node'),
 } as Db;

@@ -1,26 +1,26 @@
 import { Worker } from 'node:worker_threads';
 import type { Database } from './database.js';
 import type { DatabaseFileHandles } from './database-file-handles.js';
-import { driverModule } from './driver.js';
+import { driverModule } from './load-driver.js';
 
 /** Number of pending WAL frames that triggers a checkpoint. A restart after a crash reads the whole WAL. */
 const CHECKPOINT_THRESHOLD_FRAMES = 4096;
 /**
- * Thresholds for the final checkpoint pass, which blocks calls. It starts once at most `frames` remain, or once a pass fails to cut the
- * backlog to the fraction `shrinks` because calls write too fast.
+ * Thresholds for starting the final WAL checkpoint pass, which blocks calls: at most `frames` WAL frames remain, or writes arrive so fast
+ * that a pass fails to cut the backlog to the fraction `shrinks`.
  */
 const FINAL_PASS_THRESHOLDS = { frames: 256, shrinks: 3 / 4 };
 /**
- * `wait`: max time in ms that calls are blocked waiting for readers to finish. `pause`: delay in ms before the next attempt if a reader
- * still holds an older snapshot.
+ * Limits in ms for a WAL checkpoint that readers hold up. `wait` is the max time for which it blocks calls until the readers finish.
+ * `pause` is the delay before the next attempt if a reader still holds an older snapshot.
  */
 const READER_WAIT_MS = { wait: 100, pause: 1000 };
 
 type Frames = DatabaseFileHandles['frames'];
-const leftOf = ({ count, moved }: Frames): number => count - moved;
+const pendingFrames = ({ count, moved }: Frames): number => count - moved;
 
 type Task = 'move' | 'begin anew' | 'close';
-/** The worker's reply: `moved` when a checkpoint pass is done, or an error. */
+/** The checkpoint worker's reply: `moved` once a pass has copied WAL frames into the database file, or an error. */
 type CheckpointReply = 'moved' | { readonly message: string; readonly code: unknown };
 
 /**
@@ -82,89 +82,90 @@ const WORKER_SOURCE = `
  */
 export class WalCheckpointer {
   #worker: Worker | undefined;
-  #isMoving = false;
+  #isCheckpointing = false;
   /** The WAL frame counters at the start of the last checkpoint pass. */
-  #before = { count: 0, moved: 0 };
-  #restsUntil = 0;
-  #isOver = false;
+  #framesAtPassStart = { count: 0, moved: 0 };
+  #pausedUntil = 0;
+  #isStopped = false;
 
   constructor(
     private readonly file: DatabaseFileHandles,
     private readonly db: Database,
   ) {
-    db.movesWal = false;
+    db.autoCheckpoint = false;
   }
 
   /** Called after each commit. Starts a checkpoint if enough frames are pending. */
-  committed(): void {
-    if (this.#isMoving || this.#isOver || performance.now() < this.#restsUntil) return;
+  onCommit(): void {
+    if (this.#isCheckpointing || this.#isStopped || performance.now() < this.#pausedUntil) return;
     const { frames } = this.file;
-    if (leftOf(frames) >= CHECKPOINT_THRESHOLD_FRAMES) this.#move(frames);
+    if (pendingFrames(frames) >= CHECKPOINT_THRESHOLD_FRAMES) this.#startPass(frames);
   }
 
-  /** Stops the worker, and calls `closed` once the worker has no files open. */
-  close(closed: () => void): void {
-    this.#isOver = true;
-    if (this.#worker === undefined) return closed();
-    this.#worker.once('exit', closed);
-    this.#ask('close');
+  /** Stops the worker, and calls `onClosed` once the worker has no files open. */
+  close(onClosed: () => void): void {
+    this.#isStopped = true;
+    if (this.#worker === undefined) return onClosed();
+    this.#worker.once('exit', onClosed);
+    this.#postTask('close');
   }
 
-  #move(frames: Frames): void {
-    this.#before = frames;
-    this.#ask('move');
+  #startPass(frames: Frames): void {
+    this.#framesAtPassStart = frames;
+    this.#postTask('move');
   }
 
-  #ask(task: Task): void {
-    this.#isMoving = task === 'move';
+  #postTask(task: Task): void {
+    this.#isCheckpointing = task === 'move';
     try {
-      this.#worker ??= this.#start();
+      this.#worker ??= this.#startWorker();
       this.#worker.postMessage(task);
     } catch {
-      this.#goOnWithoutThread();
+      this.#fallBackToAutoCheckpoint();
     }
   }
 
-  #answered(checkpointReply: CheckpointReply): void {
-    if (this.#isOver) return;
+  #onReply(checkpointReply: CheckpointReply): void {
+    if (this.#isStopped) return;
     if (typeof checkpointReply === 'object') {
       // Do not retry: a second sync would not report that the first one lost pages. After a restart, the whole WAL is checkpointed again.
-      this.db.trouble ??= Object.assign(new Error(checkpointReply.message), { code: checkpointReply.code });
+      this.db.failure ??= Object.assign(new Error(checkpointReply.message), { code: checkpointReply.code });
       return;
     }
     const { frames } = this.file;
-    const left = leftOf(frames);
-    if (left > FINAL_PASS_THRESHOLDS.frames && frames.moved === this.#before.moved) {
-      this.#isMoving = false;
-      this.#restsUntil = performance.now() + READER_WAIT_MS.pause;
-    } else if (left > FINAL_PASS_THRESHOLDS.frames && left <= leftOf(this.#before) * FINAL_PASS_THRESHOLDS.shrinks) this.#move(frames);
-    else this.#beginAnew();
+    const pending = pendingFrames(frames);
+    if (pending > FINAL_PASS_THRESHOLDS.frames && frames.moved === this.#framesAtPassStart.moved) {
+      this.#isCheckpointing = false;
+      this.#pausedUntil = performance.now() + READER_WAIT_MS.pause;
+    } else if (pending > FINAL_PASS_THRESHOLDS.frames && pending <= pendingFrames(this.#framesAtPassStart) * FINAL_PASS_THRESHOLDS.shrinks)
+      this.#startPass(frames);
+    else this.#startFinalPass();
   }
 
-  #beginAnew(): void {
+  #startFinalPass(): void {
     try {
-      this.db.lend();
+      this.db.lendToCheckpointer();
     } catch {
       // The commit failed, perhaps on a full disk. The next call rethrows the error, and the node shuts down in an orderly way.
       return;
     }
-    this.#ask('begin anew');
+    this.#postTask('begin anew');
   }
 
-  #start(): Worker {
+  #startWorker(): Worker {
     const workerData = { module: driverModule(), path: this.file.path, file: this.file.file, lent: this.db.lent };
     const worker = new Worker(WORKER_SOURCE, { eval: true, workerData, execArgv: [] });
     worker.unref();
-    worker.on('message', (checkpointReply: CheckpointReply) => this.#answered(checkpointReply));
-    // The worker exits after an error, so the exit handler covers both cases.
-    worker.on('error', () => {}).on('exit', () => this.#goOnWithoutThread());
+    worker.on('message', (checkpointReply: CheckpointReply) => this.#onReply(checkpointReply));
+    // Fall back to SQLite's automatic checkpoints when the worker exits. An error also makes it exit, so errors need no handling.
+    worker.on('error', () => {}).on('exit', () => this.#fallBackToAutoCheckpoint());
     return worker;
   }
 
-  #goOnWithoutThread(): void {
+  #fallBackToAutoCheckpoint(): void {
     this.#worker = undefined;
     Atomics.store(this.db.lent, 0, 0);
-    if (!this.#isOver) this.db.movesWal = true;
-    this.#isOver = true;
+    if (!this.#isStopped) this.db.autoCheckpoint = true;
+    this.#isStopped = true;
   }
 }

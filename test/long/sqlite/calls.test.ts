@@ -1,10 +1,10 @@
 import { beforeAll, expect, test } from 'vitest';
-import type { Db, NamedCall, Reply } from '../../../packages/sqlite/dist/calls.js';
-import { replyCodec } from '../../../packages/sqlite/dist/calls.js';
+import type { Db, NamedCall, Reply } from '../../../packages/sqlite/dist/call-types.js';
+import { replyCodec } from '../../../packages/sqlite/dist/call-types.js';
 import type { Statement } from '../../../packages/sqlite/dist/driver-types.js';
-import { SqliteMachine } from '../../../packages/sqlite/dist/machine.js';
 import { MemoryDatabaseStore } from '../../../packages/sqlite/dist/memory-store.js';
 import { sqlite } from '../../../packages/sqlite/dist/sqlite.js';
+import { SqliteMachine } from '../../../packages/sqlite/dist/state-machine.js';
 import { buildDriver } from './driver.js';
 
 beforeAll(buildDriver, 600_000);
@@ -202,7 +202,7 @@ test.each([
 });
 
 test.each(['CURRENT_TIMESTAMP', 'random()'])('rows of "schema" cannot have %s, which would differ between nodes', (value) => {
-  expect(machineOf(() => {}, `${TABLES}; INSERT INTO items VALUES (1, ${value})`)).toThrow(/no time and no chance.*in "schema"/);
+  expect(machineOf(() => {}, `${TABLES}; INSERT INTO items VALUES (1, ${value})`)).toThrow(/the current time or randomness.*in "schema"/);
 });
 
 test('a statement for a table that is gone cannot be prepared, as at a node that starts later', () => {

@@ -1,14 +1,13 @@
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { colocated, createNode, MemoryNetwork, memoryTransport, startNode } from '@synod/core';
-import { sqlite } from '@synod/sqlite';
+import { colocated, createNode, logger, MemoryNetwork, memoryTransport, type RunningNode, silentLogger, startNode } from '@synod/core';
+import { encrypted } from '@synod/encryption';
+import { type Db, sqlite } from '@synod/sqlite';
 import { fileStorage } from '@synod/storage-file';
 import { firstValueFrom, lastValueFrom } from 'rxjs';
-import { beforeAll, expect, onTestFinished, test } from 'vitest';
-import { ChangedWriteDetector } from '../../../packages/sqlite/dist/changed-write-detector.js';
-import { DirectoryStore } from '../../../packages/sqlite/dist/directory-store.js';
-import { SqliteMachine } from '../../../packages/sqlite/dist/machine.js';
+import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { directory } from '../../support/machine.js';
+import { PATIENT } from './cluster.js';
 import { buildDriver } from './driver.js';
 
 beforeAll(buildDriver, 600_000);
@@ -55,39 +54,125 @@ test('a changed write that is replayed after a power cut stops the node, and lea
   expect(await fourth.of(previous).total()).toBe(31);
 });
 
-test('after a crash, a write that has become stricter stops the node instead of refusing a call from before', async () => {
-  const [place, crashed, accepted] = [await directory(), await directory(), await directory()];
-  const lenient = paymentsWith(0).versions;
-  const refuse = (): never => {
-    throw new Error('too little');
-  };
-  const strict = [{ ...lenient[0], write: { pay: refuse } }] as const;
-  const machineIn = (path: string, rules: typeof lenient, accepts = false): SqliteMachine => {
-    const changed = new ChangedWriteDetector(join(path, 'writes.json'), rules, accepts);
-    const machine = new SqliteMachine(rules, new DirectoryStore(path), () => {}, undefined, changed);
-    onTestFinished(() => machine.onDisk?.close());
-    return machine;
-  };
-  const before = machineIn(place, lenient);
-  before.apply(['pay', 1], { index: 0, time: 0 });
-  const checkpoint = [...(before.onDisk?.checkpoint() ?? [])];
-  await before.onDisk?.sync?.();
-  for (const copy of [crashed, accepted]) cpSync(place, copy, { recursive: true });
-  before.onDisk?.close();
-  const payIn = (path: string) => () => {
-    const machine = machineIn(path, strict);
-    machine.restore(checkpoint);
-    machine.apply(['pay', 2], { index: 1, time: 1 });
-  };
-  expect(payIn(crashed)).toThrow('write.pay has changed since this node crashed');
-  expect(payIn(place)).not.toThrow();
+const INSERT = 'INSERT INTO payments VALUES (?)';
+const shopWith = (pay: (db: Db, amount: number) => unknown, changedReplay: 'refuse' | 'accept' = 'refuse') =>
+  sqlite({
+    schema: 'CREATE TABLE payments (amount INTEGER)',
+    write: { pay },
+    read: { count: (db) => db.prepare<[], number>('SELECT count(*) FROM payments').pluck().get() },
+    settings: { changedReplay },
+  });
+/** Returns a write whose source text is the same for every `sql`, like one that uses an ORM's table definition. */
+const running = (sql: string) => (db: Db, amount: number) => void db.prepare(sql).run(amount);
+const strict = (): never => {
+  throw new Error('too little');
+};
 
-  // One start with changedReplay: 'accept' is enough.
-  const accepting = machineIn(accepted, strict, true);
-  accepting.restore(checkpoint);
-  accepting.apply(['pay', 2], { index: 1, time: 1 });
-  accepting.onDisk?.close();
-  const next = machineIn(accepted, strict);
-  next.restore(checkpoint);
-  for (const index of [1, 2]) expect(() => next.apply(['pay', 2], { index, time: index })).not.toThrow();
+describe.each([
+  ['on disk', false],
+  ['encrypted', true],
+])('a crash right after a write, %s', (_, isEncrypted) => {
+  const partsOf = <Shop>(data: string, shop: Shop) => {
+    const files = fileStorage({ directory: data });
+    const storage = isEncrypted ? encrypted(files, { current: 'k', keys: { k: Buffer.alloc(32, 7) } }) : files;
+    return [{ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), storage, shop] as const;
+  };
+  /** Returns the data as a crash leaves it: the call is in the log, and neither its digest nor its rows are on disk. */
+  const crashAfterCall = async (shop: ReturnType<typeof shopWith>): Promise<string> => {
+    const place = await directory();
+    const [data, crashed] = [join(place, 'data'), join(place, 'crashed')];
+    const node = await startNode(...partsOf(data, shop));
+    await node.of(shop).count();
+    await node
+      .of(shop)
+      .pay(1)
+      .catch(() => {});
+    cpSync(data, crashed, { recursive: true, filter: (path) => !path.includes('.sqlite') });
+    await node.stop();
+    return crashed;
+  };
+  const countIn = async (data: string, shop: ReturnType<typeof shopWith>): Promise<number | undefined> => {
+    const node = await startNode(...partsOf(data, shop));
+    onTestFinished(() => node.stop());
+    return node.of(shop).count(undefined, PATIENT);
+  };
+  const lenient = shopWith(running(INSERT));
+  const shared = shopWith(running('INSERT INTO payments (amount, fee) VALUES (?, 0)'));
+  const migrated = sqlite({ version: 2, before: shared, migrate: 'ALTER TABLE payments ADD fee', write: shared.write, read: shared.read });
+
+  test.each([
+    ['has become stricter', shopWith(strict)],
+    ['needs a column of the next version', migrated],
+  ])('a write that %s stops the node, and the previous program still has the row', async (_, changed) => {
+    const data = await crashAfterCall(lenient);
+    const node = createNode(...partsOf(data, changed));
+    const failure = firstValueFrom(node.failure$);
+    await lastValueFrom(node.start$(), { defaultValue: undefined });
+    expect(await failure).toMatchObject({ code: 'REPLAY_DIFFERS', message: expect.stringContaining('pay') });
+    await lastValueFrom(node.stop$(), { defaultValue: undefined });
+    expect(await countIn(data, lenient)).toBe(1);
+  });
+
+  test('an unchanged write may refuse the call again', async () => {
+    expect(await countIn(await crashAfterCall(shopWith(strict)), shopWith(strict))).toBe(0);
+  });
+
+  test('a refusal by a changed helper function, which no fingerprint reveals, is logged', async () => {
+    const validating = (validate: () => void) =>
+      shopWith((db, amount) => {
+        validate();
+        db.prepare(INSERT).run(amount);
+      });
+    const [data, changed] = [await crashAfterCall(validating(() => {})), validating(strict)];
+    const warnings: string[] = [];
+    const node = await startNode(...partsOf(data, changed), logger({ ...silentLogger, warn: (message) => void warnings.push(message) }));
+    onTestFinished(() => node.stop());
+    await node.of(changed).count(undefined, PATIENT);
+    expect(warnings).toContainEqual(expect.stringMatching(/write\.pay refused a call from just before a crash.*too little/));
+  });
+
+  test("changedReplay: 'accept' lets a changed write refuse it", async () => {
+    expect(await countIn(await crashAfterCall(lenient), shopWith(strict, 'accept'))).toBe(0);
+  });
+});
+
+test('nodes that stop under load vote for no call that they have not executed, so a stricter write loses no acknowledged row', async () => {
+  const [place, ids] = [await directory(), ['a', 'b', 'c']];
+  const startAll = (shop: ReturnType<typeof shopWith>, selves = ids) => {
+    const network = new MemoryNetwork();
+    const storageOf = (self: string) =>
+      encrypted(fileStorage({ directory: join(place, self) }), { current: 'k', keys: { k: Buffer.alloc(32, 7) } });
+    return Promise.all(
+      selves.map((self) =>
+        startNode({ self, cluster: colocated(ids) }, memoryTransport(network), storageOf(self), shop, logger(silentLogger)),
+      ),
+    );
+  };
+  const lenient = shopWith(running(INSERT));
+  const nodes = await startAll(lenient);
+  await nodes[0]?.of(lenient).count(undefined, PATIENT);
+  const leaderId = Object.values(nodes[0]?.status().groups ?? {})[0]?.leader;
+  const leader = nodes[ids.indexOf(leaderId as string)] as RunningNode;
+  let acknowledged = 0;
+  const payUntilStopped = async (): Promise<void> => {
+    for (;;)
+      await leader
+        .of(lenient)
+        .pay(1, PATIENT)
+        .then(() => acknowledged++);
+  };
+  const load = Promise.allSettled(Array.from({ length: 4 }, payUntilStopped));
+  await expect.poll(() => acknowledged).toBeGreaterThan(20);
+  await Promise.all(nodes.filter((node) => node !== leader).map((node) => node.stop()));
+  await leader.stop();
+  await load;
+
+  // Start only the followers: they are a majority, and must have every acknowledged row without the old leader.
+  const changed = shopWith(strict);
+  const restarted = await startAll(
+    changed,
+    ids.filter((id) => id !== leaderId),
+  );
+  onTestFinished(async () => void (await Promise.allSettled(restarted.map((node) => node.stop()))));
+  for (const follower of restarted) expect(await follower.of(changed).count(undefined, PATIENT)).toBeGreaterThanOrEqual(acknowledged);
 });

@@ -10,8 +10,8 @@ import { sqlite, sqliteDatabase } from '@synod/sqlite';
 import { fileStorage } from '@synod/storage-file';
 import type { ContainerModule } from 'inversify';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
-import { run } from '../../../packages/operator/src/command/run.js';
-import { connect } from '../../../packages/sqlite/dist/driver.js';
+import { run } from '../../../packages/operator/src/command/run-cli.js';
+import { connect } from '../../../packages/sqlite/dist/load-driver.js';
 import { directory } from '../../support/machine.js';
 import { PATIENT } from './cluster.js';
 import { buildDriver } from './driver.js';
@@ -57,8 +57,8 @@ const cluster = async ({ ids = ['a'], parts = [], isEncrypted = false, hasToken 
       ['sqlite', ...args],
       { SYNOD_AT: urls.join(), SYNOD_TOKEN: TOKEN, ...env },
       {
-        say: (line) => void out.push(line),
-        complain: (line) => void errors.push(line),
+        print: (line) => void out.push(line),
+        printError: (line) => void errors.push(line),
         input: () => Object.assign(Readable.from([input]), { isTTY }),
       },
     );

@@ -49,7 +49,7 @@ const calls = {
     }, patient),
   contents: async () =>
     (await db.batch(['SELECT id, token FROM orders', 'SELECT orders FROM totals'], patient)).map(({ values }) => values),
-  driver: async () => (await import('../../../packages/sqlite/dist/driver.js')).driverModule(),
+  driver: async () => (await import('../../../packages/sqlite/dist/load-driver.js')).driverModule(),
 };
 
 process.on('message', ({ id, call }) =>

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import type { Database } from '../../../packages/sqlite/dist/database.js';
 import { DirectoryStore } from '../../../packages/sqlite/dist/directory-store.js';
-import { connect, driverModule } from '../../../packages/sqlite/dist/driver.js';
-import { SqliteMachine } from '../../../packages/sqlite/dist/machine.js';
+import { connect, driverModule } from '../../../packages/sqlite/dist/load-driver.js';
+import { SqliteMachine } from '../../../packages/sqlite/dist/state-machine.js';
 import { directory } from '../../support/machine.js';
 import { buildDriver } from './driver.js';
 import { execute, moment } from './execute.js';
@@ -20,7 +20,7 @@ const TOOL = `const loaded = require(process.argv[1]); const db = new (loaded.Da
 const write = (db: Database, slot: number): void => execute(db, slot, (tables) => tables.prepare('INSERT INTO items VALUES (?)').run(slot));
 
 const open = (place: DirectoryStore, pieces: Iterable<Uint8Array>): Database => {
-  const taken = place.take();
+  const taken = place.receiveSnapshot();
   for (const piece of pieces) taken.add(piece);
   return taken.open(...HOW);
 };
@@ -29,7 +29,7 @@ const open = (place: DirectoryStore, pieces: Iterable<Uint8Array>): Database => 
 const ended = async () => {
   const path = await directory();
   const place = new DirectoryStore(path);
-  const db = place.begin(...HOW);
+  const db = place.create(...HOW);
   write(db, 0);
   const checkpoint = place.onDisk.checkpoint(db);
   await place.onDisk.sync();
@@ -50,7 +50,7 @@ test('a damaged database stays until a checkpoint names another', async () => {
   writeFileSync(file, 'x'.repeat(8192));
   const place = new DirectoryStore(path);
   expect(() => open(place, [checkpoint])).toThrow(expect.objectContaining({ code: 'STATE_LOST' }));
-  const db = place.begin(...HOW);
+  const db = place.create(...HOW);
   onTestFinished(() => db.close());
   place.onDisk.checkpoint(db);
   await place.onDisk.sync();
@@ -64,7 +64,7 @@ test('no new database takes the name of one that is missing, so that it can be p
   renameSync(file, join(path, 'aside'));
   const place = new DirectoryStore(path);
   expect(() => open(place, [checkpoint])).toThrow(expect.objectContaining({ code: 'STATE_LOST' }));
-  place.begin(...HOW).close();
+  place.create(...HOW).close();
   expect(existsSync(file)).toBe(false);
   renameSync(join(path, 'aside'), file);
   const db = open(new DirectoryStore(path), [checkpoint]);
@@ -75,7 +75,7 @@ test('no new database takes the name of one that is missing, so that it can be p
 test('a database of which the log knows nothing is set aside, and the operator is told; one without calls just goes', async () => {
   const { path } = await ended();
   const said: string[] = [];
-  for (let life = 0; life < 2; life++) new DirectoryStore(path, (message) => said.push(message)).begin(...HOW).close();
+  for (let life = 0; life < 2; life++) new DirectoryStore(path, (message) => said.push(message)).create(...HOW).close();
   const [, aside = ''] = readdirSync(path).toSorted();
   expect(readdirSync(path).toSorted()).toEqual(['1.sqlite', aside]);
   expect(said).toEqual([expect.stringContaining(`moved to ${join(path, aside)}`)]);
@@ -100,7 +100,7 @@ test('a copy from before a migration counts as older, though no call came since'
 test('the results of slots before a checkpoint go with later commits, and no others', async () => {
   const path = await directory();
   const place = new DirectoryStore(path);
-  const db = place.begin(...HOW);
+  const db = place.create(...HOW);
   onTestFinished(() => db.close());
   for (let slot = 0; slot < 40; slot++) write(db, slot);
   place.onDisk.checkpoint(db);
@@ -114,7 +114,7 @@ test('the results of slots before a checkpoint go with later commits, and no oth
 
 test('a checkpoint becomes durable although its database is closed meanwhile, for one of another node', async () => {
   const place = new DirectoryStore(await directory());
-  const db = place.begin(...HOW);
+  const db = place.create(...HOW);
   write(db, 0);
   place.onDisk.checkpoint(db);
   db.close();
@@ -133,14 +133,14 @@ test('a node that gets the database is told how far the calls have come again, e
     return { reached, digest };
   };
   expect(await received()).toEqual({ reached: 1, digest: '' });
-  for (let slot = 1; slot < 8; slot++) db.progress.toldBefore(slot);
+  for (let slot = 1; slot < 8; slot++) db.progress.replayedResult(slot);
   expect(await received()).toEqual({ reached: 8, digest: db.digest });
 });
 
 test('pages that nobody has read are let go when the node ends, and do not pass for a whole database', async () => {
   const path = await directory();
   const place = new DirectoryStore(path);
-  const db = place.begin(...HOW);
+  const db = place.create(...HOW);
   const pages = place.pagesOf(db);
   place.onDisk.close();
   db.close();
@@ -153,7 +153,7 @@ test('what a last life in this process closes late leaves the locks of the next 
   const path = await directory();
   const file = join(path, '1.sqlite');
   const first = new DirectoryStore(path);
-  const before = first.begin(...HOW);
+  const before = first.create(...HOW);
   const checkpoint = first.onDisk.checkpoint(before);
   await first.onDisk.sync();
   const db = open(new DirectoryStore(path), [checkpoint]);
@@ -166,7 +166,7 @@ test('what a last life in this process closes late leaves the locks of the next 
 
 test('a database whose schema fails is left closed', async () => {
   const path = await directory();
-  expect(() => new DirectoryStore(path).begin('CREATE TABLE', moment)).toThrow(/schema/);
+  expect(() => new DirectoryStore(path).create('CREATE TABLE', moment)).toThrow(/schema/);
   // SQLite removes the WAL with the last connection.
   expect(readdirSync(path)).toEqual(['1.sqlite']);
 });
@@ -184,7 +184,7 @@ test('a database that is too new for the program is left closed', async () => {
 test.runIf(process.platform === 'linux')('a copy made in this process does not let a tool delete the WAL', async () => {
   const path = await directory();
   const file = join(path, '1.sqlite');
-  const db = new DirectoryStore(path).begin(...HOW);
+  const db = new DirectoryStore(path).create(...HOW);
   onTestFinished(() => db.close());
   write(db, 0);
   for (const suffix of ['', '-wal', '-shm']) readFileSync(file + suffix);
@@ -196,7 +196,7 @@ test.runIf(process.platform === 'linux')('a copy made in this process does not l
 test('a deleted WAL is noticed before the log is truncated, and at the next commit', async () => {
   const path = await directory();
   const place = new DirectoryStore(path);
-  const db = place.begin(...HOW);
+  const db = place.create(...HOW);
   onTestFinished(() => db.close());
   write(db, 0);
   rmSync(join(path, '1.sqlite-wal'));

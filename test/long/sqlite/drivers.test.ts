@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { beforeAll, expect, test } from 'vitest';
-import { connect } from '../../../packages/sqlite/dist/driver.js';
+import { connect } from '../../../packages/sqlite/dist/load-driver.js';
 import { nodeSqlite } from '../../../packages/sqlite/dist/node-sqlite.js';
 import { buildDriver, nodeWithSqlite } from './driver.js';
 import { databaseSuites } from './suites.js';
@@ -28,7 +28,7 @@ const without = async (text: string, by = node): Promise<unknown> => {
       if (name === 'better-sqlite3') throw new Error('not installed');
       return find(name, ...more);
     };
-    const { connect } = await import(${urlOf('../../../packages/sqlite/dist/driver.js')});
+    const { connect } = await import(${urlOf('../../../packages/sqlite/dist/load-driver.js')});
     ${text}`;
   const { stdout } = await run(by, ['--no-warnings', '--input-type=module', '-e', program], { maxBuffer: 2 ** 26 });
   return JSON.parse(stdout);

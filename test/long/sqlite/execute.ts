@@ -1,4 +1,4 @@
-import type { Db } from '../../../packages/sqlite/dist/calls.js';
+import type { Db } from '../../../packages/sqlite/dist/call-types.js';
 import type { Database } from '../../../packages/sqlite/dist/database.js';
 
 /** For a database whose SQL asks for neither. */

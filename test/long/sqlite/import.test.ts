@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import type { RunningNode } from '@synod/core';
 import { type ImportProgress, sqliteDatabase } from '@synod/sqlite';
 import { beforeAll, expect, test } from 'vitest';
-import { connect } from '../../../packages/sqlite/dist/driver.js';
+import { connect } from '../../../packages/sqlite/dist/load-driver.js';
 import { importFile } from '../../../packages/sqlite/src/statements/import-file.js';
 import { type ImportClient, importTargetOf } from '../../../packages/sqlite/src/statements/import-target.js';
 import { directory } from '../../support/machine.js';

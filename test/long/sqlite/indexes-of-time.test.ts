@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, test } from 'vitest';
-import type { Db } from '../../../packages/sqlite/dist/calls.js';
-import { SqliteMachine } from '../../../packages/sqlite/dist/machine.js';
+import type { Db } from '../../../packages/sqlite/dist/call-types.js';
 import { MemoryDatabaseStore } from '../../../packages/sqlite/dist/memory-store.js';
+import { SqliteMachine } from '../../../packages/sqlite/dist/state-machine.js';
 import { buildDriver } from './driver.js';
 
 beforeAll(buildDriver, 600_000);

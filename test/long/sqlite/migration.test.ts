@@ -1,10 +1,10 @@
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
-import type { Db } from '../../../packages/sqlite/dist/calls.js';
-import { replyCodec } from '../../../packages/sqlite/dist/calls.js';
+import type { Db } from '../../../packages/sqlite/dist/call-types.js';
+import { replyCodec } from '../../../packages/sqlite/dist/call-types.js';
 import { DirectoryStore } from '../../../packages/sqlite/dist/directory-store.js';
-import { SqliteMachine } from '../../../packages/sqlite/dist/machine.js';
 import { MemoryDatabaseStore } from '../../../packages/sqlite/dist/memory-store.js';
 import { sqlite } from '../../../packages/sqlite/dist/sqlite.js';
+import { SqliteMachine } from '../../../packages/sqlite/dist/state-machine.js';
 import { directory } from '../../support/machine.js';
 import { nodesWith } from './cluster.js';
 import { buildDriver } from './driver.js';

@@ -6,7 +6,7 @@ import { beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import type { Database } from '../../../packages/sqlite/dist/database.js';
 import { DatabaseFileHandles } from '../../../packages/sqlite/dist/database-file-handles.js';
 import { DirectoryStore } from '../../../packages/sqlite/dist/directory-store.js';
-import { connect } from '../../../packages/sqlite/dist/driver.js';
+import { connect } from '../../../packages/sqlite/dist/load-driver.js';
 import { directory } from '../../support/machine.js';
 import { buildDriver } from './driver.js';
 import { execute, moment } from './execute.js';
@@ -52,7 +52,7 @@ const moveWal = (path: string): void => {
 test('nodes get the database as it was at their moment, while others still read it and writes go on', async () => {
   const place = await directory();
   const source = new DirectoryStore(join(place, 'source'));
-  const db = source.begin(SCHEMA, moment);
+  const db = source.create(SCHEMA, moment);
   onTestFinished(() => db.close());
   const [transfers, expected]: [Iterable<Uint8Array>[], unknown[]] = [[], []];
   for (let round = 0; round < 12; round++) {
@@ -63,7 +63,7 @@ test('nodes get the database as it was at their moment, while others still read 
   }
   for (const [i, pages] of transfers.entries()) {
     const to = new DirectoryStore(join(place, `${i}`));
-    const taken = to.take();
+    const taken = to.receiveSnapshot();
     for (const piece of pages) taken.add(piece);
     taken.open(SCHEMA, moment).close();
     expect(rowsOf(join(place, `${i}/1.sqlite`))).toEqual(expected[i]);
@@ -74,7 +74,7 @@ test('a node gets the database as it was if the thread moves all of the WAL just
   const place = await directory();
   const source = new DirectoryStore(join(place, 'source'));
   const path = join(place, 'source/1.sqlite');
-  const db = source.begin(SCHEMA, moment);
+  const db = source.create(SCHEMA, moment);
   onTestFinished(() => db.close());
   write(db, 0);
   const expected = rowsOf(path);
@@ -88,7 +88,7 @@ test('a node gets the database as it was if the thread moves all of the WAL just
   expect(looked).toHaveBeenCalledOnce();
   looked.mockRestore();
   for (const round of [1, 2]) write(db, round);
-  const taken = new DirectoryStore(join(place, 'other')).take();
+  const taken = new DirectoryStore(join(place, 'other')).receiveSnapshot();
   for (const piece of pages) taken.add(piece);
   taken.open(SCHEMA, moment).close();
   expect(rowsOf(join(place, 'other/1.sqlite'))).toEqual(expected);
@@ -97,12 +97,12 @@ test('a node gets the database as it was if the thread moves all of the WAL just
 test('a node gets what is in a WAL so long that its index has several blocks', async () => {
   const place = await directory();
   const source = new DirectoryStore(join(place, 'source'));
-  const db = source.begin(SCHEMA, moment);
+  const db = source.create(SCHEMA, moment);
   onTestFinished(() => db.close());
   write(db, 0);
   addLarge(db, 1, 10_000);
   write(db, 2);
-  const taken = new DirectoryStore(join(place, 'other')).take();
+  const taken = new DirectoryStore(join(place, 'other')).receiveSnapshot();
   for (const piece of source.pagesOf(db)) taken.add(piece);
   taken.open(SCHEMA, moment).close();
   expect(rowsOf(join(place, 'other/1.sqlite'))).toEqual(rowsOf(join(place, 'source/1.sqlite')));
@@ -111,10 +111,10 @@ test('a node gets what is in a WAL so long that its index has several blocks', a
 test('pages that were read ahead stay what they are while later ones are read', async () => {
   const place = await directory();
   const source = new DirectoryStore(place);
-  const db = source.begin(SCHEMA, moment);
+  const db = source.create(SCHEMA, moment);
   onTestFinished(() => db.close());
   // No thread writes to the file with which they are compared.
-  db.committed = () => {};
+  db.onCommit = () => {};
   addLarge(db, 0, 5_000);
   moveWal(join(place, '1.sqlite'));
   const pieces: Uint8Array[] = [];
@@ -128,14 +128,14 @@ test('pages that were read ahead stay what they are while later ones are read', 
 test('what comes from another node is no database until it is whole, and goes when another comes', async () => {
   const place = await directory();
   const source = new DirectoryStore(join(place, 'source'));
-  const db = source.begin(SCHEMA, moment);
+  const db = source.create(SCHEMA, moment);
   onTestFinished(() => db.close());
   write(db, 0);
   const to = new DirectoryStore(join(place, 'other'));
   const [first] = source.pagesOf(db);
-  to.take().add(first as Uint8Array);
+  to.receiveSnapshot().add(first as Uint8Array);
   expect(readdirSync(join(place, 'other'))).toEqual(['1.sqlite.part']);
-  const taken = to.take();
+  const taken = to.receiveSnapshot();
   for (const piece of source.pagesOf(db)) taken.add(piece);
   expect(readdirSync(join(place, 'other'))).toEqual(['2.sqlite.part']);
   taken.open(SCHEMA, moment).close();
@@ -144,7 +144,7 @@ test('what comes from another node is no database until it is whole, and goes wh
 
 test('a node that cannot write what comes from another says so', async () => {
   const place = await directory();
-  const taken = new DirectoryStore(join(place, 'gone')).take();
+  const taken = new DirectoryStore(join(place, 'gone')).receiveSnapshot();
   await rm(join(place, 'gone'), { recursive: true });
   expect(() => taken.add(new Uint8Array(10))).toThrow(expect.objectContaining({ code: 'STATE_NOT_KEPT' }));
 });

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeAll, expect, test } from 'vitest';
-import { connect } from '../../../packages/sqlite/dist/driver.js';
+import { connect } from '../../../packages/sqlite/dist/load-driver.js';
 import { freePorts } from '../../support/machine.js';
 import { buildDriver } from './driver.js';
 

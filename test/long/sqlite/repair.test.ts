@@ -1,14 +1,23 @@
 import { closeSync, openSync, readdirSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { colocated, logger, MemoryNetwork, memoryTransport, type RunningNode, silentLogger, startNode } from '@synod/core';
+import {
+  colocated,
+  logger,
+  MemoryNetwork,
+  memoryTransport,
+  type RunningNode,
+  silentLogger,
+  startNode,
+  UnknownOutcomeError,
+} from '@synod/core';
 import { encrypted } from '@synod/encryption';
 import { sqliteDatabase } from '@synod/sqlite';
 import { fileStorage } from '@synod/storage-file';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
-import { DatabaseScan } from '../../../packages/sqlite/dist/content-scan.js';
-import { DatabaseRepair } from '../../../packages/sqlite/dist/database-repair.js';
+import { DatabaseScan } from '../../../packages/sqlite/dist/content-digest-scan.js';
+import { DatabaseRepair } from '../../../packages/sqlite/dist/database-damage-tracker.js';
 import { DirectoryStore } from '../../../packages/sqlite/dist/directory-store.js';
-import { connect } from '../../../packages/sqlite/dist/driver.js';
+import { connect } from '../../../packages/sqlite/dist/load-driver.js';
 import { BARRIER } from '../../../packages/sqlite/dist/statements/entry.js';
 import { LocalReplica } from '../../../packages/sqlite/dist/statements/local-replica.js';
 import { directory } from '../../support/machine.js';
@@ -94,9 +103,49 @@ test.each([
 test('a replica on which a logged statement fails is repaired', async () => {
   const { at, edit, repaired, values } = await start();
   await edit("INSERT INTO items VALUES (5, 'ink')");
-  await at('a').execute("INSERT INTO items VALUES (2, 'ink')", [], PATIENT);
+  // If the wrong replica leads, it is the one that answers.
+  await at('a')
+    .execute("INSERT INTO items VALUES (2, 'ink')", [], PATIENT)
+    .catch((error: unknown) => expect(error).toMatchObject({ code: 'UNKNOWN_OUTCOME' }));
   await repaired();
   expect(await values('c', 'SELECT id FROM items ORDER BY id')).toEqual([1, 2]);
+});
+
+test.each([
+  ['a constraint', 'DELETE FROM items', "INSERT INTO items VALUES (3, 'pen')"],
+  ['a constraint that keeps earlier rows', 'DELETE FROM items', "INSERT OR FAIL INTO items VALUES (4, 'cap'), (3, 'pen')"],
+  ['a missing table', 'CREATE TABLE extra (a)', 'INSERT INTO extra VALUES (1)'],
+])('a wrong replica that commits what fails elsewhere on %s is repaired, and stops no other', async (_, damage, sql) => {
+  for (const leader of ['a', 'c']) {
+    const { at, nodeOf, edit, repaired, values } = await start({ isEncrypted: leader === 'c' });
+    const transferred = async (): Promise<string | undefined> => {
+      const current = nodeOf(leader).status().groups.sqlite?.leader;
+      if (current !== undefined && current !== leader) await nodeOf(current).transferLeadership({ to: leader });
+      return current;
+    };
+    await expect.poll(transferred).toBe(leader);
+    await edit(damage);
+    const insert = (id: number) => at('c').execute('INSERT INTO items VALUES (?, ?)', [id, `item ${id}`], PATIENT);
+    const outcomes = await Promise.allSettled([
+      insert(10),
+      at('c').batch(['CREATE TABLE partial (a)', "INSERT INTO notes VALUES ('lost')", sql], PATIENT),
+      // It is disputed too, or it misses the batch and finds the repair in progress.
+      insert(11).catch((error: unknown) => {
+        if (error instanceof UnknownOutcomeError) return undefined;
+        expect(error).toMatchObject({ code: 'UNAVAILABLE' });
+        return at('a').execute('INSERT INTO items VALUES (11, 11)', [], PATIENT);
+      }),
+    ]);
+    const disputed = leader === 'c' ? { status: 'fulfilled' } : { reason: { code: 'UNKNOWN_OUTCOME' } };
+    expect(outcomes).toMatchObject([{ status: 'fulfilled' }, disputed, { status: 'fulfilled' }]);
+    await repaired();
+    for (const id of IDS) {
+      expect(await values(id, 'SELECT id FROM items ORDER BY id')).toEqual([1, 10, 11]);
+      expect(await values(id, "SELECT body FROM notes UNION ALL SELECT name FROM sqlite_schema WHERE name = 'partial'")).toEqual([
+        'blue pen',
+      ]);
+    }
+  }
 });
 
 test.each(['a write', 'a read', 'the periodic comparison'])('a corrupt page is repaired when %s finds it', async (finder) => {

@@ -5,13 +5,13 @@ import { logStorage } from '@synod/storage-file/log';
 import { catchError, Observable, switchMap, throwError } from 'rxjs';
 import { beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { Database } from '../../../packages/sqlite/dist/database.js';
-import { connect } from '../../../packages/sqlite/dist/driver.js';
+import { connect } from '../../../packages/sqlite/dist/load-driver.js';
 import type { StatementLog } from '../../../packages/sqlite/dist/statements/client.js';
 import { BARRIER } from '../../../packages/sqlite/dist/statements/entry.js';
-import type { Session } from '../../../packages/sqlite/dist/statements/job.js';
 import { LocalReplica } from '../../../packages/sqlite/dist/statements/local-replica.js';
+import type { Session } from '../../../packages/sqlite/dist/statements/transaction-job.js';
 import { encodeArguments } from '../../../packages/sqlite/dist/statements/values.js';
-import { LEASE_MS } from '../../../packages/sqlite/dist/statements/write-turn.js';
+import { LEASE_MS } from '../../../packages/sqlite/dist/statements/write-lease-state.js';
 import { Writer } from '../../../packages/sqlite/dist/statements/writer.js';
 import { seeds } from '../../support/histories.js';
 import { buildDriver } from './driver.js';
@@ -20,9 +20,9 @@ beforeAll(buildDriver, 600_000);
 
 // The simulator compares the bytes of snapshots, and those of a database also depend on when each node committed.
 beforeAll(() => {
-  const { serialized } = Database.prototype;
-  const canonical = vi.spyOn(Database.prototype, 'serialized').mockImplementation(function (this: Database) {
-    const copy = connect(serialized.call(this));
+  const { serialize } = Database.prototype;
+  const canonical = vi.spyOn(Database.prototype, 'serialize').mockImplementation(function (this: Database) {
+    const copy = connect(serialize.call(this));
     copy.exec('DELETE FROM _synod_results; VACUUM');
     const bytes = copy.serialize();
     copy.close();

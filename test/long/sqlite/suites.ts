@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type StateMachinePlace, stateMachineSuite, type TestRunner } from '@synod/core/testing';
 import { from, lastValueFrom } from 'rxjs';
-import type { DatabaseDefinition, EncodedReply, NamedCall, Reply } from '../../../packages/sqlite/dist/calls.js';
+import type { DatabaseDefinition, EncodedReply, NamedCall, Reply } from '../../../packages/sqlite/dist/call-types.js';
 import { DirectoryStore } from '../../../packages/sqlite/dist/directory-store.js';
-import { SqliteMachine } from '../../../packages/sqlite/dist/machine.js';
 import { MemoryDatabaseStore } from '../../../packages/sqlite/dist/memory-store.js';
+import { SqliteMachine } from '../../../packages/sqlite/dist/state-machine.js';
 import type { Entry } from '../../../packages/sqlite/dist/statements/entry.js';
 
 type Machine = SqliteMachine;

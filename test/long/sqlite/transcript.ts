@@ -1,7 +1,7 @@
-import type { Db } from '../../../packages/sqlite/dist/calls.js';
-import type { connect } from '../../../packages/sqlite/dist/driver.js';
-import { guardRowids } from '../../../packages/sqlite/dist/rowids.js';
-import { prepareForCall } from '../../../packages/sqlite/dist/shared-transaction.js';
+import type { Db } from '../../../packages/sqlite/dist/call-types.js';
+import { prepareForCall } from '../../../packages/sqlite/dist/forbidden-sql.js';
+import type { connect } from '../../../packages/sqlite/dist/load-driver.js';
+import { guardRowids } from '../../../packages/sqlite/dist/rowid-limit.js';
 import { CachedStatement, withAccess } from '../../../packages/sqlite/dist/statement.js';
 
 const CHANGES: readonly (readonly [sql: string, ...values: readonly unknown[]])[] = [
@@ -89,7 +89,7 @@ export const transcript = (open: typeof connect): readonly string[] => {
     throw new Error('mine');
   });
   const prepared = (sql: string): CachedStatement => new CachedStatement(prepareForCall(db, sql, true), sql);
-  const write = (what: string, run: (db: Db) => unknown): void => say(what, () => withAccess({ prepared, wrote: () => {} }, run));
+  const write = (what: string, run: (db: Db) => unknown): void => say(what, () => withAccess({ prepared, onWrite: () => {} }, run));
   for (const [sql, ...values] of CHANGES) write(`run ${sql}`, (db) => [db.prepare(sql).readonly, db.prepare(sql).run(...values)]);
   write('run with bigints', (db) => db.prepare('INSERT INTO t (a) VALUES (13)').safeIntegers().run());
   for (const [sql, ...values] of ROWS)

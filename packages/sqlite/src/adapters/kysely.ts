@@ -25,7 +25,7 @@ export interface KyselyModule<Adapter, Compiler, Tables> {
   readonly SqliteIntrospector: new (db: never) => Tables;
 }
 
-/** A Kysely connection. It costs nothing, because it only holds the current transaction. */
+/** A Kysely connection. It is cheap to create, because it holds no resource other than the current transaction. */
 class Connection {
   tx: ManualSqlTransaction | undefined;
 
@@ -36,14 +36,14 @@ class Connection {
     return { rows, numAffectedRows: BigInt(rowsAffected), ...(lastInsertRowid !== undefined && { insertId: BigInt(lastInsertRowid) }) };
   }
 
-  /** Yields a single result, because all rows are read at once. */
+  /** Implements Kysely's streaming query without streaming: all rows are read at once, and yielded as a single result. */
   async *streamQuery<Row>(query: CompiledQuery): AsyncIterableIterator<QueryResult<Row>> {
     yield await this.executeQuery<Row>(query);
   }
 
   async end(how: 'commit' | 'rollback'): Promise<void> {
     const { tx } = this;
-    // Clear the transaction first, because Kysely calls rollback after a failed commit.
+    // Forget the transaction before ending it, so that the rollback that Kysely calls after a failed commit does nothing.
     this.tx = undefined;
     await tx?.[how]();
   }
@@ -91,7 +91,7 @@ export const kyselyDialect = <Adapter extends object, Compiler, Tables extends I
   createIntrospector: (kysely: unknown): Tables => {
     const introspector = new SqliteIntrospector(kysely as never);
     const getTables = introspector.getTables.bind(introspector);
-    introspector.getTables = async (given) => (await getTables(given)).filter(({ name }) => !name.startsWith('_synod'));
+    introspector.getTables = async (tableOptions) => (await getTables(tableOptions)).filter(({ name }) => !name.startsWith('_synod'));
     return introspector;
   },
 });

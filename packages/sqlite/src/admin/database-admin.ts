@@ -1,14 +1,17 @@
 import { msgpack } from '@synod/core';
 import type { ImportProgress, SqlClient } from '../statements/api.js';
-import { awaitLocalReplica } from '../statements/barrier.js';
+import { planOf } from '../statements/classify-statement.js';
 import type { StatementLog } from '../statements/client.js';
 import { importFile } from '../statements/import-file.js';
 import { type ImportClient, type ImportRequest, importTargetOf } from '../statements/import-target.js';
-import { planOf } from '../statements/plan.js';
+import { awaitLocalReplica } from '../statements/read-barrier.js';
 import { SnapshotReader } from '../statements/snapshot-reader.js';
 import { asTransactionError, encodeArguments, type RawResult } from '../statements/values.js';
 
-/** Token of a `(node: Node) => DatabaseAdmin` for each database. The operator derives the same symbol, so it need not load this package. */
+/**
+ * Dependency injection token under which each database registers a `(node: Node) => DatabaseAdmin` factory. `@synod/operator` declares the
+ * same symbol, so it need not load this package.
+ */
 export const DATABASE_ADMIN = Symbol.for('@synod/sqlite/database-admin');
 
 /** Approximate max size in bytes of the rows in one response. */
@@ -18,7 +21,7 @@ const VALUE_OVERHEAD_BYTES = 16;
 /** An SQL value as JSON. An integer beyond 2^53 is in decimal, and a blob in hex. */
 export type JsonSqlValue = null | number | string | { readonly integer: string } | { readonly blob: string };
 
-/** The result of an operator's statement. */
+/** The result of a SQL statement that an operator ran through a node's admin endpoint (the operator port). */
 export interface AdminResult {
   readonly columns: readonly string[];
   readonly rows: readonly (readonly JsonSqlValue[])[];
@@ -46,9 +49,9 @@ const adminResults = (results: readonly RawResult[]): readonly AdminResult[] => 
   });
 };
 
-/** Serves the SQL requests of a node's operator port for one database. The port authenticates them. */
+/** Serves operators' SQL requests for one database. The node's admin endpoint (the operator port) authenticates the requests. */
 export class DatabaseAdmin {
-  /** `maxBytes` is the max size of one transaction. */
+  /** `name` is the database's name, and `maxBytes` is the max size in bytes of one transaction. */
   constructor(
     readonly name: string,
     readonly maxBytes: number,
@@ -67,7 +70,7 @@ export class DatabaseAdmin {
     return adminResults(await this.client.batch(requests, { foreignKeys }));
   }
 
-  /** Runs one request of `importRemotely`. */
+  /** Runs one step of a file import that another process sent with `importRemotely`. */
   import(request: Uint8Array): Promise<void> {
     return importTargetOf(this.client, this.maxBytes).send(importCodec.decode(request));
   }

@@ -1,15 +1,16 @@
 import { randomBytes } from 'node:crypto';
 import { closeSync, existsSync, fsyncSync, openSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { backupPieces } from '@synod/core';
-import { TransactionError } from '../calls.js';
-import { connect, sqliteVersion } from '../driver.js';
+import { TransactionError } from '../call-types.js';
+import { connect, sqliteVersion } from '../load-driver.js';
 import { sqliteError } from '../result-codes.js';
 import { quoteIdentifier } from '../sql-text.js';
+import { withTransactionErrors } from '../statements/convert-driver-errors.js';
 import { IMPORT_MARKER_TABLE } from '../statements/import-target.js';
-import { withTransactionErrors } from '../statements/transaction-errors.js';
 
-/** The start of every database file, and the header bytes that select a WAL. (https://www.sqlite.org/fileformat2.html#database_header) */
+/** The magic bytes at the start of every SQLite database file. (https://www.sqlite.org/fileformat2.html#database_header) */
 const FILE_MAGIC = Buffer.from('SQLite format 3\0');
+/** Offsets of the two header bytes that mark a database as using a WAL. */
 const WAL_FLAG_OFFSETS = { first: 18, end: 20 };
 
 /** Options of `exportFile`. */
@@ -37,24 +38,26 @@ export const exportFile = (backup: AsyncIterable<Uint8Array>, path: string, opti
     // Load the driver now, so that a missing one is reported before the transfer.
     sqliteVersion();
     refuseExisting(path);
-    const part = `${path}.${randomBytes(4).toString('hex')}.part`;
-    const file = openSync(part, 'wx', 0o600);
+    const partialPath = `${path}.${randomBytes(4).toString('hex')}.part`;
+    const file = openSync(partialPath, 'wx', 0o600);
     try {
       const exported = await writePages(backup, file, options);
-      makeOrdinary(part);
+      stripReplicaTables(partialPath);
       fsyncSync(file);
       refuseExisting(path);
-      renameSync(part, path);
+      renameSync(partialPath, path);
       return exported;
     } finally {
       closeSync(file);
-      rmSync(part, { force: true });
+      rmSync(partialPath, { force: true });
     }
   });
 
 const fileError = (name: 'CANTOPEN' | 'CORRUPT', message: string): Error => new TransactionError(`SQLITE_${name}`, message);
 
-/** An existing file may be in use, and SQLite would apply the journal or WAL of an earlier file to the new one. */
+/**
+ * Throws if the file, its WAL or its journal exists. The file may be in use, and SQLite would apply an old journal or WAL to the new file.
+ */
 const refuseExisting = (path: string): void => {
   const found = ['', '-wal', '-journal'].map((suffix) => path + suffix).find(existsSync);
   if (found !== undefined) throw fileError('CANTOPEN', `${found} exists already; delete it, or choose another name`);
@@ -66,7 +69,7 @@ const writePages = async (backup: AsyncIterable<Uint8Array>, file: number, optio
   let { database } = options;
   let bytes = 0;
   for await (const { group, index, piece } of backupPieces(label, backup)) {
-    // The first piece of a group is the header of its snapshot. The pages follow.
+    // In a backup, chunk 0 of each consensus group is its snapshot header. A SQLite database's pages follow, starting with the magic bytes.
     const isFirstPage = index === 1 && FILE_MAGIC.equals(piece.subarray(0, FILE_MAGIC.length));
     if (isFirstPage) {
       databases.push(group);
@@ -83,11 +86,11 @@ const writePages = async (backup: AsyncIterable<Uint8Array>, file: number, optio
   return { database, bytes };
 };
 
-/** Checks the file, and removes the tables that only a replica needs. */
-const makeOrdinary = (path: string): void => {
+/** Checks the exported file for corruption, and removes the internal tables that only a replica needs. */
+const stripReplicaTables = (path: string): void => {
   const db = connect(path);
   try {
-    // The file is deleted after a failure, so it needs no journal on disk.
+    // The exported file is deleted if this cleanup fails, so it needs no rollback journal on disk.
     db.pragma('journal_mode = MEMORY');
     const verdict = db.pragma('quick_check(1)', { simple: true });
     if (verdict !== 'ok') throw fileError('CORRUPT', `the database is damaged: ${verdict}. Export from another node or backup`);

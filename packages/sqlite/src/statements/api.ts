@@ -17,8 +17,8 @@ export interface SqlStatement extends SqlStatementOptions {
 }
 
 /**
- * Options of a transaction. `deadline` (default 15,000 ms) limits the wait for the turn to write, and then separately the wait for the
- * commit.
+ * Options of a transaction. `deadline` (default 15,000 ms) limits the wait for the cluster-wide write lock (the write turn). It then
+ * separately limits the wait for the commit.
  */
 export interface SqlTransactionOptions extends SubmitOptions {
   /** Max time in ms that the transaction may stay open. Default: 5,000, or 60,000 with `readOnly` or `foreignKeys: false`. */
@@ -39,7 +39,10 @@ export interface SqlTransaction {
 export interface ManualSqlTransaction extends SqlTransaction {
   /** Commits the transaction. Resolves once it is durable on a majority. */
   commit(): Promise<void>;
-  /** Rolls the transaction back; a no-op after `commit`. Rejects if the cluster cannot confirm the state that the transaction read. */
+  /**
+   * Rolls the transaction back; a no-op after `commit`. Rejects if the cluster cannot confirm that the rows which the transaction read were
+   * current.
+   */
   rollback(): Promise<void>;
 }
 
@@ -50,7 +53,7 @@ export interface ImportProgress {
   readonly totalRows: number;
 }
 
-/** The node that holds the turn to write, and the nodes that are waiting for it. */
+/** The state of the cluster-wide write lock (the write turn): which node holds it, and which nodes are waiting for it. */
 export interface SqlStatus {
   readonly holder: string | undefined;
   readonly waiting: readonly string[];
@@ -71,6 +74,6 @@ export interface SqlClient {
   begin(options?: SqlTransactionOptions): Promise<ManualSqlTransaction>;
   /** Copies an SQLite file into this database, which must be empty. Call it on one node, before the application uses the database. */
   importFile(path: string, options?: { readonly onProgress?: (progress: ImportProgress) => void }): Promise<void>;
-  /** Returns the state of the write turn according to this node's replica. */
+  /** Returns which node holds the cluster-wide write lock and which nodes wait for it, according to this node's replica. */
   status(): Promise<SqlStatus>;
 }

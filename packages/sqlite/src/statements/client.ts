@@ -11,16 +11,16 @@ import type {
   SqlTransaction,
   SqlTransactionOptions,
 } from './api.js';
-import { awaitLocalReplica } from './barrier.js';
+import { planOf } from './classify-statement.js';
 import type { BARRIER, Entry } from './entry.js';
 import { Executor, type Request } from './executor.js';
 import { importFile } from './import-file.js';
 import { importTargetOf } from './import-target.js';
-import { endedError, type Job, timeoutError } from './job.js';
-import { planOf } from './plan.js';
+import { awaitLocalReplica } from './read-barrier.js';
 import { SnapshotReader } from './snapshot-reader.js';
+import { endedError, type Job, timeoutError } from './transaction-job.js';
 import { asTransactionError, emptyResult, encodeArguments, type RawResult, type SqlArguments, type SqlResult, withRows } from './values.js';
-import { LEASE_MS, nodeOf } from './write-turn.js';
+import { LEASE_MS, nodeOf } from './write-lease-state.js';
 import { Writer, type WriterOptions } from './writer.js';
 
 const DEFAULT_DEADLINE_MS = 15_000;
@@ -55,7 +55,7 @@ const limitsOf = (options: SqlTransactionOptions): Limits => {
     timeout = foreignKeys && !readOnly ? DEFAULT_TIMEOUT_MS : LONG_TIMEOUT_MS,
   } = options;
   const timeoutMs = checkedMs('timeout', timeout);
-  // A long statement blocks the event loop, so its node cannot renew the lease.
+  // With a long timeout, lease the write lock for the whole timeout: a long statement blocks the event loop, which prevents lease renewals.
   const leaseMs = timeoutMs > DEFAULT_TIMEOUT_MS && !readOnly ? timeoutMs : LEASE_MS;
   return { isolation: foreignKeys ? null : 'foreign keys off', deadlineMs: checkedMs('deadline', deadline), timeoutMs, leaseMs };
 };
@@ -64,7 +64,7 @@ const requireRead = (sql: string): void => {
   if (planOf(sql).kind !== 'read') throw sqliteError('MISUSE', `a read-only transaction cannot run: ${sql}`);
 };
 
-/** An open transaction and its outcome. The outcome rejects early on a timeout. */
+/** Controls an open transaction. `outcome` is the promise of its result, which rejects early if the transaction times out. */
 interface TransactionHandle {
   readonly execute: SqlTransaction['execute'];
   commit(value: unknown): void;
@@ -183,36 +183,42 @@ export class StatementClient implements SqlClient {
     const { readOnly = false } = options;
     if (readOnly) {
       const db = (await this.#barrier({ deadline: limits.deadlineMs })).replica.database();
-      // An in-memory database has no WAL to snapshot, so its read-only transactions take the write turn instead.
+      // Read from a WAL snapshot if the database is a file. An in-memory one has no WAL, so its read-only transactions take the write lock.
       if (db.path !== undefined) {
         db.commit();
         return snapshotTransaction(await SnapshotReader.open(db.path), limits.timeoutMs);
       }
     }
     const writer = this.#writer ?? (await this.#attach(limits.deadlineMs));
-    return new Promise((begun, failed) => {
+    return new Promise((onStarted, onFailed) => {
       const outcome: Promise<unknown> = new Promise((resolve, reject) => {
         const start: Job['start'] = (session) => {
-          const execute: TransactionHandle['execute'] = async (sql, args, given) => {
+          const execute: TransactionHandle['execute'] = async (sql, args, statementOptions) => {
             if (readOnly) requireRead(sql);
-            return withRows(session.execute(requestOf(sql, args, given)));
+            return withRows(session.execute(requestOf(sql, args, statementOptions)));
           };
-          begun({ execute, commit: session.commit, rollback: session.rollback, outcome });
+          onStarted({ execute, commit: session.commit, rollback: session.rollback, outcome });
         };
         writer.enqueue(jobOf(limits, false, start, resolve, reject));
       });
-      outcome.catch(failed);
+      outcome.catch(onFailed);
     });
   }
 }
 
-/** Lists the fields, because spreading objects costs as much as a small statement. */
+/**
+ * Creates a `Job`, a transaction for the writer's queue. It copies the fields one by one, because an object spread costs as much as a small
+ * SQL statement.
+ */
 const jobOf = (limits: Limits, isRepeatable: boolean, start: Job['start'], resolve: Job['resolve'], reject: Job['reject']): Job => {
   const { isolation, skipsKeyCheck = false, deadlineMs, timeoutMs, leaseMs } = limits;
   return { isolation, skipsKeyCheck, deadlineMs, timeoutMs, leaseMs, isRepeatable, start, resolve, reject };
 };
 
-/** Returns the body of a repeatable job that runs these statements and resolves with their results. */
+/**
+ * Returns the `start` function of a transaction that runs these statements and commits with their results. It may be called again after a
+ * write conflict.
+ */
 const runAll =
   (requests: readonly Request[]): Job['start'] =>
   (session) => {
@@ -244,7 +250,7 @@ const snapshotTransaction = (reader: SnapshotReader, timeoutMs: number): Transac
       resolve(settle());
     };
   });
-  // Avoid an unhandled rejection: the caller of `begin` sees a timeout on its next call.
+  // Suppress the unhandled rejection of a transaction that times out. The application sees the timeout on its next call to the transaction.
   outcome.catch(() => {});
   return {
     execute: async (sql, args, options) => {

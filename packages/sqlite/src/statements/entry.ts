@@ -1,4 +1,4 @@
-import type { TurnRequest } from './write-turn.js';
+import type { TurnRequest } from './write-lease-state.js';
 
 /**
  * A statement as stored in the log. `values` are encoded once and decoded for every execution, so the first execution binds exactly the
@@ -17,32 +17,42 @@ export type LoggedTransaction<Text = string> = readonly [
   statements: readonly LoggedStatement<Text>[],
 ];
 
-/** The kinds of entry that cannot share a SQLite transaction with other entries. */
+/** The reason why a log entry needs a SQLite transaction of its own, instead of sharing one with other entries. */
 export type Isolation = 'foreign keys off' | 'vacuum';
 
-/** A log command: transactions that succeeded on the state identified by `base`. */
+/**
+ * A log command with a batch of transactions that one node has already run speculatively. It takes effect only if no other write has been
+ * applied since they ran, which replicas check with the write count `base`.
+ */
 export interface Entry extends TurnRequest {
   /** The distinct SQL texts. Statements refer to them by index. */
   readonly texts: readonly string[];
   readonly transactions: readonly LoggedTransaction<number>[];
   readonly isolation: Isolation | null;
+  /**
+   * The SQLite version of the node that first ran the transactions. Entries from releases up to commit baf7f6f7 lack it, and a replica
+   * never skips a transaction of such an entry that fails in replay.
+   */
+  readonly sqlite?: string;
 }
 
 export interface EntryResult {
   readonly isAccepted: boolean;
-  /** The value of `TurnState.entries` after this entry. */
+  /** Number of log entries of SQL statements that the replica has applied, including this one. */
   readonly entries: number;
   /**
-   * Digest of all rows written so far. It is part of the result because replicas compare the results of every slot, but compare states only
-   * when they pause at the same slot.
+   * Digest of all rows written so far. Putting it in the result detects divergence early: replicas compare their results at every slot, but
+   * their states only when they pause at the same slot.
    */
   readonly digest: number;
+  /** The indexes of the entry's transactions that failed on this replica and were skipped, if there are any. */
+  readonly skipped?: readonly number[];
 }
 
 /** The read barrier: a query that waits until the replica is as up to date as the caller requires. It returns the replica's `WriterId`. */
 export const BARRIER = null;
 
-/** Converts transactions to their entry form, in which each distinct SQL text is stored once. */
+/** Packs transactions for a log entry: each distinct SQL text is stored once, and statements refer to it by index. */
 export const packTransactions = (all: readonly LoggedTransaction[]): Pick<Entry, 'texts' | 'transactions'> => {
   const indexes = new Map<string, number>();
   const indexOf = (sql: string): number => {

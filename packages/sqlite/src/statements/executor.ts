@@ -1,10 +1,10 @@
-import { mayExposeCounters } from '../connection-state.js';
+import { mayExposeCounters } from '../connection-state-usage.js';
 import type { Database } from '../database.js';
 import type { SqlEnvironment } from '../deterministic-functions.js';
 import type { DriverStatement } from '../driver-types.js';
+import { hasDeferredKey } from '../forbidden-sql.js';
 import { MAX_RECURSION_STEPS, withRecursionLimit } from '../recursion-limit.js';
 import { sqliteError } from '../result-codes.js';
-import { hasDeferredKey } from '../shared-transaction.js';
 import { isSchemaChange, Placeholders } from '../sql-text.js';
 import type { LoggedTransaction } from './entry.js';
 import { statementEnvironment } from './transaction-environment.js';
@@ -45,12 +45,12 @@ export class Executor {
     return executor;
   }
 
-  run({ sql, values, bigints }: Request, kind: 'read' | 'write', moment: SqlEnvironment, maxSteps = MAX_RECURSION_STEPS): RawResult {
+  run({ sql, values, bigints }: Request, kind: 'read' | 'write', environment: SqlEnvironment, maxSteps = MAX_RECURSION_STEPS): RawResult {
     const compiled = this.#compile(sql);
     const { statement, placeholders, columns, isSchemaChange } = compiled;
     const bound = placeholders.fill(decodeArguments(values));
     if (bigints !== compiled.hasBigInts) statement.safeIntegers((compiled.hasBigInts = bigints));
-    return this.db.runner.run({ sql, isSchemaChange, values: bound, moment, maxSteps }, (): RawResult => {
+    return this.db.runner.run({ sql, isSchemaChange, values: bound, moment: environment, maxSteps }, (): RawResult => {
       if (statement.reader) {
         const rows = statement.all(...bound) as unknown[][];
         return { columns, values: rows, rowsAffected: kind === 'write' ? rows.length : 0, lastInsertRowid: undefined };
@@ -60,15 +60,15 @@ export class Executor {
     });
   }
 
-  /** Re-executes a transaction that has already succeeded on this state. */
+  /** Re-executes a logged transaction that has already succeeded once, on a database with the same contents. */
   replay([time, seed, defersKeys, statements]: LoggedTransaction): void {
     const { runner } = this.db;
     const { isSchemaStateless } = runner;
-    // Flush to match the first execution, which also started with a savepoint.
+    // Flush the virtual tables' write buffers, to match the transaction's first execution, whose opening savepoint flushed them.
     if (!isSchemaStateless) runner.flushVirtualTables();
     if (!isSchemaStateless || statements.some(([sql]) => mayExposeCounters(sql))) runner.resetLastInsert();
-    // The transaction's foreign keys were already checked. Turning the pragma off afterwards clears SQLite's violation count, which could
-    // otherwise fail the shared commit.
+    // Defer foreign key checks during the replay; the first execution already passed them. Ending the deferral afterwards clears SQLite's
+    // violation count, which could otherwise fail the commit that several log entries share.
     if (defersKeys) runner.deferKeys(true);
     let nth = 0;
     for (const [sql, values] of statements)
@@ -78,7 +78,7 @@ export class Executor {
 
   /** The tables that have a foreign key which is `INITIALLY DEFERRED`. */
   get deferredTables(): readonly string[] {
-    this.#followSchema();
+    this.#resetIfSchemaChanged();
     this.#deferredTables ??= (
       this.db.runner.connection.prepare("SELECT name, sql FROM sqlite_schema WHERE type = 'table'").raw().all() as string[][]
     )
@@ -88,14 +88,14 @@ export class Executor {
   }
 
   /** Checks the foreign keys of one table, or of all tables. SQLite itself checks deferred keys only on commit. */
-  checkKeys(table?: string): void {
+  checkForeignKeys(table?: string): void {
     const sql = `SELECT "table", parent FROM pragma_foreign_key_check${table === undefined ? '' : '(?)'} LIMIT 1`;
     const [child, parent] = (this.#compile(sql).statement.get(...(table === undefined ? [] : [table])) ?? []) as string[];
     if (child !== undefined)
       throw sqliteError('CONSTRAINT_FOREIGNKEY', `FOREIGN KEY constraint failed: a row of ${child} refers to a missing row of ${parent}`);
   }
 
-  #followSchema(): void {
+  #resetIfSchemaChanged(): void {
     if (this.#schemaEpoch === this.db.runner.schemaEpoch) return;
     this.#schemaEpoch = this.db.runner.schemaEpoch;
     this.#compiled.clear();
@@ -103,7 +103,7 @@ export class Executor {
   }
 
   #compile(sql: string): CompiledStatement {
-    this.#followSchema();
+    this.#resetIfSchemaChanged();
     let compiled = this.#compiled.get(sql);
     if (compiled !== undefined) return compiled;
     const changesSchema = isSchemaChange(sql);

@@ -1,9 +1,9 @@
 import { randomUUID } from 'node:crypto';
-import { connect } from '../driver.js';
+import { connect } from '../load-driver.js';
 import type { ImportProgress } from './api.js';
+import { withTransactionErrors } from './convert-driver-errors.js';
 import { type Definition, ImportSource } from './import-source.js';
 import type { ImportTarget } from './import-target.js';
-import { withTransactionErrors } from './transaction-errors.js';
 
 /**
  * Copies an SQLite file into an empty database through the log, with bounded memory. It replaces an import that has not finished. Rejects

@@ -2,19 +2,20 @@ import { isUtf8 } from 'node:buffer';
 import type { Connection } from '../driver-types.js';
 import { sqliteError } from '../result-codes.js';
 import { quoteIdentifier, stripComments, stripCommentsAndQuoted } from '../sql-text.js';
+import { planOf } from './classify-statement.js';
 import { IMPORT_MARKER_TABLE, type ImportStep } from './import-target.js';
-import { planOf } from './plan.js';
 import type { SqlValue } from './values.js';
 
-/** Limits of one transaction, which every node replays on its event loop. */
+/** Max size in bytes of one import transaction. It is small because every node replays the transaction on its event loop. */
 const MAX_BATCH_BYTES = 512 * 1024;
+/** Max number of rows in one import transaction. */
 const MAX_BATCH_ROWS = 1000;
 /** Upper bounds in bytes of the overhead per transaction, per row and per value. */
 const BATCH_OVERHEAD_BYTES = 512;
 const ROW_OVERHEAD_BYTES = 24;
 const VALUE_OVERHEAD_BYTES = 9;
 
-/** An object of the schema. */
+/** A table, index, view or trigger of the file being imported, with the SQL that creates it. */
 export interface Definition {
   readonly type: 'table' | 'virtual' | 'index' | 'view' | 'trigger';
   readonly name: string;
@@ -27,7 +28,7 @@ const DEFINITIONS = `
     AND name NOT IN (SELECT name FROM pragma_table_list WHERE type = 'shadow')
   ORDER BY rowid`;
 
-/** The names of the rowid. A column may hide any of them. */
+/** SQLite's built-in names for the rowid. A user column with one of these names takes that name over. */
 const ROWID_NAMES = ['_rowid_', 'rowid', 'oid'];
 
 const valueBytes = (value: unknown): number =>
@@ -68,7 +69,7 @@ export class ImportSource {
       if (name === IMPORT_MARKER_TABLE) refuse('it is a copy of an unfinished import. Import the original file');
       if (type === 'virtual' && !isReadableFts5(sql))
         refuse(`${name} is a virtual table, and not FTS5 with content. Drop it in a copy of the file, and build it again afterwards`);
-      // SQLite recognizes shadow tables by name, so the application's table would be left out.
+      // SQLite would take an application table named `NAME_content` for an internal (shadow) table of FTS5, and the import would omit it.
       if (hasExternalContent(definition) && this.#hasTable(`${name}_content`))
         refuse(`${name}_content has a name that SQLite reserves for the full-text table ${name}. Rename it in a copy of the file`);
     }
@@ -83,7 +84,7 @@ export class ImportSource {
     const maxBytes = Math.min(MAX_BATCH_BYTES, this.maxBytes / 2);
     const columns = this.#columnsOf(table);
     const sql = `INSERT INTO ${quoteIdentifier(table)} (${columns.join()}) VALUES (${columns.map(() => '?').join()})`;
-    const select = this.file.prepare(`SELECT ${columns.join()} FROM ${this.#rowsOf(table)}`);
+    const select = this.file.prepare(`SELECT ${columns.join()} FROM ${this.#fromClause(table)}`);
     let [rows, bytes]: [SqlValue[][], number] = [[], 0];
     for (const row of select.raw().safeIntegers().iterate() as Iterable<SqlValue[]>) {
       const rowBytes = row.reduce((sum: number, value) => sum + valueBytes(value), ROW_OVERHEAD_BYTES);
@@ -97,7 +98,9 @@ export class ImportSource {
     if (rows.length > 0) yield { sql, rows };
   }
 
-  /** Returns the steps that copy what is stored outside the tables: counters, FTS5 options and the header's two numbers. */
+  /**
+   * Returns the steps that copy what is not in ordinary rows: `AUTOINCREMENT` counters, FTS5 options, `user_version` and `application_id`.
+   */
   settings(): readonly ImportStep[] {
     const copy = (sql: string, select: string): ImportStep => ({
       sql,
@@ -105,7 +108,7 @@ export class ImportSource {
     });
     const hasSequences = this.definitionsOf('table').some(({ sql }) => /\bautoincrement\b/i.test(stripCommentsAndQuoted(sql)));
     return [
-      // Without its counter, AUTOINCREMENT would reuse the ids of deleted rows.
+      // Copy the `AUTOINCREMENT` counters, without which the imported tables would reuse the ids of deleted rows.
       ...(hasSequences
         ? [{ sql: 'DELETE FROM sqlite_sequence' }, copy('INSERT INTO sqlite_sequence VALUES (?, ?)', 'SELECT * FROM sqlite_sequence')]
         : []),
@@ -119,19 +122,20 @@ export class ImportSource {
     ];
   }
 
-  /** Returns the number of rows of the table. */
+  /** Checks that a table's rows can be imported unchanged, and returns their number. */
   #validateRows({ name, sql }: Definition): number {
     const columns = this.#columnsOf(name);
     const isUtf8File = this.file.pragma('encoding', { simple: true }) === 'UTF-8';
-    // Text of a UTF-16 file may take half as much again in UTF-8.
+    // Estimate each value's size in UTF-8. Text from a UTF-16 file can grow by a factor of 1.5 when converted.
     const sizes = columns.map((c) => `coalesce(octet_length(${c}), 0) * iif(typeof(${c}) = 'text', ${isUtf8File ? 1 : 1.5}, 1)`);
-    // Drivers replace invalid bytes silently. Only text that is not ASCII needs the call. GLOB and length() stop at a NUL.
+    // Detect text that is invalid UTF-8, which drivers would silently alter. Only non-ASCII text needs the `_synod_is_utf8` call. The
+    // length comparison covers text after a NUL, at which GLOB and length() stop.
     const invalid = columns.map(
       (c) =>
         `CASE WHEN typeof(${c}) = 'text' AND (length(${c}) < octet_length(${c}) OR ${c} GLOB '*[^\x01-\x7f]*') THEN NOT _synod_is_utf8(CAST(${c} AS BLOB)) ELSE 0 END`,
     );
     const [count, largest, invalidValues] = this.file
-      .prepare(`SELECT count(*), max(${sumOf(sizes)}), total(${isUtf8File ? sumOf(invalid) : 0}) FROM ${this.#rowsOf(name)}`)
+      .prepare(`SELECT count(*), max(${sumOf(sizes)}), total(${isUtf8File ? sumOf(invalid) : 0}) FROM ${this.#fromClause(name)}`)
       .raw()
       .get() as [number, number | null, number];
     const bytes = Math.ceil(largest ?? 0) + columns.length * VALUE_OVERHEAD_BYTES + 2 * Buffer.byteLength(sql) + BATCH_OVERHEAD_BYTES;
@@ -146,7 +150,7 @@ export class ImportSource {
   }
 
   /** Returns the `FROM` clause for the rows to copy. A full-text table with external content also returns rows that it has not indexed. */
-  #rowsOf(table: string): string {
+  #fromClause(table: string): string {
     const indexed = `${table}_docsize`;
     const isExternal = this.#definitions.some((definition) => definition.name === table && hasExternalContent(definition));
     const filter = isExternal && this.#hasTable(indexed) ? ` WHERE +rowid IN (SELECT id FROM ${quoteIdentifier(indexed)})` : '';
@@ -165,6 +169,6 @@ export class ImportSource {
   }
 }
 
-/** Returns the sum as a balanced expression, because a table may have more columns than an expression may have levels. */
+/** Returns SQL that adds the terms as a balanced tree, because one term per column could exceed SQLite's expression depth limit. */
 const sumOf = (terms: readonly string[]): string =>
   terms.length === 1 ? `${terms[0]}` : `(${sumOf(terms.slice(0, terms.length >> 1))} + ${sumOf(terms.slice(terms.length >> 1))})`;

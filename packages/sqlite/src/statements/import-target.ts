@@ -1,4 +1,4 @@
-import { TransactionError } from '../calls.js';
+import { TransactionError } from '../call-types.js';
 import { sqliteError } from '../result-codes.js';
 import { quoteIdentifier } from '../sql-text.js';
 import type { SqlClient, SqlStatement, SqlTransaction } from './api.js';
@@ -14,13 +14,13 @@ const GUARDS = `sqlite_schema WHERE type = 'trigger' AND name GLOB '${GUARD_PREF
 const GUARD_MESSAGE = 'an import has not finished; wait for it, or run it again';
 const SCHEMA_TIMEOUT_MS = 60_000;
 
-/** A statement that runs once for each of `rows`, or once without arguments. */
+/** One step of a file import: a SQL statement that runs once per argument list in `rows`, or once without arguments. */
 export interface ImportStep {
   readonly sql: string;
   readonly rows?: readonly (readonly SqlValue[])[];
 }
 
-/** A request of an import to its database. Each is one transaction. */
+/** A request that a file import sends to the target database. Each request runs as one transaction. */
 export type ImportRequest =
   | {
       readonly kind: 'begin';
@@ -37,7 +37,10 @@ export interface ImportTarget {
   send(request: ImportRequest): Promise<void>;
 }
 
-/** A client that can also skip the check of foreign keys, which an import has made for the whole file. */
+/**
+ * The client operations that an import needs. `batchUnchecked` skips the foreign key check, because the import has already checked the
+ * whole file.
+ */
 export interface ImportClient extends Pick<SqlClient, 'transaction' | 'execute'> {
   batchUnchecked(statements: readonly SqlStatement[]): Promise<unknown>;
 }
@@ -51,12 +54,13 @@ const guardsOf = (table: string, nth: number): readonly SqlStatement[] =>
   }));
 
 /**
- * Drops the tables of an unfinished import. Throws unless the database is empty afterwards. A table without guards is kept, because the
- * application may have replaced the imported one and written to it.
+ * Drops the tables of an unfinished import, and throws unless the database is then empty. A table that lacks the import's write-blocking
+ * triggers is kept, because the application may have recreated it and written to it.
  */
 const makeEmpty = async (tx: SqlTransaction): Promise<void> => {
   const { rows: marker } = await tx.execute<{ name: string }>(`PRAGMA table_info(${IMPORT_MARKER_TABLE})`);
-  // Imports of earlier releases had neither this column nor guards.
+  // Drop tables only if the marker table has a `virtual_tables` column. Imports by earlier releases had neither that column nor
+  // write-blocking triggers.
   if (marker.some(({ name }) => name === 'virtual_tables')) {
     const { values } = await tx.execute(
       `SELECT tbl_name FROM ${GUARDS} UNION SELECT value FROM ${IMPORT_MARKER_TABLE}, json_each(virtual_tables)`,
@@ -97,12 +101,13 @@ const dropGuards = async (db: ImportClient): Promise<readonly SqlStatement[]> =>
 const isCurrent = (db: ImportClient, id: string): Promise<boolean> =>
   db.execute(`SELECT 1 FROM ${IMPORT_MARKER_TABLE} WHERE id = ?`, [id]).then(
     ({ rows }) => rows.length > 0,
-    // SQLITE_ERROR means that the table is gone. Any other error leaves the question open.
+    // SQLITE_ERROR means that the marker table is gone, so this import is over. After any other error, assume that it is still current.
     (error: unknown) => !(error instanceof TransactionError && error.code === 'SQLITE_ERROR'),
   );
 
 const write = async (db: ImportClient, { kind, id, steps }: ImportRequest): Promise<void> => {
-  // This fails once a later import has replaced the id, or has finished.
+  // Unlock the import's write-blocking triggers for this transaction. The statement fails if a later import has taken over, by replacing
+  // this import's id in the marker table or by dropping that table.
   const unlock = { sql: `UPDATE ${IMPORT_MARKER_TABLE} SET is_locked = 0, id = CASE id WHEN ? THEN id END`, args: [id] };
   const end = kind === 'finish' ? await dropGuards(db) : [{ sql: `UPDATE ${IMPORT_MARKER_TABLE} SET is_locked = 1` }];
   try {

@@ -2,9 +2,9 @@ import { randomUUID } from 'node:crypto';
 import type { Random, WallClock } from '@synod/core';
 import type { SchedulerLike } from 'rxjs';
 import type { Database } from '../database.js';
-import type { WriterId } from './write-turn.js';
+import type { WriterId } from './write-lease-state.js';
 
-/** The services that a client uses from its replica's node. */
+/** The id, scheduler, clock and RNG of the node that hosts a replica, for use by that node's SQL client. */
 export interface NodeServices {
   readonly node: string;
   readonly scheduler: SchedulerLike;
@@ -16,15 +16,18 @@ export interface NodeServices {
 const replicas = new Map<WriterId, WeakRef<LocalReplica>>();
 const collected = new FinalizationRegistry<WriterId>((id) => replicas.delete(id));
 
-/** Gives a client direct access to its node's replica in the same thread. The client finds it by the id that the barrier query returns. */
+/**
+ * Gives a SQL client direct access to its node's replica in the same thread. The client looks it up by the id that the replica returns for
+ * the `BARRIER` query.
+ */
 export class LocalReplica {
   readonly id: WriterId;
-  /** The log time of the last command. */
+  /** The timestamp that the log assigned to the last applied command. */
   time = 0;
-  /** Called while a slot is being applied, whenever the turn may have changed. */
+  /** Called whenever the cluster-wide write lock (the write turn) may have changed hands, for example while a slot is being applied. */
   onChange: () => void = () => {};
 
-  /** `database` throws `StoppedError` once the node has stopped. */
+  /** `database` returns the replica's current database, and throws `StoppedError` once the node has stopped. */
   constructor(
     readonly services: NodeServices,
     readonly database: () => Database,

@@ -1,4 +1,4 @@
-import { connect } from '../driver.js';
+import { connect } from '../load-driver.js';
 import { stripComments, stripCommentsAndQuoted } from '../sql-text.js';
 
 /** The functions of SQLite 3.50, the oldest supported version, that both drivers have and whose results depend only on the data. */
@@ -14,7 +14,10 @@ const PORTABLE_FUNCTIONS = new Set(
   timediff total trim trunc typeof unhex unicode unistr unistr_quote unixepoch unlikely upper zeroblob`.split(/\s+/),
 );
 
-/** Tables that describe the file or the connection, or that newer versions have added. */
+/**
+ * Built-in tables whose contents can differ between nodes: they describe the local file or connection, or exist only in newer SQLite
+ * versions.
+ */
 const LOCAL_TABLES = /\b(pragma_\w+|dbstat|sqlite_dbpage|sqlite_stmt|sqlite_temp_\w+|sqlite_stat\d|jsonb_each|jsonb_tree)\b/i;
 /** Matches a function call: a name before a parenthesis, unless the preceding keyword shows that it is a table name. */
 const CALL = /(?<!\b(?:into|table|exists|references|view|with|recursive)\s+["`[]?)\b(\w+)["`\]]?\s*\(/gi;

@@ -1,5 +1,5 @@
 import { Worker } from 'node:worker_threads';
-import { driverModule } from '../driver.js';
+import { driverModule } from '../load-driver.js';
 import { MAX_RECURSION_STEPS, recursionError, withRecursionLimit } from '../recursion-limit.js';
 import { codeOf, sqliteError } from '../result-codes.js';
 import { Placeholders } from '../sql-text.js';
@@ -88,7 +88,7 @@ class ReaderThread {
     threads.add(this);
   }
 
-  async ask(...task: readonly unknown[]): Promise<unknown> {
+  async request(...task: readonly unknown[]): Promise<unknown> {
     const answer =
       this.#failure ??
       (await new Promise<ReaderReply>((resolve) => {
@@ -103,8 +103,8 @@ class ReaderThread {
 }
 
 const leastBusyThread = (): ReaderThread => {
-  const [least] = [...threads].sort((a, b) => a.snapshots - b.snapshots);
-  return least === undefined || (least.snapshots > 0 && threads.size < MAX_THREADS) ? new ReaderThread() : least;
+  const [leastBusy] = [...threads].sort((a, b) => a.snapshots - b.snapshots);
+  return leastBusy === undefined || (leastBusy.snapshots > 0 && threads.size < MAX_THREADS) ? new ReaderThread() : leastBusy;
 };
 
 let snapshots = 0;
@@ -121,7 +121,7 @@ export class SnapshotReader {
   static async open(path: string): Promise<SnapshotReader> {
     const reader = new SnapshotReader();
     try {
-      await reader.#thread.ask('open', reader.#id, path);
+      await reader.#thread.request('open', reader.#id, path);
     } catch (error) {
       await reader.close();
       throw error;
@@ -129,10 +129,13 @@ export class SnapshotReader {
     return reader;
   }
 
-  /** With a `limit`, stops after the first row that exceeds `maxBytes` in total. Each value counts as its length plus `valueBytes`. */
+  /**
+   * Runs a query on the database snapshot. With a `limit`, stops after the row at which the total size exceeds `maxBytes`, counting each
+   * value as its length plus `valueBytes`.
+   */
   async read({ sql, values, bigints }: Request, limit?: { readonly maxBytes: number; readonly valueBytes: number }): Promise<RawResult> {
     const bound = new Placeholders(sql).fill(decodeArguments(values));
-    const answer = await this.#thread.ask('read', this.#id, withRecursionLimit(sql), bound, bigints, limit);
+    const answer = await this.#thread.request('read', this.#id, withRecursionLimit(sql), bound, bigints, limit);
     const { columns, rows } = answer as { readonly columns: string[]; readonly rows: unknown[][] };
     const asBuffer = (value: unknown): unknown =>
       value instanceof Uint8Array ? Buffer.from(value.buffer, value.byteOffset, value.length) : value;
@@ -142,7 +145,7 @@ export class SnapshotReader {
   /** Releases the snapshot. Call it only once. */
   async close(): Promise<void> {
     // Ignore errors, since a failed thread has no connection left to close.
-    await this.#thread.ask('close', this.#id).catch(() => {});
+    await this.#thread.request('close', this.#id).catch(() => {});
     this.#thread.snapshots--;
   }
 }

@@ -10,20 +10,21 @@ import {
 } from '@synod/core';
 import { ContainerModule } from 'inversify';
 import { DATABASE_ADMIN, DatabaseAdmin } from '../admin/database-admin.js';
-import { NO_FUNCTIONS } from '../calls.js';
-import { machinePart } from '../machine-part.js';
+import { NO_FUNCTIONS } from '../call-types.js';
 import type { Sqlite } from '../sqlite.js';
+import { machinePart } from '../state-machine-module.js';
 import type { SqlClient } from './api.js';
 import { StatementClient, type StatementLog } from './client.js';
 import type { WriterOptions } from './writer.js';
 
-/** The protocol's default for `commandBytes`. */
+/** Default max size in bytes of one log command. It equals the protocol's default for the `commandBytes` setting. */
 const COMMAND_BYTES = 1024 * 1024;
-/** Bytes reserved for the fields of an entry other than its transactions. */
+/** Bytes of a log entry that are reserved for its fields other than the transactions. */
 const ENTRY_OVERHEAD_BYTES = 1024;
 
 /**
- * Options of `sqliteDatabase()`: either a new database, or an existing `sqlite({ write, read })` database, which keeps its group and files.
+ * Options of `sqliteDatabase()`. They define either a new database, or one that takes over the consensus group and files of an existing
+ * `sqlite({ write, read })` database.
  */
 export type SqliteDatabaseOptions =
   | {
@@ -32,7 +33,7 @@ export type SqliteDatabaseOptions =
       readonly settings?: MultiPaxosSettings;
     }
   | {
-      /** The newest version of a database with named writes. Its functions are used to replay the calls that are still in the log. */
+      /** The newest version of the `sqlite()` database to take over. Its write functions replay the calls that are still in the log. */
       readonly from: Sqlite<unknown>;
     };
 
@@ -42,7 +43,7 @@ export class SqliteDatabase extends ContainerModule implements OffersClient<SqlC
   readonly #options: WriterOptions;
 
   constructor(
-    /** The underlying group, for group-wide operations such as `upgrade` or `restoreNode`. */
+    /** The consensus group that replicates this database, for group-wide operations such as `upgrade` or `restoreNode`. */
     readonly group: Group<LogClient>,
     { commandBytes = COMMAND_BYTES }: MultiPaxosSettings,
     hasNamedWrites: boolean,
@@ -78,11 +79,14 @@ export const sqliteDatabase = (options: SqliteDatabaseOptions = {}): SqliteDatab
   const allowed = 'from' in options ? ['from'] : ['name', 'settings'];
   const unknown = Object.keys(options).find((name) => !allowed.includes(name));
   if (unknown !== undefined)
-    throw new ConfigurationError('BAD_OPTION', `sqliteDatabase({ … }): ${unknown} is no option here; pass name and settings, or only from`);
+    throw new ConfigurationError(
+      'BAD_OPTION',
+      `sqliteDatabase({ … }): ${unknown} is not a valid option here; pass name and settings, or only from`,
+    );
   if ('from' in options) {
     const { from } = options;
     if (from?.versions === undefined)
-      throw new ConfigurationError('BAD_OPTION', 'sqliteDatabase({ … }): from is no database; pass what sqlite({ … }) returned');
+      throw new ConfigurationError('BAD_OPTION', 'sqliteDatabase({ … }): from is not a database; pass the result of sqlite({ … })');
     return new SqliteDatabase(from.group as Group<LogClient>, from.settings, true);
   }
   const { name = 'sqlite', settings = {} } = options;

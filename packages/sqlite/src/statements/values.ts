@@ -1,5 +1,5 @@
 import { msgpack, SynodError } from '@synod/core';
-import { TransactionError } from '../calls.js';
+import { TransactionError } from '../call-types.js';
 import { sqliteError } from '../result-codes.js';
 
 /** A value that can be bound to a parameter. A boolean is stored as 1 or 0, and `undefined` as NULL. */

@@ -1,10 +1,14 @@
 import { isCallError, type LogClient, OverloadedError, RefusedError } from '@synod/core';
 import type { Subscription } from 'rxjs';
-import { Draft, type FinishedTransaction, writeConflictError } from './draft.js';
+import { sqliteVersion } from '../load-driver.js';
 import { type Entry, type EntryResult, packTransactions } from './entry.js';
+import type { LocalReplica } from './local-replica.js';
+import { Draft, type FinishedTransaction, writeConflictError } from './speculative-transactions.js';
+import { generateSeed } from './transaction-environment.js';
 import {
   commitError,
   deadlineError,
+  disputedError,
   type EndedJob,
   endedError,
   type Job,
@@ -12,27 +16,30 @@ import {
   settle,
   timeoutError,
   type WaitingJob,
-} from './job.js';
-import type { LocalReplica } from './local-replica.js';
-import { generateSeed } from './transaction-environment.js';
+} from './transaction-job.js';
 import { asTransactionError } from './values.js';
-import { entryId, LEASE_MS } from './write-turn.js';
+import { entryId, LEASE_MS } from './write-lease-state.js';
 
 /** Batch limits. No further transaction joins a batch once it reaches this age in ms, transaction count or size in bytes. */
 const MAX_BATCH = { ms: 20, transactions: 512, bytes: 64 * 1024 };
 const MAX_WAITING_TRANSACTIONS = 65_536;
-/** Interval in ms at which the holder of the turn renews its lease, and a waiting node repeats its request. */
+/**
+ * Interval in ms at which the holder of the cluster-wide write lock renews its lease, and at which a waiting node requests the lock again.
+ */
 const RENEW_MS = LEASE_MS / 4;
 /** Interval in ms between deadline checks. */
 const TICK_MS = 50;
-/** Max time in ms that finished transactions linger while the running one awaits other work. */
+/** Max time in ms that finished transactions wait for the running one to join their batch, before they are submitted without it. */
 const FLUSH_MS = 2;
 /**
  * A minimal delay in ms that defers work to the next event loop iteration, by which time callers that were just answered have queued their
  * next transactions.
  */
 const NEXT_ROUND_MS = 0.001;
-/** Deadline in ms of an entry without transactions. Also the max wait for the local replica to apply an acknowledged entry. */
+/**
+ * Deadline in ms for a log entry that carries no transactions, and only manages the write lock. Also the max wait for the local replica to
+ * apply an acknowledged entry.
+ */
 const CONTROL_DEADLINE_MS = 5000;
 
 export interface WriterOptions {
@@ -49,8 +56,8 @@ interface RunningJob {
 }
 
 /**
- * Runs one node's transactions in order while the node holds the write turn, and submits them to the log in batches. Only one entry is in
- * flight at a time.
+ * Runs one node's transactions in order while the node holds the write turn (the lease that lets one node write at a time), and submits
+ * them to the log in batches. Only one log entry is in flight at a time.
  */
 export class Writer {
   #waiting: WaitingJob[] = [];
@@ -60,11 +67,14 @@ export class Writer {
   #batch = { startedAt: 0, bytes: 0 };
   #seq = 0;
   #isInFlight = false;
-  /** Entry count and time of the last reply. The local replica must have applied that many entries before the next entry is built. */
-  #answered = { entries: 0, at: 0 };
+  /**
+   * From the reply to this writer's last log entry: the number of SQL entries applied so far, and the reply's arrival time. The local
+   * replica must have applied that many before the next entry is built.
+   */
+  #lastReply = { entries: 0, at: 0 };
   #sentAt = Number.NEGATIVE_INFINITY;
   #hasFailed = false;
-  /** The error with which the last entry was refused, while the log format is being upgraded. */
+  /** The "log format too old" error with which the last log entry was refused. Set while the resulting format upgrade is pending. */
   #formatError: unknown;
   #isStepping = false;
   #timer: { readonly at: number; readonly subscription: Subscription } | undefined;
@@ -74,21 +84,22 @@ export class Writer {
     readonly replica: LocalReplica,
     private readonly options: WriterOptions,
   ) {
-    replica.onChange = () => this.#wake(NEXT_ROUND_MS);
+    replica.onChange = () => this.#scheduleStep(NEXT_ROUND_MS);
   }
 
   enqueue(job: Job): void {
-    if (this.#waiting.length >= MAX_WAITING_TRANSACTIONS) return job.reject(new OverloadedError('too many transactions wait on this node'));
+    if (this.#waiting.length >= MAX_WAITING_TRANSACTIONS)
+      return job.reject(new OverloadedError('too many transactions are waiting on this node'));
     const now = this.#now;
     this.#waiting.push({ job, expiresAt: now + job.deadlineMs, leaseMs: job.leaseMs });
-    this.#wake(NEXT_ROUND_MS, now);
+    this.#scheduleStep(NEXT_ROUND_MS, now);
   }
 
   get #now(): number {
     return this.replica.services.scheduler.now();
   }
 
-  #wake(delayMs: number, now = this.#now): void {
+  #scheduleStep(delayMs: number, now = this.#now): void {
     const at = now + delayMs;
     if (this.#timer !== undefined && this.#timer.at <= at) return;
     this.#timer?.subscription.unsubscribe();
@@ -111,16 +122,16 @@ export class Writer {
     } finally {
       this.#isStepping = false;
     }
-    if (this.#runningJob !== undefined && this.#ended.length > 0 && !this.#isInFlight) this.#wake(FLUSH_MS);
-    else if (this.#runningJob !== undefined || this.#waiting.length > 0 || this.#ended.length > 0) this.#wake(TICK_MS);
+    if (this.#runningJob !== undefined && this.#ended.length > 0 && !this.#isInFlight) this.#scheduleStep(FLUSH_MS);
+    else if (this.#runningJob !== undefined || this.#waiting.length > 0 || this.#ended.length > 0) this.#scheduleStep(TICK_MS);
   }
 
   get #isReady(): boolean {
     if (this.#isInFlight || (this.#hasFailed && this.#now - this.#sentAt < TICK_MS)) return false;
-    if (this.replica.database().turn.entries >= this.#answered.entries) return true;
-    if (this.#now - this.#answered.at < CONTROL_DEADLINE_MS) return false;
-    this.#draft?.lose();
-    this.#answered = { entries: 0, at: 0 };
+    if (this.replica.database().turn.entries >= this.#lastReply.entries) return true;
+    if (this.#now - this.#lastReply.at < CONTROL_DEADLINE_MS) return false;
+    this.#draft?.invalidate();
+    this.#lastReply = { entries: 0, at: 0 };
     return true;
   }
 
@@ -132,7 +143,7 @@ export class Writer {
     const expired = this.#waiting.filter(({ expiresAt }) => expiresAt <= now);
     if (expired.length === 0) return;
     this.#waiting = this.#waiting.filter(({ expiresAt }) => expiresAt > now);
-    const isClusterLive = !this.#hasFailed && now - this.#answered.at < LEASE_MS;
+    const isClusterLive = !this.#hasFailed && now - this.#lastReply.at < LEASE_MS;
     for (const { job } of expired)
       job.reject(this.#formatError ?? deadlineError(job, isClusterLive ? this.replica.database().turn.holder : null));
   }
@@ -158,7 +169,8 @@ export class Writer {
   get #canStart(): boolean {
     const [next] = this.#waiting;
     const { holder, leaseMs, entries } = this.replica.database().turn;
-    // Run nothing before the first entry is applied, because until then the base does not count named writes.
+    // Start no transaction until the log has applied its first entry of SQL statements. Before that, calls of write functions do not
+    // increase the write count, so a conflict with them would go undetected.
     if (next === undefined || entries === 0) return false;
     const hasTurn =
       holder === this.replica.id ? next.leaseMs <= leaseMs : holder === null && next.job.isRepeatable && next.leaseMs <= LEASE_MS;
@@ -183,13 +195,13 @@ export class Writer {
     }
     const draft = this.#draft as Draft;
     let closedBy: (() => unknown) | undefined;
-    const end = (given: EndedJob['outcome']): void => {
+    const end = (requestedOutcome: EndedJob['outcome']): void => {
       if (closedBy !== undefined) return;
       closedBy = endedError;
-      let outcome = given;
+      let outcome = requestedOutcome;
       let finished: FinishedTransaction | undefined;
       try {
-        if ('value' in given) finished = draft.commit();
+        if ('value' in requestedOutcome) finished = draft.commit();
         else draft.rollback();
       } catch (error) {
         outcome = { error: asTransactionError(error) };
@@ -230,21 +242,23 @@ export class Writer {
   }
 
   /**
-   * Sends as many ended transactions as fit into one entry. If there are none, the entry only renews the lease for the running transaction.
+   * Submits as many locally finished transactions as fit into one log entry. If there are none, the entry only renews the lease on the
+   * write lock for the transaction that is still running.
    */
   #sendBatch(): void {
     const draft = this.#draft as Draft;
     const { base } = draft;
     if (base === undefined) {
       this.#dropDraft();
-      return this.#wake(NEXT_ROUND_MS);
+      return this.#scheduleStep(NEXT_ROUND_MS);
     }
     let bytes = 0;
     const maxBytes = Math.min(2 * MAX_BATCH.bytes, this.options.maxBytes);
     const excess = this.#ended.findIndex(({ finished }, i) => (bytes += finished?.bytes ?? 0) > maxBytes && i > 0);
     const batch = this.#ended.splice(0, excess < 0 ? this.#ended.length : excess);
     const continues = this.#runningJob !== undefined || this.#ended.length > 0;
-    // Callers tend to submit again right away, and an interactive transaction would need an extra round trip to get the turn.
+    // Decide whether to queue for the write lock again after this batch. Callers tend to submit again right away, and an interactive
+    // transaction would need an extra round trip to acquire the lock.
     const expectsMore =
       this.#waiting.length > 0 || this.replica.database().turn.queue.length > 0 || batch.some(({ job }) => !job.isRepeatable);
     if (!continues) draft.seal(entryId({ writer: this.replica.id, seq: this.#seq + 1 }));
@@ -252,57 +266,81 @@ export class Writer {
   }
 
   #send(batch: readonly EndedJob[], base: number | null, next: Entry['next'], leaseMs: number): void {
-    const logged = batch.flatMap(({ finished }) => (finished === undefined ? [] : [finished.logged]));
+    const writes = batch.filter(({ finished }) => finished !== undefined);
+    const logged = writes.map(({ finished }) => (finished as FinishedTransaction).logged);
     const first = batch[0]?.job.isolation ?? null;
     const isolation = logged.length > 0 || first === 'vacuum' ? first : null;
-    const entry: Entry = { writer: this.replica.id, seq: ++this.#seq, base, next, leaseMs, isolation, ...packTransactions(logged) };
+    const entry: Entry = {
+      writer: this.replica.id,
+      seq: ++this.#seq,
+      base,
+      next,
+      leaseMs,
+      isolation,
+      sqlite: sqliteVersion(),
+      ...packTransactions(logged),
+    };
     const draft = this.#draft;
-    draft?.sent(entryId(entry), logged.length);
+    draft?.markSent(entryId(entry), logged.length);
     const deadline = batch.length === 0 ? CONTROL_DEADLINE_MS : Math.min(...batch.map(({ job }) => job.deadlineMs));
     this.#isInFlight = true;
     this.#sentAt = this.#now;
     this.log.submit$(entry, { deadline }).subscribe({
       next: (reply) => {
-        const { isAccepted, entries } = (reply as { readonly value: EntryResult }).value;
+        const { isAccepted, entries, skipped } = (reply as { readonly value: EntryResult }).value;
         this.#isInFlight = this.#hasFailed = false;
         this.#formatError = undefined;
-        this.#answered = { entries, at: this.#now };
-        if (isAccepted) for (const ended of batch) settle(ended);
+        this.#lastReply = { entries, at: this.#now };
+        if (skipped !== undefined) {
+          draft?.invalidate();
+          // The answering replica skipped a transaction that succeeded here but failed there. Report its outcome as unknown, and also that
+          // of the batch's later transactions, which saw its writes.
+          const firstDisputed = batch.indexOf(writes[skipped[0] as number] as EndedJob);
+          for (const ended of batch.slice(0, firstDisputed)) settle(ended);
+          for (const { job } of batch.slice(firstDisputed)) job.reject(disputedError());
+        } else if (isAccepted) for (const ended of batch) settle(ended);
         else {
-          draft?.lose();
+          draft?.invalidate();
           this.#retry(batch);
         }
-        this.#wake(NEXT_ROUND_MS);
+        this.#scheduleStep(NEXT_ROUND_MS);
       },
       error: (error: unknown) => {
         this.#isInFlight = false;
         this.#hasFailed = true;
-        draft?.lose();
-        for (const ended of batch) ended.job.reject(commitError(ended, error));
-        const mayPass =
+        draft?.invalidate();
+        let written = 0;
+        for (const ended of batch) {
+          if (ended.finished !== undefined) written++;
+          ended.job.reject(commitError(ended, written, error));
+        }
+        const isTransient =
           batch.length > 0 ||
-          this.#upgradesAfter(error) ||
+          this.#tryUpgradeFormat(error) ||
           (isCallError(error) && ['UNAVAILABLE', 'UNKNOWN_OUTCOME', 'OVERLOADED'].includes(error.code));
-        if (!mayPass) this.#rejectAll(error);
-        else if (this.#waiting.length > 0 || this.#runningJob !== undefined || this.#ended.length > 0) this.#wake(TICK_MS);
+        if (!isTransient) this.#rejectAll(error);
+        else if (this.#waiting.length > 0 || this.#runningJob !== undefined || this.#ended.length > 0) this.#scheduleStep(TICK_MS);
       },
     });
   }
 
   /**
-   * Starts a log format upgrade if `error` calls for it, and returns true if so. A new cluster whose startup was disrupted may start with
-   * an older format. Its database is empty, so there is no earlier release to roll back to, and the upgrade needs no operator decision.
+   * Starts a log format upgrade, and returns true, if `error` says that the format is too old for SQL statements and the database is still
+   * empty. That happens after a new cluster's startup was disrupted, and needs no operator decision: there is no release to roll back to.
    */
-  #upgradesAfter(error: unknown): boolean {
+  #tryUpgradeFormat(error: unknown): boolean {
     if (!(error instanceof RefusedError) || error.code !== 'OLD_NODES') return false;
     if (this.options.hasNamedWrites || this.replica.database().progress.next > 0) return false;
     this.#formatError = error;
-    // Ignore errors: the next entry shows whether the upgrade succeeded.
+    // Ignore errors of the log format upgrade, because the reply to the next log entry shows whether it succeeded.
     this.log.upgrade().catch(() => {});
     return true;
   }
 
-  /** Discards the draft. Aborts the running transaction, and retries or rejects the ended ones that were not sent. */
+  /**
+   * Discards the tentative changes of this node's transactions. Aborts the running transaction, and retries or rejects the ended ones that
+   * were not sent.
+   */
   #dropDraft(): void {
     this.#runningJob?.abort(writeConflictError());
     this.#retry(this.#ended.splice(0));
@@ -311,24 +349,24 @@ export class Writer {
   }
 
   /**
-   * Handles transactions that had no effect: requeues the repeatable ones and rejects the rest. One that outlasted its lease requests a
-   * longer one.
+   * Handles transactions that lost a write conflict: requeues those that can run again, and rejects the rest. Each retry asks to lease the
+   * write lock for at least four times as long as its last run took.
    */
-  #retry(lost: readonly EndedJob[]): void {
-    const repeated = lost
+  #retry(failedJobs: readonly EndedJob[]): void {
+    const repeated = failedJobs
       .filter(({ job }) => job.isRepeatable)
       .map(({ job, expiresAt, leaseMs, durationMs }) => ({ job, expiresAt, leaseMs: Math.max(leaseMs, Math.ceil(4 * durationMs)) }));
     this.#waiting = [...repeated, ...this.#waiting];
-    for (const { job } of lost) if (!job.isRepeatable) job.reject(writeConflictError());
+    for (const { job } of failedJobs) if (!job.isRepeatable) job.reject(writeConflictError());
   }
 
   #rejectAll(error: unknown): void {
     for (const { job } of [...this.#ended.splice(0), ...this.#waiting.splice(0)]) job.reject(error);
-    this.#draft?.lose();
+    this.#draft?.invalidate();
     try {
       this.#runningJob?.abort(error);
     } catch {
-      // The job is already rejected. The rollback failed because the database is closed or has failed.
+      // Ignore a failed rollback, which means that the database is closed or has failed. The transaction's caller already has its error.
     }
   }
 }

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { ContentScan, StateRepair } from '@synod/core';
-import { DatabaseScan } from './content-scan.js';
+import { DatabaseScan } from './content-digest-scan.js';
 import type { Database } from './database.js';
 import type { DatabaseStore } from './database-store.js';
 import { isLocalFailure } from './result-codes.js';
@@ -17,7 +17,10 @@ export class DatabaseRepair implements StateRepair {
   #damage: Error | undefined;
   #scan: DatabaseScan | undefined;
 
-  /** `current` returns the database if it is open, and `open` opens it if necessary. `onSetAside` notifies the node's writer. */
+  /**
+   * `current` returns the database if it is open, and `open` opens it if necessary. `onSetAside` is called when the database's contents are
+   * found to be wrong, so that the node stops running transactions on it.
+   */
   constructor(
     private readonly store: DatabaseStore,
     private readonly current: () => Database | undefined,
@@ -25,21 +28,25 @@ export class DatabaseRepair implements StateRepair {
     private readonly onSetAside: () => void,
   ) {}
 
-  /** True if the database is known to be wrong, and has not been replaced yet. */
+  /** True if this replica's database is known to have wrong contents, and has not been replaced yet. */
   get isSetAside(): boolean {
     return this.#isSetAside;
   }
 
   damage(): Error | undefined {
     if (this.store.onDisk === undefined) return undefined;
-    const trouble = this.current()?.trouble;
-    return this.#damage ?? (isCorruption(trouble) ? trouble : undefined);
+    const failure = this.current()?.failure;
+    return this.#damage ?? (isCorruption(failure) ? failure : undefined);
   }
 
-  /** Records that a logged entry failed. Its statements succeeded on their origin, so this database may differ from the others. */
+  /**
+   * Records that the SQL of a log entry failed on this replica. It succeeded on the node that first ran it, so this database may have
+   * diverged from the other replicas.
+   */
   replayFailed(error: unknown): void {
     const cause = error instanceof Error ? error.cause : undefined;
-    // Check both: a local failure may be wrapped, or may itself wrap the native error of `node:sqlite`.
+    // Ignore a failure of this machine, such as a full disk, in either `error` or its cause: it does not show that the replica has
+    // diverged.
     if (cause !== undefined && !isLocalFailure(error) && !isLocalFailure(cause)) this.#damage ??= error as Error;
   }
 
@@ -57,7 +64,7 @@ export class DatabaseRepair implements StateRepair {
     return { step: () => stepOf(scan), close: () => scan.close() };
   }
 
-  /** Call before the database is closed or replaced. */
+  /** Ends any running scan and clears the recorded damage. Call it before the database is closed or replaced. */
   reset(): void {
     this.#scan?.close();
     this.#scan = this.#damage = undefined;
@@ -65,12 +72,16 @@ export class DatabaseRepair implements StateRepair {
   }
 }
 
-/** A corrupt file gets a digest that no other replica shares, so that it is replaced if a majority agrees on another one. */
+/**
+ * Runs one step of a scan, and returns the digest after the last one. A corrupt file gets a random digest that no other replica shares, so
+ * it is replaced if a majority agrees on another digest.
+ */
 const stepOf = (scan: DatabaseScan): string | undefined => {
   try {
     return scan.step();
   } catch (error) {
-    // A statement can make a virtual table inconsistent on every replica, which `isLocalFailure` excludes.
+    // Report only corruption that is specific to this node. SQLite also reports a virtual table as corrupt if a statement made it
+    // inconsistent, which happens on every replica.
     if (isCorruption(error) && isLocalFailure(error)) return `corrupt ${randomUUID()}`;
     throw error;
   }

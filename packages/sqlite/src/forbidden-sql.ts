@@ -11,8 +11,8 @@ export const usesRollback = (sql: string): boolean => ROLLBACK.test(stripComment
 export const hasDeferredKey = (sql: string): boolean => DEFERRED_KEY.test(stripCommentsAndQuoted(sql));
 
 /**
- * SQL patterns that are forbidden in calls. Calls share one transaction and are answered before it commits, so no call may end it or make
- * its commit fail.
+ * SQL that the application's write functions may not use. Their calls share one SQLite transaction and are answered before it commits, so
+ * no call may end that transaction or make its commit fail.
  */
 const FORBIDDEN_PATTERNS = [
   [ROLLBACK, 'has ROLLBACK, which would take back other calls, too. Write ABORT instead: then the call throws, and nothing of it stays'],
@@ -22,7 +22,10 @@ const FORBIDDEN_PATTERNS = [
   ],
 ] as const;
 
-/** If this SQL would harm other calls in the shared transaction, returns the reason and the remedy, as a sentence without its subject. */
+/**
+ * Checks for SQL that could roll back or fail the SQLite transaction that several calls share. Returns the reason and the remedy as an
+ * error message without its subject ("has ROLLBACK, …"), or undefined if there is no problem.
+ */
 export const sharedTransactionProblem = (sql: string): string | undefined => {
   const bare = stripCommentsAndQuoted(sql);
   return FORBIDDEN_PATTERNS.find(([pattern]) => pattern.test(bare))?.[1];
@@ -44,8 +47,8 @@ export const prepareForCall = (db: Connection, sql: string, limitsRecursion: boo
     throw new Error(`not allowed here, since each call is a transaction of its own: ${sql}`);
   if (INTERNAL_TABLES.test(stripComments(sql)))
     throw new Error(`not allowed here, since _synod and pragma_… may differ between nodes: ${sql}`);
-  const harm = sharedTransactionProblem(sql);
-  if (harm !== undefined) throw new Error(`this statement ${harm}: ${sql}`);
+  const problem = sharedTransactionProblem(sql);
+  if (problem !== undefined) throw new Error(`this statement ${problem}: ${sql}`);
   const text = limitsRecursion && !isSchemaChange(sql) ? withRecursionLimit(sql) : sql;
   try {
     return db.prepareForCall?.(text) ?? db.prepare(text);

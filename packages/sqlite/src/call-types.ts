@@ -18,15 +18,18 @@ export interface DatabaseDefinition {
   readonly read: Readonly<Record<string, Read>>;
 }
 
-/** The rules of a program that only runs statements. It accepts a database of any version. */
+/**
+ * The definition of a database that is used only through SQL statements, without named read or write functions. It accepts a database of
+ * any schema version.
+ */
 export const NO_FUNCTIONS: readonly [DatabaseDefinition] = [{ version: 1, migrate: '', write: {}, read: {} }];
 
 export type NamedCall = readonly [name: string, argument?: unknown];
 
-/** The outcome of a call, which is the same on every node. */
+/** The outcome of a call to the database: its return value, or an error message and code. It is the same on every node. */
 export type Reply = { readonly value: unknown } | { readonly refused: string; readonly code: string };
 
-/** A reply that is already encoded, because the database also stores it. */
+/** A call's `Reply` as bytes. It is encoded early, because the database also stores it for replay after a restart. */
 export class EncodedReply {
   constructor(readonly bytes: Uint8Array) {}
 }

@@ -28,7 +28,7 @@ const loadNativeLocks = (): NativeLocks | undefined => {
  *
  * POSIX drops SQLite's own locks when any code in the process closes a descriptor of the file. Another connection then assumes that it is
  * the only one, and deletes the WAL or truncates its index. The duplicate locks survive such a close. Where they are not available,
- * `OpenFile.checkLinked` detects the deleted WAL.
+ * `DatabaseFileHandles.checkLinked` detects the deleted WAL.
  */
 export const holdOpenLocks = (database: number, index: number): (() => void) => {
   const locks = loadNativeLocks();

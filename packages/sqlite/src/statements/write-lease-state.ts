@@ -5,7 +5,10 @@
  * `test/sqlite/turn-specification.ts`)
  */
 
-/** Lease length in ms of log time. After it, an inactive holder loses the turn to a waiting node. */
+/**
+ * Default length of the lease on the cluster-wide write lock (the turn), in ms on the log's clock. When it expires, an inactive holder
+ * loses the lock to a waiting node.
+ */
 export const LEASE_MS = 1000;
 
 /** Identifies one incarnation of a node: its name, a space, and a random id. */
@@ -13,19 +16,24 @@ export type WriterId = string;
 
 export const nodeOf = (writer: WriterId): string => writer.slice(0, writer.lastIndexOf(' '));
 
-/** Replicated state of the write turn: its holder, lease and wait queue. */
+/**
+ * Replicated state of the write turn, a lease that lets one node write at a time: its holder, its expiry, and the queue of waiting nodes.
+ */
 export interface TurnState {
-  /** Number of entries applied, whether accepted or not. */
+  /** Number of log entries of SQL statements applied so far, including rejected ones. */
   readonly entries: number;
-  /** Number of accepted entries that had statements, plus calls of named writes since the first entry. */
+  /**
+   * Number of writes applied, used to detect conflicts: accepted log entries that had statements, plus the calls of write functions since
+   * the first SQL entry.
+   */
   readonly writes: number;
-  /** The `id` of the last entry that wrote. */
+  /** The `id` of the last log entry whose SQL statements wrote to the database. */
   readonly lastWrite: string;
   readonly holder: WriterId | null;
   readonly leaseMs: number;
-  /** The log time at which the holder's lease expires. */
+  /** The time at which the lease on the write lock expires, in ms on the clock that timestamps log commands. */
   readonly expiresAt: number;
-  /** Writers waiting for the turn. Empty if there is no holder. */
+  /** Writers waiting for the write lock. Empty if there is no holder. */
   readonly queue: readonly WriterId[];
 }
 
@@ -34,38 +42,48 @@ export const INITIAL_TURN: TurnState = { entries: 0, writes: 0, lastWrite: '', h
 export interface TurnRequest {
   readonly writer: WriterId;
   readonly seq: number;
-  /** The number of writes that the writer's replica had applied. Null if the entry only concerns the turn. */
+  /**
+   * The number of writes that the writer's replica had applied when it ran the transactions. Null if the entry only requests, renews or
+   * releases the write lock.
+   */
   readonly base: number | null;
-  /** The writer's next step. `keep` takes or renews the turn, `requeue` passes it on and waits for it again, and `release` gives it up. */
+  /**
+   * What the writer does with the write lock: `keep` acquires or renews it, `requeue` passes it on and waits again, `release` gives it up.
+   */
   readonly next: 'keep' | 'requeue' | 'release';
   readonly leaseMs: number;
 }
 
 export const entryId = ({ writer, seq }: Pick<TurnRequest, 'writer' | 'seq'>): string => `${writer} ${seq}`;
 
-/** Applies an entry to the turn state. `base` is the replica's base, or undefined if no entry can be accepted at this point. */
+/**
+ * Applies a log entry to the state of the write lock (the turn), and decides whether its transactions are accepted. They are if no other
+ * node holds the lock and the entry ran on `base`, the replica's current write count. `base` is undefined if no entry can be accepted at
+ * this point.
+ */
 export const advanceTurn = (
   state: TurnState,
   request: TurnRequest,
   { base, time, hasWrites }: { readonly base: number | undefined; readonly time: number; readonly hasWrites: boolean },
 ): { readonly state: TurnState; readonly isAccepted: boolean } => {
   const { writer, next } = request;
-  const isEarlierLife = (other: WriterId): boolean => other !== writer && nodeOf(other) === nodeOf(writer);
-  const queue = state.queue.filter((other) => !isEarlierLife(other));
+  const isEarlierIncarnation = (other: WriterId): boolean => other !== writer && nodeOf(other) === nodeOf(writer);
+  const queue = state.queue.filter((other) => !isEarlierIncarnation(other));
   let { holder, leaseMs, expiresAt } = state;
   const grant = (to: WriterId | undefined, ms = LEASE_MS): void => {
     holder = to ?? null;
     leaseMs = ms;
     expiresAt = time + ms;
   };
-  if (holder !== null && holder !== writer && (time >= expiresAt || isEarlierLife(holder))) grant(queue.shift());
+  if (holder !== null && holder !== writer && (time >= expiresAt || isEarlierIncarnation(holder))) grant(queue.shift());
   const hasTurn = holder === null || holder === writer;
-  // accept: its base is the present one
+  // Accept the entry only if no other writer holds the lock, and no write has been applied since its transactions ran.
+  // Spec rule "accept: its base is the present one"
   const isAccepted = hasTurn && request.base === base;
   const mustRetry = request.base !== null && !isAccepted;
-  const keeps = hasTurn && next === 'keep';
-  if (!keeps && (next !== 'release' || mustRetry) && !queue.includes(writer)) queue.push(writer);
-  if (keeps) grant(writer, request.leaseMs);
+  const keepsTurn = hasTurn && next === 'keep';
+  if (!keepsTurn && (next !== 'release' || mustRetry) && !queue.includes(writer)) queue.push(writer);
+  if (keepsTurn) grant(writer, request.leaseMs);
   else if (hasTurn) grant(queue.shift());
   const { writes, lastWrite } = isAccepted && hasWrites ? { writes: state.writes + 1, lastWrite: entryId(request) } : state;
   return { state: { entries: state.entries + 1, writes, lastWrite, holder, leaseMs, expiresAt, queue }, isAccepted };

@@ -1,19 +1,19 @@
 import { close, existsSync, mkdirSync, openSync, readdirSync, renameSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** Max number of replaced databases that are kept. Each is as large as the database. */
+/** Max number of wrong or damaged databases that are kept for inspection after being replaced. Each is a full-size copy. */
 const MAX_KEPT_DATABASES = 2;
 const KEPT_DIRECTORY_NAME = /^replaced-(\d+)$/;
 
 /**
- * Keeps wrong or damaged database files for inspection. An empty file `N.sqlite-keep` marks a database, which stays in place for as long as
- * a checkpoint refers to it. It is then moved to `replaced-N/` instead of being deleted. The mark goes last, so a crash only postpones the
+ * Keeps wrong or damaged database files for inspection. An empty marker file `N.sqlite-keep` flags such a database. Once no checkpoint
+ * refers to the database, it is moved to `replaced-N/` instead of being deleted. The marker is removed last, so a crash only postpones the
  * move.
  */
 export class ReplacedFiles {
   constructor(private readonly path: string) {}
 
-  /** The numbers of the kept databases, oldest first. */
+  /** The N of each `replaced-N/` directory, which holds a database kept for inspection. Oldest first. */
   get numbers(): readonly number[] {
     const found = readdirSync(this.path).flatMap((name) => KEPT_DIRECTORY_NAME.exec(name)?.[1] ?? []);
     return found.map(Number).sort((a, b) => a - b);
@@ -27,7 +27,10 @@ export class ReplacedFiles {
     rmSync(this.#markOf(number), { force: true });
   }
 
-  /** Moves a marked database aside and returns its new directory. Returns undefined if the database is not marked. */
+  /**
+   * Moves a database that has a `-keep` marker file into its `replaced-N/` directory, and returns that directory. Returns undefined if
+   * there is no marker.
+   */
   moveIfMarked(number: number): string | undefined {
     if (!existsSync(this.#markOf(number))) return undefined;
     const target = this.#directoryOf(number);
@@ -61,7 +64,7 @@ export const removeFile = (path: string): void => {
   try {
     file = openSync(path, 'r');
   } catch {
-    // SQLite may just have removed the file.
+    // Ignore a failure to open the file for deletion, because SQLite may just have removed it.
   }
   try {
     rmSync(path, { force: true });

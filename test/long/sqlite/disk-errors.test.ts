@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import { beforeAll, expect, onTestFinished, test, vi } from 'vitest';
-import type { Db, NamedCall } from '../../../packages/sqlite/dist/calls.js';
+import type { Db, NamedCall } from '../../../packages/sqlite/dist/call-types.js';
 import { DirectoryStore } from '../../../packages/sqlite/dist/directory-store.js';
-import { connect } from '../../../packages/sqlite/dist/driver.js';
 import type { Connection } from '../../../packages/sqlite/dist/driver-types.js';
-import { SqliteMachine } from '../../../packages/sqlite/dist/machine.js';
+import { connect } from '../../../packages/sqlite/dist/load-driver.js';
+import { SqliteMachine } from '../../../packages/sqlite/dist/state-machine.js';
 import { directory } from '../../support/machine.js';
 import { buildDriver } from './driver.js';
 
@@ -71,7 +71,7 @@ test.each([
 test('a read in which SQLite takes back writes is not answered, and the file does not claim to have them', async () => {
   const { machine, own, left } = await opened();
   machine.apply(PEN, { index: 0, time: 0 });
-  expect(() => machine.query(['after', () => own.exec('ROLLBACK')])).toThrow('SQLite has taken back writes');
+  expect(() => machine.query(['after', () => own.exec('ROLLBACK')])).toThrow('SQLite has rolled back writes');
   expect(left()).toEqual([0, 0, 0]);
 });
 

@@ -11,10 +11,10 @@ const COUNTERS_OR_DEFINITION = /\b(?:last_insert_rowid|changes|create|alter)\b/i
 
 export const usesCounters = (sql: string): boolean => COUNTERS.test(sql);
 
-/** True if the statement may read the counters, or may define something through which a later statement reads them. */
+/** True if the statement may read `last_insert_rowid()` or `changes()`, or may define something through which a later statement does. */
 export const mayExposeCounters = (sql: string): boolean => COUNTERS_OR_DEFINITION.test(sql);
 
-/** True if the schema has no virtual table, and no trigger, view or default that reads the counters. */
+/** True if the schema has no virtual table, and no trigger, view or default that reads `last_insert_rowid()` or `changes()`. */
 export const isSchemaStateless = (db: Connection): boolean =>
   (db.prepare('SELECT sql FROM sqlite_schema WHERE sql NOT NULL').pluck().all() as string[]).every(
     (sql) => !sql.startsWith('CREATE VIRTUAL ') && !usesCounters(sql),

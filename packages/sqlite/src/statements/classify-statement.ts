@@ -1,10 +1,11 @@
+import { createsTemporary, usesRollback } from '../forbidden-sql.js';
 import { sqliteError } from '../result-codes.js';
-import { createsTemporary, usesRollback } from '../shared-transaction.js';
 import { isEmpty, stripComments, stripCommentsAndQuoted } from '../sql-text.js';
 import { nonPortablePartOf } from './portable-sql.js';
 
 /**
- * How a statement is handled. The plan is derived from the SQL text only, because SQLite applies some pragmas as soon as they are prepared.
+ * The kind of a SQL statement, which decides how it is executed. It is derived from the text without preparing the statement, because
+ * SQLite applies some pragmas as soon as they are prepared.
  */
 export type Plan =
   | { readonly kind: 'read' | 'write' | 'vacuum' | 'nothing' | 'keys off' }
@@ -16,7 +17,7 @@ const MAX_CACHED_PLANS = 1000;
 /** Pragmas that are read-only with any argument. */
 const READ_ONLY_PRAGMAS =
   /^(table_x?info|table_list|index_x?info|index_list|foreign_key_list|foreign_key_check|integrity_check|quick_check)$/;
-/** Pragmas that are read-only when they have no argument. */
+/** Pragmas that only report a value when they are given no argument, and so count as reads in that form. */
 const SETTING_PRAGMAS =
   /^(user_version|application_id|foreign_keys|journal_mode|page_count|page_size|freelist_count|encoding|(function|module|collation)_list|compile_options)$/;
 const PRAGMA = /^pragma\s+(?:main\s*\.\s*)?(\w+)\s*(?:[=(]\s*([^;]*?)\s*\)?)?$/is;
@@ -28,8 +29,8 @@ const refuse = (reason: string, sql: string): never => {
 };
 
 const planPragma = (text: string): Plan => {
-  const [, given = '', argument] = PRAGMA.exec(text) ?? [];
-  const name = given.toLowerCase();
+  const [, pragmaName = '', argument] = PRAGMA.exec(text) ?? [];
+  const name = pragmaName.toLowerCase();
   const value = argument?.replace(/['"]/g, '').toLowerCase();
   if (READ_ONLY_PRAGMAS.test(name) || (value === undefined && SETTING_PRAGMAS.test(name))) return { kind: 'read' };
   const isOn = /^(on|1|true|yes)$/.test(value ?? '');
@@ -43,9 +44,9 @@ const planPragma = (text: string): Plan => {
 const planWrite = (sql: string): Plan => {
   if (createsTemporary(sql)) refuse('a temporary object would be gone after a restart, so create an ordinary one', sql);
   if (usesRollback(sql)) refuse('ROLLBACK would undo other transactions too, so write ABORT instead', sql);
-  const part = nonPortablePartOf(sql);
-  if (part !== undefined)
-    refuse(`a write cannot use ${part}, which is not the same in every supported SQLite. Read the values first, and bind them`, sql);
+  const construct = nonPortablePartOf(sql);
+  if (construct !== undefined)
+    refuse(`a write cannot use ${construct}, which is not the same in every supported SQLite. Read the values first, and bind them`, sql);
   return { kind: 'write' };
 };
 

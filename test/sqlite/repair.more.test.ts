@@ -4,6 +4,7 @@ import { logStorage } from '@synod/storage-file/log';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { SnapshotFetcher } from '../../packages/core/src/consensus/multi-paxos/snapshots/snapshot-fetcher.js';
 import { follow } from '../core/node/cluster.js';
+import { isLong } from '../support/histories.js';
 
 // The repair protocol in virtual time, with a stand-in for the database: `npm test` does not compile a driver.
 
@@ -124,7 +125,7 @@ test('a difference that no command touches is repaired in an idle log', () => {
   expect(contents()).toEqual(['1 0', '1 0', '1 0']);
 });
 
-test('a difference that no command touches is repaired in a busy log', () => {
+test.runIf(isLong)('a difference that no command touches is repaired in a busy log', () => {
   const { world, machineOf, submit, contents } = start();
   machineOf('c').untouched = 7;
   for (let i = 0; i < 20; i++) {
@@ -150,7 +151,7 @@ test('two wrong replicas of five both get the state of the majority', () => {
   expect(new Set(contents())).toEqual(new Set(['1 0']));
 });
 
-test('a replica that keeps differing stops, and is repaired once it runs the right program', () => {
+test.runIf(isLong)('a replica that keeps differing stops, and is repaired once it runs the right program', () => {
   const { world, biased, add, failures, contents } = start();
   biased.add('c');
   add();
@@ -186,7 +187,7 @@ test('a wrong state is neither served nor donated after a restart', () => {
   const answer = read('c');
   world.runFor(10_000);
   expect([machineOf('b').untouched, machineOf('c').untouched, answer.value]).toEqual([0, 7, undefined]);
-  expect(nodeOf('c').status().groups.totals?.catchingUp).toContain('its state is wrong');
+  expect(nodeOf('c').status().groups.totals?.catchingUp).toContain('its state has diverged');
   world.restart('a');
   world.runFor(10_000);
   expect(answer.value).toBe('2 0');

@@ -1,6 +1,6 @@
 import { currentTimeReadCount, forbidCurrentTime } from './deterministic-functions.js';
 import type { Connection } from './driver-types.js';
-import { guardRowids, rowidLimitCheck } from './rowids.js';
+import { guardRowids, rowidLimitCheck } from './rowid-limit.js';
 import { blankCommentsAndQuoted, quoteIdentifier, stripComments } from './sql-text.js';
 
 // SQLite normally rejects the current time in indexes and generated columns, but that check does not cover this package's replacement time
@@ -21,7 +21,7 @@ const termsAt = (sql: string, open: number): readonly string[] => {
 };
 
 /** Returns the expressions that an index or a table's generated columns compute, and the condition that selects the affected rows. */
-const computedBy = (type: string, sql: string): { readonly terms: readonly string[]; readonly where: string } => {
+const computedExpressions = (type: string, sql: string): { readonly terms: readonly string[]; readonly where: string } => {
   const blank = blankCommentsAndQuoted(sql);
   if (type === 'table')
     return { terms: [...blank.matchAll(/\bas\s*\(/gi)].flatMap(({ index }) => termsAt(sql, blank.indexOf('(', index))), where: '1' };
@@ -34,12 +34,12 @@ const DEFINITIONS = `
   SELECT type, tbl_name, sql FROM sqlite_schema WHERE type IN ('table', 'index') AND sql NOT LIKE 'CREATE VIRTUAL %' ORDER BY name`;
 
 /**
- * Finds the index and generated-column expressions that call time functions. Returns them as fragments of a query that throws if they
- * depend on the current time.
+ * Finds the expressions in indexes and generated columns that call time functions. Returns them as query fragments, rewritten to throw if
+ * they read the current time.
  */
-const ofTime = (db: Connection): readonly Readonly<Record<'table' | 'values' | 'where', string>>[] =>
+const timeExpressions = (db: Connection): readonly Readonly<Record<'table' | 'values' | 'where', string>>[] =>
   (db.prepare(DEFINITIONS).raw().all() as [string, string, string][]).flatMap(([type, table, sql]) => {
-    const { terms, where } = computedBy(type, stripComments(sql));
+    const { terms, where } = computedExpressions(type, stripComments(sql));
     const values = terms.filter((term) => forbidCurrentTime(term) !== term).map(forbidCurrentTime);
     return values.length === 0 && forbidCurrentTime(where) === where
       ? []
@@ -52,17 +52,18 @@ const PRIMARY_KEY_SQL = `
   WHERE t.wr AND i.origin = 'pk' AND c.key`;
 
 /**
- * Creates the guard triggers, which reject rows that would break every node. The triggers are temporary, so call this after opening the
- * file.
+ * Creates the guard triggers, which reject rows that would break every node: rowids near the maximum, and index or generated values that
+ * depend on the current time. The triggers are temporary, so call this after opening the file.
  */
 export const createGuardTriggers = (db: Connection): void => {
   guardRowids(db);
-  for (const [i, { table, values, where }] of ofTime(db).entries()) {
+  for (const [i, { table, values, where }] of timeExpressions(db).entries()) {
     const key = db.prepare(PRIMARY_KEY_SQL).raw().all(table) as [name: string, collation: string][];
     const isNew =
       key.map(([name, collation]) => `${quoteIdentifier(name)} = new.${quoteIdentifier(name)} COLLATE ${collation}`).join(' AND ') ||
       '_rowid_ = new._rowid_';
-    // Trigger order may differ between nodes, but a row that violates both guards must be rejected with the same message everywhere.
+    // Repeat the rowid limit check in this current-time trigger. Trigger order may differ between nodes, but a row that fails both checks
+    // must be rejected with the same message everywhere.
     const first = key.length > 0 ? '' : rowidLimitCheck('_rowid_');
     for (const event of ['INSERT', 'UPDATE'])
       db.exec(`
@@ -78,13 +79,13 @@ export const createGuardTriggers = (db: Connection): void => {
 export const withGuardTriggers = <T>(db: Connection, change: () => T): T => {
   for (const name of db.prepare("SELECT name FROM temp.sqlite_schema WHERE name GLOB '_synod_time_*'").pluck().all())
     db.exec(`DROP TRIGGER temp.${name}`);
-  const asked = currentTimeReadCount();
+  const readsBefore = currentTimeReadCount();
   const result = change();
-  for (const { table, values, where } of ofTime(db)) {
+  for (const { table, values, where } of timeExpressions(db)) {
     // Evaluate the expressions on a row of NULLs, so that an error shows up even while the table is empty.
     db.exec(`SELECT ${values}, ${where} FROM (SELECT 1) LEFT JOIN main.${quoteIdentifier(table)} ON 0`);
-    // Existing rows need checking only if the change read the current time.
-    if (currentTimeReadCount() > asked) db.exec(`SELECT ${values} FROM main.${quoteIdentifier(table)} WHERE ${where}`);
+    // Check the existing rows for time-dependent values only if the schema change read the current time.
+    if (currentTimeReadCount() > readsBefore) db.exec(`SELECT ${values} FROM main.${quoteIdentifier(table)} WHERE ${where}`);
   }
   createGuardTriggers(db);
   return result;

@@ -5,7 +5,7 @@ import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { Database } from '../../../packages/sqlite/dist/database.js';
 import { DatabaseFileHandles } from '../../../packages/sqlite/dist/database-file-handles.js';
 import { DirectoryStore } from '../../../packages/sqlite/dist/directory-store.js';
-import { connect } from '../../../packages/sqlite/dist/driver.js';
+import { connect } from '../../../packages/sqlite/dist/load-driver.js';
 import { WalCheckpointer } from '../../../packages/sqlite/dist/wal-checkpointer.js';
 import { directory } from '../../support/machine.js';
 import { buildDriver } from './driver.js';
@@ -21,7 +21,7 @@ const MEGABYTES = 20;
 const growing = async () => {
   const place = await directory();
   const source = new DirectoryStore(join(place, 'source'));
-  const db = source.begin(SCHEMA, moment);
+  const db = source.create(SCHEMA, moment);
   onTestFinished(() => db.close());
   const path = join(place, 'source/1.sqlite');
   const write = (megabytes = 1): void => {
@@ -84,7 +84,7 @@ test('the WAL begins anew although each move finds a reader one commit behind', 
     const before = walBytes();
     await sleep(db.progress.next / 2);
     reader.exec('COMMIT');
-    while (db.isLent) await sleep(1);
+    while (db.isLentToCheckpointer) await sleep(1);
     isShorter = walBytes() < before;
   }
   expect(isShorter).toBe(true);
@@ -92,9 +92,9 @@ test('the WAL begins anew although each move finds a reader one commit behind', 
 
 test.each(['write', 'transfer'])('a %s that comes while the thread has the database waits for it', async (what) => {
   const { place, source, db, path, write } = await growing();
-  const lend = db.lend.bind(db);
+  const lend = db.lendToCheckpointer.bind(db);
   const isLent = new Promise<void>((resolve) => {
-    db.lend = () => {
+    db.lendToCheckpointer = () => {
       lend();
       resolve();
     };
@@ -103,10 +103,10 @@ test.each(['write', 'transfer'])('a %s that comes while the thread has the datab
   await isLent;
   if (what === 'write') write();
   const pages = source.pagesOf(db);
-  expect(db.isLent).toBe(false);
+  expect(db.isLentToCheckpointer).toBe(false);
   const rows = db.progress.next;
   write(2);
-  const taken = new DirectoryStore(join(place, 'other')).take();
+  const taken = new DirectoryStore(join(place, 'other')).receiveSnapshot();
   for (const piece of pages) taken.add(piece);
   taken.open(SCHEMA, moment).close();
   expect([countIn(join(place, 'other/1.sqlite')), countIn(path)]).toEqual([rows, rows + 2]);
@@ -118,7 +118,7 @@ test('the WAL begins anew while writes never end', async () => {
   while (times < 2 && db.progress.next < 500) {
     // Ever slower, so that a slow disk is not given more and more.
     await sleep(db.progress.next / 2);
-    if (db.isLent) continue;
+    if (db.isLentToCheckpointer) continue;
     if (walBytes() < before) times++;
     write();
     before = walBytes();
@@ -134,8 +134,8 @@ test('the WAL stays if the file could not be synced, for only it may have what w
   const noDescriptor = 2 ** 30;
   const mover = new WalCheckpointer(Object.create({ path, file: noDescriptor }, { frames: { get: () => file.frames } }), db);
   execute(db, 0, (tables) => tables.prepare('INSERT INTO items VALUES (zeroblob(?))').run(MEGABYTES * 1e6));
-  mover.committed();
-  await expect.poll(() => db.trouble).toMatchObject({ code: 'EBADF' });
+  mover.onCommit();
+  await expect.poll(() => db.failure).toMatchObject({ code: 'EBADF' });
   db.close();
   await new Promise<void>((closed) => mover.close(closed));
   file.release();

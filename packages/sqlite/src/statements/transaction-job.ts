@@ -1,33 +1,42 @@
 import { RefusedError, UnknownOutcomeError } from '@synod/core';
-import { map } from 'rxjs';
+import { map, mergeMap, throwError, timer } from 'rxjs';
 import { sqliteError } from '../result-codes.js';
-import { type FinishedTransaction, writeConflictError } from './draft.js';
 import type { EntryResult, Isolation } from './entry.js';
 import type { Request } from './executor.js';
+import { type FinishedTransaction, writeConflictError } from './speculative-transactions.js';
 import type { RawResult } from './values.js';
-import { nodeOf, type WriterId } from './write-turn.js';
+import { nodeOf, type WriterId } from './write-lease-state.js';
+
+/**
+ * Delay in ms before rejecting a retry of a transaction that succeeded on one replica and failed on another. Without the delay, a caller's
+ * retry loop could block the node.
+ */
+const DISPUTED_RETRY_DELAY_MS = 1000;
 
 /** A running transaction. The first call of `commit` or `rollback` ends it. */
 export interface Session {
   execute(request: Request): RawResult;
-  /** Commits. The job resolves with `value` once the log has accepted the transaction. */
+  /** Commits locally. The caller's request (the job) resolves with `value` once the replicated log has accepted the transaction. */
   commit(value: unknown): void;
-  /** Rolls back. The job rejects with `error` once the log has confirmed the state that the transaction read. */
+  /**
+   * Rolls back. The job rejects with `error`, but only after a log entry has confirmed that the rows which the transaction read were
+   * current.
+   */
   rollback(error: unknown): void;
 }
 
 /** A transaction that is queued to run. It uses callbacks instead of promises, so that the simulator can run it. */
 export interface Job {
-  /** True if `start` ends the transaction before it returns, and may be called again if another write came first. */
+  /** True if the transaction can be retried automatically after a write conflict: `start` runs it to its end, and may be called again. */
   readonly isRepeatable: boolean;
   readonly isolation: Isolation | null;
   /** True to skip the foreign key check. Used only by imports, whose source file was checked as a whole. */
   readonly skipsKeyCheck?: boolean;
-  /** Max time in ms to wait for the turn, and then separately for the commit. */
+  /** Max time in ms to wait for the cluster-wide write lock (the write turn), and then separately for the commit. */
   readonly deadlineMs: number;
   /** Max time in ms that the transaction may stay open. */
   readonly timeoutMs: number;
-  /** Length in ms of the lease on the turn that the job needs before it starts. */
+  /** Length in ms of the lease on the cluster-wide write lock (the write turn) that this node must hold before the transaction starts. */
   readonly leaseMs: number;
   start(session: Session): void;
   resolve(value: unknown): void;
@@ -40,7 +49,10 @@ export interface WaitingJob {
   readonly leaseMs: number;
 }
 
-/** A transaction that has ended locally. Its caller is answered only after a log entry has confirmed the state that it saw. */
+/**
+ * A transaction that has committed or rolled back locally. Its caller is answered only after a log entry has confirmed that it ran on the
+ * current state.
+ */
 export interface EndedJob extends WaitingJob {
   readonly outcome: { readonly value: unknown } | { readonly error: unknown };
   readonly finished: FinishedTransaction | undefined;
@@ -49,15 +61,30 @@ export interface EndedJob extends WaitingJob {
 
 export const settle = ({ job, outcome }: EndedJob): void => ('value' in outcome ? job.resolve(outcome.value) : job.reject(outcome.error));
 
-/** Returns the error to report for a transaction whose log entry failed with `error`. */
-export const commitError = ({ job, outcome, finished }: EndedJob, error: unknown): unknown => {
+/**
+ * Creates the unknown-outcome error for a transaction that succeeded here but failed on the replica that answered, and for later
+ * transactions of its batch. One of the two databases is corrupt, and it is not known yet which.
+ */
+export const disputedError = (): Error =>
+  new UnknownOutcomeError(
+    'a transaction of this batch succeeded on this node and failed on another, so one of their databases is corrupt and will be replaced. Read the rows to check whether yours took effect',
+    () => timer(DISPUTED_RETRY_DELAY_MS).pipe(mergeMap(() => throwError(disputedError))),
+  );
+
+/**
+ * Returns the error to report for a transaction whose log entry failed with `error`. `written` is the number of transactions in that entry
+ * up to this one.
+ */
+export const commitError = ({ job, outcome, finished }: EndedJob, written: number, error: unknown): unknown => {
   if (!(error instanceof UnknownOutcomeError)) return error;
   if (!('value' in outcome) || (finished === undefined && job.isolation !== 'vacuum'))
     return new RefusedError('UNAVAILABLE', 'the cluster did not confirm this transaction in time; it has written nothing', {
       cause: error,
     });
   const resultOf = (reply: unknown): unknown => {
-    if (!(reply as { readonly value: EntryResult }).value.isAccepted) throw writeConflictError();
+    const { isAccepted, skipped } = (reply as { readonly value: EntryResult }).value;
+    if (!isAccepted) throw writeConflictError();
+    if (skipped?.some((index) => index < written)) throw disputedError();
     return outcome.value;
   };
   return new UnknownOutcomeError(error.message, (options) => error.retry$(options).pipe(map(resultOf)), {
@@ -67,7 +94,8 @@ export const commitError = ({ job, outcome, finished }: EndedJob, error: unknown
 };
 
 /**
- * Creates the error for a job that timed out waiting for the turn. `holder` is the writer that holds the turn, if that is the known cause.
+ * Creates the error for a transaction that timed out waiting for the cluster-wide write lock (the write turn). `holder` is the writer that
+ * holds the lock, if that is the known cause.
  */
 export const deadlineError = ({ deadlineMs }: Job, holder: WriterId | null): Error =>
   holder === null

@@ -1,14 +1,16 @@
 import type { WriteTurnStatus } from '@synod/core';
-import { nodeOf, type TurnState } from './statements/write-turn.js';
+import { nodeOf, type TurnState } from './statements/write-lease-state.js';
 
-/** Measures on the local clock how long the holder of the write turn has had it without writing. */
+/**
+ * Measures on the local clock how long a node has held the cluster-wide write lock (the write turn) without writing, for status reports.
+ */
 export class TurnMonitor {
   #last: { readonly turn: TurnState; readonly heldSince: number; readonly expiresAt: number } | undefined;
 
   constructor(private readonly now: () => number) {}
 
-  /** Call after each command. `time` is its log time. */
-  applied(turn: TurnState, time: number): void {
+  /** Updates the measurement; call it after each applied command. `time` is the command's timestamp in the log. */
+  onApplied(turn: TurnState, time: number): void {
     const last = this.#last;
     if (turn === last?.turn) return;
     const now = this.now();
@@ -16,7 +18,7 @@ export class TurnMonitor {
     this.#last = { turn, heldSince: continues ? last.heldSince : now, expiresAt: now + turn.expiresAt - time };
   }
 
-  /** Undefined if the turn is free, or its lease has expired. */
+  /** The holder of the write lock and the waiting nodes, or undefined if the lock is free or its lease has expired. */
   get status(): WriteTurnStatus | undefined {
     if (this.#last === undefined) return undefined;
     const { turn, heldSince, expiresAt } = this.#last;

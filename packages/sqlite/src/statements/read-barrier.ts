@@ -8,11 +8,11 @@ export const awaitLocalReplica = async (
   node: string,
   options: QueryOptions,
 ): Promise<LocalReplica | undefined> => {
-  const ask = async (given: QueryOptions): Promise<LocalReplica | undefined> => {
-    const replica = LocalReplica.find(await log.query(BARRIER, given));
+  const ask = async (queryOptions: QueryOptions): Promise<LocalReplica | undefined> => {
+    const replica = LocalReplica.find(await log.query(BARRIER, queryOptions));
     return replica?.services.node === node ? replica : undefined;
   };
-  // While the leader does not respond to this node, another node answers its linearizable reads. A sequential read always goes to the local
-  // replica, and waits until that has reached the position of the first answer.
+  // If another node answered the query, as happens for linearizable reads while the leader does not respond to this node, repeat it as a
+  // sequential read. That always goes to the local replica, and waits until it has reached the first answer's log position.
   return (await ask(options)) ?? ask({ ...options, consistency: 'sequential' });
 };

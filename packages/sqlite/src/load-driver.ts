@@ -46,13 +46,13 @@ const load = (): LoadedDriver => {
     new better(':memory:').close();
     return { driver: better, module: require.resolve('better-sqlite3') };
   } catch (cause) {
-    const nodes = nodeSqlite();
-    if (nodes !== undefined) return { driver: nodes, module: 'node:sqlite' };
+    const builtIn = nodeSqlite();
+    if (builtIn !== undefined) return { driver: builtIn, module: 'node:sqlite' };
     const { node } = process.versions;
-    const why = (cause as Error).message.split('\n')[0];
+    const reason = (cause as Error).message.split('\n')[0];
     throw new ConfigurationError(
       'MISSING_PACKAGE',
-      `sqlite({ … }) needs the package better-sqlite3, or a Node whose SQLite has serialize(): Node 24.16 or later, but not 25 or 26.0. This is Node ${node}, and the package cannot be loaded: ${why}. Install it: npm install better-sqlite3${node.startsWith('20.') ? '@12' : ''}. pnpm skips its install script until you run "pnpm approve-builds"`,
+      `sqlite({ … }) needs the package better-sqlite3, or a Node whose SQLite has serialize(): Node 24.16 or later, but not 25 or 26.0. This is Node ${node}, and the package cannot be loaded: ${reason}. Install it: npm install better-sqlite3${node.startsWith('20.') ? '@12' : ''}. pnpm skips its install script until you run "pnpm approve-builds"`,
       { cause },
     );
   }

@@ -1,16 +1,24 @@
 import type { Connection } from './driver-types.js';
 import { quoteIdentifier } from './sql-text.js';
 
-/** Exclusive upper bound for rowids. It is far below the maximum, because `AUTOINCREMENT` also counts ignored rows. */
+/**
+ * Exclusive upper bound for rowids. It leaves a wide margin below SQLite's maximum, because `AUTOINCREMENT` also advances for ignored rows.
+ */
 const ROWID_LIMIT = 2n ** 63n - 2n ** 32n;
 
-/** Selects the unguarded tables whose primary key is the rowid. Any other primary key has an index. */
+/**
+ * Selects the tables whose primary key is the rowid, and that have no trigger for the rowid limit yet. Any other primary key can be
+ * recognized by its index.
+ */
 const UNGUARDED_TABLES_SQL = `
   SELECT t.name, c.name FROM pragma_table_list t, pragma_table_info(t.name) c
   WHERE t.schema = 'main' AND t.type = 'table' AND t.name NOT GLOB '_synod*' AND t.name NOT IN (SELECT tbl_name FROM temp.sqlite_schema WHERE type = 'trigger')
     AND c.pk = 1 AND NOT EXISTS (SELECT 1 FROM pragma_index_list(t.name) WHERE origin = 'pk')`;
 
-/** Counter for unique trigger names. Table names would not do, because triggers keep their names when a table is renamed. */
+/**
+ * Counter that makes the names of rowid limit triggers unique. A name based on the table could collide, because a trigger keeps its name
+ * when its table is renamed.
+ */
 let guards = 0;
 
 /** Returns a trigger statement that aborts if the column `key` reaches the rowid limit. */

@@ -2,9 +2,9 @@ import type { RunningNode } from '@synod/core';
 import { type Db, sqlite } from '@synod/sqlite';
 import { firstValueFrom } from 'rxjs';
 import { beforeAll, expect, test } from 'vitest';
-import { NO_FUNCTIONS } from '../../../packages/sqlite/dist/calls.js';
-import { SqliteMachine } from '../../../packages/sqlite/dist/machine.js';
+import { NO_FUNCTIONS } from '../../../packages/sqlite/dist/call-types.js';
 import { MemoryDatabaseStore } from '../../../packages/sqlite/dist/memory-store.js';
+import { SqliteMachine } from '../../../packages/sqlite/dist/state-machine.js';
 import { packTransactions } from '../../../packages/sqlite/dist/statements/entry.js';
 import { encodeArguments } from '../../../packages/sqlite/dist/statements/values.js';
 import { nodesWith, PATIENT } from './cluster.js';
@@ -45,7 +45,7 @@ test('an operator is told of rows that come from a clock or chance', async () =>
   const chance = items((name) => `${name} ${Math.random()}`);
   const { nodes, said } = await nodesWith(chance, chance, chance);
   await (nodes[0] as RunningNode).of(chance).add('pen');
-  await expect.poll(() => said.join('\n'), { timeout: 60_000 }).toMatch(/a, b, c each executed slot.*otherwise than the others.*chance/);
+  await expect.poll(() => said.join('\n'), { timeout: 60_000 }).toMatch(/a, b, c all diverged from each other at slot.*randomness/);
   expect(nodes.map((node) => node.status().state)).toEqual(['running', 'running', 'running']);
 });
 

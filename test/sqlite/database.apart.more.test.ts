@@ -2,15 +2,16 @@ import { colocated, MemoryNetwork, memoryTransport, startNode } from '@synod/cor
 import { type Db, sqlite, sqliteDatabase } from '@synod/sqlite';
 import { fileStorage } from '@synod/storage-file';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { type DatabaseDefinition, NO_FUNCTIONS, replyCodec } from '../../packages/sqlite/dist/calls.js';
-import { sqliteVersion } from '../../packages/sqlite/dist/driver.js';
-import { SqliteMachine } from '../../packages/sqlite/dist/machine.js';
+import { type DatabaseDefinition, NO_FUNCTIONS, replyCodec } from '../../packages/sqlite/dist/call-types.js';
+import { sqliteVersion } from '../../packages/sqlite/dist/load-driver.js';
 import { MemoryDatabaseStore } from '../../packages/sqlite/dist/memory-store.js';
+import { SqliteMachine } from '../../packages/sqlite/dist/state-machine.js';
 import { packTransactions } from '../../packages/sqlite/dist/statements/entry.js';
 import { encodeArguments } from '../../packages/sqlite/dist/statements/values.js';
-import { buildDriver } from '../bench/src/sqlite/build-driver.js';
+import { buildDriver, buildQuickDriver } from '../bench/src/sqlite/build-driver.js';
 import { countStatements, STATEMENT_BUDGET } from '../bench/src/sqlite/statement-count.js';
 import { clientsOf, PATIENT } from '../long/sqlite/cluster.js';
+import { isLong } from '../support/histories.js';
 import { directory } from '../support/machine.js';
 
 /** Uses the driver that is present, or builds one. `npm test` requires no compiler, and the long tests fail without a driver. */
@@ -23,7 +24,8 @@ const hasDriver = (): boolean => {
     }
   };
   try {
-    if (!loads()) buildDriver();
+    if (isLong) buildDriver();
+    else if (!loads()) buildQuickDriver();
     return true;
   } catch (error) {
     console.warn(`The SQLite tests are skipped: ${(error as Error).message}`);
@@ -138,7 +140,7 @@ describe.runIf(hasDriver())('with a driver', () => {
     expect(outcomeOf(true)).toEqual({ ...outcomeOf(false), runs: 6 });
   });
 
-  test('a program whose active version already uses the column of a pending migration does not start', async () => {
+  test.runIf(isLong)('a program whose active version already uses the column of a pending migration does not start', async () => {
     const place = await directory();
     // Every run inserts another name, so a trial run that is not rolled back would show.
     let runs = 0;

@@ -5,27 +5,32 @@ import type { Connection } from './driver-types.js';
 import { schemaDigest } from './schema-digest.js';
 import { quoteIdentifier, stripComments } from './sql-text.js';
 
-/** Work per step, in bytes of values. It takes a few ms. */
+/** Approximate number of bytes that one step of the scan reads. That takes a few ms. */
 const STEP_BYTES = 256 * 1024;
-/** The cost of reading one value, in bytes, in addition to its length. */
+/** Bytes charged per value, on top of its length, toward the amount that one step of the scan may read. */
 const VALUE_COST_BYTES = 64;
 
 const TABLES_SQL = `
   SELECT t.name, t.type, t.wr, s.sql FROM pragma_table_list t JOIN sqlite_schema s ON s.name = t.name AND s.type = 'table'
   WHERE t.schema = 'main'`;
 const COLUMNS_SQL = 'SELECT name FROM pragma_table_info(?)';
-/** Omits the coordinates of an R*Tree, which SQLite builds round differently to 32 bits. */
+/** Selects the columns of an R*Tree except its coordinates, because different builds of SQLite round those to 32 bits differently. */
 const EXACT_RTREE_COLUMNS_SQL = `${COLUMNS_SQL} WHERE type <> 'REAL'`;
 /** Selects the indexes that have an entry for every row. */
 const FULL_INDEXES_SQL = 'SELECT name FROM pragma_index_list(?) WHERE NOT partial';
-/** Selects the columns of an index that its table stores, which excludes expressions and generated columns. */
+/** Selects the names of an index's columns that are stored in the indexed table, leaving out expressions and generated columns. */
 const INDEX_COLUMNS_SQL = 'SELECT name FROM pragma_index_xinfo(?) WHERE name IN (SELECT name FROM pragma_table_info(?)) ORDER BY seqno';
 const MODULE = /\busing\s+["'`[]?(\w+)/i;
 
-/** False for this package's bookkeeping, which is local, and for statistics, which depend on the driver. */
+/**
+ * True if replicas compare this table. It excludes this package's bookkeeping tables, which are local to a node, and SQLite's statistics,
+ * which depend on the driver.
+ */
 const isCompared = (name: string): boolean => !/^(_synod|sqlite_stat)/.test(name);
 
-/** Text is read as hex, because drivers decode NUL characters and invalid UTF-8 differently. */
+/**
+ * Returns SQL that reads a column for hashing. Text is read as hex, because drivers decode NUL characters and invalid UTF-8 differently.
+ */
 const valueSql = (column: string): string => `iif(typeof(${column}) = 'text', hex(${column}), ${column})`;
 
 /**
@@ -66,7 +71,7 @@ export class DatabaseScan implements ContentScan {
     for (const [name, type, isWithoutRowid, sql] of db.prepare(TABLES_SQL).raw().all() as [string, string, number, string][]) {
       if (!isCompared(name)) continue;
       const module = type === 'virtual' ? MODULE.exec(stripComments(sql))?.[1]?.toLowerCase() : undefined;
-      // Of the shadow tables, only the one with a full-text table's documents has a defined layout.
+      // Skip virtual tables' internal (shadow) tables. Only `*_content`, with a full-text table's documents, has a defined layout.
       if (type === 'table' || (type === 'shadow' && name.endsWith('_content')) || module?.startsWith('rtree') === true)
         yield* this.#addTable(name, isWithoutRowid === 0, module === 'rtree' ? EXACT_RTREE_COLUMNS_SQL : COLUMNS_SQL);
       else if (module === 'fts5') yield* this.#addFullTextIndex(name);
@@ -85,7 +90,7 @@ export class DatabaseScan implements ContentScan {
       return `SELECT ${values.join() || 1} FROM main.${quoteIdentifier(table)} ${access}`;
     };
     yield* this.#addRows(table, select(names(columnsSql, table), 'NOT INDEXED'));
-    // With an outdated index, a replica accepts a write that violates a constraint on the others.
+    // Hash the index entries too: a replica with an outdated index would accept a write that violates a constraint on the other replicas.
     for (const index of names(FULL_INDEXES_SQL, table))
       yield* this.#addRows(index, select(names(INDEX_COLUMNS_SQL, index, table), `INDEXED BY ${quoteIdentifier(index)}`));
   }
@@ -102,7 +107,7 @@ export class DatabaseScan implements ContentScan {
     for (const row of this.db.prepare(sql).raw().safeIntegers().iterate() as Iterable<unknown[]>) {
       let digest = seed;
       for (const value of row) {
-        // An integer must not have the digest of a text with the same digits.
+        // Invert an integer's digest, so that it differs from the digest of a text with the same digits.
         digest = extendDigest(digest, typeof value === 'bigint' ? ~digestOf(value) : digestOf(value));
         bytes += VALUE_COST_BYTES + (typeof value === 'string' || value instanceof Uint8Array ? value.length : 0);
       }

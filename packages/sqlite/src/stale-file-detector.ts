@@ -28,42 +28,49 @@ const withFile = <T>(path: string, read: (fd: number) => T): T => {
 const saltOf = (wal: number): string => readAt(wal, 16, 8).toString('hex');
 
 /**
- * Reads `_synod.next` directly from the main file, since SQLite cannot bypass an existing WAL. That table is on page 2 and has one short
- * row.
+ * Returns the next log slot to apply (`_synod.next`) as stored in the main database file. It parses the file itself, because SQLite would
+ * also read the WAL. That table is on page 2 and has one short row.
  */
 const nextSlotIn = (file: number): number => {
   const size = readAt(file, 16, 2).readUInt16BE();
   const pageBytes = size === 1 ? 65_536 : size;
   const header = readAt(file, pageBytes, 10);
   if (header[0] !== TABLE_LEAF_PAGE_TYPE) return 0;
-  // The cell has one byte each for its length, its rowid, the length of the record header, and the types of `id` and `next`.
+  // Parse the row's B-tree cell. It starts with one byte each for the payload length, the rowid, the record header's length, and the types
+  // of the columns `id` and `next`.
   const cell = readAt(file, pageBytes + header.readUInt16BE(8), 300);
   const type = cell.readUInt8(4);
   const bytes = INTEGER_BYTES[type];
   return bytes === undefined ? Number(type === SERIAL_TYPE_ONE) : cell.readUIntBE(2 + cell.readUInt8(2), bytes);
 };
 
-/** True if the main file is older than the file that its WAL belongs to. Call it before SQLite opens the file and merges the two. */
+/**
+ * True if the main database file was replaced by a copy that is older than its WAL. Call it before SQLite opens the file and merges the
+ * two.
+ */
 export const isOlderThanWal = (path: string): boolean => {
   if (!existsSync(`${path}-base`) || !existsSync(`${path}-wal`)) return false;
   const [salt, next] = readFileSync(`${path}-base`, 'latin1').split(' ');
   return withFile(`${path}-wal`, saltOf) === salt && withFile(path, nextSlotIn) < Number(next);
 };
 
-/** Maintains the `-base` file of an open database, which records the slot at which the current WAL started. */
+/**
+ * Maintains the `-base` file of an open database, which records the log slot at which the current WAL started. `isOlderThanWal` uses it to
+ * detect a database file that was replaced by an older copy.
+ */
 export class WalBase {
   #salt: string;
 
-  constructor(private readonly opened: DatabaseFileHandles) {
-    this.#salt = saltOf(opened.wal);
+  constructor(private readonly handles: DatabaseFileHandles) {
+    this.#salt = saltOf(handles.wal);
   }
 
   /**
-   * Updates the `-base` file; call it after each commit. A new salt means that the previous WAL is fully checkpointed into the main file,
-   * and synced.
+   * Updates the `-base` file if the WAL has restarted; call it after each commit. A new salt in the WAL header shows that the previous WAL
+   * is fully checkpointed into the main file, and synced.
    */
-  committed(): void {
-    const { wal, file, path } = this.opened;
+  onCommit(): void {
+    const { wal, file, path } = this.handles;
     const salt = saltOf(wal);
     if (salt === this.#salt) return;
     this.#salt = salt;
@@ -71,8 +78,8 @@ export class WalBase {
     if (next > 0) writeFileSync(`${path}-base`, `${salt} ${next}`);
   }
 
-  closed(): void {
-    const { path } = this.opened;
+  onClose(): void {
+    const { path } = this.handles;
     if (!existsSync(`${path}-wal`)) rmSync(`${path}-base`, { force: true });
   }
 }

@@ -1,9 +1,9 @@
 import type { Database } from '../database.js';
+import { hasDeferredKey } from '../forbidden-sql.js';
 import { sqliteError } from '../result-codes.js';
-import { hasDeferredKey } from '../shared-transaction.js';
+import { type Plan, planOf } from './classify-statement.js';
 import type { LoggedStatement, LoggedTransaction } from './entry.js';
 import { Executor, type Request } from './executor.js';
-import { type Plan, planOf } from './plan.js';
 import { statementEnvironment } from './transaction-environment.js';
 import { emptyResult, type RawResult } from './values.js';
 
@@ -15,7 +15,7 @@ const TRANSACTION_OVERHEAD_BYTES = 48;
 export const writeConflictError = (): Error =>
   sqliteError(
     'BUSY',
-    'another write came first, and nothing of this transaction was stored. Run it again. If one of its statements takes a second or more, give it a longer timeout',
+    'another write committed first, and nothing of this transaction was stored. Run it again. If one of its statements takes a second or more, give it a longer timeout',
   );
 
 /** A locally completed transaction that has statements to log. */
@@ -31,12 +31,16 @@ interface OpenTransaction {
   readonly savepoints: { readonly name: string; readonly statements: number }[];
   texts: Set<string> | undefined;
   bytes: number;
-  /** True if the transaction starts at a savepoint. Otherwise, undoing it rolls the whole draft back. */
+  /**
+   * True if the transaction starts at a savepoint. Without one, undoing it also rolls back the earlier tentative transactions, which must
+   * then be replayed.
+   */
   hasSavepoint: boolean;
-  /** `defersAll` is true while `PRAGMA defer_foreign_keys` is on, and `hasDeferredAll` if it was ever on in this transaction. */
+  /** True while `PRAGMA defer_foreign_keys` is on. */
   defersAll: boolean;
+  /** True if `PRAGMA defer_foreign_keys` was ever on in this transaction, so that all foreign keys are checked when it ends. */
   hasDeferredAll: boolean;
-  /** True if a statement ran while the schema had a deferred foreign key. */
+  /** True if a statement of this transaction ran while the schema had an `INITIALLY DEFERRED` foreign key. */
   sawDeferredKey: boolean;
 }
 
@@ -45,7 +49,10 @@ export interface DraftOptions {
   readonly skipsKeyCheck: boolean;
   /** Max size in bytes of one transaction. */
   readonly maxBytes: number;
-  /** True if the database has named writes. They share a commit without checking deferred foreign keys. */
+  /**
+   * True if the database also has named write functions. Their calls share one commit and do not check deferred foreign keys, so statements
+   * may not create such keys.
+   */
   readonly hasNamedWrites: boolean;
 }
 
@@ -56,12 +63,15 @@ export interface DraftOptions {
  */
 export class Draft {
   #base: number;
-  readonly #finishedTransaction: FinishedTransaction[] = [];
+  readonly #finishedTransactions: FinishedTransaction[] = [];
   #open: OpenTransaction | undefined;
-  /** The entry in flight, and how many of the finished transactions it contains. */
-  #sent: { readonly id: string; readonly count: number } | undefined;
-  #isLost = false;
-  /** True once a transaction was undone. Later ones then get savepoints, so that further failures repeat no work. */
+  /** The submitted log entry that awaits its result: its id, and how many of the locally finished transactions it contains. */
+  #inFlight: { readonly id: string; readonly count: number } | undefined;
+  #isInvalid = false;
+  /**
+   * True if each new transaction starts with a savepoint. Set after the first rollback, so that later rollbacks need not replay the earlier
+   * transactions.
+   */
   #usesSavepoints = false;
 
   constructor(
@@ -71,30 +81,34 @@ export class Draft {
     this.#base = database().base;
   }
 
-  /** The base (count of applied writes) that the unsent transactions ran on; undefined if another write came first. */
+  /**
+   * The value of `Database.base` (a count of applied writes) on which the unsent transactions ran. Undefined if another write came first,
+   * so that they cannot commit.
+   */
   get base(): number | undefined {
     const db = this.database();
-    if (this.#sent !== undefined && db.base === this.#base + 1 && db.turn.lastWrite === this.#sent.id) {
-      this.#finishedTransaction.splice(0, this.#sent.count);
-      this.#sent = undefined;
+    if (this.#inFlight !== undefined && db.base === this.#base + 1 && db.turn.lastWrite === this.#inFlight.id) {
+      this.#finishedTransactions.splice(0, this.#inFlight.count);
+      this.#inFlight = undefined;
       this.#base++;
     }
-    this.#isLost ||= db.base !== this.#base;
-    return this.#isLost ? undefined : this.#base;
+    this.#isInvalid ||= db.base !== this.#base;
+    return this.#isInvalid ? undefined : this.#base;
   }
 
-  sent(id: string, count: number): void {
-    if (count > 0) this.#sent = { id, count };
+  markSent(id: string, count: number): void {
+    if (count > 0) this.#inFlight = { id, count };
   }
 
-  /** Invalidates the draft, because its entry was rejected or the outcome is unknown. */
-  lose(): void {
-    this.#isLost = true;
+  /** Marks these speculative transactions as unable to commit, because their log entry was rejected or its outcome is unknown. */
+  invalidate(): void {
+    this.#isInvalid = true;
   }
 
   begin(time: number, seed: Uint8Array): void {
     const { db } = this.#resume();
-    // The savepoint also flushes virtual tables.
+    // Start with a savepoint after an earlier rollback, or if the schema depends on connection state, because a savepoint flushes the write
+    // buffers of virtual tables.
     const hasSavepoint = this.#usesSavepoints || !db.runner.isSchemaStateless;
     this.#open = {
       time,
@@ -122,19 +136,19 @@ export class Draft {
     return emptyResult();
   }
 
-  /** Ends the open transaction and returns it, or undefined if it wrote nothing. If this throws, the transaction is rolled back. */
+  /** Commits the open transaction locally, and returns it for logging, or undefined if it wrote nothing. On an error it is rolled back. */
   commit(): FinishedTransaction | undefined {
     const open = this.#open as OpenTransaction;
     try {
       const executor = this.#resume();
       const { statements, bytes } = open;
-      if (statements.length > 0 && !this.options.skipsKeyCheck) this.#checkKeys(executor, open);
+      if (statements.length > 0 && !this.options.skipsKeyCheck) this.#checkForeignKeys(executor, open);
       executor.db.runner.deferKeys(false);
       if (open.hasSavepoint) executor.db.runner.drafts.release();
       this.#open = undefined;
       if (statements.length === 0) return undefined;
       const finished = { logged: loggedOf(open), bytes };
-      this.#finishedTransaction.push(finished);
+      this.#finishedTransactions.push(finished);
       return finished;
     } catch (error) {
       this.rollback();
@@ -149,28 +163,32 @@ export class Draft {
     if (this.#undo(open)) this.database().runner.drafts.release();
   }
 
-  /** Ends the draft, whose transactions are all in the entry `id`. Its changes stay in place if that can save the replica a replay. */
+  /**
+   * Finishes this batch of speculative transactions, once all are in the log entry `id`. Where that is safe, their uncommitted changes are
+   * kept, so that this replica need not replay the entry.
+   */
   seal(id: string): void {
-    const finished = this.#finishedTransaction;
-    // Only a replay clears SQLite's count of deferred violations, which could fail the shared commit.
-    const canStay = finished.length > 0 && finished.every(({ logged: [, , defersKeys] }) => !defersKeys);
-    if (!canStay || !this.database().runner.drafts.seal(this, id)) this.suspend();
+    const finished = this.#finishedTransactions;
+    // Discard the changes if any transaction deferred its foreign key checks. Only replaying the entry clears SQLite's count of deferred
+    // violations, which could otherwise fail the commit that several log entries share.
+    const canKeepChanges = finished.length > 0 && finished.every(({ logged: [, , defersKeys] }) => !defersKeys);
+    if (!canKeepChanges || !this.database().runner.drafts.seal(this, id)) this.suspend();
   }
 
-  /** Rolls back the draft's changes to free the connection. */
+  /** Rolls back the speculative transactions' changes to free the connection. They are replayed before the next statement. */
   suspend(): void {
     this.database().runner.drafts.close();
   }
 
-  #checkKeys(executor: Executor, open: OpenTransaction): void {
-    if (this.options.areKeysOff || open.hasDeferredAll) executor.checkKeys();
-    else if (open.sawDeferredKey) for (const table of executor.deferredTables) executor.checkKeys(table);
+  #checkForeignKeys(executor: Executor, open: OpenTransaction): void {
+    if (this.options.areKeysOff || open.hasDeferredAll) executor.checkForeignKeys();
+    else if (open.sawDeferredKey) for (const table of executor.deferredTables) executor.checkForeignKeys(table);
   }
 
   #write(executor: Executor, open: OpenTransaction, request: Request): RawResult {
     const { sql, values } = request;
     const { maxBytes, hasNamedWrites } = this.options;
-    // Most transactions have one statement, and need no set.
+    // Create the set of distinct SQL texts only at the second statement, since most transactions have just one.
     if (open.statements[0] !== undefined) open.texts ??= new Set([open.statements[0][0]]);
     const bytes = open.bytes + values.length + STATEMENT_OVERHEAD_BYTES + (open.texts?.has(sql) ? 0 : Buffer.byteLength(sql) + 8);
     if (bytes > maxBytes)
@@ -216,7 +234,7 @@ export class Draft {
     this.#restart(executor, open);
   }
 
-  /** Undoes the open transaction. Returns true if the draft is still in place, and false if `#resume` must replay it. */
+  /** Undoes the open transaction. Returns false if the earlier speculative transactions were rolled back too, and must be replayed. */
   #undo(open: OpenTransaction): boolean {
     const { drafts } = this.database().runner;
     this.#usesSavepoints = true;
@@ -225,27 +243,31 @@ export class Draft {
     return false;
   }
 
-  /** Rolls the open transaction back, and replays its statements now or before the next one. */
+  /**
+   * Undoes a failed statement or a `ROLLBACK TO`: rolls the open transaction back, and replays its remaining statements, either now or
+   * before its next statement.
+   */
   #restart(executor: Executor, open: OpenTransaction): void {
-    if (this.#undo(open)) this.#orLose(() => this.#replayOpen(executor, open));
+    if (this.#undo(open)) this.#replayOrInvalidate(() => this.#replayOpen(executor, open));
   }
 
   #replayOpen(executor: Executor, open: OpenTransaction): void {
-    // A replay may skip this reset, but the next statement of the transaction may read the counters.
+    // Reset `last_insert_rowid()` and `changes()`, because the transaction's next statement may read them. `executor.replay` resets them
+    // only if the replayed statements need it.
     executor.db.runner.resetLastInsert();
     executor.replay(loggedOf(open));
     executor.db.runner.deferKeys(open.defersAll);
   }
 
-  /** Restores this draft's changes on the connection, replaying them if they were rolled back. */
+  /** Makes the connection hold these speculative transactions' changes again, replaying the transactions if they were rolled back. */
   #resume(): Executor {
     if (this.base === undefined) throw writeConflictError();
     const executor = Executor.of(this.database());
     const { db } = executor;
     if (db.runner.drafts.isOpenFor(this)) return executor;
     db.openDraft(this, this.options.areKeysOff);
-    this.#orLose(() => {
-      for (const { logged } of this.#finishedTransaction) executor.replay(logged);
+    this.#replayOrInvalidate(() => {
+      for (const { logged } of this.#finishedTransactions) executor.replay(logged);
       if (this.#open === undefined) return;
       db.runner.drafts.mark();
       this.#open.hasSavepoint = true;
@@ -255,14 +277,14 @@ export class Draft {
   }
 
   /**
-   * Runs `replay`, and invalidates the draft if it throws. A replay that fails here would also fail on the replicas, so it must not reach
-   * the log.
+   * Runs `replay`. If it throws, marks these speculative transactions as unable to commit, because they would also fail on the other
+   * replicas and so must not reach the log.
    */
-  #orLose(replay: () => void): void {
+  #replayOrInvalidate(replay: () => void): void {
     try {
       replay();
     } catch (error) {
-      this.lose();
+      this.invalidate();
       this.suspend();
       throw error;
     }
