@@ -5,7 +5,7 @@
 FROM node:24-bookworm-slim AS build
 RUN npm install --global pnpm@10.34.8
 WORKDIR /synod
-# What is fetched depends on these two alone, so a change of the sources fetches nothing anew.
+# Fetching depends only on these two files, so a source change does not fetch the dependencies again.
 COPY pnpm-lock.yaml pnpm-workspace.yaml ./
 RUN pnpm fetch --ignore-scripts
 COPY . .
@@ -14,18 +14,18 @@ RUN node scripts/build.js packages/redis-store
 RUN pnpm --filter @synod/redis-store --prod --offline --ignore-scripts --config.inject-workspace-packages=true deploy /kv
 
 FROM node:24-bookworm-slim
-# With the command "synod": docker exec CONTAINER synod why
+# Provides the command "synod": docker exec CONTAINER synod why
 ENV NODE_ENV=production PATH=/kv/node_modules/.bin:$PATH
-# Where the node keeps its data, serves Redis clients and answers operators. The others come in at port 7101.
+# The data directory, the Redis address and the admin address. Peers connect to port 7101.
 ENV SYNOD_DATA=/data SYNOD_REDIS=0.0.0.0:7001 SYNOD_OPERATOR=0.0.0.0:7300
 EXPOSE 7001 7101 7300
-# A volume that is new takes over the owner of the directory.
+# A new volume inherits the owner of the directory.
 RUN mkdir --mode=700 /data && chown node:node /data
 VOLUME /data
 WORKDIR /kv
 COPY --from=build /kv ./
-# The user "node", as a number: Kubernetes cannot tell by a name that it is not root.
+# The user "node", as a number: Kubernetes cannot verify from a name that it is not root.
 USER 1000:1000
-# Kubernetes has probes of its own, and takes no notice of this.
+# Kubernetes ignores this health check, and uses its own probes.
 HEALTHCHECK --interval=10s --timeout=10s --start-period=60s --retries=3 CMD ["node", "--eval", "fetch('http://127.0.0.1:7300/livez').then(({ ok }) => process.exit(ok ? 0 : 1))"]
 CMD ["node", "--min-semi-space-size=16", "--heap-growing-percent=300", "dist/main.js"]

@@ -11,7 +11,7 @@ x-node: &node
   read_only: true
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
-  # "up --wait" waits until the store serves; the image itself asks only whether the process works.
+  # "up --wait" waits until the store is ready; the image's own health check tests only liveness.
   healthcheck:
     test: [CMD, node, --eval, "fetch('http://127.0.0.1:7300/readyz').then(({ ok }) => process.exit(ok ? 0 : 1))"]
     interval: 10s
@@ -24,7 +24,7 @@ x-environment: &environment
   SYNOD_PEERS: a=kv-a:7101,b=kv-b:7101,c=kv-c:7101
 
 services:
-  # This one builds the image of all: two builds of one image at once get in each other's way. It is there before any of them starts.
+  # Only this service builds the shared image, because concurrent builds of one image conflict. It is built before any node starts.
   kv-a:
     <<: *node
     build:
@@ -71,7 +71,7 @@ services:
     image: grafana/grafana:13.2.4
     restart: unless-stopped
     ports: ["127.0.0.1:3000:3000"]
-    # Whoever reaches the port may look, and nobody can log in to change anything.
+    # Anyone who can reach the port has read-only access; login is disabled.
     environment:
       GF_AUTH_ANONYMOUS_ENABLED: "true"
       GF_AUTH_DISABLE_LOGIN_FORM: "true"

@@ -1,5 +1,5 @@
-# A backup each night, of which the newest seven stay: kubectl apply --filename examples/deploy/kubernetes-backup.yaml
-# Only who has the token of the nodes may read their data: it needs the secret "synod" with its operator-token.
+# A nightly backup that keeps the newest seven: kubectl apply --filename examples/deploy/kubernetes-backup.yaml
+# Reading the data requires the nodes' token, so this needs the secret "synod" with its operator-token.
 
 apiVersion: v1
 kind: PersistentVolumeClaim
@@ -24,7 +24,7 @@ spec:
       activeDeadlineSeconds: 3600
       template:
         metadata:
-          # Not that of the nodes: their services would send callers here.
+          # Must differ from the nodes' label, or their services would route clients to this pod.
           labels: { app.kubernetes.io/name: synod-backup }
         spec:
           restartPolicy: Never

@@ -1,7 +1,7 @@
 # Three nodes of the store with Kubernetes: kubectl apply --filename examples/deploy/kubernetes.yaml
-# Redis clients of the cluster come in at synod-redis:6379.
+# Redis clients in the cluster connect to synod-redis:6379.
 
-# Gives each node a name. It must have one before it is ready: without the others nobody ever is.
+# Gives each node a DNS name, even before it is ready: a node becomes ready only once it has reached its peers.
 apiVersion: v1
 kind: Service
 metadata:
@@ -36,7 +36,7 @@ spec:
   selector:
     matchLabels: { app.kubernetes.io/name: synod }
 ---
-# What the nodes say to each other is neither encrypted nor signed, unless they have TLS: only they may reach that port.
+# Without TLS, peer traffic is neither encrypted nor authenticated, so only the nodes may reach that port.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -62,9 +62,9 @@ metadata:
 spec:
   serviceName: synod
   replicas: 3
-  # A node that waited for the one before it to be ready would wait for ever.
+  # Pods start in parallel: the first node cannot become ready without the others.
   podManagementPolicy: Parallel
-  # So long a node must have been ready before an update goes on with the next.
+  # How long a node must be ready before a rolling update continues with the next.
   minReadySeconds: 5
   selector:
     matchLabels: { app.kubernetes.io/name: synod }
@@ -72,7 +72,7 @@ spec:
     metadata:
       labels: { app.kubernetes.io/name: synod }
     spec:
-      # Kubernetes would set SYNOD_PORT and others, after its services.
+      # Otherwise Kubernetes would set SYNOD_PORT and other variables named after its services.
       enableServiceLinks: false
       automountServiceAccountToken: false
       terminationGracePeriodSeconds: 30
@@ -84,7 +84,7 @@ spec:
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: { type: RuntimeDefault }
       topologySpreadConstraints:
-        # With machines enough say DoNotSchedule: two nodes on one machine are lost together.
+        # With enough machines, use DoNotSchedule: two nodes on one machine fail together.
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: ScheduleAnyway
@@ -96,7 +96,7 @@ spec:
           env:
             - name: SYNOD_CLUSTER
               value: shop
-            # The nodes that the store began with: this stays as it is when others come.
+            # The initial nodes of the store. Leave this unchanged when nodes are added.
             - name: SYNOD_PEERS
               value: synod-0=synod-0.synod:7101,synod-1=synod-1.synod:7101,synod-2=synod-2.synod:7101
             - name: SYNOD_NODE
@@ -128,7 +128,7 @@ spec:
             failureThreshold: 2
           lifecycle:
             preStop:
-              # Another node leads before this one goes, and clients are sent elsewhere before its port closes.
+              # Transfers leadership before this node stops, and lets clients move elsewhere before its port closes.
               exec:
                 command: [sh, -c, synod transfer; sleep 3]
           resources:

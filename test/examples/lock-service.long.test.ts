@@ -19,7 +19,7 @@ test('the late write of a frozen holder is refused, after the leader was killed 
     /leader [abc] is killed/,
     /worker-2 is granted the lock for 2 s: token (\d+)/,
     /worker-1 writes under token \d+: REFUSED/,
-    /told that it has lost the lock/,
+    /learns that it has lost the lock/,
     /worker-1 is granted the lock for 2 s: token (\d+)/,
     /The ledger holds\n {2}worker-1, .*\n {2}worker-2, .*\n {2}worker-1, .*\n$/,
   ];

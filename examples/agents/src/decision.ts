@@ -1,7 +1,7 @@
 import { acceptor, proposer } from '@synod/core/synod';
 import { Stage } from './stage.js';
 
-/** Two phases, and a value is chosen. */
+/** Runs both phases of Paxos until a value is chosen. */
 export const decision = (write: (line: string) => void): void => {
   const stage = new Stage(write);
   const acceptors = ['a', 'b', 'c'];

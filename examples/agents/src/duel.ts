@@ -2,8 +2,8 @@ import { acceptor, proposer } from '@synod/core/synod';
 import { Stage } from './stage.js';
 
 /**
- * Two proposers overtake each other, and nothing is chosen, until one of them leaves: the other is the distinguished proposer. An Accept takes
- * longer, since it carries the value, and neither waits before it tries again, as it should.
+ * Dueling proposers preempt each other, so nothing is chosen until one leaves and the other is the distinguished proposer. An Accept takes
+ * longer, since it carries the value, and neither proposer backs off before it retries, as a real one should.
  */
 export const duel = (write: (line: string) => void): void => {
   const stage = new Stage(write, ({ kind }) => (kind === 'accept' ? 3 : 1));

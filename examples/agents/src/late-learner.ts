@@ -1,7 +1,7 @@
 import { acceptor, decisions, learner, proposer } from '@synod/core/synod';
 import { Stage } from './stage.js';
 
-/** Whoever comes later asks the acceptors: a value that a majority has voted for stays chosen. */
+/** A learner that starts late asks the acceptors: a value that a majority has voted for stays chosen. */
 export const lateLearner = (write: (line: string) => void): void => {
   const stage = new Stage(write);
   const acceptors = ['a', 'b', 'c'];

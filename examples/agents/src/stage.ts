@@ -7,11 +7,11 @@ import { delayWhen, type Observable, Subject, timer, VirtualTimeScheduler } from
 export class Stage {
   readonly scheduler = new VirtualTimeScheduler();
   readonly #sent$ = new Subject<Envelope>();
-  /** What arrives. */
+  /** The messages that the network delivers. */
   readonly network$ = this.#sent$.pipe(delayWhen(({ message }) => timer(this.takes(message), this.scheduler)));
   readonly #transcript: Transcript;
 
-  /** `takes`: how long a message is under way, ms. */
+  /** `takes`: the latency of a message, in ms. */
   constructor(
     private readonly write: (line: string) => void,
     private readonly takes: (message: Message) => number = () => 1,
@@ -19,7 +19,7 @@ export class Stage {
     this.#transcript = new Transcript(write, { phrasebook: synodPhrasesWith(shownValue) });
   }
 
-  /** Somebody plays a part, until the function that this returns is called. */
+  /** Runs an agent until the returned function is called. */
   enter(agent$: Observable<Envelope>): () => void {
     const played = agent$.subscribe((envelope) => {
       this.#transcript.tell({ event: 'send', at: this.scheduler.now(), ...envelope.from, to: envelope.to, message: envelope.message });
@@ -28,7 +28,7 @@ export class Stage {
     return () => played.unsubscribe();
   }
 
-  /** `act` happens at that time, ms. */
+  /** Schedules `act` at the given time, in ms. */
   at(time: number, act: () => void): void {
     this.scheduler.schedule(act, time - this.scheduler.now());
   }
@@ -38,7 +38,7 @@ export class Stage {
     this.write(line);
   }
 
-  /** Lets time pass until nothing is left to happen. */
+  /** Advances virtual time until no event is pending. */
   play(): void {
     this.scheduler.flush();
     this.#transcript.end();

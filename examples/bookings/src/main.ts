@@ -6,12 +6,12 @@ import { fileStorage } from '@synod/storage-file';
 import { tcpTransport } from '@synod/transport-tcp';
 import { allSeats, book, cancel, MIGRATIONS, migrate, shop } from './shop.js';
 
-const HELP = `One node of a booking service. Say which: a, b, c
+const HELP = `One node of a booking service. Specify the node: a, b, c
 
   --first       runs the first version of the service
-  --data DIR    where its data are; .synod/bookings unless said
-  --peers A,B,C where the nodes listen to each other; 127.0.0.1:7501, 7502 and 7503 unless said
-  --http N      at which port it serves; 7601, 7602 or 7603 unless said`;
+  --data DIR    the data directory. Default: .synod/bookings
+  --peers A,B,C the peer addresses. Default: 127.0.0.1:7501, 7502 and 7503
+  --http N      the HTTP port. Default: 7601, 7602 or 7603`;
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -63,10 +63,10 @@ const answer = async ({ method, url = '/' }: IncomingMessage): Promise<readonly 
     return [taken.who === who ? 200 : 409, taken];
   }
   if (method === 'DELETE' && !values.first) return [(await cancel(db, seat, who)) ? 200 : 404, seat];
-  return [405, 'there are GET, PUT and DELETE'];
+  return [405, 'use GET, PUT or DELETE'];
 };
 
-/** 409: the database refused it. 504: nobody knows whether it happened, so look. 503: it did not, so ask another node. */
+/** 409: the database refused the write. 504: the outcome is unknown, so read to check. 503: nothing happened, so try another node. */
 const statusOf = (error: unknown): number => {
   if (error instanceof TransactionError) return error.code.startsWith('SQLITE_CONSTRAINT') ? 409 : 503;
   if (!isCallError(error)) return 500;

@@ -27,7 +27,7 @@ export const migrate = (db: SqlClient, migrations: readonly (readonly string[])[
     if (pending.length > 0) await tx.execute(`PRAGMA user_version = ${migrations.length}`);
   });
 
-/** Returns who has the seat afterwards. */
+/** Returns the booking that holds the seat afterwards. */
 export const book = (db: SqlClient, seat: string, who: string): Promise<Seat> =>
   db.transaction(async (tx) => {
     const [taken] = (await tx.execute<Seat>('SELECT * FROM seats WHERE seat = ?', [seat])).rows;

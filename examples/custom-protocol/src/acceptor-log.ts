@@ -13,13 +13,13 @@ import {
 } from '@synod/core/consensus';
 import { type Tagged, taggedField } from './messages.js';
 
-/** What an acceptor must never forget: the newest value that it was given, and who may answer. */
+/** The durable state of an acceptor: the newest value that it received, and its admission records. */
 export interface Memory {
   held: Tagged;
   readonly admission: AdmissionState;
 }
 
-/** The first byte of a record. Those of its admission have 3, 4, 7 and 8. */
+/** The first byte of a record. Admission records use 3, 4, 7 and 8. */
 export const Kind = { Stored: 1, Head: 2 } as const;
 
 export const storedRecord = (held: Tagged): Uint8Array => {
@@ -29,7 +29,7 @@ export const storedRecord = (held: Tagged): Uint8Array => {
   return writer.bytes;
 };
 
-/** All that there is, in one piece. */
+/** Encodes the whole state as one chunk. */
 export const checkpointOf = ({ held, admission }: Memory): Uint8Array => {
   const writer = new ByteWriter(1 + taggedField.size(held) + sizeOfAdmission(admission));
   writer.u8(Kind.Head);
@@ -38,7 +38,7 @@ export const checkpointOf = ({ held, admission }: Memory): Uint8Array => {
   return writer.bytes;
 };
 
-/** Puts together what was persisted. Throws `MalformedError` on what no acceptor wrote, which stops the node. */
+/** Rebuilds the state from persisted data. Throws `MalformedError` for an unknown record, which stops the node. */
 export const recovered = ({ checkpoint = [], records }: RecoveredRole): Memory => {
   const memory: Memory = { held: { tag: NO_BALLOT, value: new Uint8Array(0) }, admission: noAdmission() };
   for (const bytes of [...checkpoint, ...records]) {

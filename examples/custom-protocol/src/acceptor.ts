@@ -13,7 +13,7 @@ import { checkpointOf, type Memory, recovered, storedRecord } from './acceptor-l
 import type { AcceptorMessage, Query, RegisterMessage, Store } from './messages.js';
 import type { AtomicRegisterOptions } from './options.js';
 
-/** Holds the newest value that it was given. What it answers is durable: the gate sees to it. */
+/** Stores the newest value that it received. The durability gate holds each reply back until the value is on disk. */
 export class Acceptor implements Admitting<AcceptorMessage> {
   readonly #memory: Memory;
   readonly #kept: EagerCheckpointer;
@@ -35,7 +35,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   }
 
   query({ operation }: Query, coordinator: Address): void {
-    // On another's data, or an old copy of its own, it does not know what it was given.
+    // With another node's data, or an old copy of its own, the acceptor may have lost values that it acknowledged.
     if (!this.admission.mayVote) return;
     this.effects.send(coordinator, { kind: 'held', operation, ...this.#memory.held });
   }
@@ -44,7 +44,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     if (!this.admission.mayVote) return;
     const newer = compareBallots(tag, this.#memory.held.tag) > 0;
     if (newer) {
-      // A copy: what it was sent is a view of a frame.
+      // Copy the bytes, because the message is a view of a frame.
       this.#memory.held = { tag, value: value.slice() };
       this.effects.persist(storedRecord(this.#memory.held));
       this.admission.used();

@@ -1,19 +1,19 @@
 import type { Tagged } from './messages.js';
 
-/** What became of a call. */
+/** The outcome of a call. */
 export type Outcome =
   | { readonly outcome: 'done'; readonly held: Tagged }
-  /** Nothing happened and nothing will. */
+  /** The call had no effect, and never will. */
   | { readonly outcome: 'refused' | 'overloaded' }
-  /** This was given to acceptors, and no quorum has said that it holds it. */
+  /** The value was sent to acceptors, but no quorum has acknowledged it. */
   | { readonly outcome: 'unknown'; readonly given: Tagged };
 
-/** A caller that waits. The client makes it, the coordinator keeps it and hands it back with its outcome; it never leaves its node. */
+/** A pending call. The client creates it, and the coordinator returns it with its outcome. It never leaves its node. */
 export interface Call {
   readonly wants: { readonly read: true } | { readonly write: Uint8Array } | { readonly again: Tagged };
-  /** On this node's clock, ms. */
+  /** The deadline on this node's clock, in ms. */
   readonly deadline: number;
   settle(outcome: Outcome): void;
-  /** The node stops: nobody answers any more. */
+  /** Called when the node stops before the call has an outcome. */
   stopped(): void;
 }

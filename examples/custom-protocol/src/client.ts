@@ -5,17 +5,17 @@ import type { Call, Outcome } from './call.js';
 import type { Ask, Settled, Tagged } from './messages.js';
 
 export interface CallOptions {
-  /** ms after which the caller is told what is known; 5,000 unless said. */
+  /** Timeout of the call, in ms. Default: 5,000. */
   readonly deadline?: number;
 }
 
-/** What `node.of(group)` offers. Promises begin at once, Observables when subscribed to. */
+/** The client that `node.of(group)` returns. Promises start immediately, Observables on subscription. */
 export interface AtomicRegisterClient<Value> {
   /** Resolves with the value; undefined before the first write. Rejects with `RefusedError` (`UNAVAILABLE`) if no quorum answers in time. */
   read(options?: CallOptions): Promise<Value | undefined>;
   /**
-   * Resolves once a quorum holds the value. Rejects with `RefusedError` if it was given to nobody (`UNAVAILABLE`, `TOO_LARGE`,
-   * `OVERLOADED`), and with `UnknownOutcomeError` if it may be read some day; `retry()` writes it under the same tag, so not twice.
+   * Resolves once a quorum holds the value. Rejects with `RefusedError` if no acceptor was sent the value (`UNAVAILABLE`, `TOO_LARGE`,
+   * `OVERLOADED`), and with `UnknownOutcomeError` if it may still take effect; `retry()` reuses the tag, so it is not written twice.
    */
   write(value: Value, options?: CallOptions): Promise<void>;
   read$(options?: CallOptions): Observable<Value | undefined>;
@@ -24,16 +24,16 @@ export interface AtomicRegisterClient<Value> {
 
 const DEFAULT_DEADLINE = 5000;
 
-/** What the client needs of its node. */
+/** The services that the client needs from its node. */
 export interface Door extends Pick<ClientPort, 'now' | 'replies$'> {
   send(message: Ask): void;
 }
 
-/** Turns calls into messages to the coordinator of this node, and what becomes of them into values and typed errors. */
+/** Turns calls into messages to this node's coordinator, and their outcomes into values and typed errors. */
 export class Client<Value> implements AtomicRegisterClient<Value> {
   readonly #waiting = new Set<Call>();
 
-  /** `valueBytes`: the largest value, encoded. */
+  /** `valueBytes`: the max size of an encoded value. */
   constructor(
     private readonly port: Door,
     private readonly codec: Codec<Value>,
@@ -89,10 +89,10 @@ export class Client<Value> implements AtomicRegisterClient<Value> {
         this.port.send({ kind: 'ask', call });
       } catch (error) {
         this.#waiting.delete(call);
-        // Only the question was refused: what it asks about again may have happened.
+        // Only the retry was refused: the original write may have taken effect.
         throw 'again' in wants ? this.#unknown(errorFrom(error).message, this.#again(wants.again, read)) : error;
       }
-      // Who unsubscribes no longer wants to know; a write goes its way.
+      // Unsubscribing discards the outcome, but does not cancel a write.
       return () => this.#waiting.delete(call);
     });
   }
@@ -105,7 +105,7 @@ export class Client<Value> implements AtomicRegisterClient<Value> {
       case 'refused':
         return subscriber.error(new RefusedError('UNAVAILABLE', 'no quorum of acceptors answered in time; nothing was written'));
       case 'overloaded':
-        return subscriber.error(new OverloadedError('too many callers wait on this node'));
+        return subscriber.error(new OverloadedError('too many calls are pending on this node'));
       case 'unknown':
         return subscriber.error(this.#unknown('no quorum of acceptors answered in time', this.#again(outcome.given, read)));
     }
@@ -116,15 +116,15 @@ export class Client<Value> implements AtomicRegisterClient<Value> {
   }
 
   #unknown<T>(what: string, retry$: (options?: CallOptions) => Observable<T>): UnknownOutcomeError<T> {
-    return new UnknownOutcomeError(`${what}; the value may have been written, or come to be`, retry$);
+    return new UnknownOutcomeError(`${what}; the value may have been written, or may still be written`, retry$);
   }
 
   #encoded(value: Value): Uint8Array {
-    // A copy: until it is stored it is the caller's no more.
+    // Copy the bytes, because the caller may modify them before they are stored.
     const bytes = this.codec.encode(value).slice();
     if (bytes.length <= this.valueBytes) return bytes;
     throw new RefusedError('TOO_LARGE', `a value of ${bytes.length} bytes; at most ${this.valueBytes} are allowed. Nothing was written`);
   }
 }
 
-const gone = (): StoppedError => new StoppedError('STOPPED', 'the node has stopped; ask through another');
+const gone = (): StoppedError => new StoppedError('STOPPED', 'the node has stopped. Retry on another node');

@@ -15,28 +15,28 @@ import type { AtomicRegisterOptions } from './options.js';
 interface Operation {
   readonly name: string;
   readonly call: Call;
-  /** `query`: what is newest? `store`: a quorum is to hold this. */
+  /** `query` asks a quorum for the newest value; `store` writes a value to a quorum. */
   phase: 'query' | 'store';
-  /** The newest that it heard of, then what it stores. */
+  /** In `query`, the newest value received so far; in `store`, the value being stored. */
   newest: Tagged;
-  /** Who has answered in this phase, and under which tag. */
+  /** The acceptors that have replied in this phase, with their tags. */
   readonly heard: Map<string, Tag>;
 }
 
 const NOTHING: Tagged = { tag: NO_BALLOT, value: new Uint8Array(0) };
 
 /**
- * Takes what callers want through two phases: asks a quorum for the newest value, then has a quorum hold the one that is written, or
- * that is read. It keeps nothing from life to life, so it may run on nodes outside the topology. (Attiya, Bar-Noy and Dolev, Sharing
+ * Runs each call in two phases: asks a quorum for the newest value, then stores the written or read value at a quorum. It has no
+ * durable state, so it may run on nodes outside the topology. (Attiya, Bar-Noy and Dolev, Sharing
  * Memory Robustly in Message-Passing Systems, 1995; with many writers: Lynch and Shvartsman, 1997)
  */
 export class Coordinator implements Role<CoordinatorMessage> {
   readonly #operations = new Map<string, Operation>();
-  /** Of this life alone: no other writes under its name, and late answers to an earlier life are told from those to this one. */
+  /** Unique to this incarnation, so that no other writer uses its tags, and late replies to an earlier incarnation are recognized. */
   readonly #life: string;
   readonly #acceptors: readonly Address[];
   #count = 0;
-  /** The highest counter that it wrote under: two writes at once must not share a tag. */
+  /** The highest counter used so far: two concurrent writes must not share a tag. */
   #used = 0;
 
   constructor(
@@ -65,14 +65,14 @@ export class Coordinator implements Role<CoordinatorMessage> {
     if (operation?.phase !== 'query') return;
     const { call, heard } = operation;
     heard.set(node, tag);
-    // A copy: what it was sent is a view of a frame.
+    // Copy the bytes, because the message is a view of a frame.
     if (compareBallots(tag, operation.newest.tag) > 0) operation.newest = { tag, value: value.slice() };
     if (!this.quorum.isPhase1(new Set(heard.keys()))) return;
     if ('write' in call.wants) {
       this.#used = Math.max(this.#used, operation.newest.tag.round) + 1;
       return this.#store(operation, { tag: { round: this.#used, node: this.#life }, value: call.wants.write });
     }
-    // What a quorum holds, every later query finds. Anything else a later read might miss: so it is written back first.
+    // Every later query finds a value that a quorum holds. A later read might miss any other value, so it is written back first.
     if (this.quorum.isPhase2(holders(operation))) this.#done(operation);
     else this.#store(operation, operation.newest);
   }
@@ -93,7 +93,7 @@ export class Coordinator implements Role<CoordinatorMessage> {
     const operation = this.#operations.get(name);
     if (operation === undefined) return;
     const { call, phase, newest } = operation;
-    // Whoever reads changes nothing, and whoever asks for the newest tag has not written yet.
+    // A read changes nothing, and a write in its query phase has not stored anything yet.
     const refused = phase === 'query' || 'read' in call.wants;
     this.#end(operation, refused ? { outcome: 'refused' } : { outcome: 'unknown', given: newest });
   }
@@ -106,7 +106,7 @@ export class Coordinator implements Role<CoordinatorMessage> {
     this.#send(operation);
   }
 
-  /** To those who have not answered in this phase; and again in a while. */
+  /** Sends the request to the acceptors that have not replied in this phase, and schedules a resend. */
   #send({ name, phase, newest, heard }: Operation): void {
     for (const acceptor of this.#acceptors)
       if (!heard.has(acceptor.node))
@@ -133,6 +133,6 @@ export class Coordinator implements Role<CoordinatorMessage> {
   }
 }
 
-/** Those who hold the newest value, as far as they have said so in this phase. */
+/** The acceptors that reported the newest value in this phase. */
 const holders = ({ newest, heard }: Operation): ReadonlySet<string> =>
   new Set([...heard].filter(([, tag]) => compareBallots(tag, newest.tag) === 0).map(([node]) => node));

@@ -1,7 +1,7 @@
 import { compareBallots, formatBallot, NO_BALLOT, type Ballot as Tag, type TraceEvent } from '@synod/core/consensus';
 import { type Coverage, eventCoverage, type Invariant, type Observer, type Report } from '@synod/core/simulation';
 
-/** What the coordinators tell of their operations. */
+/** The trace events that coordinators emit for their operations. */
 type OperationEvent = TraceEvent &
   (
     | { readonly event: 'begin'; readonly operation: string; readonly writes: boolean }
@@ -18,7 +18,7 @@ class TagOrder implements Observer {
   readonly traces = ['begin', 'end'];
   /** The highest tag of an operation that has ended. */
   #ended: Tag = NO_BALLOT;
-  /** Those that go on, and the highest tag when they began. */
+  /** The operations in flight, with the highest tag at their start. */
   readonly #began = new Map<string, { readonly ended: Tag; readonly writes: boolean }>();
 
   constructor(private readonly report: Report) {}
@@ -30,7 +30,7 @@ class TagOrder implements Observer {
       return;
     }
     const { operation, tag } = event;
-    // One that is asked for again began before, and its tag is of then.
+    // A retried operation started earlier, and keeps its original tag.
     const began = this.#began.get(operation);
     if (began !== undefined && compareBallots(tag, began.ended) < (began.writes ? 1 : 0))
       this.report(`${node} ends ${operation} at ${formatBallot(tag)}, which began when another had ended at ${formatBallot(began.ended)}`);
@@ -39,10 +39,10 @@ class TagOrder implements Observer {
   }
 }
 
-/** What histories should contain. */
+/** The situations that simulated histories should cover. */
 export const atomicRegisterCoverage: readonly Coverage[] = [
   // A read that finds a value which no quorum may hold yet.
   eventCoverage('read written back', 'write back'),
-  // An acceptor is given what is older than what it holds: two wrote at once, or a message was late.
+  // An acceptor receives a value older than its own: two writes were concurrent, or a message was delayed.
   eventCoverage('write overtaken', 'overtaken'),
 ];

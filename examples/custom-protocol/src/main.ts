@@ -7,7 +7,7 @@ const hostile = { duration: 4000, faults: allFaults, network: rough };
 
 const seen: Record<string, number> = {};
 for (let seed = 1; seed <= 10; seed++) {
-  // Between two histories the event loop gets a turn: until then V8 keeps the worlds of all.
+  // Yield to the event loop between histories, so that V8 can free the previous one.
   await new Promise(setImmediate);
   const { verdict, operations, hash, coverage } = simulate({ seed, ...atomicRegisterOn(NODES), ...hostile });
   console.log(`seed ${seed}: ${verdict.verdict}, ${operations.length} operations, trace ${hash}`);
@@ -18,7 +18,7 @@ for (let seed = 1; seed <= 10; seed++) {
 }
 for (const [kind, times] of Object.entries(seen)) console.log(`${kind}: ${times} times`);
 
-// Each bug is noticed within a few histories, or the invariant proves nothing.
+// Each planted bug must be detected within a few histories, or the invariant proves nothing.
 for (const [name, bug] of Object.entries({ countsAnswers, keepsNothing })) {
   let caught: string | undefined;
   for (let seed = 1; caught === undefined && seed <= 50; seed++) {

@@ -11,52 +11,52 @@ import {
 } from '@synod/core/consensus';
 import type { Call, Outcome } from './call.js';
 
-/** Puts writes in order: a counter, and a name that no other life of any node has. Compared as ballots are. */
+/** Orders writes: a counter, and a name that is unique to one incarnation of one node. Tags compare like ballots. */
 export type Tag = Ballot;
 
-/** A value and the tag under which it was written; `NO_BALLOT` and no bytes where nothing was. */
+/** A value and the tag under which it was written; `NO_BALLOT` and no bytes before the first write. */
 export interface Tagged {
   readonly tag: Tag;
   readonly value: Uint8Array;
 }
 
-/** To acceptors: what do you hold? `operation` names who asks: its life and a number. */
+/** Asks acceptors for their value. `operation` identifies the request by incarnation and sequence number. */
 export interface Query {
   readonly kind: 'query';
   readonly operation: string;
 }
 
-/** To acceptors: hold this, unless what you hold is newer. */
+/** Asks acceptors to store a value, unless theirs is newer. */
 export interface Store extends Tagged {
   readonly kind: 'store';
   readonly operation: string;
 }
 
-/** To a coordinator: this is what I hold. */
+/** The reply to a query: the acceptor's current value. */
 export interface Held extends Tagged {
   readonly kind: 'held';
   readonly operation: string;
 }
 
-/** To a coordinator: I hold that, or something newer. */
+/** The reply to a store: the acceptor holds that value or a newer one. */
 export interface Stored {
   readonly kind: 'stored';
   readonly operation: string;
 }
 
-/** Local, from the client: a caller wants something. */
+/** Local message from the client: a new call. */
 export interface Ask {
   readonly kind: 'ask';
   readonly call: Call;
 }
 
-/** Local: who has not answered is asked again; the caller's time is up. */
+/** Local timer messages: resend to acceptors that have not replied, or time the call out. */
 export interface Timer {
   readonly kind: 'again' | 'tooLate';
   readonly operation: string;
 }
 
-/** Local, to the client: what became of it. */
+/** Local message to the client: the outcome of a call. */
 export interface Settled {
   readonly kind: 'settled';
   readonly call: Call;
@@ -70,7 +70,7 @@ export type RegisterMessage = AcceptorMessage | CoordinatorMessage | Settled;
 const tagged = { tag: ballotField, value: fields.blob };
 const operation = fields.ascii;
 
-/** What each role takes from other nodes. Local messages are not here, so no frame can bring one. */
+/** The messages that each role accepts from other nodes. Local messages are not listed, so no frame can carry one. */
 export const acceptorWire: WireMessages<Query | Store | Enrol | Enrolled> = {
   query: fields.message<Query>('query', { operation }),
   store: fields.message<Store>('store', { operation, ...tagged }),
@@ -82,5 +82,5 @@ export const coordinatorWire: WireMessages<Held | Stored> = {
   stored: fields.message<Stored>('stored', { operation }),
 };
 
-/** The same two fields in a record. */
+/** Encodes the tag and the value in a stored record. */
 export const taggedField: fields.Field<Tagged> = fields.structure<Tagged>(tagged);

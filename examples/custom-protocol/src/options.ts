@@ -1,9 +1,9 @@
 import { SettingsCheck } from '@synod/core/consensus';
 
 export interface AtomicRegisterOptions {
-  /** ms before a message that was not answered is sent again. */
+  /** Time before an unanswered message is resent, in ms. */
   readonly retry: number;
-  /** How many callers may wait on a node. */
+  /** Max number of pending calls on a node. */
   readonly callers: number;
 }
 

@@ -2,7 +2,7 @@ import { decorate } from '@synod/core';
 import { concatMap, filter } from 'rxjs';
 import { Kind } from './acceptor-log.js';
 
-/** Counts answers instead of acceptors: each that holds something is heard twice, the second time under another's name. */
+/** Counts replies instead of acceptors: each reply with a value arrives twice, the second time under another acceptor's name. */
 export const countsAnswers = decorate(
   'coordinator',
   (actor) => (mailbox$, context) =>
@@ -18,7 +18,7 @@ export const countsAnswers = decorate(
     ),
 );
 
-/** Answers before it has written: of what it holds, nothing is persisted. */
+/** Replies without persisting the value. */
 export const keepsNothing = decorate(
   'acceptor',
   (actor) => (mailbox$, context) =>

@@ -11,11 +11,11 @@ import { type AtomicRegisterOptions, withDefaults } from './options.js';
 const COORDINATOR = Symbol('coordinator') as ServiceIdentifier<Actor<CoordinatorMessage>>;
 const ACCEPTOR = Symbol('acceptor') as ServiceIdentifier<Actor<AcceptorMessage>>;
 
-/** What a message holds besides the value, at most: headers, names, a tag. */
+/** Max size of a message without its value: headers, names and a tag. */
 const ENVELOPE_BYTES = 4096;
 
 /**
- * A group that holds one value, which all read and write: a register that is linearizable, without a leader and without a log. Roles:
+ * A linearizable read/write register: a group that holds one value, without a leader and without a log. Roles:
  * `coordinator`, `acceptor`. Throws `ConfigurationError` (`BAD_OPTION`).
  */
 export const atomicRegister = <Value>(
@@ -23,7 +23,7 @@ export const atomicRegister = <Value>(
   codec: Codec<Value> = msgpack(),
 ): ProtocolPart<AtomicRegisterClient<Value>> => {
   const options = withDefaults(settings);
-  // Of this part alone: two of them in a group are to be told as two protocols.
+  // Created for each part, so that two of them in one group are detected as two protocols.
   const QUORUM = Symbol('quorum') as ServiceIdentifier<QuorumSystem>;
   return new ProtocolPart(({ bind }) => {
     bind(QUORUM)
@@ -57,7 +57,7 @@ const protocol = <Value>(quorum: QuorumSystem, codec: Codec<Value>, valueBytes: 
   ],
   validate(topology) {
     if (topology.playing('acceptor').length === 0)
-      throw new ConfigurationError('MISSING_ROLE', 'no node of the topology plays the role acceptor, and a register needs one at least');
+      throw new ConfigurationError('MISSING_ROLE', 'no node of the topology has the role acceptor, but a register needs at least one');
   },
   fingerprint: () => quorum.fingerprint,
   client: (port) => new Client(port, codec, valueBytes),

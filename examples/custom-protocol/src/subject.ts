@@ -7,7 +7,7 @@ import type { AtomicRegisterClient } from './client.js';
 import { atomicRegisterCoverage, tagOrder } from './invariants.js';
 import { atomicRegister } from './protocol.js';
 
-/** Clients read as often as they write; what each writes is its own, so that a value tells who wrote it. */
+/** Clients read as often as they write. Every written value is unique, so it identifies its writer. */
 const workload: Workload<AtomicRegisterClient<string>> = {
   next: (random, id) => (random.chance(500) ? { op: 'read' } : { op: 'write', arg: id }),
   ask: (client, { op, arg }, deadline) => (op === 'read' ? client.read$({ deadline }) : client.write$(String(arg), { deadline })),
@@ -15,13 +15,13 @@ const workload: Workload<AtomicRegisterClient<string>> = {
   probe: (id) => ({ op: 'write', arg: id }),
 };
 
-/** How a transcript says its messages. */
+/** The wording of the messages in a transcript. */
 const phrasebook: Phrasebook = {
   messages: { query: 'what do you hold?', held: 'I hold {tag}', store: 'hold {tag}', stored: 'I hold it, or something newer' },
   routine: { messages: ['enrol', 'enrolled'] },
 };
 
-/** The register on trial; `parts` may change it, as a planted bug does. */
+/** The register under test. `parts` may modify it, for example to plant a bug. */
 export const atomicRegisterOn = (
   nodes: readonly string[],
   ...parts: readonly ContainerModule[]

@@ -8,7 +8,7 @@ import { ContainerModule } from 'inversify';
 import { from, lastValueFrom, type ObservableInput } from 'rxjs';
 
 type Role = { checkpoint?: Uint8Array[]; records: { position: number; bytes: Uint8Array }[] };
-/** All that the storage holds: the contents of the first frame. Every other frame is a batch of records. */
+/** The full state of the storage, stored in the first frame. Every other frame is a batch of records. */
 type Kept = { cluster: string; node: string; generation: string; position: number; roles: Map<string, Role> };
 
 const [FILE, NEXT, HEADER_BYTES] = ['data', 'data.next', 12];
@@ -23,7 +23,7 @@ const add = (kept: Kept, batch: readonly LogRecord[]): void => {
   }
 };
 
-/** Before its contents: their length, their checksum, and the checksum of both and of where the frame is, for a copy is no frame. */
+/** Frame header: the length and checksum of the contents, and a checksum of both and the offset, so that a stray copy is invalid. */
 const frame = (at: number, contents: unknown): Buffer => {
   const body = serialize(contents);
   const bytes = Buffer.concat([Buffer.alloc(HEADER_BYTES), body]);
@@ -40,12 +40,12 @@ const bodyAt = (bytes: Buffer, at: number): Buffer | undefined => {
 };
 
 /**
- * Keeps everything in memory, and in one file: what a checkpoint leaves, then a frame for each batch. An incomplete frame is the last batch, torn
+ * Keeps everything in memory and in one file: the state at the last checkpoint, then a frame for each batch. An incomplete frame is the last batch, torn
  * by a crash, unless a complete one follows it. Damage to the very last batch looks the same: `@synod/storage-file` writes a mark after it.
  */
 export class OneFileStorage implements Storage {
   readonly capabilities = { durable: true };
-  /** One thing at a time. An error breaks the chain, so nothing after it is ever acknowledged. */
+  /** Serializes operations. An error breaks the promise chain, so nothing after it is ever acknowledged. */
   #last: Promise<unknown> = Promise.resolve();
   #locked = false;
   #open: { readonly file: DiskFile; readonly kept: Kept; end: number } | undefined;
@@ -62,7 +62,7 @@ export class OneFileStorage implements Storage {
         else await this.#rewrite({ cluster, node, generation: newGeneration, position: 0, roles: new Map() });
         const { kept } = this.#opened;
         if (kept.cluster !== cluster || kept.node !== node)
-          throw new StorageError('FOREIGN_STORAGE', `the data are those of node ${kept.node} of cluster ${kept.cluster}`);
+          throw new StorageError('FOREIGN_STORAGE', `the data belongs to node ${kept.node} of cluster ${kept.cluster}`);
         const { generation, position } = kept;
         const roles = [...kept.roles].map(([name, role]) => [name, { ...role, records: role.records.map(({ bytes }) => bytes) }] as const);
         return { generation, position, roles: new Map(roles) };
@@ -86,7 +86,7 @@ export class OneFileStorage implements Storage {
 
   async checkpoint(role: string, covers: number, state: Iterable<Uint8Array>): Promise<void> {
     const pulled = pull(state);
-    // Appends go on meanwhile. If it fails, that breaks the chain too.
+    // Appends continue meanwhile. A failure here breaks the chain too.
     await pulled.catch(() => {});
     return this.#next(async () => {
       const { kept, file } = this.#opened;
@@ -110,7 +110,7 @@ export class OneFileStorage implements Storage {
     const bytes = Buffer.from(buffer, byteOffset, length);
     const damaged = (at: number) => new StorageError('DAMAGED_LOG', `${FILE} is damaged at byte ${at}: acknowledged records are lost`);
     const first = bodyAt(bytes, 0);
-    // It was renamed when it was whole.
+    // The file was renamed only once it was complete.
     if (first === undefined) throw damaged(0);
     const kept: Kept = deserialize(first);
     let end = HEADER_BYTES + first.length;
@@ -118,16 +118,16 @@ export class OneFileStorage implements Storage {
       add(kept, deserialize(body));
       end += HEADER_BYTES + body.length;
     }
-    // The last batch may be torn: nobody was told of it. None begins before the one in front of it is durable.
+    // The last batch may be torn, but was never acknowledged. No batch starts before the previous one is durable.
     for (let at = end + 1; at < length; at++) if (bodyAt(bytes, at)) throw damaged(end);
     await done(file.truncate(end));
-    // What a process that died has written is shown, but need not be on the disk yet: neither bytes nor names.
+    // The writes of a crashed process are visible, but neither the contents nor the directory entry need be on disk yet.
     await done(file.sync());
     await done(this.disk.syncDirectory());
     this.#open = { file, kept, end };
   }
 
-  /** A new file, whole and durable before it takes the place of the old one. */
+  /** Writes a new file, and makes it durable before it replaces the old one. */
   async #rewrite(kept: Kept): Promise<void> {
     if ((await done(this.disk.list())).includes(NEXT)) await done(this.disk.remove(NEXT));
     const file = await done(this.disk.open(NEXT, 'create'));
@@ -161,7 +161,7 @@ export class OneFileStorage implements Storage {
   }
 }
 
-/** Piece by piece, with other work between. */
+/** Reads the state chunk by chunk, yielding to other work in between. */
 const pull = async (state: Iterable<Uint8Array>): Promise<Uint8Array[]> => {
   const pieces: Uint8Array[] = [];
   for (const piece of state) {

@@ -5,14 +5,14 @@ import { OneFileStorage } from './one-file-storage.js';
 const none = always(0);
 const WRITING = /^(create|rename|remove|write|writeDurably|sync|syncDirectory|truncate)$/;
 
-/** A simulated disk, in virtual time: every ms one thing happens, and the suite asks what a crash would leave at that moment. */
+/** A simulated disk in virtual time. One operation runs per ms, and the suite checks the result of a crash at each moment. */
 const place = (disk: SimulatedDisk, random: SeededRandom): StoragePlace => {
   const time = new VirtualScheduler();
   const clock = setInterval(() => time.step(), 1);
-  let mend = (): void => {};
+  let repair = (): void => {};
   return {
     storage: () => new OneFileStorage(disk.mount(time.child())),
-    // After `kill` the system still has what was written; a power cut takes, of what was not synced, any part.
+    // After `kill` the operating system still has all writes; a power cut may lose any part of the unsynced data.
     crashes: async () =>
       (['kill', 'power cut', 'power cut'] as const).map((how) => {
         const left = disk.crashed(how, random);
@@ -21,9 +21,9 @@ const place = (disk: SimulatedDisk, random: SeededRandom): StoragePlace => {
       }),
     size: async () => [...disk.names.values()].reduce((sum, { size }) => sum + size, 0),
     fail: () => {
-      mend = disk.impair((operation) => (WRITING.test(operation) ? new Error('the disk is broken') : undefined));
+      repair = disk.impair((operation) => (WRITING.test(operation) ? new Error('the disk is broken') : undefined));
     },
-    mend: () => mend(),
+    repair: () => repair(),
     close: async () => clearInterval(clock),
   };
 };

@@ -11,7 +11,7 @@ if (ports.some(Number.isNaN)) {
   process.exit();
 }
 
-// Three nodes, which here share a process and nothing else, and a client, which listens nowhere.
+// Three nodes that share only this process, and a client without a port.
 const [a = 7301, b = 7302, c = 7303] = ports;
 const peers = { a: `ws://127.0.0.1:${a}`, b: `ws://127.0.0.1:${b}`, c: `ws://127.0.0.1:${c}` };
 const cluster = colocated(['a', 'b', 'c']);

@@ -5,22 +5,22 @@ import { ContainerModule } from 'inversify';
 import { WebSocket, WebSocketServer } from 'ws';
 
 export interface WebSocketOptions {
-  /** Where this node listens. A client has none. */
+  /** The port on which this node listens. A client has none. */
   readonly port?: number;
   /** Where each node of the topology listens, such as `ws://10.0.0.1:7101`. This node's own entry is ignored. */
   readonly peers: Readonly<Record<string, string>>;
 }
 
-/** Bytes of a frame, and of all that wait for one node. */
+/** Max size of a frame, and of the send queue for one node, in bytes. */
 const MOST = { frame: 4 * 1024 * 1024, waiting: 32 * 1024 * 1024 };
-/** ms between heartbeats; a connection that is silent for so many of them is dead. */
+/** The heartbeat interval in ms. A connection is closed after too many missed heartbeats. */
 const HEARTBEAT = 1_000;
 const SILENT = 5;
-/** ms until a node is dialed again: at first, and at most. */
+/** Min and max delay before a node is redialed, in ms. */
 const REDIAL = { first: 20, most: 1_000 };
 const SETTINGS = { maxPayload: MOST.frame, perMessageDeflate: false };
 
-/** Each node dials the others for what it sends itself. A client dials too, and is answered over the connection that it opened. */
+/** Each node dials the others to send its own frames. A client dials too, and receives replies over the connection that it opened. */
 export class WebSocketTransport implements Transport {
   readonly kind = 'WebSocket';
   readonly capabilities = { maxFrameBytes: MOST.frame, clients: true, tellsPeers: true };
@@ -32,7 +32,7 @@ export class WebSocketTransport implements Transport {
   );
   /** The connection over which each node is reached. */
   readonly #ways = new Map<string, WebSocket>();
-  /** All connections, with the heartbeats since each has said something. */
+  /** All connections, with the number of heartbeats since each last received data. */
   readonly #silences = new Map<WebSocket, number>();
   readonly #timers = new Set<NodeJS.Timeout>();
   #server: WebSocketServer | undefined;
@@ -47,10 +47,7 @@ export class WebSocketTransport implements Transport {
     const { nodes } = identity.topology;
     const wrong = nodes.find((node) => node !== this.self && !/^wss?:\/\/./.test(options.peers[node] ?? ''));
     if (wrong !== undefined)
-      throw new ConfigurationError(
-        'BAD_OPTION',
-        `webSocketTransport: peers.${wrong} is ${options.peers[wrong]}; it must be as ws://HOST:PORT`,
-      );
+      throw new ConfigurationError('BAD_OPTION', `webSocketTransport: peers.${wrong} is ${options.peers[wrong]}; expected ws://HOST:PORT`);
     if (nodes.includes(this.self) !== (options.port !== undefined))
       throw new ConfigurationError('BAD_OPTION', 'webSocketTransport: nodes of the topology need "port", and clients have none');
   }
@@ -99,7 +96,7 @@ export class WebSocketTransport implements Transport {
     const server = new WebSocketServer({ port, verifyClient, ...SETTINGS });
     server.on('connection', (socket, { url }) => {
       const { from } = saidIn(url);
-      // Nodes are answered over the connections that this one opens, clients over their own: the last one, if one comes again.
+      // Frames to nodes use outbound connections. Frames to a client use its inbound connection: the newest, if it reconnects.
       if (!this.identity.topology.nodes.includes(from)) this.#ways.get(from)?.terminate();
       if (!this.identity.topology.nodes.includes(from)) this.#ways.set(from, socket);
       this.#use(socket, () => this.#ways.get(from) === socket && this.#ways.delete(from));
@@ -136,7 +133,7 @@ export class WebSocketTransport implements Transport {
       heard();
       if (this.#lifetime.running) this.#outlets.deliver(frame);
     });
-    // `close` follows. That a node is away is no news; that it said something wrong is.
+    // `close` follows. An unreachable node is routine; only a protocol error is reported.
     socket.on('error', ({ code, message }: NodeJS.ErrnoException) => {
       if (!this.#lifetime.stopped && !code?.startsWith('E')) this.#outlets.tally.refused(message);
     });
@@ -165,13 +162,13 @@ export class WebSocketTransport implements Transport {
   }
 }
 
-/** Who dials whom. */
+/** The URL path, which names the cluster, the dialing node and the target. */
 const saidIn = (url = '') => {
   const said = new URL(url, 'ws://here').searchParams;
   return { cluster: said.get('cluster'), from: said.get('from') ?? '', to: said.get('to') };
 };
 
-/** The part of a deployment. */
+/** The transport as a part of a deployment. */
 export const webSocketTransport = (options: WebSocketOptions): ContainerModule =>
   new ContainerModule(({ bind }) => {
     bind(TRANSPORT)

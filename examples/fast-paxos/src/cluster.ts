@@ -32,7 +32,7 @@ export class Cluster {
     readonly others: readonly [RunningNode, RunningNode],
   ) {}
 
-  /** Resolves when somebody leads, and the node that commands come from knows of it. */
+  /** Resolves once a leader is elected and known to the node that submits commands. */
   static async start(protocol: ProtocolPart<ReplicatesStateMachine>, oneWay: number): Promise<Cluster> {
     const counters: Counters = group('counters', protocol, counter);
     const cluster = colocated(['a', 'b', 'c']);
@@ -48,24 +48,24 @@ export class Cluster {
     return new Cluster(counters, leader, others);
   }
 
-  /** ms until the node has the result. */
+  /** Submits a command, and resolves with its latency in ms. */
   async timed(node: RunningNode): Promise<number> {
     const begun = performance.now();
     await node.of(this.counters).submit(1);
     return performance.now() - begun;
   }
 
-  /** What the leader shows of itself. */
+  /** The group status that the leader reports. */
   get status(): Readonly<Record<string, unknown>> {
     return this.leader.status().groups.counters ?? {};
   }
 
-  /** Resolves once proposers may go straight to the acceptors; at once where they never do. */
+  /** Resolves once proposers may send directly to the acceptors; immediately if the protocol has no fast path. */
   opened(): Promise<void> {
     return this.#until(true);
   }
 
-  /** Resolves once they may not any longer. */
+  /** Resolves once the fast path is closed. */
   closed(): Promise<void> {
     return this.#until(false);
   }

@@ -3,14 +3,14 @@ import { fastPaxos } from '@synod/fast-paxos';
 import { filter } from 'rxjs';
 import { Cluster } from './cluster.js';
 
-/** ms from node to node: much longer than a busy machine takes over a message. */
+/** One-way latency between nodes, in ms: much longer than a busy machine needs to process a message. */
 const ONE_WAY = 40;
 const TIMES = 9;
 
 interface Took {
-  /** ms, the median. */
+  /** The median latency, in ms. */
   readonly ms: number;
-  /** The least that the messages of one command, one after another, can have taken. */
+  /** The number of sequential message delays that the fastest command can have taken. */
   readonly delays: number;
 }
 
@@ -21,7 +21,7 @@ const times = async (command: () => Promise<number>): Promise<Took> => {
   return { ms: Math.round(took[TIMES >> 1] as number), delays: Math.round((took[0] as number) / ONE_WAY) };
 };
 
-/** The same work, whatever the protocol is. */
+/** Runs the same workload with any protocol. */
 const measured = async (protocol: ProtocolPart<ReplicatesStateMachine>): Promise<object> => {
   const cluster = await Cluster.start(protocol, ONE_WAY);
   const [one, other] = cluster.others;

@@ -24,13 +24,13 @@ const counters = group('counters', multiPaxos(), counter);
 const network = new MemoryNetwork();
 const nodes = new Map<string, RunningNode>();
 
-/** A node that comes later knows the name of one that is there; over ZeroMQ that would be an address. */
+/** A joining node needs the name of one member; over ZeroMQ that would be an address. */
 const join = async (self: string): Promise<void> => {
   const [member] = nodes.keys();
   nodes.set(self, await startNode({ self, join: [member as string] }, memoryTransport(network), memoryStorage(), counters));
 };
 
-/** Done only when nobody needs the nodes that leave: from then on they are turned off. */
+/** A change completes only when the removed nodes are no longer needed, so they can then be shut down. */
 const change = async (changes: MemberChanges): Promise<void> => {
   const { add = [], remove = [] } = changes;
   for (const self of add) await join(self);
@@ -43,11 +43,11 @@ const change = async (changes: MemberChanges): Promise<void> => {
   console.log(`${[...nodes.keys()].join(' ')}: ${added} additions so far, the longest took ${Math.ceil(longest)} ms`);
 };
 
-// The node that is asked for everything: always one that stays.
+// The node that receives all requests: always one that stays a member.
 let asked = await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(network), memoryStorage(), counters);
 nodes.set('a', asked);
 
-// Somebody adds one all the while, and would hear of the first that is refused or unknown.
+// A client increments the counter throughout, and would notice any refusal or unknown outcome.
 let added = await asked.of(counters).submit({ add: 1 });
 let longest = 0;
 let growing = true;
@@ -60,11 +60,11 @@ const adding = (async () => {
   }
 })();
 
-// One node alone can only grow by force: should the second be lost before it is done, nobody could decide anything any more.
+// Growing from one node needs `force`: if the second node were lost during the change, nothing could ever be decided again.
 await change({ add: ['b'], force: true });
 await change({ add: ['c'] });
 await change({ add: ['d', 'e'] });
-// Other machines for all of them, while it goes on.
+// Replace all machines while the cluster keeps serving.
 for (const [old, next] of [...'abcde'].map((old, i) => [old, 'vwxyz'[i]] as const)) await change({ add: [next as string], remove: [old] });
 
 growing = false;

@@ -3,7 +3,7 @@ import { fileStorage } from '@synod/storage-file';
 import { tcpTransport } from '@synod/transport-tcp';
 import { httpStore, values } from './store.js';
 
-/** Where each node listens to the others, and where it serves clients. */
+/** The peer address and the HTTP port of each node. */
 const NODES = {
   a: { peer: 'tcp://127.0.0.1:7401', http: 8001 },
   b: { peer: 'tcp://127.0.0.1:7402', http: 8002 },
@@ -12,7 +12,7 @@ const NODES = {
 
 const self = process.argv[2] as keyof typeof NODES;
 if (process.argv.includes('--help') || !Object.hasOwn(NODES, self)) {
-  console.log(`One node of a replicated store over HTTP. Say which: ${Object.keys(NODES).join(', ')}`);
+  console.log(`One node of a replicated store over HTTP. Specify the node: ${Object.keys(NODES).join(', ')}`);
   process.exit(process.argv.includes('--help') ? 0 : 2);
 }
 
@@ -23,7 +23,7 @@ const node = await startNode(
   fileStorage({ directory: `.synod/http-store/${self}` }),
   values,
 );
-// A node that has failed, because of its disk for example, answers nothing any more: end, to be started again.
+// A failed node, for example after a disk error, no longer serves. Exit, so that a supervisor can restart it.
 node.failure$.subscribe((error) => {
   console.error(error);
   process.exit(1);

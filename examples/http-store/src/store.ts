@@ -3,9 +3,9 @@ import { entries, isCallError, type RunningNode, replicated } from '@synod/core'
 
 interface Value {
   readonly text: string;
-  /** Another one after each change of the key. */
+  /** Changes with every write to the key. */
   readonly version: string;
-  /** The last requests that have changed it, and the version that each made. */
+  /** The latest requests that changed the key, and the version that each created. */
   readonly requests?: readonly { readonly id: string; readonly version: string }[];
 }
 
@@ -13,19 +13,19 @@ interface Put {
   readonly key: string;
   readonly text: string;
   readonly ifVersion?: string | undefined;
-  /** Made up by the caller: whoever asks again with the same is told what came of it, and changes nothing. */
+  /** An idempotency key chosen by the caller. A retry with the same key returns the original result, and changes nothing. */
   readonly request?: string | undefined;
 }
 
-/** So many requests are known for each key. */
+/** The number of requests remembered for each key. */
 const MOST_REQUESTS = 16;
 
-/** What all nodes hold. Commands run at every node, in the same order, so they depend on nothing but their arguments. */
+/** The replicated state. Commands run on every node in the same order, so they must depend only on the state and their arguments. */
 export const values = replicated({
   name: 'values',
   initial: entries<Value>(),
   commands: {
-    /** Returns the new version, or undefined if the key has another one than `ifVersion`. */
+    /** Returns the new version, or undefined if the current version of the key is not `ifVersion`. */
     put: (all, { key, text, ifVersion, request }: Put, { index }) => {
       const before = all.get(key);
       const known = before?.requests?.find(({ id }) => id === request);
@@ -70,7 +70,7 @@ const answer = async (node: RunningNode, request: IncomingMessage, response: Ser
       if (text === undefined) return end(413);
       const id = request.headers['idempotency-key'];
       if (id !== undefined && (typeof id !== 'string' || !/^[\x21-\x7e]{1,64}$/.test(id)))
-        return end(400, 'Idempotency-Key: allowed are 1 to 64 visible characters\n');
+        return end(400, 'Idempotency-Key must have 1 to 64 visible characters\n');
       const version = await store.put({ key, text, ifVersion: request.headers['if-match'], request: id });
       return version === undefined ? end(412) : end(204, '', version);
     }
@@ -81,12 +81,12 @@ const answer = async (node: RunningNode, request: IncomingMessage, response: Ser
   }
 };
 
-/** Serves what the node holds: `GET`, `PUT` and `DELETE` of `/KEY`. Any node answers any request. */
+/** Serves the replicated state: `GET`, `PUT` and `DELETE` of `/KEY`. Any node answers any request. */
 export const httpStore = (node: RunningNode): Server =>
   createServer((request, response) => {
     answer(node, request, response).catch((error: unknown) => {
       if (!isCallError(error)) return response.destroy(error as Error);
-      // 504: nobody knows whether it happened. 503: it did not, so the client may ask another node.
+      // 504: the outcome is unknown. 503: nothing happened, so the client may try another node.
       return response.writeHead(error.code === 'UNKNOWN_OUTCOME' ? 504 : 503).end(`${error.message}\n`);
     });
   });

@@ -5,7 +5,7 @@ const HELP = `A job queue that loses no job: BullMQ on three nodes of the store,
 
   node examples/job-queue/dist/main.js
 
-It takes no options. Nodes, producer and workers are processes of their own, which listen on free ports of this machine and keep their data
+It takes no options. Nodes, producer and workers are separate processes, which listen on free ports of this machine and keep their data
 in the system's temporary directory. It takes about half a minute, and exits with 0 if every job was done.
 `;
 

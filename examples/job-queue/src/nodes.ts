@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 
-/** Where clients find a node. */
+/** The address of a node for Redis clients. */
 export interface Door {
   readonly host: string;
   readonly port: number;
@@ -13,12 +13,12 @@ export interface Door {
 /** The program of the store's nodes: `redis-store node` runs it, too. */
 const PROGRAM = join(dirname(createRequire(import.meta.url).resolve('@synod/redis-store')), 'main.js');
 
-/** Three nodes of the store on this machine, each a process of its own. They end with this one. */
+/** Three nodes of the store on this machine, each in its own process. They exit with this process. */
 export class Nodes {
   readonly #file: string;
   readonly #running = new Map<string, ChildProcess>();
 
-  /** `peers`: by node, where it listens to the others. */
+  /** `peers`: the peer address of each node. */
   constructor(
     directory: string,
     readonly doors: Readonly<Record<string, Door>>,
@@ -29,7 +29,7 @@ export class Nodes {
     writeFileSync(this.#file, JSON.stringify({ cluster: 'jobs', storage: 'file', data: 'data', nodes }));
   }
 
-  /** Resolves once they serve clients. */
+  /** Resolves once the nodes serve clients. */
   async start(...ids: readonly string[]): Promise<void> {
     const started = ids.map((id) =>
       fork(PROGRAM, ['--node', id, '--config', this.#file], { stdio: ['ignore', 'ignore', 'inherit', 'ipc'], execArgv: [] }),
@@ -40,7 +40,7 @@ export class Nodes {
         (child) =>
           new Promise<void>((resolve, reject) => {
             child.on('message', (message) => message === 'listening' && resolve());
-            child.once('exit', () => reject(new Error('a node has ended before it served')));
+            child.once('exit', () => reject(new Error('a node exited before it was ready')));
           }),
       ),
     );
@@ -54,7 +54,7 @@ export class Nodes {
     await Promise.all(
       ids.map(async (id) => {
         const child = this.#running.get(id);
-        // False if it has ended already.
+        // False if the process has already exited.
         if (child?.kill('SIGKILL')) await once(child, 'exit');
       }),
     );

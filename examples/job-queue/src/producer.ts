@@ -3,17 +3,17 @@ import { settingsOf, tell } from '@synod/example-processes';
 import { Queue } from 'bullmq';
 import { connectionTo, QUEUE, type Settings } from './queue.js';
 
-/** It has been told that the job is in the queue. */
+/** Reported when the queue has acknowledged a job. */
 export interface Added {
   readonly is: 'added';
   readonly order: number;
 }
 
-/** ms between two orders. */
+/** The interval between orders, in ms. */
 const PACE = 20;
 
 const queue = new Queue(QUEUE, { connection: connectionTo(settingsOf<Settings>().doors) });
-// Connections that break are made again.
+// Broken connections are reopened automatically.
 queue.on('error', () => {});
 let isOpen = true;
 process.once('message', () => {
@@ -21,7 +21,7 @@ process.once('message', () => {
 });
 
 for (let order = 1; isOpen; order++) {
-  // With an id of its own, a job that is added again, since the answer was lost, is still one job.
+  // The job id deduplicates a job that is added again after a lost reply.
   await queue.add('invoice', { order }, { jobId: `order-${order}` });
   tell({ is: 'added', order } satisfies Added);
   await sleep(PACE);

@@ -3,20 +3,20 @@ import type { Door } from './nodes.js';
 
 export const QUEUE = 'invoices';
 
-/** What a producer or a worker is started with. */
+/** The startup settings of a producer or a worker. */
 export interface Settings {
   readonly doors: readonly Door[];
 }
 
-/** Any node will do, and if it dies, any other. They answer as Sentinels do; `name` may be any. */
+/** Connects to any node, and fails over to another. The nodes answer like Sentinels, and accept any `name`. */
 export const connectionTo = (doors: readonly Door[]): ConnectionOptions => ({
   sentinels: [...doors],
   name: 'synod',
   maxRetriesPerRequest: null,
   sentinelRetryStrategy: () => 100,
-  // A machine that dies closes no connection. Between 11 and 13 s, BullMQ closes it itself, and must not be disturbed.
+  // A crashed machine closes no connection. BullMQ closes it itself after 11 to 13 s, so this timeout must not interfere.
   socketTimeout: 15_000,
   sentinelCommandTimeout: 1000,
-  // Without a majority, commands wait: a job would count as failed if its end cannot be written.
+  // Without a majority, commands wait: a job would count as failed if its completion could not be written.
   reconnectOnError: ({ message }: Error) => /^(UNAVAILABLE|TIMEOUT)/.test(message) && 2,
 });

@@ -6,7 +6,7 @@ import type { Written } from './worker.js';
 
 const IDS = ['a', 'b', 'c'];
 
-/** Orders that come before a node is killed, and while it is down. */
+/** The number of orders before a node is killed, and while it is down. */
 const SOME = 20;
 
 const program = (name: string): URL => new URL(`${name}.js`, import.meta.url);
@@ -16,7 +16,7 @@ const doorOf = (place: string): Door => {
   return { host: hostname, port: Number(port) };
 };
 
-/** Jobs go through the queue while its nodes are killed in turn. Each is to be done. */
+/** Sends jobs through the queue while its nodes are killed in turn. Every job must complete. */
 export const play = async (stage: Stage): Promise<void> => {
   const { peers, doors: places } = await freePlaces(IDS);
   const doors = Object.fromEntries(IDS.map((id) => [id, doorOf(places[id] as string)]));

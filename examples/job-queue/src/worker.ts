@@ -2,7 +2,7 @@ import { settingsOf, tell } from '@synod/example-processes';
 import { Worker } from 'bullmq';
 import { connectionTo, QUEUE, type Settings } from './queue.js';
 
-/** It has written an invoice. */
+/** Reported when the worker has written an invoice. */
 export interface Written {
   readonly is: 'written';
   readonly order: number;
@@ -14,7 +14,7 @@ const worker = new Worker<{ readonly order: number }>(
   async ({ data: { order } }) => {
     tell({ is: 'written', order } satisfies Written);
   },
-  // ms: a job that was given to a worker which never heard of it is given to another one after that time.
+  // A job that was assigned to a worker but never reached it is reassigned after this time, in ms.
   { connection: connectionTo(doors), concurrency: 5, lockDuration: 10_000, stalledInterval: 5_000 },
 );
 worker.on('error', () => {});

@@ -1,2 +1,2 @@
-/** @deprecated It is `@synod/redis-store` now. */
+/** @deprecated Use `@synod/redis-store`. */
 export * from '@synod/redis-store';

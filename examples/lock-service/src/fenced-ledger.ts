@@ -5,8 +5,8 @@ export interface Written {
 }
 
 /**
- * What the lock protects: lines, written by one at a time. The fence: who comes with a token below the highest seen had the lock
- * before somebody who has written since, and is refused, however late it is and whatever it believes. A real one keeps the
+ * The resource that the lock protects: a list of lines with one writer at a time. Fencing: a write whose token is below the highest
+ * one seen comes from an earlier lock holder, and is refused, even if that writer believes it holds the lock. A real resource stores the
  * highest token with its data, in the same transaction.
  */
 export class FencedLedger {

@@ -1,12 +1,12 @@
 import { onStage } from '@synod/example-processes';
 import { Story } from './story.js';
 
-const HELP = `One writer at a time: three nodes keep a lock, two workers want it, and everybody dies or stands still at the wrong moment.
+const HELP = `One writer at a time: three nodes keep a lock, two workers want it, and processes crash or pause at the worst moment.
 
   node examples/lock-service/dist/main.js
 
-It takes no options. Nodes and workers are processes of their own, which listen on free ports of this machine and keep their data in
-the system's temporary directory. It ends by itself, in some ten seconds: with 0 if no late write came through.
+It takes no options. Nodes and workers are separate processes, which listen on free ports of this machine and keep their data in
+the system's temporary directory. It takes about ten seconds, and exits with 0 if no stale write was accepted.
 `;
 
 const STEP_TIMEOUT_MS = 120_000;

@@ -4,11 +4,11 @@ import { fileStorage } from '@synod/storage-file';
 import { zmqTransport } from '@synod/transport-zmq';
 import { cluster, locks } from './deployment.js';
 
-/** What a node process is told at its start. */
+/** The startup settings of a node process. */
 export interface NodeSettings {
   readonly self: string;
   readonly peers: Readonly<Record<string, string>>;
-  /** Where workers come in. */
+  /** The endpoint to which workers connect. */
   readonly door: string;
   readonly directory: string;
 }

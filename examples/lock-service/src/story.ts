@@ -5,10 +5,10 @@ import { FencedLedger } from './fenced-ledger.js';
 import type { NodeSettings } from './node.js';
 import type { Order, WorkerSettings, WorkerWords } from './worker.js';
 
-/** ms. */
+/** The lease duration, in ms. */
 const LEASE = 2000;
 
-/** Nodes, workers, and what happens to them. */
+/** The scenario: nodes, workers, and the faults injected into them. */
 export class Story {
   readonly #ledger = new FencedLedger();
   readonly #leadership = new Leadership();
@@ -34,7 +34,7 @@ export class Story {
     await this.#writes(one);
 
     one.freeze();
-    this.#tell('worker-1 is frozen (SIGSTOP) as it is about to write again, and does not know');
+    this.#tell('worker-1 is frozen (SIGSTOP) just before its next write');
     order(one, 'write');
     const granted = this.#acquires(two);
     granted.catch(() => {});
@@ -50,12 +50,12 @@ export class Story {
     await this.#writes(two);
     const late = this.#writes(one);
     one.goOn();
-    this.#tell('worker-1 goes on (SIGCONT), and believes that it holds the lock');
+    this.#tell('worker-1 resumes (SIGCONT), and believes that it holds the lock');
     const tooLate = await late;
     const held = one.hears('renewed');
     order(one, 'renew');
     const renewed = (await held).held;
-    this.#tell(`worker-1 asks to renew its lease, and is told that it ${renewed ? 'holds' : 'has lost'} the lock`);
+    this.#tell(`worker-1 asks to renew its lease, and learns that it ${renewed ? 'holds' : 'has lost'} the lock`);
 
     await this.#startNode(leader).hears('running');
     this.#tell(`node ${leader} runs again`);
@@ -70,7 +70,7 @@ export class Story {
     await Promise.all([one, two, ...this.#nodes.values()].map((child) => child.stop()));
     console.log(`\nThe ledger holds\n${this.#ledger.lines.map((line) => `  ${line}`).join('\n')}`);
     if (tooLate || renewed || tokens.some((token, i) => token <= (tokens[i - 1] ?? 0)))
-      throw new Error('a late write came through, or a token was no higher than the one before: this must not be');
+      throw new Error('fencing failed: a stale write was accepted, or a token did not increase');
   }
 
   #startNode(self: string): Child<NodeWords> {
@@ -97,7 +97,7 @@ export class Story {
     });
   }
 
-  /** The token. */
+  /** Resolves with the fencing token. */
   async #acquires(worker: Child<WorkerWords>): Promise<number> {
     const granted = worker.hears('granted');
     order(worker, 'acquire');
@@ -106,7 +106,7 @@ export class Story {
     return token;
   }
 
-  /** Whether the ledger takes what the worker sends it next. */
+  /** Resolves with whether the ledger accepts the worker's next write. */
   async #writes(worker: Child<WorkerWords>): Promise<boolean> {
     const { token } = await worker.hears('write');
     const { accepted, highest } = this.#ledger.write(token, `${worker.name}, under token ${token}`);

@@ -7,14 +7,14 @@ import { cluster, locks } from './deployment.js';
 export interface WorkerSettings {
   readonly self: string;
   readonly doors: Readonly<Record<string, string>>;
-  /** ms. */
+  /** The lease duration, in ms. */
   readonly lease: number;
 }
 
-/** What a worker is told to do. */
+/** A command from the parent process. */
 export type Order = { readonly do: 'acquire' | 'renew' | 'release' | 'write' };
 
-/** What it tells. `write` goes to the ledger. */
+/** A report to the parent process, which forwards `write` to the ledger. */
 export type WorkerWords =
   | { readonly is: 'running' }
   | { readonly is: 'waiting'; readonly why: string }
@@ -42,7 +42,7 @@ const obey = async (order: Order): Promise<void> => {
       grant = granted;
       return say({ is: 'granted', token: grant.token });
     }
-    // It does not look at its clock first: whatever it found, it could be frozen between that and writing.
+    // Checking the clock first would not help: the worker could be paused between the check and the write.
     case 'write':
       return say({ is: 'write', token: grant.token });
     case 'renew':

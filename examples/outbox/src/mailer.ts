@@ -7,11 +7,11 @@ import { SavedPosition } from './saved-position.js';
 
 export interface MailerSettings {
   readonly peers: Readonly<Record<string, string>>;
-  /** The file that says how far it has come. */
+  /** The file that stores the mailer's position in the change feed. */
   readonly position: string;
 }
 
-/** `key`: by which the post office knows a mail that it has already. It says "taken". */
+/** `key`: the idempotency key by which the post office detects a duplicate. It replies "taken". */
 export interface Mail {
   readonly is: 'mail';
   readonly key: string;
@@ -26,11 +26,11 @@ const send = async ({ id, customer }: Order): Promise<void> => {
   await once(process, 'message');
 };
 
-// A node outside the topology: it keeps nothing but its position.
+// A node outside the topology: it stores only its position.
 const node = await startNode({ self: 'mailer', cluster }, tcpTransport({ peers }), orders);
 const saved = new SavedPosition(path);
 for await (const { command, state, position } of node.of(orders).changes({ after: await saved.read() })) {
-  // Of orders that are forgotten, the post office knows which it has.
+  // For orders that were truncated from the log, the post office detects duplicates.
   for (const order of state === undefined ? [command] : state.query('all')) await send(order);
   await saved.write(position);
 }

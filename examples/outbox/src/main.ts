@@ -1,12 +1,12 @@
 import { onStage } from '@synod/example-processes';
 import { Story } from './story.js';
 
-const HELP = `One mail for each order, whatever dies: three nodes keep orders, and a mailer follows them.
+const HELP = `One mail for each order, despite crashes: three nodes keep orders, and a mailer follows them.
 
   node examples/outbox/dist/main.js
 
-It takes no options. Nodes and the mailer are processes of their own, which listen on free ports of this machine and keep their data in
-the system's temporary directory. No mail leaves it. It ends by itself, in some ten seconds: with 0 if each order had its mail.
+It takes no options. Nodes and the mailer are separate processes, which listen on free ports of this machine and keep their data in
+the system's temporary directory. No real mail is sent. It takes about ten seconds, and exits with 0 if each order got its mail.
 `;
 
 const STEP_TIMEOUT_MS = 120_000;

@@ -4,7 +4,7 @@ import { fileStorage } from '@synod/storage-file';
 import { tcpTransport } from '@synod/transport-tcp';
 import { cluster, orders } from './deployment.js';
 
-/** What a node process is told at its start. */
+/** The startup settings of a node process. */
 export interface NodeSettings {
   readonly self: string;
   readonly peers: Readonly<Record<string, string>>;

@@ -1,10 +1,10 @@
 import type { Mail } from './mailer.js';
 
-/** Delivers each mail once, by its key. Whoever sends mails for others has such a thing: an `Idempotency-Key`, a message id, a unique column. */
+/** Delivers each mail once, by its key. Real mail services deduplicate too: by an `Idempotency-Key`, a message id or a unique column. */
 export class PostOffice {
   readonly delivered: Mail[] = [];
   readonly #keys = new Set<string>();
-  /** How often a mail came again. */
+  /** The number of duplicates received. */
   again = 0;
 
   take(mail: Mail): void {

@@ -1,10 +1,10 @@
 import { readFile, rename, writeFile } from 'node:fs/promises';
 
-/** How far somebody has followed a group, in a file. */
+/** A consumer's position in the change feed of a group, stored in a file. */
 export class SavedPosition {
   constructor(private readonly path: string) {}
 
-  /** Undefined if nothing was followed yet. */
+  /** Undefined if no position was saved yet. */
   async read(): Promise<string | undefined> {
     try {
       return await readFile(this.path, 'utf8');
@@ -14,7 +14,7 @@ export class SavedPosition {
     }
   }
 
-  /** Whoever dies meanwhile has the old one or the new one. */
+  /** Saves atomically: a crash leaves either the old position or the new one. */
   async write(position: string): Promise<void> {
     await writeFile(`${this.path}.new`, position);
     await rename(`${this.path}.new`, this.path);

@@ -8,12 +8,12 @@ import type { NodeSettings } from './node.js';
 import { PostOffice } from './post-office.js';
 
 const ORDERS = 30;
-/** The mailer is killed when it has sent these, and does not know yet that they arrived. */
+/** The mailer is killed after it has sent these mails, before they are acknowledged. */
 const DEADLY = [5, 12, 20];
 /** The leader is killed after this order. */
 const LAST_OF_LEADER = 15;
 
-/** Orders come in, and whoever works on them dies. */
+/** The scenario: orders arrive while the mailer and the leader are killed. */
 export class Story {
   readonly #office = new PostOffice();
   readonly #leadership = new Leadership();
@@ -48,7 +48,7 @@ export class Story {
     await shop.stop();
     const { delivered: mails, again } = this.#office;
     this.stage.tell(`${mails.length} mails are delivered, one for each order; ${again} came twice, and were recognized`);
-    if (mails.some(({ key }, i) => key !== `order ${i + 1}`)) throw new Error('a mail is missing, or out of order: this must not be');
+    if (mails.some(({ key }, i) => key !== `order ${i + 1}`)) throw new Error('a mail is missing or out of order');
   }
 
   #take(mail: Mail): void {
@@ -62,7 +62,7 @@ export class Story {
 
   async #replaceMailer(key: string): Promise<void> {
     await this.#mailer?.kill();
-    this.stage.tell(`the mailer is killed (SIGKILL): it has sent the mail for ${key}, and not noted it`);
+    this.stage.tell(`the mailer is killed (SIGKILL): it has sent the mail for ${key}, but not saved its position`);
     this.#startMailer();
   }
 

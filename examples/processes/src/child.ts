@@ -1,18 +1,18 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 
-/** What a process tells the one that started it: `is` says what kind of thing. */
+/** A message from a child process to its parent. `is` names its kind. */
 export interface Word {
   readonly is: string;
 }
 
-/** A program in a process of its own. `Words`: what it tells. */
+/** A program in a child process. `Words`: the messages that it sends. */
 export class Child<Words extends Word = Word> {
   readonly #process: ChildProcess;
-  /** Resolves when the process is gone. */
+  /** Resolves when the process has exited. */
   readonly ended: Promise<unknown>;
 
-  /** `settings` are plain data. `heard` is told each word. */
+  /** `settings` must be plain data. `heard` is called with each message. */
   constructor(
     readonly name: string,
     program: URL,
@@ -32,7 +32,7 @@ export class Child<Words extends Word = Word> {
     this.#process.send(word, () => {});
   }
 
-  /** Resolves with the next word of this kind. Rejects if the process ends. */
+  /** Resolves with the next message of this kind. Rejects if the process exits. */
   hears<Is extends Words['is']>(is: Is): Promise<Extract<Words, { readonly is: Is }>> {
     const hearing = new Promise<Extract<Words, { readonly is: Is }>>((resolve, reject) => {
       const hear = (word: Words): void => {
@@ -41,14 +41,14 @@ export class Child<Words extends Word = Word> {
         resolve(word as Extract<Words, { readonly is: Is }>);
       };
       this.#process.on('message', hear);
-      void this.ended.then(() => reject(new Error(`${this.name} has ended`)));
+      void this.ended.then(() => reject(new Error(`${this.name} has exited`)));
     });
-    // Whoever waits for something else first still hears of it.
+    // Avoid an unhandled rejection: a caller that awaits something else first still gets the error later.
     hearing.catch(() => {});
     return hearing;
   }
 
-  /** As a process that gets no time: nothing of it runs, and nobody is told. */
+  /** Suspends the process without notifying it or its peers, as if it got no CPU time. */
   freeze(): void {
     this.#process.kill('SIGSTOP');
   }
@@ -62,7 +62,7 @@ export class Child<Words extends Word = Word> {
     await this.ended;
   }
 
-  /** Asks it to stop, and sees to it that it does. */
+  /** Asks the process to stop, and kills it if it does not. */
   async stop(patience = 5_000): Promise<void> {
     const timer = setTimeout(() => this.#process.kill('SIGKILL'), patience);
     this.#process.kill('SIGTERM');

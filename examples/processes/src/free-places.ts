@@ -2,7 +2,7 @@ import { randomInt } from 'node:crypto';
 import { createSocket } from 'node:dgram';
 import { createServer, type Server } from 'node:net';
 
-/** Below those that systems give to outgoing connections, so that nobody has taken them when they come to be used. */
+/** Ports below the ephemeral range, so that no outgoing connection takes one before it is used. */
 const PORTS = [20_000, 32_000] as const;
 
 const listening = (port: number): Promise<Server | undefined> =>
@@ -21,13 +21,13 @@ const reserve = (port: number): Promise<boolean> =>
     socket.once('error', () => socket.close(() => resolve(false))).bind(port, '127.0.0.1', () => resolve(true));
   });
 
-/** Where the nodes of a deployment listen: to each other, and to clients. */
+/** The endpoints of the nodes of a deployment: for peers, and for clients. */
 export interface Places {
   readonly peers: Readonly<Record<string, string>>;
   readonly doors: Readonly<Record<string, string>>;
 }
 
-/** For each node two endpoints of this machine that nobody listens at. */
+/** Finds two free local endpoints for each node. */
 export const freePlaces = async (nodes: readonly string[]): Promise<Places> => {
   const servers = new Map<number, Server>();
   while (servers.size < 2 * nodes.length) {

@@ -1,6 +1,6 @@
 import type { NodeWords } from './serve.js';
 
-/** Who leads, by what nodes tell as they begin to: the highest ballot counts, whoever is heard last. */
+/** Tracks the leader from the nodes' election reports. The highest ballot wins, regardless of the order of arrival. */
 export class Leadership {
   #round = 0;
   #leader: string | undefined;
@@ -13,7 +13,7 @@ export class Leadership {
     for (const look of [...this.#waiting]) look();
   }
 
-  /** Resolves once somebody leads who is not one of these. */
+  /** Resolves once a node other than these leads. */
   otherThan(...dead: readonly string[]): Promise<string> {
     return new Promise((resolve) => {
       const look = (): void => {

@@ -1,18 +1,18 @@
 import type { Node } from '@synod/core';
 import { tell } from './words.js';
 
-/** What a node tells the stage: that it runs, and each time that it begins to lead, in which round of ballots. */
+/** A node's reports to the parent process: that it is running, and each election that it wins, with the ballot round. */
 export type NodeWords = { readonly is: 'running' } | { readonly is: 'leading'; readonly round: number };
 
-/** Starts a node, and runs it until this process is told to stop, or the one that started it is gone. */
+/** Starts a node, and runs it until this process is asked to stop or its parent exits. */
 export const serve = (node: Node): void => {
   const stop = (): void => void node.stop$().subscribe({ error: fail, complete: () => process.exit(0) });
   process.once('SIGTERM', stop);
   process.once('disconnect', stop);
-  // Ctrl-C reaches all processes of a terminal; the stage says what becomes of this one.
+  // Ctrl-C reaches all processes of a terminal; the parent decides when this one stops.
   process.on('SIGINT', () => {});
   node.failure$.subscribe(fail);
-  // Before it starts: on a busy machine the others may have elected it before it hears that it runs.
+  // Subscribe before the start: on a busy machine the node may be elected before its start completes.
   node.events$.subscribe(({ event, ballot }) => {
     if (event === 'leading') tell({ is: 'leading', round: Number.parseInt(String(ballot), 10) } satisfies NodeWords);
   });

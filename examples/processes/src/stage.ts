@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Child, type Word } from './child.js';
 
-/** Where an example plays: its child processes, and a directory for their data. */
+/** The environment of an example: its child processes, and a directory for their data. */
 export interface Stage {
   readonly directory: string;
-  /** `heard` is told each word of it. */
+  /** `heard` is called with each message from the child. */
   start<Words extends Word>(name: string, program: URL, settings: object, heard?: (word: Words) => void): Child<Words>;
-  /** A line, behind the time that has passed. */
+  /** Prints a line, prefixed with the elapsed time. */
   tell(line: string): void;
 }
 
@@ -33,12 +33,12 @@ export const onStage = async (stepTimeoutMs: number, play: (stage: Stage) => Pro
       console.log(`${((performance.now() - began) / 1000).toFixed(1).padStart(5)} s  ${line}`);
     },
   };
-  // Whatever ends this process, and be it an error of its own.
+  // Clean up however this process exits, even after an uncaught error.
   process.once('exit', () => {
     for (const child of children) if (child.running) void child.kill();
   });
   const cutShort = new Promise<void>((resolve, reject) => {
-    // Nobody reads what is told any more, as behind `| head`.
+    // stdout was closed, for example by `| head`.
     process.stdout.on('error', () => resolve());
     stepTimer = setTimeout(() => reject(new Error(`The example made no progress for ${stepTimeoutMs / 1000} s.`)), stepTimeoutMs);
     for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => reject(new Error('interrupted')));

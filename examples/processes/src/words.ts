@@ -1,9 +1,9 @@
 import type { Word } from './child.js';
 
-/** What the process was given when it was started. */
+/** The startup settings of this process. */
 export const settingsOf = <Settings>(): Settings => JSON.parse(process.argv[2] ?? 'null') as Settings;
 
-/** To the process that started this one. */
+/** Sends a message to the parent process. */
 export const tell = <Told extends Word>(word: Told): void => {
   if (process.connected) process.send?.(word, undefined, undefined, () => {});
 };

@@ -22,7 +22,7 @@ const nodes = await Promise.all(
 const [north, south, west] = nodes.map((node) => node.of(tickets)) as [Tickets, Tickets, Tickets];
 const offices = [north, south, west];
 
-/** What became of a change, in a word or two. */
+/** The outcome of a change, as a short string. */
 const outcomeOf = (change: Promise<unknown>): Promise<string> =>
   change.then(
     () => 'done',
@@ -43,7 +43,7 @@ const tell = (what: string, found: unknown): void => console.log(`${what.padEnd(
 
 // No log, and no leader: each office writes through its own node.
 const opened = await Promise.all(offices.map((office, i) => office.setOnce('friday', { left: 20, price: 30 + i })));
-tell('three offices open friday at once; versions they are told of', new Set(opened.map(({ version }) => version)).size);
+tell('three offices open friday at once; distinct versions returned', new Set(opened.map(({ version }) => version)).size);
 
 const sales = Array.from({ length: 30 }, (_, i) => outcomeOf((offices[i % 3] as Tickets).change('friday', sell(1))));
 tell('30 sales of one ticket each, of 20, at three offices at once', tally(await Promise.all(sales)));
@@ -61,7 +61,7 @@ tell(
   (await Promise.all(repriced)).map((outcome) => outcome.split(':')[0]).sort(),
 );
 
-// A proposer that made the last change of a key has the promises for its next one already.
+// The proposer that made the last change of a key already holds the promises for its next one.
 await south.setOnce('sunday', { left: 100, price: 30 });
 for (const [what, office] of [
   ['first change at another office', north],
@@ -71,10 +71,10 @@ for (const [what, office] of [
   meter.take();
   await office.change('sunday', sell(1));
   const { prepares, accepts } = meter.take();
-  tell(`sunday, ${what}`, `${prepares === 0 ? 'phase 2 alone: one round trip' : 'phase 1 first'} (${prepares} prepare, ${accepts} accept)`);
+  tell(`sunday, ${what}`, `${prepares === 0 ? 'phase 2 only: one round trip' : 'phase 1 first'} (${prepares} prepare, ${accepts} accept)`);
 }
 
-// What was never proposed did not happen. What was proposed, and not answered, may have.
+// A change that was never proposed had no effect. One that was proposed but not answered may have taken effect.
 const short = { deadline: 1000 };
 lostAnswers.lose('promise', 'accepted');
 tell(
@@ -87,7 +87,7 @@ tell('a change at west, to which no vote comes back', await outcomeOf(asked));
 tell('what north reads then', JSON.stringify((await north.read('monday')).value));
 lostAnswers.lose();
 const again = await asked.catch((error: UnknownOutcomeError<{ value: unknown }>) => error.retry());
-tell('west asks again what became of it: nothing happens twice', JSON.stringify(again.value));
+tell('west retries to learn the outcome: nothing happens twice', JSON.stringify(again.value));
 
 await north.delete('monday');
 const gone = nodes.map((node) => firstValueFrom(node.status$.pipe(filter(({ groups }) => groups.tickets?.keys === 3))));

@@ -1,12 +1,12 @@
 import { decorate } from '@synod/core';
 import { filter, tap } from 'rxjs';
 
-/** Counts the questions that acceptors are asked. Each acceptor is asked once for each round trip. */
+/** Counts the requests that acceptors receive. Each acceptor receives one per round trip. */
 export class Meter {
   #prepares = 0;
   #accepts = 0;
 
-  /** As a part of a deployment. */
+  /** The counter as a part of a deployment. */
   readonly part = decorate('acceptor', (actor) => (mailbox$, context) => {
     const counted$ = mailbox$.pipe(
       tap(({ message }) => {
@@ -17,7 +17,7 @@ export class Meter {
     return actor(counted$, context);
   });
 
-  /** What was counted since it was asked last. */
+  /** Returns the counts since the previous call. */
   take(): { readonly prepares: number; readonly accepts: number } {
     const counted = { prepares: this.#prepares, accepts: this.#accepts };
     this.#prepares = this.#accepts = 0;
@@ -25,7 +25,7 @@ export class Meter {
   }
 }
 
-/** Loses what acceptors answer to the proposer of one node: messages of these kinds. */
+/** Drops the acceptors' replies of these kinds to the proposer of one node. */
 export class LostAnswers {
   #lost: readonly string[] = [];
 

@@ -1,6 +1,6 @@
 import { group, type RegisterClient, type Rejected, register, reject } from '@synod/core';
 
-/** What is kept under the name of an evening. */
+/** The value stored under the name of an evening. */
 export interface Evening {
   readonly left: number;
   readonly price: number;
@@ -10,7 +10,7 @@ export const tickets = group('tickets', register<Evening>());
 
 export type Tickets = RegisterClient<Evening>;
 
-/** A change is a function of what is there; it runs where it is called, and as often as it takes. */
+/** A change is a function of the current value. It runs on the caller's node, and may be retried. */
 export const sell =
   (count: number) =>
   (evening: Evening | undefined): Evening | Rejected => {

@@ -4,15 +4,15 @@ import { fileStorage } from '@synod/storage-file';
 import { tcpTransport } from '@synod/transport-tcp';
 import { ringPaxos } from './ring-paxos.js';
 
-/** What a node process is told at its start. */
+/** The startup settings of a node process. */
 export interface NodeSettings {
   readonly self: string;
-  /** Where each node listens. */
+  /** The address of each node. */
   readonly peers: Readonly<Record<string, string>>;
   readonly directory: string;
 }
 
-/** What it tells besides how its node is. */
+/** The reports of the process, in addition to those about its node. */
 export type Added = { readonly is: 'added'; readonly total: number };
 
 const { self, peers, directory } = settingsOf<NodeSettings>();

@@ -6,13 +6,13 @@ const { ascii, index, list, message } = fields;
 /** An Accept on its way round the ring. */
 interface Pass extends Omit<Accept, 'kind'> {
   readonly kind: 'pass';
-  /** The acceptors that have not had it yet, in their order. */
+  /** The acceptors that have not received it yet, in ring order. */
   readonly ring: readonly string[];
 }
 
 const pass = message<Pass>('pass', { ballot, first: index, entries, commit: index, truncate: index, ring: list(ascii, 1) });
 
-/** Sends each proposal to one acceptor. Those that did not answer lately get it directly, and so does whoever was passed by. */
+/** Sends each proposal to one acceptor. Acceptors that have not replied recently, or were skipped, receive it directly. */
 class RingPhase2 extends Proposals {
   #alive: ReadonlySet<string> = new Set();
 
@@ -37,8 +37,8 @@ class RingPhase2 extends Proposals {
 }
 
 /**
- * Multi-Paxos in which acceptors hand proposals to each other: the leader sends each command once, however many acceptors there are, so its network
- * is no bottleneck. Each acceptor answers the leader itself.
+ * Multi-Paxos in which acceptors forward proposals to each other: the leader sends each command once, however many acceptors there are, so its network
+ * is not a bottleneck. Each acceptor replies directly to the leader.
  */
 export const ringPaxos = () =>
   replicatedLog({

@@ -14,7 +14,7 @@ import type { ContainerModule } from 'inversify';
 import { map } from 'rxjs';
 import { ringPaxos } from './ring-paxos.js';
 
-/** A list whose log goes round a ring, on trial. `parts` may change it, as a planted bug does. */
+/** The system under test: a list replicated over a ring. `parts` may modify it, for example to plant a bug. */
 export const ringOn = (nodes: readonly string[], ...parts: readonly ContainerModule[]): Subject<ListClient> => {
   const topology = colocated(nodes);
   return {
@@ -33,7 +33,7 @@ export const ringOn = (nodes: readonly string[], ...parts: readonly ContainerMod
   };
 };
 
-/** A planted bug: of several proposals an acceptor hands on the last one alone, in the place of the first. */
+/** A planted bug: an acceptor forwards only the last of several proposals, in the slot of the first. */
 export const losesSome = decorate(
   'acceptor',
   (actor) => (mailbox$, context) =>

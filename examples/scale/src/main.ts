@@ -1,26 +1,26 @@
 import { onStage } from '@synod/example-processes';
 import { measure } from './measure.js';
 
-const HELP = `The same requests on 3, 5, 7 and 9 processes: what the busiest does for a request, and the bound that follows for
+const HELP = `The same requests on 3, 5, 7 and 9 processes: the CPU cost of a request on the busiest one, and the resulting throughput bound for
 as many machines.
 
   node examples/scale/dist/main.js [SECONDS]
 
-Each takes so many seconds, 26 unless you say otherwise, most of them to warm up. All processes share this machine, so more of them are no
-faster here. If each has a machine of its own, the busiest has no time for more requests than the bound says; disks and networks may set a
+Each run takes SECONDS (default: 26), most of it warm-up. All processes share this machine, so more of them are no
+faster here. With one machine per process, the CPU of the busiest limits throughput to the bound; disks and networks may set a
 lower one. Other programs that are busy meanwhile make every figure worse. Nothing is left behind, even if you press Ctrl-C.
 `;
 
 const ALL = ['proposer', 'leader', 'acceptor', 'learner'];
-/** Whoever votes is a learner too: otherwise the log would grow whenever a node that serves is down. */
+/** Every acceptor is a learner too: otherwise the log would grow whenever a serving node is down. */
 const DECIDES = ['leader', 'acceptor', 'learner'];
 const LEADS = ['leader'];
 const VOTES = ['acceptor', 'learner'];
 const SERVES = ['proposer', 'learner'];
 
-/** What each process plays, and why. Requests go to all that propose, and any one process may fail. */
+/** The roles of each process, keyed by the rationale. Requests go to all proposers, and any one process may fail. */
 const LAYOUTS: Readonly<Record<string, readonly (readonly string[])[]>> = {
-  'three must vote if one may fail, so each plays every role': [ALL, ALL, ALL],
+  'three must vote if one may fail, so each has every role': [ALL, ALL, ALL],
   'to serve a request costs more than to decide it, so two more serve': [ALL, ALL, ALL, SERVES, SERVES],
   'the leader is the busiest, so requests go to four others': [DECIDES, DECIDES, DECIDES, SERVES, SERVES, SERVES, SERVES],
   'the leader is the busiest again, so others vote': [LEADS, LEADS, VOTES, VOTES, VOTES, SERVES, SERVES, SERVES, SERVES],
@@ -29,7 +29,7 @@ const LAYOUTS: Readonly<Record<string, readonly (readonly string[])[]>> = {
 const [first = '26'] = process.argv.slice(2);
 if (first === '--help' || first === '-h') console.log(HELP);
 else if (!(Number(first) > 0 && Number(first) <= 600)) {
-  console.error(`found ${JSON.stringify(first)}; allowed is a number of seconds up to 600, or --help`);
+  console.error(`found ${JSON.stringify(first)}; expected a number of seconds up to 600, or --help`);
   process.exitCode = 2;
 } else
   await onStage(4 * (Number(first) + 120) * 1000, async (stage) => {

@@ -6,7 +6,7 @@ import type { Kind } from './requests.js';
 
 const CALLERS = 1000;
 
-/** Runs these nodes, each a process with its roles, for so many seconds, and tells what the busiest of each kind does for a request. */
+/** Runs each node in its own process for the given seconds, and reports the cost of a request on the busiest node of each kind. */
 export const measure = async ({ directory, start, tell }: Stage, nodes: readonly (readonly string[])[], seconds: number): Promise<void> => {
   const roles = Object.fromEntries(nodes.map((each, i) => [`n${i + 1}`, each]));
   const places = Object.entries((await freePlaces(Object.keys(roles))).peers);
@@ -27,7 +27,7 @@ export const measure = async ({ directory, start, tell }: Stage, nodes: readonly
       }),
     );
   await load('write', 'read');
-  // V8 compiles what is hot meanwhile: before that, everything takes twice as long.
+  // Warm up: until V8 has optimized the hot code, everything takes twice as long.
   await sleep(seconds * 800);
   for (const kind of ['write', 'read'] as const) {
     const before = await load(kind);

@@ -5,7 +5,7 @@ import { fileStorage } from '@synod/storage-file';
 import { tcpTransport } from '@synod/transport-tcp';
 import { handle, type Kind, stock } from './requests.js';
 
-/** What a node process is told at its start. */
+/** The startup settings of a node process. */
 export interface NodeSettings {
   readonly self: string;
   readonly roles: Readonly<Record<string, readonly string[]>>;
@@ -13,13 +13,13 @@ export interface NodeSettings {
   readonly directory: string;
 }
 
-/** From now on so many callers ask, each for these kinds in turn, and for the next thing once it has an answer. */
+/** Starts closed-loop callers. Each cycles through these request kinds, and sends its next request once it has a reply. */
 export interface Load {
   readonly callers: number;
   readonly kinds: readonly Kind[];
 }
 
-/** Since the process began: µs of CPU time, and requests answered. */
+/** Totals since the process started: CPU time in µs, and requests answered. */
 export interface Usage {
   readonly is: 'usage';
   readonly cpu: number;
@@ -38,7 +38,7 @@ const call = async (): Promise<never> => {
       await handle(node, kinds[n % kinds.length] as Kind, n);
       requests++;
     } catch (error) {
-      // Not in time, as on a machine that is busy with other things.
+      // The request timed out, as it may on a busy machine.
       if (!(error instanceof SynodError)) throw error;
       await sleep(100);
     }

@@ -15,7 +15,7 @@ const { privateKey, publicKey } = generateKeyPairSync('rsa', { modulusLength: 20
 const token = Buffer.from(JSON.stringify({ user: 'ada', may: ['add', 'count'] }));
 const signature = sign('sha256', token, privateKey);
 
-/** What an application does for its n-th request: as most do, it first checks who asks, which takes 20 to 30 µs. */
+/** Handles the n-th request like a typical application: it first authenticates the caller, which takes 20 to 30 µs. */
 export const handle = async (node: Node, kind: Kind, n: number): Promise<string> => {
   if (!verify('sha256', token, publicKey, signature)) throw new Error('this token is forged');
   const article = `article ${n % 1000}`;

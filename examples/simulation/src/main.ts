@@ -2,7 +2,7 @@ import { colocated, group, multiPaxos, type ReplicatedClient, state } from '@syn
 import { allFaults, type Model, multiPaxosInvariants, rough, simulate, type Workload } from '@synod/core/simulation';
 import { logStorage } from '@synod/storage-file/log';
 
-// What is tried: seats, each for whoever books it first.
+// The system under test: seats, each of which goes to the first client that books it.
 type Booking = { seat: string; who: string };
 const booking = group(
   'booking',
@@ -17,7 +17,7 @@ const booking = group(
   }),
 );
 
-// What clients do with it.
+// The workload of the clients.
 const workload: Workload<ReplicatedClient<Booking, string, string, string | null>> = {
   next: (random, id) => {
     const key = `seat ${random.below(100)}`;
@@ -28,7 +28,7 @@ const workload: Workload<ReplicatedClient<Booking, string, string, string | null
   probe: (id) => ({ op: 'book', key: 'seat 0', arg: id }),
 };
 
-// What clients may see: the promise once more, for one seat, as if there were no cluster.
+// The sequential model that clients' results are checked against: one seat, without a cluster.
 const model: Model<string | null> = {
   initial: null,
   step: (owner, { op, arg }) => {

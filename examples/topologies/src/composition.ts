@@ -10,7 +10,7 @@ const counter = state({
   read: (value, _query: 'total') => value.total,
 });
 
-/** The same on every node, and on every client: the topology, and the group with its quorums. */
+/** The parts shared by every node and client: the topology, and the group with its quorums. */
 export const compose = ({ roles, quorums: rule }: Deployment): { readonly cluster: Topology; readonly counters: Counters } => ({
   cluster: topology(roles),
   counters: countersOf(rule),

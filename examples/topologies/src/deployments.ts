@@ -1,14 +1,14 @@
 import { counts, grid, majority, type Quorums, sets, weighted } from '@synod/core';
 
-/** Whichever node leads when it comes to it. */
+/** Stands for the node that leads at the time of the failure. */
 export const LEADER = 'the leader';
 
-/** Who plays what, and what may be lost. */
+/** The roles of each node, and the failures that the deployment tolerates. */
 export interface Deployment {
   readonly about: string;
   readonly roles: Readonly<Record<string, readonly string[]>>;
   readonly quorums: Quorums;
-  /** What is lost at a time, while commands go on: nodes, or `LEADER`. */
+  /** The nodes that are killed together while commands continue: names, or `LEADER`. */
   readonly loses: readonly string[];
 }
 
@@ -16,11 +16,11 @@ const ALL = ['proposer', 'leader', 'acceptor', 'learner'];
 const VOTES = ['acceptor'];
 const LEADS = ['leader'];
 const EXECUTES = ['learner'];
-/** Follows what is decided, without a vote, and answers queries of its own node. */
+/** A non-voting replica: it learns decisions, and answers queries on its own node. */
 const READS = ['proposer', 'learner'];
 const LEADS_AND_EXECUTES = ['leader', 'learner'];
 
-/** Whole sites may be lost: commands are on a disk of each of two sites, and elections ask all of two. */
+/** Whole sites may be lost: each command is on disk at two sites, and an election needs all nodes of two sites. */
 const SITES = [
   ['oslo-1', 'oslo-2'],
   ['rome-1', 'rome-2'],
@@ -31,7 +31,7 @@ const twoSites = SITES.flatMap((one, i) => SITES.slice(i + 1).map((other) => [on
 
 export const DEPLOYMENTS: Readonly<Record<string, Deployment>> = {
   colocated: {
-    about: 'every node plays every role',
+    about: 'every node has every role',
     roles: { a: ALL, b: ALL, c: ALL },
     quorums: majority,
     loses: [LEADER],

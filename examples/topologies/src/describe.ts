@@ -6,7 +6,7 @@ const ROLES = ['proposer', 'leader', 'acceptor', 'learner'];
 
 const mayCrash = (count: number): string => (count === 0 ? 'none may crash' : `any ${count} may crash`);
 
-/** Who plays what, and how many may crash, role by role. */
+/** Lists the nodes of each role, and how many of them may crash. */
 export const describe = (name: string, deployment: Deployment): string => {
   const { cluster } = compose(deployment);
   const acceptors = cluster.playing('acceptor');

@@ -5,14 +5,14 @@ import { zmqTransport } from '@synod/transport-zmq';
 import { compose } from './composition.js';
 import { DEPLOYMENTS, type Deployment } from './deployments.js';
 
-/** What a node process is told at its start. */
+/** The startup settings of a node process. */
 export interface NodeSettings extends Places {
   readonly deployment: string;
   readonly self: string;
   readonly directory: string;
 }
 
-/** `applied`: the slots that it has executed, if it is a learner. `total`: what it answers from its own replica, if it can be asked. */
+/** `applied`: the slots executed, if the node is a learner. `total`: the result of a local query, if the node serves queries. */
 export interface Report {
   readonly is: 'report';
   readonly applied?: number;

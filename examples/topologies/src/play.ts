@@ -11,7 +11,7 @@ const COMMANDS = 5;
 
 type Client = ReplicatedClient<{ add: number }, number, 'total', number>;
 
-/** Starts each node of a deployment as a process, loses what may be lost, and brings it back. Commands come from a client node. */
+/** Starts each node of a deployment as a process, kills as many as it tolerates, and restarts them. A client node sends commands. */
 export const play = async (stage: Stage, name: string, deployment: Deployment): Promise<void> => {
   const { cluster, counters } = compose(deployment);
   const places = await freePlaces(cluster.nodes);
@@ -44,12 +44,12 @@ export const play = async (stage: Stage, name: string, deployment: Deployment): 
   await Promise.all(lost.map(start));
   stage.tell(`${lost.join(', ')} started again`);
   total = await addAll(client);
-  if (total !== 3 * COMMANDS) throw new Error(`the total is ${total} after ${3 * COMMANDS} commands: that must not be`);
+  if (total !== 3 * COMMANDS) throw new Error(`the total is ${total} after ${3 * COMMANDS} commands: commands were lost or duplicated`);
   const learners = cluster.playing('learner');
   const reports = await caughtUp(learners.map((node) => nodes.get(node) as Child<Words>));
   stage.tell(`and ${COMMANDS} times more: ${total}; every learner has executed that: ${learners.join(', ')}`);
   const asked = learners.filter((_, i) => reports[i]?.total === total);
-  if (asked.length > 0) stage.tell(`asked for what their own replicas hold, ${asked.join(', ')} answer ${total}`);
+  if (asked.length > 0) stage.tell(`queried on their local replicas, ${asked.join(', ')} answer ${total}`);
   await outside.stop();
   await Promise.all([...nodes.values()].map((node) => node.stop()));
 };
@@ -60,7 +60,7 @@ const addAll = async (client: Client): Promise<number> => {
   return total;
 };
 
-/** As long as it takes: whoever plays this has a limit. */
+/** Retries without a limit, because the example as a whole has a timeout. */
 const add = async (client: Client): Promise<number> => {
   let attempt = () => client.submit({ add: 1 });
   for (;;) {
@@ -73,7 +73,7 @@ const add = async (client: Client): Promise<number> => {
   }
 };
 
-/** Resolves with what learners report once all have executed the same. */
+/** Resolves with the learners' reports once all have executed the same slots. */
 const caughtUp = async (learners: readonly Child<Words>[]): Promise<readonly Report[]> => {
   for (;;) {
     const reports = await Promise.all(learners.map(reportOf));

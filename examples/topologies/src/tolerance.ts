@@ -2,9 +2,9 @@ import type { Quorums } from '@synod/core';
 
 /** How many acceptors may crash, whichever they are. */
 export interface Tolerance {
-  /** And another leader can still be elected. */
+  /** The number with which a new leader can still be elected. */
   readonly withElections: number;
-  /** And commands go on under the leader that there is. */
+  /** The number with which the current leader can still commit commands. */
   readonly underTheLeader: number;
 }
 
@@ -16,7 +16,7 @@ export const toleranceOf = (acceptors: readonly string[], rule: Quorums): Tolera
   };
 };
 
-/** How many may be taken away, whichever, so that those that are left suffice. */
+/** The max number of arbitrary nodes that can be removed while the rest still form a quorum. */
 const most = (acceptors: readonly string[], suffice: (left: ReadonlySet<string>) => boolean): number => {
   const fewest = new Array<number>(acceptors.length + 1).fill(0);
   for (let set = 0; set < 1 << acceptors.length; set++) {

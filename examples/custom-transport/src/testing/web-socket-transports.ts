@@ -30,7 +30,7 @@ const create = async ({ cluster, nodes, clients }: TransportSetting): Promise<Tr
         await new Promise((done) => server.close(done));
       };
     },
-    // What no WebSocket says, what none of ours does, and what is too long.
+    // Garbage that is not WebSocket, a WebSocket message of another protocol, and an oversized message.
     intrude: async (node) => {
       for (const noise of ['', 'GET / HTTP/1.1\r\n\r\n', '\xff'.repeat(100_000)]) {
         const socket = connect(ports.get(node) as number, '127.0.0.1').on('error', () => {});
@@ -48,7 +48,7 @@ const create = async ({ cluster, nodes, clients }: TransportSetting): Promise<Tr
   };
 };
 
-/** The transport on trial. */
+/** The transport under test. */
 export const webSocketTransports: TransportUnderTest = {
   name: 'WebSocket',
   capabilities: { clients: true, tellsPeers: true },

@@ -13,7 +13,7 @@ beforeAll(async () => {
 });
 
 test('all nodes change a key at once, and each change that is told to be made is made once', () => {
-  expect(found['three offices open friday at once; versions they are told of']).toBe('1');
+  expect(found['three offices open friday at once; distinct versions returned']).toBe('1');
   expect(found['30 sales of one ticket each, of 20, at three offices at once']).toBe('10 REJECTED: sold out, 20 done');
   expect(found['tickets left, read at each office']).toBe('0,0,0');
   expect(found['two set another price, each if it is still the version they saw']).toBe('REJECTED,done');
@@ -21,7 +21,7 @@ test('all nodes change a key at once, and each change that is told to be made is
 
 test('a node that changes a key again needs no phase 1, another one does', () => {
   expect(found['sunday, first change at another office']).toMatch(/^phase 1 first/);
-  expect(found['sunday, the next one there']).toBe('phase 2 alone: one round trip (0 prepare, 3 accept)');
+  expect(found['sunday, the next one there']).toBe('phase 2 only: one round trip (0 prepare, 3 accept)');
   expect(found['sunday, a change at the third office']).toMatch(/^phase 1 first/);
 });
 
@@ -30,7 +30,7 @@ test('what was never proposed is told apart from what nobody knows of, and askin
   expect(found['a change at west, to which no vote comes back']).toBe('unknown');
   const there = '{"left":10,"price":30}';
   expect(found['what north reads then']).toBe(there);
-  expect(found['west asks again what became of it: nothing happens twice']).toBe(there);
+  expect(found['west retries to learn the outcome: nothing happens twice']).toBe(there);
 });
 
 test('a key that is deleted leaves nothing behind', () => {

@@ -15,5 +15,5 @@ test('the example prints what three nodes agree on, and ends by itself', async (
 test('its conformance suite runs without a library for tests', async () => {
   const told = await run('--test', '--test-reporter=tap', '--test-name-pattern=brings it the replies', fileOf('testing/main.js'));
   expect(told).toMatch(/^# fail 0$/m);
-  expect(told).toMatch(/ok \d+ - lets a client in without a port, and brings it the replies/);
+  expect(told).toMatch(/ok \d+ - accepts a client without a port, and delivers replies to it/);
 });

@@ -64,7 +64,7 @@ describe('in the simulator, a recovery rule', () => {
     return { verdict, hash, warnedNodes, resolved: coverage['collision, pick free'] };
   };
 
-  test('that returns a shallow copy behaves like the rule that returns the element', () => {
+  test.runIf(isLong)('that returns a shallow copy behaves like the rule that returns the element', () => {
     const original = simulateWith(roundRobin);
     expect(original).toMatchObject({ verdict: { verdict: 'passed' }, warnedNodes: [] });
     expect(original.resolved).toBeGreaterThan(0);
@@ -75,14 +75,14 @@ describe('in the simulator, a recovery rule', () => {
     expect(simulateWith(copying)).toEqual(original);
   });
 
-  test('that returns another entry is ignored, with one warning per node', () => {
+  test.runIf(isLong)('that returns another entry is ignored, with one warning per node', () => {
     const { verdict, warnedNodes, resolved } = simulateWith(({ votes: [first] }) => first && { ...first, value: { ...first.value } });
     expect([verdict, resolved]).toEqual([{ verdict: 'passed' }, 0]);
     expect(warnedNodes).not.toEqual([]);
     expect(warnedNodes).toEqual([...new Set(warnedNodes)]);
   });
 
-  test('that throws violates NoFailure, with its message', () => {
+  test.runIf(isLong)('that throws violates NoFailure, with its message', () => {
     const { verdict } = simulateWith(() => {
       throw new Error('no winner');
     });

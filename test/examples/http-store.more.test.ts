@@ -4,6 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { colocated, MemoryNetwork, memoryStorage, memoryTransport, type RunningNode, startNode } from '@synod/core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { httpStore, values } from '../../examples/http-store/src/store.js';
+import { isLong } from '../support/histories.js';
 
 let nodes: readonly RunningNode[];
 let servers: readonly Server[];
@@ -62,21 +63,24 @@ test('a request that is repeated with its id happens once, and is told what came
   expect(await ask(0, 'PUT', 'cart', 'x', { 'idempotency-key': 'two words' })).toMatchObject({ status: 400 });
 });
 
-test('a caller whose service dies in the middle asks another node with the same id, and the change happens once', async () => {
-  const orders = Array.from({ length: 20 }, (_, i) => ({ key: `order-${i}`, id: { 'idempotency-key': `request-${i}` } }));
-  const asked = orders.map(({ key, id }) => ask(2, 'PUT', key, 'paid', id).catch(() => undefined));
-  // Some have been answered by then, some were executed and not answered, and some have not arrived.
-  await Promise.race(asked);
-  servers[2]?.closeAllConnections();
-  const [answers] = await Promise.all([Promise.all(asked), nodes[2]?.stop()]);
-  const repeated = await Promise.all(orders.map(({ key, id }) => ask(0, 'PUT', key, 'paid', id)));
-  for (const [i, { key }] of orders.entries()) {
-    const { status, version } = repeated[i] as (typeof repeated)[number];
-    expect(status).toBe(204);
-    if (answers[i]?.status === 204) expect(version).toBe(answers[i]?.version);
-    expect(await ask(1, 'GET', key)).toEqual({ status: 200, text: 'paid', version });
-  }
-});
+test.runIf(isLong)(
+  'a caller whose service dies in the middle asks another node with the same id, and the change happens once',
+  async () => {
+    const orders = Array.from({ length: 20 }, (_, i) => ({ key: `order-${i}`, id: { 'idempotency-key': `request-${i}` } }));
+    const asked = orders.map(({ key, id }) => ask(2, 'PUT', key, 'paid', id).catch(() => undefined));
+    // Some have been answered by then, some were executed and not answered, and some have not arrived.
+    await Promise.race(asked);
+    servers[2]?.closeAllConnections();
+    const [answers] = await Promise.all([Promise.all(asked), nodes[2]?.stop()]);
+    const repeated = await Promise.all(orders.map(({ key, id }) => ask(0, 'PUT', key, 'paid', id)));
+    for (const [i, { key }] of orders.entries()) {
+      const { status, version } = repeated[i] as (typeof repeated)[number];
+      expect(status).toBe(204);
+      if (answers[i]?.status === 204) expect(version).toBe(answers[i]?.version);
+      expect(await ask(1, 'GET', key)).toEqual({ status: 200, text: 'paid', version });
+    }
+  },
+);
 
 test('a node that has stopped says that nothing happened', async () => {
   await nodes[2]!.stop();
