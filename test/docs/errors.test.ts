@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { CALL_ERROR_CODES } from '../../packages/core/src/replication/call-errors.js';
+import { CALL_ERROR_CODES } from '../../packages/core/src/replication/call-error-codes.js';
 import { textOf } from './blocks.js';
 import { listed, namesInSources } from './names.js';
 

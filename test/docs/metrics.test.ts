@@ -17,10 +17,7 @@ test('the page names every gauge that metrics are told of, and no other', () => 
 
 test('the page names every event that a node or a role tells, and no other', () => {
   const ofRoles = namesInSources(/(?<!Atomics)\.notify\((?:\{ event: '([^']+)')?/g);
-  const ofNodes = [
-    ...namesInSources(/\bevent: '([^']+)'/g, 'core/src/node/'),
-    ...namesInSources(/(?:reports|eventReporter)\.once\(\s*'([^']+)'/g),
-  ];
+  const ofNodes = [...namesInSources(/\bevent: '([^']+)'/g, 'core/src/node/'), ...namesInSources(/eventReporter\.warnOnce\(\s*'([^']+)'/g)];
   expect(ofRoles).not.toContain('?');
   expect(namesInTable(PAGE, 'Event')).toEqual(listed(...ofRoles, ...ofNodes));
 });

@@ -3,7 +3,7 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
-import { freePorts } from '../../packages/redis-store/src/cluster/free-ports.js';
+import { freePorts } from '../../packages/redis-store/src/cluster/reserve-ports.js';
 import { type Program, Workshop } from '../redis-store/support/program.js';
 import { blocksOf } from './blocks.js';
 

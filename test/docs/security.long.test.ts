@@ -174,7 +174,7 @@ test('the file of the store encrypts what its nodes say to each other', async ()
 });
 
 test('every line of the log that the page explains is one that is written', () => {
-  const sources = ['zap', 'zmq-transport', 'connection', 'handshakes']
+  const sources = ['zap-key-authenticator', 'zmq-transport', 'connection', 'handshake-errors']
     .map((name) => textOf(`packages/transport-zmq/src/${name}.ts`))
     .join('');
   const lines = [...textOf(CURVE).matchAll(/^\| `refused (?:at|by) [^`:]*: ([^`]*)` \|/gm)].map(([, line]) => line!);

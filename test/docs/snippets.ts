@@ -15,7 +15,7 @@ const counter = state({
 export const COUNTERS = `${COUNTER}
 const counters = group('counters', multiPaxos(), counter);`;
 
-export const TEST_PLACES = `import { places } from '../../docs/places.js';
+export const TEST_PLACES = `import { places } from '../../docs/addresses.js';
 const place = await places();
 const peers = place.peers;`;
 
@@ -41,7 +41,7 @@ export const NODE_A = { "'tcp://0.0.0.0:7101'": 'peers.a', "'./data/a'": 'place.
 export const NATS_OTHERS = `const others = await Promise.all((['b', 'c'] as const).map((self) =>
   startNode({ self, cluster }, natsTransport({ servers }), memoryStorage(), counters)));`;
 
-export const NATS_PLACES = `import { places } from '../../docs/places.js';
+export const NATS_PLACES = `import { places } from '../../docs/addresses.js';
 import { runningNatsServer } from '../../support/nats-server.js';
 const place = await places();
 const servers = (await runningNatsServer()).url;

@@ -88,7 +88,7 @@ export const told: unknown[] = [];`,
     { ...DEFINES_COUNTERS, before: imports('multiPaxos, replicated') },
     {
       before: `${imports(`${IN_MEMORY}, group, multiPaxos, state`)}
-import { places } from '../../docs/places.js';
+import { places } from '../../docs/addresses.js';
 const place = await places();
 const [cluster, network] = [colocated(['a']), new MemoryNetwork()];`,
       replace: {
@@ -125,7 +125,7 @@ await node.stop();`,
     printing('', [2]),
     {
       before: `${imports('colocated, replicated, startNode')}
-import { places } from '../../docs/places.js';
+import { places } from '../../docs/addresses.js';
 import { runningNatsServer } from '../../support/nats-server.js';
 const place = await places();
 const server = (await runningNatsServer()).url;
@@ -201,7 +201,7 @@ export const told = [total, health, node.status().state];`,
     { excerptOf: 'test/docs/hosts/pm2.mjs' },
     { excerptOf: 'test/docs/hosts/synod.mjs' },
     { excerptOf: 'test/docs/hosts/instrumentation.mjs' },
-    { excerptOf: 'test/docs/hosts.apart.test.ts' },
+    { excerptOf: 'test/docs/hosts.long.test.ts' },
     {
       before: `${IN_AN_APPLICATION}\nimport { clock, logger, meter } from '@synod/core';`,
       after: `await node.of(counters).add(2);\nawait node.stop();\nexport const told = [lines.length > 0, metrics.get('commands.done')];`,

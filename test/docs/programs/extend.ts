@@ -98,7 +98,7 @@ const it: TestRunner['it'] = (name) => { if (name.startsWith('carries frames bet
       before: `import { StorageError } from '@synod/core';
 import { NodeDisk } from '@synod/storage-file';
 import { firstValueFrom, lastValueFrom } from 'rxjs';
-import { places } from '../../docs/places.js';
+import { places } from '../../docs/addresses.js';
 const place = await places();`,
       replace: {
         "'./data/a'": 'place.directory',
@@ -171,7 +171,7 @@ const it = (name: string) => void cases.push(name);`,
         'const node = await startNode(started, memoryTransport(new MemoryNetwork()), memoryStorage(), checked);',
         "await node.of(checked).submit({ from: 'x', to: 'y' });",
         "const error = await node.of(checked).submit({ from: 'y', to: 'x' }).catch(String);",
-        "export const told = String(error).includes('it matters which comes first');",
+        "export const told = String(error).includes('their order matters');",
         'await node.stop();',
       ].join('\n'),
       tells: true,

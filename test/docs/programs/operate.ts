@@ -6,7 +6,7 @@ export const OPERATE_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
     {
       before: [
         "import { colocated, group, MemoryNetwork, memoryStorage, memoryTransport, multiPaxos, startNode, state } from '@synod/core';",
-        "import { places } from '../../docs/places.js';\nconst place = await places();",
+        "import { places } from '../../docs/addresses.js';\nconst place = await places();",
         COUNTERS,
         "const node = await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), memoryStorage(), counters);",
       ].join('\n'),
@@ -17,7 +17,7 @@ export const OPERATE_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
       before: [
         "import { writeFile } from 'node:fs/promises';",
         "import { colocated, group, MemoryNetwork, memoryStorage, memoryTransport, multiPaxos, startNode, state } from '@synod/core';",
-        "import { places } from '../../docs/places.js';\nconst place = await places();",
+        "import { places } from '../../docs/addresses.js';\nconst place = await places();",
         COUNTERS,
         "const cluster = colocated(['a']);",
         "const node = await startNode({ self: 'a', cluster }, memoryTransport(new MemoryNetwork()), memoryStorage(), counters);",
@@ -40,7 +40,7 @@ export const OPERATE_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
     {
       before: [
         "import { colocated, group, memoryStorage, multiPaxos, startNode, state } from '@synod/core';",
-        ...[FILE, ZMQ, "import { places } from '../../docs/places.js';", COUNTERS],
+        ...[FILE, ZMQ, "import { places } from '../../docs/addresses.js';", COUNTERS],
         "const [cluster, place] = [colocated(['a', 'b', 'c']), await places()];",
         'const { peers } = place;',
         'const start = (self: keyof typeof peers) =>',
@@ -80,7 +80,7 @@ for (const each of [a, b, c, d]) await each.stop();`,
     {
       before: [
         "import { colocated, group, memoryStorage, multiPaxos, startNode, state } from '@synod/core';",
-        ...[ZMQ, "import { places } from '../../docs/places.js';", COUNTERS],
+        ...[ZMQ, "import { places } from '../../docs/addresses.js';", COUNTERS],
         "const [cluster, place] = [colocated(['a', 'b', 'c']), await places()];",
         'const { peers, doors } = place;',
         'const start = (self: keyof typeof peers) =>',
@@ -187,7 +187,7 @@ const node = await startNode({ self: 'a', cluster: colocated(['a']) }, ...parts)
       before: [
         "import { colocated, group, MemoryNetwork, memoryStorage, memoryTransport, multiPaxos, startNode, state } from '@synod/core';",
         "import { operator } from '@synod/operator';",
-        "import { places } from '../../docs/places.js';\nconst place = await places();",
+        "import { places } from '../../docs/addresses.js';\nconst place = await places();",
         COUNTERS,
         "const [self, cluster] = ['a', colocated(['a'])] as const;",
         'const [transport, storage] = [memoryTransport(new MemoryNetwork()), memoryStorage()];',

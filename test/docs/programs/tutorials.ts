@@ -8,7 +8,7 @@ const filesOf = (page: string): readonly string[] =>
     .filter(({ language }) => language === 'ts')
     .map(({ code }) => withPackagesOfClone(code));
 
-const PLACE = "import { places } from '../../docs/places.js';\nconst place = await places();";
+const PLACE = "import { places } from '../../docs/addresses.js';\nconst place = await places();";
 
 const GETTING_STARTED: Program = {
   before: `import { once } from 'node:events';\nimport type { AddressInfo } from 'node:net';\nimport { memoryStorage } from '@synod/core';\n${PLACE}`,

@@ -4,7 +4,7 @@ import { promisify } from 'node:util';
 import { colocated } from '@synod/core';
 import { allFaults, multiPaxosInvariants, synodInvariants } from '@synod/core/simulation';
 import { expect, test } from 'vitest';
-import { ABOUT } from '../simulator/src/about.js';
+import { ABOUT } from '../simulator/src/protocol-descriptions.js';
 import { PROTOCOLS } from '../simulator/src/protocols.js';
 import { isLong } from '../support/histories.js';
 import { textOf } from './blocks.js';

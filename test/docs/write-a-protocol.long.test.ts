@@ -168,7 +168,7 @@ test('what cannot work is refused before anything starts', () => {
   expect(() => atomicRegister({ retry: 0 })).toThrow('atomicRegister: retry is 0; it must be a number above 0');
   const cluster = topology({ a: ['coordinator'] });
   const parts = [memoryTransport(new MemoryNetwork()), memoryStorage(), group('config', atomicRegister())];
-  expect(() => createNode({ self: 'a', cluster }, ...parts)).toThrow('no node of the topology plays the role acceptor');
+  expect(() => createNode({ self: 'a', cluster }, ...parts)).toThrow('no node of the topology has the role acceptor');
 });
 
 test.runIf(isLong)('its example passes under every fault, sees what it should, and catches each planted bug', async () => {
