@@ -4,54 +4,47 @@ import { defineConfig } from 'vitest/config';
 const source = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
 /**
- * What a test is, its name says:
+ * The name of a test file determines how it runs:
  *
- * - `x.test.ts` starts no process, changes nothing global and does not take long: a process runs such files one after another, and loads the sources
- *   once;
- * - `x.apart.test.ts` has a process to itself;
- * - `x.long.test.ts`, and all in `test/long`, takes long, or needs the npm registry or other versions of anything: `npm run test:long` runs it, and
- *   `npm test` does not;
- * - `x.more.test.ts` and `x.apart.more.test.ts` are run by both, and go further in the long run (`test/support/histories.ts`).
+ * - `x.test.ts` is quick, starts no process and changes nothing global, so it can share a worker process with other files;
+ * - `x.apart.test.ts` has its own process;
+ * - `x.long.test.ts`, like every file in `test/long`, is slow or needs the npm registry. Only `npm run test:long` runs it;
+ * - `x.more.test.ts` and `x.apart.more.test.ts` run in both suites, with more cases in the long one (`test/support/histories.ts`).
  */
 const ALL = ['test/**/*.test.ts'];
 const APART = ['test/**/*.apart.test.ts', 'test/**/*.apart.more.test.ts'];
 const LONG = ['test/long/**/*.test.ts', 'test/**/*.long.test.ts'];
-const AGAIN = ['test/**/*.more.test.ts'];
+const MORE = ['test/**/*.more.test.ts'];
 /**
- * Long tests that only `npm run test:deep` runs, so that CI stays within its time limit on two cores. They cover parts that rarely change. `npm test`
- * still runs the short form of each `.more` file.
+ * Long tests that only `npm run test:deep` runs, so that CI stays within its time limit on two cores. They cover parts that rarely change.
+ * `npm test` still runs the short form of each `.more` file.
  */
 const DEEP = [
-  // Explorations of specifications, which run no production code.
-  'test/core/specification/*.more.test.ts',
   'test/core/specification/formation.long.test.ts',
-  'test/*/specification.more.test.ts',
-  // Other package managers, benchmarks, and the figures in the manual.
   'test/long/package-managers.test.ts',
   'test/bench/bench.long.test.ts',
   'test/docs/choose-a-protocol.long.test.ts',
+  'test/docs/simulation.more.test.ts',
   'test/epaxos/load.long.test.ts',
   'test/examples/scale.long.test.ts',
-  // Longer forms of what other tests cover.
-  'test/conformance/swapping.apart.more.test.ts',
-  'test/conformance/storages.apart.more.test.ts',
-  'test/core/replication/values/tracked-values.more.test.ts',
-  'test/docs/simulation.apart.more.test.ts',
-  'test/epaxos/wander.more.test.ts',
-  'test/examples/topologies.apart.more.test.ts',
-  'test/storage-file/crash-points.more.test.ts',
   // The client settings in the store's README, under node failures. No other test covers them.
   'test/long/recipes.test.ts',
 ];
 const SETUP = ['test/support/nats-setup.ts', 'test/support/programs-setup.ts'];
-/** What needs a browser: `npm run test:browser`. */
+/** Tests that need a browser: `npm run test:browser`. */
 const BROWSER = ['test/browser/**/*.test.ts'];
 const NEVER = ['**/node_modules/**', '**/dist/**'];
 const MINUTE = 60_000;
+const LONG_RUN = {
+  env: { SYNOD_TESTS: process.env.SYNOD_TESTS ?? 'long' },
+  exclude: process.env.SYNOD_TESTS === 'deep' ? NEVER : [...DEEP, ...NEVER],
+  testTimeout: 10 * MINUTE,
+  hookTimeout: 10 * MINUTE,
+};
 
 /**
- * With `--mode built`, as `npm test` and `npm run test:long` have it, tests load what was built instead of the sources. Node loads that by itself:
- * Vitest takes seconds for the sources, and makes each use of an import a call.
+ * With `--mode built`, which `npm test` and `npm run test:long` use, Node loads the build output directly. Vitest needs seconds to transform
+ * the sources, and turns each use of an import into a call.
  */
 const BUILT = [
   { find: '@synod/example-custom-transport/testing', replacement: source('examples/custom-transport/dist/testing/index.js') },
@@ -73,12 +66,12 @@ export default defineConfig(({ mode }) => ({
       ...(mode === 'built' ? BUILT : []),
       { find: '@synod/example-custom-transport/testing', replacement: source('examples/custom-transport/src/testing/index.ts') },
       { find: '@synod/example-custom-transport', replacement: source('examples/custom-transport/src/index.ts') },
-      // Its threads load what was built.
+      // Its worker threads load the build output.
       { find: '@synod/threads', replacement: source('packages/threads/dist/index.js') },
       { find: /^@synod\/core\/(multi-paxos|synod)$/, replacement: source('packages/core/src/consensus/$1/index.ts') },
       { find: /^@synod\/([^/]+)\/([^/]+)$/, replacement: source('packages/$1/src/$2/index.ts') },
       { find: /^@synod\/([^/]+)$/, replacement: source('packages/$1/src/index.ts') },
-      // What the tools in test/ use of the store, besides what it exports.
+      // Internals that the tools in test/ import.
       { find: /^(?:\.\.\/)+packages\/([\w-]+)\/dist\/(.+)\.js$/, replacement: source('packages/$1/src/$2.ts') },
       // The list of protocols that the build has found for the playground.
       { find: /^\.\.\/([\w-]+)\/dist\/(.+)\.js$/, replacement: source('packages/$1/src/$2.ts') },
@@ -86,14 +79,14 @@ export default defineConfig(({ mode }) => ({
   },
   test: {
     ...(mode === 'built' && { server: { deps: { external: [/\/(?:packages|examples)\/[\w-]+\/dist\//] } } }),
-    // Only what hangs comes to that: tests wait for events, however busy the machine is.
+    // Only a hung test reaches this timeout: tests wait for events, however busy the machine is.
     testTimeout: 4 * MINUTE,
     hookTimeout: 4 * MINUTE,
     expect: { poll: { timeout: 3 * MINUTE } },
     pool: 'forks',
     // More than there are cores, since many tests wait most of the time.
     maxWorkers: 3,
-    // In the order of their names: the short files come last, and keep both workers busy to the end. A project does not inherit `mode`.
+    // Projects run in the order of their names, so the short files come last and keep the workers busy. A project does not inherit `mode`.
     projects: [
       {
         extends: true,
@@ -111,15 +104,13 @@ export default defineConfig(({ mode }) => ({
         extends: true,
         mode,
         test: {
+          ...LONG_RUN,
           name: 'long',
-          include: [...LONG, ...AGAIN],
-          env: { SYNOD_TESTS: process.env.SYNOD_TESTS ?? 'long' },
-          exclude: process.env.SYNOD_TESTS === 'deep' ? NEVER : [...DEEP, ...NEVER],
+          include: [...LONG, 'test/**/*.apart.more.test.ts'],
           globalSetup: [...SETUP, 'test/support/servers-setup.ts'],
-          testTimeout: 10 * MINUTE,
-          hookTimeout: 10 * MINUTE,
         },
       },
+      { extends: true, mode, test: { ...LONG_RUN, name: 'more', include: MORE, exclude: [...APART, ...LONG_RUN.exclude], isolate: false } },
     ],
   },
 }));

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { findProgram } from '../../packages/redis-store/src/cluster/find-program.js';
-import { freePorts } from '../../packages/redis-store/src/cluster/free-ports.js';
+import { freePorts } from '../../packages/redis-store/src/cluster/reserve-ports.js';
 import { buildDriver } from '../long/sqlite/driver.js';
 import { builtBench, Workshop } from '../redis-store/support/program.js';
 import { RIVALS, type Rival } from './src/connections/rivals.js';

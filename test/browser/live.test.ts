@@ -1,6 +1,6 @@
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { freePorts } from '../../packages/redis-store/src/cluster/free-ports.js';
+import { freePorts } from '../../packages/redis-store/src/cluster/reserve-ports.js';
 import { threeNodes } from '../operator/nodes.js';
 import { built, Workshop } from '../redis-store/support/program.js';
 import { startBrowser, visit } from './page.js';

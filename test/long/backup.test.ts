@@ -5,8 +5,8 @@ import { pipeline } from 'node:stream/promises';
 import { backupCopy, colocated, MemoryNetwork, memoryTransport, readData, startNode } from '@synod/core';
 import { fileStorage } from '@synod/storage-file';
 import { expect, onTestFinished, test } from 'vitest';
-import { storeGroup } from '../../packages/redis-store/src/deployment.js';
 import { type Requests, STORE_COMMANDS } from '../../packages/redis-store/src/index.js';
+import { storeGroup } from '../../packages/redis-store/src/start-store-node.js';
 import { isDeep } from '../support/histories.js';
 import { directory } from '../support/machine.js';
 

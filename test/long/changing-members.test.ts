@@ -1,5 +1,5 @@
 import { afterEach, expect, test } from 'vitest';
-import { NATS_FRAME_BYTES } from '../../packages/redis-store/src/parts.js';
+import { NATS_FRAME_BYTES } from '../../packages/redis-store/src/node-components.js';
 import { runningNatsServer } from '../support/nats-server.js';
 import { ChangingCluster } from './support/changing-cluster.js';
 

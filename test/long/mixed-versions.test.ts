@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { NATS_FRAME_BYTES } from '../../packages/redis-store/src/parts.js';
+import { NATS_FRAME_BYTES } from '../../packages/redis-store/src/node-components.js';
 import { built } from '../redis-store/support/program.js';
 import { isDeep } from '../support/histories.js';
 import { runningNatsServer } from '../support/nats-server.js';

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { Redis, ReplyError } from 'ioredis';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { freePorts } from '../../packages/redis-store/src/cluster/free-ports.js';
+import { freePorts } from '../../packages/redis-store/src/cluster/reserve-ports.js';
 import { Replica } from '../redis-store/support/store.js';
 import { isDeep } from '../support/histories.js';
 import { randomCommand, setupCommands } from './support/random-commands.js';

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Project } from '../packaging/project.js';
-import { openDoor } from '../redis-store/support/door.js';
 import { LocalClient } from '../redis-store/support/local-client.js';
+import { openDoor } from '../redis-store/support/server.js';
 
 /** Libraries that come with scripts of their own, as people get them. */
 const LIBRARIES = [

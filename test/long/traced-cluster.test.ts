@@ -6,7 +6,7 @@ import { tcpTransport } from '@synod/transport-tcp';
 import { ContainerModule } from 'inversify';
 import { lastValueFrom } from 'rxjs';
 import { expect, test } from 'vitest';
-import { type Places, places } from '../docs/places.js';
+import { type Places, places } from '../docs/addresses.js';
 
 const cluster = colocated(['a', 'b', 'c']);
 const settings = { snapshot: { slots: 20, bytes: 1 << 20 }, tail: 5 };

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { transformWithOxc } from 'vite';
-import { freePorts } from '../../packages/redis-store/src/cluster/free-ports.js';
+import { freePorts } from '../../packages/redis-store/src/cluster/reserve-ports.js';
 import { Program } from '../redis-store/support/program.js';
 import { runningNatsServer } from '../support/nats-server.js';
 import type { Project } from './project.js';

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fetchInfo } from '../../../packages/redis-store/dist/cluster/node-info.js';
-import type { TrialStore } from '../../../packages/redis-store/dist/cluster/trial-store.js';
+import { fetchInfo } from '../../../packages/redis-store/dist/cluster/redis-info-client.js';
+import type { TrialStore } from '../../../packages/redis-store/dist/cluster/throwaway-store.js';
 import { fill } from './filling.js';
 import { CLIENTS, rateOf, type WritingOptions, withWrittenStore } from './written-store.js';
 
@@ -33,12 +33,12 @@ export const measureCatchingUp = (megabytes: number, options: WritingOptions): P
 const catchUp = async (store: TrialStore, id: string, leader: string): Promise<void> => {
   const began = performance.now();
   await store.start(id);
-  const appliedOf = async (node: string): Promise<number | undefined> => (await fetchInfo(store.doors.get(node)!))?.applied;
+  const appliedOf = async (node: string): Promise<number | undefined> => (await fetchInfo(store.redisAddresses.get(node)!))?.applied;
   while (performance.now() - began < 1000 * PATIENCE) {
     const goal = await appliedOf(leader);
     const applied = await appliedOf(id);
     if (goal !== undefined && applied !== undefined && applied >= goal) return;
     await sleep(50);
   }
-  throw new Error(`node ${id} has not caught up within ${PATIENCE} s: ${store.lastWords().join('; ')}`);
+  throw new Error(`node ${id} has not caught up within ${PATIENCE} s: ${store.lastOutput().join('; ')}`);
 };

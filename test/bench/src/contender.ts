@@ -1,7 +1,7 @@
 import { mkdirSync } from 'node:fs';
-import { freePorts } from '../../../packages/redis-store/dist/cluster/free-ports.js';
 import { NatsServer } from '../../../packages/redis-store/dist/cluster/nats-server.js';
-import { threeNodes } from '../../../packages/redis-store/dist/cluster/three-nodes.js';
+import { freePorts } from '../../../packages/redis-store/dist/cluster/reserve-ports.js';
+import { threeNodes } from '../../../packages/redis-store/dist/cluster/three-node-config.js';
 import { parseConfig, type StorageName, type TransportName } from '../../../packages/redis-store/dist/config.js';
 import { agreementOf, type BenchProtocol } from './agreements.js';
 import type { BareLoop } from './bare-loop/index.js';

@@ -1,5 +1,5 @@
-import { oneShotClient } from '../../../packages/redis-store/dist/cluster/node-info.js';
-import { TrialStore } from '../../../packages/redis-store/dist/cluster/trial-store.js';
+import { oneShotClient } from '../../../packages/redis-store/dist/cluster/redis-info-client.js';
+import { TrialStore } from '../../../packages/redis-store/dist/cluster/throwaway-store.js';
 import type { TransportName } from '../../../packages/redis-store/dist/config.js';
 import { agreementOf } from './agreements.js';
 import type { BenchOptions } from './options.js';

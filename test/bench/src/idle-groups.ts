@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { freePorts } from '../../../packages/redis-store/dist/cluster/free-ports.js';
+import { freePorts } from '../../../packages/redis-store/dist/cluster/reserve-ports.js';
 import { WorkerProcess } from './worker-process.js';
 
 /** s until groups that were asked for something are quite at rest: their last epochs begin after half a minute. */

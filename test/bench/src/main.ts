@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { constants } from 'node:os';
 import { join, resolve } from 'node:path';
-import { exitOnBrokenPipe, exitWithError, onlyOptions } from '../../../packages/redis-store/dist/program.js';
+import { exitOnBrokenPipe, exitWithError, onlyOptions } from '../../../packages/redis-store/dist/cli-helpers.js';
 import { measureCatchingUp } from './catching-up.js';
 import type { Load } from './closed-loop.js';
 import { ServedContender } from './connections/contender.js';

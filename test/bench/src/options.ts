@@ -1,7 +1,7 @@
 import { tmpdir } from 'node:os';
+import { choiceFrom, numberFrom, UsageError, wholeNumberFrom } from '../../../packages/redis-store/dist/cli-helpers.js';
 import { STORAGES, type StorageName, TRANSPORTS } from '../../../packages/redis-store/dist/config.js';
-import { choiceFrom, numberFrom, UsageError, wholeNumberFrom } from '../../../packages/redis-store/dist/program.js';
-import { DEFAULT_TRANSPORT } from '../../../packages/redis-store/dist/usual-transport.js';
+import { DEFAULT_TRANSPORT } from '../../../packages/redis-store/dist/default-transport.js';
 import { BENCH_PROTOCOLS, type BenchProtocol } from './agreements.js';
 import { RIVALS, type Rival } from './connections/rivals.js';
 import { CHECK_NAMES, type CheckName } from './counts/budgets.js';

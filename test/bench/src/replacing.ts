@@ -8,7 +8,7 @@ export const measureReplacing = (keys: number, options: WritingOptions): Promise
     await fill(port, keys, bytes);
     await write(warmup);
     const before = await write(seconds);
-    await store.lose(other);
+    await store.wipe(other);
     const two = await write(seconds);
     const { took, writes, longestMs } = await writeDuring(async () => {
       await store.start(other);

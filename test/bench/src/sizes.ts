@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fetchInfo } from '../../../packages/redis-store/dist/cluster/node-info.js';
+import { fetchInfo } from '../../../packages/redis-store/dist/cluster/redis-info-client.js';
 import { createStore, fill, type StoreOptions } from './filling.js';
 import type { BenchOptions } from './options.js';
 import { WorkerProcess } from './worker-process.js';
@@ -12,10 +12,10 @@ export const measureSize = async (keys: number, options: Options): Promise<strin
   const store = await createStore(options);
   let reader: WorkerProcess | undefined;
   try {
-    const ids = [...store.doors.keys()];
+    const ids = [...store.redisAddresses.keys()];
     await store.start(...ids);
     const leader = await store.leader();
-    const door = store.doors.get(leader)!;
+    const door = store.redisAddresses.get(leader)!;
     reader = await WorkerProcess.start({ role: 'connections', language: 'redis', port: door.port, bytes });
     const began = performance.now();
     let filledIn = 0;
@@ -32,7 +32,7 @@ export const measureSize = async (keys: number, options: Options): Promise<strin
     await store.kill(other);
     const killed = performance.now();
     await store.start(other);
-    while (((await fetchInfo(store.doors.get(other)!))?.applied ?? 0) < applied) await sleep(20);
+    while (((await fetchInfo(store.redisAddresses.get(other)!))?.applied ?? 0) < applied) await sleep(20);
     const startedIn = (performance.now() - killed) / 1000;
     return (
       `${keys} keys of ${bytes} bytes, each written ${times === 1 ? 'once' : `${times} times`}: ${((keys * times) / filledIn).toFixed(0)} a second, ` +

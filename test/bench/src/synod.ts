@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { colocated, MemoryNetwork, memoryTransport } from '@synod/core';
 import type { KvConfig, StorageName } from '../../../packages/redis-store/dist/config.js';
-import { type StoreNode, startStoreClient, startStoreNode, startStoreOn } from '../../../packages/redis-store/dist/deployment.js';
-import { storageIn } from '../../../packages/redis-store/dist/parts.js';
+import { storageIn } from '../../../packages/redis-store/dist/node-components.js';
+import { type StoreNode, startStoreClient, startStoreNode, startStoreOn } from '../../../packages/redis-store/dist/start-store-node.js';
 import { STORE_COMMANDS } from '../../../packages/redis-store/dist/store/commands.js';
 import { agreementOf, type BenchProtocol } from './agreements.js';
 import type { Target } from './closed-loop.js';

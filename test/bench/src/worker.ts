@@ -51,7 +51,7 @@ const begin = async (assignment: Assignment): Promise<void> => {
       sqliteNode = await (await import('./sqlite/node.js')).startSqliteNode(assignment.options);
       return share(sqliteNode.target);
     case 'sqlite alone':
-      return share((await import('./sqlite/alone.js')).sqliteAlone(assignment.directory, assignment.bytes));
+      return share((await import('./sqlite/unreplicated.js')).sqliteAlone(assignment.directory, assignment.bytes));
     case 'bare process':
       return share(await (await import('./bare-loop/index.js')).bareProcess(assignment.bare, assignment.id));
     case 'bare loop in one process':

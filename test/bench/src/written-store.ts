@@ -1,4 +1,4 @@
-import type { TrialStore } from '../../../packages/redis-store/dist/cluster/trial-store.js';
+import type { TrialStore } from '../../../packages/redis-store/dist/cluster/throwaway-store.js';
 import type { Measured } from './closed-loop.js';
 import { createStore, type StoreOptions } from './filling.js';
 import type { BenchOptions } from './options.js';
@@ -35,10 +35,10 @@ export const withWrittenStore = async (options: WritingOptions, measure: (store:
   const store = await createStore(options);
   let clients: WorkerProcess | undefined;
   try {
-    const ids = [...store.doors.keys()];
+    const ids = [...store.redisAddresses.keys()];
     await store.start(...ids);
     const leader = await store.leader();
-    const { port } = store.doors.get(leader)!;
+    const { port } = store.redisAddresses.get(leader)!;
     const worker = await WorkerProcess.start({ role: 'connections', language: 'redis', port, bytes });
     clients = worker;
     const write = (seconds: number): Promise<Measured> => worker.run({ clients: CLIENTS, seconds, bytes, reads: 0 });

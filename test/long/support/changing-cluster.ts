@@ -1,7 +1,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { freePorts } from '../../../packages/redis-store/src/cluster/free-ports.js';
-import { fetchInfo } from '../../../packages/redis-store/src/cluster/node-info.js';
+import { fetchInfo } from '../../../packages/redis-store/src/cluster/redis-info-client.js';
+import { freePorts } from '../../../packages/redis-store/src/cluster/reserve-ports.js';
 import type { TransportName } from '../../../packages/redis-store/src/config.js';
 import {
   type CheckResult,
@@ -9,7 +9,7 @@ import {
   checkNoDuplicateWrites,
   checkNoLostWrites,
 } from '../../../packages/redis-store/src/demo/checks.js';
-import { Journal } from '../../../packages/redis-store/src/demo/journal.js';
+import { Journal } from '../../../packages/redis-store/src/demo/write-history.js';
 import { DemoWriter } from '../../../packages/redis-store/src/demo/writer.js';
 import type { ListenAddress } from '../../../packages/redis-store/src/server/listen-address.js';
 import { type Program, Workshop } from '../../redis-store/support/program.js';

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fetchInfo } from '../../../packages/redis-store/src/cluster/node-info.js';
+import { fetchInfo } from '../../../packages/redis-store/src/cluster/redis-info-client.js';
 import type { StorageName } from '../../../packages/redis-store/src/config.js';
 import {
   type CheckResult,
@@ -7,7 +7,7 @@ import {
   checkNoDuplicateWrites,
   checkNoLostWrites,
 } from '../../../packages/redis-store/src/demo/checks.js';
-import { Journal } from '../../../packages/redis-store/src/demo/journal.js';
+import { Journal } from '../../../packages/redis-store/src/demo/write-history.js';
 import { DemoWriter } from '../../../packages/redis-store/src/demo/writer.js';
 import type { ProtocolName } from '../../../packages/redis-store/src/protocol-name.js';
 import type { ListenAddress } from '../../../packages/redis-store/src/server/listen-address.js';

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { freePorts } from '../../../packages/redis-store/src/cluster/free-ports.js';
+import { freePorts } from '../../../packages/redis-store/src/cluster/reserve-ports.js';
 import { bulk } from '../../redis-store/support/raw-client.js';
 
 const CONNECT_ATTEMPTS = 1000;

@@ -8,7 +8,7 @@ import { startEtcd } from './etcd.js';
 import { startJetStream } from './jetstream.js';
 import { startRedis } from './redis-process.js';
 import type { Rival } from './rivals.js';
-import type { Served, Server } from './served.js';
+import type { Served, Server } from './server.js';
 import { startStore } from './store.js';
 
 type Words = Pick<Row, 'protocol' | 'transport' | 'storage'>;

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import { freePorts } from '../../../../packages/redis-store/dist/cluster/free-ports.js';
-import type { Served } from './served.js';
+import { freePorts } from '../../../../packages/redis-store/dist/cluster/reserve-ports.js';
+import type { Served } from './server.js';
 import { ServerProcess } from './server-process.js';
 import { until } from './until.js';
 

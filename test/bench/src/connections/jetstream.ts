@@ -3,8 +3,8 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect, type NatsConnection } from 'nats';
 import { findProgram, HOW_TO_GET_NATS_SERVER } from '../../../../packages/redis-store/dist/cluster/find-program.js';
-import { freePorts } from '../../../../packages/redis-store/dist/cluster/free-ports.js';
-import type { Served } from './served.js';
+import { freePorts } from '../../../../packages/redis-store/dist/cluster/reserve-ports.js';
+import type { Served } from './server.js';
 import { ServerProcess } from './server-process.js';
 import { until } from './until.js';
 

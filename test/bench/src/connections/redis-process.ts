@@ -1,5 +1,5 @@
-import { freePorts } from '../../../../packages/redis-store/dist/cluster/free-ports.js';
-import type { Served } from './served.js';
+import { freePorts } from '../../../../packages/redis-store/dist/cluster/reserve-ports.js';
+import type { Served } from './server.js';
 import { ServerProcess } from './server-process.js';
 
 /** Real Redis, which syncs every write before it answers: one process, replicated to nobody. */

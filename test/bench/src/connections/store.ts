@@ -1,14 +1,14 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { freePorts } from '../../../../packages/redis-store/dist/cluster/free-ports.js';
 import { NatsServer } from '../../../../packages/redis-store/dist/cluster/nats-server.js';
-import { fetchInfo, oneShotClient } from '../../../../packages/redis-store/dist/cluster/node-info.js';
 import { NodeProcess } from '../../../../packages/redis-store/dist/cluster/node-process.js';
+import { fetchInfo, oneShotClient } from '../../../../packages/redis-store/dist/cluster/redis-info-client.js';
+import { freePorts } from '../../../../packages/redis-store/dist/cluster/reserve-ports.js';
 import { hasLeader } from '../../../../packages/redis-store/dist/config.js';
-import { NO_SECURITY_ENV } from '../../../../packages/redis-store/dist/environment-guards.js';
+import { NO_SECURITY_ENV } from '../../../../packages/redis-store/dist/environment-security.js';
 import { agreementOf } from '../agreements.js';
 import type { StoreParts } from '../contender.js';
-import type { Served, Server } from './served.js';
+import type { Served, Server } from './server.js';
 import { until } from './until.js';
 
 /** A node of a store, as a process. */
@@ -44,7 +44,7 @@ export const startStore = async (
   }));
   const config = { cluster: 'bench', ...agreementOf(protocol), transport, ...servers, storage, data: 'data', nodes };
   writeFileSync(configFile, JSON.stringify(config));
-  const processes = ids.map((id) => new NodeProcess({ id, configFile, says: () => {}, environment: NO_SECURITY_ENV }));
+  const processes = ids.map((id) => new NodeProcess({ id, configFile, onLine: () => {}, environment: NO_SECURITY_ENV }));
   await Promise.all(processes.map(({ listening }) => listening));
   const served = processes.map((node, i) => {
     const port = redis[i]!;

@@ -1,7 +1,7 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
-import { freePorts } from '../../../../packages/redis-store/dist/cluster/free-ports.js';
+import { freePorts } from '../../../../packages/redis-store/dist/cluster/reserve-ports.js';
 import type { FixedLoad, MemberCalls, MemberOptions, Usage } from './messages.js';
 
 const MEMBER = fileURLToPath(new URL('member.js', import.meta.url));

@@ -1,6 +1,6 @@
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { UsageError } from '../../../../packages/redis-store/dist/program.js';
+import { UsageError } from '../../../../packages/redis-store/dist/cli-helpers.js';
 import type { BenchOptions } from '../options.js';
 import { BUDGETS, type CheckName, type Counts } from './budgets.js';
 import { CHECKS } from './checks.js';

@@ -1,6 +1,6 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { freePorts } from '../../../../packages/redis-store/dist/cluster/free-ports.js';
+import { freePorts } from '../../../../packages/redis-store/dist/cluster/reserve-ports.js';
 import type { BenchProtocol } from '../agreements.js';
 import type { Measured } from '../closed-loop.js';
 import type { BenchOptions } from '../options.js';

@@ -1,8 +1,8 @@
 import { colocated } from '@synod/core';
 import { tcpTransport } from '@synod/transport-tcp';
 import type { StorageName } from '../../../../packages/redis-store/dist/config.js';
-import { startStoreOn } from '../../../../packages/redis-store/dist/deployment.js';
-import { storageIn } from '../../../../packages/redis-store/dist/parts.js';
+import { storageIn } from '../../../../packages/redis-store/dist/node-components.js';
+import { startStoreOn } from '../../../../packages/redis-store/dist/start-store-node.js';
 import { agreementOf, type BenchProtocol } from '../agreements.js';
 import type { Target } from '../closed-loop.js';
 import { mustLive, targetOf } from '../synod.js';

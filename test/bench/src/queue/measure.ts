@@ -48,8 +48,8 @@ export const measureQueue = async (options: StoreOptions & Pick<BenchOptions, 's
   const store = await createStore(options);
   const redis = await startRedis(folder);
   try {
-    await store.start(...store.doors.keys());
-    const { port } = store.doors.get(await store.leader())!;
+    await store.start(...store.redisAddresses.keys());
+    const { port } = store.redisAddresses.get(await store.leader())!;
     const run = (at: number, length: number): Promise<number> =>
       work({ port: at, jobs: Math.ceil(JOBS_PER_SECOND * length), seconds: length, concurrency: CONCURRENCY });
     // V8 needs about 10,000 jobs to optimize the scripts, so the warm-up is a number of jobs, not a duration.

@@ -1,51 +1,61 @@
 import { spawnSync } from 'node:child_process';
-import { copyFileSync, existsSync, mkdirSync, rmSync, statSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { cachedDirectory } from '../cache.js';
 
-const TEN_MINUTES = 600_000;
+const BUILD_TIMEOUT_MS = 600_000;
 const ADDON = 'better_sqlite3.node';
+/** Interval in ms at which a process retries the lock while another one builds. */
+const LOCK_POLL_MS = 500;
 
-/** ms between two looks whether another process has built it. */
-const LOOK_EVERY = 500;
+/** Compiles better-sqlite3 with optimizations, which takes minutes. */
+export const buildDriver = (): void => install(true);
+
+/** Compiles better-sqlite3 without optimizations unless a build is installed. That is several times faster, and enough for quick tests. */
+export const buildQuickDriver = (): void => install(false);
 
 /**
- * Compiles better-sqlite3, because dependencies are installed without their scripts. The compilation takes minutes, so its result is cached
- * per machine. Concurrent test files wait for a lock, because each compilation first deletes the build folder.
+ * Installs the native addon, because dependencies are installed without their scripts. Builds are cached per machine. Concurrent test files
+ * wait for a lock, because each compilation first deletes the build folder.
  */
-export const buildDriver = (): void => {
+const install = (isOptimized: boolean): void => {
   const require = createRequire(import.meta.url);
   const folder = dirname(require.resolve('better-sqlite3/package.json'));
   const { version } = require('better-sqlite3/package.json') as { readonly version: string };
   const addon = join(folder, 'build/Release', ADDON);
-  const isBuilt = (): boolean => existsSync(join(folder, 'prebuilds')) || existsSync(addon);
+  const unoptimizedMarker = join(folder, 'unoptimized');
   const lock = join(folder, 'being-built');
-  while (!isLocked(lock));
+  while (!tryLock(lock));
   try {
-    if (isBuilt()) return;
-    const cached = cachedDirectory(`better-sqlite3-${version}`, (directory) => {
-      const { status, stderr } = spawnSync('npm', ['run', 'install'], { cwd: folder, encoding: 'utf8', timeout: TEN_MINUTES });
+    if (existsSync(join(folder, 'prebuilds')) || (existsSync(addon) && !(isOptimized && existsSync(unoptimizedMarker)))) return;
+    if (!isOptimized) writeFileSync(unoptimizedMarker, '');
+    const cached = cachedDirectory(`better-sqlite3-${version}${isOptimized ? '' : '-unoptimized'}`, (directory) => {
+      const env = isOptimized ? process.env : { ...process.env, CFLAGS: '-O0', CXXFLAGS: '-O0' };
+      const { status, stderr } = spawnSync('npm', ['run', 'install'], { cwd: folder, env, encoding: 'utf8', timeout: BUILD_TIMEOUT_MS });
       if (status !== 0) throw new Error(`better-sqlite3 could not be built:\n${stderr.slice(-2000)}`);
       copyFileSync(addon, join(directory, ADDON));
     });
     mkdirSync(dirname(addon), { recursive: true });
+    // Unlink first, because overwriting a loaded addon would crash its process.
+    rmSync(addon, { force: true });
     copyFileSync(join(cached, ADDON), addon);
+    if (isOptimized) rmSync(unoptimizedMarker, { force: true });
   } finally {
     rmSync(lock, { recursive: true, force: true });
   }
 };
 
-/** Whether this process has the lock now; otherwise it has waited a little. */
-const isLocked = (lock: string): boolean => {
+/** Returns true if this process now holds the lock. Otherwise it has waited for one poll interval. */
+const tryLock = (lock: string): boolean => {
   try {
     mkdirSync(lock);
     return true;
   } catch {
-    // Who left it there so long was ended while it built.
-    const made = statSync(lock, { throwIfNoEntry: false })?.mtimeMs ?? Date.now();
-    if (Date.now() - made > TEN_MINUTES) rmSync(lock, { recursive: true, force: true });
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, LOOK_EVERY);
+    // A lock this old was left by a process that was killed while it built.
+    const createdAt = statSync(lock, { throwIfNoEntry: false })?.mtimeMs ?? Date.now();
+    if (Date.now() - createdAt > BUILD_TIMEOUT_MS) rmSync(lock, { recursive: true, force: true });
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, LOCK_POLL_MS);
     return false;
   }
 };

@@ -1,6 +1,6 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { freePorts } from '../../../../packages/redis-store/dist/cluster/free-ports.js';
+import { freePorts } from '../../../../packages/redis-store/dist/cluster/reserve-ports.js';
 import type { Load } from '../closed-loop.js';
 import { ServerProcess } from '../connections/server-process.js';
 

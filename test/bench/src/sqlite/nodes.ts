@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { freePorts } from '../../../../packages/redis-store/dist/cluster/free-ports.js';
+import { freePorts } from '../../../../packages/redis-store/dist/cluster/reserve-ports.js';
 import { WorkerProcess } from '../worker-process.js';
 import type { Api } from './node.js';
 

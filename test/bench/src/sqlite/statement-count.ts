@@ -1,5 +1,5 @@
 import { colocated, MemoryNetwork, memoryStorage, memoryTransport, startNode } from '@synod/core';
-import { connect } from '../../../../packages/sqlite/dist/driver.js';
+import { connect } from '../../../../packages/sqlite/dist/load-driver.js';
 import { type Api, databaseOf, targetOf } from './node.js';
 
 /** Max SQLite statements that a node runs for each call of one statement. */

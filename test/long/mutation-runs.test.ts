@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { huntFor, named, SETTING } from '../simulation/hunts.js';
-import { sendHunter } from '../simulator/src/hunter.js';
+import { sendHunter } from '../simulator/src/mutation-process.js';
 
 const byAnInvariant = { by: expect.stringMatching(/^[A-Z]/) };
 

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { connect } from '../../../../packages/sqlite/dist/driver.js';
+import { connect } from '../../../../packages/sqlite/dist/load-driver.js';
 import type { Target } from '../closed-loop.js';
 import { INSERT, SCHEMA } from './node.js';
 

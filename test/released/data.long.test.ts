@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
+import { part } from '../support/histories.js';
 import { directory } from '../support/machine.js';
 import { Deployment, STORAGES, type StorageName } from './deployment.js';
 
@@ -11,7 +12,7 @@ const run = promisify(execFile);
 const HERE = fileURLToPath(new URL('.', import.meta.url));
 const STORAGE_NAMES = Object.keys(STORAGES) as StorageName[];
 
-/** Writes data with the code of today, in two lives of the deployment, and keeps it below this folder with what it holds. */
+/** Writes data with the current code, in two runs of the deployment, and archives it in this folder with its expected contents. */
 const keep = async (release: string): Promise<void> => {
   const folder = join(HERE, release);
   await mkdir(folder);
@@ -30,20 +31,22 @@ const keep = async (release: string): Promise<void> => {
 const { KEEP_DATA_OF } = process.env;
 if (KEEP_DATA_OF !== undefined) test(`data are kept as those of release ${KEEP_DATA_OF}`, () => keep(KEEP_DATA_OF));
 
-/** Beside the data there are the names that they exported. */
+/** The `exports` directory lists exported names, and is not a release. */
 const releases = (await readdir(HERE, { withFileTypes: true }))
   .filter((entry) => entry.isDirectory() && entry.name !== 'exports')
   .map(({ name }) => name);
 
-test.each(releases.flatMap((release) => STORAGE_NAMES.map((storage) => [release, storage] as const)))(
-  'the data that release %s wrote by every protocol to storage "%s" are there whole, and go on',
+const cases = releases.flatMap((release) => STORAGE_NAMES.map((storage) => [release, storage] as const));
+
+test.each(part(cases, cases.length))(
+  'the data that release %s wrote with every protocol to storage "%s" are complete and writable',
   async (release, storage) => {
     const data = await directory();
     await run('tar', ['-xzf', join(HERE, release, `${storage}.tar.gz`), '-C', data]);
     const expected = JSON.parse(await readFile(join(HERE, release, `${storage}.json`), 'utf8'));
     const deployment = await Deployment.open(data, storage);
     try {
-      // What only later releases can hold is not looked for.
+      // Data that only later releases can store are ignored.
       expect(await deployment.read()).toMatchObject(expected);
       await deployment.write(3);
       expect(await deployment.read()).not.toEqual(expected);

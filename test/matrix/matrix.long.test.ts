@@ -29,7 +29,7 @@ test.each(titled(isLong ? ROWS : QUICK_ROWS))('%s', { timeout: 600_000 }, async 
     });
 });
 
-test('every other combination is refused at startup, with the remedy', async () => {
+test.runIf(isLong)('every other combination is refused at startup, with the remedy', async () => {
   const refused = ALL_COMBINATIONS.filter((row) => refusalOf(row) !== undefined && row.groups === 'one' && row.nodes === 3);
   for (const row of refused)
     await expect((await clusterOf(row)).start('a'), titleOf(row)).rejects.toMatchObject({
