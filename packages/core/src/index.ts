@@ -97,8 +97,8 @@ export {
 export { logOf, type ReplicatedLog, type ValueClient, type ValueLog } from './node/value-client-types.js';
 export { type Codec, msgpack } from './replication/codec.js';
 export type { CommandContext } from './replication/command-context.js';
-export type { ProgramCheck } from './replication/divergence/program-check-interface.js';
 export type { ContentScan, StateRepair } from './replication/divergence/repair-hook-interfaces.js';
+export type { WriteVerification } from './replication/divergence/write-verification.js';
 export type {
   At,
   MachineVersions,

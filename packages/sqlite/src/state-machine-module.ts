@@ -1,12 +1,11 @@
 import { LOGGER, type MultiPaxosSettings, NODE_IDENTITY, RANDOM, SCHEDULER, StateMachinePart, WALL_CLOCK } from '@synod/core';
 import { STATE_MACHINE, STATE_MACHINES } from '@synod/core/consensus';
 import { STORAGE } from '@synod/core/storage';
-import { type DatabaseDefinition, type EncodedReply, type NamedCall, NO_FUNCTIONS, type Reply } from './call-types.js';
+import type { DatabaseDefinition, EncodedReply, NamedCall, Reply } from './call-types.js';
 import { DirectoryStore } from './directory-store.js';
 import { MemoryDatabaseStore } from './memory-store.js';
 import { CallSamples } from './pending-migration-check.js';
 import { SqliteMachine } from './state-machine.js';
-import { ChangedWriteDetector } from './write-function-change-detector.js';
 
 /**
  * Creates the dependency injection module (part) that provides a node's SQLite state machine. `definitions` lists all versions of the
@@ -31,12 +30,10 @@ export const machinePart = (
         // The node id, scheduler, clock and RNG are absent in a program that only reads a backup, since it runs no node.
         const services = node !== undefined && scheduler && clock && random ? { node, scheduler, clock, random } : undefined;
         const own = directory && `${directory}/${name}`;
-        const detector =
-          definitions === NO_FUNCTIONS ? undefined : new ChangedWriteDetector(definitions, warn, own && `${own}/writes.json`);
         // Store sample calls, which test upgraded write functions at startup, only if the database has a directory. An encrypted database
         // has none, so the samples' plaintext arguments never reach the disk.
         const samples = own ? new CallSamples(`${own}/samples.msgpack`, changedReplay === 'accept' ? [] : definitions) : undefined;
-        return new SqliteMachine(definitions, store, warn, services, detector, samples) as never;
+        return new SqliteMachine(definitions, store, warn, services, samples) as never;
       })
       .inSingletonScope();
     // In-memory copies of the state machine, for inspection and trial runs.

@@ -8,6 +8,7 @@ import {
   StoppedError,
   StorageError,
   type WriteTurnStatus,
+  type WriteVerification,
 } from '@synod/core';
 import { checkKnown, contextOf } from '@synod/core/consensus';
 import { asyncScheduler, type Subscription } from 'rxjs';
@@ -35,7 +36,6 @@ import { SlowCallMonitor } from './slow-call-monitor.js';
 import { applyEntry } from './statements/apply-entry.js';
 import { BARRIER, type Entry } from './statements/entry.js';
 import { LocalReplica, type NodeServices } from './statements/local-replica.js';
-import type { ChangedWriteDetector } from './write-function-change-detector.js';
 import { TurnMonitor } from './write-lock-monitor.js';
 
 /** Built-in error types, whose messages differ between Node versions. */
@@ -73,6 +73,8 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
   readonly onDisk: StateOnDisk | undefined;
   readonly waits = false;
   readonly repair: DatabaseRepair;
+  /** Present if the database has named write functions. SQL statements need no verification, because their replay runs no application code. */
+  readonly verification: WriteVerification | undefined;
   /** The database, opened lazily. A node that only submits calls never opens one. */
   #db: Database | undefined;
   /** True once closed. The machine must not reopen, because a new database would replace the one on disk. */
@@ -87,6 +89,8 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
   readonly #turnMonitor: TurnMonitor | undefined;
   /** The log slot of the most recently applied command, or -1 before the first. */
   #slot = -1;
+  /** The slot after the last call of a named write function. */
+  #namedCallsEnd = 0;
 
   /** `rules` lists the definitions of all the database's schema versions, oldest first. `warn` logs a warning for the operator. */
   constructor(
@@ -94,7 +98,6 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
     private readonly databaseStore: DatabaseStore,
     private readonly warn: (message: string) => void,
     services?: NodeServices,
-    readonly programCheck?: ChangedWriteDetector,
     private readonly samples?: CallSamples,
   ) {
     this.#localReplica = services && new LocalReplica(services, () => this.#trustedDatabase);
@@ -105,6 +108,11 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
       () => this.#database,
       () => this.#localReplica?.onChange(),
     );
+    if (rules !== NO_FUNCTIONS)
+      this.verification = {
+        end: () => this.#namedCallsEnd,
+        checksum: (next) => (next < this.#database.progress.found ? undefined : this.#database.runner.digest >>> 0),
+      };
     this.#slowCallMonitor = new SlowCallMonitor(warn);
     const { onDisk } = databaseStore;
     if (onDisk === undefined) return;
@@ -240,6 +248,7 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
   apply(command: Command, at: At): EncodedReply {
     const db = this.#database;
     if (db.failure !== undefined) throw db.failure;
+    if (isNamed(command)) this.#namedCallsEnd = at.index + 1;
     if (at.index < db.progress.found) {
       const storedResult = db.progress.replayedResult(at.index);
       if (storedResult !== undefined) return new EncodedReply(storedResult);
@@ -287,10 +296,7 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
         const run = (): Uint8Array => encodeReply({ value: this.#run(tables, call, context) });
         return this.samples?.record(db.version, call, run) ?? run();
       },
-      (error) => {
-        this.programCheck?.refused({ version: db.version, name: call[0], error }, at.index);
-        return encodeReply(this.#refusal(call, error));
-      },
+      (error) => encodeReply(this.#refusal(call, error)),
     );
   }
 

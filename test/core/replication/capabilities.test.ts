@@ -17,7 +17,7 @@ const complete = (): Required<StateMachine> => ({
   engine: 'engine 1',
   digest: () => 'digest',
   repair: { damage: () => undefined, setAside: () => {}, scan: () => undefined },
-  programCheck: { fingerprint: 'program', doubt: () => undefined },
+  verification: { end: () => 0, checksum: () => undefined },
   writeTurn: () => undefined,
   takeWriteDigest: () => 42,
   deadline: () => 5,

@@ -15,7 +15,7 @@ const KINDS = {
   undo: 'state',
   digest: 'state',
   repair: 'state',
-  programCheck: 'state',
+  verification: 'state',
   writeTurn: 'state',
   takeWriteDigest: 'state',
   deadline: 'state',

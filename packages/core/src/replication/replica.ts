@@ -200,8 +200,8 @@ export class Replica extends LogState {
     return this.machine.writeTurn?.();
   }
 
-  get programCheck(): StateMachine['programCheck'] {
-    return this.machine.programCheck;
+  get verification(): StateMachine['verification'] {
+    return this.machine.verification;
   }
 
   /**

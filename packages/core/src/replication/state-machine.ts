@@ -1,7 +1,7 @@
 import type { ObservableInput } from 'rxjs';
 import type { Codec } from './codec.js';
-import type { ProgramCheck } from './divergence/program-check-interface.js';
 import type { StateRepair } from './divergence/repair-hook-interfaces.js';
+import type { WriteVerification } from './divergence/write-verification.js';
 
 /** The position of a command in the log. */
 export interface At {
@@ -152,11 +152,8 @@ export interface StateMachine<Command = unknown, Result = unknown, Query = unkno
   digest?(): string;
   /** Present if a replica that differs from the majority should replace its state, instead of stopping its node. */
   readonly repair?: StateRepair | undefined;
-  /**
-   * Present if the machine can detect that the program was changed after a crash, and so may replay the last, possibly acknowledged, slots
-   * with a different outcome.
-   */
-  readonly programCheck?: ProgramCheck | undefined;
+  /** Present if results must be withheld until a majority of the replicas has made the same writes. */
+  readonly verification?: WriteVerification | undefined;
   /**
    * Returns the status of the write lock while a node holds it, in a machine that lets one node write at a time. Used for the node's
    * status, and may be called after the node has stopped.

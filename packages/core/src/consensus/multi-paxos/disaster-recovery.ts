@@ -18,7 +18,6 @@ import { divergedCommandsIn } from './apply-errors/apply-error-handler.js';
 import type { Picks } from './leader/phase-1/value-selection.js';
 import type { Roster } from './members/membership-view.js';
 import type { MultiPaxosOptions } from './options.js';
-import { crashedProgramIn } from './replay/program-change-detector.js';
 import { copyReplayDivergedError, describeMismatch } from './replay/replay-errors.js';
 import { executeAndDigest, type SlotDigest, SlotDigests } from './replay/slot-digests.js';
 
@@ -64,8 +63,6 @@ export class LogSalvage implements Salvage {
   readonly #marked = new Set<number>();
   /** For each data copy, the digests that its node stored when it first executed the slots. The replay is checked against them. */
   readonly #digests: SlotDigests[] = [];
-  /** The fingerprints of the programs that were running when the nodes crashed or their data was copied. */
-  readonly #crashedPrograms = new Set<string>();
 
   constructor(
     private readonly purpose: Purpose,
@@ -84,8 +81,6 @@ export class LogSalvage implements Salvage {
     if (acceptor !== undefined) this.#copies.push(this.#recoverCopy(node, generation, acceptor));
     const { checkpoint, records = [], aside } = recoveredOf(roles, 'learner') ?? {};
     if (this.changedReplay === 'refuse') this.#digests.push(new SlotDigests(aside));
-    const crashed = crashedProgramIn(aside);
-    if (this.changedReplay === 'refuse' && crashed !== undefined) this.#crashedPrograms.add(crashed);
     if (checkpoint !== undefined) this.#addSnapshot(node, [...checkpoint], divergedCommandsIn(records));
   }
 
@@ -155,10 +150,6 @@ export class LogSalvage implements Salvage {
     const mismatch = verdicts.find((verdict) => verdict === 'results' || verdict === 'writes');
     if (mismatch !== undefined && !verdicts.includes('same'))
       throw copyReplayDivergedError(describeMismatch(this.replica, entry, mismatch));
-    for (const program of verdicts.includes('same') ? [] : this.#crashedPrograms) {
-      const doubt = this.replica.programCheck?.doubt(digest.slot, program);
-      if (doubt !== undefined) throw copyReplayDivergedError(doubt);
-    }
     for (const [i, verdict] of verdicts.entries()) if (verdict !== 'same' && verdict !== 'unknown') this.#digests[i]?.dropFrom(digest.slot);
   }
 

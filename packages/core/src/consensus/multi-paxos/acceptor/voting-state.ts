@@ -69,8 +69,6 @@ export class Voting {
   readonly lease: GrantedLease;
   private readonly roster: Roster;
   readonly room: DiskHeadroom;
-  /** True once the node is stopping and has asked the acceptor to cast no more votes. */
-  isStopped = false;
   /** Bytes that votes have added to the node's log since the last checkpoint. */
   #loggedBytes: number;
   #checkpointing = false;

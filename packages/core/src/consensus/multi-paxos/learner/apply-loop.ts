@@ -1,4 +1,5 @@
 import type { ActorContext } from '../../../actor/actor.js';
+import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import { assertionFailed } from '../../../assertion.js';
 import { type Entry, EntryType, sizeOfEntry } from '../../../replication/log/entry.js';
@@ -8,7 +9,7 @@ import { type ConsensusEvent, tracesEntries } from '../../trace-events.js';
 import { type ApplyErrorGuard, ApplyErrorHandler } from '../apply-errors/apply-error-handler.js';
 import { assertSameChosen } from '../assert-same-chosen.js';
 import type { Roster } from '../members/membership-view.js';
-import type { MultiPaxosMessage } from '../messages.js';
+import type { MultiPaxosMessage, Reply } from '../messages.js';
 import type { MultiPaxosOptions } from '../options.js';
 import type { CrashGuard } from '../quarantine/crash-guard.js';
 import type { ReplayCheck } from '../replay/replay-check.js';
@@ -42,6 +43,8 @@ const EMPTY_BYTES = new Uint8Array(0);
 export interface ExecutionHost {
   /** Returns true while no entry may be executed, because the node is stopping and writes its final snapshot. */
   isFrozen(): boolean;
+  /** Sends the results of the slot just executed to their proposer. */
+  sendResults(proposer: Address, reply: Reply): void;
   /** Called after the apply loop has executed a slot. */
   executed(): void;
   /**
@@ -255,7 +258,7 @@ export class Execution {
     // Spec rule "choose: with a ballot only if nothing below that has an effect any more"
     if (outcome.outcome === 'late' && firstBallot !== undefined && until === 0 && this.replica.hasExecutedBarrier(firstBallot))
       this.effects.send(proposer, { kind: 'lateAt', session, seq, ballot: firstBallot });
-    this.effects.send(proposer, {
+    const reply: Reply = {
       kind: 'reply',
       session,
       seq,
@@ -264,6 +267,8 @@ export class Execution {
       nonce: type === EntryType.Open ? payload : EMPTY_BYTES,
       results: outcome.outcome === 'executed' ? outcome.results : EMPTY_BYTES,
       time: reportsTime ? this.replica.time : undefined,
-    });
+    };
+    if (outcome.outcome === 'executed') this.host.sendResults(proposer, reply);
+    else this.effects.send(proposer, reply);
   }
 }

@@ -213,9 +213,9 @@ export class PendingReads {
     this.effects.send(this.context.address('proposer', relay), { kind: 'readFor', id, queries: proxiedQueries });
   }
 
-  #query(id: number, { calls }: Round, index: number, told?: ToldByQuorum): void {
+  #query(id: number, { calls, isLinearizable }: Round, index: number, told?: ToldByQuorum): void {
     const queries = calls.map(({ bytes }) => bytes);
-    const query = { kind: 'query', origin: this.context.self.node, id, index, queries, told } as const;
+    const query = { kind: 'query', origin: this.context.self.node, id, index, queries, told, isSequential: !isLinearizable } as const;
     // A quorum read must go to the local learner, because the details of its quorum (`told`) are not encoded on the wire.
     const learner = told === undefined ? this.leaderHint.learner : this.context.self.node;
     this.effects.send(this.context.address('learner', learner), query);

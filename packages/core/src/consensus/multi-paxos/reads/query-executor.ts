@@ -24,12 +24,16 @@ export class Queries {
   #waiting: Query[] = [];
   #bytes = 0;
 
-  /** `resultBytes` is the max size of one result, and of all results in one message. */
+  /**
+   * `resultBytes` is the max size of one result, and of all results in one message. `isReadable` returns false while a linearizable query
+   * at that read index must wait for a reason other than execution.
+   */
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
     private readonly replica: Pick<Replica, 'next' | 'barrier' | 'membership' | 'query' | 'isInDoubt'>,
     private readonly resultBytes: number,
+    private readonly isReadable: (index: number) => boolean,
   ) {}
 
   /** Answers the query, or queues it until the replica has caught up. Returns false if it was queued. */
@@ -39,6 +43,10 @@ export class Queries {
     // the quorum has voted.
     // Spec rule "readByQuorum: they have voted for nothing from that slot on"
     if (this.replica.isInDoubt || index > this.replica.next || (quorumRead !== undefined && !this.#hasBegun(quorumRead.promised))) {
+      this.#hold(query);
+      return false;
+    }
+    if (!query.isSequential && !this.isReadable(index)) {
       this.#hold(query);
       return false;
     }

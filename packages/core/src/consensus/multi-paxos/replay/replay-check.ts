@@ -4,7 +4,6 @@ import type { Entry } from '../../../replication/log/entry.js';
 import type { Replica } from '../../../replication/replica.js';
 import type { MultiPaxosMessage } from '../messages.js';
 import type { MultiPaxosOptions } from '../options.js';
-import { ProgramRecord } from './program-change-detector.js';
 import { describeMismatch, replayDivergedError } from './replay-errors.js';
 import { digestRecord, type SlotDigest, SlotDigests } from './slot-digests.js';
 
@@ -17,7 +16,6 @@ const MAX_DIGESTS_PER_RECORD = 2048;
  * (`RULES.md` §4.8)
  */
 export class ReplayCheck {
-  readonly program: ProgramRecord;
   readonly #digests: SlotDigests;
   /** Digests that have not been written to a record yet. */
   #pending: SlotDigest[] = [];
@@ -33,14 +31,13 @@ export class ReplayCheck {
    * then cover all slots below `end`. Throws `MalformedError`.
    */
   constructor(
-    private readonly context: Pick<ActorContext, 'recovered' | 'logger' | 'wallClock'>,
+    private readonly context: Pick<ActorContext, 'recovered' | 'logger'>,
     private readonly effects: Effects<MultiPaxosMessage>,
     private readonly replica: Replica,
     private readonly changedReplay: MultiPaxosOptions['changedReplay'],
     private readonly onAccepted: (end: number) => void,
   ) {
     this.#digests = new SlotDigests(context.recovered.aside);
-    this.program = new ProgramRecord(context, effects, replica);
     this.#hasRecords = this.#digests.end > 0;
     this.#digests.dropBelow(replica.next);
   }
@@ -79,8 +76,6 @@ export class ReplayCheck {
       if (verdict !== 'superseded') this.#mismatch(describeMismatch(this.replica, entry, verdict));
       this.discardFrom(digest.slot);
     }
-    const doubt = this.program.executed(digest.slot);
-    if (doubt !== undefined) this.#mismatch(doubt);
     if (digest.results === 0 && !digest.writes) return;
     this.#digests.add(digest);
     this.#pending.push(digest);
@@ -88,7 +83,6 @@ export class ReplayCheck {
 
   /** Queues the new digests for the node's next log write. */
   flush(): void {
-    this.program.checkStopped();
     const [first] = this.#pending;
     if (first === undefined) return;
     this.effects.setAsideLazily(digestRecord(first.slot, this.#pending));
@@ -99,7 +93,14 @@ export class ReplayCheck {
   /** Writes the digests immediately, for a node that may have no further log write. */
   sync(): void {
     this.flush();
-    if (this.#isUnsynced) this.effects.setAside(digestRecord(this.#digests.end, []), { kind: 'proceed' });
+    if (this.#isUnsynced) this.persist({ kind: 'proceed' });
+  }
+
+  /** Writes the digests immediately, and delivers `then` once all of them are durable. */
+  persist(then: MultiPaxosMessage): void {
+    this.flush();
+    this.effects.setAside(digestRecord(this.#digests.end, []), then);
+    this.#hasRecords = true;
     this.#isUnsynced = false;
   }
 

@@ -22,6 +22,10 @@ export interface SlotDigest {
 
 const MAX_U32 = 2 ** 32 - 1;
 
+/** Returns the machine's write checksum if the slot just executed needs verification. */
+const verifiedChecksum = ({ verification, next }: Replica): number | undefined =>
+  verification?.end() === next ? verification.checksum(next) : undefined;
+
 /** Executes the next slot like `Replica.execute`, and computes the digest of its results and writes. */
 export const executeAndDigest = (
   replica: Replica,
@@ -38,7 +42,7 @@ export const executeAndDigest = (
     results: results === undefined ? 0 : digestBytes(results) || 1,
     resultBytes: results?.length ?? 0,
     maxResultBytes: Math.min(replica.resultBytes, MAX_U32),
-    writes: replica.takeWriteDigest(),
+    writes: verifiedChecksum(replica) ?? replica.takeWriteDigest(),
     isPartial: skipped !== undefined,
   };
   return { outcome, digest };

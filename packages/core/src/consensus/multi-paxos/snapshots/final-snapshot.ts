@@ -25,7 +25,7 @@ export class FinalSnapshot {
     private readonly context: Pick<ActorContext, 'now' | 'logger' | 'address'>,
     private readonly effects: Effects<MultiPaxosMessage>,
     private readonly retryMs: number,
-    private readonly replica: Pick<Replica, 'next' | 'programCheck'>,
+    private readonly replica: Pick<Replica, 'next'>,
     private readonly snapshots: Pick<SnapshotWriter, 'request' | 'isRequested' | 'bytesWritten' | 'isDiskSpaceLow'>,
   ) {}
 
@@ -50,10 +50,7 @@ export class FinalSnapshot {
     this.#chosenEnd = chosenEnd;
     if (hasAcceptor) {
       this.#votedEnd = Number.POSITIVE_INFINITY;
-      // After a clean stop, the next start does not check whether the program has changed. So if the state machine uses that check, stop
-      // voting now, so that every slot voted for is executed and has a digest.
-      const stopsVoting = this.replica.programCheck !== undefined;
-      this.effects.send(this.context.address('acceptor'), { kind: 'resume', next: this.replica.next, wantsVotedEnd: true, stopsVoting });
+      this.effects.send(this.context.address('acceptor'), { kind: 'resume', next: this.replica.next, wantsVotedEnd: true });
     }
     this.#armTimer();
   }

@@ -1,0 +1,300 @@
+import type { ActorContext } from '../../../../actor/actor.js';
+import type { Address } from '../../../../actor/address.js';
+import type { Effects } from '../../../../actor/effect.js';
+import type { WriteVerification } from '../../../../replication/divergence/write-verification.js';
+import type { Replica } from '../../../../replication/replica.js';
+import type { Roster } from '../../members/membership-view.js';
+import type { ChecksumReport, MultiPaxosMessage, Reply } from '../../messages.js';
+import type { ReplayCheck } from '../../replay/replay-check.js';
+import { type ChecksumAt, ChecksumHistory } from './checksum-history.js';
+import { resolveDisagreement } from './disagreement.js';
+import { InheritedPosition } from './inherited-position.js';
+import { PeerChecksums } from './peer-checksums.js';
+import { REPORT_REQUEST } from './report-request.js';
+import { verificationQuorum } from './verification-quorum.js';
+
+/** Max number of withheld replies. Beyond that the oldest is dropped, and its proposer retries. */
+const MAX_WITHHELD_REPLIES = 4096;
+/** Time in ms without a heartbeat after which a learner counts as down. */
+const DOWN_AFTER_MS = 1000;
+/** Time in ms for which replies are withheld without any progress before a warning is logged. */
+const WARN_AFTER_MS = 5000;
+/** Max number of disputed slots whose commands a message lists. */
+const MAX_DESCRIBED_SLOTS = 3;
+
+const ADVICE = 'Check that all nodes run the same program, and that its commands are deterministic';
+
+interface WithheldReply {
+  readonly proposer: Address;
+  readonly reply: Reply;
+  /** The position up to which the log must be verified before the reply is sent. */
+  readonly needs: number;
+}
+
+/** The callbacks of the learner that owns the verifier. */
+export interface VerifierHost {
+  /** Returns true while the state was installed from another node and is not in a durable snapshot yet. */
+  isUnsaved(): boolean;
+  /** Returns a human-readable list of the commands in the slots from `from` to `to`. */
+  describe(from: number, to: number): string;
+  /** Replaces this replica's state with that of one of the `donors`. The slots from `from` on may have been executed wrongly. */
+  repair(problem: string, donors: readonly string[], from: number): void;
+}
+
+/**
+ * Withholds results and linearizable reads until a majority of the learners has durably recorded the same write checksum. A changed program
+ * can then no longer undo an acknowledged command unnoticed: a replica that recorded it stops if its replay differs, and any other replica
+ * is outvoted and repaired. Only for state machines with `verification`. (`RULES.md` §4.10)
+ */
+export class WriteVerifier {
+  readonly inherited: InheritedPosition;
+  readonly #history = new ChecksumHistory();
+  readonly #peers = new Map<string, PeerChecksums>();
+  readonly #startedAt: number;
+  #withheld: WithheldReply[] = [];
+  /** The position of the state that was recovered or installed. Which commands produced it is unknown, so it needs verification. */
+  #loadedEnd: number;
+  /** The digests of all slots below this one are durable. */
+  #durableEnd: number;
+  /** The latest durable position of this replica, as reported to the peers. */
+  #recorded: ChecksumAt | undefined;
+  /** The position whose digests are being written, if any. */
+  #syncing: ChecksumAt | undefined;
+  /** The highest position at which a quorum has recorded this replica's checksum. */
+  #verifiedEnd = 0;
+  #standing: ChecksumReport['standing'] = 'verifiable';
+  #hasReportedWaiver = false;
+  #isTimerRunning = false;
+  /** Time since which the oldest withheld reply has waited, or Infinity once that has been logged. */
+  #waitingSince = 0;
+
+  constructor(
+    private readonly context: ActorContext,
+    private readonly effects: Effects<MultiPaxosMessage>,
+    private readonly roster: Pick<Roster, 'learners' | 'acceptors' | 'membership' | 'runs'>,
+    private readonly retryMs: number,
+    private readonly replica: Pick<Replica, 'next' | 'isInDoubt'>,
+    private readonly machine: WriteVerification,
+    private readonly replay: Pick<ReplayCheck, 'end' | 'persist'>,
+    private readonly host: VerifierHost,
+  ) {
+    this.#startedAt = context.now();
+    this.#loadedEnd = replica.next;
+    this.#durableEnd = Math.max(replica.next, replay.end);
+    this.inherited = new InheritedPosition(context.recovered.aside, effects, this.#durableEnd);
+  }
+
+  /** True while this replica differs from the others, and this class has yet to decide which state is right. */
+  get isDeciding(): boolean {
+    return this.#standing === 'outnumbered' && !this.#others.some((node) => this.#peer(node).isLegacy);
+  }
+
+  start(): void {
+    this.inherited.store();
+    if (this.replica.next > 0) this.executed();
+    this.#sendToPeers(REPORT_REQUEST);
+    this.#sendToPeers(this.#report);
+    this.update();
+  }
+
+  /** Records the checksum at the replica's position. Call after each slot. */
+  executed(): void {
+    const { next } = this.replica;
+    const checksum = this.replica.isInDoubt ? undefined : this.machine.checksum(next);
+    if (checksum !== undefined) this.#history.add({ next, checksum });
+  }
+
+  /** Starts over, because the state was replaced with the snapshot of node `donor`. */
+  installed(donor: string): void {
+    const { next } = this.replica;
+    // The donor's state includes what the donor inherited.
+    this.inherited.store(Math.max(this.inherited.end, this.#peer(donor).report?.inheritedEnd ?? 0));
+    this.discard();
+    this.#loadedEnd = this.#durableEnd = next;
+    const checksum = this.machine.checksum(next);
+    if (checksum !== undefined) this.#history.add({ next, checksum });
+    this.#sendToPeers(REPORT_REQUEST);
+  }
+
+  /** Drops the withheld replies and all comparisons, because they belong to a state that is being replaced. Proposers retry. */
+  discard(): void {
+    this.#withheld = [];
+    this.#history.clear();
+    for (const peer of this.#peers.values()) peer.reset();
+    this.#recorded = this.#syncing = undefined;
+    this.#verifiedEnd = 0;
+    this.#standing = 'verifiable';
+  }
+
+  /** Sends the results of the slot just executed, or withholds them until the slot is verified. */
+  reply(proposer: Address, reply: Reply): void {
+    if (this.isVerified(this.replica.next)) return this.effects.send(proposer, reply);
+    if (this.#withheld.length === 0) this.#waitingSince = this.context.now();
+    if (this.#withheld.length >= MAX_WITHHELD_REPLIES) this.#withheld.shift();
+    this.#withheld.push({ proposer, reply, needs: this.#requiredEnd });
+    // The other learners would otherwise learn of this slot only with the next proposal, which its callers are waiting to make.
+    if (this.roster.runs(this.context.self.node, 'leader')) this.effects.send(this.context.address('leader'), { kind: 'announceCommit' });
+  }
+
+  /** Returns true if no slot below `end` is waiting for verification. */
+  isVerified(end: number): boolean {
+    return this.#standing === 'waived' || this.#verifiedEnd >= Math.min(end, this.#requiredEnd);
+  }
+
+  onReport(report: ChecksumReport, node: string): void {
+    this.#peer(node).add(report);
+  }
+
+  onLegacyResponse(node: string): void {
+    this.#peer(node).markLegacy();
+  }
+
+  onReportRequest(requester: Address): void {
+    this.effects.send(requester, this.#report);
+  }
+
+  /** Called when the digests that `update` wrote are durable. */
+  onDigestsDurable(end: number): void {
+    if (this.#syncing?.next !== end) return;
+    this.#durableEnd = end;
+    this.#publish(this.#syncing);
+    this.#syncing = undefined;
+  }
+
+  /** Timer handler: asks the peers for their reports again, in case one was lost. */
+  onTimer(): void {
+    this.#isTimerRunning = false;
+    if (this.isVerified(this.replica.next) || this.replica.isInDoubt) return;
+    this.#sendToPeers(REPORT_REQUEST);
+    const [oldest] = this.#withheld;
+    if (oldest === undefined || this.context.now() - this.#waitingSince < WARN_AFTER_MS) return;
+    this.#waitingSince = Number.POSITIVE_INFINITY;
+    const lagging = this.#others.filter((node) => this.#peer(node).agreedEnd < oldest.needs);
+    const states = lagging.map(
+      (node) => `${node} ${this.#peer(node).differsAt === undefined ? 'has not executed it' : 'wrote other data'}`,
+    );
+    this.context.logger.warn(
+      `the results of slot ${oldest.needs - 1} are withheld until a majority has recorded the same writes (${states.join(', ') || 'the local disk is slow'}). Start the nodes that are down`,
+    );
+  }
+
+  /** Records and compares checksums, and sends the replies that have become verified. Call after executing entries, and after each event. */
+  update(): void {
+    if (this.replica.isInDoubt) return;
+    this.#record();
+    for (const node of this.#peers.keys()) if (!this.roster.learners.includes(node)) this.#peers.delete(node);
+    const peers = this.#others.map((node) => this.#peer(node));
+    for (const peer of peers) peer.compare(this.#history);
+    const quorum = verificationQuorum(
+      this.roster,
+      this.#others.filter((node) => this.#isAbsent(node)),
+    );
+    const ends = peers.map(({ isLegacy, agreedEnd }) => (isLegacy ? this.replica.next : agreedEnd));
+    const agreedEnd = [...ends, this.#recorded?.next ?? 0].sort((a, b) => b - a)[quorum - 1] ?? 0;
+    if (agreedEnd > this.#verifiedEnd) this.#advance(agreedEnd);
+    if (peers.filter(({ differsAt }) => differsAt !== undefined).length > peers.length + 1 - quorum) this.#resolveDisagreement();
+    else this.#setStanding('verifiable');
+    while (this.#withheld[0] !== undefined && this.isVerified(this.#withheld[0].needs)) {
+      const { proposer, reply } = this.#withheld.shift() as WithheldReply;
+      this.effects.send(proposer, reply);
+    }
+    if (this.#isTimerRunning || this.isVerified(this.replica.next)) return;
+    this.#isTimerRunning = true;
+    this.effects.startTimer('verification', this.retryMs, { kind: 'verificationTimer' });
+  }
+
+  /** Returns true if a learner is down, or has not reached the slots that need verification. */
+  #isAbsent(node: string): boolean {
+    const { report } = this.#peer(node);
+    if (report !== undefined && (report.recorded?.next ?? 0) < Math.max(this.#verifiedEnd, this.#loadedEnd)) return true;
+    return this.context.now() - (this.context.pulseOf?.(node)?.at ?? this.#startedAt) > DOWN_AFTER_MS;
+  }
+
+  /** Makes the current position durable and reports it, if it includes slots that need verification. */
+  #record(): void {
+    const { latest } = this.#history;
+    if (latest === undefined || this.#syncing !== undefined || this.host.isUnsaved()) return;
+    if (this.#requiredEnd > this.#durableEnd) {
+      this.#syncing = latest;
+      this.replay.persist({ kind: 'digestsDurable', end: latest.next });
+    } else if (this.#requiredEnd > (this.#recorded?.next ?? 0)) this.#publish(latest);
+    // Later slots need no record, but a peer that has loaded them from a snapshot requests their checksum.
+    else this.#recorded = latest;
+  }
+
+  #publish(recorded: ChecksumAt): void {
+    this.#recorded = recorded;
+    this.#sendToPeers(this.#report);
+  }
+
+  #advance(verifiedEnd: number): void {
+    this.#verifiedEnd = verifiedEnd;
+    this.#waitingSince = this.context.now();
+    this.#history.dropBelow(verifiedEnd);
+    if (verifiedEnd >= this.inherited.end) this.inherited.release();
+  }
+
+  #setStanding(standing: ChecksumReport['standing']): void {
+    if (standing === this.#standing) return;
+    this.#standing = standing;
+    this.#sendToPeers(this.#report);
+    if (standing === 'outnumbered') this.#sendToPeers(REPORT_REQUEST);
+  }
+
+  /** Decides what to do now that so many learners differ from this replica that it cannot be verified. */
+  #resolveDisagreement(): void {
+    if (this.#standing === 'verifiable') this.#setStanding('outnumbered');
+    const decision = resolveDisagreement(this.#report, new Map(this.#others.map((node) => [node, this.#peer(node)])));
+    if (decision === 'waive') this.#waive();
+    else if (decision !== 'wait') {
+      const problem = `this node executed ${this.#disputedSlots} differently from ${decision.donors.join(' and ')}`;
+      this.host.repair(problem, decision.donors, this.#verifiedEnd);
+    }
+  }
+
+  #waive(): void {
+    this.#setStanding('waived');
+    if (this.#hasReportedWaiver) return;
+    this.#hasReportedWaiver = true;
+    const nodes = [...this.roster.learners].sort().join(', ');
+    const reason = `${nodes} wrote different data in ${this.#disputedSlots}, and no majority agrees. All keep running, but acknowledged writes are no longer verified. ${ADVICE}`;
+    this.effects.notify({ event: 'replicas differ', reason });
+    this.context.logger.error(reason);
+  }
+
+  get #disputedSlots(): string {
+    const to = Math.min(...this.#others.map((node) => this.#peer(node).differsAt ?? this.replica.next)) - 1;
+    const from = Math.min(to, Math.max(this.#verifiedEnd, this.#loadedEnd));
+    const commands = to - from < MAX_DESCRIBED_SLOTS ? this.host.describe(from, to) : '';
+    return `${from === to ? `slot ${to}` : `slots ${from} to ${to}`}${commands === '' ? '' : ` (${commands})`}`;
+  }
+
+  /** The slot after the last one that needs verification. */
+  get #requiredEnd(): number {
+    return Math.max(this.#loadedEnd, this.machine.end());
+  }
+
+  get #report(): ChecksumReport {
+    return {
+      kind: 'checksumReport',
+      recorded: this.replica.isInDoubt ? undefined : this.#recorded,
+      verifiedEnd: this.#verifiedEnd,
+      inheritedEnd: this.inherited.end,
+      standing: this.#standing,
+    };
+  }
+
+  get #others(): readonly string[] {
+    return this.roster.learners.filter((node) => node !== this.context.self.node);
+  }
+
+  #peer(node: string): PeerChecksums {
+    let peer = this.#peers.get(node);
+    if (peer === undefined) this.#peers.set(node, (peer = new PeerChecksums()));
+    return peer;
+  }
+
+  #sendToPeers(message: MultiPaxosMessage): void {
+    for (const node of this.#others) this.effects.send(this.context.address('learner', node), message);
+  }
+}

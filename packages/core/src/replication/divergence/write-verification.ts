@@ -1,0 +1,14 @@
+/**
+ * Opts a state machine into write verification under Multi-Paxos, for commands that run application code which a deployment may change
+ * without a new version. The result of such a command is withheld until a majority of the replicas has durably recorded the same checksum,
+ * which costs one more round trip and disk sync. Requires `repair`. (`RULES.md` §4.10)
+ */
+export interface WriteVerification {
+  /** Returns the slot after the last one in which `apply` was given such a command, or 0 if there was none since the machine was created. */
+  end(): number;
+  /**
+   * Returns a 32-bit checksum of all writes since the state was created, when the log has been executed up to slot `next`. Returns
+   * undefined while an on-disk state is ahead of `next`.
+   */
+  checksum(next: number): number | undefined;
+}
