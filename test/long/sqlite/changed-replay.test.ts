@@ -77,7 +77,7 @@ describe.each([
     const storage = isEncrypted ? encrypted(files, { current: 'k', keys: { k: Buffer.alloc(32, 7) } }) : files;
     return [{ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), storage, shop] as const;
   };
-  /** Returns the data as a crash leaves it: the call is in the log, and neither its digest nor its rows are on disk. */
+  /** Returns the data as a crash leaves it: the call is in the log, and its rows are not on disk. */
   const crashAfterCall = async (shop: ReturnType<typeof shopWith>): Promise<string> => {
     const place = await directory();
     const [data, crashed] = [join(place, 'data'), join(place, 'crashed')];
@@ -102,6 +102,8 @@ describe.each([
 
   test.each([
     ['has become stricter', shopWith(strict)],
+    ['returns without writing', shopWith(() => {})],
+    ['uses a changed helper function', shopWith(running('INSERT INTO payments SELECT ? WHERE false'))],
     ['needs a column of the next version', migrated],
   ])('a write that %s stops the node, and the previous program still has the row', async (_, changed) => {
     const data = await crashAfterCall(lenient);
@@ -113,22 +115,13 @@ describe.each([
     expect(await countIn(data, lenient)).toBe(1);
   });
 
-  test('an unchanged write may refuse the call again', async () => {
-    expect(await countIn(await crashAfterCall(shopWith(strict)), shopWith(strict))).toBe(0);
+  test('a write whose text has changed but whose rows have not is replayed', async () => {
+    const reformatted = shopWith((db, amount) => void db.prepare(`${INSERT}\n`).run(amount));
+    expect(await countIn(await crashAfterCall(lenient), reformatted)).toBe(1);
   });
 
-  test('a refusal by a changed helper function, which no fingerprint reveals, is logged', async () => {
-    const validating = (validate: () => void) =>
-      shopWith((db, amount) => {
-        validate();
-        db.prepare(INSERT).run(amount);
-      });
-    const [data, changed] = [await crashAfterCall(validating(() => {})), validating(strict)];
-    const warnings: string[] = [];
-    const node = await startNode(...partsOf(data, changed), logger({ ...silentLogger, warn: (message) => void warnings.push(message) }));
-    onTestFinished(() => node.stop());
-    await node.of(changed).count(undefined, PATIENT);
-    expect(warnings).toContainEqual(expect.stringMatching(/write\.pay refused a call from just before a crash.*too little/));
+  test('an unchanged write may refuse the call again', async () => {
+    expect(await countIn(await crashAfterCall(shopWith(strict)), shopWith(strict))).toBe(0);
   });
 
   test("changedReplay: 'accept' lets a changed write refuse it", async () => {
@@ -136,14 +129,14 @@ describe.each([
   });
 });
 
-test('nodes that stop under load vote for no call that they have not executed, so a stricter write loses no acknowledged row', async () => {
+test('after nodes stop under load, a stricter write loses no acknowledged row', async () => {
   const [place, ids] = [await directory(), ['a', 'b', 'c']];
-  const startAll = (shop: ReturnType<typeof shopWith>, selves = ids) => {
+  const startAll = (shop: ReturnType<typeof shopWith>) => {
     const network = new MemoryNetwork();
     const storageOf = (self: string) =>
       encrypted(fileStorage({ directory: join(place, self) }), { current: 'k', keys: { k: Buffer.alloc(32, 7) } });
     return Promise.all(
-      selves.map((self) =>
+      ids.map((self) =>
         startNode({ self, cluster: colocated(ids) }, memoryTransport(network), storageOf(self), shop, logger(silentLogger)),
       ),
     );
@@ -167,12 +160,8 @@ test('nodes that stop under load vote for no call that they have not executed, s
   await leader.stop();
   await load;
 
-  // Start only the followers: they are a majority, and must have every acknowledged row without the old leader.
   const changed = shopWith(strict);
-  const restarted = await startAll(
-    changed,
-    ids.filter((id) => id !== leaderId),
-  );
+  const restarted = await startAll(changed);
   onTestFinished(async () => void (await Promise.allSettled(restarted.map((node) => node.stop()))));
-  for (const follower of restarted) expect(await follower.of(changed).count(undefined, PATIENT)).toBeGreaterThanOrEqual(acknowledged);
+  for (const node of restarted) expect(await node.of(changed).count(undefined, PATIENT)).toBeGreaterThanOrEqual(acknowledged);
 });

@@ -37,7 +37,8 @@ test('a start that fails at a damaged checkpoint leaves the database alone, so t
   await first.stop();
 
   const files = readdirSync(place, { recursive: true, encoding: 'utf8' }).filter((name) => basename(name).startsWith('checkpoint-'));
-  const sound = files.map((name) => [join(place, name), readFileSync(join(place, name))] as const);
+  // A checkpoint that had just begun when the node stopped leaves an empty file.
+  const sound = files.map((name) => [join(place, name), readFileSync(join(place, name))] as const).filter(([, bytes]) => bytes.length > 0);
   for (const [path, bytes] of sound) writeFileSync(path, Buffer.from(bytes).fill(0xaa, bytes.length - 4));
   await expect(startIn(place)).rejects.toThrow(/checkpoint-\d+ is damaged/);
 

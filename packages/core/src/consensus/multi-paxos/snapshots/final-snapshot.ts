@@ -19,6 +19,7 @@ export class FinalSnapshot {
   /** The slot after this node's last vote; infinite until the local acceptor has responded. */
   #votedEnd = 0;
   #last = { progress: 0, at: 0 };
+  #isStalled = false;
 
   /** `retryMs` is how long the stopping learner waits for each remaining slot before it writes the snapshot without it. */
   constructor(
@@ -61,12 +62,13 @@ export class FinalSnapshot {
 
   /**
    * Starts the final snapshot once the stopping learner has executed its remaining slots. Call after executing entries. If the state may
-   * have diverged (`isTrusted` is false), the snapshot is abandoned instead.
+   * have diverged (`isTrusted` is false), the snapshot is abandoned instead. While the state `isDisputed`, the snapshot waits until the stop
+   * stalls, and is then abandoned.
    */
-  advance(isTrusted: boolean): void {
+  advance(isTrusted: boolean, isDisputed: boolean): void {
     if (this.#phase !== 'draining') return;
-    if (!isTrusted) this.#phase = 'abandoned';
-    else if (this.replica.next >= Math.max(this.#chosenEnd, this.#votedEnd)) {
+    if (!isTrusted || (isDisputed && this.#isStalled)) this.#phase = 'abandoned';
+    else if (!isDisputed && this.replica.next >= Math.max(this.#chosenEnd, this.#votedEnd)) {
       this.#phase = 'writing';
       this.snapshots.request(this.replica.next);
     }
@@ -82,6 +84,7 @@ export class FinalSnapshot {
       // The shutdown has made no progress since the last check. The slots still to execute are undecided or unavailable, so snapshot
       // without them.
       this.#chosenEnd = this.#votedEnd = 0;
+      this.#isStalled = true;
       if (this.snapshots.isDiskSpaceLow && this.context.now() - this.#last.at >= FULL_DISK_TIMEOUT_MS) {
         this.#phase = 'abandoned';
         return this.context.logger.warn('there is not enough disk space for a final snapshot, so the next start replays the log');

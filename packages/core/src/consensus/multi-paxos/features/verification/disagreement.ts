@@ -6,7 +6,7 @@ export type Resolution = { readonly donors: readonly string[] } | 'wait' | 'waiv
 
 /**
  * Decides what an outnumbered learner does, given its `own` report and the other learners by node. It is repaired only from a state that
- * contains every acknowledged write. (`RULES.md` §4.10, rules 4 to 6)
+ * contains every acknowledged write. (`RULES.md` §4.10, rules 4, 5 and 7)
  */
 export const resolveDisagreement = (
   own: ChecksumReport,

@@ -35,6 +35,11 @@ export class InheritedPosition {
     return this.#end;
   }
 
+  /** True until the replica has been verified up to this position. */
+  get isPending(): boolean {
+    return this.#isStored;
+  }
+
   /** The record that must be kept when `clearAside` deletes the learner's auxiliary storage records, if any. */
   get records(): readonly Uint8Array[] {
     return this.#isStored ? [recordOf(INHERITED_RECORD_TAG, recordField, this.#end)] : [];

@@ -89,6 +89,16 @@ export class WriteVerifier {
     return this.#standing === 'outnumbered' && !this.#others.some((node) => this.#peer(node).isLegacy);
   }
 
+  /**
+   * True while this replica has unverified writes that another learner contradicts, or that are its first since a restart. A snapshot of
+   * them would replace the log entries, so lagging learners would copy the writes instead of checking them.
+   */
+  get isDisputed(): boolean {
+    if (this.isVerified(this.replica.next)) return false;
+    if (this.inherited.isPending && this.machine.end() > Math.max(this.inherited.end, this.#loadedEnd)) return true;
+    return this.#others.some((node) => (this.#peer(node).differsAt ?? 0) > this.#verifiedEnd);
+  }
+
   start(): void {
     this.inherited.store();
     if (this.replica.next > 0) this.executed();

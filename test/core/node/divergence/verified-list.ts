@@ -1,0 +1,50 @@
+import type { At, StateMachine } from '@synod/core';
+import { digestText, extendDigest } from '@synod/core/consensus';
+
+/** The application code of a `VerifiedList`: returns the item to append for a command, or undefined to append nothing. */
+export type Program = (command: string) => string | undefined;
+
+export const ORIGINAL: Program = (command) => command;
+/** A program that was changed without a new version, and now skips every write. */
+export const SKIPPING: Program = () => undefined;
+
+/** A stand-in for a database with named writes. Its results are all the same, so only its checksum reveals a changed program. */
+export class VerifiedList implements StateMachine<string, null, null, string[]> {
+  #items: string[] = [];
+  #checksum = 0;
+  #end = 0;
+
+  readonly verification = { end: () => this.#end, checksum: () => this.#checksum };
+  readonly repair = { damage: () => undefined, setAside: () => {}, scan: () => undefined };
+
+  constructor(private readonly program: Program) {}
+
+  apply(command: string, { index }: At): null {
+    this.#end = index + 1;
+    const item = this.program(command);
+    if (item !== undefined) this.#append(item);
+    return null;
+  }
+
+  #append(item: string): void {
+    this.#items.push(item);
+    this.#checksum = extendDigest(this.#checksum, digestText(item)) >>> 0;
+  }
+
+  query(): string[] {
+    return [...this.#items];
+  }
+
+  digest(): string {
+    return String(this.#checksum);
+  }
+
+  snapshot(): Uint8Array[] {
+    return [Buffer.from(JSON.stringify(this.#items))];
+  }
+
+  restore(chunks: Iterable<Uint8Array>): void {
+    [this.#items, this.#checksum] = [[], 0];
+    for (const item of JSON.parse(Buffer.concat([...chunks]).toString()) as string[]) this.#append(item);
+  }
+}
