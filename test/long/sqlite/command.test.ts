@@ -112,6 +112,18 @@ test.each([false, true])('a file comes back unchanged from the cluster and from 
   expect(readdirSync(pathOf('.')).filter((name) => name.startsWith('failed'))).toEqual([]);
 });
 
+test('the check of a large file is announced, because it shows no progress', async () => {
+  const { synod, pathOf } = await cluster();
+  const source = connect(pathOf('large.sqlite'));
+  source.exec(
+    'CREATE TABLE t (v); WITH n(i) AS (SELECT 1 UNION SELECT i + 1 FROM n LIMIT 350) INSERT INTO t SELECT zeroblob(100000) FROM n',
+  );
+  source.close();
+  const announced = { exit: 0, errors: expect.stringMatching(/checking .+ for damage/) };
+  expect(await synod(['import', pathOf('large.sqlite')])).toMatchObject(announced);
+  expect(await synod(['export', pathOf('copy.sqlite')])).toMatchObject(announced);
+});
+
 test('an export during writes holds one state, with every acknowledged transaction', async () => {
   const { db, synod, pathOf } = await cluster();
   await db.batch(['CREATE TABLE t (n, padding)', 'INSERT INTO t VALUES (0, zeroblob(900000)), (0, zeroblob(900000))']);

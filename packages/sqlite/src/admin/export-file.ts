@@ -21,6 +21,8 @@ export interface ExportOptions {
   readonly label?: string;
   /** Called with the number of bytes written so far. */
   readonly onProgress?: (bytes: number) => void;
+  /** Called with the size of the complete file, before it is checked for damage. */
+  readonly onCheck?: (bytes: number) => void;
 }
 
 /** The database that `exportFile` wrote, and its size. */
@@ -42,6 +44,7 @@ export const exportFile = (backup: AsyncIterable<Uint8Array>, path: string, opti
     const file = openSync(partialPath, 'wx', 0o600);
     try {
       const exported = await writePages(backup, file, options);
+      options.onCheck?.(exported.bytes);
       stripReplicaTables(partialPath);
       fsyncSync(file);
       refuseExisting(path);

@@ -47,7 +47,12 @@ For an encrypted backup, set ${KEY_VARIABLE} to its key in base64, or ${KEY_VARI
     const { exportFile } = await import('@synod/sqlite');
     const progress = new ProgressLine(call.printError);
     const write: Write = (bytes, label, database) =>
-      exportFile(bytes, path, { label, database, onProgress: (written) => progress.show(`${bytesText(written)} written`) });
+      exportFile(bytes, path, {
+        label,
+        database,
+        onProgress: (written) => progress.show(`${bytesText(written)} written`),
+        onCheck: (size) => progress.announceCheck(size),
+      });
     try {
       const { database, bytes } = await (values.from === undefined ? fromCluster(call, write) : fromFile(call, values.from, write)).finally(
         () => progress.clear(),

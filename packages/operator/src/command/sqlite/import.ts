@@ -40,6 +40,7 @@ Until the import has finished, its tables refuse other writes. If it is interrup
         if (interrupted.aborted) throw interruptedError();
       });
     try {
+      progress.announceCheck(statSync(path).size);
       await importRemotely(path, { maxBytes, send }, (step) => {
         ({ rows } = step);
         const percent = Math.floor((100 * rows) / step.totalRows);
