@@ -170,11 +170,11 @@ describe('a program that skips writes is deployed without a new version', () => 
     return { deployment, leader, behind, middle };
   };
 
-  test('if all three replicas then differ, the one that had executed most repairs the others', () => {
+  test('if all three replicas then differ, one that has the acknowledged write repairs the others', () => {
     const { deployment, leader } = disagreeingFollowers();
     deployment.deploy(SKIPPING, [leader]);
     expect(deployment.missing()).toEqual([[], [], []]);
-    expect(deployment.logged).toContainEqual(expect.stringContaining(`differently from ${leader}. It stops serving`));
+    expect(deployment.logged).toContainEqual(expect.stringContaining(', and no majority agrees. It stops serving'));
   });
 
   test('a replica that ran the changed program gains no precedence by being restarted again', () => {
@@ -211,17 +211,19 @@ describe('verification keeps the group available', () => {
     expect(deployment.missing()).toContainEqual([]);
   });
 
-  test('with a nondeterministic program, which is reported and starts no repair, even after a restart', () => {
+  test('with a nondeterministic program, which is reported and stops no node', () => {
     const deployment = new Deployment(1, colocated(IDS), (id) => (command) => `${command} on ${id}`);
-    deployment.submit('a');
-    deployment.runUntilAcknowledged(1);
+    for (const id of [...IDS, ...IDS]) {
+      deployment.submit(id);
+      deployment.runUntilAcknowledged(1);
+    }
     deployment.stopInOrder('b');
     deployment.deploy((command) => `${command} on b`, ['b']);
     deployment.submit('b');
     deployment.runUntilAcknowledged(1);
     expect(deployment.missing()).toHaveLength(3);
-    expect(deployment.logged).toContainEqual(expect.stringContaining('no majority agrees'));
-    expect(deployment.logged).not.toContainEqual(expect.stringContaining('sets its state aside'));
+    expect(deployment.logged).toContainEqual(expect.stringContaining('are no longer verified'));
+    expect(deployment.failures).toEqual([]);
   });
 
   test.each(seeds(2, 20))('under message loss and crashes, and repairs no replica: seed %i', (seed) => {

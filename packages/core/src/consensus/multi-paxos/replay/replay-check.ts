@@ -93,14 +93,7 @@ export class ReplayCheck {
   /** Writes the digests immediately, for a node that may have no further log write. */
   sync(): void {
     this.flush();
-    if (this.#isUnsynced) this.persist({ kind: 'proceed' });
-  }
-
-  /** Writes the digests immediately, and delivers `then` once all of them are durable. */
-  persist(then: MultiPaxosMessage): void {
-    this.flush();
-    this.effects.setAside(digestRecord(this.#digests.end, []), then);
-    this.#hasRecords = true;
+    if (this.#isUnsynced) this.effects.setAside(digestRecord(this.#digests.end, []), { kind: 'proceed' });
     this.#isUnsynced = false;
   }
 

@@ -98,6 +98,11 @@ export class Repair {
     return this.#last.next;
   }
 
+  /** True if another repair now would exceed the max number in a row, and so stop the node. */
+  get isExhausted(): boolean {
+    return this.#consecutive >= MAX_CONSECUTIVE_REPAIRS && this.context.now() - this.#last.at < STABLE_AFTER_MS;
+  }
+
   /** The record of the unfinished repair, if any. It must be kept when `clearAside` deletes the learner's auxiliary storage records. */
   get records(): readonly Uint8Array[] {
     return this.#record.donors.length === 0 ? [] : [recordOf(REPAIR_RECORD_TAG, recordField, this.#record)];

@@ -1,32 +1,31 @@
 import type { ChecksumReport } from '../../messages.js';
 import type { PeerChecksums } from './peer-checksums.js';
 
-/** Repair this replica from one of the `donors`, `wait` for more reports, or `waive` verification because no state is known to be right. */
-export type Resolution = { readonly donors: readonly string[] } | 'wait' | 'waive';
+type Peers = ReadonlyMap<string, Pick<PeerChecksums, 'report' | 'differsAt' | 'isLegacy'>>;
 
 /**
- * Decides what an outnumbered learner does, given its `own` report and the other learners by node. It is repaired only from a state that
- * contains every acknowledged write. (`RULES.md` §4.10, rules 4, 5 and 7)
+ * Returns the other learners if they are a majority that has verified a position at which this replica differs. (`RULES.md` §4.10, rule 4)
  */
-export const resolveDisagreement = (
-  own: ChecksumReport,
-  peers: ReadonlyMap<string, Pick<PeerChecksums, 'report' | 'differsAt' | 'isLegacy'>>,
-): Resolution => {
-  const reports = [own];
-  const verified: string[] = [];
-  for (const [node, { report, differsAt, isLegacy }] of peers) {
-    // An older release counts as agreeing with everyone, so verified positions prove nothing. The divergence detector decides instead.
-    if (isLegacy) return 'wait';
-    if (report === undefined) continue;
-    reports.push(report);
-    if (differsAt !== undefined && report.verifiedEnd >= differsAt) verified.push(node);
-  }
-  if (verified.length > (peers.size + 1) / 2) return { donors: verified };
-  if (reports.length <= peers.size || reports.some(({ standing }) => standing === 'verifiable')) return 'wait';
+export const verifiedMajority = (peers: Peers): readonly string[] | undefined => {
+  // An older release counts as agreeing with everyone, so verified positions prove nothing. The divergence detector decides instead.
+  if ([...peers.values()].some(({ isLegacy }) => isLegacy)) return undefined;
+  const nodes = [...peers].flatMap(([node, { report, differsAt = Infinity }]) => ((report?.verifiedEnd ?? 0) >= differsAt ? [node] : []));
+  return nodes.length > (peers.size + 1) / 2 ? nodes : undefined;
+};
 
-  const furthest = Math.max(...reports.map(({ inheritedEnd }) => inheritedEnd));
-  const isOutdated = reports.some(({ verifiedEnd, standing }) => verifiedEnd > furthest || standing === 'waived');
-  if (isOutdated || reports.every(({ inheritedEnd }) => inheritedEnd === furthest)) return 'waive';
-  if (own.inheritedEnd === furthest) return 'wait';
-  return { donors: [...peers].flatMap(([node, { report }]) => (report?.inheritedEnd === furthest ? [node] : [])) };
+/** Returns true if every other learner has reported one of these standings. */
+export const allReport = (peers: Peers, ...standings: readonly ChecksumReport['standing'][]): boolean =>
+  [...peers.values()].every(({ report }) => report !== undefined && standings.includes(report.standing));
+
+/**
+ * Returns the learner with the highest verified position, or the first by name among equals. Once all are ranked, its state contains every
+ * acknowledged write. (`RULES.md` §4.10, rule 5)
+ */
+export const tieBreakWinner = (self: string, verifiedEnd: number, peers: Peers): string => {
+  let winner = { node: self, end: verifiedEnd };
+  for (const [node, { report }] of peers) {
+    const end = report?.verifiedEnd ?? 0;
+    if (end > winner.end || (end === winner.end && node < winner.node)) winner = { node, end };
+  }
+  return winner.node;
 };

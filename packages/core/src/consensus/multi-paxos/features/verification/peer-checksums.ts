@@ -1,5 +1,5 @@
-import type { ChecksumReport } from '../../messages.js';
-import type { ChecksumAt, ChecksumHistory } from './checksum-history.js';
+import type { ChecksumAt, ChecksumReport } from '../../messages.js';
+import { ChecksumHistory } from './checksum-history.js';
 
 /** Max number of reports per peer that wait for this replica to reach their position. */
 const MAX_PENDING_REPORTS = 64;
@@ -20,7 +20,7 @@ export class PeerChecksums {
   add(report: ChecksumReport): void {
     this.report = report;
     this.isLegacy = false;
-    if (report.recorded === undefined) return;
+    if (report.recorded === undefined) return this.reset();
     // Keep the oldest reports: a replica that trails the peer would never reach the position of the newest.
     if (this.#pending.length >= MAX_PENDING_REPORTS) this.#pending.pop();
     this.#pending.push(report.recorded);
@@ -32,9 +32,11 @@ export class PeerChecksums {
     this.isLegacy = true;
   }
 
-  /** Compares the pending reports whose positions this replica has reached. */
+  /** Compares the peer's history, if it has sent one, and the pending reports whose positions this replica has reached. */
   compare(history: ChecksumHistory): void {
-    const reached = history.latest?.next ?? -1;
+    const { changes = [], recorded } = this.report ?? {};
+    if (changes.length > 0) this.agreedEnd = Math.max(this.agreedEnd, history.agreedEnd(new ChecksumHistory([...changes], recorded?.next)));
+    const reached = history.last?.next ?? -1;
     if (!this.#pending.some(({ next }) => next <= reached)) return;
     for (const { next, checksum } of this.#pending) {
       const own = history.at(next);

@@ -4,11 +4,10 @@ import type { Effects } from '../../../../actor/effect.js';
 import type { WriteVerification } from '../../../../replication/divergence/write-verification.js';
 import type { Replica } from '../../../../replication/replica.js';
 import type { Roster } from '../../members/membership-view.js';
-import type { ChecksumReport, MultiPaxosMessage, Reply } from '../../messages.js';
+import type { ChecksumAt, ChecksumReport, MultiPaxosMessage, Reply } from '../../messages.js';
 import type { ReplayCheck } from '../../replay/replay-check.js';
-import { type ChecksumAt, ChecksumHistory } from './checksum-history.js';
-import { resolveDisagreement } from './disagreement.js';
-import { InheritedPosition } from './inherited-position.js';
+import { ChecksumLog } from './checksum-log.js';
+import { allReport, tieBreakWinner, verifiedMajority } from './disagreement.js';
 import { PeerChecksums } from './peer-checksums.js';
 import { REPORT_REQUEST } from './report-request.js';
 import { verificationQuorum } from './verification-quorum.js';
@@ -37,6 +36,8 @@ export interface VerifierHost {
   isUnsaved(): boolean;
   /** Returns a human-readable list of the commands in the slots from `from` to `to`. */
   describe(from: number, to: number): string;
+  /** Returns true if this replica was repaired so often that another repair would stop its node. */
+  isOutOfRepairs(): boolean;
   /** Replaces this replica's state with that of one of the `donors`. The slots from `from` on may have been executed wrongly. */
   repair(problem: string, donors: readonly string[], from: number): void;
 }
@@ -47,22 +48,23 @@ export interface VerifierHost {
  * is outvoted and repaired. Only for state machines with `verification`. (`RULES.md` §4.10)
  */
 export class WriteVerifier {
-  readonly inherited: InheritedPosition;
-  readonly #history = new ChecksumHistory();
+  readonly #log: ChecksumLog;
   readonly #peers = new Map<string, PeerChecksums>();
   readonly #startedAt: number;
   #withheld: WithheldReply[] = [];
   /** The position of the state that was recovered or installed. Which commands produced it is unknown, so it needs verification. */
   #loadedEnd: number;
-  /** The digests of all slots below this one are durable. */
-  #durableEnd: number;
   /** The latest durable position of this replica, as reported to the peers. */
   #recorded: ChecksumAt | undefined;
-  /** The position whose digests are being written, if any. */
+  /** The position whose record is being written, if any. */
   #syncing: ChecksumAt | undefined;
-  /** The highest position at which a quorum has recorded this replica's checksum. */
-  #verifiedEnd = 0;
+  /** True once a position has been verified since this process started. */
+  #hasVerified = false;
+  /** True if the last repair was from the winner of a tie-break rather than from a majority. */
+  #hasLostTieBreak = false;
   #standing: ChecksumReport['standing'] = 'verifiable';
+  /** True if a peer has requested a report. It may need a later position than this replica does. */
+  #isRequested = false;
   #hasReportedWaiver = false;
   #isTimerRunning = false;
   /** Time since which the oldest withheld reply has waited, or Infinity once that has been logged. */
@@ -75,18 +77,23 @@ export class WriteVerifier {
     private readonly retryMs: number,
     private readonly replica: Pick<Replica, 'next' | 'isInDoubt'>,
     private readonly machine: WriteVerification,
-    private readonly replay: Pick<ReplayCheck, 'end' | 'persist'>,
+    private readonly replay: Pick<ReplayCheck, 'flush'>,
     private readonly host: VerifierHost,
   ) {
     this.#startedAt = context.now();
     this.#loadedEnd = replica.next;
-    this.#durableEnd = Math.max(replica.next, replay.end);
-    this.inherited = new InheritedPosition(context.recovered.aside, effects, this.#durableEnd);
+    this.#log = new ChecksumLog(context.recovered.aside);
+    this.#recorded = this.#log.history.last;
+  }
+
+  /** The records that must be kept when `clearAside` deletes the learner's auxiliary storage records. */
+  get records(): readonly Uint8Array[] {
+    return this.#log.records;
   }
 
   /** True while this replica differs from the others, and this class has yet to decide which state is right. */
   get isDeciding(): boolean {
-    return this.#standing === 'outnumbered' && !this.#others.some((node) => this.#peer(node).isLegacy);
+    return this.#isOutnumbered && !this.#others.some((node) => this.#peer(node).isLegacy);
   }
 
   /**
@@ -95,45 +102,43 @@ export class WriteVerifier {
    */
   get isDisputed(): boolean {
     if (this.isVerified(this.replica.next)) return false;
-    if (this.inherited.isPending && this.machine.end() > Math.max(this.inherited.end, this.#loadedEnd)) return true;
+    if (!this.#hasVerified && this.machine.end() > this.#loadedEnd) return true;
     return this.#others.some((node) => (this.#peer(node).differsAt ?? 0) > this.#verifiedEnd);
   }
 
   start(): void {
-    this.inherited.store();
     if (this.replica.next > 0) this.executed();
     this.#sendToPeers(REPORT_REQUEST);
     this.#sendToPeers(this.#report);
-    this.update();
   }
 
   /** Records the checksum at the replica's position. Call after each slot. */
   executed(): void {
     const { next } = this.replica;
-    const checksum = this.replica.isInDoubt ? undefined : this.machine.checksum(next);
-    if (checksum !== undefined) this.#history.add({ next, checksum });
+    const checksum = this.machine.checksum(next);
+    if (checksum !== undefined && !this.#log.add({ next, checksum })) this.#forgetComparisons();
   }
 
-  /** Starts over, because the state was replaced with the snapshot of node `donor`. */
-  installed(donor: string): void {
-    const { next } = this.replica;
-    // The donor's state includes what the donor inherited.
-    this.inherited.store(Math.max(this.inherited.end, this.#peer(donor).report?.inheritedEnd ?? 0));
+  /** Starts over, because the state was replaced with another node's snapshot. */
+  installed(): void {
     this.discard();
-    this.#loadedEnd = this.#durableEnd = next;
-    const checksum = this.machine.checksum(next);
-    if (checksum !== undefined) this.#history.add({ next, checksum });
+    this.#loadedEnd = this.replica.next;
+    this.executed();
     this.#sendToPeers(REPORT_REQUEST);
   }
 
-  /** Drops the withheld replies and all comparisons, because they belong to a state that is being replaced. Proposers retry. */
+  /** Drops the checksums and the withheld replies, because they belong to a state that is being replaced. Proposers retry. */
   discard(): void {
     this.#withheld = [];
-    this.#history.clear();
+    this.#log.clear();
+    this.#forgetComparisons();
+  }
+
+  #forgetComparisons(): void {
     for (const peer of this.#peers.values()) peer.reset();
     this.#recorded = this.#syncing = undefined;
-    this.#verifiedEnd = 0;
     this.#standing = 'verifiable';
+    this.#sendToPeers(this.#report);
   }
 
   /** Sends the results of the slot just executed, or withholds them until the slot is verified. */
@@ -160,13 +165,13 @@ export class WriteVerifier {
   }
 
   onReportRequest(requester: Address): void {
+    this.#isRequested = true;
     this.effects.send(requester, this.#report);
   }
 
-  /** Called when the digests that `update` wrote are durable. */
-  onDigestsDurable(end: number): void {
+  /** Called when the record that `update` wrote is durable. */
+  onDurable(end: number): void {
     if (this.#syncing?.next !== end) return;
-    this.#durableEnd = end;
     this.#publish(this.#syncing);
     this.#syncing = undefined;
   }
@@ -194,7 +199,7 @@ export class WriteVerifier {
     this.#record();
     for (const node of this.#peers.keys()) if (!this.roster.learners.includes(node)) this.#peers.delete(node);
     const peers = this.#others.map((node) => this.#peer(node));
-    for (const peer of peers) peer.compare(this.#history);
+    for (const peer of peers) peer.compare(this.#log.history);
     const quorum = verificationQuorum(
       this.roster,
       this.#others.filter((node) => this.#isAbsent(node)),
@@ -222,14 +227,21 @@ export class WriteVerifier {
 
   /** Makes the current position durable and reports it, if it includes slots that need verification. */
   #record(): void {
-    const { latest } = this.#history;
-    if (latest === undefined || this.#syncing !== undefined || this.host.isUnsaved()) return;
-    if (this.#requiredEnd > this.#durableEnd) {
-      this.#syncing = latest;
-      this.replay.persist({ kind: 'digestsDurable', end: latest.next });
-    } else if (this.#requiredEnd > (this.#recorded?.next ?? 0)) this.#publish(latest);
-    // Later slots need no record, but a peer that has loaded them from a snapshot requests their checksum.
-    else this.#recorded = latest;
+    const { last } = this.#log.history;
+    if (last === undefined || last.next === this.#recorded?.next || this.#syncing !== undefined || this.host.isUnsaved()) return;
+    const { next = 0, checksum } = this.#recorded ?? {};
+    const isRequired = this.#requiredEnd > next;
+    if (last.checksum === checksum && this.machine.end() <= next) {
+      // The slots since the last record ran no application code, and wrote nothing.
+      if (isRequired) this.#publish(last);
+      else this.#recorded = last;
+    } else if (isRequired || this.#isRequested) {
+      this.#syncing = last;
+      this.#isRequested = false;
+      // The replay digests join this write.
+      this.replay.flush();
+      this.effects.setAside(this.#log.takeRecord(), { kind: 'checksumsDurable', end: last.next });
+    }
   }
 
   #publish(recorded: ChecksumAt): void {
@@ -238,10 +250,9 @@ export class WriteVerifier {
   }
 
   #advance(verifiedEnd: number): void {
-    this.#verifiedEnd = verifiedEnd;
+    this.#log.verified(verifiedEnd);
+    this.#hasVerified = true;
     this.#waitingSince = this.context.now();
-    this.#history.dropBelow(verifiedEnd);
-    if (verifiedEnd >= this.inherited.end) this.inherited.release();
   }
 
   #setStanding(standing: ChecksumReport['standing']): void {
@@ -253,13 +264,22 @@ export class WriteVerifier {
 
   /** Decides what to do now that so many learners differ from this replica that it cannot be verified. */
   #resolveDisagreement(): void {
-    if (this.#standing === 'verifiable') this.#setStanding('outnumbered');
-    const decision = resolveDisagreement(this.#report, new Map(this.#others.map((node) => [node, this.#peer(node)])));
-    if (decision === 'waive') this.#waive();
-    else if (decision !== 'wait') {
-      const problem = `this node executed ${this.#disputedSlots} differently from ${decision.donors.join(' and ')}`;
-      this.host.repair(problem, decision.donors, this.#verifiedEnd);
-    }
+    const peers = this.#peers;
+    const majority = verifiedMajority(peers);
+    if (majority !== undefined) return this.#repair(majority, false);
+    if (this.#standing === 'waived' || [...peers.values()].some(({ report }) => report?.standing === 'waived')) return this.#waive();
+    this.#setStanding(allReport(peers, 'outnumbered', 'ranked') ? 'ranked' : 'outnumbered');
+    if (!allReport(peers, 'ranked')) return;
+    const winner = tieBreakWinner(this.context.self.node, this.#verifiedEnd, peers);
+    if (peers.get(winner)?.differsAt === undefined) return;
+    if (this.#hasLostTieBreak && this.host.isOutOfRepairs()) this.#waive();
+    else this.#repair([winner], true);
+  }
+
+  #repair(donors: readonly string[], isTieBreak: boolean): void {
+    this.#hasLostTieBreak = isTieBreak;
+    const problem = `this node executed ${this.#disputedSlots} differently from ${donors.join(' and ')}`;
+    this.host.repair(isTieBreak ? `${problem}, and no majority agrees` : problem, donors, this.#verifiedEnd);
   }
 
   #waive(): void {
@@ -274,7 +294,7 @@ export class WriteVerifier {
 
   get #disputedSlots(): string {
     const to = Math.min(...this.#others.map((node) => this.#peer(node).differsAt ?? this.replica.next)) - 1;
-    const from = Math.min(to, Math.max(this.#verifiedEnd, this.#loadedEnd));
+    const from = Math.min(to, this.#verifiedEnd);
     const commands = to - from < MAX_DESCRIBED_SLOTS ? this.host.describe(from, to) : '';
     return `${from === to ? `slot ${to}` : `slots ${from} to ${to}`}${commands === '' ? '' : ` (${commands})`}`;
   }
@@ -289,9 +309,17 @@ export class WriteVerifier {
       kind: 'checksumReport',
       recorded: this.replica.isInDoubt ? undefined : this.#recorded,
       verifiedEnd: this.#verifiedEnd,
-      inheritedEnd: this.inherited.end,
       standing: this.#standing,
+      changes: this.#isOutnumbered ? this.#log.history.between(-1, this.#recorded?.next ?? -1) : [],
     };
+  }
+
+  get #verifiedEnd(): number {
+    return this.#log.verifiedEnd;
+  }
+
+  get #isOutnumbered(): boolean {
+    return this.#standing === 'outnumbered' || this.#standing === 'ranked';
   }
 
   get #others(): readonly string[] {
