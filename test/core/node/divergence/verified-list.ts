@@ -7,9 +7,11 @@ export type Program = (command: string) => string | undefined;
 export const ORIGINAL: Program = (command) => command;
 /** A program that was changed without a new version, and now skips every write. */
 export const SKIPPING: Program = () => undefined;
+/** A program that was changed without a new version, and now writes other items. */
+export const CHANGED: Program = (command) => `${command}!`;
 
-/** A stand-in for a database with named writes. Its results are all the same, so only its checksum reveals a changed program. */
-export class VerifiedList implements StateMachine<string, null, null, string[]> {
+/** A stand-in for a database with named writes. A skipped write does not show in the result, so only the checksum reveals it. */
+export class VerifiedList implements StateMachine<string, string | null, null, string[]> {
   #items: string[] = [];
   #checksum = 0;
   #end = 0;
@@ -19,11 +21,12 @@ export class VerifiedList implements StateMachine<string, null, null, string[]> 
 
   constructor(private readonly program: Program) {}
 
-  apply(command: string, { index }: At): null {
+  /** Returns the appended item if it differs from the command. */
+  apply(command: string, { index }: At): string | null {
     this.#end = index + 1;
     const item = this.program(command);
     if (item !== undefined) this.#append(item);
-    return null;
+    return item === command ? null : (item ?? null);
   }
 
   #append(item: string): void {

@@ -1,122 +1,10 @@
-import { colocated, createNode, group, multiPaxos, type Node, stateMachine, type Topology, topology } from '@synod/core';
-import { calm, quickDisk, simulated, World } from '@synod/core/simulation';
-import { logStorage } from '@synod/storage-file/log';
+import { colocated, topology, weighted } from '@synod/core';
+import { calm, SeededRandom } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
 import { seeds } from '../../../support/histories.js';
 import { follow } from '../cluster.js';
-import { ORIGINAL, type Program, SKIPPING, VerifiedList } from './verified-list.js';
-
-const IDS = ['a', 'b', 'c'];
-const PATIENT = { deadline: 60_000 };
-
-const listWith = (program: Program) =>
-  group(
-    'list',
-    multiPaxos(),
-    stateMachine(() => new VerifiedList(program)),
-  );
-
-/** A simulated cluster whose nodes can be restarted with other programs. */
-class Deployment {
-  readonly world: World;
-  readonly acknowledged: string[] = [];
-  readonly failures: Error[] = [];
-  readonly logged: string[] = [];
-  readonly #groups = new Map<string, ReturnType<typeof listWith>>();
-  #commands = 0;
-
-  constructor(
-    seed = 1,
-    readonly cluster: Topology = colocated(IDS),
-    programOf: (id: string) => Program = () => ORIGINAL,
-  ) {
-    for (const id of cluster.nodes) this.#groups.set(id, listWith(programOf(id)));
-    const logged = (_node: string, level: string, message: string): void => {
-      if (level !== 'info') this.logged.push(message);
-    };
-    this.world = new World({
-      seed,
-      nodes: cluster.nodes,
-      cluster,
-      network: calm,
-      disk: quickDisk,
-      restart: () => 3_600_000,
-      mayFail: (error) => this.failures.push(error) > 0,
-      create: (parts) => {
-        const observer: typeof parts.observer = Object.create(parts.observer, { logged: { value: logged } });
-        const storage = logStorage({ disk: parts.disk, segmentBytes: 65_536 });
-        return createNode({ self: parts.id, cluster }, simulated({ ...parts, observer }), storage, this.#groupOf(parts.id));
-      },
-    });
-    this.world.boot();
-    this.world.runFor(3000);
-  }
-
-  #groupOf(id: string): ReturnType<typeof listWith> {
-    return this.#groups.get(id) as ReturnType<typeof listWith>;
-  }
-
-  node(id: string): Node {
-    return this.world.host(id).node as Node;
-  }
-
-  get leader(): string {
-    return this.node(this.world.up[0] as string).status().groups.list?.leader as string;
-  }
-
-  /** Submits a command, and calls `then` once it is acknowledged. */
-  submit(id: string, then: () => void = () => {}): void {
-    const command = `command ${this.#commands++}`;
-    const next = (): void => {
-      this.acknowledged.push(command);
-      then();
-    };
-    this.node(id)
-      .of(this.#groupOf(id))
-      .submit$(command, PATIENT)
-      .subscribe({ next, error: () => {} });
-  }
-
-  /** Keeps two callers busy on each node until that node stops. */
-  startLoad(): void {
-    const call = (id: string): void => this.submit(id, () => call(id));
-    for (const id of [...this.world.up, ...this.world.up]) call(id);
-  }
-
-  runUntilAcknowledged(more: number): void {
-    const count = this.acknowledged.length + more;
-    expect(this.world.runUntil(() => this.acknowledged.length >= count, 20_000, 0.1)).toBe(true);
-  }
-
-  stopInOrder(id: string): void {
-    const stopped = follow((this.node(id) as Node & { stopGracefully$: Node['stop$'] }).stopGracefully$());
-    expect(this.world.runUntil(() => stopped.completed, 20_000, 1)).toBe(true);
-    this.world.crash(id);
-  }
-
-  deploy(program: Program, ids = this.cluster.nodes): void {
-    for (const id of ids) if (this.world.up.includes(id)) this.world.crash(id);
-    for (const id of ids) {
-      this.#groups.set(id, listWith(program));
-      this.world.restart(id);
-    }
-    expect(this.world.runUntil(() => this.world.up.every((id) => this.world.host(id).running), 20_000, 0.1)).toBe(true);
-  }
-
-  /** Reads on each running node at once. Returns, for each node that answers, the acknowledged commands that it lacks. */
-  missing(consistency: 'linearizable' | 'local' = 'linearizable'): string[][] {
-    const expected = [...this.acknowledged];
-    const reads = this.world.up.map((id) =>
-      follow(
-        this.node(id)
-          .of(this.#groupOf(id))
-          .query$(null, { ...PATIENT, consistency }),
-      ),
-    );
-    this.world.runFor(8000);
-    return reads.flatMap(({ value }) => (value === undefined ? [] : [expected.filter((command) => !value.includes(command))]));
-  }
-}
+import { Deployment, IDS } from './verified-deployment.js';
+import { CHANGED, ORIGINAL, SKIPPING } from './verified-list.js';
 
 describe('a program that skips writes is deployed without a new version', () => {
   test.each(seeds(3, 40))('after a power cut right after an acknowledgment, no read lacks it and a rollback has it: seed %i', (seed) => {
@@ -186,7 +74,7 @@ describe('a program that skips writes is deployed without a new version', () => 
 
   test('a leader with the old program does not acknowledge a write that the upgraded majority skips', () => {
     const { leader } = new Deployment();
-    const deployment = new Deployment(1, colocated(IDS), (id) => (id === leader ? ORIGINAL : (command) => `${command}, changed`));
+    const deployment = new Deployment(1, colocated(IDS), (id) => (id === leader ? ORIGINAL : CHANGED));
     expect(deployment.leader).toBe(leader);
     let repairsBeforeResult: string[] | undefined;
     deployment.submit(leader, () => {
@@ -211,17 +99,28 @@ describe('verification keeps the group available', () => {
     expect(deployment.missing()).toContainEqual([]);
   });
 
+  test('without two of three nodes, if the third has a majority of the weight', () => {
+    const deployment = new Deployment();
+    const changed = follow(deployment.node('a').members.change$({ quorums: weighted({ weights: { a: 3, b: 1, c: 1 } }) }));
+    expect(deployment.world.runUntil(() => changed.completed, 20_000)).toBe(true);
+    for (const id of ['b', 'c']) deployment.world.crash(id);
+    deployment.submit('a');
+    deployment.runUntilAcknowledged(1);
+    expect(deployment.missing()).toEqual([[]]);
+  });
+
   test('with a nondeterministic program, which is reported and stops no node', () => {
     const deployment = new Deployment(1, colocated(IDS), (id) => (command) => `${command} on ${id}`);
     for (const id of [...IDS, ...IDS]) {
       deployment.submit(id);
       deployment.runUntilAcknowledged(1);
     }
+    deployment.world.crash('c');
     deployment.stopInOrder('b');
     deployment.deploy((command) => `${command} on b`, ['b']);
     deployment.submit('b');
     deployment.runUntilAcknowledged(1);
-    expect(deployment.missing()).toHaveLength(3);
+    expect(deployment.missing()).toHaveLength(2);
     expect(deployment.logged).toContainEqual(expect.stringContaining('are no longer verified'));
     expect(deployment.failures).toEqual([]);
   });
@@ -239,4 +138,34 @@ describe('verification keeps the group available', () => {
     expect(deployment.missing()).toEqual([[], [], []]);
     expect(deployment.logged).not.toContainEqual(expect.stringContaining('differently'));
   });
+});
+
+test.each(seeds(1, 40, 1000))('a rolling deployment of a changed program, with outages, loses no acknowledged write: seed %i', (seed) => {
+  const random = new SeededRandom(seed);
+  const ids = seed % 2 === 0 ? [...IDS, 'd', 'e'] : IDS;
+  const deployment = new Deployment(seed, colocated(ids));
+  const { world } = deployment;
+  const submitSome = (id: string, count: number): void => deployment.submit(id, () => count > 1 && submitSome(id, count - 1));
+  const runUnderLoad = (ms: number): void => {
+    for (const id of world.up) submitSome(id, 6);
+    world.runFor(ms);
+  };
+  const firstChangedStep = random.below(8);
+  for (let step = 0; step < 12; step++) {
+    runUnderLoad([1, 3, 8, 30, 400, 1500][random.below(6)] as number);
+    runUnderLoad(random.below(8));
+    const id = ids[random.below(ids.length)] as string;
+    if (world.up.includes(id)) deployment.stopInOrder(id);
+    else deployment.deploy(step < firstChangedStep ? ORIGINAL : CHANGED, [id]);
+  }
+  for (const id of world.up) deployment.stopInOrder(id);
+  // A node that stops with REPLAY_DIFFERS gets the other program.
+  for (const program of [CHANGED, ORIGINAL, CHANGED]) {
+    const stopped = ids.filter((id) => !world.up.includes(id));
+    deployment.deploy(program, stopped);
+    world.runFor(2000);
+  }
+  const missing = deployment.missing();
+  expect(missing.flat()).toEqual([]);
+  expect(missing.length).toBeGreaterThan(ids.length / 2);
 });

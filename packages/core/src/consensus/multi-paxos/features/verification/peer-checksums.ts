@@ -26,6 +26,11 @@ export class PeerChecksums {
     this.#pending.push(report.recorded);
   }
 
+  /** Returns true if the peer has reported that it has recorded less than position `end`. */
+  isBehind(end: number): boolean {
+    return this.report !== undefined && (this.report.recorded?.next ?? 0) < end;
+  }
+
   markLegacy(): void {
     this.reset();
     this.report = undefined;

@@ -16,7 +16,7 @@ import { verificationQuorum } from './verification-quorum.js';
 const MAX_WITHHELD_REPLIES = 4096;
 /** Time in ms without a heartbeat after which a learner counts as down. */
 const DOWN_AFTER_MS = 1000;
-/** Time in ms for which replies are withheld without any progress before a warning is logged. */
+/** Time in ms for which verification may make no progress before a warning is logged. */
 const WARN_AFTER_MS = 5000;
 /** Max number of disputed slots whose commands a message lists. */
 const MAX_DESCRIBED_SLOTS = 3;
@@ -67,13 +67,13 @@ export class WriteVerifier {
   #isRequested = false;
   #hasReportedWaiver = false;
   #isTimerRunning = false;
-  /** Time since which the oldest withheld reply has waited, or Infinity once that has been logged. */
-  #waitingSince = 0;
+  /** Time since which verification has made no progress, or Infinity once that has been logged. Undefined if all slots are verified. */
+  #waitingSince: number | undefined;
 
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly roster: Pick<Roster, 'learners' | 'acceptors' | 'membership' | 'runs'>,
+    private readonly roster: Pick<Roster, 'learners' | 'acceptors' | 'membership' | 'quorum' | 'runs'>,
     private readonly retryMs: number,
     private readonly replica: Pick<Replica, 'next' | 'isInDoubt'>,
     private readonly machine: WriteVerification,
@@ -103,7 +103,13 @@ export class WriteVerifier {
   get isDisputed(): boolean {
     if (this.isVerified(this.replica.next)) return false;
     if (!this.#hasVerified && this.machine.end() > this.#loadedEnd) return true;
-    return this.#others.some((node) => (this.#peer(node).differsAt ?? 0) > this.#verifiedEnd);
+    return this.#isContradicted;
+  }
+
+  /** Returns true if this replica's snapshot could replace acknowledged writes of the learner on `node`, so that it must not be sent. */
+  mayOverwrite(node: string): boolean {
+    const { report, agreedEnd = 0 } = this.#peers.get(node) ?? {};
+    return this.#standing !== 'waived' && this.#isContradicted && (report?.recorded?.next ?? 0) > Math.max(agreedEnd, this.#verifiedEnd);
   }
 
   start(): void {
@@ -144,7 +150,6 @@ export class WriteVerifier {
   /** Sends the results of the slot just executed, or withholds them until the slot is verified. */
   reply(proposer: Address, reply: Reply): void {
     if (this.isVerified(this.replica.next)) return this.effects.send(proposer, reply);
-    if (this.#withheld.length === 0) this.#waitingSince = this.context.now();
     if (this.#withheld.length >= MAX_WITHHELD_REPLIES) this.#withheld.shift();
     this.#withheld.push({ proposer, reply, needs: this.#requiredEnd });
     // The other learners would otherwise learn of this slot only with the next proposal, which its callers are waiting to make.
@@ -179,17 +184,16 @@ export class WriteVerifier {
   /** Timer handler: asks the peers for their reports again, in case one was lost. */
   onTimer(): void {
     this.#isTimerRunning = false;
-    if (this.isVerified(this.replica.next) || this.replica.isInDoubt) return;
+    if (this.#waitingSince === undefined || this.replica.isInDoubt) return;
     this.#sendToPeers(REPORT_REQUEST);
-    const [oldest] = this.#withheld;
-    if (oldest === undefined || this.context.now() - this.#waitingSince < WARN_AFTER_MS) return;
+    if (this.context.now() - this.#waitingSince < WARN_AFTER_MS) return;
     this.#waitingSince = Number.POSITIVE_INFINITY;
-    const lagging = this.#others.filter((node) => this.#peer(node).agreedEnd < oldest.needs);
+    const lagging = this.#others.filter((node) => this.#peer(node).agreedEnd <= this.#verifiedEnd);
     const states = lagging.map(
-      (node) => `${node} ${this.#peer(node).differsAt === undefined ? 'has not executed it' : 'wrote other data'}`,
+      (node) => `${node} ${this.#peer(node).differsAt === undefined ? 'has not executed them' : 'wrote other data'}`,
     );
     this.context.logger.warn(
-      `the results of slot ${oldest.needs - 1} are withheld until a majority has recorded the same writes (${states.join(', ') || 'the local disk is slow'}). Start the nodes that are down`,
+      `results and linearizable reads are withheld until a majority has recorded the writes from slot ${this.#verifiedEnd} on (${states.join(', ') || 'the local disk is slow'}). Start any node that is down`,
     );
   }
 
@@ -200,29 +204,32 @@ export class WriteVerifier {
     for (const node of this.#peers.keys()) if (!this.roster.learners.includes(node)) this.#peers.delete(node);
     const peers = this.#others.map((node) => this.#peer(node));
     for (const peer of peers) peer.compare(this.#log.history);
-    const quorum = verificationQuorum(
-      this.roster,
-      this.#others.filter((node) => this.#isAbsent(node)),
-    );
+    const quorum = this.#quorum;
     const ends = peers.map(({ isLegacy, agreedEnd }) => (isLegacy ? this.replica.next : agreedEnd));
     const agreedEnd = [...ends, this.#recorded?.next ?? 0].sort((a, b) => b - a)[quorum - 1] ?? 0;
     if (agreedEnd > this.#verifiedEnd) this.#advance(agreedEnd);
-    if (peers.filter(({ differsAt }) => differsAt !== undefined).length > peers.length + 1 - quorum) this.#resolveDisagreement();
+    const differing = peers.filter(({ differsAt }) => differsAt !== undefined);
+    if (differing.length > peers.length + 1 - quorum || differing.some(({ report }) => report?.standing === 'waived'))
+      this.#resolveDisagreement();
     else this.#setStanding('verifiable');
     while (this.#withheld[0] !== undefined && this.isVerified(this.#withheld[0].needs)) {
       const { proposer, reply } = this.#withheld.shift() as WithheldReply;
       this.effects.send(proposer, reply);
     }
-    if (this.#isTimerRunning || this.isVerified(this.replica.next)) return;
+    if (this.isVerified(this.replica.next)) this.#waitingSince = undefined;
+    else this.#waitingSince ??= this.context.now();
+    if (this.#isTimerRunning || this.#waitingSince === undefined) return;
     this.#isTimerRunning = true;
     this.effects.startTimer('verification', this.retryMs, { kind: 'verificationTimer' });
   }
 
-  /** Returns true if a learner is down, or has not reached the slots that need verification. */
-  #isAbsent(node: string): boolean {
-    const { report } = this.#peer(node);
-    if (report !== undefined && (report.recorded?.next ?? 0) < Math.max(this.#verifiedEnd, this.#loadedEnd)) return true;
-    return this.context.now() - (this.context.pulseOf?.(node)?.at ?? this.#startedAt) > DOWN_AFTER_MS;
+  get #quorum(): number {
+    const others = this.#others;
+    const downBefore = this.context.now() - DOWN_AFTER_MS;
+    const down = others.filter((node) => (this.context.pulseOf?.(node)?.at ?? this.#startedAt) < downBefore);
+    const reached = Math.max(this.#verifiedEnd, this.#loadedEnd);
+    const behind = others.filter((node) => this.#peer(node).isBehind(reached));
+    return verificationQuorum(this.roster, down, behind);
   }
 
   /** Makes the current position durable and reports it, if it includes slots that need verification. */
@@ -252,7 +259,7 @@ export class WriteVerifier {
   #advance(verifiedEnd: number): void {
     this.#log.verified(verifiedEnd);
     this.#hasVerified = true;
-    this.#waitingSince = this.context.now();
+    this.#waitingSince = undefined;
   }
 
   #setStanding(standing: ChecksumReport['standing']): void {
@@ -312,6 +319,10 @@ export class WriteVerifier {
       standing: this.#standing,
       changes: this.#isOutnumbered ? this.#log.history.between(-1, this.#recorded?.next ?? -1) : [],
     };
+  }
+
+  get #isContradicted(): boolean {
+    return this.#others.some((node) => (this.#peer(node).differsAt ?? 0) > this.#verifiedEnd);
   }
 
   get #verifiedEnd(): number {
