@@ -140,32 +140,38 @@ describe('verification keeps the group available', () => {
   });
 });
 
-test.each(seeds(1, 40, 1000))('a rolling deployment of a changed program, with outages, loses no acknowledged write: seed %i', (seed) => {
-  const random = new SeededRandom(seed);
-  const ids = seed % 2 === 0 ? [...IDS, 'd', 'e'] : IDS;
-  const deployment = new Deployment(seed, colocated(ids));
-  const { world } = deployment;
-  const submitSome = (id: string, count: number): void => deployment.submit(id, () => count > 1 && submitSome(id, count - 1));
-  const runUnderLoad = (ms: number): void => {
-    for (const id of world.up) submitSome(id, 6);
-    world.runFor(ms);
-  };
-  const firstChangedStep = random.below(8);
-  for (let step = 0; step < 12; step++) {
-    runUnderLoad([1, 3, 8, 30, 400, 1500][random.below(6)] as number);
-    runUnderLoad(random.below(8));
-    const id = ids[random.below(ids.length)] as string;
-    if (world.up.includes(id)) deployment.stopInOrder(id);
-    else deployment.deploy(step < firstChangedStep ? ORIGINAL : CHANGED, [id]);
-  }
-  for (const id of world.up) deployment.stopInOrder(id);
-  // A node that stops with REPLAY_DIFFERS gets the other program.
-  for (const program of [CHANGED, ORIGINAL, CHANGED]) {
-    const stopped = ids.filter((id) => !world.up.includes(id));
-    deployment.deploy(program, stopped);
-    world.runFor(2000);
-  }
-  const missing = deployment.missing();
-  expect(missing.flat()).toEqual([]);
-  expect(missing.length).toBeGreaterThan(ids.length / 2);
-});
+/** Seeds at which a lagging learner would copy a disputed snapshot, and the copies would outvote the right replicas. */
+const DISPUTED_COPY_SEEDS = [90, 164];
+
+test.each([...DISPUTED_COPY_SEEDS, ...seeds(1, 40, 1000)])(
+  'a rolling deployment of a changed program, with outages, loses no acknowledged write: seed %i',
+  (seed) => {
+    const random = new SeededRandom(seed);
+    const ids = seed % 2 === 0 ? [...IDS, 'd', 'e'] : IDS;
+    const deployment = new Deployment(seed, colocated(ids));
+    const { world } = deployment;
+    const submitSome = (id: string, count: number): void => deployment.submit(id, () => count > 1 && submitSome(id, count - 1));
+    const runUnderLoad = (ms: number): void => {
+      for (const id of world.up) submitSome(id, 6);
+      world.runFor(ms);
+    };
+    const firstChangedStep = random.below(8);
+    for (let step = 0; step < 12; step++) {
+      runUnderLoad([1, 3, 8, 30, 400, 1500][random.below(6)] as number);
+      runUnderLoad(random.below(8));
+      const id = ids[random.below(ids.length)] as string;
+      if (world.up.includes(id)) deployment.stopInOrder(id);
+      else deployment.deploy(step < firstChangedStep ? ORIGINAL : CHANGED, [id]);
+    }
+    for (const id of world.up) deployment.stopInOrder(id);
+    // A node that stops with REPLAY_DIFFERS gets the other program.
+    for (const program of [CHANGED, ORIGINAL, CHANGED]) {
+      const stopped = ids.filter((id) => !world.up.includes(id));
+      deployment.deploy(program, stopped);
+      world.runFor(2000);
+    }
+    const missing = deployment.missing();
+    expect(missing.flat()).toEqual([]);
+    expect(missing.length).toBeGreaterThan(ids.length / 2);
+  },
+);

@@ -24,13 +24,17 @@ const recordField = structure<ChecksumRecord>({ isComplete: flag, changes: check
 export class ChecksumLog {
   history = new ChecksumHistory();
   /** The highest position at which a quorum is known to have recorded this replica's checksum. */
-  verifiedEnd = 0;
+  verifiedEnd: number;
   /** The last position in a record. Undefined if the stored history is absent or obsolete, so the next record must be complete. */
   #writtenEnd: number | undefined;
 
-  /** Throws `MalformedError`. */
-  constructor(recovered: Iterable<Uint8Array> = []) {
-    for (const bytes of recovered) {
+  /**
+   * `snapshotEnd` is the position of the recovered snapshot. Without any record, it stems from an older release or from a restore, and counts
+   * as verified. Throws `MalformedError`.
+   */
+  constructor(recovered: Iterable<Uint8Array> | undefined, snapshotEnd: number) {
+    this.verifiedEnd = snapshotEnd;
+    for (const bytes of recovered ?? []) {
       const reader = new ByteReader(bytes);
       if (reader.u8() !== CHECKSUM_RECORD_TAG) continue;
       const { isComplete, changes, end, verifiedEnd } = recordField.read(reader);
@@ -39,7 +43,7 @@ export class ChecksumLog {
       const { last } = this.history;
       if (last !== undefined) this.history.set({ next: end, checksum: last.checksum });
       this.verifiedEnd = verifiedEnd;
-      this.#writtenEnd = end;
+      this.#writtenEnd = last && end;
     }
     this.history.dropBelow(this.verifiedEnd);
   }
@@ -74,7 +78,7 @@ export class ChecksumLog {
 
   /** The records that must be kept when `clearAside` deletes the learner's auxiliary storage records. */
   get records(): readonly Uint8Array[] {
-    return this.#writtenEnd === undefined ? [] : [this.#recordAfter(undefined, this.#writtenEnd)];
+    return [this.#recordAfter(undefined, this.#writtenEnd ?? 0)];
   }
 
   #recordAfter(from: number | undefined, end = this.history.last?.next ?? 0): Uint8Array {

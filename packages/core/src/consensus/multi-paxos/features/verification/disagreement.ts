@@ -1,7 +1,7 @@
-import type { ChecksumReport } from '../../messages.js';
+import type { Standing } from '../../messages.js';
 import type { PeerChecksums } from './peer-checksums.js';
 
-type Peers = ReadonlyMap<string, Pick<PeerChecksums, 'report' | 'differsAt' | 'isLegacy'>>;
+type Peers = ReadonlyMap<string, Pick<PeerChecksums, 'report' | 'agreedEnd' | 'differsAt' | 'isLegacy'>>;
 
 /**
  * Returns the other learners if they are a majority that has verified a position at which this replica differs. (`RULES.md` §4.10, rule 4)
@@ -13,8 +13,20 @@ export const verifiedMajority = (peers: Peers): readonly string[] | undefined =>
   return nodes.length > (peers.size + 1) / 2 ? nodes : undefined;
 };
 
+/**
+ * Returns true if the other learners may include a majority that has acknowledged writes above this replica's `verifiedEnd`. A learner is
+ * ruled out once it has reported that it recorded nothing there, or the same as this replica. (`RULES.md` §4.10, rule 6)
+ */
+export const mayBeOutvoted = (verifiedEnd: number, peers: Peers): boolean => {
+  const unknown = [...peers.values()].filter(
+    ({ report, agreedEnd, isLegacy }) =>
+      !isLegacy && (report === undefined || (report.recorded?.next ?? 0) > Math.max(agreedEnd, verifiedEnd)),
+  );
+  return unknown.length > (peers.size + 1) / 2;
+};
+
 /** Returns true if every other learner has reported one of these standings. */
-export const allReport = (peers: Peers, ...standings: readonly ChecksumReport['standing'][]): boolean =>
+export const allReport = (peers: Peers, ...standings: readonly Standing[]): boolean =>
   [...peers.values()].every(({ report }) => report !== undefined && standings.includes(report.standing));
 
 /**

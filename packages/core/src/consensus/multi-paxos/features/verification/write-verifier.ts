@@ -4,10 +4,10 @@ import type { Effects } from '../../../../actor/effect.js';
 import type { WriteVerification } from '../../../../replication/divergence/write-verification.js';
 import type { Replica } from '../../../../replication/replica.js';
 import type { Roster } from '../../members/membership-view.js';
-import type { ChecksumAt, ChecksumReport, MultiPaxosMessage, Reply } from '../../messages.js';
+import type { ChecksumAt, ChecksumReport, MultiPaxosMessage, Reply, Standing } from '../../messages.js';
 import type { ReplayCheck } from '../../replay/replay-check.js';
 import { ChecksumLog } from './checksum-log.js';
-import { allReport, tieBreakWinner, verifiedMajority } from './disagreement.js';
+import { allReport, mayBeOutvoted, tieBreakWinner, verifiedMajority } from './disagreement.js';
 import { PeerChecksums } from './peer-checksums.js';
 import { REPORT_REQUEST } from './report-request.js';
 import { verificationQuorum } from './verification-quorum.js';
@@ -62,7 +62,7 @@ export class WriteVerifier {
   #hasVerified = false;
   /** True if the last repair was from the winner of a tie-break rather than from a majority. */
   #hasLostTieBreak = false;
-  #standing: ChecksumReport['standing'] = 'verifiable';
+  #standing: Standing = 'verifiable';
   /** True if a peer has requested a report. It may need a later position than this replica does. */
   #isRequested = false;
   #hasReportedWaiver = false;
@@ -82,7 +82,7 @@ export class WriteVerifier {
   ) {
     this.#startedAt = context.now();
     this.#loadedEnd = replica.next;
-    this.#log = new ChecksumLog(context.recovered.aside);
+    this.#log = new ChecksumLog(context.recovered.aside, replica.next);
     this.#recorded = this.#log.history.last;
   }
 
@@ -106,10 +106,12 @@ export class WriteVerifier {
     return this.#isContradicted;
   }
 
-  /** Returns true if this replica's snapshot could replace acknowledged writes of the learner on `node`, so that it must not be sent. */
-  mayOverwrite(node: string): boolean {
-    const { report, agreedEnd = 0 } = this.#peers.get(node) ?? {};
-    return this.#standing !== 'waived' && this.#isContradicted && (report?.recorded?.next ?? 0) > Math.max(agreedEnd, this.#verifiedEnd);
+  /** Returns false if the learner on `node` must not catch up from this replica's snapshot, which may lack acknowledged writes. */
+  mayDonate(node: string): boolean {
+    if (this.isVerified(this.replica.next) || this.#peers.get(node)?.report?.standing === 'repairing') return true;
+    const isUnverifiedCopy = this.#log.history.at(this.#verifiedEnd) === undefined && this.#loadedEnd > this.#verifiedEnd;
+    if (!this.#isContradicted && !isUnverifiedCopy) return true;
+    return !mayBeOutvoted(this.#verifiedEnd, new Map(this.#others.map((other) => [other, this.#peer(other)])));
   }
 
   start(): void {
@@ -122,28 +124,33 @@ export class WriteVerifier {
   executed(): void {
     const { next } = this.replica;
     const checksum = this.machine.checksum(next);
-    if (checksum !== undefined && !this.#log.add({ next, checksum })) this.#forgetComparisons();
+    if (checksum !== undefined && !this.#log.add({ next, checksum })) this.#forgetComparisons('verifiable');
   }
 
   /** Starts over, because the state was replaced with another node's snapshot. */
   installed(): void {
-    this.discard();
+    this.#discard('verifiable');
     this.#loadedEnd = this.replica.next;
     this.executed();
     this.#sendToPeers(REPORT_REQUEST);
   }
 
-  /** Drops the checksums and the withheld replies, because they belong to a state that is being replaced. Proposers retry. */
-  discard(): void {
-    this.#withheld = [];
-    this.#log.clear();
-    this.#forgetComparisons();
+  /** Notes that this replica's state is wrong, and is being replaced. */
+  repairing(): void {
+    this.#discard('repairing');
   }
 
-  #forgetComparisons(): void {
+  /** Drops the checksums and the withheld replies, because they belong to an obsolete state. Proposers retry. */
+  #discard(standing: Standing): void {
+    this.#withheld = [];
+    this.#log.clear();
+    this.#forgetComparisons(standing);
+  }
+
+  #forgetComparisons(standing: Standing): void {
     for (const peer of this.#peers.values()) peer.reset();
     this.#recorded = this.#syncing = undefined;
-    this.#standing = 'verifiable';
+    this.#standing = standing;
     this.#sendToPeers(this.#report);
   }
 
@@ -262,7 +269,7 @@ export class WriteVerifier {
     this.#waitingSince = undefined;
   }
 
-  #setStanding(standing: ChecksumReport['standing']): void {
+  #setStanding(standing: Standing): void {
     if (standing === this.#standing) return;
     this.#standing = standing;
     this.#sendToPeers(this.#report);
