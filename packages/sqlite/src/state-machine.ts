@@ -10,7 +10,7 @@ import {
   type WriteTurnStatus,
   type WriteVerification,
 } from '@synod/core';
-import { checkKnown, contextOf } from '@synod/core/consensus';
+import { checkKnown, contextOf, extendDigest } from '@synod/core/consensus';
 import { asyncScheduler, type Subscription } from 'rxjs';
 import {
   type DatabaseDefinition,
@@ -91,6 +91,7 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
   #slot = -1;
   /** The slot after the last call of a named write function. */
   #namedCallsEnd = 0;
+  #writeDigest = 0;
 
   /** `rules` lists the definitions of all the database's schema versions, oldest first. `warn` logs a warning for the operator. */
   constructor(
@@ -289,7 +290,8 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
     }
     // Count the call as a write, so that SQL transactions that any node ran on the earlier state fail the optimistic concurrency check.
     if (db.turn.entries > 0) db.turn = { ...db.turn, writes: db.turn.writes + 1, lastWrite: '' };
-    return db.call(
+    db.runner.uncoveredSqlDigest = 0;
+    const result = db.call(
       at.index,
       (tables) => {
         if (db.foreignKeysOff) throw sqliteError('BUSY', 'a migration was being applied; call again');
@@ -298,6 +300,8 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
       },
       (error) => encodeReply(this.#refusal(call, error)),
     );
+    if (db.runner.uncoveredSqlDigest !== 0) this.#writeDigest = extendDigest(this.#writeDigest, db.runner.uncoveredSqlDigest);
+    return result;
   }
 
   #run(db: Db, [name, argument]: NamedCall, context: ReturnType<typeof contextOf>): unknown {
@@ -331,6 +335,13 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
 
   digest(): string {
     return this.repair.isSetAside ? '' : (this.#db?.digest ?? '');
+  }
+
+  /** Covers the SQL of named writes whose rows have no checksum, so that the replay check notices if it has changed. */
+  takeWriteDigest(): number {
+    const digest = this.#writeDigest;
+    this.#writeDigest = 0;
+    return digest;
   }
 
   writeTurn(): WriteTurnStatus | undefined {

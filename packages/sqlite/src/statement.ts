@@ -19,7 +19,7 @@ export class CachedStatement {
 
   constructor(
     private readonly statement: Statement,
-    sql: string,
+    readonly sql: string,
   ) {
     this.placeholders = new Placeholders(sql);
     this.digest = digestText(sql);

@@ -115,6 +115,19 @@ describe.each([
     expect(await countIn(data, lenient)).toBe(1);
   });
 
+  test.runIf(isEncrypted)('changed SQL for a virtual table, whose rows have no checksum, stops the node', async () => {
+    const searchable = (value: string) =>
+      shopWith((db, amount) => {
+        db.prepare('CREATE VIRTUAL TABLE IF NOT EXISTS notes USING fts5(text)').run();
+        db.prepare(`INSERT INTO notes VALUES (${value})`).run(amount);
+      });
+    const node = createNode(...partsOf(await crashAfterCall(searchable('?')), searchable('substr(?, 1, 0)')));
+    const failure = firstValueFrom(node.failure$);
+    await lastValueFrom(node.start$(), { defaultValue: undefined });
+    expect(await failure).toMatchObject({ code: 'REPLAY_DIFFERS' });
+    await lastValueFrom(node.stop$(), { defaultValue: undefined });
+  });
+
   test('a write whose text has changed but whose rows have not is replayed', async () => {
     const reformatted = shopWith((db, amount) => void db.prepare(`${INSERT}\n`).run(amount));
     expect(await countIn(await crashAfterCall(lenient), reformatted)).toBe(1);

@@ -308,7 +308,7 @@ export class WriteVerifier {
 
   get #disputedSlots(): string {
     const to = Math.min(...this.#others.map((node) => this.#peer(node).differsAt ?? this.replica.next)) - 1;
-    const from = Math.min(to, this.#verifiedEnd);
+    const from = Math.min(to, this.#verifiedEnd || this.#loadedEnd);
     const commands = to - from < MAX_DESCRIBED_SLOTS ? this.host.describe(from, to) : '';
     return `${from === to ? `slot ${to}` : `slots ${from} to ${to}`}${commands === '' ? '' : ` (${commands})`}`;
   }
