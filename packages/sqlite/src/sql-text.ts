@@ -13,6 +13,17 @@ export const stripCommentsAndQuoted = (sql: string, keepPattern?: RegExp): strin
 /** Replaces comments and quoted text with spaces, so that everything else keeps its offset. */
 export const blankCommentsAndQuoted = (sql: string): string => sql.replace(QUOTED, (found) => ' '.repeat(found.length));
 
+/** Returns SQL without comments, in lower case and without whitespace, followed by its quoted text unchanged. */
+export const normalized = (sql: string): string => {
+  const quoted = stripComments(sql).match(QUOTED) ?? [];
+  return [
+    stripCommentsAndQuoted(sql)
+      .replace(/[\s;]+/g, '')
+      .toLowerCase(),
+    ...quoted,
+  ].join();
+};
+
 /** Quotes a name as an SQL identifier. */
 export const quoteIdentifier = (name: string): string => `"${name.replaceAll('"', '""')}"`;
 

@@ -91,7 +91,8 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
   #slot = -1;
   /** The slot after the last call of a named write function. */
   #namedCallsEnd = 0;
-  #writeDigest = 0;
+  /** The last slot whose named calls were executed rather than answered from stored results, and their `uncoveredSqlDigest`. */
+  #executed = { slot: -1, digest: 0 };
 
   /** `rules` lists the definitions of all the database's schema versions, oldest first. `warn` logs a warning for the operator. */
   constructor(
@@ -113,6 +114,7 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
       this.verification = {
         end: () => this.#namedCallsEnd,
         checksum: (next) => (next < this.#database.progress.found ? undefined : this.#database.runner.digest >>> 0),
+        slotDigest: (slot) => (slot === this.#executed.slot ? (this.#database.runner.digest ^ this.#executed.digest) >>> 0 : undefined),
       };
     this.#slowCallMonitor = new SlowCallMonitor(warn);
     const { onDisk } = databaseStore;
@@ -300,7 +302,9 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
       },
       (error) => encodeReply(this.#refusal(call, error)),
     );
-    if (db.runner.uncoveredSqlDigest !== 0) this.#writeDigest = extendDigest(this.#writeDigest, db.runner.uncoveredSqlDigest);
+    const earlier = this.#executed.slot === at.index ? this.#executed.digest : 0;
+    const { uncoveredSqlDigest } = db.runner;
+    this.#executed = { slot: at.index, digest: uncoveredSqlDigest === 0 ? earlier : extendDigest(earlier, uncoveredSqlDigest) };
     return result;
   }
 
@@ -335,13 +339,6 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
 
   digest(): string {
     return this.repair.isSetAside ? '' : (this.#db?.digest ?? '');
-  }
-
-  /** Covers the SQL of named writes whose rows have no checksum, so that the replay check notices if it has changed. */
-  takeWriteDigest(): number {
-    const digest = this.#writeDigest;
-    this.#writeDigest = 0;
-    return digest;
   }
 
   writeTurn(): WriteTurnStatus | undefined {
@@ -413,6 +410,7 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
         }
         if (db.hasSchemaMismatch && this.rules !== NO_FUNCTIONS) this.warn(SCHEMA_MISMATCH_WARNING);
         this.repair.reset();
+        this.#executed = { slot: -1, digest: 0 };
         this.#db = db;
         before?.close();
         this.#localReplica?.onChange();

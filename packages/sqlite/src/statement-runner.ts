@@ -1,4 +1,4 @@
-import { digestText, extendDigest } from '@synod/core/consensus';
+import { extendDigest } from '@synod/core/consensus';
 import { isSchemaStateless } from './connection-state-usage.js';
 import { makeFunctionsDeterministic, type SqlEnvironment } from './deterministic-functions.js';
 import { digestOf, statementDigest } from './digest.js';
@@ -35,7 +35,10 @@ interface Host {
 export class StatementRunner {
   /** Digest of all writes so far, in log order. */
   digest = 0;
-  /** Digest of the SQL whose rows `digest` does not cover: writes to virtual tables, and schema changes. Its reader resets it. */
+  /**
+   * Digest of the SQL and values of the writes that added no row checksum, such as schema changes and writes to virtual tables. Its reader
+   * resets it.
+   */
   uncoveredSqlDigest = 0;
   /** Savepoints for tentative changes. Any other use of the connection rolls the changes back first. */
   readonly drafts: DraftSavepoints;
@@ -119,13 +122,11 @@ export class StatementRunner {
     onWrite: (prepared, values, how, result) => {
       const changes = how === 'run' ? (result as ReturnType<Statement['run']>).changes : 0;
       if (!this.#isFormat8) this.digest = extendDigest(this.digest, statementDigest(prepared.digest, values, how, result));
-      else if (!this.#checksumWrite(values, changes > 0) && changes > 0) this.#addUncoveredSql(prepared.sql);
+      else if (!this.#checksumWrite(values, changes > 0))
+        this.uncoveredSqlDigest = extendDigest(extendDigest(this.uncoveredSqlDigest, prepared.normalizedDigest), digestOf(values));
       this.redo.add(prepared, values, Array.isArray(result) ? result.length : changes);
     },
-    changing: (sql, run) => {
-      this.#addUncoveredSql(sql);
-      return this.#changeSchema(sql, run);
-    },
+    changing: (sql, run) => this.#changeSchema(sql, run),
     threw: (error) => {
       // Mark the redo log as incomplete: a failed `OR FAIL` statement keeps the rows that it has already changed, and only successful
       // statements are recorded.
@@ -143,10 +144,6 @@ export class StatementRunner {
     if (this.drafts.isOpen) this.drafts.checksums.push(digest);
     else this.digest = extendDigest(this.digest, digest);
     return rows !== 0;
-  }
-
-  #addUncoveredSql(sql: string): void {
-    this.uncoveredSqlDigest = extendDigest(this.uncoveredSqlDigest, digestText(sql.replace(/\s+/g, '')));
   }
 
   /**

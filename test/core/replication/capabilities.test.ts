@@ -17,7 +17,7 @@ const complete = (): Required<StateMachine> => ({
   engine: 'engine 1',
   digest: () => 'digest',
   repair: { damage: () => undefined, setAside: () => {}, scan: () => undefined },
-  verification: { end: () => 0, checksum: () => undefined },
+  verification: { end: () => 0, checksum: () => undefined, slotDigest: () => undefined },
   writeTurn: () => undefined,
   takeWriteDigest: () => 42,
   deadline: () => 5,

@@ -115,13 +115,25 @@ describe.each([
     expect(await countIn(data, lenient)).toBe(1);
   });
 
-  test.runIf(isEncrypted)('changed SQL for a virtual table, whose rows have no checksum, stops the node', async () => {
-    const searchable = (value: string) =>
-      shopWith((db, amount) => {
-        db.prepare('CREATE VIRTUAL TABLE IF NOT EXISTS notes USING fts5(text)').run();
-        db.prepare(`INSERT INTO notes VALUES (${value})`).run(amount);
-      });
-    const node = createNode(...partsOf(await crashAfterCall(searchable('?')), searchable('substr(?, 1, 0)')));
+  const searchable = (sql: string, fee = 0) =>
+    shopWith((db, amount) => {
+      db.prepare('CREATE VIRTUAL TABLE IF NOT EXISTS notes USING fts5(text)').run();
+      const statement = db.prepare(sql);
+      statement[statement.reader ? 'get' : 'run'](amount + fee);
+    });
+
+  test('reformatted SQL for a virtual table is replayed', async () => {
+    const data = await crashAfterCall(searchable('INSERT INTO notes VALUES (?)'));
+    expect(await countIn(data, searchable('insert into notes -- a note\n values(?)'))).toBe(0);
+  });
+
+  test.each([
+    ['INSERT INTO notes VALUES (?)', 'INSERT INTO notes VALUES (substr(?, 1, 0))', 0],
+    ["INSERT INTO notes VALUES (? || ' ')", "INSERT INTO notes VALUES (? || '')", 0],
+    ['INSERT INTO notes VALUES (?) RETURNING rowid', 'INSERT INTO notes VALUES (?) RETURNING rowid', 1],
+    ['CREATE TABLE copy AS SELECT ? AS amount', 'CREATE TABLE copy AS SELECT ? AS amount', 1],
+  ])('changed SQL or values stop the node although the rows have no checksum: %s', async (before, after, fee) => {
+    const node = createNode(...partsOf(await crashAfterCall(searchable(before)), searchable(after, fee)));
     const failure = firstValueFrom(node.failure$);
     await lastValueFrom(node.start$(), { defaultValue: undefined });
     expect(await failure).toMatchObject({ code: 'REPLAY_DIFFERS' });

@@ -16,7 +16,7 @@ export class VerifiedList implements StateMachine<string, string | null, null, s
   #checksum = 0;
   #end = 0;
 
-  readonly verification = { end: () => this.#end, checksum: () => this.#checksum };
+  readonly verification = { end: () => this.#end, checksum: () => this.#checksum, slotDigest: () => this.#checksum };
   readonly repair = { damage: () => undefined, setAside: () => {}, scan: () => undefined };
 
   constructor(private readonly program: Program) {}

@@ -62,7 +62,7 @@ describe('a program that skips writes is deployed without a new version', () => 
     const { deployment, leader } = disagreeingFollowers();
     deployment.deploy(SKIPPING, [leader]);
     expect(deployment.missing()).toEqual([[], [], []]);
-    expect(deployment.logged).toContainEqual(expect.stringContaining(', and no majority agrees. It stops serving'));
+    expect(deployment.logged).toContainEqual(expect.stringContaining('a, b, c all diverged from each other'));
   });
 
   test('a replica that ran the changed program gains no precedence by being restarted again', () => {

@@ -11,4 +11,9 @@ export interface WriteVerification {
    * undefined while an on-disk state is ahead of `next`.
    */
   checksum(next: number): number | undefined;
+  /**
+   * Returns a 32-bit digest for the replay check of `slot`, which was just executed. It covers at least what `checksum` does. Returns
+   * undefined if the slot ran no application code, as when an on-disk state already contained it.
+   */
+  slotDigest(slot: number): number | undefined;
 }

@@ -22,14 +22,6 @@ export interface SlotDigest {
 
 const MAX_U32 = 2 ** 32 - 1;
 
-/** Returns the digest of the writes of the slot just executed. It includes the machine's checksum if the slot needs verification. */
-const takeWrites = (replica: Replica): number | undefined => {
-  const { verification, next } = replica;
-  const writes = replica.takeWriteDigest();
-  const checksum = verification?.end() === next ? verification.checksum(next) : undefined;
-  return checksum === undefined ? writes : (checksum ^ (writes ?? 0)) >>> 0;
-};
-
 /** Executes the next slot like `Replica.execute`, and computes the digest of its results and writes. */
 export const executeAndDigest = (
   replica: Replica,
@@ -46,7 +38,7 @@ export const executeAndDigest = (
     results: results === undefined ? 0 : digestBytes(results) || 1,
     resultBytes: results?.length ?? 0,
     maxResultBytes: Math.min(replica.resultBytes, MAX_U32),
-    writes: takeWrites(replica),
+    writes: replica.verification?.slotDigest(slot) ?? replica.takeWriteDigest(),
     isPartial: skipped !== undefined,
   };
   return { outcome, digest };

@@ -264,7 +264,13 @@ export class WriteVerifier {
   }
 
   #advance(verifiedEnd: number): void {
+    const isFirstOfCopy = this.#verifiedEnd === 0 && this.#loadedEnd > 0 && !this.host.isUnsaved();
     this.#log.verified(verifiedEnd);
+    if (isFirstOfCopy) {
+      // An idle log brings no further record, and a restart would again find an unverified copy that this node may not donate.
+      this.replay.flush();
+      this.effects.setAside(this.#log.takeRecord(), { kind: 'proceed' });
+    }
     this.#hasVerified = true;
     this.#waitingSince = undefined;
   }
@@ -292,16 +298,17 @@ export class WriteVerifier {
 
   #repair(donors: readonly string[], isTieBreak: boolean): void {
     this.#hasLostTieBreak = isTieBreak;
-    const problem = `this node executed ${this.#disputedSlots} differently from ${donors.join(' and ')}`;
-    this.host.repair(isTieBreak ? `${problem}, and no majority agrees` : problem, donors, this.#verifiedEnd);
+    const problem = isTieBreak
+      ? `${this.#allNodes} all diverged from each other at ${this.#disputedSlots}, so a command was changed, or uses a clock or randomness. This node may lack acknowledged writes`
+      : `this node executed ${this.#disputedSlots} differently from ${donors.join(' and ')}`;
+    this.host.repair(problem, donors, this.#verifiedEnd);
   }
 
   #waive(): void {
     this.#setStanding('waived');
     if (this.#hasReportedWaiver) return;
     this.#hasReportedWaiver = true;
-    const nodes = [...this.roster.learners].sort().join(', ');
-    const reason = `${nodes} wrote different data in ${this.#disputedSlots}, and no majority agrees. All keep running, but acknowledged writes are no longer verified. ${ADVICE}`;
+    const reason = `${this.#allNodes} wrote different data in ${this.#disputedSlots}, and no majority agrees. All keep running, but acknowledged writes are no longer verified. ${ADVICE}`;
     this.effects.notify({ event: 'replicas differ', reason });
     this.context.logger.error(reason);
   }
@@ -338,6 +345,10 @@ export class WriteVerifier {
 
   get #isOutnumbered(): boolean {
     return this.#standing === 'outnumbered' || this.#standing === 'ranked';
+  }
+
+  get #allNodes(): string {
+    return this.roster.learners.toSorted().join(', ');
   }
 
   get #others(): readonly string[] {
