@@ -91,7 +91,7 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
   #slot = -1;
   /** The slot after the last call of a named write function. */
   #namedCallsEnd = 0;
-  /** The last slot whose named calls were executed rather than answered from stored results, and their `uncoveredSqlDigest`. */
+  /** The last slot whose named calls were executed rather than answered from stored results, and their `uncoveredDigest`. */
   #executed = { slot: -1, digest: 0 };
 
   /** `rules` lists the definitions of all the database's schema versions, oldest first. `warn` logs a warning for the operator. */
@@ -292,7 +292,7 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
     }
     // Count the call as a write, so that SQL transactions that any node ran on the earlier state fail the optimistic concurrency check.
     if (db.turn.entries > 0) db.turn = { ...db.turn, writes: db.turn.writes + 1, lastWrite: '' };
-    db.runner.uncoveredSqlDigest = 0;
+    db.runner.uncoveredDigest = 0;
     const result = db.call(
       at.index,
       (tables) => {
@@ -303,8 +303,8 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
       (error) => encodeReply(this.#refusal(call, error)),
     );
     const earlier = this.#executed.slot === at.index ? this.#executed.digest : 0;
-    const { uncoveredSqlDigest } = db.runner;
-    this.#executed = { slot: at.index, digest: uncoveredSqlDigest === 0 ? earlier : extendDigest(earlier, uncoveredSqlDigest) };
+    const { uncoveredDigest } = db.runner;
+    this.#executed = { slot: at.index, digest: uncoveredDigest === 0 ? earlier : extendDigest(earlier, uncoveredDigest) };
     return result;
   }
 

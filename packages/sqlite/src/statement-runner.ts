@@ -36,10 +36,10 @@ export class StatementRunner {
   /** Digest of all writes so far, in log order. */
   digest = 0;
   /**
-   * Digest of the SQL and values of the writes that added no row checksum, such as schema changes and writes to virtual tables. Its reader
-   * resets it.
+   * Digest of the writes that `digest` may not cover: the SQL and values of schema changes and of writes to virtual tables, and the rows of
+   * statements that failed. Its reader resets it.
    */
-  uncoveredSqlDigest = 0;
+  uncoveredDigest = 0;
   /** Savepoints for tentative changes. Any other use of the connection rolls the changes back first. */
   readonly drafts: DraftSavepoints;
   readonly redo: RedoLog;
@@ -122,8 +122,11 @@ export class StatementRunner {
     onWrite: (prepared, values, how, result) => {
       const changes = how === 'run' ? (result as ReturnType<Statement['run']>).changes : 0;
       if (!this.#isFormat8) this.digest = extendDigest(this.digest, statementDigest(prepared.digest, values, how, result));
-      else if (!this.#checksumWrite(values, changes > 0))
-        this.uncoveredSqlDigest = extendDigest(extendDigest(this.uncoveredSqlDigest, prepared.normalizedDigest), digestOf(values));
+      else {
+        const hasRows = this.#checksumWrite(values, changes > 0);
+        // No changes are reported for a schema change, a view or `RETURNING`. Any of them may also write rows that have no checksum.
+        if (!hasRows || changes === 0) this.#addUncovered(extendDigest(prepared.normalizedDigest, digestOf(values)));
+      }
       this.redo.add(prepared, values, Array.isArray(result) ? result.length : changes);
     },
     changing: (sql, run) => this.#changeSchema(sql, run),
@@ -131,9 +134,14 @@ export class StatementRunner {
       // Mark the redo log as incomplete: a failed `OR FAIL` statement keeps the rows that it has already changed, and only successful
       // statements are recorded.
       this.redo.invalidate();
+      this.#addUncovered(this.#rowChecksum.take());
       if (!this.db.inTransaction || isLocalFailure(error)) this.host.giveUp(error);
     },
   };
+
+  #addUncovered(digest: number): void {
+    if (digest !== 0) this.uncoveredDigest = extendDigest(this.uncoveredDigest, digest);
+  }
 
   /** Adds the last statement's writes to the digest. Returns true if the checksum covers rows of it. */
   #checksumWrite(values: readonly unknown[], hasChanges: boolean): boolean {

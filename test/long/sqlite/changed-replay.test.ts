@@ -122,6 +122,19 @@ describe.each([
       statement[statement.reader ? 'get' : 'run'](amount + fee);
     });
 
+  test('other rows that a failed statement keeps stop the node', async () => {
+    const partial = (fee: number) =>
+      shopWith((db, amount) => {
+        const insertTwice = db.prepare('INSERT OR FAIL INTO payments (rowid, amount) VALUES (1, ?), (1, 0)');
+        expect(() => insertTwice.run(amount + fee)).toThrow(/UNIQUE/);
+      });
+    const node = createNode(...partsOf(await crashAfterCall(partial(0)), partial(1)));
+    const failure = firstValueFrom(node.failure$);
+    await lastValueFrom(node.start$(), { defaultValue: undefined });
+    expect(await failure).toMatchObject({ code: 'REPLAY_DIFFERS' });
+    await lastValueFrom(node.stop$(), { defaultValue: undefined });
+  });
+
   test('reformatted SQL for a virtual table is replayed', async () => {
     const data = await crashAfterCall(searchable('INSERT INTO notes VALUES (?)'));
     expect(await countIn(data, searchable('insert into notes -- a note\n values(?)'))).toBe(0);
