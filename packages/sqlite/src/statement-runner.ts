@@ -36,7 +36,7 @@ export class StatementRunner {
   /** Digest of all writes so far, in log order. */
   digest = 0;
   /**
-   * Digest of the writes that `digest` may not cover: the SQL and values of schema changes and of writes to virtual tables, and the rows of
+   * Digest of the writes that `digest` may not cover: the SQL and values of schema changes and of writes to virtual tables, and of
    * statements that failed. Its reader resets it.
    */
   uncoveredDigest = 0;
@@ -125,22 +125,23 @@ export class StatementRunner {
       else {
         const hasRows = this.#checksumWrite(values, changes > 0);
         // No changes are reported for a schema change, a view or `RETURNING`. Any of them may also write rows that have no checksum.
-        if (!hasRows || changes === 0) this.#addUncovered(extendDigest(prepared.normalizedDigest, digestOf(values)));
+        if (!hasRows || changes === 0) this.#addUncovered(prepared, [values, changes]);
       }
       this.redo.add(prepared, values, Array.isArray(result) ? result.length : changes);
     },
     changing: (sql, run) => this.#changeSchema(sql, run),
-    threw: (error) => {
+    threw: (error, failed) => {
       // Mark the redo log as incomplete: a failed `OR FAIL` statement keeps the rows that it has already changed, and only successful
       // statements are recorded.
       this.redo.invalidate();
-      this.#addUncovered(this.#rowChecksum.take());
+      if (failed?.prepared.readonly === false) this.#addUncovered(failed.prepared, [failed.values, this.#rowChecksum.take()]);
       if (!this.db.inTransaction || isLocalFailure(error)) this.host.giveUp(error);
     },
   };
 
-  #addUncovered(digest: number): void {
-    if (digest !== 0) this.uncoveredDigest = extendDigest(this.uncoveredDigest, digest);
+  #addUncovered({ normalizedDigest }: CachedStatement, details: readonly unknown[]): void {
+    // Include `digest`, which records the order of this statement among those that it covers.
+    this.uncoveredDigest = [this.digest, normalizedDigest, digestOf(details)].reduce(extendDigest, this.uncoveredDigest);
   }
 
   /** Adds the last statement's writes to the digest. Returns true if the checksum covers rows of it. */

@@ -61,7 +61,7 @@ export interface DatabaseAccess {
   /** Called when an open row iterator occupies the cached prepared statement for this SQL, so that its next use prepares a fresh one. */
   readonly onIteratorOpened?: (sql: string) => void;
   /** Called with the error of a failed SQL statement, before the application's function can catch it. */
-  readonly threw?: (error: unknown) => void;
+  readonly threw?: (error: unknown, failed?: { readonly prepared: CachedStatement; readonly values: readonly unknown[] }) => void;
 }
 
 /** The call in progress. Calls are synchronous, so there is at most one across all databases. */
@@ -170,7 +170,7 @@ class CallStatement implements Statement {
       access.onWrite?.(prepared, values, how === 'run' ? how : 'rows', result);
       return result;
     } catch (error) {
-      access.threw?.(error);
+      access.threw?.(error, { prepared, values });
       throw error;
     }
   }

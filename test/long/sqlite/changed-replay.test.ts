@@ -122,13 +122,26 @@ describe.each([
       statement[statement.reader ? 'get' : 'run'](amount + fee);
     });
 
-  test('other rows that a failed statement keeps stop the node', async () => {
-    const partial = (fee: number) =>
-      shopWith((db, amount) => {
-        const insertTwice = db.prepare('INSERT OR FAIL INTO payments (rowid, amount) VALUES (1, ?), (1, 0)');
-        expect(() => insertTwice.run(amount + fee)).toThrow(/UNIQUE/);
-      });
-    const node = createNode(...partsOf(await crashAfterCall(partial(0)), partial(1)));
+  const partial = (into: string, fee: number) =>
+    shopWith((db, amount) => {
+      db.prepare('CREATE VIRTUAL TABLE IF NOT EXISTS notes USING fts5(amount)').run();
+      const insertTwice = db.prepare(`INSERT OR FAIL INTO ${into} (rowid, amount) VALUES (1, ?), (1, 0)`);
+      expect(() => insertTwice.run(amount + fee)).toThrow(/constraint/);
+    });
+  const ARCHIVE = ['INSERT INTO notes SELECT amount FROM payments', 'DELETE FROM payments WHERE amount > 0'];
+  const archiving = (statements: readonly string[]) =>
+    shopWith((db, amount) => {
+      db.prepare('CREATE VIRTUAL TABLE IF NOT EXISTS notes USING fts5(amount)').run();
+      db.prepare(INSERT).run(amount);
+      for (const sql of statements) db.prepare(sql).run();
+    });
+
+  test.each([
+    ['a failed statement keeps other rows', partial('payments', 0), partial('payments', 1)],
+    ['a failed statement keeps other rows of a virtual table', partial('notes', 0), partial('notes', 1)],
+    ['a write to a virtual table has moved', archiving(ARCHIVE), archiving(ARCHIVE.toReversed())],
+  ])('the node stops if %s', async (_, before, after) => {
+    const node = createNode(...partsOf(await crashAfterCall(before), after));
     const failure = firstValueFrom(node.failure$);
     await lastValueFrom(node.start$(), { defaultValue: undefined });
     expect(await failure).toMatchObject({ code: 'REPLAY_DIFFERS' });
