@@ -10,7 +10,7 @@ export const verifiedMajority = (peers: Peers): readonly string[] | undefined =>
   // An older release counts as agreeing with everyone, so verified positions prove nothing. The divergence detector decides instead.
   if ([...peers.values()].some(({ isLegacy }) => isLegacy)) return undefined;
   const nodes = [...peers].flatMap(([node, { report, differsAt = Infinity }]) => ((report?.verifiedEnd ?? 0) >= differsAt ? [node] : []));
-  return nodes.length > (peers.size + 1) / 2 ? nodes : undefined;
+  return nodes.length > (peers.size + 1) / 2 ? nodes.sort() : undefined;
 };
 
 /**
