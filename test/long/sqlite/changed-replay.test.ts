@@ -81,13 +81,18 @@ describe.each([
   const crashAfterCall = async (shop: ReturnType<typeof shopWith>): Promise<string> => {
     const place = await directory();
     const [data, crashed] = [join(place, 'data'), join(place, 'crashed')];
+    // Finish the first snapshot, which would otherwise race with the copy, and keep the database that it refers to.
+    const first = await startNode(...partsOf(data, shop));
+    await first.of(shop).count();
+    await first.stop();
+    if (!isEncrypted) cpSync(join(data, 'state'), join(crashed, 'state'), { recursive: true });
     const node = await startNode(...partsOf(data, shop));
     await node.of(shop).count();
     await node
       .of(shop)
       .pay(1)
       .catch(() => {});
-    cpSync(data, crashed, { recursive: true, filter: (path) => !path.includes('.sqlite') });
+    cpSync(data, crashed, { recursive: true, filter: (path) => path !== join(data, 'state') });
     await node.stop();
     return crashed;
   };
