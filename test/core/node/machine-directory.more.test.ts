@@ -1,4 +1,4 @@
-import { cpSync, existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   group,
@@ -18,6 +18,7 @@ import { encrypted } from '@synod/encryption';
 import { fileStorage } from '@synod/storage-file';
 import { decorate, inject, unmanaged } from 'inversify';
 import { expect, onTestFinished, test } from 'vitest';
+import { copyDirectory } from '../../support/copy-directory.js';
 import { FileCounter } from '../../support/file-counter.js';
 import { isLong } from '../../support/histories.js';
 import { directory as newDirectory } from '../../support/machine.js';
@@ -92,7 +93,7 @@ test.runIf(isLong)('versions migrate between directories, also after a crash bef
   expect(await node.of(counter).submit(1, PATIENT)).toBe(2);
   await upgradeToVersion2(node, counter);
   expect(await node.of(counter).submit(1, PATIENT)).toBe(30);
-  cpSync(data, crashed, { recursive: true, filter: (path) => !/lock/i.test(path.slice(data.length)) });
+  copyDirectory(data, crashed);
   const changes = node.of(counter).changes({ begin: 'state' });
   expect((await changes.next()).value?.state?.query(undefined)).toBe(30);
   await changes.return();
