@@ -30,7 +30,7 @@ const upgrade = async (release: (typeof RELEASES)[number], setting: Setting): Pr
     cluster.ask(first, 'EVAL', "redis.call('SET', 'drawn', tostring(math.random())) return redis.call('GET', 'drawn')", '0');
   const drawnAsBefore = async (): Promise<void> => expect(await draw()).toMatch(DRAWN[release]);
   const switchLog = async (): Promise<void> => {
-    expect(await cluster.ask(first, 'SYNOD', 'UPGRADE')).toBe('format 8');
+    expect(await cluster.ask(first, 'SYNOD', 'UPGRADE')).toBe('format 9');
     expect(await draw()).toMatch(/^0\.\d+$/);
     expect(await cluster.ask(first, 'HSET', 'hash', 'field', 'value')).toBe('(integer) 1');
   };

@@ -3,7 +3,7 @@ import { plainData } from '@synod/core/consensus';
 
 /*
  * Log format 8 changes how commands are executed: replicas checksum rows instead of statements, and limit recursion. All replicas must
- * switch at the same slot, but a state machine does not see the format. Clients therefore prefix commands with a byte that no MessagePack
+ * switch at the same slot, but the releases that introduced it did not pass the format to a state machine. Clients therefore prefix commands with a byte that no MessagePack
  * value starts with. Under an older format every replica refuses such a command, and the client resends a named call without the prefix.
  */
 

@@ -1,5 +1,6 @@
 import { extendDigest } from '@synod/core/consensus';
 import { ApplyProgress } from './apply-progress.js';
+import { normalizedSqlDigest } from './call-checksum.js';
 import type { Db } from './call-types.js';
 import type { SqlEnvironment } from './deterministic-functions.js';
 import type { Connection, Statement } from './driver-types.js';
@@ -358,6 +359,7 @@ export class Database {
     let digest = 0;
     this.#runMigration([sql], () => {
       digest = extendDigest(this.runner.digest, schemaDigest(this.#db));
+      if (this.runner.isFormat9) digest = extendDigest(digest, normalizedSqlDigest(sql));
       this.#db.prepare('UPDATE _synod SET version = ?').run(version);
       // Store the applied log position with the migration, so that a log replay after a restart does not execute earlier slots again.
       this.progress.write(slot + 1, digest);

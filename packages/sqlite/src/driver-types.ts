@@ -33,7 +33,7 @@ export interface Connection {
   pragma(text: string, options?: { readonly simple?: boolean }): unknown;
   function(
     name: string,
-    options: { readonly varargs?: boolean; readonly deterministic?: boolean },
+    options: { readonly varargs?: boolean; readonly deterministic?: boolean; readonly safeIntegers?: boolean },
     run: (...args: never[]) => unknown,
   ): unknown;
   serialize(): Uint8Array;

@@ -141,8 +141,9 @@ export const nodeSqlite = (): Driver | undefined => {
       return simple ? statement.pluck().get() : statement.all();
     }
 
-    function(name: string, options: object, run: (...args: never[]) => unknown): void {
-      const wrapper = (...args: Value[]): unknown => run(...(args.map(toDriverValue) as never[]));
+    function(name: string, { safeIntegers, ...options }: Parameters<Connection['function']>[1], run: (...args: never[]) => unknown): void {
+      const convert = safeIntegers === true ? toDriverValueWithBigInts : toDriverValue;
+      const wrapper = (...args: Value[]): unknown => run(...(args.map(convert) as never[]));
       // `node:sqlite` takes a SQL function's argument count from the callback's `length`, so copy that to the wrapper.
       Object.defineProperty(wrapper, 'length', { value: run.length });
       this.#db.function(name, { ...options, useBigIntArguments: true }, wrapper as (...args: never[]) => unknown);

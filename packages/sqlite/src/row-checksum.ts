@@ -1,7 +1,7 @@
 import { digestText, extendDigest } from '@synod/core/consensus';
-import { digestOf } from './digest.js';
+import { digestOf, typedDigestOf } from './digest.js';
 import type { Connection } from './driver-types.js';
-import { quoteIdentifier } from './sql-text.js';
+import { quoteIdentifier, withoutQuotes } from './sql-text.js';
 
 /** Max number of arguments in one SQL function call. Every supported SQLite version accepts this many. */
 const MAX_ARGUMENTS = 100;
@@ -11,36 +11,58 @@ const UNWATCHED_TABLES = `
   WHERE schema = 'main' AND type = 'table' AND name NOT GLOB '_synod*' AND name NOT GLOB 'sqlite_*'
     AND name NOT IN (SELECT tbl_name FROM temp.sqlite_schema WHERE name GLOB '_synod_row_*')`;
 
-const withoutQuotes = (text: string): string => text.replace(/["'`[\]]/g, '').toLowerCase();
+const untypedDigestOf = (value: unknown): number => digestOf(typeof value === 'bigint' ? Number(value) : value);
+
+/** Returns trigger statements that pass `values` to the SQL function `name`, after a digest of `label`. */
+const callsOf = (name: string, label: string, values: readonly string[], where = ''): string => {
+  let sql = '';
+  for (let i = 0; i < values.length; i += MAX_ARGUMENTS)
+    sql += `SELECT ${name}(${digestText(`${label} ${i}`)}, ${values.slice(i, i + MAX_ARGUMENTS).join()}) ${where};`;
+  return sql;
+};
 
 let triggers = 0;
+
+/**
+ * How the rows of a statement are hashed. `untyped` is the rule of logged statements, and of named writes in log format 8. The other two
+ * hash values exactly and include the previous key of an updated row. Only `ordered` depends on the order of the rows.
+ */
+export type RowHashing = 'untyped' | 'unordered' | 'ordered';
 
 /**
  * A checksum of the rows that statements write, independent of the SQL text. Temporary triggers compute it, so it misses virtual tables and
  * rows written by schema changes.
  */
 export class RowChecksum {
-  /** Sum of the row digests, which makes the checksum independent of row order. */
-  #sum = 0;
+  #value = 0;
+  #hashing: RowHashing = 'untyped';
 
   constructor(private readonly db: Connection) {
-    db.function('_synod_row', { varargs: true }, (...values: unknown[]) => {
-      let digest = 1;
-      for (const value of values) digest = extendDigest(digest, digestOf(value));
-      this.add(digest);
-      return null;
-    });
+    const options = { varargs: true, safeIntegers: true };
+    db.function('_synod_row', options, (...values: unknown[]) => this.#addRow(values));
+    db.function('_synod_row_detail', options, (...values: unknown[]) => (this.#hashing === 'untyped' ? null : this.#addRow(values)));
+  }
+
+  /** The checksum of the rows written since `startStatement`, or 0 if there are none. */
+  get value(): number {
+    return this.#value;
+  }
+
+  startStatement(hashing: RowHashing): void {
+    this.#value = 0;
+    this.#hashing = hashing;
   }
 
   add(digest: number): void {
-    this.#sum = (this.#sum + digest) | 0;
+    this.#value = this.#hashing === 'ordered' ? extendDigest(this.#value, digest) : (this.#value + digest) | 0;
   }
 
-  /** Returns the checksum of the rows written since the previous `take`, and resets it. */
-  take(): number {
-    const sum = this.#sum;
-    this.#sum = 0;
-    return sum;
+  #addRow(values: readonly unknown[]): null {
+    const hash = this.#hashing === 'untyped' ? untypedDigestOf : typedDigestOf;
+    let digest = 1;
+    for (const value of values) digest = extendDigest(digest, hash(value));
+    this.add(digest);
+    return null;
   }
 
   /**
@@ -52,11 +74,21 @@ export class RowChecksum {
       const columns = db.prepare('SELECT name, pk FROM pragma_table_info(?)').raw().all(table) as [name: string, pk: number][];
       const key = isWithoutRowid ? columns.filter(([, pk]) => pk > 0).map(([name]) => quoteIdentifier(name)) : ['_rowid_'];
       const stored = [...key, ...columns.map(([name]) => quoteIdentifier(name))].map((name) => `new.${name}`);
-      const events = { INSERT: stored, UPDATE: stored, DELETE: key.map((name) => `old.${name}`) };
-      for (const [event, values] of Object.entries(events)) {
-        let body = '';
-        for (let i = 0; i < values.length; i += MAX_ARGUMENTS)
-          body += `SELECT _synod_row(${digestText(`${event} ${table} ${i}`)}, ${values.slice(i, i + MAX_ARGUMENTS).join()});`;
+      const oldKey = key.map((name) => `old.${name}`);
+      const ifKeyChanged = `WHERE ${key.map((name) => `old.${name} IS NOT new.${name}`).join(' OR ')}`;
+      let details = callsOf('_synod_row_detail', table, oldKey, ifKeyChanged);
+      // A wide row takes several calls, of which only the first has the key. Repeat the other columns with it, to tie them to their row.
+      for (let i = MAX_ARGUMENTS; i < stored.length; i += MAX_ARGUMENTS / 2)
+        details += callsOf('_synod_row_detail', `${table} ${i}`, [
+          ...stored.slice(0, key.length),
+          ...stored.slice(i, i + MAX_ARGUMENTS / 2),
+        ]);
+      const bodies = {
+        INSERT: callsOf('_synod_row', `INSERT ${table}`, stored),
+        UPDATE: callsOf('_synod_row', `UPDATE ${table}`, stored) + details,
+        DELETE: callsOf('_synod_row', `DELETE ${table}`, oldKey),
+      };
+      for (const [event, body] of Object.entries(bodies)) {
         db.exec(`CREATE TEMP TRIGGER _synod_row_${triggers++} AFTER ${event} ON main.${quoteIdentifier(table)} BEGIN ${body} END`);
       }
     }

@@ -24,6 +24,9 @@ export const normalized = (sql: string): string => {
   ].join();
 };
 
+/** Returns text in lower case and without quotation marks, in which a name can be found however it was written. */
+export const withoutQuotes = (text: string): string => text.replace(/["'`[\]]/g, '').toLowerCase();
+
 /** Quotes a name as an SQL identifier. */
 export const quoteIdentifier = (name: string): string => `"${name.replaceAll('"', '""')}"`;
 

@@ -10,7 +10,7 @@ import {
   type WriteTurnStatus,
   type WriteVerification,
 } from '@synod/core';
-import { checkKnown, contextOf, extendDigest } from '@synod/core/consensus';
+import { COMPLETE_CHECKSUM_FORMAT, checkKnown, contextOf } from '@synod/core/consensus';
 import { asyncScheduler, type Subscription } from 'rxjs';
 import {
   type DatabaseDefinition,
@@ -91,8 +91,9 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
   #slot = -1;
   /** The slot after the last call of a named write function. */
   #namedCallsEnd = 0;
-  /** The last slot whose named calls were executed rather than answered from stored results, and their `uncoveredDigest`. */
-  #executed = { slot: -1, digest: 0 };
+  /** The last slot that ran a migration or named calls, rather than being answered from stored results. */
+  #executedSlot = -1;
+  #isFormat9 = false;
 
   /** `rules` lists the definitions of all the database's schema versions, oldest first. `warn` logs a warning for the operator. */
   constructor(
@@ -114,7 +115,10 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
       this.verification = {
         end: () => this.#namedCallsEnd,
         checksum: (next) => (next < this.#database.progress.found ? undefined : this.#database.runner.digest >>> 0),
-        slotDigest: (slot) => (slot === this.#executed.slot ? (this.#database.runner.digest ^ this.#executed.digest) >>> 0 : undefined),
+        slotDigest: (slot) => (slot === this.#executedSlot ? this.#database.runner.digest >>> 0 : undefined),
+        setFormat: (format) => {
+          this.#isFormat9 = format >= COMPLETE_CHECKSUM_FORMAT;
+        },
       };
     this.#slowCallMonitor = new SlowCallMonitor(warn);
     const { onDisk } = databaseStore;
@@ -170,6 +174,7 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
    */
   switchTo(newest: number, at: At): void {
     if (newest <= this.#database.failedVersion) return;
+    this.#startApplicationCode(at.index);
     try {
       this.#migrate(newest, at);
     } catch (error) {
@@ -177,6 +182,11 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
       this.#database.abandonVersion(newest, at.index);
       this.warn(`${(error as Error).message}. Version ${this.inForce} stays active. ${RETRY_MIGRATION_ADVICE}`);
     }
+  }
+
+  #startApplicationCode(slot: number): void {
+    this.#executedSlot = slot;
+    this.#database.runner.isFormat9 = this.#isFormat9;
   }
 
   #migrate(newest: number, at: At): void {
@@ -259,7 +269,7 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
     }
     if (db.foreignKeysOff && at.index !== this.#slot) this.#commitNow();
     this.#slot = at.index;
-    if (provesFormat8(command) || !isNamed(command)) db.useFormat8();
+    if (this.#isFormat9 || provesFormat8(command) || !isNamed(command)) db.useFormat8();
     const result = isNamed(command) ? this.#applyCall(db, command, at) : this.#applyEntry(db, command, at);
     this.#turnMonitor?.onApplied(db.turn, at.time);
     this.#commitTimer ??= this.#scheduleCommit();
@@ -292,8 +302,8 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
     }
     // Count the call as a write, so that SQL transactions that any node ran on the earlier state fail the optimistic concurrency check.
     if (db.turn.entries > 0) db.turn = { ...db.turn, writes: db.turn.writes + 1, lastWrite: '' };
-    db.runner.uncoveredDigest = 0;
-    const result = db.call(
+    this.#startApplicationCode(at.index);
+    return db.call(
       at.index,
       (tables) => {
         if (db.foreignKeysOff) throw sqliteError('BUSY', 'a migration was being applied; call again');
@@ -302,10 +312,6 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
       },
       (error) => encodeReply(this.#refusal(call, error)),
     );
-    const earlier = this.#executed.slot === at.index ? this.#executed.digest : 0;
-    const { uncoveredDigest } = db.runner;
-    this.#executed = { slot: at.index, digest: uncoveredDigest === 0 ? earlier : extendDigest(earlier, uncoveredDigest) };
-    return result;
   }
 
   #run(db: Db, [name, argument]: NamedCall, context: ReturnType<typeof contextOf>): unknown {
@@ -410,7 +416,7 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
         }
         if (db.hasSchemaMismatch && this.rules !== NO_FUNCTIONS) this.warn(SCHEMA_MISMATCH_WARNING);
         this.repair.reset();
-        this.#executed = { slot: -1, digest: 0 };
+        this.#executedSlot = -1;
         this.#db = db;
         before?.close();
         this.#localReplica?.onChange();

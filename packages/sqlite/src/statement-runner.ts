@@ -1,4 +1,5 @@
 import { extendDigest } from '@synod/core/consensus';
+import { CallChecksum, unwatchedWriteTest } from './call-checksum.js';
 import { isSchemaStateless } from './connection-state-usage.js';
 import { makeFunctionsDeterministic, type SqlEnvironment } from './deterministic-functions.js';
 import { digestOf, statementDigest } from './digest.js';
@@ -35,11 +36,6 @@ interface Host {
 export class StatementRunner {
   /** Digest of all writes so far, in log order. */
   digest = 0;
-  /**
-   * Digest of the writes that `digest` may not cover: the SQL and values of schema changes and of writes to virtual tables, and of
-   * statements that failed. Its reader resets it.
-   */
-  uncoveredDigest = 0;
   /** Savepoints for tentative changes. Any other use of the connection rolls the changes back first. */
   readonly drafts: DraftSavepoints;
   readonly redo: RedoLog;
@@ -53,6 +49,8 @@ export class StatementRunner {
   readonly #resetLastInsertStatement: Statement;
   readonly #flushStatements: readonly Statement[];
   #isFormat8 = false;
+  #isFormat9 = false;
+  #mayWriteUnwatched: ((sql: string) => boolean) | undefined;
   #schemaEpoch = 0;
   #isStateless: boolean | undefined;
   #defersKeys = false;
@@ -100,19 +98,35 @@ export class StatementRunner {
     this.#isFormat8 = true;
   }
 
+  /** True if the rules of log format 9 apply: named writes and migrations have a complete checksum. Named writes also need `useFormat8`. */
+  get isFormat9(): boolean {
+    return this.#isFormat9;
+  }
+
+  set isFormat9(isOn: boolean) {
+    if (isOn !== this.#isFormat9) this.#statements.clear();
+    this.#isFormat9 = isOn;
+  }
+
+  #checksumOf(sql: string): CallChecksum | undefined {
+    if (!this.#isFormat9) return undefined;
+    this.#mayWriteUnwatched ??= unwatchedWriteTest(this.db);
+    return new CallChecksum(sql, this.#mayWriteUnwatched(sql));
+  }
+
   /** Returns the cached prepared statement for this SQL, preparing it on first use. */
   readonly #prepared = (sql: string): CachedStatement => {
     if (this.host.failure() !== undefined) throw this.host.failure();
     this.#recursion.remaining = MAX_RECURSION_STEPS;
-    this.#rowChecksum.take();
     this.redo.startStatement();
     let prepared = this.#statements.get(sql);
     if (prepared === undefined) {
-      prepared = new CachedStatement(prepareForCall(this.db, sql, this.#isFormat8), sql);
+      prepared = new CachedStatement(prepareForCall(this.db, sql, this.#isFormat8), sql, this.#checksumOf(sql));
       // Bound the cache: a caller that inlines values in its SQL produces a new statement each time.
       if (this.#statements.size >= MAX_CACHED_STATEMENTS) this.#statements.clear();
       this.#statements.set(sql, prepared);
     }
+    this.#rowChecksum.startStatement(prepared.checksum?.rowHashing ?? 'untyped');
     return prepared;
   };
 
@@ -121,12 +135,9 @@ export class StatementRunner {
     prepared: this.#prepared,
     onWrite: (prepared, values, how, result) => {
       const changes = how === 'run' ? (result as ReturnType<Statement['run']>).changes : 0;
-      if (!this.#isFormat8) this.digest = extendDigest(this.digest, statementDigest(prepared.digest, values, how, result));
-      else {
-        const hasRows = this.#checksumWrite(values, changes > 0);
-        // No changes are reported for a schema change, a view or `RETURNING`. Any of them may also write rows that have no checksum.
-        if (!hasRows || changes === 0) this.#addUncovered(prepared, [values, changes]);
-      }
+      if (prepared.checksum !== undefined) this.#addToDigest(prepared.checksum.ofSuccess(values, this.#rowChecksum.value));
+      else if (this.#isFormat8) this.#checksumWrite(values, changes > 0);
+      else this.digest = extendDigest(this.digest, statementDigest(prepared.digest, values, how, result));
       this.redo.add(prepared, values, Array.isArray(result) ? result.length : changes);
     },
     changing: (sql, run) => this.#changeSchema(sql, run),
@@ -134,25 +145,21 @@ export class StatementRunner {
       // Mark the redo log as incomplete: a failed `OR FAIL` statement keeps the rows that it has already changed, and only successful
       // statements are recorded.
       this.redo.invalidate();
-      if (failed?.prepared.readonly === false) this.#addUncovered(failed.prepared, [failed.values, this.#rowChecksum.take()]);
+      if (failed?.prepared.readonly === false) this.#addToDigest(failed.prepared.checksum?.ofFailure(failed.values) ?? 0);
       if (!this.db.inTransaction || isLocalFailure(error)) this.host.giveUp(error);
     },
   };
 
-  #addUncovered({ normalizedDigest }: CachedStatement, details: readonly unknown[]): void {
-    // Include `digest`, which records the order of this statement among those that it covers.
-    this.uncoveredDigest = [this.digest, normalizedDigest, digestOf(details)].reduce(extendDigest, this.uncoveredDigest);
+  /** Adds the last statement's rows to the digest, by the rule of log format 8. */
+  #checksumWrite(values: readonly unknown[], hasChanges: boolean): void {
+    // Virtual tables have no checksum triggers, so fall back to a digest of the bound values.
+    this.#addToDigest(this.#rowChecksum.value || (hasChanges ? digestOf(values) : 0));
   }
 
-  /** Adds the last statement's writes to the digest. Returns true if the checksum covers rows of it. */
-  #checksumWrite(values: readonly unknown[], hasChanges: boolean): boolean {
-    const rows = this.#rowChecksum.take();
-    // Virtual tables have no checksum triggers, so fall back to a digest of the bound values.
-    const digest = rows || (hasChanges ? digestOf(values) : 0);
-    if (digest === 0) return false;
+  #addToDigest(digest: number): void {
+    if (digest === 0) return;
     if (this.drafts.isOpen) this.drafts.checksums.push(digest);
     else this.digest = extendDigest(this.digest, digest);
-    return rows !== 0;
   }
 
   /**
@@ -202,7 +209,7 @@ export class StatementRunner {
 
   #schemaChanged(): void {
     this.#schemaEpoch++;
-    this.#isStateless = undefined;
+    this.#isStateless = this.#mayWriteUnwatched = undefined;
     this.#statements.clear();
   }
 
@@ -230,7 +237,7 @@ export class StatementRunner {
   run<Result extends { readonly rowsAffected: number }>(statement: GuardedStatement, run: () => Result): Result {
     this.#recursion.remaining = statement.maxSteps;
     this.#sqlEnvironment = statement.moment;
-    this.#rowChecksum.take();
+    this.#rowChecksum.startStatement('untyped');
     try {
       const result = statement.isSchemaChange ? this.#changeSchema(statement.sql, run) : run();
       this.#checksumWrite(statement.values, result.rowsAffected > 0);

@@ -1,8 +1,9 @@
 import { digestText } from '@synod/core/consensus';
+import type { CallChecksum } from './call-checksum.js';
 import type { Db } from './call-types.js';
 import { usesCounters } from './connection-state-usage.js';
 import type { Statement } from './driver-types.js';
-import { isSchemaChange, normalized, Placeholders } from './sql-text.js';
+import { isSchemaChange, Placeholders } from './sql-text.js';
 
 type Rows = 'objects' | 'raw' | 'pluck';
 
@@ -16,11 +17,12 @@ export class CachedStatement {
   readonly usesCounters: boolean;
   #rowFormat: Rows = 'objects';
   #hasBigInts = false;
-  #normalizedDigest: number | undefined;
 
   constructor(
     private readonly statement: Statement,
-    private readonly sql: string,
+    sql: string,
+    /** Present from log format 9 on. */
+    readonly checksum?: CallChecksum,
   ) {
     this.placeholders = new Placeholders(sql);
     this.digest = digestText(sql);
@@ -29,12 +31,6 @@ export class CachedStatement {
     this.usesCounters = usesCounters(sql);
     // Never treat a schema change as read-only: one that `IF EXISTS` makes a no-op now may write when it runs later.
     this.readonly = statement.readonly && !this.changesSchema;
-  }
-
-  /** A digest of the SQL that ignores its formatting. */
-  get normalizedDigest(): number {
-    this.#normalizedDigest ??= digestText(normalized(this.sql));
-    return this.#normalizedDigest;
   }
 
   /** Returns the driver's statement, configured for this row format and integer type. */

@@ -6,6 +6,7 @@ import { type Db, sqlite } from '@synod/sqlite';
 import { fileStorage } from '@synod/storage-file';
 import { firstValueFrom, lastValueFrom } from 'rxjs';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { copyDirectory } from '../../support/copy-directory.js';
 import { directory } from '../../support/machine.js';
 import { PATIENT } from './cluster.js';
 import { buildDriver } from './driver.js';
@@ -80,20 +81,22 @@ describe.each([
   /** Returns the data as a crash leaves it: the call is in the log, and its rows are not on disk. */
   const crashAfterCall = async (shop: ReturnType<typeof shopWith>): Promise<string> => {
     const place = await directory();
-    const [data, crashed] = [join(place, 'data'), join(place, 'crashed')];
+    const [data, crashed, synced] = [join(place, 'data'), join(place, 'crashed'), join(place, 'synced')];
     // Finish the first snapshot, which would otherwise race with the copy, and keep the database that it refers to.
     const first = await startNode(...partsOf(data, shop));
     await first.of(shop).count();
     await first.stop();
-    if (!isEncrypted) cpSync(join(data, 'state'), join(crashed, 'state'), { recursive: true });
+    if (!isEncrypted) cpSync(join(data, 'state'), synced, { recursive: true });
     const node = await startNode(...partsOf(data, shop));
     await node.of(shop).count();
     await node
       .of(shop)
       .pay(1)
       .catch(() => {});
-    cpSync(data, crashed, { recursive: true, filter: (path) => path !== join(data, 'state') });
+    copyDirectory(data, crashed);
     await node.stop();
+    rmSync(join(crashed, 'state'), { recursive: true, force: true });
+    if (!isEncrypted) cpSync(synced, join(crashed, 'state'), { recursive: true });
     return crashed;
   };
   const countIn = async (data: string, shop: ReturnType<typeof shopWith>): Promise<number | undefined> => {
@@ -151,6 +154,25 @@ describe.each([
     await lastValueFrom(node.start$(), { defaultValue: undefined });
     expect(await failure).toMatchObject({ code: 'REPLAY_DIFFERS' });
     await lastValueFrom(node.stop$(), { defaultValue: undefined });
+  });
+
+  test.each([7, 8])('calls from before and after an upgrade from format %i replay under their own rules', async (format) => {
+    const place = await directory();
+    const [data, crashed] = [join(place, 'data'), join(place, 'crashed')];
+    const shop = partial('payments', 0);
+    const write = { ...shop.write, add: running(INSERT) };
+    const inFormat = (settings: { format?: number }) => sqlite({ schema: shop.versions[0].migrate, write, read: shop.read, settings });
+    const [older, newer] = [inFormat({ format }), inFormat({})];
+    const first = await startNode(...partsOf(data, older));
+    await first.of(older).add(1, PATIENT);
+    await first.stop();
+    const node = await startNode(...partsOf(data, newer));
+    for (const name of ['pay', 'add'] as const) await node.of(newer)[name](2, PATIENT);
+    expect(await node.of(newer.group).upgrade(PATIENT)).toBeGreaterThanOrEqual(9);
+    for (const name of ['pay', 'add'] as const) await node.of(newer)[name](3, PATIENT);
+    copyDirectory(data, crashed);
+    await node.stop();
+    expect(await countIn(crashed, newer)).toBe(3);
   });
 
   test('reformatted SQL for a virtual table is replayed', async () => {

@@ -41,6 +41,32 @@ test('a node that keeps writing other rows than most is repaired twice and then 
   expect(a.status().groups.sqlite?.engine).toMatch(/^SQLite 3\.\d+\.\d+$/);
 });
 
+test.each([
+  'INSERT INTO notes VALUES (…)',
+  'INSERT INTO notes VALUES (…) RETURNING rowid',
+  'INSERT OR FAIL INTO notes (rowid, text) VALUES (1, …), (1, 0)',
+])('a node that writes other rows to a virtual table is repaired before it serves them: %s', async (sql) => {
+  const notesWith = (text: string) =>
+    sqlite({
+      schema: 'CREATE VIRTUAL TABLE notes USING fts5(text)',
+      write: {
+        add: (db) => {
+          try {
+            db.prepare(sql.replace('…', `'${text}'`)).run();
+          } catch {
+            // `OR FAIL` has kept the first row.
+          }
+        },
+      },
+      read: { all: (db) => db.prepare('SELECT text FROM notes').pluck().all() },
+    });
+  const [original, changed] = [notesWith('pen'), notesWith('')];
+  const { nodes, said } = await nodesWith(original, original, changed);
+  await nodes[0]?.of(original).add(undefined, PATIENT);
+  expect(await nodes[2]?.of(changed).all(undefined, PATIENT)).toEqual(['pen']);
+  expect(said).toContainEqual(expect.stringContaining('differently from a and b'));
+});
+
 test('an operator is told of rows that come from a clock or chance', async () => {
   const chance = items((name) => `${name} ${Math.random()}`);
   const { nodes, said } = await nodesWith(chance, chance, chance);

@@ -3,6 +3,7 @@ import { promisify } from 'node:util';
 import { beforeAll, expect, test } from 'vitest';
 import { connect } from '../../../packages/sqlite/dist/load-driver.js';
 import { nodeSqlite } from '../../../packages/sqlite/dist/node-sqlite.js';
+import { checksumsOfAllWrites } from './checksummed-writes.js';
 import { buildDriver, nodeWithSqlite } from './driver.js';
 import { databaseSuites } from './suites.js';
 import { transcript } from './transcript.js';
@@ -39,6 +40,13 @@ test('the SQLite of Node answers as better-sqlite3 does', async () => {
     const { transcript } = await import(${urlOf('transcript.ts')});
     console.log(JSON.stringify(transcript(connect)));`);
   expect(there).toEqual(transcript(connect));
+});
+
+test('both drivers compute the same checksums', async () => {
+  const there = await without(`
+    const { checksumsOfAllWrites } = await import(${urlOf('checksummed-writes.ts')});
+    console.log(JSON.stringify(checksumsOfAllWrites(9)));`);
+  expect(there).toEqual(checksumsOfAllWrites(9));
 });
 
 test('databases of the SQLite of Node keep all rules of state machines', async () => {

@@ -52,6 +52,7 @@ export { digestBytes, digestText, extendDigest } from '../encoding/digest.js';
 export { contextOf } from '../replication/command-context.js';
 export {
   barrierEntry,
+  COMPLETE_CHECKSUM_FORMAT,
   type Entry,
   EntryType,
   EXACT_FORMAT,

@@ -138,7 +138,8 @@ export class RollbackLog implements Pick<StateMachine, 'snapshot' | 'restore'> {
       this.#firstCallNumber++;
       return;
     }
-    this.#calls.push(call.version === undefined ? call : { ...call, format: this.#format });
+    const dependsOnFormat = call.version !== undefined || this.machine.verification !== undefined;
+    this.#calls.push(dependsOnFormat ? { ...call, format: this.#format } : call);
     this.#bytes += retainedBytesOf(call);
     if (this.#bytes > MAX_RETAINED_BYTES) this.#clear();
   }
@@ -181,21 +182,21 @@ export class RollbackLog implements Pick<StateMachine, 'snapshot' | 'restore'> {
   }
 
   #replay(call: MachineCall): void {
+    const dependsOnFormat = call.version !== undefined || call.format !== undefined;
+    if (dependsOnFormat) this.#applyFormat(call.format);
     if (call.payload !== undefined) this.replayCommands(call.payload, call);
     else if (call.version === undefined) this.machine.advance?.(call.at.time);
-    else {
-      this.#applyFormat(call.format);
-      this.machine.versions?.switchTo(call.version, call.at);
-      this.#applyFormat();
-    }
+    else this.machine.versions?.switchTo(call.version, call.at);
+    if (dependsOnFormat) this.#applyFormat();
   }
 
   /**
-   * Passes the log format to the replicated value inside the state machine, if it has one. This is needed after every restore, because a
-   * machine with several versions then replaces that value.
+   * Passes the log format to the state machine's write verification and replicated value, if it has them. This is needed after every
+   * restore, because a machine with several versions then replaces that value.
    */
   #applyFormat(format = this.#format): void {
     unwrapManagedState(this.machine)?.setFormat(format);
+    this.machine.verification?.setFormat?.(format);
   }
 
   get #maxCopyBytes(): number {

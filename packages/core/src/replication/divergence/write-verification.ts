@@ -12,8 +12,10 @@ export interface WriteVerification {
    */
   checksum(next: number): number | undefined;
   /**
-   * Returns a 32-bit digest for the replay check of `slot`, which was just executed. It covers at least what `checksum` does. Returns
-   * undefined if the slot ran no application code, as when an on-disk state already contained it.
+   * Returns the checksum for the replay check of `slot`, which was just executed. Returns undefined if the slot ran no application code, as
+   * when an on-disk state already contained it.
    */
   slotDigest(slot: number): number | undefined;
+  /** Receives the log format of the following slots, so that all replicas change how they compute the checksum at the same slot. */
+  setFormat?(format: number): void;
 }

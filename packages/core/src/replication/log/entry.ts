@@ -129,6 +129,9 @@ export const EXACT_FORMAT = 7;
 /** The first format in which each slot is a transaction on the replicated value, with tracked writes and an undo log. */
 export const TRACKED_FORMAT = 8;
 
+/** The first format in which the checksum of `WriteVerification` covers every write. */
+export const COMPLETE_CHECKSUM_FORMAT = 9;
+
 /** Returns the oldest log format that can represent the configuration. */
 export const formatOfMembers = ({ quorums }: Pick<Configuration, 'quorums'>): number =>
   quorums === undefined ? MEMBERS_FORMAT : QUORUMS_FORMAT;
@@ -154,6 +157,7 @@ export const formatOf = ({ type, firstBallot, payload }: Entry): number | undefi
  * | 6 | db7e722e | barriers can activate a state machine version; snapshots record their version |
  * | 7 | 209a3f0 | same encoding; after a command, the state equals what a snapshot would restore; values that snapshots cannot preserve are refused |
  * | 8 | 055e6179 | the same entries, executed as transactions with an undo log; snapshots of values are streamed and hold no commands; superseded entries do not advance log time |
+ * | 9 | COMMIT9 | same encoding; the checksum of SQLite's named writes also covers virtual tables, failed statements and migrations |
  *
  * Every version can open the data of all earlier versions. The last barrier determines the log's format, so all replicas switch at the same
  * slot. A new log starts with the newest format that its nodes support (`FirstFormat`). An existing log keeps its format until `upgrade()`
@@ -161,7 +165,7 @@ export const formatOf = ({ type, firstBallot, payload }: Entry): number | undefi
  *
  * To change the format, give entries and snapshots an encoding that is unique to the new format, increment this number, and add a row.
  */
-export const NEWEST_FORMAT = TRACKED_FORMAT;
+export const NEWEST_FORMAT = COMPLETE_CHECKSUM_FORMAT;
 
 /** Returns true if ballot `a` is lower than `b`, comparing rounds and then nodes. Both are strings, as in `Entry.firstBallot`. */
 export const isLowerBallot = (a: string, b: string): boolean => {
