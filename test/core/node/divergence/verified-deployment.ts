@@ -28,14 +28,16 @@ export class Deployment {
     seed = 1,
     readonly cluster: Topology = colocated(IDS),
     programOf: (id: string) => Program = () => ORIGINAL,
+    newcomers: readonly string[] = [],
   ) {
-    for (const id of cluster.nodes) this.#groups.set(id, listWith(programOf(id)));
+    const nodes = [...cluster.nodes, ...newcomers];
+    for (const id of nodes) this.#groups.set(id, listWith(programOf(id)));
     const logged = (_node: string, level: string, message: string): void => {
       if (level !== 'info') this.logged.push(message);
     };
     this.world = new World({
       seed,
-      nodes: cluster.nodes,
+      nodes,
       cluster,
       network: calm,
       disk: quickDisk,
@@ -44,7 +46,8 @@ export class Deployment {
       create: (parts) => {
         const observer: typeof parts.observer = Object.create(parts.observer, { logged: { value: logged } });
         const storage = logStorage({ disk: parts.disk, segmentBytes: 65_536 });
-        return createNode({ self: parts.id, cluster }, simulated({ ...parts, observer }), storage, this.#groupOf(parts.id));
+        const joins = newcomers.includes(parts.id) || this.world.wiped.has(parts.id);
+        return createNode({ self: parts.id, cluster, joins }, simulated({ ...parts, observer }), storage, this.#groupOf(parts.id));
       },
     });
     this.world.boot();

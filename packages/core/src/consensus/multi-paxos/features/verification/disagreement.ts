@@ -1,16 +1,36 @@
 import type { Standing } from '../../messages.js';
+import type { ChecksumLog } from './checksum-log.js';
 import type { PeerChecksums } from './peer-checksums.js';
 
 type Peers = ReadonlyMap<string, Pick<PeerChecksums, 'report' | 'agreedEnd' | 'differsAt' | 'isLegacy'>>;
 
+/** An older release counts as agreeing with everyone, so verified positions then prove nothing. The divergence detector decides instead. */
+const hasLegacy = (peers: Peers): boolean => [...peers.values()].some(({ isLegacy }) => isLegacy);
+
 /**
- * Returns the other learners if they are a majority that has verified a position at which this replica differs. (`RULES.md` §4.10, rule 4)
+ * Returns the other learners that have verified a position at which this replica differs, and at least its `verifiedEnd`, if they are a
+ * majority of all `learnerCount`. (`RULES.md` §4.10, rule 4)
  */
-export const verifiedMajority = (peers: Peers): readonly string[] | undefined => {
-  // An older release counts as agreeing with everyone, so verified positions prove nothing. The divergence detector decides instead.
-  if ([...peers.values()].some(({ isLegacy }) => isLegacy)) return undefined;
-  const nodes = [...peers].flatMap(([node, { report, differsAt = Infinity }]) => ((report?.verifiedEnd ?? 0) >= differsAt ? [node] : []));
-  return nodes.length > (peers.size + 1) / 2 ? nodes.sort() : undefined;
+export const verifiedMajority = (verifiedEnd: number, peers: Peers, learnerCount: number): readonly string[] | undefined => {
+  if (hasLegacy(peers)) return undefined;
+  const nodes = [...peers].flatMap(([node, { report, differsAt = Infinity }]) =>
+    (report?.verifiedEnd ?? 0) >= Math.max(differsAt, verifiedEnd) ? [node] : [],
+  );
+  return nodes.length > learnerCount / 2 ? nodes.sort() : undefined;
+};
+
+/** Returns the other learners that have verified more than this replica, with a checksum that it contradicts. (`RULES.md` §4.10, rule 8) */
+export const overrulingPeers = (
+  { history, verifiedEnd }: Pick<ChecksumLog, 'history' | 'verifiedEnd'>,
+  peers: Peers,
+): readonly string[] => {
+  const nodes: string[] = [];
+  for (const [node, { report }] of peers) {
+    if (report?.verifiedChecksum === undefined || report.verifiedEnd <= verifiedEnd) continue;
+    const own = history.at(report.verifiedEnd);
+    if (own !== undefined && own !== report.verifiedChecksum) nodes.push(node);
+  }
+  return nodes.length > 0 && !hasLegacy(peers) ? nodes.sort() : [];
 };
 
 /**

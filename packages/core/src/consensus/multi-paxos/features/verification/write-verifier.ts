@@ -7,7 +7,7 @@ import type { Roster } from '../../members/membership-view.js';
 import type { ChecksumAt, ChecksumReport, MultiPaxosMessage, Reply, Standing } from '../../messages.js';
 import type { ReplayCheck } from '../../replay/replay-check.js';
 import { ChecksumLog } from './checksum-log.js';
-import { allReport, mayBeOutvoted, tieBreakWinner, verifiedMajority } from './disagreement.js';
+import { allReport, mayBeOutvoted, overrulingPeers, tieBreakWinner, verifiedMajority } from './disagreement.js';
 import { PeerChecksums } from './peer-checksums.js';
 import { REPORT_REQUEST } from './report-request.js';
 import { verificationQuorum } from './verification-quorum.js';
@@ -213,10 +213,15 @@ export class WriteVerifier {
     for (const peer of peers) peer.compare(this.#log.history);
     const quorum = this.#quorum;
     const ends = peers.map(({ isLegacy, agreedEnd }) => (isLegacy ? this.replica.next : agreedEnd));
-    const agreedEnd = [...ends, this.#recorded?.next ?? 0].sort((a, b) => b - a)[quorum - 1] ?? 0;
-    if (agreedEnd > this.#verifiedEnd) this.#advance(agreedEnd);
+    if (this.roster.learners.includes(this.context.self.node)) ends.push(this.#recorded?.next ?? 0);
+    const agreedEnd = ends.sort((a, b) => b - a)[quorum - 1] ?? 0;
+    if (agreedEnd > this.#verifiedEnd) {
+      const overruling = overrulingPeers(this.#log, this.#peers);
+      if (overruling.length > 0) return this.#repair(overruling, false);
+      this.#advance(agreedEnd);
+    }
     const differing = peers.filter(({ differsAt }) => differsAt !== undefined);
-    if (differing.length > peers.length + 1 - quorum || differing.some(({ report }) => report?.standing === 'waived'))
+    if (differing.length > ends.length - quorum || differing.some(({ report }) => report?.standing === 'waived'))
       this.#resolveDisagreement();
     else this.#setStanding('verifiable');
     while (this.#withheld[0] !== undefined && this.isVerified(this.#withheld[0].needs)) {
@@ -285,7 +290,7 @@ export class WriteVerifier {
   /** Decides what to do now that so many learners differ from this replica that it cannot be verified. */
   #resolveDisagreement(): void {
     const peers = this.#peers;
-    const majority = verifiedMajority(peers);
+    const majority = verifiedMajority(this.#verifiedEnd, peers, this.roster.learners.length);
     if (majority !== undefined) return this.#repair(majority, false);
     if (this.#standing === 'waived' || [...peers.values()].some(({ report }) => report?.standing === 'waived')) return this.#waive();
     this.#setStanding(allReport(peers, 'outnumbered', 'ranked') ? 'ranked' : 'outnumbered');
@@ -330,6 +335,7 @@ export class WriteVerifier {
       kind: 'checksumReport',
       recorded: this.replica.isInDoubt ? undefined : this.#recorded,
       verifiedEnd: this.#verifiedEnd,
+      verifiedChecksum: this.replica.isInDoubt ? undefined : this.#log.history.at(this.#verifiedEnd),
       standing: this.#standing,
       changes: this.#isOutnumbered ? this.#log.history.between(-1, this.#recorded?.next ?? -1) : [],
     };
