@@ -19,14 +19,18 @@ export const verifiedMajority = (verifiedEnd: number, peers: Peers, learnerCount
   return nodes.length > learnerCount / 2 ? nodes.sort() : undefined;
 };
 
-/** Returns the other learners that have verified more than this replica, with a checksum that it contradicts. (`RULES.md` §4.10, rule 8) */
+/**
+ * Returns the other learners that have verified another checksum for one of the positions that this replica is about to verify, which end at
+ * `agreedEnd`. (`RULES.md` §4.10, rule 8)
+ */
 export const overrulingPeers = (
   { history, verifiedEnd }: Pick<ChecksumLog, 'history' | 'verifiedEnd'>,
+  agreedEnd: number,
   peers: Peers,
 ): readonly string[] => {
   const nodes: string[] = [];
   for (const [node, { report }] of peers) {
-    if (report?.verifiedChecksum === undefined || report.verifiedEnd <= verifiedEnd) continue;
+    if (report?.verifiedChecksum === undefined || report.verifiedEnd <= verifiedEnd || report.verifiedEnd > agreedEnd) continue;
     const own = history.at(report.verifiedEnd);
     if (own !== undefined && own !== report.verifiedChecksum) nodes.push(node);
   }

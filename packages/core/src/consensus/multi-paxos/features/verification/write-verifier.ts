@@ -216,7 +216,7 @@ export class WriteVerifier {
     if (this.roster.learners.includes(this.context.self.node)) ends.push(this.#recorded?.next ?? 0);
     const agreedEnd = ends.sort((a, b) => b - a)[quorum - 1] ?? 0;
     if (agreedEnd > this.#verifiedEnd) {
-      const overruling = overrulingPeers(this.#log, this.#peers);
+      const overruling = overrulingPeers(this.#log, agreedEnd, this.#peers);
       if (overruling.length > 0) return this.#repair(overruling, false);
       this.#advance(agreedEnd);
     }
