@@ -1,17 +1,39 @@
 import { digestText, extendDigest } from '@synod/core/consensus';
 import { typedDigestOf } from './digest.js';
 import type { Connection } from './driver-types.js';
-import type { RowHashing } from './row-checksum.js';
-import { isSchemaChange, normalized, stripComments, stripCommentsAndQuoted, withoutQuotes } from './sql-text.js';
+import type { RowChecksum } from './row-checksum.js';
+import { isSchemaChange, normalized, quoteIdentifier, stripComments, stripCommentsAndQuoted, withoutQuotes } from './sql-text.js';
 
 /*
  * The checksum of named writes from log format 9 on. Equal checksums must imply equal writes, so each statement is identified either by its
- * output (the rows, if triggers see all of them) or by its input (the SQL and the bound values). The choice depends only on text, so all
- * SQLite versions make it alike. Changing anything here needs a new log format. (`RULES.md` §4.10)
+ * output (the rows, if triggers see all of them) or by its input (the SQL and the bound values). Neither depends on the query plan,
+ * which differs between drivers. Changing anything here needs a new log format. (`RULES.md` §4.10)
  */
 
 /** Returns a digest of SQL that ignores case, whitespace and comments. */
 export const normalizedSqlDigest = (sql: string): number => digestText(normalized(sql));
+
+/** Selects the application's schema objects. The layout of internal tables depends on the SQLite version. */
+const DEFINITIONS_SQL = `
+  SELECT s.name, s.sql, s.type = 'table' AND t.type = 'table'
+  FROM sqlite_schema s LEFT JOIN pragma_table_list t ON t.schema = 'main' AND t.name = s.name
+  WHERE s.name NOT GLOB '_synod*' AND s.name NOT GLOB 'sqlite_*' AND t.type IS NOT 'shadow'`;
+
+/**
+ * Returns the checksum of a new database: its definitions, and the rows that `schema` put in ordinary tables. Equal writes have equal effects
+ * only from an equal start, and each node creates its database from its own program.
+ */
+export const initialChecksum = (db: Connection): number => {
+  let sum = 0;
+  for (const [name, sql, isTable] of db.prepare(DEFINITIONS_SQL).raw().all() as [string, string, number][]) {
+    const definition = normalizedSqlDigest(sql);
+    sum = (sum + definition) >>> 0;
+    if (!isTable) continue;
+    const rows = db.prepare(`SELECT * FROM main.${quoteIdentifier(name)}`);
+    for (const row of rows.raw().safeIntegers().iterate()) sum = (sum + extendDigest(definition, typedDigestOf(row))) >>> 0;
+  }
+  return sum;
+};
 
 /**
  * Returns a test of whether a statement may write to a table that cannot have triggers: a virtual table, or one of SQLite's own. The test
@@ -30,23 +52,21 @@ export const unwatchedWriteTest = (db: Connection): ((sql: string) => boolean) =
 
 /** Computes what the executions of one SQL statement add to the checksum of named writes. */
 export class CallChecksum {
-  /**
-   * An insert may write one key twice, so its order matters. An update or a delete visits each row once, in an order that depends on the
-   * query plan.
-   */
-  readonly rowHashing: RowHashing;
+  readonly #isInsert: boolean;
   readonly #sqlDigest: number;
   readonly #hasUnwatchedWrites: boolean;
 
   constructor(sql: string, mayWriteUnwatched: boolean) {
-    this.rowHashing = /\binto\b/i.test(stripCommentsAndQuoted(sql)) ? 'ordered' : 'unordered';
+    this.#isInsert = /\binto\b/i.test(stripCommentsAndQuoted(sql));
     this.#sqlDigest = normalizedSqlDigest(sql);
     this.#hasUnwatchedWrites = mayWriteUnwatched || isSchemaChange(sql);
   }
 
-  /** Returns the digest of a successful execution whose rows have the checksum `rows`, or 0 if it wrote nothing. */
-  ofSuccess(values: readonly unknown[], rows: number): number {
-    return this.#hasUnwatchedWrites ? extendDigest(this.#ofInput(values), rows) : rows;
+  /** Returns the digest of a successful execution, or 0 if it wrote nothing. */
+  ofSuccess(values: readonly unknown[], rows: Pick<RowChecksum, 'value' | 'count'>): number {
+    // An insert may write one key twice, and the row checksum does not show which write came last.
+    const needsInput = this.#hasUnwatchedWrites || (this.#isInsert && rows.count > 1);
+    return needsInput ? extendDigest(this.#ofInput(values), rows.value) : rows.value;
   }
 
   /** Returns the digest of a failed execution. It may keep some rows, as under `OR FAIL`, and triggers cannot see which. */

@@ -1,6 +1,6 @@
 import { extendDigest } from '@synod/core/consensus';
 import { ApplyProgress } from './apply-progress.js';
-import { normalizedSqlDigest } from './call-checksum.js';
+import { initialChecksum, normalizedSqlDigest } from './call-checksum.js';
 import type { Db } from './call-types.js';
 import type { SqlEnvironment } from './deterministic-functions.js';
 import type { Connection, Statement } from './driver-types.js';
@@ -207,6 +207,14 @@ export class Database {
     }
   }
 
+  /** Selects whether the next named call or migration runs under the checksum rules of log format 9. */
+  useFormat9(isOn: boolean): void {
+    this.runner.isFormat9 = isOn;
+    if (!isOn || this.progress.next > 0) return;
+    this.#checkUsable();
+    this.runner.digest = initialChecksum(this.#db);
+  }
+
   /** Runs one of the application's read functions. */
   read<T>(run: (db: Db) => T): T {
     this.#checkUsable();
@@ -358,8 +366,7 @@ export class Database {
   migrate(sql: string, version: number, slot: number): void {
     let digest = 0;
     this.#runMigration([sql], () => {
-      digest = extendDigest(this.runner.digest, schemaDigest(this.#db));
-      if (this.runner.isFormat9) digest = extendDigest(digest, normalizedSqlDigest(sql));
+      digest = extendDigest(this.runner.digest, this.runner.isFormat9 ? normalizedSqlDigest(sql) : schemaDigest(this.#db));
       this.#db.prepare('UPDATE _synod SET version = ?').run(version);
       // Store the applied log position with the migration, so that a log replay after a restart does not execute earlier slots again.
       this.progress.write(slot + 1, digest);

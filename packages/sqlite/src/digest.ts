@@ -14,14 +14,11 @@ export const digestOf = (value: unknown): number => {
   return Object.values(value).reduce((digest: number, part) => extendDigest(digest, digestOf(part)), 0);
 };
 
-/**
- * Like `digestOf`, but distinguishes NULL, text, blobs and numbers that look alike, and keeps all 64 bits of an integer. An integer and an
- * equal real have the same digest, because the driver decides which of the two a bound number becomes.
- */
+/** Like `digestOf`, but distinguishes NULL, text, blobs, integers and reals that look alike, and keeps all 64 bits of an integer. */
 export const typedDigestOf = (value: unknown): number => {
   if (value === null) return 1;
   if (typeof value === 'number') return extendDigest(digestOf(value + 0), 2);
-  if (typeof value === 'bigint') return BigInt(Number(value)) === value ? typedDigestOf(Number(value)) : extendDigest(digestOf(value), 3);
+  if (typeof value === 'bigint') return extendDigest(digestOf(Number.isSafeInteger(Number(value)) ? Number(value) : value), 3);
   if (typeof value !== 'object') return extendDigest(extendDigest(0, digestOf(value)), 4);
   if (ArrayBuffer.isView(value)) return extendDigest(extendDigest(0, digestOf(value)), 5);
   return Object.values(value).reduce((digest: number, part) => extendDigest(digest, typedDigestOf(part)), 6);

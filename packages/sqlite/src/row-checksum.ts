@@ -24,17 +24,19 @@ const callsOf = (name: string, label: string, values: readonly string[], where =
 let triggers = 0;
 
 /**
- * How the rows of a statement are hashed. `untyped` is the rule of logged statements, and of named writes in log format 8. The other two
- * hash values exactly and include the previous key of an updated row. Only `ordered` depends on the order of the rows.
+ * How the rows of a statement are hashed. `untyped` is the rule of logged statements, and of named writes in log format 8. `typed` uses
+ * `typedDigestOf`, and includes the previous key of an updated row.
  */
-export type RowHashing = 'untyped' | 'unordered' | 'ordered';
+type RowHashing = 'untyped' | 'typed';
 
 /**
  * A checksum of the rows that statements write, independent of the SQL text. Temporary triggers compute it, so it misses virtual tables and
  * rows written by schema changes.
  */
 export class RowChecksum {
+  /** Sum of the row digests, which makes the checksum independent of row order. */
   #value = 0;
+  #count = 0;
   #hashing: RowHashing = 'untyped';
 
   constructor(private readonly db: Connection) {
@@ -48,13 +50,19 @@ export class RowChecksum {
     return this.#value;
   }
 
+  /** The number of digests in `value`: at least one per written row. */
+  get count(): number {
+    return this.#count;
+  }
+
   startStatement(hashing: RowHashing): void {
-    this.#value = 0;
+    this.#value = this.#count = 0;
     this.#hashing = hashing;
   }
 
   add(digest: number): void {
-    this.#value = this.#hashing === 'ordered' ? extendDigest(this.#value, digest) : (this.#value + digest) | 0;
+    this.#value = (this.#value + digest) | 0;
+    this.#count++;
   }
 
   #addRow(values: readonly unknown[]): null {

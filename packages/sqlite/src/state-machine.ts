@@ -186,7 +186,7 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
 
   #startApplicationCode(slot: number): void {
     this.#executedSlot = slot;
-    this.#database.runner.isFormat9 = this.#isFormat9;
+    this.#database.useFormat9(this.#isFormat9);
   }
 
   #migrate(newest: number, at: At): void {

@@ -126,7 +126,7 @@ export class StatementRunner {
       if (this.#statements.size >= MAX_CACHED_STATEMENTS) this.#statements.clear();
       this.#statements.set(sql, prepared);
     }
-    this.#rowChecksum.startStatement(prepared.checksum?.rowHashing ?? 'untyped');
+    this.#rowChecksum.startStatement(prepared.checksum === undefined ? 'untyped' : 'typed');
     return prepared;
   };
 
@@ -135,7 +135,7 @@ export class StatementRunner {
     prepared: this.#prepared,
     onWrite: (prepared, values, how, result) => {
       const changes = how === 'run' ? (result as ReturnType<Statement['run']>).changes : 0;
-      if (prepared.checksum !== undefined) this.#addToDigest(prepared.checksum.ofSuccess(values, this.#rowChecksum.value));
+      if (prepared.checksum !== undefined) this.#addToDigest(prepared.checksum.ofSuccess(values, this.#rowChecksum));
       else if (this.#isFormat8) this.#checksumWrite(values, changes > 0);
       else this.digest = extendDigest(this.digest, statementDigest(prepared.digest, values, how, result));
       this.redo.add(prepared, values, Array.isArray(result) ? result.length : changes);

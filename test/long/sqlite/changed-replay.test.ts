@@ -175,6 +175,18 @@ describe.each([
     expect(await countIn(crashed, newer)).toBe(3);
   });
 
+  test('an edited schema does not apply to a database that was never shut down', async () => {
+    const place = await directory();
+    const [data, crashed] = [join(place, 'data'), join(place, 'crashed')];
+    const withSchema = (schema: string) => sqlite({ schema, write: lenient.write, read: lenient.read });
+    const node = await startNode(...partsOf(data, lenient));
+    for (let i = 0; i < 3; i++) await node.of(lenient).pay(1, PATIENT);
+    await expect.poll(() => node.status().groups.sqlite?.snapshot).toBeGreaterThan(0);
+    copyDirectory(data, crashed);
+    await node.stop();
+    expect(await countIn(crashed, withSchema('CREATE TABLE payments (amount INTEGER UNIQUE ON CONFLICT REPLACE)'))).toBe(3);
+  });
+
   test('reformatted SQL for a virtual table is replayed', async () => {
     const data = await crashAfterCall(searchable('INSERT INTO notes VALUES (?)'));
     expect(await countIn(data, searchable('insert into notes -- a note\n values(?)'))).toBe(0);

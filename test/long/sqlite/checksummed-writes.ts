@@ -7,6 +7,8 @@ export type Write = readonly [sql: string, ...values: readonly unknown[]];
 const TABLES = `
   CREATE TABLE items (id INTEGER PRIMARY KEY AUTOINCREMENT, name);
   CREATE TABLE tags (tag TEXT PRIMARY KEY) WITHOUT ROWID;
+  CREATE TABLE prices (exact REAL UNIQUE, rough NUMERIC, cents INTEGER DEFAULT 1.0, tax REAL DEFAULT 2);
+  INSERT INTO prices (exact) VALUES (7);
   CREATE TABLE wide (${Array.from({ length: 120 }, (_, i) => `c${i}`).join()});
   CREATE VIRTUAL TABLE notes USING fts5(text);
   CREATE VIRTUAL TABLE "Odd ""boxes" USING rtree_i32(id, low, high);
@@ -27,10 +29,10 @@ const variants = (sql: string, ...replacements: readonly string[]): Write[] => r
 
 /** Groups of similar statements whose effects differ in a way that a checksum can easily miss. */
 export const WRITES: readonly Write[] = [
-  ...[null, 'null', 'a', Buffer.from('a'), '', 0, 2n ** 60n, 2n ** 60n + 1n].map(
+  ...[null, 'null', 'a', Buffer.from('a'), '', 0, 0n, 2n ** 60n, 2n ** 60n + 1n].map(
     (name): Write => ['INSERT INTO items VALUES (3, ?)', name],
   ),
-  ...[null, 'null', 'a'].map((text): Write => ['INSERT INTO notes VALUES (:text)', { text }]),
+  ...[null, 'null', 'a', 5, 5n].map((text): Write => ['INSERT INTO notes VALUES (:text)', { text }]),
   ...variants('INSERT INTO notes VALUES (…)', "'a b'", "'ab'", "'AB'"),
   ...variants('INSERT INTO notes VALUES (…) RETURNING text', '1', '2'),
   ...variants('DELETE FROM NOTES WHERE rowid = …', '1', '2'),
@@ -39,6 +41,8 @@ export const WRITES: readonly Write[] = [
   ...variants('UPDATE items SET … WHERE id = 1', 'name = name', 'id = id'),
   ...variants('UPDATE items SET id = 9 WHERE id = …', '1', '2'),
   ...variants("UPDATE tags SET tag = 'c' WHERE tag = …", "'a'", "'b'"),
+  ...[5, 5n, '5', 5.5].map((price): Write => ['INSERT INTO prices (exact, rough) VALUES (?, ?)', price, price]),
+  ...variants('UPDATE prices SET … WHERE exact = 7', 'exact = 8', 'rough = exact', 'cents = tax'),
   ...variants('UPDATE wide SET c119 = …', 'c0', '3 - c0'),
   ...variants('UPDATE sqlite_sequence SET seq = …', '10', '20'),
   ...variants('REPLACE INTO items VALUES …', "(1, 'x'), (1, 'y')", "(1, 'y'), (1, 'x')"),
@@ -72,5 +76,5 @@ export const machineAfter = (format: number, schema: string, writes: readonly Wr
   return machine;
 };
 
-export const checksumsOfAllWrites = (format: number): readonly string[] =>
-  Object.values(SCHEMAS).flatMap((schema) => WRITES.map((write) => machineAfter(format, schema, [write], 'DELETE FROM tags').digest()));
+export const checksumsOfAllWrites = (format: number, migrate = 'DELETE FROM tags'): readonly string[] =>
+  Object.values(SCHEMAS).flatMap((schema) => WRITES.map((write) => machineAfter(format, schema, [write], migrate).digest()));

@@ -45,8 +45,8 @@ test('the SQLite of Node answers as better-sqlite3 does', async () => {
 test('both drivers compute the same checksums', async () => {
   const there = await without(`
     const { checksumsOfAllWrites } = await import(${urlOf('checksummed-writes.ts')});
-    console.log(JSON.stringify(checksumsOfAllWrites(9)));`);
-  expect(there).toEqual(checksumsOfAllWrites(9));
+    console.log(JSON.stringify(checksumsOfAllWrites(9, 'ANALYZE')));`);
+  expect(there).toEqual(checksumsOfAllWrites(9, 'ANALYZE'));
 });
 
 test('databases of the SQLite of Node keep all rules of state machines', async () => {

@@ -278,6 +278,7 @@ describe('a snapshot is due', () => {
       checkpointSync: undefined,
       onCheckpointDurable: () => {},
       bytesOnDisk: undefined,
+      verification: undefined,
     };
     const node = { now: 0, written: 0, free: Number.POSITIVE_INFINITY, replica };
     const perform = (effect: Effect): void => {

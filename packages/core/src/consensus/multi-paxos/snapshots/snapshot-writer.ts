@@ -67,7 +67,10 @@ export class SnapshotWriter {
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
     private readonly interval: { readonly slots: number; readonly bytes: number },
-    private readonly replica: Pick<Replica, 'next' | 'checkpoint' | 'checkpointSync' | 'onCheckpointDurable' | 'bytesOnDisk'>,
+    private readonly replica: Pick<
+      Replica,
+      'next' | 'checkpoint' | 'checkpointSync' | 'onCheckpointDurable' | 'bytesOnDisk' | 'verification'
+    >,
     private readonly logBytes = 0,
     lastSize = 0,
   ) {
@@ -191,8 +194,8 @@ export class SnapshotWriter {
     const closesGap = this.#hasGap && !behind && this.context.now() >= this.#cooldownUntil;
     const isRequested = this.#next < this.#requestedBelow && this.replica.next >= this.#requestedBelow;
     // Take the first snapshot of an on-disk state immediately. Until one refers to that state, a restart would have to replay the whole
-    // log.
-    const isFirst = this.#next === 0 && this.#slots > 0 && this.replica.bytesOnDisk !== undefined;
+    // log. Do the same under write verification, where a changed program might otherwise replay from another initial state.
+    const isFirst = this.#next === 0 && this.#slots > 0 && (this.replica.bytesOnDisk ?? this.replica.verification) !== undefined;
     if (isFirst || closesGap || isRequested || this.#slots >= slots * factor || this.#bytes >= bytes * factor) return true;
     return this.#bytes >= Math.max(this.#headroom.leastLogged, this.size) && this.#headroom.isLow;
   }
