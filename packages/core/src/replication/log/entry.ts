@@ -157,7 +157,7 @@ export const formatOf = ({ type, firstBallot, payload }: Entry): number | undefi
  * | 6 | db7e722e | barriers can activate a state machine version; snapshots record their version |
  * | 7 | 209a3f0 | same encoding; after a command, the state equals what a snapshot would restore; values that snapshots cannot preserve are refused |
  * | 8 | 055e6179 | the same entries, executed as transactions with an undo log; snapshots of values are streamed and hold no commands; superseded entries do not advance log time |
- * | 9 | 1d740c15 | same encoding; the checksum of SQLite's named writes also covers virtual tables, failed statements and migrations |
+ * | 9 | 00a118bd | same encoding; the checksum of SQLite's named writes also covers virtual tables, failed statements and migrations |
  *
  * Every version can open the data of all earlier versions. The last barrier determines the log's format, so all replicas switch at the same
  * slot. A new log starts with the newest format that its nodes support (`FirstFormat`). An existing log keeps its format until `upgrade()`
