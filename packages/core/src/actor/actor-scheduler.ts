@@ -7,6 +7,8 @@ type Work<T> = (this: SchedulerAction<T>, state?: T) => void;
 /** The scheduler of a node. It may round delays to save wake-ups; `exact` is then a scheduler on the same clock that does not round. */
 export interface NodeScheduler extends SchedulerLike {
   readonly exact?: SchedulerLike;
+  /** Like `schedule` without a delay, but creates no action. The work cannot be cancelled, and must not throw. */
+  readonly defer?: (work: () => void) => void;
 }
 
 /** The RxJS scheduler of one actor. It runs on the node's clock, and its actions end when the actor ends. */

@@ -23,6 +23,8 @@ export interface Journal {
   append(records: readonly JournalRecord[]): ObservableInput<unknown>;
   checkpoint(role: string, covers: number, state: Iterable<Uint8Array>): ObservableInput<unknown>;
   freeBytes?(): number;
+  /** Starts timing an append. Call the returned function once the append is durable. */
+  timeAppend?(): () => void;
 }
 
 /** Tracks one actor's writes that are not durable yet, so that the `DurabilityGate` can hold back its messages until they are. */
@@ -78,7 +80,7 @@ export class DurabilityGate {
   #nextBatch = new Batch();
   #inFlight: Batch | undefined;
   /** Records that cause no disk write of their own. They join the next append that another record causes. */
-  readonly #lazyRecords: { readonly owner: PendingWrites; readonly record: Uint8Array }[] = [];
+  #lazyRecords: { readonly owner: PendingWrites; readonly record: Uint8Array }[] = [];
   readonly #startPosition: number;
   #position: number;
   /** All records below this position are durable. */
@@ -117,6 +119,11 @@ export class DurabilityGate {
     return next.bytes + (now?.bytes ?? 0) >= MAX_PENDING_BYTES || next.sends.length + (now?.sends.length ?? 0) >= MAX_HELD_MESSAGES;
   }
 
+  /** True if `flush` would start an append. */
+  get canAppend(): boolean {
+    return this.#inFlight === undefined && this.#nextBatch.records.length > 0;
+  }
+
   /** Returns true if an actor has records that are not durable yet, so that any message it sends now would be held back. */
   holds({ batch }: PendingWrites): boolean {
     return batch !== undefined && !batch.durable;
@@ -132,7 +139,9 @@ export class DurabilityGate {
   }
 
   #addLazyRecords(): void {
-    if (this.#lazyRecords.length > 0) for (const { owner, record } of this.#lazyRecords.splice(0)) this.#addToBatch(owner, record);
+    if (this.#lazyRecords.length === 0) return;
+    for (const { owner, record } of this.#lazyRecords) this.#addToBatch(owner, record);
+    this.#lazyRecords = [];
   }
 
   #addToBatch(owner: PendingWrites, record: BytesOrChunks): void {
@@ -182,15 +191,17 @@ export class DurabilityGate {
    * this returns.
    */
   flush(): void {
-    while (this.#inFlight === undefined && this.#nextBatch.records.length > 0) {
+    while (this.canAppend) {
       this.#addLazyRecords();
       const batch = this.#nextBatch;
       this.#inFlight = batch;
       this.#nextBatch = new Batch();
+      const stopTiming = this.journal.timeAppend?.();
       let synchronous = true;
       from(this.journal.append(batch.records)).subscribe({
         error: (error) => this.fail(storageFailure('append to', error)),
         complete: () => {
+          stopTiming?.();
           this.#onBatchDurable(batch);
           if (!synchronous) this.wake();
         },

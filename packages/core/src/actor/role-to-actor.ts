@@ -118,7 +118,7 @@ export const react =
       const role = create(context, new Effects<Out>((effect) => subscriber.next(effect as Effect<Out>)));
       /** If a role's method returned a promise, routes its rejection to the actor's error stream, so that it does not end the process. */
       const watch = (result: unknown): void => {
-        if (result instanceof Promise) result.catch((error) => subscriber.error(error));
+        if (result !== undefined && result instanceof Promise) result.catch((error) => subscriber.error(error));
       };
       watch(role.start?.());
       const handlers = role as Record<string, Handler>;

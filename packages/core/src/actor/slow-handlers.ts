@@ -27,11 +27,12 @@ export class SlowHandlers {
 
   /** Predicts from recent run times whether `actor` will block the event loop for long when it handles a message of this kind. */
   isSlow(actor: Address, kind: string): boolean {
-    return (this.#scores.get(actor)?.get(kind) ?? 0) >= MIN_SLOW_SCORE;
+    return this.#scores.size > 0 && (this.#scores.get(actor)?.get(kind) ?? 0) >= MIN_SLOW_SCORE;
   }
 
   /** Records that the recipient took `ms` to handle the message. */
   record({ to, message }: Envelope, ms: number): void {
+    if (ms <= SLOW_HANDLER_MS && this.#scores.size === 0) return;
     let kinds = this.#scores.get(to);
     const score = kinds?.get(message.kind) ?? 0;
     if (ms > SLOW_HANDLER_MS) {

@@ -1,5 +1,5 @@
-import type { SchedulerLike } from 'rxjs';
 import type { NodeHeartbeat } from './actor.js';
+import type { NodeScheduler } from './actor-scheduler.js';
 import type { AddressBook } from './address.js';
 import type { Journal } from './durability-gate.js';
 import type { Envelope } from './envelope.js';
@@ -21,7 +21,7 @@ export interface SystemParts {
   readonly node: string;
   readonly generation: string;
   readonly addresses: AddressBook;
-  readonly scheduler: SchedulerLike;
+  readonly scheduler: NodeScheduler;
   readonly journal: Journal;
   /** The position of the next record in the journal. */
   readonly position: number;

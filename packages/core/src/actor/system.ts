@@ -235,7 +235,9 @@ export class ActorSystem {
   #wake(delay = 0): void {
     if (this.#isTurnScheduled || this.#state !== 'running') return;
     this.#isTurnScheduled = true;
-    this.parts.scheduler.schedule(this.#runTurn, delay);
+    const { scheduler } = this.parts;
+    if (delay === 0 && scheduler.defer !== undefined) scheduler.defer(this.#runTurn);
+    else scheduler.schedule(this.#runTurn, delay);
   }
 
   readonly #runTurn = (): void => {
@@ -276,8 +278,9 @@ export class ActorSystem {
       }
       // Transmit the output and write the records. A write that completes synchronously releases the messages that waited for it, and this
       // loop then handles them too.
+      const hasOutput = this.#hasOutgoing || this.#durabilityGate.canAppend;
       if (!this.#flush()) return;
-      now = scheduler.now();
+      if (hasOutput) now = scheduler.now();
     } while (budget > 0 && now < deadline && (this.#queue.length > 0 || this.#hasOutgoing));
     this.#isTurnScheduled = false;
     this.#queue.measure(now);

@@ -84,6 +84,7 @@ const schedulerOf = (now: () => number, startTimer: StartTimer): SchedulerLike =
 export const schedulerOn = (now: () => number): NodeScheduler => ({
   ...schedulerOf(now, startCoalescedTimer),
   exact: schedulerOf(now, startExactTimer),
+  defer: inMicrotask,
 });
 
 /** The default scheduler of a node, on the platform's monotonic clock. */

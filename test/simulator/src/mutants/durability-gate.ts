@@ -36,7 +36,7 @@ export const gateMutants: readonly Mutant[] = [
   {
     name: 'two-appends-at-once',
     file,
-    find: 'while (this.#inFlight === undefined && this.#nextBatch.records.length > 0) {',
+    find: 'while (this.canAppend) {',
     replace: 'while (this.#nextBatch.records.length > 0) {',
     breaks: 'an append begins when the one before it is durable',
   },

@@ -1,4 +1,3 @@
-import { finalize, from } from 'rxjs';
 import type { Journal } from '../../actor/durability-gate.js';
 
 /** Upper bounds in ms of the buckets of duration histograms. One final bucket is unbounded. */
@@ -24,13 +23,17 @@ export class Histogram implements Durations {
   sum = 0;
   longest = 0;
   readonly ranges: number[] = new Array(DURATION_BOUNDS.length + 1).fill(0);
+  /** The search for a bucket starts at the last one, because the commands of a batch take about equally long. */
+  #lastBucket = 0;
 
   add(ms: number): void {
     this.count++;
     this.sum += ms;
     this.longest = Math.max(this.longest, ms);
-    let bucket = 0;
+    let bucket = this.#lastBucket;
+    while (bucket > 0 && !(ms > DURATION_BOUNDS[bucket - 1]!)) bucket--;
     while (bucket < DURATION_BOUNDS.length && ms > DURATION_BOUNDS[bucket]!) bucket++;
+    this.#lastBucket = bucket;
     this.ranges[bucket]!++;
   }
 
@@ -40,11 +43,12 @@ export class Histogram implements Durations {
   }
 }
 
-/** Wraps a journal so that `onDuration` is called with the duration of each append, in ms. */
+/** Adds `timeAppend` to a journal, which calls `onDuration` with the duration of each append, in ms. */
 export const timedJournal = (journal: Journal, now: () => number, onDuration: (ms: number) => void): Journal => ({
-  append: (records) => {
+  append: (records) => journal.append(records),
+  timeAppend: () => {
     const startedAt = now();
-    return from(journal.append(records)).pipe(finalize(() => onDuration(now() - startedAt)));
+    return () => onDuration(now() - startedAt);
   },
   checkpoint: (role, covers, state) => journal.checkpoint(role, covers, state),
   ...(journal.freeBytes !== undefined && { freeBytes: () => journal.freeBytes!() }),

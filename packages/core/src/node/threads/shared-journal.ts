@@ -108,6 +108,7 @@ export class SharedJournal {
       onStart(this.#end);
       this.#end += records.length;
     }
+    const stopTiming = this.journal.timeAppend?.();
     let isSynchronous = true;
     from(this.journal.append(appends.flatMap(({ records }) => records))).subscribe({
       // After a failed append, no further append is started. Each writer is passed the error, and stops the node.
@@ -115,6 +116,7 @@ export class SharedJournal {
         for (const { failed } of appends) failed(error);
       },
       complete: () => {
+        stopTiming?.();
         this.#isWriting = false;
         for (const { done } of appends) done();
         if (!isSynchronous) while (!this.#isWriting && this.#waiting.length > 0) this.#write();
