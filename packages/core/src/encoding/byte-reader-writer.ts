@@ -83,9 +83,28 @@ const float = new DataView(new ArrayBuffer(8));
 const int32At = (bytes: Uint8Array, at: number): number =>
   (bytes[at]! << 24) | (bytes[at + 1]! << 16) | (bytes[at + 2]! << 8) | bytes[at + 3]!;
 
+/**
+ * Direct-mapped cache of decoded names. A few node names and ballots recur in every message, and a reused string is neither built nor
+ * hashed again. The length is a power of two.
+ */
+const recentNames = new Array<string>(256).fill('');
+
+const asciiAt = (bytes: Uint8Array, at: number, length: number): string => {
+  let hash = length;
+  for (let i = 0; i < length; i++) hash = (31 * hash + bytes[at + i]!) & (recentNames.length - 1);
+  const recent = recentNames[hash]!;
+  let isSame = recent.length === length;
+  for (let i = 0; isSame && i < length; i++) isSame = recent.charCodeAt(i) === bytes[at + i];
+  if (isSame) return recent;
+  let text = '';
+  for (let i = 0; i < length; i++) text += String.fromCharCode(bytes[at + i]!);
+  return (recentNames[hash] = text);
+};
+
 /** Binary decoder for the output of `ByteWriter`. Throws `MalformedError` on invalid input. Blobs are returned as views, not copies. */
 export class ByteReader {
   #offset = 0;
+  #end = 0;
 
   private readonly bytes: Uint8Array;
 
@@ -93,10 +112,11 @@ export class ByteReader {
     // Some transports and storages supply a Node `Buffer`. Convert it, or state machines would see a `Buffer` in their commands on only
     // some replicas.
     this.bytes = bytes.constructor === Uint8Array ? bytes : new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+    this.#end = bytes.length;
   }
 
   get remaining(): number {
-    return this.bytes.length - this.#offset;
+    return this.#end - this.#offset;
   }
 
   u8(): number {
@@ -117,22 +137,36 @@ export class ByteReader {
   /** Reads an integer from 0 to 2^53 - 1, such as a slot, a round or a count. */
   index(): number {
     const value = this.f64();
+    // V8 stores the result of an integer operation inline, but would box the same number if it came from a float.
+    const small = value & 0x7fff_ffff;
+    if (small === value) return small;
     if (!Number.isSafeInteger(value) || value < 0) throw new MalformedError(`expected a whole number from 0 to 2^53 - 1, found ${value}`);
     return value;
   }
 
   ascii(): string {
     const length = this.u8();
-    let at = this.#advance(length);
-    let text = '';
-    for (const end = at + length; at < end; at++) text += String.fromCharCode(this.bytes[at] as number);
-    return text;
+    return asciiAt(this.bytes, this.#advance(length), length);
   }
 
   blob(): Uint8Array {
     const length = this.u32();
     const at = this.#advance(length);
     return this.bytes.subarray(at, at + length);
+  }
+
+  /** Reads a blob and returns a reader of its contents, which is cheaper than creating a view of them. */
+  nested(): ByteReader {
+    const length = this.u32();
+    const reader = new ByteReader(this.bytes);
+    reader.#offset = this.#advance(length);
+    reader.#end = this.#offset;
+    return reader;
+  }
+
+  /** Returns a view of the remaining bytes, without consuming them. */
+  peek(): Uint8Array {
+    return this.bytes.subarray(this.#offset, this.#end);
   }
 
   /**
@@ -150,7 +184,7 @@ export class ByteReader {
 
   #advance(length: number): number {
     const at = this.#offset;
-    if (at + length > this.bytes.length) throw new MalformedError(`${length} bytes expected, ${this.bytes.length - at} left`);
+    if (at + length > this.#end) throw new MalformedError(`${length} bytes expected, ${this.#end - at} left`);
     this.#offset = at + length;
     return at;
   }

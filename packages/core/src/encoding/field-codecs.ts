@@ -61,12 +61,12 @@ export const oneOf = <T extends string>(...members: readonly T[]): Field<T> => (
 export const list = <T>(field: Field<T>, minItemBytes: number): Field<readonly T[]> => ({
   size(values) {
     let size = 4;
-    for (const value of values) size += field.size(value);
+    for (let i = 0; i < values.length; i++) size += field.size(values[i] as T);
     return size;
   },
   write(values, writer) {
     writer.u32(values.length);
-    for (const value of values) field.write(value, writer);
+    for (let i = 0; i < values.length; i++) field.write(values[i] as T, writer);
   },
   read(reader) {
     const values = new Array<T>(reader.count(minItemBytes));

@@ -109,9 +109,9 @@ interface PreparedMessage extends KindEncoding {
 }
 
 /** Decodes a message body, or returns the error. Bodies are length-prefixed, so a malformed one does not affect the rest of the frame. */
-const readMessage = (codec: MessageCodec, body: Uint8Array): Message | Error => {
+const readMessage = (codec: MessageCodec, body: ByteReader): Message | Error => {
   try {
-    return codec.read(new ByteReader(body));
+    return codec.read(body);
   } catch (error) {
     return errorFrom(error);
   }
@@ -215,7 +215,9 @@ export class FrameCodec {
         parts = [];
         size = header;
       }
-      parts.push(part);
+      // Most frames hold one message, and a first `push` would allocate room for 17.
+      if (parts.length === 0) parts = [part];
+      else parts.push(part);
       size += messageBytes;
     }
     if (parts.length > 0) send(this.#frame(to, handshakeMessage, parts, size), parts);
@@ -275,8 +277,7 @@ export class FrameCodec {
     refuse: (why: FrameRefusal, detail: string, senderToNotify?: string) => void,
   ): void {
     try {
-      // Use a plain Uint8Array: views of Node's Buffer cost several times as much, and every payload is a view.
-      const reader = new ByteReader(new Uint8Array(frame.buffer, frame.byteOffset, frame.byteLength));
+      const reader = new ByteReader(frame);
       if (reader.u8() !== MAGIC) return refuse('malformed', 'not a frame of this protocol');
       const version = reader.u8();
       if (version !== VERSION) return refuse('version', `frame version ${version}, this node supports ${VERSION}`);
@@ -295,9 +296,10 @@ export class FrameCodec {
         const toRole = group?.roles[toId];
         const fromRole = group?.roles[fromId];
         const kind = reader.u8();
-        const bytes = reader.blob();
+        const body = reader.nested();
         if (isFirst) {
-          const introduction = toId + fromId + kind === 0 ? this.handshake.introductionIn({ group: number, bytes }) : undefined;
+          const introduction =
+            toId + fromId + kind === 0 ? this.handshake.introductionIn({ group: number, bytes: body.peek() }) : undefined;
           handshakeRejection = this.handshake.checkIntroduction(from, introduction);
           if (introduction !== undefined) {
             // Do not answer a frame that holds only the sender's cluster id (its introduction), or nodes of two clusters would answer each
@@ -324,7 +326,7 @@ export class FrameCodec {
         }
         if (handshakeRejection !== undefined && !codec.forStrangers) continue;
         if (this.forwardToThread?.(from, group.name, toRole.name, frame.subarray(begin, frame.length - reader.remaining))) continue;
-        const message = readMessage(codec, bytes);
+        const message = readMessage(codec, body);
         if (message instanceof Error) {
           refuse('malformed', message.message);
           continue;
