@@ -68,8 +68,14 @@ export const formatBallot = (at: Step): string => {
   return `${era === 0 ? '' : `${era}:`}${round - beginOf(era)}.${node}${step === 0 ? '' : step}`;
 };
 
+/** The last result of `ballotName`, which every vote needs. */
+let lastNamed = { round: 0, node: '', name: '0.' };
+
 /** Returns the string form of a ballot, as stored in the entries first proposed at it (`Entry.firstBallot`). */
-export const ballotName = ({ round, node }: Ballot): string => `${round}.${node}`;
+export const ballotName = ({ round, node }: Ballot): string => {
+  if (lastNamed.round !== round || lastNamed.node !== node) lastNamed = { round, node, name: `${round}.${node}` };
+  return lastNamed.name;
+};
 
 /** Parses a string from `ballotName`. */
 export const ballotNamed = (name: string): Ballot => ({ round: Number.parseInt(name, 10), node: name.slice(name.indexOf('.') + 1) });

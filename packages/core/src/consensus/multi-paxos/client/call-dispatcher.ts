@@ -76,7 +76,8 @@ export class LogCalls {
     );
     call.begun = now;
     this.#sendSoon();
-    this.#commands.push(call);
+    // V8 does not inline `push` here, because each new array starts with another kind of elements.
+    this.#commands[this.#commands.length] = call;
     this.#waiting.add(call);
     return call;
   }
@@ -146,7 +147,8 @@ export class LogCalls {
     const now = this.logCallsPort.now();
     const callKind = calls.find((call) => call !== undefined) instanceof QueryCall ? 'read' : 'command';
     let pendingCount = 0;
-    for (const call of calls) {
+    for (let i = 0; i < calls.length; i++) {
+      const call = calls[i];
       if (call === undefined || !this.#waiting.has(call)) continue;
       pendingCount++;
       meter.duration(callKind, now - call.begun);
@@ -162,7 +164,7 @@ export class LogCalls {
       if (parts !== undefined)
         return this.#settleEach(calls, ({ settle }, i) => resolveWith(settle, this.codecs.result, parts[i] as Uint8Array));
       const values = this.results.decodeAll(results.together);
-      this.#settleEach(calls, ({ settle }, i) => settle.resolve(values[i]));
+      this.#resolveEach(calls, values);
     } catch (error) {
       // The commands were executed, but this node's program cannot decode their results, so reject the calls with the decoding error.
       this.#settleEach(calls, ({ settle }) => settle.reject(errorFrom(error)));
@@ -209,6 +211,14 @@ export class LogCalls {
       call.isAlone = true;
       this.#sendSoon();
       this.#commands.push(call);
+    }
+  }
+
+  /** Resolves each call that is still pending with the value at its index. */
+  #resolveEach(calls: Settled['calls'], values: readonly unknown[]): void {
+    for (let i = 0; i < calls.length; i++) {
+      const call = calls[i];
+      if (call !== undefined && this.#waiting.remove(call)) call.settle.resolve(values[i]);
     }
   }
 

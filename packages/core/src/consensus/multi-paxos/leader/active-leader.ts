@@ -169,9 +169,9 @@ export class ActiveLeader implements LeaderContext {
   flush(): void {
     this.backlog.flushed();
     if (!this.barrier.isWaiting) {
-      const entries = this.backlog
-        .takeFitting(this.phase2, this.context.now())
-        .flatMap((request) => (this.#age.isInTime(request) ? [this.#entryOf(request)] : []));
+      const entries: Entry[] = [];
+      for (const request of this.backlog.takeFitting(this.phase2, this.context.now()))
+        if (this.#age.isInTime(request)) entries.push(this.#entryOf(request));
       if (entries.length > 0) this.phase2.propose(entries);
     }
     // Serve reads only once this leader's first entry (barrier) is chosen, so that they see everything that earlier leaders committed.

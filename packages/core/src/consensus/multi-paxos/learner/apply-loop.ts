@@ -116,8 +116,10 @@ export class Execution {
       const mark = skippedCommandsIn(entries[at] as Entry);
       if (mark !== undefined) this.throws.mark(mark.slot, first + at);
     }
-    const end = this.context.now() + MAX_RUN_MS;
-    const mayContinue = (): boolean => i < entries.length && this.context.now() <= end;
+    // The time limit applies from the second entry on, so a single entry needs no clock.
+    const start = i;
+    const end = entries.length - start > 1 ? this.context.now() + MAX_RUN_MS : 0;
+    const mayContinue = (): boolean => i < entries.length && (i === start || this.context.now() <= end);
     // Execute entries directly while they are next in order and time remains. The rest are buffered, and `proceed` executes them later.
     if (first <= next && !this.replica.isInDoubt) while (mayContinue() && this.#execute(entries[i] as Entry)) i++;
     for (; i < entries.length; i++) if (!this.#reorderBuffer.add(first + i, entries[i] as Entry)) return false;
@@ -129,7 +131,7 @@ export class Execution {
    * that the node can do other work.
    */
   proceed(): void {
-    if (this.replica.isInDoubt) return;
+    if (this.replica.isInDoubt || this.#reorderBuffer.isEmpty) return;
     const end = this.context.now() + MAX_RUN_MS;
     let mustWait = false;
     for (let left = MAX_ENTRIES_PER_RUN; left > 0 && !mustWait && this.context.now() <= end; left--) {

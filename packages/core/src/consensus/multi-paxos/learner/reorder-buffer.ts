@@ -20,6 +20,10 @@ export class ReorderBuffer {
     private readonly isUnbounded: () => boolean = () => false,
   ) {}
 
+  get isEmpty(): boolean {
+    return this.#entries.size === 0;
+  }
+
   /** Buffers an entry. Returns false if the buffer is full. */
   add(slot: number, entry: Entry): boolean {
     if (this.#entries.has(slot)) return true;

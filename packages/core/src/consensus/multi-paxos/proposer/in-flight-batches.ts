@@ -94,8 +94,7 @@ export class InFlightBatches {
 
   /** The lowest outstanding sequence number. The client knows the outcome of every batch below it, or will never ask. */
   get floor(): number {
-    for (const seq of this.#batches.keys()) return seq;
-    return this.#nextSeq;
+    return this.#batches.size === 0 ? this.#nextSeq : (this.#batches.keys().next().value as number);
   }
 
   get batches(): Iterable<Batch> {
@@ -123,9 +122,16 @@ export class InFlightBatches {
 
   /** Creates the next batch. Takes ownership of the `callers` array. */
   add(callers: CommandCall[]): Batch {
+    const commands = new Array<Uint8Array>(callers.length);
+    let deadline = Number.POSITIVE_INFINITY;
+    for (let i = 0; i < callers.length; i++) {
+      const call = callers[i] as CommandCall;
+      commands[i] = call.bytes;
+      if (call.deadline < deadline) deadline = call.deadline;
+    }
     const batch: Batch = {
       seq: this.#nextSeq++,
-      payload: this.join(callers.map(({ bytes }) => bytes)),
+      payload: this.join(commands),
       callers,
       waiting: callers.length,
       again: 0,
@@ -133,7 +139,7 @@ export class InFlightBatches {
       sent: 0,
       sentAt: 0,
       isWithLeader: true,
-      deadline: callers.reduce((first, { deadline }) => Math.min(first, deadline), Number.POSITIVE_INFINITY),
+      deadline,
       named: undefined,
       last: undefined,
       lateAt: undefined,

@@ -90,7 +90,8 @@ const stateOf = ({ states }: LearnerDigests, at: number): string | undefined => 
 const differingSlot = ({ first, digests }: Pick<ResultDigests, 'first' | 'digests'>, known: LearnerDigests): number | undefined => {
   const end = Math.min(first + digests.length, known.first + known.digests.length);
   for (let slot = Math.max(first, known.first); slot < end; slot++) {
-    const [one, two] = [digests[slot - first], known.digests[slot - known.first]];
+    const one = digests[slot - first];
+    const two = known.digests[slot - known.first];
     if (one !== 0 && two !== 0 && one !== two) return slot;
   }
   return undefined;

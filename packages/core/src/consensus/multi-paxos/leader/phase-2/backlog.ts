@@ -4,6 +4,7 @@ import { sizeOfEntry } from '../../../../replication/log/entry.js';
 import type { MultiPaxosMessage, Read, Request } from '../../messages.js';
 import type { MultiPaxosOptions } from '../../options.js';
 import { ProposalThrottle } from '../../snapshots/proposal-throttle.js';
+import { batchKey } from './batch-key.js';
 import type { Phase2 } from './phase-2.js';
 
 /** Max total size and max number of waiting requests. */
@@ -25,8 +26,7 @@ export class RequestQueue {
   }
 
   get first(): Request | undefined {
-    for (const request of this.#requests.values()) return request;
-    return undefined;
+    return this.#requests.size === 0 ? undefined : this.#requests.values().next().value;
   }
 
   /** Queues a request. Returns false if the queue is full. */
@@ -59,7 +59,7 @@ export class RequestQueue {
  * Returns the key by which duplicate requests are recognized: the session and sequence number of a batch, or the sending node for a request
  * that opens a session, since a node opens only one at a time.
  */
-const keyOf = ({ origin, session, seq }: Request): string => (seq === 0 ? origin : `${session}:${seq}`);
+const keyOf = ({ origin, session, seq }: Request): string => (seq === 0 ? origin : batchKey(session, seq));
 
 /** Bounded FIFO queue of reads, without duplicates. Reads that do not fit are dropped, because their proposers retry. */
 export class ReadQueue {
@@ -78,6 +78,7 @@ export class ReadQueue {
 
   /** Removes and returns all reads. */
   takeAll(): readonly Read[] {
+    if (this.#reads.size === 0) return [];
     const all = [...this.#reads.values()];
     this.#reads.clear();
     return all;

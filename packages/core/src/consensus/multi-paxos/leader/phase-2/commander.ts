@@ -1,6 +1,7 @@
 import { type Entry, sizeOfEntry } from '../../../../replication/log/entry.js';
 import type { QuorumSystem } from '../../../quorum.js';
 import { BURST_BYTES, MESSAGE_CHUNK_BYTES } from '../../message-size-limits.js';
+import { batchKey } from './batch-key.js';
 
 interface Proposal {
   readonly entry: Entry;
@@ -55,7 +56,7 @@ export class Commander {
 
   /** Returns true if this batch is already proposed, so that the request is a duplicate. */
   isOpen(session: number, seq: number): boolean {
-    return this.#requests.has(`${session}:${seq}`);
+    return this.#requests.has(batchKey(session, seq));
   }
 
   /** Proposes `entry` in `slot`, by default the next one. This ballot never proposes another entry there. */
@@ -134,7 +135,7 @@ export class Commander {
     this.#open.set(slot, proposal);
     this.#next = Math.max(this.#next, slot + 1);
     this.#bytes += sizeOfEntry(entry);
-    this.#requests.add(`${entry.session}:${entry.seq}`);
+    this.#requests.add(batchKey(entry.session, entry.seq));
   }
 
   #advance(): readonly Entry[] {
@@ -151,6 +152,6 @@ export class Commander {
     if (entry === undefined) return;
     this.#open.delete(slot);
     this.#bytes -= sizeOfEntry(entry);
-    this.#requests.delete(`${entry.session}:${entry.seq}`);
+    this.#requests.delete(batchKey(entry.session, entry.seq));
   }
 }

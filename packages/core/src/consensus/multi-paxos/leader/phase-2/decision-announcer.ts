@@ -56,9 +56,16 @@ export class Decisions {
   heartbeat(round: number, commit: number, invitesToQuiesce: (node: string) => true | undefined = () => undefined): void {
     this.#announced = commit;
     const { context, effects, placement, truncation, ballot } = this.leader;
-    const heartbeat = { kind: 'heartbeat', ballot, round, commit, truncate: truncation.below } as const;
+    const truncate = truncation.below;
     for (const node of placement.acceptors)
-      effects.send(context.address('acceptor', node), { ...heartbeat, rests: invitesToQuiesce(node) });
+      effects.send(context.address('acceptor', node), {
+        kind: 'heartbeat',
+        ballot,
+        round,
+        commit,
+        truncate,
+        rests: invitesToQuiesce(node),
+      });
   }
 
   commitTimer(): void {
