@@ -12,6 +12,7 @@ import type { At, StateMachine, StateMachineCodecs } from './state-machine.js';
 import { UNDECODABLE_COMMAND } from './undecodable-calls.js';
 import { isNotPlain } from './values/deep-copy.js';
 import { outcomeWithin, sizeOfOutcome } from './values/lossless-results.js';
+import type { ManagedState, SlotTransaction } from './values/managed-state.js';
 import { hasOwnState } from './values/wrapper-registry.js';
 import { unwrapManagedState } from './versioned-machine.js';
 
@@ -23,7 +24,7 @@ export interface CommandBatches {
 
 /** The outcome of executing a batch. */
 export interface BatchOutcome {
-  /** The results of the batch's commands, encoded as they are sent to the callers. */
+  /** The results of the batch's commands, encoded as they are sent to the callers. Never a view of a larger buffer. */
   readonly results: Uint8Array;
   /**
    * The encoded results that replicas compare to detect divergence. Before log format 7, they may include mutations by later commands of
@@ -51,6 +52,8 @@ const WITHHELD: Outcome = { ok: false, bytes: utf8.encode('executed, but the res
 
 /** The commands of a batch that have no effect, by index, with the outcome to return to each caller. */
 type OutcomeOverrides = ReadonlyMap<number, Outcome>;
+
+const NO_OVERRIDES: OutcomeOverrides = new Map();
 
 /**
  * The reason why a batch cannot be executed: a command for which the machine throws, or a value in the state that snapshots cannot
@@ -93,8 +96,8 @@ export class BatchExecutor {
   ): BatchOutcome | readonly CommandFailure[] {
     if (this.isTooNew(this.codecs.command, payload)) return { results: UNDECODABLE, compared: UNDECODABLE };
     const threw: CommandFailure[] = [];
-    const overrides = new Map<number, Outcome>();
-    for (const command of skipped ?? []) overrides.set(command, threwOutcome(at, command));
+    let overrides: Map<number, Outcome> | undefined;
+    if (skipped !== undefined) for (const command of skipped) (overrides ??= new Map()).set(command, threwOutcome(at, command));
     let checksEachCommand = false;
     for (;;) {
       let commands: readonly unknown[];
@@ -105,15 +108,9 @@ export class BatchExecutor {
       }
       const managed = unwrapManagedState(this.machine);
       const slot = managed?.beginSlot();
-      const rollBack = (threw: CommandFailure): void => {
-        slot?.rollback();
-        // Roll back from a copy of the state if undoing the slot's tracked writes is not enough: writes are not tracked, or a user's
-        // wrapper around the state machine has restored the value or has state of its own.
-        if (slot === undefined || unwrapManagedState(this.machine) !== managed || hasOwnState(this.machine)) this.#rollBack(at, threw);
-      };
       let attempt: BatchOutcome | BatchFailure;
       try {
-        attempt = this.#attempt(commands, at, overrides, rules, checksEachCommand);
+        attempt = this.#attempt(commands, at, managed, overrides ?? NO_OVERRIDES, rules, checksEachCommand);
       } catch (error) {
         slot?.rollback();
         throw error;
@@ -121,31 +118,41 @@ export class BatchExecutor {
       if ('results' in attempt) {
         if (threw.length === 0) {
           slot?.commit();
-          this.history.add({ payload, at, passedOver: overrides.size === 0 ? undefined : new Set(overrides.keys()), rules });
+          this.history.add({ payload, at, passedOver: overrides && new Set(overrides.keys()), rules });
           return attempt;
         }
         this.history.discardSlot();
-        rollBack(threw.at(-1) as CommandFailure);
+        this.#rollBack(slot, managed, at, threw.at(-1) as CommandFailure);
         return threw;
       }
       if ('threw' in attempt) {
         const { command, cause } = attempt.threw;
         if (this.machine.onDisk !== undefined) throw stateNotKeptError(at.index, cause);
         const found = { ...attempt.threw, what: this.describeCommand(commands[command]) };
-        rollBack(found);
+        this.#rollBack(slot, managed, at, found);
         threw.push(found);
-        overrides.set(command, threwOutcome(at, command));
+        (overrides ??= new Map()).set(command, threwOutcome(at, command));
         continue;
       }
       // A command stored a value that snapshots cannot preserve. That happens on every replica alike, so refuse the command without
       // consulting the others.
-      rollBack({ command: attempt.by ?? 0, cause: attempt.lost, what: this.describe(payload, attempt.by) });
-      if (attempt.by !== undefined) overrides.set(attempt.by, { ok: false, bytes: utf8.encode(attempt.lost.message), unkept: true });
+      this.#rollBack(slot, managed, at, { command: attempt.by ?? 0, cause: attempt.lost, what: this.describe(payload, attempt.by) });
+      if (attempt.by !== undefined)
+        (overrides ??= new Map<number, Outcome>()).set(attempt.by, { ok: false, bytes: utf8.encode(attempt.lost.message), unkept: true });
       checksEachCommand = attempt.by === undefined;
     }
   }
 
-  #rollBack({ index }: At, { command, cause, what }: CommandFailure): void {
+  #rollBack(
+    slot: SlotTransaction | undefined,
+    managed: ManagedState<unknown> | undefined,
+    { index }: At,
+    { command, cause, what }: CommandFailure,
+  ): void {
+    slot?.rollback();
+    // Roll back from a copy of the state if undoing the slot's tracked writes is not enough: writes are not tracked, or a user's wrapper
+    // around the state machine has restored the value or has state of its own.
+    if (slot !== undefined && unwrapManagedState(this.machine) === managed && !hasOwnState(this.machine)) return;
     rollBackAfterThrow(this.history, describeCommandPosition(index, command, what), cause);
     // The rollback replayed commands of earlier slots. Discard the digest of their writes, which must not be attributed to this slot when
     // replicas are compared.
@@ -196,12 +203,13 @@ export class BatchExecutor {
   #attempt(
     commands: readonly unknown[],
     at: At,
+    state: ManagedState<unknown> | undefined,
     overrides: OutcomeOverrides,
     rules: ExecutionRules,
     checksEachCommand: boolean,
   ): BatchOutcome | BatchFailure {
-    const managed = rules === 'exact' ? unwrapManagedState(this.machine)?.legacy : undefined;
-    const isTracked = unwrapManagedState(this.machine)?.isTracked === true;
+    const managed = rules === 'exact' ? state?.legacy : undefined;
+    const isTracked = state?.isTracked === true;
     managed?.track();
     const nameOf = (command: number): string => `the command ${describeValue(commands[command], MAX_DESCRIPTION_CHARACTERS)}`;
     const values = new Array<unknown>(commands.length);
@@ -214,10 +222,10 @@ export class BatchExecutor {
     );
     const mayChange = this.machine.resultsAreOwn !== true;
     for (let command = 0; command < commands.length; command++) {
-      if (overrides.has(command)) continue;
+      if (overrides !== NO_OVERRIDES && overrides.has(command)) continue;
       try {
         const result = this.machine.apply(commands[command], at);
-        if (rules === 'exact' && result instanceof Promise) refusePromise(result);
+        if (typeof result === 'object' && rules === 'exact' && result instanceof Promise) refusePromise(result);
         captured.capture(command, result, mayChange && command < commands.length - 1);
       } catch (cause) {
         return isTracked && isNotPlain(cause) ? { lost: cause, by: command } : { threw: { command, cause } };

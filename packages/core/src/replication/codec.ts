@@ -2,6 +2,7 @@ import { isNativeAccelerationEnabled, Packr } from 'msgpackr';
 import { native } from '../encoding/native-bytes.js';
 import { decodeCommands, encodeCommands } from './log/batch-encoding.js';
 import { doubleByteOrderMarks } from './values/byte-order-marks.js';
+import { decodeIntegers, encodeSmall } from './values/small-value-encoder.js';
 import { registerTypedArrays } from './values/typed-array-msgpack-extension.js';
 
 /** Serializes values to bytes and back. `decode` throws on bytes that `encode` did not produce, and may return views of its input. */
@@ -100,33 +101,49 @@ const arrayHeader = (length: number): readonly number[] => {
 /** Max size in bytes for which a loop copies faster than a call to `set`. */
 const MAX_LOOP_COPY_BYTES = 16;
 
+/** Builds a MessagePack array from encoded values, without the last `trailerBytes` of each. */
+export const joinTrimmed = (encoded: readonly Uint8Array[], trailerBytes: number): Uint8Array => {
+  const head = arrayHeader(encoded.length);
+  let size = head.length;
+  for (let i = 0; i < encoded.length; i++) size += encoded[i]!.length - trailerBytes;
+  const bytes = new Uint8Array(size);
+  let at = 0;
+  for (; at < head.length; at++) bytes[at] = head[at]!;
+  for (let i = 0; i < encoded.length; i++) {
+    const one = encoded[i]!;
+    const length = one.length - trailerBytes;
+    // A trailer that `set` copies is overwritten by the values that follow.
+    if (length > MAX_LOOP_COPY_BYTES) bytes.set(at + one.length <= size ? one : one.subarray(0, length), at);
+    else for (let j = 0; j < length; j++) bytes[at + j] = one[j]!;
+    at += length;
+  }
+  return bytes;
+};
+
+/**
+ * By the `join` function of a built-in batch codec, a variant that ignores the last `trailerBytes` of each value. It saves a copy of each
+ * value. It returns undefined for a batch that needs `join`.
+ */
+export const TRIMMING_JOINS = new WeakMap<
+  BatchCodec<unknown>['join'],
+  (encoded: readonly Uint8Array[], trailerBytes: number) => Uint8Array | undefined
+>();
+
 /** Batch codec that encodes a batch as a MessagePack array of its values. */
 const msgpackBatch: BatchCodec<unknown> = {
   takesCopies: true,
   // `join` builds a batch from values that are already encoded. Its output must match `encodeAll` byte for byte, because replicas compare
   // results produced by either.
-  join(encoded) {
-    const head = arrayHeader(encoded.length);
-    let size = head.length;
-    for (const { length } of encoded) size += length;
-    const bytes = new Uint8Array(size);
-    bytes.set(head);
-    let at = head.length;
-    for (const one of encoded) {
-      const { length } = one;
-      if (length > MAX_LOOP_COPY_BYTES) bytes.set(one, at);
-      else for (let i = 0; i < length; i++) bytes[at + i] = one[i] as number;
-      at += length;
-    }
-    return bytes;
-  },
-  encodeAll: pack,
+  join: (encoded) => joinTrimmed(encoded, 0),
+  encodeAll: (values) => (values.length === 1 && typeof values[0] !== 'object' ? encodeSmall(values) : undefined) ?? pack(values),
   decodeAll(bytes) {
-    const values = unpack(bytes);
+    const values = decodeIntegers(bytes) ?? unpack(bytes);
     if (!Array.isArray(values)) throw new TypeError('a batch must be an array');
     return values;
   },
 };
+
+TRIMMING_JOINS.set(msgpackBatch.join, joinTrimmed);
 
 /** The default codec: schemaless MessagePack for plain data, Uint8Array, Date and bigint. A Map is decoded as a plain object. */
 export const msgpack = <T>(): Codec<T> => ({

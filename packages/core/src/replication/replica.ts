@@ -292,7 +292,7 @@ export class Replica extends LogState {
           return { outcome: 'threw', threw: execution };
         }
         const { results, compared } = execution;
-        this.#sessions.executed(entry.session, entry.seq, results);
+        this.#sessions.executed(entry.session, entry.seq, results, true);
         this.#digests.addResults(this.#resultDigests.executed(index, compared));
         this.changes.add({ slot: index, time: this.time, commands: entry.payload, results });
         return { outcome: 'executed', results, repeated: false };

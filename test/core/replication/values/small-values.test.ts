@@ -2,7 +2,7 @@ import { msgpack } from '@synod/core';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { checkSendable } from '../../../../packages/core/src/replication/values/plain-data-codec.js';
-import { encodeSmall } from '../../../../packages/core/src/replication/values/small-value-encoder.js';
+import { decodeIntegers, encodeSmall } from '../../../../packages/core/src/replication/values/small-value-encoder.js';
 
 const packed = (value: unknown): Uint8Array => Uint8Array.from(msgpack().encode(value));
 
@@ -48,4 +48,24 @@ test('a getter that encodes another value does not disturb the outer one', () =>
     },
   };
   expect(encodeSmall(outer)).toEqual(packed({ first: 1, second: 2 }));
+});
+
+test('a shared one-byte encoding that was modified is not returned again', () => {
+  encodeSmall(7)?.fill(8);
+  expect([encodeSmall(7), encodeSmall(8)]).toEqual([packed(7), packed(8)]);
+});
+
+test('a batch of one value has the bytes of MessagePack', () => {
+  for (const value of [0, -0, 300, -1, 0.5, 'ok', 'é', true, null, undefined, 1n])
+    expect(Uint8Array.from(msgpack().batch!.encodeAll([value]))).toEqual(packed([value]));
+});
+
+test.each([1, 15, 16, 40])('an array of %i integers is decoded, unless it is truncated or followed by more bytes', (length) => {
+  const limits = [2 ** 32 - 1, 0, 127, 128, 255, 256, 65_535, 65_536, 2 ** 31];
+  const values = Array.from({ length }, (_, i) => limits[i % limits.length]);
+  const bytes = packed(values);
+  expect(decodeIntegers(bytes)).toEqual(values);
+  for (let end = 0; end < bytes.length; end++) expect(decodeIntegers(bytes.subarray(0, end))).toBeUndefined();
+  expect(decodeIntegers(Uint8Array.of(...bytes, 0))).toBeUndefined();
+  for (const other of [-1, 0.5, 2 ** 32, 'a', null, [1]]) expect(decodeIntegers(packed([...values, other]))).toBeUndefined();
 });

@@ -22,7 +22,7 @@ export const sessionMutants: readonly Mutant[] = [
   {
     name: 'results-forgotten',
     file: sessions,
-    find: 'session.results.set(seq, result.length < result.buffer.byteLength ? result.slice() : result);',
+    find: 'session.results.set(seq, isView ? result.slice() : result);',
     replace: '',
     breaks: 'a batch is executed once',
   },

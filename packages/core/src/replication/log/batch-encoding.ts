@@ -143,11 +143,14 @@ export const encodeSeparateResults = (outcomes: readonly Outcome[]): Uint8Array 
   return bytes;
 };
 
+/** V8 keeps typed arrays up to this size on its heap, where a copy is much cheaper than a view. */
+export const MAX_ON_HEAP_BYTES = 64;
+
 /** Reads the results of a batch in either layout. Throws `MalformedError`. */
 export const readResults = (
   bytes: Uint8Array,
 ): { readonly together: Uint8Array } | { readonly outcomes: readonly [Outcome, ...Outcome[]] } => {
-  const rest = bytes.subarray(1);
+  const rest = bytes.length <= MAX_ON_HEAP_BYTES ? bytes.slice(1) : bytes.subarray(1);
   if (bytes[0] === ResultsLayout.Together) return { together: rest };
   if (bytes[0] === ResultsLayout.OneByOne) return { outcomes: decodeOutcomes(rest) };
   throw new MalformedError('unknown encoding of results');

@@ -62,6 +62,8 @@ export class SessionTable {
   #sessions = new Map<number, Session>();
   readonly #byNonce = new Map<string, number>();
   #bytes = 0;
+  /** The session that `admit` last moved to the end of the LRU order, unless another has been opened since. */
+  #newest: Session | undefined;
 
   constructor(private readonly limits: SessionLimits = DEFAULT_SESSION_LIMITS) {}
 
@@ -71,6 +73,7 @@ export class SessionTable {
 
   /** True if no client session in this table has had a batch of commands executed yet. */
   get isUnused(): boolean {
+    if (this.#newest !== undefined && this.#newest.floor > 1) return false;
     for (const { floor, results } of this.#sessions.values()) if (floor > 1 || results.size > 0) return false;
     return true;
   }
@@ -87,6 +90,7 @@ export class SessionTable {
     const existing = this.#byNonce.get(nonce);
     if (existing !== undefined) return existing;
     this.#sessions.set(index, { nonce, floor: 1, bytes: 0, results: new Map() });
+    this.#newest = undefined;
     this.#byNonce.set(nonce, index);
     this.#evict();
     return index;
@@ -107,8 +111,11 @@ export class SessionTable {
   admit(id: number, seq: number, floor: number): BatchStatus {
     const session = this.#sessions.get(id);
     if (session === undefined) return NO_SESSION;
-    this.#sessions.delete(id);
-    this.#sessions.set(id, session);
+    if (session !== this.#newest) {
+      this.#sessions.delete(id);
+      this.#sessions.set(id, session);
+      this.#newest = session;
+    }
     if (floor > session.floor) this.#raiseFloor(session, floor);
     // Never execute a batch whose outcome the client has acknowledged: its result was discarded, so it could not be recognized as a retry.
     // Spec rule "execute: its number is not forgotten"
@@ -120,12 +127,16 @@ export class SessionTable {
     return session.results.size >= this.limits.outstanding ? TOO_MANY : EXECUTE;
   }
 
-  /** Caches the result of a batch that `admit` allowed to execute. */
-  executed(id: number, seq: number, result: Uint8Array): void {
+  /**
+   * Caches the result of a batch that `admit` allowed to execute. Set `ownsBuffer` if `result` is known not to be a view of a larger buffer:
+   * checking that makes V8 move a small array off its heap.
+   */
+  executed(id: number, seq: number, result: Uint8Array, ownsBuffer = false): void {
     const session = this.#sessions.get(id);
     if (session === undefined) return;
     // Copy a view, because it would keep its whole buffer in memory for the lifetime of the session.
-    session.results.set(seq, result.length < result.buffer.byteLength ? result.slice() : result);
+    const isView = !ownsBuffer && result.length < result.buffer.byteLength;
+    session.results.set(seq, isView ? result.slice() : result);
     session.bytes += result.length;
     this.#bytes += result.length;
     this.#evict();
@@ -142,9 +153,8 @@ export class SessionTable {
   }
 
   #evict(): void {
-    for (const [id, session] of this.#sessions) {
-      if (this.#sessions.size <= this.limits.sessions && this.#bytes <= this.limits.bytes) return;
-      if (this.#sessions.size === 1) return;
+    while (this.#sessions.size > 1 && (this.#sessions.size > this.limits.sessions || this.#bytes > this.limits.bytes)) {
+      const [id, session] = this.#sessions.entries().next().value as [number, Session];
       this.#sessions.delete(id);
       this.#byNonce.delete(session.nonce);
       this.#bytes -= session.bytes;
@@ -177,6 +187,7 @@ export class SessionTable {
   restore(bytes: Uint8Array): void {
     const reader = new ByteReader(bytes);
     this.#sessions = new Map();
+    this.#newest = undefined;
     this.#byNonce.clear();
     this.#bytes = 0;
     for (let left = reader.count(21); left > 0; left--) {

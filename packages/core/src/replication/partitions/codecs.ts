@@ -1,5 +1,6 @@
 import { MalformedError } from '../../encoding/byte-reader-writer.js';
-import { batchOf, type Codec } from '../codec.js';
+import { batchOf, type Codec, TRIMMING_JOINS } from '../codec.js';
+import { MAX_ON_HEAP_BYTES } from '../log/batch-encoding.js';
 
 /** A command or query in a log that several partitions share. */
 export interface PartitionCall<Call = unknown> {
@@ -14,9 +15,6 @@ export interface PartitionCall<Call = unknown> {
 const PARTITION_BYTES = 2;
 const COUNT_BYTES = 4;
 const SINGLE_TRAILER_BYTES = PARTITION_BYTES + COUNT_BYTES;
-
-/** V8 keeps typed arrays up to this size on its heap, where a copy is much cheaper than a view. */
-const MAX_ON_HEAP_BYTES = 64;
 
 const u16 = (bytes: Uint8Array, at: number): number => (bytes[at] as number) | ((bytes[at + 1] as number) << 8);
 
@@ -74,10 +72,11 @@ const encodeSingle = (payload: Uint8Array, partition: number): Uint8Array => {
 /** Extends a command or query codec with the partition of each call. */
 export const partitionCodec = (inner: Codec<unknown>): Codec<PartitionCall> => {
   const innerBatch = batchOf(inner);
+  const joinTrimmed = TRIMMING_JOINS.get(innerBatch.join);
   const { olderLogs } = inner;
   const encode: Codec<PartitionCall>['encode'] = ({ partition, call }, maxBytes) => encodeSingle(inner.encode(call, maxBytes), partition);
   const join = (encoded: readonly Uint8Array[]): Uint8Array => {
-    const payload = innerBatch.join(encoded.map(payloadOf));
+    const payload = joinTrimmed?.(encoded, SINGLE_TRAILER_BYTES) ?? innerBatch.join(encoded.map(payloadOf));
     const bytes = withTrailer(payload, encoded.length);
     for (let i = 0; i < encoded.length; i++)
       writePartition(bytes, payload.length + i * PARTITION_BYTES, partitionOf(encoded[i] as Uint8Array));

@@ -6,10 +6,12 @@ const float = new DataView(new ArrayBuffer(8));
  * Returns the digest of a written key or value, for detecting divergence between replicas. All objects share one constant digest, because
  * their contents are digested when they are stored.
  */
-const digestOf = (value: unknown): number => {
+export const digestOf = (value: unknown): number => (typeof value === 'number' && (value | 0) === value ? value : digestOfOther(value));
+
+/** Implements `digestOf` for all but 32-bit integers. It is separate, so that V8 inlines the common case. */
+const digestOfOther = (value: unknown): number => {
   switch (typeof value) {
     case 'number':
-      if ((value | 0) === value) return value;
       // The bit pattern of NaN differs between processors.
       if (Number.isNaN(value)) return 0x7ff8_0001;
       float.setFloat64(0, value);
@@ -39,7 +41,10 @@ const mix = (digest: number, element: number): number => {
  * Returns the digest of one write. Write digests are summed, so reordering independent writes does not change the total. These sums are
  * persisted in logs.
  */
-export const digestOfWrite = (key: unknown, old: unknown, value: unknown): number => {
-  const withOld = mix(mix(0x5bd1_e995, digestOf(key)), typeof old === 'string' ? old.length : digestOf(old));
+export const digestOfWrite = (key: unknown, old: unknown, value: unknown): number => digestOfWriteAt(digestOf(key), old, value);
+
+/** Like `digestOfWrite`, for a key whose digest is already known. */
+export const digestOfWriteAt = (keyDigest: number, old: unknown, value: unknown): number => {
+  const withOld = mix(mix(0x5bd1_e995, keyDigest), typeof old === 'string' ? old.length : digestOf(old));
   return mix(withOld, value === ABSENT ? 0x7ff8_0007 : digestOf(value));
 };

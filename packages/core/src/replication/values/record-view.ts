@@ -1,6 +1,7 @@
 import { RECORD } from './native-container-operations.js';
 import { INSPECT, ProxyView } from './proxy-view.js';
 import { expose, type TableReader } from './tracked-object-marker.js';
+import { activeTransaction } from './transaction.js';
 import { Table } from './transactional-container.js';
 
 class Placeholder {
@@ -25,6 +26,16 @@ export class RecordView extends ProxyView<Record<string | symbol, unknown>> {
   }
 
   protected write(key: string, raw: unknown): void {
+    const transaction = activeTransaction();
+    // Fast path for a number that a slot updates repeatedly: the undo log already restores it, and nothing must be copied.
+    if (typeof raw === 'number' && transaction?.isLastLogged(this.raw, key) && transaction.snapshots.length === 0) {
+      const old = this.raw[key];
+      if (typeof old === 'number' && (old < raw || old > raw) && this.table?.overlay === undefined) {
+        transaction.recordAtLastLogged(old, raw);
+        this.raw[key] = raw;
+        return;
+      }
+    }
     (this.table ??= new Table(this.raw, RECORD)).set(key, raw);
   }
 

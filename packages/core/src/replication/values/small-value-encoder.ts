@@ -5,6 +5,7 @@
 const MAX_SMALL_VALUE_BYTES = 64;
 
 const [FIXARRAY, FIXSTR, NIL, FALSE, TRUE, UINT8, UINT16, UINT32, MAP16] = [0x90, 0xa0, 0xc0, 0xc2, 0xc3, 0xcc, 0xcd, 0xce, 0xde];
+const ARRAY16 = 0xdc;
 const [MAX_FIXINT, MAX_FIXARRAY, MAX_FIXSTR] = [0x7f, 15, 31];
 
 /** The offset that the `write` functions return for a value that this fast encoder does not support. It is beyond the size limit. */
@@ -18,7 +19,7 @@ let isEncoding = false;
 /**
  * Fast path for encoding typical commands: up to 64 bytes of unsigned integers, short ASCII strings, booleans, `null`, arrays and plain
  * objects. Returns exactly the same bytes as `msgpack()`, whose per-call setup costs more than encoding such a value. Returns undefined for
- * any other value. A value that this function encodes needs no further validation.
+ * any other value. A value that this function encodes needs no further validation. The result must not be modified.
  */
 export const encodeSmall = (value: unknown): Uint8Array | undefined => {
   if (isEncoding) return undefined;
@@ -26,12 +27,22 @@ export const encodeSmall = (value: unknown): Uint8Array | undefined => {
   try {
     const length = write(value, 0);
     if (length > MAX_SMALL_VALUE_BYTES) return undefined;
+    if (length === 1) return oneByte(scratch[0] as number);
     const bytes = new Uint8Array(length);
     for (let i = 0; i < length; i++) bytes[i] = scratch[i] as number;
     return bytes;
   } finally {
     isEncoding = false;
   }
+};
+
+/** The encodings of one byte, such as those of small integers, booleans and `null`. They are shared, because each takes 200 bytes. */
+const oneByteEncodings = new Array<Uint8Array | undefined>(256).fill(undefined);
+
+const oneByte = (byte: number): Uint8Array => {
+  const shared = oneByteEncodings[byte];
+  // Checking the contents also replaces an array whose buffer was transferred.
+  return shared?.[0] === byte ? shared : (oneByteEncodings[byte] = Uint8Array.of(byte));
 };
 
 const write = (value: unknown, at: number): number => {
@@ -92,3 +103,29 @@ const writeObject = (fields: object, at: number): number => {
   scratch[at + 2] = count;
   return next;
 };
+
+/**
+ * Fast path for decoding an array of unsigned integers, such as a batch of counts or ids. Returns the same values as `msgpack()`, or
+ * undefined for any other input, including malformed input.
+ */
+export const decodeIntegers = (bytes: Uint8Array): number[] | undefined => {
+  const head = bytes[0] ?? 0;
+  const isShort = head >= FIXARRAY && head <= FIXARRAY + MAX_FIXARRAY;
+  if (!isShort && head !== ARRAY16) return undefined;
+  let at = isShort ? 1 : 3;
+  if (at >= bytes.length || sizeOfInteger(bytes[at]!) === 0) return undefined;
+  const values = new Array<number>(isShort ? head - FIXARRAY : (bytes[1]! << 8) | bytes[2]!);
+  for (let i = 0; i < values.length; i++) {
+    const size = at < bytes.length ? sizeOfInteger(bytes[at]!) : 0;
+    if (size === 0 || at + size > bytes.length) return undefined;
+    let value = size === 1 ? bytes[at]! : 0;
+    for (let next = 1; next < size; next++) value = (value << 8) | bytes[at + next]!;
+    values[i] = value >>> 0;
+    at += size;
+  }
+  return at === bytes.length ? values : undefined;
+};
+
+/** Returns the encoded size of the unsigned integer that starts with the byte `type`, or 0 if another kind of value does. */
+const sizeOfInteger = (type: number): number =>
+  type <= MAX_FIXINT ? 1 : type === UINT8 ? 2 : type === UINT16 ? 3 : type === UINT32 ? 5 : 0;

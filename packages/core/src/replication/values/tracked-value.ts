@@ -17,7 +17,8 @@ const cloneOfViews = (value: unknown, options?: unknown): unknown => nativeClone
  */
 const wrapClone = (): Clone => {
   const before = globals.structuredClone;
-  if (before !== cloneOfViews) nativeClone = before;
+  if (before === cloneOfViews) return before;
+  nativeClone = before;
   globals.structuredClone = cloneOfViews;
   return before;
 };
@@ -84,7 +85,7 @@ export class TrackedValue {
   #end(): Transaction {
     const slot = this.#slot as Transaction;
     this.#slot = undefined;
-    globals.structuredClone = this.#outerClone;
+    if (this.#outerClone !== cloneOfViews) globals.structuredClone = this.#outerClone;
     return slot;
   }
 

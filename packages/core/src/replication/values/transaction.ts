@@ -1,4 +1,4 @@
-import { digestOfWrite } from './mutation-digest.js';
+import { digestOf, digestOfWrite, digestOfWriteAt } from './mutation-digest.js';
 import { isForeign, isObject, Owned } from './tracked-object-marker.js';
 
 /** Validates a value that a command stored, and returns a copy whose objects belong to the replicated value. */
@@ -25,6 +25,12 @@ export interface BeforeImage {
   changeDigest(): number | undefined;
 }
 
+/** An entry of an undo log. The log is a linked list, because most logs are too short to pay for an array. */
+interface UndoRecord {
+  readonly undo: () => void;
+  readonly previous: UndoRecord | undefined;
+}
+
 let active: Transaction | undefined;
 
 /** Returns the transaction of the running command or read. A single variable suffices, because both are synchronous. */
@@ -49,7 +55,7 @@ export class Transaction {
   hasWritten = false;
   /** The sum of the digests of this transaction's writes, which replicas compare to detect divergence. */
   digest = 0;
-  readonly #undoLog: (() => void)[] = [];
+  #undoLog: UndoRecord | undefined;
   #onCommit: (() => void)[] | undefined;
   #images: BeforeImage[] | undefined;
   #afterCommand: (() => void)[] | undefined;
@@ -60,6 +66,7 @@ export class Transaction {
   #stored: Map<Container, unknown[]> | undefined;
   #lastLoggedIn: object | undefined;
   #lastLoggedKey: unknown;
+  #lastLoggedKeyDigest: number | undefined;
 
   constructor(public snapshots: readonly OpenSnapshot[]) {}
 
@@ -86,7 +93,7 @@ export class Transaction {
   }
 
   onRollback(undo: () => void): void {
-    this.#undoLog.push(undo);
+    this.#undoLog = { undo, previous: this.#undoLog };
   }
 
   /**
@@ -100,6 +107,7 @@ export class Transaction {
   setLastLogged(raw: object, key: unknown): void {
     this.#lastLoggedIn = raw;
     this.#lastLoggedKey = key;
+    this.#lastLoggedKeyDigest = undefined;
   }
 
   onCommit(action: () => void): void {
@@ -117,6 +125,12 @@ export class Transaction {
   /** Adds a write to the transaction's digest, which replicas compare to detect divergence. */
   record(key: unknown, old: unknown, value: unknown): void {
     this.digest = (this.digest + digestOfWrite(key, old, value)) | 0;
+  }
+
+  /** Like `record`, for the key of the last `setLastLogged` call. */
+  recordAtLastLogged(old: number, value: number): void {
+    this.#lastLoggedKeyDigest ??= digestOf(this.#lastLoggedKey);
+    this.digest = (this.digest + digestOfWriteAt(this.#lastLoggedKeyDigest, old, value)) | 0;
   }
 
   /**
@@ -153,10 +167,14 @@ export class Transaction {
   commit(): void {
     if (this.#onCommit !== undefined) for (const action of this.#onCommit) action();
     if (this.#images !== undefined) for (const image of this.#images) this.digest = (this.digest + (image.changeDigest() ?? 0)) | 0;
-    this.#undoLog.length = 0;
+    this.#undoLog = undefined;
   }
 
   rollback(): void {
-    for (let undo = this.#undoLog.pop(); undo !== undefined; undo = this.#undoLog.pop()) undo();
+    while (this.#undoLog !== undefined) {
+      const { undo, previous } = this.#undoLog;
+      this.#undoLog = previous;
+      undo();
+    }
   }
 }

@@ -1,4 +1,4 @@
-import { type BatchCodec, type Codec, msgpack } from '../codec.js';
+import { type BatchCodec, type Codec, joinTrimmed, msgpack, TRIMMING_JOINS } from '../codec.js';
 import { decodeCommands, encodeCommands } from '../log/batch-encoding.js';
 import type { StateMachineCodecs } from '../state-machine.js';
 import { deepCopy } from './deep-copy.js';
@@ -32,8 +32,15 @@ const encodeTree = (data: unknown): Uint8Array => withTreeMark(plain.encode(tree
 
 const decode = (bytes: Uint8Array): unknown => (isMarked(bytes) ? dataOf(plain.decode(bytes.subarray(1))) : plain.decode(bytes));
 
+const hasMarked = (encoded: readonly Uint8Array[]): boolean => {
+  for (let i = 0; i < encoded.length; i++) if (isMarked(encoded[i]!)) return true;
+  return false;
+};
+
 const join = (encoded: readonly Uint8Array[]): Uint8Array =>
-  encoded.some(isMarked) ? withTreeMark(encodeCommands(encoded)) : plainBatch.join(encoded);
+  hasMarked(encoded) ? withTreeMark(encodeCommands(encoded)) : plainBatch.join(encoded);
+
+TRIMMING_JOINS.set(join, (encoded, trailerBytes) => (hasMarked(encoded) ? undefined : joinTrimmed(encoded, trailerBytes)));
 
 /** Returns a codec for commands or queries that refuses data it would alter. `subject` names the value in error messages. */
 export const argumentCodec = (subject: string, apiStyle: ApiStyle): Codec<unknown> => {

@@ -111,7 +111,7 @@ export const valueMachine = <State, Command, Result, Query, Answer>(
   };
   const execute = (command: Command, at: At): Result => {
     latestCommand = command;
-    latestAt = at;
+    if (latestAt !== at) latestAt = at;
     const requested = nextUndo;
     nextUndo = undefined;
     try {
@@ -155,7 +155,7 @@ export const valueMachine = <State, Command, Result, Query, Answer>(
   const machine: StateMachine<Command, Result, Query, Answer> & { takeWriteDigest(): number } = {
     apply(command, at) {
       const result = execute(command, at);
-      if (result instanceof Promise) {
+      if (typeof result === 'object' && result instanceof Promise) {
         // An unhandled rejection would terminate the process on every replica.
         result.catch((error) => warn(`${REJECTED_APPLY_WARNING}: ${formatThrown(error)}`));
         if (!hasWarnedAsync) warn(ASYNC_APPLY_WARNING);

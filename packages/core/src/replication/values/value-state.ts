@@ -153,16 +153,20 @@ export class ValueState<State> implements ManagedState<State> {
     const state = this.#current();
     if (!(state instanceof TrackedValue)) return undefined;
     state.begin();
-    return {
-      commit: () => state.commit(),
-      rollback: () => {
-        state.rollback();
-        resetContexts(this.#toCommandState(expose(state.root)));
-      },
-    };
+    return new ValueSlot(state, this.#resetContexts);
   }
 
+  readonly #resetContexts = (state: TrackedValue): void => resetContexts(this.#toCommandState(expose(state.root)));
+
   runCommand<Result>(command: (state: State) => Result): Result {
+    const state = this.#state;
+    // Fast path for all commands of a slot, which is small enough for V8 to inline.
+    if (state instanceof TrackedValue && state.isInSlot && !this.#isPristine && !this.#isEntries && this.isTracked)
+      return state.run(command as (root: unknown) => Result) as Result;
+    return this.#runCommand(command);
+  }
+
+  #runCommand<Result>(command: (state: State) => Result): Result {
     const state = this.#current();
     if (this.#isPristine && this.#isFormatless) this.#warnIfInitialIsAmbiguous(AMBIGUOUS_INITIAL);
     this.#isPristine = false;
@@ -359,3 +363,20 @@ const msgpackCopyIfPossible = <Value>(value: Value): Value => {
     return value;
   }
 };
+
+/** The open transaction of a slot on a tracked value. */
+class ValueSlot implements SlotTransaction {
+  constructor(
+    private readonly state: TrackedValue,
+    private readonly onRollback: (state: TrackedValue) => void,
+  ) {}
+
+  commit(): void {
+    this.state.commit();
+  }
+
+  rollback(): void {
+    this.state.rollback();
+    this.onRollback(this.state);
+  }
+}
