@@ -1,12 +1,14 @@
 import { describe, expect, test } from 'vitest';
 import { LIMITS } from '../../packages/redis-store/src/server/limits.js';
-import { ProtocolError, RequestReader } from '../../packages/redis-store/src/server/request-reader.js';
+import { MIN_CHUNKED_BYTES, ProtocolError, RequestReader, type Words } from '../../packages/redis-store/src/server/request-reader.js';
+import { STORE_COMMANDS } from '../../packages/redis-store/src/store/commands.js';
+import { requestsCodec } from '../../packages/redis-store/src/store/requests-codec.js';
 import { bulk } from './support/raw-client.js';
 
 /** The commands that are read from these pieces, and behind them why no more were. */
 const read = (...pieces: readonly string[]): readonly unknown[] => {
   const commands: unknown[] = [];
-  const reader = new RequestReader((words) => commands.push(words));
+  const reader = new RequestReader((words) => commands.push([...words]));
   try {
     for (const piece of pieces) reader.push(Buffer.from(piece, 'latin1'));
   } catch (error) {
@@ -42,6 +44,39 @@ describe('commands', () => {
     const text = bulk(...many) + bulk(...large);
     const pieces = Array.from({ length: Math.ceil(text.length / 60_000) }, (_, i) => text.slice(i * 60_000, (i + 1) * 60_000));
     expect(read(...pieces)).toEqual([many, large]);
+  });
+});
+
+describe('a long argument', () => {
+  const long = (pattern: string): string => ''.padEnd(MIN_CHUNKED_BYTES, pattern);
+  const words = ['MSET', 'k', long('\xff\r\n$1'), 'l', long('*\0\x80')];
+  const text = bulk(...words);
+
+  test('is the same wherever the input is cut around its ends', () => {
+    const input = text + bulk('PING');
+    for (const around of [30, 40 + MIN_CHUNKED_BYTES, text.length])
+      for (let at = around - 15; at < around + 15; at++)
+        expect(read(input.slice(0, at), input.slice(at, at + 1), input.slice(at + 1))).toEqual([words, ['PING']]);
+  });
+
+  test('counts as buffered until its command is complete', () => {
+    const reader = new RequestReader(() => {});
+    reader.push(Buffer.from(`*1\r\n$${MIN_CHUNKED_BYTES}\r\n`));
+    expect(reader.bufferedBytes).toBeGreaterThan(0);
+    reader.push(Buffer.from(long('x')));
+    expect(reader.bufferedBytes).toBeGreaterThanOrEqual(MIN_CHUNKED_BYTES);
+    reader.push(Buffer.from('\r\n'));
+    expect(reader.bufferedBytes).toBe(0);
+  });
+
+  test('is encoded from its chunks to the same bytes', () => {
+    const commands: Words[] = [];
+    const reader = new RequestReader((command) => commands.push(command));
+    for (let at = 0; at < text.length; at += 50_000) reader.push(Buffer.from(text.slice(at, at + 50_000), 'latin1'));
+    const chunked = commands[0]!.chunked!;
+    const call = { command: STORE_COMMANDS.get('MSET')!, args: commands[0]!.slice(1) };
+    expect(chunked.chunks).toHaveLength(4);
+    expect(Buffer.compare(requestsCodec.encode([{ ...call, chunked }]), requestsCodec.encode([call]))).toBe(0);
   });
 });
 

@@ -11,6 +11,7 @@ import { findCommand } from './commands.js';
 import { unavailable } from './error-replies.js';
 import type { LocalCommand } from './local-command.js';
 import { hasShape, shapeReply } from './reply-shape.js';
+import type { Words } from './request-reader.js';
 import { NO_REPLY } from './resp-encoder.js';
 import type { ServerState } from './server-state.js';
 import type { Session } from './session.js';
@@ -42,7 +43,7 @@ const CHANGES_SUBSCRIPTIONS = /^P?(UN)?SUBSCRIBE$/;
  * Validates a client's next command, and turns it into a task for the store or for this server. Called when the command reaches the head of
  * the connection's queue; it changes server state only when its task runs.
  */
-export const interpret = (words: readonly string[], session: Session, serverState: ServerState): Task => {
+export const interpret = (words: Words, session: Session, serverState: ServerState): Task => {
   const name = words[0]!.toUpperCase();
   // Cross-protocol scripting: a web page can make a browser send an HTTP request to a local port. The rest of that request must not be
   // executed.
@@ -72,7 +73,7 @@ export const interpret = (words: readonly string[], session: Session, serverStat
     if (timestampArgumentIndex(call) > 0 || returnsTimestamp(call)) return timestampTask(call, session, serverState);
     if (name === 'PUBLISH') return publishTask(call, session, serverState);
     if (transaction.open) return queue(session, call);
-    return blockingTask(call, session, serverState) ?? taskOf(call);
+    return blockingTask(call, session, serverState) ?? taskOf(words.chunked === undefined ? call : { ...call, chunked: words.chunked });
   }
   if (name === 'WATCH' && !transaction.open) {
     return serverState.supportsNewCommands ? transaction.watch(args, session.database) : upgradeRequired(words, session, serverState);
@@ -97,7 +98,7 @@ const fail = ({ transaction }: Session, failure: Failure): LocalTask => ({ acces
  * Returns a task that first asks the cluster for the log's format version, which determines the available commands, and then interprets the
  * command again.
  */
-const afterFormatConfirmed = (words: readonly string[], session: Session, serverState: ServerState): LocalTask => ({
+const afterFormatConfirmed = (words: Words, session: Session, serverState: ServerState): LocalTask => ({
   access: 'door',
   run: async () => {
     const failure = await serverState.logFormat.confirm();
@@ -106,13 +107,13 @@ const afterFormatConfirmed = (words: readonly string[], session: Session, server
   forStore: !session.transaction.open,
 });
 
-const upgradeRequired = (words: readonly string[], session: Session, serverState: ServerState): LocalTask =>
+const upgradeRequired = (words: Words, session: Session, serverState: ServerState): LocalTask =>
   serverState.logFormat.isInDoubt ? afterFormatConfirmed(words, session, serverState) : fail(session, UPGRADE_REQUIRED);
 
 const queue = ({ transaction }: Session, call: QueuedCall): LocalTask => ({ access: 'door', run: () => transaction.queue(call) });
 
 /** Delays a command until earlier subscription changes are confirmed, so that replies stay in order. */
-const afterSubscribing = (pending: Promise<void>, words: readonly string[], session: Session, serverState: ServerState): LocalTask => ({
+const afterSubscribing = (pending: Promise<void>, words: Words, session: Session, serverState: ServerState): LocalTask => ({
   access: 'door',
   forStore: true,
   // Run the command once the client's earlier (UN)SUBSCRIBE commands are confirmed. If they fail, the client is disconnected, and the

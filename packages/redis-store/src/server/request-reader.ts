@@ -1,3 +1,4 @@
+import { ChunkedText } from '../store/chunked-text.js';
 import { splitInlineCommand } from './inline-command-parser.js';
 import { LIMITS } from './limits.js';
 
@@ -11,6 +12,12 @@ const MAX_DIGITS = 15;
 
 /** What the parsing methods return instead of the next input offset when they need more bytes from the client. */
 const INCOMPLETE = -1;
+
+/** Length in bytes from which an argument is collected in chunks, because V8 would allocate separate memory pages for such a string. */
+export const MIN_CHUNKED_BYTES = 128 << 10;
+
+/** A command's name and arguments. `chunked` is the last argument that was collected in chunks, if any. */
+export type Words = readonly string[] & { readonly chunked?: ChunkedText };
 
 /** Size limits for one command. */
 export type CommandBounds = Readonly<Record<'words' | 'commandBytes' | 'inlineBytes', number>>;
@@ -29,7 +36,9 @@ export class RequestReader {
   /** How many bytes must be buffered before the partly received argument is complete. Parsing is not retried until then. */
   #neededLength = 0;
   /** The words of the array being parsed. */
-  #words: string[] = [];
+  #words: string[] & { chunked?: ChunkedText } = [];
+  /** The partly received long argument, its declared length, and the size of that declaration. */
+  #long: { readonly word: ChunkedText; readonly length: number; readonly headerBytes: number } | undefined;
   /** Number of words of the current request parsed so far; 0 between requests. */
   #read = 0;
   /** Number of words that the current request has declared; 0 between requests. */
@@ -44,18 +53,19 @@ export class RequestReader {
    * the next element of a command.
    */
   constructor(
-    private readonly onCommand: (words: readonly string[]) => void,
+    private readonly onCommand: (words: Words) => void,
     public bounds: CommandBounds = LIMITS,
   ) {}
 
   /** Bytes buffered for the incomplete command. */
   get bufferedBytes(): number {
-    return this.#buffered.length + this.#bytes;
+    return this.#buffered.length + this.#bytes + (this.#long === undefined ? 0 : this.#long.headerBytes + this.#long.word.text.length);
   }
 
   /** Discards the buffered input. `push` must not be called afterwards. */
   clear(): void {
     this.#buffered = '';
+    this.#long = undefined;
     this.#words = [];
   }
 
@@ -79,6 +89,7 @@ export class RequestReader {
    * or `INCOMPLETE` if more input is needed.
    */
   #readElement(text: string, at: number): number {
+    if (this.#long !== undefined) return this.#readLongWord(text, at, this.#long.word, this.#long.length);
     if (this.#count > 0) return this.#readWord(text, at);
     return text.charCodeAt(at) === STAR ? this.#readCount(text, at) : this.#readLine(text, at);
   }
@@ -102,13 +113,35 @@ export class RequestReader {
     if (length < 0 || this.#bytes + length > this.bounds.commandBytes) throw new ProtocolError(wrongLength(this.bounds));
     const end = from + length;
     if (end + 2 > text.length) {
+      if (length >= MIN_CHUNKED_BYTES) {
+        this.#long = { word: new ChunkedText(), length, headerBytes: from - at };
+        return from;
+      }
       this.#neededLength = end + 2 - at;
       return INCOMPLETE;
     }
-    this.#words[this.#read++] = text.slice(from, end);
-    this.#bytes += length;
-    if (this.#read === this.#count) this.#finish();
+    this.#addWord(text.slice(from, end));
     return end + 2;
+  }
+
+  /** Reads the next chunk of a long argument or, after the last one, the line ending. */
+  #readLongWord(text: string, at: number, word: ChunkedText, length: number): number {
+    if (word.text.length < length) {
+      const chunk = text.slice(at, at + length - word.text.length);
+      word.add(chunk);
+      return at + chunk.length;
+    }
+    if (at + 2 > text.length) return INCOMPLETE;
+    this.#long = undefined;
+    this.#words.chunked = word;
+    this.#addWord(word.text);
+    return at + 2;
+  }
+
+  #addWord(word: string): void {
+    this.#words[this.#read++] = word;
+    this.#bytes += word.length;
+    if (this.#read === this.#count) this.#finish();
   }
 
   #finish(): void {

@@ -1,5 +1,6 @@
 import type { Reply } from '../store/reply.js';
 import { Batch } from './batch.js';
+import type { Words } from './request-reader.js';
 import type { ServerReply } from './resp-encoder.js';
 import type { StoreTask } from './store-task.js';
 
@@ -31,12 +32,12 @@ const isForStore = (task: Task): boolean => task.access !== 'door' || task.forSt
 export const replyTask = (reply: ServerReply): LocalTask => ({ access: 'door', run: () => reply });
 
 /** An item in a connection's queue: the words of a command that has not been validated yet, or a ready-made task in its place. */
-type QueueEntry = readonly string[] | LocalTask;
+type QueueEntry = Words | LocalTask;
 
 const byteSizeOf = (queueEntry: QueueEntry): number => {
   if (!Array.isArray(queueEntry)) return 0;
   let bytes = 0;
-  for (const word of queueEntry as readonly string[]) bytes += word.length;
+  for (const word of queueEntry as Words) bytes += word.length;
   return bytes;
 };
 
@@ -56,7 +57,7 @@ export class TaskQueue {
   #refused = 0;
   #refusal: LocalTask | undefined;
 
-  constructor(private readonly interpret: (words: readonly string[]) => Task) {}
+  constructor(private readonly interpret: (words: Words) => Task) {}
 
   get length(): number {
     return this.#entries.length + this.#ready.length;

@@ -1,3 +1,5 @@
+import type { ChunkedText } from './chunked-text.js';
+
 /** Writes numbers and latin1 strings into one buffer whose size is known. */
 export class ByteWriter {
   #at = 0;
@@ -27,6 +29,12 @@ export class ByteWriter {
     this.varint(text.length);
     writeLatin1(this.bytes, this.#at, text);
     this.#at += text.length;
+  }
+
+  /** Writes the same bytes as `text`. */
+  chunkedText({ text, chunks }: ChunkedText): void {
+    this.varint(text.length);
+    for (const chunk of chunks) this.#at += this.bytes.write(chunk, this.#at, 'latin1');
   }
 }
 

@@ -1,3 +1,4 @@
+import type { ChunkedText } from './chunked-text.js';
 import type { StoreCommand } from './command-definition.js';
 
 /** One invocation of a Redis command: the command's definition and the client's arguments. */
@@ -6,6 +7,8 @@ export interface Call {
   readonly args: readonly string[];
   /** The number of the target database. Default: 0. */
   readonly database?: number;
+  /** One long argument in a form that is cheaper to encode. It is used only for an element of `args` that equals its text. */
+  readonly chunked?: ChunkedText;
 }
 
 /** A MULTI … EXEC transaction. Its calls run atomically, and its reply is one array. */

@@ -114,11 +114,14 @@ const callSize = ({ command, args }: Call, format: Format): number => {
   return size;
 };
 
-const writeCall = (byteWriter: ByteWriter, { command, args, database = 0 }: Call, format: Format): void => {
+const writeCall = (byteWriter: ByteWriter, { command, args, database = 0, chunked }: Call, format: Format): void => {
   byteWriter.varint(oldOp(command, args) ?? command.op);
   if (format === NEW_FORMAT) byteWriter.u8(database);
   byteWriter.varint(args.length);
-  for (const arg of args) byteWriter.text(arg);
+  for (const arg of args) {
+    if (chunked !== undefined && arg === chunked.text) byteWriter.chunkedText(chunked);
+    else byteWriter.text(arg);
+  }
 };
 
 const readCall = (reader: ByteReader, op: number, format: Format): Call => {
