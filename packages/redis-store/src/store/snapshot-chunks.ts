@@ -20,7 +20,7 @@ export class ChunkWriter {
   }
 
   end(): Buffer[] {
-    this.#finishChunk();
+    if (this.#at > 0) this.#finishChunk();
     return this.takeFull();
   }
 
@@ -52,6 +52,15 @@ export class ChunkWriter {
       this.#at += bytes.copy(this.#chunk, this.#at, at, end);
       at = end;
     }
+  }
+
+  /** Appends a large buffer as a chunk of its own, without copying it. The buffer must never change. */
+  share(bytes: Buffer): void {
+    // Copy the bytes that precede it. They are usually just a key, and would otherwise keep a whole chunk in memory.
+    const preceding = Buffer.allocUnsafeSlow(this.#at);
+    this.#chunk.copy(preceding);
+    this.#at = 0;
+    this.#full.push(preceding, bytes);
   }
 
   #finishChunk(): void {

@@ -82,7 +82,7 @@ function* pieces(
       writer.f64(deadline ?? -1);
       writer.text(key);
       if (typeof value === 'string') writer.text(value);
-      else if (Buffer.isBuffer(value)) writer.copy(value, 0, value.length);
+      else if (Buffer.isBuffer(value)) writer.share(value);
       else yield* writeCollection(writer, value);
       if (writer.hasFull) yield* writer.takeFull();
     }
