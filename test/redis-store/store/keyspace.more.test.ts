@@ -100,13 +100,17 @@ test('patterns match as Redis matches them', () => {
 });
 
 describe('a snapshot', () => {
-  test.runIf(isLong)('comes in chunks of at most 64 KiB, and restores from chunks of any size', () => {
+  test.runIf(isLong)('comes in chunks of at most 64 KiB, except for values kept as bytes, and restores from chunks of any size', () => {
     const replica = new Replica();
     for (let i = 0; i < 2000; i++) replica.run('SET', `key${i}`, 'v'.repeat(i % 200), ...(i % 3 === 0 ? ['PX', i + 1] : []));
     replica.run('SET', 'large', '\xfe'.repeat(300_000));
+    // A read turns the value into a string.
+    replica.run('GET', 'large');
+    replica.run('SET', 'bytes', '\xfd'.repeat(200_000));
     const pieces = [...replica.machine.snapshot()];
     expect(pieces.length).toBeGreaterThan(5);
-    expect(Math.max(...pieces.map(({ length }) => length))).toBe(64 << 10);
+    const lengths = pieces.map(({ length }) => length).sort((a, b) => b - a);
+    expect(lengths.slice(0, 2)).toEqual([200_000, 64 << 10]);
     const whole = Buffer.concat(pieces);
     for (const size of [7, 1000, whole.length]) {
       const cut = Array.from({ length: Math.ceil(whole.length / size) }, (_, i) => whole.subarray(i * size, (i + 1) * size));
