@@ -81,11 +81,11 @@ const schedulerOf = (now: () => number, startTimer: StartTimer): SchedulerLike =
  * next iteration of the event loop, and other work on a timer. An error that work throws becomes an uncaught exception, and does not affect
  * other work.
  */
-export const schedulerOn = (now: () => number): NodeScheduler => ({
-  ...schedulerOf(now, startCoalescedTimer),
-  exact: schedulerOf(now, startExactTimer),
-  defer: inMicrotask,
-});
+export const schedulerOn = (now: () => number): NodeScheduler => {
+  const scheduler = { ...schedulerOf(now, startCoalescedTimer), exact: schedulerOf(now, startExactTimer) };
+  // `defer` is not enumerable, so that a copy which overrides `schedule` receives all work.
+  return Object.defineProperty(scheduler, 'defer', { value: inMicrotask });
+};
 
 /** The default scheduler of a node, on the platform's monotonic clock. */
 export const monotonicScheduler: NodeScheduler = schedulerOn(() => performance.now());
