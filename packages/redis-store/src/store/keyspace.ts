@@ -7,12 +7,14 @@ import { MAX_EXPIRED_KEYS_PER_ADVANCE, MAX_PAGE_BYTES } from './limits.js';
 import { OverdueKeyError, type OverdueKeyPolicy } from './overdue-key-error.js';
 import { PagedString } from './paged-string.js';
 import type { PackedText } from './record-block.js';
+import { PackedEntry } from './record-block.js';
 import { ordered, type Page } from './trie.js';
 import { type VersionGenerator, Watches } from './watches.js';
 import { chargeBytes, chargeReads } from './work-counter.js';
 
 /** True if the key holds a Redis stream. Removing such a key must wake the clients that are blocked on it in XREADGROUP. */
-const isStream = (entry: Entry): boolean => !holdsPlainString(entry) && (entry.value as Collection).staysEmpty;
+const isStream = (entry: Entry): boolean =>
+  !(entry instanceof PackedEntry) && !holdsPlainString(entry) && (entry.value as Collection).staysEmpty;
 
 /**
  * The fixed work charged for each page of a scan, as a number of element reads (`work-counter.ts`). Even the shortest page reads a whole

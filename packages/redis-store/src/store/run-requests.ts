@@ -41,7 +41,7 @@ const checkRead = ({ command }: Call): void => {
  * query finds an expired key (`OverdueKeyError`). Requests without a reply were not executed.
  */
 export const runRequests = (requests: Requests, databases: Databases): readonly Reply[] => {
-  const replies: Reply[] = [];
+  let replies: Reply[] = [];
   let remainingBytes = MAX_REPLY_BYTES;
   let steps = SHORT_SCRIPT_STEPS;
   for (const request of requests) {
@@ -54,7 +54,9 @@ export const runRequests = (requests: Requests, databases: Databases): readonly 
       throw error;
     }
     steps -= databases.scriptSteps + databases.commandSteps;
-    replies.push(reply);
+    // Most batches hold one request, and a first `push` would allocate space for 17.
+    if (replies.length === 0) replies = [reply];
+    else replies.push(reply);
     remainingBytes -= replyWeight(reply);
     if (remainingBytes <= 0 || steps <= 0) return replies;
   }
