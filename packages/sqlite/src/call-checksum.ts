@@ -19,6 +19,10 @@ const DEFINITIONS_SQL = `
   FROM sqlite_schema s LEFT JOIN pragma_table_list t ON t.schema = 'main' AND t.name = s.name
   WHERE s.name NOT GLOB '_synod*' AND s.name NOT GLOB 'sqlite_*' AND t.type IS NOT 'shadow'`;
 
+/** Returns a digest of the definitions of all tables, indexes, views and triggers. */
+export const definitionsDigest = (db: Connection): number =>
+  (db.prepare(DEFINITIONS_SQL).raw().all() as [string, string][]).reduce((sum, [, sql]) => (sum + normalizedSqlDigest(sql)) >>> 0, 0);
+
 /**
  * Returns the checksum of a new database: its definitions, and the rows that `schema` put in ordinary tables. Equal writes have equal effects
  * only from an equal start, and each node creates its database from its own program.

@@ -1,6 +1,6 @@
 import { extendDigest } from '@synod/core/consensus';
 import { ApplyProgress } from './apply-progress.js';
-import { initialChecksum, normalizedSqlDigest } from './call-checksum.js';
+import { definitionsDigest, initialChecksum, normalizedSqlDigest } from './call-checksum.js';
 import type { Db } from './call-types.js';
 import type { SqlEnvironment } from './deterministic-functions.js';
 import type { Connection, Statement } from './driver-types.js';
@@ -51,6 +51,8 @@ export class Database {
   #postponedCommits = 0;
   #bytes: number | undefined;
   readonly #metadata: Metadata;
+  /** The digest of the schema after the last applied command, which excludes drafts, and the schema epoch at which it was computed. */
+  #definitions = { digest: 0, epoch: -1 };
 
   /** `schema` is the SQL that creates the tables of a new database. Rethrows SQLite's errors. */
   constructor(at: string | Uint8Array, schema: string, environment: () => SqlEnvironment) {
@@ -80,6 +82,7 @@ export class Database {
       this.#version = version;
       this.#statements = prepareControlStatements(db);
       this.#pageBytes = db.pragma('page_size', { simple: true }) as number;
+      this.#updateDefinitions();
     } catch (error) {
       db.close();
       throw error;
@@ -249,6 +252,19 @@ export class Database {
   }
 
   /**
+   * The checksum for write verification. It includes the schema in every log format, because a new node replays the log onto the `schema` of
+   * its own program, where an edited constraint can delete rows that no trigger sees.
+   */
+  get checksum(): number {
+    return extendDigest(extendDigest(0, this.runner.digest), this.#definitions.digest);
+  }
+
+  #updateDefinitions(): void {
+    const epoch = this.runner.schemaEpoch;
+    if (epoch !== this.#definitions.epoch) this.#definitions = { digest: definitionsDigest(this.#db), epoch };
+  }
+
+  /**
    * Executes one write function call from the log. If `run` throws, its changes are rolled back and `onError` provides the result. A
    * failure of the database itself, such as a full disk, is thrown even if `run` caught it.
    */
@@ -274,6 +290,7 @@ export class Database {
       this.#begin();
       const result = run(isApplied);
       this.#checkUsable();
+      this.#updateDefinitions();
       this.progress.recordResult(slot, result);
       return result;
     } catch (error) {
@@ -325,6 +342,7 @@ export class Database {
     }
     this.#checkUsable();
     if (hasSavepoint) this.#statements.release.run();
+    this.#updateDefinitions();
     this.progress.recordResult(slot, result);
     return result;
   }
@@ -374,6 +392,7 @@ export class Database {
     });
     this.#version = version;
     this.runner.digest = digest;
+    this.#updateDefinitions();
     this.progress.markApplied(slot);
   }
 

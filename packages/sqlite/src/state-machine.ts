@@ -89,7 +89,7 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
   readonly #turnMonitor: TurnMonitor | undefined;
   /** The log slot of the most recently applied command, or -1 before the first. */
   #slot = -1;
-  /** The slot after the last call of a named write function. */
+  /** The slot after the last call of a named write function, or after the first command, which builds on this program's `schema`. */
   #namedCallsEnd = 0;
   /** The last slot that ran a migration or named calls, rather than being answered from stored results. */
   #executedSlot = -1;
@@ -114,8 +114,8 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
     if (rules !== NO_FUNCTIONS)
       this.verification = {
         end: () => this.#namedCallsEnd,
-        checksum: (next) => (next < this.#database.progress.found ? undefined : this.#database.runner.digest >>> 0),
-        slotDigest: (slot) => (slot === this.#executedSlot ? this.#database.runner.digest >>> 0 : undefined),
+        checksum: (next) => (next < this.#database.progress.found ? undefined : this.#database.checksum),
+        slotDigest: (slot) => (slot === this.#executedSlot ? this.#database.checksum : undefined),
         setFormat: (format) => {
           this.#isFormat9 = format >= COMPLETE_CHECKSUM_FORMAT;
         },
@@ -261,7 +261,7 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
   apply(command: Command, at: At): EncodedReply {
     const db = this.#database;
     if (db.failure !== undefined) throw db.failure;
-    if (isNamed(command)) this.#namedCallsEnd = at.index + 1;
+    if (isNamed(command) || db.progress.next === 0) this.#namedCallsEnd = at.index + 1;
     if (at.index < db.progress.found) {
       const storedResult = db.progress.replayedResult(at.index);
       if (storedResult !== undefined) return new EncodedReply(storedResult);

@@ -1,5 +1,5 @@
 import type { RunningNode } from '@synod/core';
-import { type Db, sqlite } from '@synod/sqlite';
+import { type Db, sqlite, sqliteDatabase } from '@synod/sqlite';
 import { firstValueFrom } from 'rxjs';
 import { beforeAll, expect, test } from 'vitest';
 import { NO_FUNCTIONS } from '../../../packages/sqlite/dist/call-types.js';
@@ -83,6 +83,29 @@ test('a node whose schema differs is repaired, and one that only wrote it otherw
   await expect.poll(() => said.join()).toContain('serves again');
   expect(said.filter((line) => line.includes('sets its state aside'))).toEqual([expect.stringContaining('differently from a and b')]);
   expect(nodes.map((node) => node.status().state)).toEqual(['running', 'running', 'running']);
+});
+
+const uniqueIn = (columns: string, format: number) =>
+  sqlite({
+    schema: `CREATE TABLE items (id INTEGER PRIMARY KEY, name TEXT, UNIQUE (${columns}) ON CONFLICT REPLACE)`,
+    write: same.write,
+    read: same.read,
+    settings: { format },
+  });
+
+test.each([7, 8, 9])('in format %i, a node whose edited constraint replaces rows is repaired before it serves them', async (format) => {
+  const [original, edited] = [uniqueIn('name, id', format), uniqueIn('name', format)];
+  const { nodes } = await nodesWith(original, original, edited);
+  for (let i = 0; i < 2; i++) await nodes[0]?.of(original).add('pen', PATIENT);
+  expect(await nodes[2]?.of(edited).count(undefined, PATIENT)).toBe(2);
+});
+
+test('an edited constraint is also noticed if the database has only ever run statements', async () => {
+  const original = sqliteDatabase({ from: uniqueIn('name, id', 9) });
+  const edited = sqliteDatabase({ from: uniqueIn('name', 9) });
+  const { nodes } = await nodesWith(original, original, edited);
+  await nodes[0]?.of(original).execute("INSERT INTO items VALUES (1, 'pen'), (2, 'pen')", [], PATIENT);
+  expect((await nodes[2]?.of(edited).execute('SELECT count(*) FROM items', [], PATIENT))?.values).toEqual([[2]]);
 });
 
 test('replicas compare the stored values, and not the text of statements', () => {
