@@ -23,18 +23,18 @@ const changeAndDeploy = (deployment: Deployment, change: Parameters<Node['member
 describe.each(seeds(1, 8))('a new majority with a changed program undoes no acknowledged write: seed %i', (seed) => {
   const delayMs = (seed % 4) * 500;
 
-  test('after two of the three nodes that recorded it are removed', () => {
+  test.each([[['d', 'e']], [['a', 'd', 'e']]])('after %j, which recorded it, are removed', (remove) => {
     const deployment = new Deployment(seed, colocated([...IDS, 'd', 'e']));
     writeWithout(deployment, ['b', 'c']);
     for (const id of ['d', 'e']) deployment.world.crash(id);
-    changeAndDeploy(deployment, { remove: ['d', 'e'] }, delayMs);
+    changeAndDeploy(deployment, { remove }, delayMs);
     expect(deployment.missing()).toEqual([[], [], []]);
   });
 
-  test('after a single node grows to three', () => {
+  test.each([[[]], [['a']]])('after two nodes join a single one, and %j leave', (remove) => {
     const deployment = new Deployment(seed, colocated(['a']), () => ORIGINAL, ['b', 'c']);
     writeWithout(deployment, ['b', 'c']);
-    changeAndDeploy(deployment, { add: ['b', 'c'], force: true }, delayMs);
+    changeAndDeploy(deployment, { add: ['b', 'c'], remove, force: true }, delayMs);
     expect(deployment.missing()).toEqual([[], [], []]);
   });
 

@@ -251,11 +251,11 @@ export class Repair {
 
   /**
    * The learners from which the replacement snapshot may be fetched: those of the recorded majority or, if all of them have left the
-   * cluster, any other learner.
+   * cluster, also any other learner. Former members stay candidates, because all current ones may be under repair.
    */
   get #donors(): readonly string[] {
     const remaining = this.#others.filter((node) => this.#record.donors.includes(node));
-    return remaining.length > 0 ? remaining : this.#others;
+    return remaining.length > 0 ? remaining : [...this.#record.donors, ...this.#others];
   }
 
   #isMajority(count: number): boolean {

@@ -50,6 +50,8 @@ export interface VerifierHost {
 export class WriteVerifier {
   readonly #log: ChecksumLog;
   readonly #peers = new Map<string, PeerChecksums>();
+  /** The learners that the last membership change removed. They may hold the only verified state. */
+  readonly #formerPeers = new Map<string, PeerChecksums>();
   readonly #startedAt: number;
   #withheld: WithheldReply[] = [];
   /** The position of the state that was recovered or installed. Which commands produced it is unknown, so it needs verification. */
@@ -143,6 +145,7 @@ export class WriteVerifier {
   /** Drops the checksums and the withheld replies, because they belong to an obsolete state. Proposers retry. */
   #discard(standing: Standing): void {
     this.#withheld = [];
+    this.#formerPeers.clear();
     this.#log.clear();
     this.#forgetComparisons(standing);
   }
@@ -208,7 +211,9 @@ export class WriteVerifier {
   update(): void {
     if (this.replica.isInDoubt) return;
     this.#record();
-    for (const node of this.#peers.keys()) if (!this.roster.learners.includes(node)) this.#peers.delete(node);
+    this.#removeNonMembers();
+    const formerDonors = overrulingPeers(this.#log, this.replica.next, this.#formerPeers);
+    if (formerDonors.length > 0) return this.#repair(formerDonors, false);
     const peers = this.#others.map((node) => this.#peer(node));
     for (const peer of peers) peer.compare(this.#log.history);
     const quorum = this.#quorum;
@@ -233,6 +238,14 @@ export class WriteVerifier {
     if (this.#isTimerRunning || this.#waitingSince === undefined) return;
     this.#isTimerRunning = true;
     this.effects.startTimer('verification', this.retryMs, { kind: 'verificationTimer' });
+  }
+
+  #removeNonMembers(): void {
+    for (const [node, peer] of this.#peers) {
+      if (this.roster.learners.includes(node)) continue;
+      this.#peers.delete(node);
+      if (this.roster.membership.before?.members.some((member) => member.node === node)) this.#formerPeers.set(node, peer);
+    }
   }
 
   get #quorum(): number {
