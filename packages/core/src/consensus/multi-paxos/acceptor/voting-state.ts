@@ -45,6 +45,7 @@ import {
   votesRecord,
   votesRecordChunks,
 } from './acceptor-log.js';
+import { DeferredCheckpoint } from './deferred-checkpoint.js';
 import type { VotedLog } from './voted-log.js';
 
 /** Time in ms without a vote after which the commit index is persisted in a write of its own. */
@@ -56,6 +57,10 @@ const COMMIT_PERSIST_DELAY_MS = 500;
 const MAX_RETAINED_LOG_FRACTION = 0.5;
 /** When disk space is low, a checkpoint must free at least this many times its own size. */
 const MIN_CHECKPOINT_GAIN_FACTOR = 2;
+/** Size in bytes of the retained votes from which a checkpoint waits for their truncation. Fewer are cheap to write again. */
+export const MIN_DEFERRED_VOTE_BYTES = 8 * 1024 * 1024;
+/** Max size of the records that a deferred checkpoint may keep on disk, as a multiple of `snapshot.bytes`. */
+const MAX_DEFERRED_LOG_FACTOR = 2;
 
 /**
  * An acceptor's promise, its votes and its voting eligibility. The node's `DurabilityGate` ensures that every change is durable before the
@@ -72,6 +77,8 @@ export class Voting {
   /** Bytes that votes have added to the node's log since the last checkpoint. */
   #loggedBytes: number;
   #checkpointing = false;
+  /** The pending checkpoint, if it was deferred. */
+  #deferred: DeferredCheckpoint | undefined;
   readonly #time: LogTimeEstimator;
   /** The last commit index that was persisted. */
   #recordedCommit: number;
@@ -293,7 +300,9 @@ export class Voting {
   }
 
   #truncate(below: number, ballot?: Ballot): void {
-    if (this.log.truncate(below) && this.context.tracing) this.effects.trace({ event: 'truncate', below, ballot } satisfies ConsensusEvent);
+    if (!this.log.truncate(below)) return;
+    this.#deferred?.truncated();
+    if (this.context.tracing) this.effects.trace({ event: 'truncate', below, ballot } satisfies ConsensusEvent);
   }
 
   #beginAt(first: number): void {
@@ -302,13 +311,28 @@ export class Voting {
     this.effects.persist(headRecord(this.#state));
   }
 
-  /** Writes a checkpoint once the log has grown by the checkpoint's own size, so that the cost stays proportional to the votes. */
+  /** Starts a checkpoint once the log has grown by the checkpoint's own size, so that the cost stays proportional to the votes. */
   checkpointIfDue(): void {
+    if (this.#deferred !== undefined && this.#shouldRelease(this.#deferred)) this.#deferred.release();
     if (this.#checkpointing || this.#loggedBytes < this.#checkpointThreshold) return;
     if (this.log.truncatedBelow === 0) return;
     this.#checkpointing = true;
+    const deferred = this.#shouldDefer ? new DeferredCheckpoint(this.#state, this.#loggedBytes) : undefined;
+    this.#deferred = deferred;
     this.#loggedBytes = 0;
-    this.effects.checkpoint(acceptorCheckpoint(this.#state), { kind: 'checkpointed' });
+    if (deferred === undefined) this.effects.checkpoint(acceptorCheckpoint(this.#state), { kind: 'checkpointed' });
+    else this.effects.checkpoint(deferred, { kind: 'checkpointed' }, () => deferred.released$);
+  }
+
+  /** True if a checkpoint would rewrite many votes now, and the records that it replaces can stay on disk for another snapshot interval. */
+  get #shouldDefer(): boolean {
+    const maxLoggedBytes = MAX_DEFERRED_LOG_FACTOR * this.options.snapshot.bytes;
+    return this.log.bytes >= MIN_DEFERRED_VOTE_BYTES && this.#loggedBytes <= maxLoggedBytes && !this.room.isLow;
+  }
+
+  /** Returns true if a deferred checkpoint cannot shrink any further, or if the disk needs the space that it frees. */
+  #shouldRelease({ bytes, replacedBytes, followsTruncation }: DeferredCheckpoint): boolean {
+    return bytes === 0 || !followsTruncation || (replacedBytes >= MIN_CHECKPOINT_GAIN_FACTOR * bytes && this.room.isLow);
   }
 
   /**
@@ -324,6 +348,7 @@ export class Voting {
 
   checkpointed(): void {
     this.#checkpointing = false;
+    this.#deferred = undefined;
     this.checkpointIfDue();
   }
 
