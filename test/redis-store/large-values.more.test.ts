@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { STORE_COMMANDS } from '../../packages/redis-store/src/store/commands.js';
 import { Databases } from '../../packages/redis-store/src/store/databases.js';
+import { MAX_UNHASHED_BYTES, withoutDigest } from '../../packages/redis-store/src/store/deferred-hashing.js';
 import { KeyValueMachine } from '../../packages/redis-store/src/store/key-value-machine.js';
 import { LargeSet, MAX_UNDECODED_BYTES, MIN_LARGE_VALUE_BYTES } from '../../packages/redis-store/src/store/large-value-write.js';
 import { MAX_VALUE_BYTES } from '../../packages/redis-store/src/store/limits.js';
@@ -65,5 +66,67 @@ describe('a large value that a replica keeps as bytes', () => {
       expect(withBytes.digest()).toBe(withStrings.digest());
       expect(snapshotOf(withBytes) === snapshotOf(withStrings)).toBe(true);
     }
+  });
+});
+
+test('a snapshot shares the bytes of large values, and restores the state at which it was taken', () => {
+  const [machine, restored] = [new KeyValueMachine(), new KeyValueMachine()];
+  const value = Buffer.from(LARGE, 'latin1');
+  machine.apply([call('SET', 'small', 'v'), ...['k', ''].map((key) => new LargeSet(SET.command, 0, key, value))], { index: 0, time: 1 });
+  const [snapshot, digest] = [machine.snapshot(), machine.digest()];
+  machine.apply([call('DEL', 'k')], { index: 1, time: 1 });
+  expect([...snapshot].filter((chunk) => chunk === value)).toHaveLength(2);
+  restored.restore(snapshot);
+  expect(restored.digest()).toBe(digest);
+});
+
+describe('the hashing of a large value', () => {
+  const OVERWRITE = call('SET', 'k', text(LARGE.length, 1));
+  const afterRunning = (requests: readonly Request[]): Databases => {
+    const databases = new Databases();
+    for (const request of requests) runRequests([request], databases);
+    return databases;
+  };
+
+  test('is deferred from the second write of its key until the digest is read', () => {
+    expect(afterRunning([decoded(SET)]).unhashedBytes).toBe(0);
+    const databases = afterRunning([SET, SET, OVERWRITE].map(decoded));
+    expect(databases.unhashedBytes).toBe(LARGE.length);
+    expect(databases.digest).toBe(afterRunning([OVERWRITE]).digest);
+    expect(databases.unhashedBytes).toBe(0);
+  });
+
+  const COMMANDS = ['GET k', 'DEL k', 'SET k small', 'APPEND k tail', 'PEXPIRE k 9000', 'RENAME k l', 'COPY k l', 'MOVE k 1', 'FLUSHALL'];
+  const parsed = (line: string): Call => call(...(line.split(' ') as [string]));
+
+  test.each(COMMANDS)('gives the digest of a string if it is deferred across %s', (line) => {
+    const requests = [SET, OVERWRITE, parsed(line)];
+    expect(afterRunning(requests.map(decoded)).digest).toBe(afterRunning(requests).digest);
+  });
+
+  test.each(['DEL k', 'FLUSHDB', 'DEBUG DIGEST'])('gives the earlier digest after a rollback of a deferred write and %s', (line) => {
+    const databases = afterRunning([SET, OVERWRITE].map(decoded));
+    const undo: (() => void)[] = [];
+    databases.at(0).recordTo(undo);
+    runRequests([decoded(SET), parsed(line)], databases);
+    databases.at(0).recordTo(undefined);
+    for (const step of undo.reverse()) step();
+    expect(databases.digest).toBe(afterRunning([OVERWRITE]).digest);
+  });
+
+  test('is not caused by a status that needs no digest', () => {
+    const machine = new KeyValueMachine();
+    machine.apply([SET, OVERWRITE].map(decoded), { index: 0, time: 1 });
+    expect(withoutDigest(() => machine.digest())).toBe('');
+    expect(machine.digest()).toBe(afterRunning([OVERWRITE]).digest);
+  });
+
+  test.runIf(isLong)('is deferred neither beyond a limit for all databases, nor for a key that is rarely overwritten', () => {
+    const value = Buffer.alloc(MAX_VALUE_BYTES, 'v');
+    const numbers = [...Array(MAX_UNHASHED_BYTES / value.length + 1).keys()];
+    const toDatabases = numbers.map((database) => new LargeSet(SET.command, database, 'k', value));
+    expect(afterRunning([...toDatabases, ...toDatabases]).unhashedBytes).toBe(MAX_UNHASHED_BYTES);
+    const toKeys = numbers.map((key) => new LargeSet(SET.command, 0, `k${key}`, value));
+    expect(afterRunning([...toKeys, ...toKeys]).unhashedBytes).toBe(0);
   });
 });

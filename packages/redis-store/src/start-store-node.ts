@@ -23,6 +23,7 @@ import { remarkOf } from './peer-password-check.js';
 import { readPem } from './pem-file.js';
 import type { Backend, StoreClient } from './server/backend-interface.js';
 import { ObservedMachine, PeerChannel } from './server/peers/peer-channel.js';
+import { withoutDigest } from './store/deferred-hashing.js';
 import { LocalListeners } from './store/local-listeners.js';
 import { TimestampedMachine } from './store/timestamped-machine.js';
 import { UnorderedClient } from './unordered/client.js';
@@ -154,5 +155,5 @@ const storeNode = (node: RunningNode): Omit<StoreNode, 'client'> => {
   node.events$.subscribe(({ event, reason }) => {
     if (event === 'generation refused') refusal ??= String(reason);
   });
-  return { node, members: node.members, group: STORE, status: () => node.status(), refusal: () => refusal };
+  return { node, members: node.members, group: STORE, status: () => withoutDigest(() => node.status()), refusal: () => refusal };
 };

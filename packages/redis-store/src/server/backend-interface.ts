@@ -22,6 +22,7 @@ export interface Backend {
    * if the store has no log.
    */
   readonly peers?: PeerChannel;
+  /** Returns the node's status, which may lack the state's current digest. */
   status(): NodeStatus;
   /** Returns the reason why the other nodes do not let this node vote, if they have reported one. */
   refusal(): string | undefined;

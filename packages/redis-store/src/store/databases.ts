@@ -63,6 +63,11 @@ export class Databases {
     return next;
   }
 
+  /** Total bytes of the values that the next read of `digest` has to hash. */
+  get unhashedBytes(): number {
+    return this.#all.reduce((bytes, keys) => bytes + (keys?.unhashedBytes ?? 0), 0);
+  }
+
   /**
    * A hash of the whole state, as 16 hex digits, for comparing replicas. It is equal wherever the same entries are in the same databases.
    */

@@ -1,4 +1,5 @@
 import type { Collection } from './collections/collection.js';
+import { Fingerprint } from './fingerprint.js';
 import type { PagedString } from './paged-string.js';
 import type { Item } from './trie.js';
 
@@ -18,23 +19,39 @@ export interface Entry extends Item {
 /**
  * An entry whose large string value has not been read yet, and is still kept as the bytes of the command that wrote it. Decoding is
  * deferred because V8 maps new pages for every large string, which costs more than the rest of a write, and most replicas never read the
- * value.
+ * value. The content hash is computed on first use, too.
  */
 export class UndecodedEntry implements Entry {
   readonly deadline = undefined;
   heapIndex = -1;
   readonly length: number;
   #value: Buffer | string;
+  #fingerprint: Fingerprint | undefined;
 
+  /** `position` is the total size in bytes of the large values that were written to the database before this one. */
   constructor(
     readonly key: string,
     readonly hash: number,
     bytes: Buffer,
-    readonly a: number,
-    readonly b: number,
+    readonly position: number,
   ) {
     this.#value = bytes;
     this.length = bytes.length;
+  }
+
+  get a(): number {
+    return this.#hashed().a;
+  }
+
+  get b(): number {
+    return this.#hashed().b;
+  }
+
+  #hashed(): Fingerprint {
+    if (this.#fingerprint !== undefined) return this.#fingerprint;
+    const value = this.#value;
+    this.#fingerprint = new Fingerprint().start(this.key);
+    return typeof value === 'string' ? this.#fingerprint.feed(value) : this.#fingerprint.feedBytes(value, 0, value.length);
   }
 
   /** Decodes the value on first use, and releases the bytes. */

@@ -1,4 +1,5 @@
 import type { At } from '@synod/core';
+import { isDigestNeeded } from './deferred-hashing.js';
 import type { Reply } from './reply.js';
 import type { Requests } from './request-types.js';
 import { checkQuery, runRequests } from './run-requests.js';
@@ -24,7 +25,7 @@ export class KeyValueMachine extends StoreMachine {
   }
 
   digest(): string {
-    return this.databases.digest;
+    return isDigestNeeded() || this.databases.unhashedBytes === 0 ? this.databases.digest : '';
   }
 
   deadline(): number | undefined {

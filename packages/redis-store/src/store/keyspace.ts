@@ -1,4 +1,5 @@
 import type { Collection, CollectionClass } from './collections/collection.js';
+import { MAX_UNHASHED_BYTES } from './deferred-hashing.js';
 import { type Entry, holdsPlainString, type StringEntry, UndecodedEntry, WrongType } from './entry.js';
 import { Entries, type FrozenEntries } from './entry-table.js';
 import { avalanche, Fingerprint } from './fingerprint.js';
@@ -37,6 +38,10 @@ export class Keyspace {
   #isQuiet = false;
   #digestA = 0;
   #digestB = 0;
+  /** The entries that `#digestA` and `#digestB` do not include yet. One that is replaced before the digest is read is never hashed. */
+  #unhashed = new Set<UndecodedEntry>();
+  /** Total bytes that `setBytes` has written. */
+  #largeBytesWritten = 0;
   readonly #fingerprint = new Fingerprint();
   /**
    * The key that was hashed last. `#keyA` and `#keyB` cache the two halves of its hash, so that repeated access to a key hashes it once.
@@ -76,6 +81,13 @@ export class Keyspace {
     return this.#entries.undecodedBytes;
   }
 
+  /** Total bytes of the values that the next read of `lanes` has to hash. */
+  get unhashedBytes(): number {
+    let bytes = 0;
+    for (const { length } of this.#unhashed) bytes += length;
+    return bytes;
+  }
+
   /** Number of keys that have a deadline. */
   get expiring(): number {
     return this.#entries.expiring;
@@ -90,6 +102,8 @@ export class Keyspace {
    * regardless of insertion order.
    */
   get lanes(): readonly [number, number] {
+    for (const entry of this.#unhashed) this.#count(entry, 1);
+    this.#unhashed.clear();
     return [this.#digestA, this.#digestB];
   }
 
@@ -128,13 +142,17 @@ export class Keyspace {
 
   /**
    * Sets a key to a large string value that is given as raw bytes, without an expiry time. The buffer is not copied, so it must never
-   * change.
+   * change. With `mayDeferHash`, the value of a frequently overwritten key is not hashed until the digest is read.
    */
-  setBytes(key: string, bytes: Buffer): void {
+  setBytes(key: string, bytes: Buffer, mayDeferHash: boolean): void {
     const hash = this.#locate(key);
     chargeBytes(bytes.length);
-    const { a, b } = this.#fingerprint.feedBytes(bytes, 0, bytes.length);
-    this.#replace(new UndecodedEntry(key, hash, bytes, a, b));
+    const previous = this.#entries.get(key, hash);
+    const entry = new UndecodedEntry(key, hash, bytes, this.#largeBytesWritten);
+    this.#largeBytesWritten += bytes.length;
+    const isDeferred = mayDeferHash && previous instanceof UndecodedEntry && entry.position - previous.position < MAX_UNHASHED_BYTES;
+    if (isDeferred) this.#unhashed.add(entry);
+    this.#replace(entry, isDeferred);
   }
 
   /** Replaces the value and keeps the deadline. */
@@ -192,7 +210,7 @@ export class Keyspace {
   delete(key: string): boolean {
     const removed = this.#entries.delete(key, this.#locate(key));
     if (removed === undefined) return false;
-    this.#count(removed, -1);
+    this.#uncount(removed);
     this.#undo?.push(() => this.#replace(removed));
     if (isStream(removed)) this.changed(key);
     // An expired key counts as absent even before it is removed.
@@ -202,12 +220,13 @@ export class Keyspace {
   }
 
   clear(): void {
-    const [entries, a, b] = [this.#entries, this.#digestA, this.#digestB];
+    const [entries, unhashed, a, b] = [this.#entries, this.#unhashed, this.#digestA, this.#digestB];
     this.#undo?.push(() => {
-      [this.#entries, this.#digestA, this.#digestB] = [entries, a, b];
+      [this.#entries, this.#unhashed, this.#digestA, this.#digestB] = [entries, unhashed, a, b];
     });
     this.watches.markAllDeleted();
     this.#entries = new Entries();
+    this.#unhashed = new Set();
     [this.#digestA, this.#digestB] = [0, 0];
   }
 
@@ -334,13 +353,18 @@ export class Keyspace {
     this.#replace({ key, hash, value, a, b, deadline: at });
   }
 
-  #replace(entry: Entry): void {
+  #replace(entry: Entry, isHashDeferred = false): void {
     const previous = this.#entries.set(entry);
     if (this.watches.size > 0) this.watches.markChanged(entry.key, true);
     if (holdsPlainString(entry) ? previous !== undefined && isStream(previous) : !this.#isQuiet) this.changed(entry.key);
     this.#undo?.push(() => (previous === undefined ? this.delete(entry.key) : this.#replace(previous)));
-    this.#count(entry, 1);
-    if (previous !== undefined) this.#count(previous, -1);
+    if (!isHashDeferred) this.#count(entry, 1);
+    if (previous !== undefined) this.#uncount(previous);
+  }
+
+  /** Removes an entry from the digest. */
+  #uncount(entry: Entry): void {
+    if (!(entry instanceof UndecodedEntry && this.#unhashed.delete(entry))) this.#count(entry, -1);
   }
 
   #count({ a, b, deadline }: Pick<Entry, 'a' | 'b' | 'deadline'>, sign: 1 | -1): void {

@@ -1,6 +1,7 @@
 import { getHeapStatistics } from 'node:v8';
 import type { StoreCommand } from './command-definition.js';
 import type { Databases } from './databases.js';
+import { MAX_UNHASHED_BYTES } from './deferred-hashing.js';
 import type { Keyspace } from './keyspace.js';
 import { MAX_VALUE_BYTES } from './limits.js';
 import { OK, type Reply, VALUE_TOO_LARGE } from './reply.js';
@@ -51,8 +52,9 @@ export class LargeSet implements Call {
     const { command, database, key, value } = this;
     const run = (keys: Keyspace, _args: readonly string[], databases: Databases): Reply => {
       if (value.length > MAX_VALUE_BYTES) return VALUE_TOO_LARGE;
+      const mayDeferHash = databases.unhashedBytes + value.length <= MAX_UNHASHED_BYTES;
       if (undecodedBytesIn(databases) + value.length > MAX_UNDECODED_BYTES) keys.set(key, value.toString('latin1'));
-      else keys.setBytes(key, value.length >= MIN_VIEW_FRACTION * value.buffer.byteLength ? value : Buffer.from(value));
+      else keys.setBytes(key, value.length >= MIN_VIEW_FRACTION * value.buffer.byteLength ? value : Buffer.from(value), mayDeferHash);
       return OK;
     };
     return { command: { ...command, run }, database, args: [] };

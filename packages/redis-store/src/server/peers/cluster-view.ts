@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { Member } from '@synod/core';
 import { Subscription } from 'rxjs';
+import { withoutDigest } from '../../store/deferred-hashing.js';
 import { MAX_VALUE_BYTES } from '../../store/limits.js';
 import type { Backend } from '../backend-interface.js';
 import { encodePeerMessage, type PeerChannel, type PeerMessage, type PeerMessageOf } from './peer-channel.js';
@@ -61,7 +62,7 @@ export class ClusterView {
    * the cluster.
    */
   refresh(): void {
-    const members = this.backend.members.list();
+    const members = withoutDigest(() => this.backend.members.list());
     if (this.peers.observe(members)) this.announcer.repeatAll(true);
     this.announcer.flush();
     if (this.#isCurrent && this.server.isEnabled()) this.#reportDownNodes(members);
