@@ -379,7 +379,7 @@ describe('a replica', () => {
   test('refuses a snapshot of another format, an empty one, and a damaged one', () => {
     const [head, ...rest] = [...replicaAt(3).snapshot()] as [Uint8Array];
     expect(() => replicaOf().restore([])).toThrow(MalformedError);
-    expect(() => replicaOf().restore([Uint8Array.of(9, ...head.subarray(1)), ...rest])).toThrow(StorageError);
+    expect(() => replicaOf().restore([Uint8Array.of(255, ...head.subarray(1)), ...rest])).toThrow(StorageError);
     // Older versions leave out what comes last: the changes, and what had no effect.
     const older = [head.length - 16, head.length - 32];
     for (let length = 0; length < head.length; length++)
