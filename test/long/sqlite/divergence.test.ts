@@ -64,7 +64,7 @@ test.each([
   const { nodes, said } = await nodesWith(original, original, changed);
   await nodes[0]?.of(original).add(undefined, PATIENT);
   expect(await nodes[2]?.of(changed).all(undefined, PATIENT)).toEqual(['pen']);
-  expect(said).toContainEqual(expect.stringContaining('differently from a and b'));
+  await expect.poll(() => said.join()).toContain('serves again');
 });
 
 test('an operator is told of rows that come from a clock or chance', async () => {

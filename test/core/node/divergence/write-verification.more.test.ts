@@ -72,6 +72,21 @@ describe('a program that skips writes is deployed without a new version', () => 
     expect(deployment.missing()).toEqual([[], [], []]);
   });
 
+  test('a replica is repaired although the log has only had empty slots since the last write', () => {
+    const deployment = new Deployment();
+    const { leader, world } = deployment;
+    const [changed, successor] = IDS.filter((id) => id !== leader) as [string, string];
+    deployment.stopInOrder(changed);
+    deployment.submit(leader);
+    deployment.runUntilAcknowledged(1);
+    void deployment.node(leader).transferLeadership({ to: successor });
+    world.runFor(2000);
+    expect(deployment.leader).toBe(successor);
+    deployment.deploy(SKIPPING, [changed]);
+    expect(deployment.missing()).toEqual([[], [], []]);
+    expect(deployment.logged).toContainEqual(expect.stringContaining('serves again'));
+  });
+
   test('a leader with the old program does not acknowledge a write that the upgraded majority skips', () => {
     const { leader } = new Deployment();
     const deployment = new Deployment(1, colocated(IDS), (id) => (id === leader ? ORIGINAL : CHANGED));

@@ -181,7 +181,10 @@ export class WriteVerifier {
 
   onReportRequest(requester: Address): void {
     this.#isRequested = true;
-    this.effects.send(requester, this.#report);
+    // Slots without writes advance the position unreported. The other learners need it too: a diverged requester is repaired only once they
+    // have verified the position at which it differs.
+    this.#sendToPeers(this.#report);
+    if (!this.#others.includes(requester.node)) this.effects.send(requester, this.#report);
   }
 
   /** Called when the record that `update` wrote is durable. */
@@ -194,9 +197,9 @@ export class WriteVerifier {
   /** Timer handler: asks the peers for their reports again, in case one was lost. */
   onTimer(): void {
     this.#isTimerRunning = false;
-    if (this.#waitingSince === undefined || this.replica.isInDoubt) return;
+    if (!this.#needsReports || this.replica.isInDoubt) return;
     this.#sendToPeers(REPORT_REQUEST);
-    if (this.context.now() - this.#waitingSince < WARN_AFTER_MS) return;
+    if (this.#waitingSince === undefined || this.context.now() - this.#waitingSince < WARN_AFTER_MS) return;
     this.#waitingSince = Number.POSITIVE_INFINITY;
     const lagging = this.#others.filter((node) => this.#peer(node).agreedEnd <= this.#verifiedEnd);
     const states = lagging.map(
@@ -235,7 +238,7 @@ export class WriteVerifier {
     }
     if (this.isVerified(this.replica.next)) this.#waitingSince = undefined;
     else this.#waitingSince ??= this.context.now();
-    if (this.#isTimerRunning || this.#waitingSince === undefined) return;
+    if (this.#isTimerRunning || !this.#needsReports) return;
     this.#isTimerRunning = true;
     this.effects.startTimer('verification', this.retryMs, { kind: 'verificationTimer' });
   }
@@ -352,6 +355,10 @@ export class WriteVerifier {
       standing: this.#standing,
       changes: this.#isOutnumbered ? this.#log.history.between(-1, this.#recorded?.next ?? -1) : [],
     };
+  }
+
+  get #needsReports(): boolean {
+    return this.#waitingSince !== undefined || this.#isOutnumbered;
   }
 
   get #isContradicted(): boolean {
