@@ -28,11 +28,15 @@ export const overrulingPeers = (
   agreedEnd: number,
   peers: Peers,
 ): readonly string[] => {
+  // With an older release as a member, two learners can each have verified a position with another checksum. A tie overrules neither.
+  let confirmedEnd = verifiedEnd;
+  for (const { report } of peers.values())
+    if (report?.verifiedChecksum !== undefined && history.at(report.verifiedEnd) === report.verifiedChecksum)
+      confirmedEnd = Math.max(confirmedEnd, report.verifiedEnd);
   const nodes: string[] = [];
   for (const [node, { report }] of peers) {
-    if (report?.verifiedChecksum === undefined || report.verifiedEnd <= verifiedEnd || report.verifiedEnd > agreedEnd) continue;
-    const own = history.at(report.verifiedEnd);
-    if (own !== undefined && own !== report.verifiedChecksum) nodes.push(node);
+    if (report?.verifiedChecksum === undefined || report.verifiedEnd <= confirmedEnd || report.verifiedEnd > agreedEnd) continue;
+    if (history.at(report.verifiedEnd) !== undefined) nodes.push(node);
   }
   return nodes.length > 0 && !hasLegacy(peers) ? nodes.sort() : [];
 };
