@@ -30,7 +30,7 @@ export const acceptorLogMutants: readonly Mutant[] = [
   {
     name: 'promise-not-in-checkpoint',
     file,
-    find: 'Object.assign(state, { promised, admission });',
+    find: 'Object.assign(state, { promised: higherBallot(state.promised, promised), admission });',
     replace: 'Object.assign(state, { admission });',
     breaks: 'a checkpoint of an acceptor holds its promise',
   },

@@ -1,5 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { recoverAcceptor } from '../../../../../packages/core/src/consensus/multi-paxos/acceptor/acceptor-log.js';
+import {
+  headRecord,
+  promiseRecord,
+  recoverAcceptor,
+} from '../../../../../packages/core/src/consensus/multi-paxos/acceptor/acceptor-log.js';
 import { DeferredCheckpoint } from '../../../../../packages/core/src/consensus/multi-paxos/acceptor/deferred-checkpoint.js';
 import { MIN_DEFERRED_VOTE_BYTES } from '../../../../../packages/core/src/consensus/multi-paxos/acceptor/voting-state.js';
 import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
@@ -83,4 +87,15 @@ describe('a checkpoint of an acceptor that retains many bytes of votes', () => {
     expect(deferred.followsTruncation).toBe(false);
     expect(recovered(deferred)).toEqual({ round: 1, below: 0, slots: [0] });
   });
+});
+
+test('an earlier head record does not lower the promise of a deferred checkpoint', () => {
+  const state = recoverAcceptor({ records: [promiseRecord({ round: 1, node: 'a' })] });
+  const checkpoint = new DeferredCheckpoint(state, 0);
+  const head = headRecord(state);
+  state.promised = { round: 2, node: 'b' };
+  state.log.learnCommit(state.promised, 9);
+  state.log.truncate(9);
+  checkpoint.truncated();
+  expect(recoverAcceptor({ checkpoint: [...checkpoint], records: [head] }).promised).toEqual({ round: 2, node: 'b' });
 });
