@@ -2,7 +2,15 @@ import { digestText, extendDigest } from '@synod/core/consensus';
 import { typedDigestOf } from './digest.js';
 import type { Connection } from './driver-types.js';
 import type { RowChecksum } from './row-checksum.js';
-import { isSchemaChange, normalized, quoteIdentifier, stripComments, stripCommentsAndQuoted, withoutQuotes } from './sql-text.js';
+import {
+  isSchemaChange,
+  normalized,
+  quoteIdentifier,
+  stripComments,
+  stripCommentsAndQuoted,
+  unquoteIdentifiers,
+  withoutQuotes,
+} from './sql-text.js';
 
 /*
  * The checksum of named writes from log format 9 on. Equal checksums must imply equal writes, so each statement is identified either by its
@@ -13,6 +21,8 @@ import { isSchemaChange, normalized, quoteIdentifier, stripComments, stripCommen
 /** Returns a digest of SQL that ignores case, whitespace and comments. */
 export const normalizedSqlDigest = (sql: string): number => digestText(normalized(sql));
 
+const definitionDigest = (sql: string): number => normalizedSqlDigest(unquoteIdentifiers(sql));
+
 /** Selects the application's schema objects. The layout of internal tables depends on the SQLite version. */
 const DEFINITIONS_SQL = `
   SELECT s.name, s.sql, s.type = 'table' AND t.type = 'table'
@@ -21,7 +31,7 @@ const DEFINITIONS_SQL = `
 
 /** Returns a digest of the definitions of all tables, indexes, views and triggers. */
 export const definitionsDigest = (db: Connection): number =>
-  (db.prepare(DEFINITIONS_SQL).raw().all() as [string, string][]).reduce((sum, [, sql]) => (sum + normalizedSqlDigest(sql)) >>> 0, 0);
+  (db.prepare(DEFINITIONS_SQL).raw().all() as [string, string][]).reduce((sum, [, sql]) => (sum + definitionDigest(sql)) >>> 0, 0);
 
 /**
  * Returns the checksum of a new database: its definitions, and the rows that `schema` put in ordinary tables. Equal writes have equal effects
@@ -30,7 +40,7 @@ export const definitionsDigest = (db: Connection): number =>
 export const initialChecksum = (db: Connection): number => {
   let sum = 0;
   for (const [name, sql, isTable] of db.prepare(DEFINITIONS_SQL).raw().all() as [string, string, number][]) {
-    const definition = normalizedSqlDigest(sql);
+    const definition = definitionDigest(sql);
     sum = (sum + definition) >>> 0;
     if (!isTable) continue;
     const rows = db.prepare(`SELECT * FROM main.${quoteIdentifier(name)}`);

@@ -27,6 +27,9 @@ export const normalized = (sql: string): string => {
 /** Returns text in lower case and without quotation marks, in which a name can be found however it was written. */
 export const withoutQuotes = (text: string): string => text.replace(/["'`[\]]/g, '').toLowerCase();
 
+/** Removes the quotation marks around identifiers that are a single word. String literals are unchanged. */
+export const unquoteIdentifiers = (sql: string): string => sql.replace(QUOTED, (found) => /^["`[](\w+).$/.exec(found)?.[1] ?? found);
+
 /** Quotes a name as an SQL identifier. */
 export const quoteIdentifier = (name: string): string => `"${name.replaceAll('"', '""')}"`;
 

@@ -76,7 +76,7 @@ test('an operator is told of rows that come from a clock or chance', async () =>
 });
 
 test('a node whose schema differs is repaired, and one that only wrote it otherwise is not', async () => {
-  const written = items((name) => name, 'create table if not exists items (\n  id integer primary key, -- counted\n  name text\n)');
+  const written = items((name) => name, 'create table if not exists [items] (\n  "id" integer primary key, -- counted\n  name text\n)');
   const larger = items((name) => name, 'CREATE TABLE items (id INTEGER PRIMARY KEY, name TEXT, price INTEGER)');
   const { nodes, said } = await nodesWith(same, written, larger);
   await (nodes[0] as RunningNode).of(same).add('pen');
