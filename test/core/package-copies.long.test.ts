@@ -4,6 +4,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import * as ours from '@synod/core';
 import { expect, test } from 'vitest';
 import { directory } from '../support/machine.js';
+import { PATIENT } from '../support/single-node.js';
 
 const CORE = dirname(dirname(fileURLToPath(import.meta.resolve('@synod/core'))));
 
@@ -47,7 +48,9 @@ test('a node of one copy runs what another copy has made, also a later version o
   const network = new ours.MemoryNetwork();
   const cluster = ours.colocated(['a']);
   const node = await ours.startNode({ self: 'a', cluster }, ours.memoryTransport(network), ours.memoryStorage(), second, orders as never);
-  expect(await node.of(second).add(2)).toBe(2);
-  expect(await node.of(orders as unknown as ReturnType<typeof ours.partitioned<number, number, 'total', number>>).submit('ada', 3)).toBe(3);
+  expect(await node.of(second).add(2, PATIENT)).toBe(2);
+  expect(
+    await node.of(orders as unknown as ReturnType<typeof ours.partitioned<number, number, 'total', number>>).submit('ada', 3, PATIENT),
+  ).toBe(3);
   await node.stop();
 });

@@ -15,6 +15,7 @@ import { zmqTransport } from '@synod/transport-zmq';
 import { filter, firstValueFrom } from 'rxjs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { farAway } from '../../examples/fast-paxos/src/far-away.js';
+import { PATIENT } from '../support/single-node.js';
 import { freePeers } from '../transport-zmq/support.js';
 
 /** ms: much more than a machine takes over a message. */
@@ -74,7 +75,7 @@ describe(`over ZeroMQ's sockets, ${ONE_WAY} ms from node to node`, () => {
       const other = nodes.find((node) => node !== leader)!.of(adder);
       // Opens its session.
       await other.submit(0, { deadline: 120_000 });
-      const took = await delays(expected, () => other.submit(1));
+      const took = await delays(expected, () => other.submit(1, PATIENT));
       if (leaderOf(adder) === leader) return took;
     }
   };
@@ -87,7 +88,7 @@ describe(`over ZeroMQ's sockets, ${ONE_WAY} ms from node to node`, () => {
 
   test('a change of a register takes four message delays, and two once its proposer has made the last', async () => {
     const client = nodes[0]!.of(counts);
-    const change = (key: string) => client.change(key, (count) => ({ n: (count?.n ?? 0) + 1 }));
+    const change = (key: string) => client.change(key, (count) => ({ n: (count?.n ?? 0) + 1 }), PATIENT);
     await change('any');
     let keys = 0;
     expect(await delays(4, () => change(`key ${keys++}`))).toBe(4);

@@ -27,7 +27,7 @@ const ON_DISKS = `
   const cluster = colocated(Object.keys(peers));
   const start = (self, storage) => startNode({ self, cluster }, zmqTransport({ bind: peers[self], peers }), storage({ directory: 'data/' + self }), counters);
   const nodes = await Promise.all([start('a', fileStorage), start('b', fileStorage), start('c', levelStorage)]);
-  console.log(await nodes[0].of(counters).submit(1));
+  console.log(await nodes[0].of(counters).submit(1, { deadline: 60_000 }));
   await Promise.all(nodes.map((node) => node.stop()));
 `;
 
@@ -56,7 +56,7 @@ const IN_A_THREAD = `
   import { counters } from './groups.mjs';
   const parts = [memoryTransport(new MemoryNetwork()), memoryStorage(), counters, threads(1, new URL('./groups.mjs', import.meta.url))];
   const node = await startNode({ self: 'a', cluster: colocated(['a']) }, ...parts);
-  console.log(await node.of(counters).submit(7));
+  console.log(await node.of(counters).submit(7, { deadline: 60_000 }));
   await node.stop();
 `;
 

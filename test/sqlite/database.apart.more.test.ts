@@ -164,6 +164,6 @@ describe.runIf(hasDriver())('with a driver', () => {
     const next = second(old);
     const upgraded = await start(next);
     onTestFinished(() => upgraded.stop());
-    expect(await upgraded.of(next).count()).toBe(1);
+    expect(await upgraded.of(next).count(undefined, PATIENT)).toBe(1);
   });
 });

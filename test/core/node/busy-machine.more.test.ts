@@ -13,6 +13,7 @@ import {
 } from '@synod/core';
 import { expect, onTestFinished, test } from 'vitest';
 import { isLong } from '../../support/histories.js';
+import { PATIENT } from '../../support/single-node.js';
 
 const NODES = ['a', 'b', 'c'];
 
@@ -40,11 +41,11 @@ test('a node defers commands while its state machine is busy with the disk, and 
       return node.of(list);
     }),
   );
-  await a?.submit('pen');
+  await a?.submit('pen', PATIENT);
   await expect.poll(() => applied).toEqual({ a: ['pen'], b: ['pen'], c: ['pen'] });
 
   busy.add('a').add('b');
-  const added = a?.submit('ink');
+  const added = a?.submit('ink', PATIENT);
   await expect.poll(() => applied.c).toEqual(['pen', 'ink']);
   expect(applied).toMatchObject({ a: ['pen'], b: ['pen'] });
 
@@ -101,7 +102,7 @@ test.runIf(isLong)(
     expect(slots).toBeGreaterThan(commands);
     // A node that stops in order would save its state.
     isFull = true;
-    await expect(first.client.submit(1)).rejects.toThrow();
+    await expect(first.client.submit(1, PATIENT)).rejects.toThrow();
     await first.node.stop();
     [isBusy, isFull] = [true, false];
     const second = await start();

@@ -2,6 +2,7 @@ import { colocated, group, MemoryNetwork, memoryStorage, memoryTransport, multiP
 import type { ContainerModule } from 'inversify';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { isLong } from '../../support/histories.js';
+import { PATIENT } from '../../support/single-node.js';
 
 const started = async (part: ContainerModule) => {
   const node = await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), memoryStorage(), part);
@@ -18,8 +19,8 @@ test('"reads" and "queries" of replicated({ … }) are called alike', async () =
   const older = replicated({ initial, commands: { push }, queries: { best } });
   for (const part of [now, older]) {
     const client = (await started(part)).of(part);
-    expect(await client.push(4)).toBe(4);
-    expect(await client.best()).toEqual([4, 3, 2, 1]);
+    expect(await client.push(4, PATIENT)).toBe(4);
+    expect(await client.best(undefined, PATIENT)).toEqual([4, 3, 2, 1]);
   }
 });
 
@@ -34,8 +35,8 @@ test.runIf(isLong)('"read" and "query" of state({ … }) are called alike, also 
   ]) {
     const scores = group('scores', multiPaxos(), machine);
     const client = (await started(scores)).of(scores);
-    expect(await client.submit(4)).toBe(4);
-    expect(await client.query(undefined)).toEqual([4, 3, 2, 1]);
+    expect(await client.submit(4, PATIENT)).toBe(4);
+    expect(await client.query(undefined, PATIENT)).toEqual([4, 3, 2, 1]);
   }
 });
 
@@ -88,20 +89,22 @@ test.each(['reads', 'queries'])('a function of "%s" that returns a promise fails
   const late = (): Promise<never> => Promise.reject(new Error('too late'));
   const part = replicated({ initial, commands: { push }, [kind]: { late } });
   const node = await started(part);
-  const calls = node.of(part) as unknown as { late(): Promise<unknown> };
-  await expect(calls.late()).rejects.toThrow(`replicated({ … }): ${kind}.late returned a promise`);
-  expect(await node.of(part).push(4)).toBe(4);
+  const calls = node.of(part) as unknown as { late(argument: undefined, options: typeof PATIENT): Promise<unknown> };
+  await expect(calls.late(undefined, PATIENT)).rejects.toThrow(`replicated({ … }): ${kind}.late returned a promise`);
+  expect(await node.of(part).push(4, PATIENT)).toBe(4);
 });
 
 test.each(['read', 'query'])('a "%s" that returns a promise fails by its name', async (kind) => {
   const scores = group('scores', multiPaxos(), state({ initial, apply: push, [kind]: () => Promise.resolve(1) } as never));
   const node = await started(scores);
-  await expect(node.of(scores).query(undefined as never)).rejects.toThrow(`state({ … }): ${kind} returned a promise`);
+  await expect(node.of(scores).query(undefined as never, PATIENT)).rejects.toThrow(`state({ … }): ${kind} returned a promise`);
 });
 
 test('a state machine without "read" takes commands, and says why it answers no query', async () => {
   const scores = group('scores', multiPaxos(), state({ initial, apply: push } as never));
   const node = await started(scores);
-  expect(await node.of(scores).submit(4 as never)).toBe(4);
-  await expect(node.of(scores).query(undefined as never)).rejects.toThrow('state({ … }) has no function "read", so it cannot be queried');
+  expect(await node.of(scores).submit(4 as never, PATIENT)).toBe(4);
+  await expect(node.of(scores).query(undefined as never, PATIENT)).rejects.toThrow(
+    'state({ … }) has no function "read", so it cannot be queried',
+  );
 });

@@ -20,6 +20,7 @@ import {
 import { ContainerModule } from 'inversify';
 import { firstValueFrom, lastValueFrom } from 'rxjs';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { PATIENT } from '../../support/single-node.js';
 
 type Claim = { readonly kind: 'claim' | 'release'; readonly tenant: string; readonly owner: string };
 type Transfer = { readonly kind: 'transfer'; readonly tenant: string; readonly owner: string };
@@ -99,32 +100,32 @@ describe('a new version of a state machine', () => {
   test('comes node by node: until all have it, its commands are refused, and the others executed as before', async () => {
     const { run, node, versions, until } = deployed();
     await run(old, 'a', 'b', 'c');
-    await node('a').of(old).submit({ kind: 'claim', tenant: 't', owner: 'ada' });
+    await node('a').of(old).submit({ kind: 'claim', tenant: 't', owner: 'ada' }, PATIENT);
     await run(now, 'c');
     const transfer = { kind: 'transfer', tenant: 't', owner: 'bob' } as const;
-    await expect(node('c').of(now).submit(transfer)).rejects.toMatchObject({ name: 'RefusedError', code: 'NEWER_VERSION' });
-    expect(await node('c').of(now).submit({ kind: 'claim', tenant: 'u', owner: 'eve' })).toBe('claim');
-    expect(await Promise.all([node('a').of(old).query('t'), node('c').of(now).query('t')])).toEqual(['ada', 'ada']);
+    await expect(node('c').of(now).submit(transfer, PATIENT)).rejects.toMatchObject({ name: 'RefusedError', code: 'NEWER_VERSION' });
+    expect(await node('c').of(now).submit({ kind: 'claim', tenant: 'u', owner: 'eve' }, PATIENT)).toBe('claim');
+    expect(await Promise.all([node('a').of(old).query('t', PATIENT), node('c').of(now).query('t', PATIENT)])).toEqual(['ada', 'ada']);
     await run(now, 'b');
     // Going back works until then.
     await run(old, 'c');
     expect(versions()).toEqual([1, 1, 1]);
     await run(now, 'a', 'c');
     await until(2);
-    expect(await node('a').of(now).submit(transfer)).toBe('transfer 1');
-    expect(await Promise.all(['a', 'b', 'c'].map((id) => node(id).of(now).query('t')))).toEqual(['bob', 'bob', 'bob']);
+    expect(await node('a').of(now).submit(transfer, PATIENT)).toBe('transfer 1');
+    expect(await Promise.all(['a', 'b', 'c'].map((id) => node(id).of(now).query('t', PATIENT)))).toEqual(['bob', 'bob', 'bob']);
   });
 
   test('is in force in a new cluster from the beginning', async () => {
     const { run, node } = deployed();
     await run(now, 'a', 'b', 'c');
-    expect(await node('b').of(now).submit({ kind: 'transfer', tenant: 't', owner: 'bob' })).toBe('transfer 1');
+    expect(await node('b').of(now).submit({ kind: 'transfer', tenant: 't', owner: 'bob' }, PATIENT)).toBe('transfer 1');
   });
 
   test('does not run on a node with the old program, which says what to do', async () => {
     const { run, node, until, partsOf } = deployed();
     await run(now, 'a', 'b', 'c');
-    await node('a').of(now).submit({ kind: 'claim', tenant: 't', owner: 'ada' });
+    await node('a').of(now).submit({ kind: 'claim', tenant: 't', owner: 'ada' }, PATIENT);
     await until(2);
     await node('c').stop();
     expect(await failureOf(createNode(...partsOf('c', old)))).toMatchObject({
@@ -132,13 +133,13 @@ describe('a new version of a state machine', () => {
       message: expect.stringMatching(/version 2 .* supports version 1 at most.*Start this node with/),
     });
     await run(now, 'c');
-    expect(await node('c').of(now).query('t')).toBe('ada');
+    expect(await node('c').of(now).query('t', PATIENT)).toBe('ada');
   });
 
   test('does not run on a node whose program leaves out the version in force, though it knows a later one', async () => {
     const { run, node, until, partsOf } = deployed();
     await run(now, 'a', 'b', 'c');
-    await node('a').of(now).submit({ kind: 'claim', tenant: 't', owner: 'ada' });
+    await node('a').of(now).submit({ kind: 'claim', tenant: 't', owner: 'ada' }, PATIENT);
     await until(2);
     await node('c').stop();
     const third = state({ version: 3, before: first, migrate: (value) => value, apply: () => 'third', query: () => null });
@@ -147,7 +148,7 @@ describe('a new version of a state machine', () => {
       message: expect.stringMatching(/has version 2 .* supports only 1, 3.*"before"/),
     });
     await run(now, 'c');
-    expect(await node('c').of(now).query('t')).toBe('ada');
+    expect(await node('c').of(now).query('t', PATIENT)).toBe('ada');
   });
 
   test.each([
@@ -159,7 +160,7 @@ describe('a new version of a state machine', () => {
     for (const tenant of ['t', 'u', 'v'])
       await node('a')
         .of(old)
-        .submit({ kind: 'claim', tenant, owner: 'x'.repeat(size) });
+        .submit({ kind: 'claim', tenant, owner: 'x'.repeat(size) }, PATIENT);
     const migrating = (migrate: (tenant: string | undefined) => void) =>
       group(
         'ledger',
@@ -186,7 +187,7 @@ describe('a new version of a state machine', () => {
     expect(
       await node('a')
         .of(failing)
-        .query('t' as never),
+        .query('t' as never, PATIENT),
     ).toBe('x'.repeat(size));
     expect(versions()).toEqual([1, 1, 1]);
     const working = migrating(() => {});
@@ -195,7 +196,7 @@ describe('a new version of a state machine', () => {
     expect(
       await node('a')
         .of(working)
-        .query('t' as never),
+        .query('t' as never, PATIENT),
     ).toBe(size);
   });
 
@@ -203,7 +204,7 @@ describe('a new version of a state machine', () => {
     const { run, node, until } = deployed();
     await run(now, 'a', 'b', 'c');
     await until(2);
-    await node('a').of(now).submit({ kind: 'transfer', tenant: 't', owner: 'bob' });
+    await node('a').of(now).submit({ kind: 'transfer', tenant: 't', owner: 'bob' }, PATIENT);
     const pieces: Uint8Array[] = [];
     for await (const piece of node('b').backup()) pieces.push(piece);
     const backup = backupCopy('backup', () => pieces);
@@ -214,6 +215,6 @@ describe('a new version of a state machine', () => {
     await restoreNode(identity, [backup], memoryStorage(disk), now);
     const restored = await startNode(identity, memoryTransport(new MemoryNetwork()), memoryStorage(disk), now, silence);
     onTestFinished(() => restored.stop());
-    expect(await restored.of(now).submit({ kind: 'transfer', tenant: 't', owner: 'eve' })).toBe('transfer 2');
+    expect(await restored.of(now).submit({ kind: 'transfer', tenant: 't', owner: 'eve' }, PATIENT)).toBe('transfer 2');
   });
 });

@@ -4,7 +4,7 @@ import { sqlite } from '@synod/sqlite';
 import { fileStorage } from '@synod/storage-file';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { directory } from '../../support/machine.js';
-import { nodesWith } from './cluster.js';
+import { nodesWith, PATIENT } from './cluster.js';
 import { buildDriver } from './driver.js';
 
 beforeAll(buildDriver, 600_000);
@@ -18,10 +18,10 @@ const items = sqlite({
 test('a majority is lost: a new cluster begins with the database of a backup, and goes on', async () => {
   const { nodes } = await nodesWith(items, items, items);
   const [a] = nodes as [RunningNode];
-  for (const name of ['pen', 'ink']) await a.of(items).add(name);
+  for (const name of ['pen', 'ink']) await a.of(items).add(name, PATIENT);
   const pieces: Uint8Array[] = [];
   for await (const piece of a.backup()) pieces.push(piece.slice());
-  await a.of(items).add('later');
+  await a.of(items).add('later', PATIENT);
   await Promise.all(nodes.map((node) => node.stop()));
 
   const backup = backupCopy('shop.backup', () => pieces);
@@ -38,6 +38,6 @@ test('a majority is lost: a new cluster begins with the database of a backup, an
   );
   onTestFinished(async () => void (await Promise.all(started.map((node) => node.stop()))));
   const [, b, c] = started as [RunningNode, RunningNode, RunningNode];
-  expect(await b.of(items).add('paper')).toBe(3);
-  expect(await c.of(items).names()).toEqual(['pen', 'ink', 'paper']);
+  expect(await b.of(items).add('paper', PATIENT)).toBe(3);
+  expect(await c.of(items).names(undefined, PATIENT)).toEqual(['pen', 'ink', 'paper']);
 });

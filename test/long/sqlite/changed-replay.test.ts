@@ -34,11 +34,11 @@ test('a changed write that is replayed after a power cut stops the node, and lea
     [{ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), fileStorage({ directory: data }), payments] as const;
 
   const first = await startNode(...partsOf(previous));
-  await first.of(previous).pay(1);
+  await first.of(previous).pay(1, PATIENT);
   await first.stop();
   cpSync(join(data, 'state'), older, { recursive: true });
   const second = await startNode(...partsOf(previous));
-  for (let i = 0; i < 3; i++) await second.of(previous).pay(10);
+  for (let i = 0; i < 3; i++) await second.of(previous).pay(10, PATIENT);
   await lastValueFrom(second.stop$(), { defaultValue: undefined });
   // The database had not synced these writes.
   rmSync(join(data, 'state'), { recursive: true });
@@ -52,7 +52,7 @@ test('a changed write that is replayed after a power cut stops the node, and lea
 
   const fourth = await startNode(...partsOf(previous));
   onTestFinished(() => fourth.stop());
-  expect(await fourth.of(previous).total()).toBe(31);
+  expect(await fourth.of(previous).total(undefined, PATIENT)).toBe(31);
 });
 
 const INSERT = 'INSERT INTO payments VALUES (?)';
@@ -84,14 +84,14 @@ describe.each([
     const [data, crashed, synced] = [join(place, 'data'), join(place, 'crashed'), join(place, 'synced')];
     // Finish the first snapshot, which would otherwise race with the copy, and keep the database that it refers to.
     const first = await startNode(...partsOf(data, shop));
-    await first.of(shop).count();
+    await first.of(shop).count(undefined, PATIENT);
     await first.stop();
     if (!isEncrypted) cpSync(join(data, 'state'), synced, { recursive: true });
     const node = await startNode(...partsOf(data, shop));
-    await node.of(shop).count();
+    await node.of(shop).count(undefined, PATIENT);
     await node
       .of(shop)
-      .pay(1)
+      .pay(1, PATIENT)
       .catch(() => {});
     copyDirectory(data, crashed);
     await node.stop();

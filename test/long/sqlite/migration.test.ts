@@ -6,7 +6,7 @@ import { MemoryDatabaseStore } from '../../../packages/sqlite/dist/memory-store.
 import { sqlite } from '../../../packages/sqlite/dist/sqlite.js';
 import { SqliteMachine } from '../../../packages/sqlite/dist/state-machine.js';
 import { directory } from '../../support/machine.js';
-import { nodesWith } from './cluster.js';
+import { nodesWith, PATIENT } from './cluster.js';
 import { buildDriver } from './driver.js';
 
 beforeAll(buildDriver, 600_000);
@@ -91,7 +91,9 @@ test('time and chance in a migration are those of the log, and the same at all n
   const began = Date.now();
   const { nodes } = await nodesWith(next, next, next);
   await expect.poll(() => nodes.map((node) => node.status().groups.sqlite?.version)).toEqual([2, 2, 2]);
-  const [made = '', ...others] = await Promise.all(nodes.map((node) => node.of(next).made(undefined, { consistency: 'sequential' })));
+  const [made = '', ...others] = await Promise.all(
+    nodes.map((node) => node.of(next).made(undefined, { ...PATIENT, consistency: 'sequential' })),
+  );
   expect(others).toEqual([made, made]);
   expect(Math.abs(JSON.parse(made)[0] * 1000 - began)).toBeLessThan(120_000);
 });

@@ -5,6 +5,7 @@ import { sqlite } from '@synod/sqlite';
 import { fileStorage } from '@synod/storage-file';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { directory } from '../../support/machine.js';
+import { PATIENT } from './cluster.js';
 import { buildDriver } from './driver.js';
 
 beforeAll(buildDriver, 600_000);
@@ -22,18 +23,18 @@ const startIn = (directory: string) =>
 test('a status after the stop leaves the database alone', async () => {
   const place = await directory();
   const first = await startIn(place);
-  await first.of(items).add('pen');
+  await first.of(items).add('pen', PATIENT);
   await first.stop();
   expect(first.status().groups.sqlite?.version).toBe(1);
   const second = await startIn(place);
   onTestFinished(() => second.stop());
-  expect(await second.of(items).count()).toBe(1);
+  expect(await second.of(items).count(undefined, PATIENT)).toBe(1);
 });
 
 test('a start that fails at a damaged checkpoint leaves the database alone, so that it is whole once the file is put back', async () => {
   const place = await directory();
   const first = await startIn(place);
-  for (let i = 0; i < 50; i++) await first.of(items).add('pen');
+  for (let i = 0; i < 50; i++) await first.of(items).add('pen', PATIENT);
   await first.stop();
 
   const files = readdirSync(place, { recursive: true, encoding: 'utf8' }).filter((name) => basename(name).startsWith('checkpoint-'));
@@ -45,7 +46,7 @@ test('a start that fails at a damaged checkpoint leaves the database alone, so t
   for (const [path, bytes] of sound) writeFileSync(path, bytes);
   const second = await startIn(place);
   onTestFinished(() => second.stop());
-  expect(await second.of(items).count()).toBe(50);
+  expect(await second.of(items).count(undefined, PATIENT)).toBe(50);
 });
 
 test('nodes that have all lost their database say so in their status, and go on once one file is put back', async () => {
@@ -57,7 +58,7 @@ test('nodes that have all lost their database say so in their status, and go on 
     const nodes = await Promise.all(ids.map(start));
     const stop = async () => void (await Promise.all(nodes.map((node) => node.stop())));
     onTestFinished(stop);
-    const counts = () => Promise.all(nodes.map((node) => node.of(items).count(undefined, { deadline: 60_000 })));
+    const counts = () => Promise.all(nodes.map((node) => node.of(items).count(undefined, PATIENT)));
     return { nodes, stop, counts, lacks: () => nodes.map((node) => node.status().groups.sqlite?.catchingUp) };
   };
   const fileOf = (id: string) => join(place, id, 'state/sqlite/1.sqlite');
@@ -66,7 +67,7 @@ test('nodes that have all lost their database say so in their status, and go on 
   // Until acceptors have forgotten the first slots, from which the database could be made again.
   let count = 0;
   const isForgotten = () => first.nodes.every((node) => Number(node.status().groups.sqlite?.truncatedBelow) > 50);
-  for (; !isForgotten(); count++) await first.nodes[0]?.of(items).add('pen', { deadline: 60_000 });
+  for (; !isForgotten(); count++) await first.nodes[0]?.of(items).add('pen', PATIENT);
   await first.stop();
   for (const id of ids) renameSync(fileOf(id), join(place, `${id}.aside`));
 

@@ -12,6 +12,7 @@ import {
 } from '@synod/core';
 import { ContainerModule } from 'inversify';
 import { expect, test } from 'vitest';
+import { PATIENT } from '../../../support/single-node.js';
 
 test('a node tells how long its turns and syncs were, in its status and to its metrics', async () => {
   const told: (readonly [name: string, ms: number])[] = [];
@@ -32,7 +33,7 @@ test('a node tells how long its turns and syncs were, in its status and to its m
     workers,
     new ContainerModule(({ bind }) => void bind(METRICS).toConstantValue(metrics)),
   );
-  await node.of(workers).submit(60);
+  await node.of(workers).submit(60, PATIENT);
   const { durations } = node.status();
   await node.stop();
   expect(durations?.turn.longest).toBeGreaterThanOrEqual(60);

@@ -23,6 +23,7 @@ import { firstValueFrom, lastValueFrom, Subject, tap } from 'rxjs';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { valueMachine } from '../../../../packages/core/src/replication/values/value-machine.js';
 import { isLong, part as sample } from '../../../support/histories.js';
+import { PATIENT } from '../../../support/single-node.js';
 import { part } from '../cluster.js';
 
 interface Value {
@@ -113,7 +114,7 @@ test.each(sample(WITHOUT_FORMATS, 2))(
     const first = await deployment.startAll(program);
     const client = first[1].of(program);
     const batch = [['throw'], ['add', 2], ['keep a function'], ['add', 3], ['return an error']] as const;
-    expect(await Promise.all(batch.map((command) => codeOf(client.submit(command))))).toEqual([
+    expect(await Promise.all(batch.map((command) => codeOf(client.submit(command, PATIENT))))).toEqual([
       'COMMAND_THREW',
       2,
       'NOT_PLAIN_DATA',
@@ -121,13 +122,16 @@ test.each(sample(WITHOUT_FORMATS, 2))(
       'RESULT_TOO_LARGE',
     ]);
     const kept = new Map<unknown, unknown>([[1, new Set([Uint8Array.of(1)])]]);
-    expect(await client.submit(['keep', kept])).toEqual(kept);
-    await expect(client.query(['throw', kept])).rejects.toMatchObject({ code: 'QUERY_FAILED', message: expect.stringContaining('a Map') });
+    expect(await client.submit(['keep', kept], PATIENT)).toEqual(kept);
+    await expect(client.query(['throw', kept], PATIENT)).rejects.toMatchObject({
+      code: 'QUERY_FAILED',
+      message: expect.stringContaining('a Map'),
+    });
 
     await Promise.all([crash(first[0]), crash(first[1]), first[2].stop()]);
     for (const node of await deployment.startAll(program)) {
-      expect(await node.of(program).query(['total'])).toBe(5);
-      expect(await node.of(program).query(['kept'])).toEqual(kept);
+      expect(await node.of(program).query(['total'], PATIENT)).toBe(5);
+      expect(await node.of(program).query(['kept'], PATIENT)).toEqual(kept);
     }
   },
 );
@@ -144,7 +148,7 @@ test.each([
   });
   const program = group('value', speculativePaxos(list, settings));
   const node = await deployed(['a']).start('a', program);
-  for (const item of ['x', 'y']) await node.of(program).submit(item);
+  for (const item of ['x', 'y']) await node.of(program).submit(item, PATIENT);
   expect(formatOf(node)).toBe(format);
 });
 
@@ -154,23 +158,23 @@ describe.each(WITHOUT_FORMATS)('under %s', (_, programOf) => {
     const deployment = deployed();
     const [a, b, c] = await Promise.all([deployment.start('a', program), deployment.start('b', program), deployment.start('c', earlier)]);
     // Format 7 keeps the other writes of this command, where format 8 would roll them back.
-    await a.of(program).submit(['keep a function']);
-    await expect(a.of(program).submit(['keep', new Set()])).rejects.toMatchObject({ code: 'NOT_PLAIN_DATA' });
+    await a.of(program).submit(['keep a function'], PATIENT);
+    await expect(a.of(program).submit(['keep', new Set()], PATIENT)).rejects.toMatchObject({ code: 'NOT_PLAIN_DATA' });
     expect([a, b, c].map(formatOf)).toEqual([7, 7, 7]);
 
     await crash(c);
     const load = Array.from({ length: 20 }).reduce<Promise<unknown>>(
-      (last) => last.then(() => b.of(program).submit(['add', 1])),
+      (last) => last.then(() => b.of(program).submit(['add', 1], PATIENT)),
       Promise.resolve(),
     );
     const nodes = [a, b, await deployment.start('c', program)];
     await expect.poll(() => nodes.map(formatOf), UNHURRIED).toEqual([8, 8, 8]);
     expect(await load).toBe(19);
-    expect(await codeOf(a.of(program).submit(['throw']))).toBe('COMMAND_THREW');
+    expect(await codeOf(a.of(program).submit(['throw'], PATIENT))).toBe('COMMAND_THREW');
 
     await Promise.all(nodes.map(crash));
     for (const node of await deployment.startAll(earlier))
-      expect([await node.of(earlier).query(['total']), formatOf(node)]).toEqual([19, 8]);
+      expect([await node.of(earlier).query(['total'], PATIENT), formatOf(node)]).toEqual([19, 8]);
   });
 
   test.runIf(isLong)('a node whose program lacks a command stops, instead of differing from the others', async () => {
@@ -178,7 +182,7 @@ describe.each(WITHOUT_FORMATS)('under %s', (_, programOf) => {
     const deployment = deployed();
     const [a, , c] = await Promise.all([deployment.start('a', newer), deployment.start('b', newer), deployment.start('c', older)]);
     const failure = firstValueFrom(c.failure$);
-    expect(await a.of(newer).submit(['add', 1])).toBe(1);
+    expect(await a.of(newer).submit(['add', 1], PATIENT)).toBe(1);
     expect(await failure).toMatchObject({ code: 'APPLY_FAILED' });
   });
 
@@ -189,7 +193,7 @@ describe.each(WITHOUT_FORMATS)('under %s', (_, programOf) => {
     const [program, changed] = [programOf(machine()), programOf(machine({ fee: 1 }))];
     const deployment = deployed(['a']);
     const first = await deployment.start('a', program);
-    await first.of(program).submit([name, 10]);
+    await first.of(program).submit([name, 10], PATIENT);
     await deployment.digestsSynced();
     await crash(first);
     expect(await deployment.failureOf('a', changed)).toMatchObject({
@@ -200,9 +204,9 @@ describe.each(WITHOUT_FORMATS)('under %s', (_, programOf) => {
     // Both ways out.
     const accepting = name === 'add' ? programOf(machine({ fee: 1 }), { changedReplay: 'accept' }) : program;
     const second = await deployment.start('a', accepting);
-    await second.of(accepting).query(['total']);
+    await second.of(accepting).query(['total'], PATIENT);
     await second.stop();
-    expect(await (await deployment.start('a', changed)).of(changed).query(['total'])).toBe(name === 'add' ? 11 : 10);
+    expect(await (await deployment.start('a', changed)).of(changed).query(['total'], PATIENT)).toBe(name === 'add' ? 11 : 10);
   });
 });
 
@@ -219,7 +223,7 @@ test('under epaxos, the commands of a batch get different random numbers though 
     },
   });
   const client = (await deployed(['a']).start('a', draws)).of(draws);
-  const [one, refused, other] = await Promise.all([false, true, false].map((throws) => codeOf(client.draw(throws))));
+  const [one, refused, other] = await Promise.all([false, true, false].map((throws) => codeOf(client.draw(throws, PATIENT))));
   expect([typeof one, refused, typeof other, one === other]).toEqual(['number', 'COMMAND_THREW', 'number', false]);
 });
 

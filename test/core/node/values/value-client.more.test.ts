@@ -48,7 +48,7 @@ test('a command or a read hides the member of the same name', async () => {
     reads: { position: (value) => value.at },
   });
   const client = (await startAlone(memoryStorage(), robot)).of(robot);
-  expect([await client.submit(7, PATIENT), await client.position()]).toEqual([7, 7]);
+  expect([await client.submit(7, PATIENT), await client.position(undefined, PATIENT)]).toEqual([7, 7]);
 });
 
 test('backup, readData and restoreNode accept a replicated value', async () => {

@@ -1,6 +1,7 @@
 import { colocated, MemoryNetwork, MemoryStorage, memoryStorage, memoryTransport, multiPaxos, replicated, startNode } from '@synod/core';
 import { lastValueFrom } from 'rxjs';
 import { expect, onTestFinished, test } from 'vitest';
+import { PATIENT } from '../../../support/single-node.js';
 
 /** `step`: what `bump` adds. `executed` counts the calls of `bump`. */
 const shopOf = (slots: number, step = 1, executed = { count: 0 }) =>
@@ -51,12 +52,17 @@ test.each([
   let before: unknown;
   for (let life = 0; life < 4; life++) {
     const { client, crash } = await start(storage, shopOf(slots, 1, executed));
-    if (life > 0) expect(await client.all()).toEqual(before);
-    for (let id = 3 * life; id < 3 * life + 3; id++) await client.order(id);
-    const outcomes = await Promise.allSettled([client.order(99), client.fail(), client.keepFunction(), client.order(100)]);
+    if (life > 0) expect(await client.all(undefined, PATIENT)).toEqual(before);
+    for (let id = 3 * life; id < 3 * life + 3; id++) await client.order(id, PATIENT);
+    const outcomes = await Promise.allSettled([
+      client.order(99, PATIENT),
+      client.fail(undefined, PATIENT),
+      client.keepFunction(undefined, PATIENT),
+      client.order(100, PATIENT),
+    ]);
     expect(outcomes.map(({ status }) => status)).toEqual(['fulfilled', 'rejected', 'rejected', 'fulfilled']);
-    for (let i = 0; i < 2; i++) await client.bump();
-    before = await client.all();
+    for (let i = 0; i < 2; i++) await client.bump(undefined, PATIENT);
+    before = await client.all(undefined, PATIENT);
     await crash();
   }
   expect(before).toMatchObject({ total: 8 });
@@ -67,7 +73,9 @@ test('a changed command that returns nothing fails the replay check', async () =
   const storage = new MemoryStorage();
   const { client, crash } = await start(storage, shopOf(10_000));
   // The digest of a slot is saved with a later log write.
-  for (let i = 0; i < 4; i++) await client.bump();
+  for (let i = 0; i < 4; i++) await client.bump(undefined, PATIENT);
   await crash();
-  await expect(start(storage, shopOf(10_000, 2)).then((changed) => changed.client.all())).rejects.toThrow(/changes the state differently/);
+  await expect(start(storage, shopOf(10_000, 2)).then((changed) => changed.client.all(undefined, PATIENT))).rejects.toThrow(
+    /changes the state differently/,
+  );
 });

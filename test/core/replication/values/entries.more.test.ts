@@ -13,6 +13,7 @@ import {
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { isLong } from '../../../support/histories.js';
+import { PATIENT } from '../../../support/single-node.js';
 
 interface Counted {
   count: number;
@@ -88,9 +89,9 @@ test.runIf(isLong)('a replicated value of many entries is there again after a re
   const kept = new MemoryStorage();
   const start = () => startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), memoryStorage(kept), stock);
   let node = await start();
-  for (let i = 0; i < 20; i++) await node.of(stock).add(i % 2 === 0 ? 'tea' : 'milk');
+  for (let i = 0; i < 20; i++) await node.of(stock).add(i % 2 === 0 ? 'tea' : 'milk', PATIENT);
   await node.stop();
   node = await start();
-  expect(await node.of(stock).all()).toEqual({ tea: { count: 11 }, milk: { count: 10 } });
+  expect(await node.of(stock).all(undefined, PATIENT)).toEqual({ tea: { count: 11 }, milk: { count: 10 } });
   await node.stop();
 });

@@ -14,6 +14,7 @@ import { ContainerModule } from 'inversify';
 import { expect, test } from 'vitest';
 import { managedStateOf, valueMachine } from '../../../../packages/core/src/replication/values/value-machine.js';
 import { VersionedMachine } from '../../../../packages/core/src/replication/versioned-machine.js';
+import { PATIENT } from '../../../support/single-node.js';
 
 interface Total {
   total: number;
@@ -110,7 +111,7 @@ test('the warning reaches the logger of the node', async () => {
     counter,
     logger,
   );
-  expect(await node.of(counter).submit(2)).toEqual({ total: 2 });
+  expect(await node.of(counter).submit(2, PATIENT)).toEqual({ total: 2 });
   expect(told).toEqual([expect.stringContaining('Modify it in place')]);
   await node.stop();
 });
