@@ -5,6 +5,7 @@ import { zmqTransport } from '@synod/transport-zmq';
 import { expect, onTestFinished, test } from 'vitest';
 import { freePorts } from '../support/machine.js';
 import { runningNatsServer } from '../support/nats-server.js';
+import { PATIENT } from '../support/single-node.js';
 import { authority } from '../transport-nats/credentials.js';
 
 type Part = ReturnType<typeof memoryTransport>;
@@ -21,7 +22,7 @@ const started = async (self: string, ...parts: readonly Part[]) => {
   const counter = replicated({ initial: { total: 0 }, commands: { add: (value, by: number) => (value.total += by) } });
   const node = await startNode({ self, cluster }, counter, ...parts);
   onTestFinished(() => node.stop());
-  return { node, add: () => node.of(counter).add(1) };
+  return { node, add: () => node.of(counter).add(1, PATIENT) };
 };
 
 const ways: Readonly<Record<string, () => Promise<Transports>>> = {

@@ -19,6 +19,7 @@ import { decryptedCopy, decryptedStream, encrypted, encryptedStream, type KeySou
 import { fileCopy, fileStorage } from '@synod/storage-file';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { isLong } from '../support/histories.js';
+import { PATIENT } from '../support/single-node.js';
 
 const texts = group(
   'texts',
@@ -48,7 +49,7 @@ const start = (directory: string, keys: KeySource) =>
 const written = async (keys: KeySource): Promise<string> => {
   const directory = place();
   const node = await start(directory, keys);
-  for (let i = 0; i < 20; i++) await node.of(texts).submit(`${SECRET} ${i}`);
+  for (let i = 0; i < 20; i++) await node.of(texts).submit(`${SECRET} ${i}`, PATIENT);
   await node.stop();
   return directory;
 };
@@ -64,7 +65,7 @@ describe('encrypted data', () => {
     const directory = await written(keys);
     expect(Object.values(await contents(directory)).join('')).not.toContain('secret');
     const node = await start(directory, keys);
-    expect(await node.of(texts).query('all')).toHaveLength(20);
+    expect(await node.of(texts).query('all', PATIENT)).toHaveLength(20);
     await node.stop();
   });
 
@@ -77,7 +78,7 @@ describe('encrypted data', () => {
     await cp(directory, copy, { recursive: true });
     await expect(start(copy, keys)).rejects.toMatchObject({ name: 'StorageError', code });
     const node = await start(copy, { current: 'one', keys: { one } });
-    expect(await node.of(texts).query('all')).toHaveLength(20);
+    expect(await node.of(texts).query('all', PATIENT)).toHaveLength(20);
     await node.stop();
   });
 
@@ -101,13 +102,13 @@ describe('encrypted data', () => {
     let keys = { current: 'one', keys: { one } as Record<string, Uint8Array> };
     const directory = place();
     const node = await start(directory, () => keys);
-    await node.of(texts).submit('before');
+    await node.of(texts).submit('before', PATIENT);
     keys = { current: 'two', keys: { one, two } };
-    await node.of(texts).submit('after');
+    await node.of(texts).submit('after', PATIENT);
     await node.stop();
     await expect(start(directory, { current: 'one', keys: { one } })).rejects.toMatchObject({ code: 'UNKNOWN_KEY' });
     const again = await start(directory, keys);
-    expect(await again.of(texts).query('all')).toEqual(['before', 'after']);
+    expect(await again.of(texts).query('all', PATIENT)).toEqual(['before', 'after']);
     await again.stop();
   });
 
@@ -153,7 +154,7 @@ describe('an encrypted backup', () => {
 
   test.runIf(isLong)('is restored', async () => {
     const node = await start(place(), keys);
-    await node.of(texts).submit(SECRET);
+    await node.of(texts).submit(SECRET, PATIENT);
     const backup = await collect(encryptedStream(node.backup(), keys));
     await node.stop();
     expect(backup.toString('latin1')).not.toContain('secret');
@@ -162,7 +163,7 @@ describe('an encrypted backup', () => {
     await restoreNode({ self: 'a', name: 'next', cluster }, [copy], encrypted(fileStorage({ directory }), keys), texts);
     const parts = [memoryTransport(new MemoryNetwork()), encrypted(fileStorage({ directory }), keys), texts];
     const restored = await startNode({ self: 'a', name: 'next', cluster }, ...parts);
-    expect(await restored.of(texts).query('all')).toEqual([SECRET]);
+    expect(await restored.of(texts).query('all', PATIENT)).toEqual([SECRET]);
     await restored.stop();
   });
 

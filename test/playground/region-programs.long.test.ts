@@ -36,6 +36,7 @@ test.each(part(REGION_PROGRAMS, REGION_PROGRAMS.length))(
         ...(server === undefined && { '0.0.0.0:7101': `127.0.0.1:${ports[i]}` }),
         'process.argv[2] as string': `'${node}'`,
         "'./data'": `'${join(place, node)}'`,
+        "submit('apples')": "submit('apples', { deadline: 60_000 })",
         'console.log(': 'export { node };\nexport const told = (',
       });
       await writeFile(file, own);

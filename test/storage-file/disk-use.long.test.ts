@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { colocated, group, MemoryNetwork, memoryTransport, multiPaxos, startNode, state } from '@synod/core';
 import { fileStorage } from '@synod/storage-file';
 import { expect, test, vi } from 'vitest';
+import { PATIENT } from '../support/single-node.js';
 
 const SNAPSHOT = 64 << 10;
 const LOG = 4 * SNAPSHOT;
@@ -35,7 +36,7 @@ test('the disk that a node takes follows what it keeps, not what was written', a
     values,
   );
   try {
-    for (let i = 0; i < WRITES; i++) await node.of(values).submit({ key: `key ${i % 4}`, value: VALUE });
+    for (let i = 0; i < WRITES; i++) await node.of(values).submit({ key: `key ${i % 4}`, value: VALUE }, PATIENT);
     // What README.md says: three times what the protocol retains, and the state twice; the log in whole segments.
     const most = 3 * (SNAPSHOT + LOG / 32) + 2 * 4 * VALUE.length + 4 * SEGMENT;
     expect(WRITES * VALUE.length).toBeGreaterThan(3 * most);

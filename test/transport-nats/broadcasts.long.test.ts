@@ -3,6 +3,7 @@ import { speculativePaxos } from '@synod/speculative-paxos';
 import { type NatsOptions, natsTransport } from '@synod/transport-nats';
 import { connect } from 'nats';
 import { expect, onTestFinished, test } from 'vitest';
+import { PATIENT } from '../support/single-node.js';
 import { bytes, heard, insist, NODES, type Probe, runningNatsServer, started, told } from './support.js';
 
 const ALL = 'synod.test.~all';
@@ -48,7 +49,7 @@ const startAll = async (
 /** Every node adds 1, so often, one after the other; all at the same time. */
 const addAll = async (nodes: readonly RunningNode[], served: ReturnType<typeof counters>, times: number): Promise<void> => {
   const addOften = async (node: RunningNode): Promise<void> => {
-    for (let i = 0; i < times; i++) await node.of(served).submit(1);
+    for (let i = 0; i < times; i++) await node.of(served).submit(1, PATIENT);
   };
   await Promise.all(nodes.map(addOften));
 };
@@ -64,7 +65,7 @@ test('the commands of all nodes go to one subject, and each happens once on ever
     await addAll(nodes, served, 10);
     published = (await count()) - before;
   }
-  for (const node of nodes) expect(await node.of(served).query('total')).toBe(added);
+  for (const node of nodes) expect(await node.of(served).query('total', PATIENT)).toBe(added);
 });
 
 test('where one node may not subscribe to the subject, commands go through a node as before', async () => {
@@ -76,7 +77,7 @@ test('where one node may not subscribe to the subject, commands go through a nod
   const served = counters();
   const nodes = await startAll(served, (node) => ({ servers: url, user: node === 'c' ? 'old' : 'new', pass: 'x' }));
   await addAll(nodes, served, 50);
-  for (const node of nodes) expect(await node.of(served).query('total')).toBe(150);
+  for (const node of nodes) expect(await node.of(served).query('total', PATIENT)).toBe(150);
 });
 
 /** `from` says it to all, until this one has heard it. */

@@ -4,6 +4,7 @@ import { firstValueFrom, Subject, skip, timeout } from 'rxjs';
 import { expect, onTestFinished, test } from 'vitest';
 import { cluster, counters } from '../support/counters.js';
 import { isLong } from '../support/histories.js';
+import { PATIENT } from '../support/single-node.js';
 import { type NatsServer, PATIENCE, runningNatsCluster, runningNatsServer } from './support.js';
 
 const start = async (self: string, servers: string | readonly string[]): Promise<RunningNode> => {
@@ -17,9 +18,9 @@ test.runIf(isLong)('three nodes and a client agree over NATS, and the client is 
   const { url } = await runningNatsServer();
   const [, b] = (await Promise.all(['a', 'b', 'c'].map((self) => start(self, url)))) as [RunningNode, RunningNode, RunningNode];
   const client = await start('shop', url);
-  expect(await b.of(counters).submit({ add: 2 })).toBe(2);
-  expect(await client.of(counters).submit({ add: 3 })).toBe(5);
-  expect(await client.of(counters).query('total')).toBe(5);
+  expect(await b.of(counters).submit({ add: 2 }, PATIENT)).toBe(2);
+  expect(await client.of(counters).submit({ add: 3 }, PATIENT)).toBe(5);
+  expect(await client.of(counters).query('total', PATIENT)).toBe(5);
 });
 
 test('a protocol whose messages the transport does not carry is refused before anything starts', async () => {
@@ -73,7 +74,7 @@ test.runIf(isLong)('a deployment commits again when one of its three NATS server
   }
   await running.stop();
   // Every acknowledged command was applied, and commands with an unknown outcome may have been.
-  expect(await nodes[0]!.of(counters).query('total')).toBeGreaterThanOrEqual(running.acknowledged());
+  expect(await nodes[0]!.of(counters).query('total', PATIENT)).toBeGreaterThanOrEqual(running.acknowledged());
 });
 
 test.runIf(isLong)('a deployment commits again when its only NATS server was restarted under load', async () => {
@@ -87,5 +88,5 @@ test.runIf(isLong)('a deployment commits again when its only NATS server was res
   }
   await running.further(100);
   await running.stop();
-  expect(await nodes[1]!.of(counters).query('total')).toBeGreaterThanOrEqual(running.acknowledged());
+  expect(await nodes[1]!.of(counters).query('total', PATIENT)).toBeGreaterThanOrEqual(running.acknowledged());
 });

@@ -4,6 +4,7 @@ import { filter, firstValueFrom } from 'rxjs';
 import { expect, onTestFinished, test } from 'vitest';
 import { cluster, counters } from '../support/counters.js';
 import { isLong } from '../support/histories.js';
+import { PATIENT } from '../support/single-node.js';
 import { freeEndpoints, freePeers } from './support.js';
 
 test.runIf(isLong)('three nodes and a client agree over ZeroMQ, and the client needs no port', async () => {
@@ -19,9 +20,9 @@ test.runIf(isLong)('three nodes and a client agree over ZeroMQ, and the client n
   onTestFinished(async () => {
     await Promise.all([client, ...nodes].map((node) => node.stop()));
   });
-  expect(await nodes[1]!.of(counters).submit({ add: 2 })).toBe(2);
-  expect(await client.of(counters).submit({ add: 3 })).toBe(5);
-  expect(await client.of(counters).query('total')).toBe(5);
+  expect(await nodes[1]!.of(counters).submit({ add: 2 }, PATIENT)).toBe(2);
+  expect(await client.of(counters).submit({ add: 3 }, PATIENT)).toBe(5);
+  expect(await client.of(counters).query('total', PATIENT)).toBe(5);
 });
 
 test.runIf(isLong)(
@@ -51,13 +52,13 @@ test.runIf(isLong)(
     onTestFinished(async () => {
       await Promise.all(running.map((node) => node.stop()));
     });
-    expect(await third.of(counters).submit({ add: 2 })).toBe(2);
-    expect(await client.of(counters).submit({ add: 3 })).toBe(5);
+    expect(await third.of(counters).submit({ add: 2 }, PATIENT)).toBe(2);
+    expect(await client.of(counters).submit({ add: 3 }, PATIENT)).toBe(5);
     await third.stop();
     const refused = firstValueFrom(first.events$.pipe(filter(({ event }) => event === 'frame refused')));
     running.push(await start('c', 'another'));
     expect(await refused).toMatchObject({ reason: 'cluster: a frame of another cluster' });
-    expect(await client.of(counters).submit({ add: 1 })).toBe(6);
+    expect(await client.of(counters).submit({ add: 1 }, PATIENT)).toBe(6);
   },
 );
 
