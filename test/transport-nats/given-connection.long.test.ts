@@ -41,7 +41,10 @@ describe.each(CLIENTS)('a connection of %s', (_, connect) => {
 
   test('that has found another server tells of another node under the id there', async () => {
     const [first, second] = (await runningNatsCluster(2)) as [NatsServer, NatsServer];
-    const a = await started('a', { connection: await given(first) });
+    const connection = await given(first);
+    const a = await started('a', { connection });
+    // A server is ready before its routes are, and only advertises the other server after that.
+    await expect.poll(() => connection.info?.connect_urls ?? []).toContain(`127.0.0.1:${second.port}`);
     const other = await given(second);
     other.subscribe('synod.test.a.here', {
       callback: (_, message) => void (message.reply && other.publish(message.reply, new Uint8Array())),

@@ -133,8 +133,12 @@ test('the server shows whose connection it is', async () => {
   const [monitor] = (await freePorts(1)) as [number];
   const server = await runningNatsServer(`http: "127.0.0.1:${monitor}"`);
   await started('a', { servers: server.url }, { cluster: 'shop' });
-  const { connections } = (await (await fetch(`http://127.0.0.1:${monitor}/connz`)).json()) as { connections: { name: string }[] };
-  expect(connections.map(({ name }) => name)).toEqual(['synod shop a']);
+  const names = async (): Promise<string[]> => {
+    const { connections } = (await (await fetch(`http://127.0.0.1:${monitor}/connz`)).json()) as { connections: { name: string }[] };
+    return connections.map(({ name }) => name);
+  };
+  // The server lists the transport's unnamed probe connection until it notices that it is closed.
+  await expect.poll(names).toEqual(['synod shop a']);
 });
 
 test('a node that finds another under its id after an outage says so', async () => {

@@ -55,7 +55,9 @@ test('a frame that is too long for the node that gets it is dropped and told, an
   await heard(a, 'after');
   await refused(a, /^from 127\.0\.0\.1: a frame of more than 1024 bytes; configure all nodes with the same maxFrameBytes$/);
   await b.transport.stop();
-  expect((await lastValueFrom(b.status$.pipe(toArray()))).filter(({ status }) => status === 'disconnected')).toEqual([]);
+  const statuses = await lastValueFrom(b.status$.pipe(toArray()));
+  // Node c never starts, and is reported as disconnected after 2 s.
+  expect(statuses.filter((event) => event.status === 'disconnected' && event.node === 'a')).toEqual([]);
 });
 
 test('an address that leads to another node is told, and nothing is sent there', async () => {

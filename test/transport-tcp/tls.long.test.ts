@@ -88,9 +88,8 @@ test('a certificate lets nobody speak for another, wherever he connects', async 
   await started('b', { listen: peers.b, peers, tls: await signed(ours, 'c') });
   await refused(a, /^from 127\.0\.0\.1: it claims to be b, but its certificate \(CN=c\) does not/);
   await refused(a, /^at b: it claims to be b, but its certificate \(CN=c\) does not/);
-  expect(await told(a, 'disconnected', ({ node }) => node === 'b')).toMatchObject({
-    reason: expect.stringContaining('its certificate (CN=c)'),
-  });
+  // If b is slow to start, a first reports it as absent.
+  await told(a, 'disconnected', ({ node, reason = '' }) => node === 'b' && reason.includes('its certificate (CN=c)'));
 });
 
 test('a frame in the name of another node ends the connection of who sends it, and reaches nobody', async () => {
@@ -172,9 +171,12 @@ test('a connection that says something else under TLS is refused like any other'
 });
 
 test('who goes before he has shown a certificate is told by his address, and a node without TLS asks whether the other has it', async () => {
-  const a = await alone('a', { tls: await signed(ours, 'a'), heartbeat: 20 });
-  (await dial(placeOf(a))).end();
-  await refused(a, /^from 127\.0\.0\.1: it closed the connection during the TLS handshake$/);
+  const tls = await signed(ours, 'a');
+  // A handshake times out after five heartbeats. The first case must not reach that timeout, and the second waits for it.
+  const patient = await alone('a', { tls, heartbeat: 60_000 });
+  (await dial(placeOf(patient))).end();
+  await refused(patient, /^from 127\.0\.0\.1: it closed the connection during the TLS handshake$/);
+  const a = await alone('a', { tls, heartbeat: 20 });
   const plain = await alone('b');
   await expect(plain.transport.whoIs(placeOf(a))).rejects.toMatchObject({
     code: 'NOBODY_ANSWERS',
