@@ -14,6 +14,16 @@ const storages: readonly (readonly [name: string, at: (path: string) => Storage,
   ['LevelDB', (path) => new LevelStorage({ directory: path }), /lock$/i],
 ];
 
+/** Removes a directory in which another thread may be creating or renaming a file, such as the next segment. */
+const removeLiveDirectory = (path: string): void => {
+  try {
+    rmSync(path, { recursive: true });
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'ENOTEMPTY') throw error;
+    removeLiveDirectory(path);
+  }
+};
+
 describe.each(storages)('the storage on %s', (_, at, locks) => {
   const start = async (path: string): Promise<{ readonly storage: Storage; readonly recovered: Recovered }> => {
     const storage = at(path);
@@ -43,7 +53,7 @@ describe.each(storages)('the storage on %s', (_, at, locks) => {
   });
 
   test.each<[what: string, act: (path: string) => void]>([
-    ['removed', (path) => rmSync(path, { recursive: true })],
+    ['removed', removeLiveDirectory],
     ['moved away', (path) => renameSync(path, `${path}-elsewhere`)],
     [
       'replaced by a copy',

@@ -47,7 +47,13 @@ const EARLIER = `
     console.log(error.message === 'database is locked' ? false : error.message);
   }`;
 
-const LATER = `${BEGINNING} console.log(await done(new NodeDisk(directory).lock())); process.exit();`;
+/** Unlocks before it exits: otherwise its lock keeper outlives it, and may still hold the lock when the next program starts. */
+const LATER = `${BEGINNING}
+  const disk = new NodeDisk(directory);
+  const isLocked = await done(disk.lock());
+  if (isLocked) await done(disk.unlock());
+  console.log(isLocked);
+  process.exit();`;
 
 const program = (text: string, place: string): string[] => ['--no-warnings', '--input-type=module', '-e', text, place];
 

@@ -230,7 +230,9 @@ test('a node’s files are accessible only to its own user', async () => {
   const [own] = await opened();
   await done(own.append([record('a')]));
   await done(own.checkpoint('counters/acceptor', 1, [Buffer.from('below 1')]));
-  const modes = new Set(readdirSync(directory).map((name) => statSync(join(directory, name)).mode & 0o777));
+  // The next segment is created in the background, and may be renamed after it was listed.
+  const files = readdirSync(directory).flatMap((name) => statSync(join(directory, name), { throwIfNoEntry: false }) ?? []);
+  const modes = new Set(files.map(({ mode }) => mode & 0o777));
   await done(own.close());
   expect([statSync(directory).mode & 0o777, ...modes]).toEqual([0o700, 0o600]);
 });
