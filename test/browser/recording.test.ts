@@ -48,7 +48,12 @@ const drop = async (page: Page, name: string, bytes: Buffer): Promise<void> => {
     },
     [name, bytes.toString('base64')] as const,
   );
-  for (const event of ['dragover', 'drop']) await page.dispatchEvent('header', event, { dataTransfer: carried });
+  // The page adds its listeners after the first paint. Like a browser, repeat `dragover` and drop only once the page cancels it.
+  await page.waitForFunction(
+    (dataTransfer) => !document.body.dispatchEvent(new DragEvent('dragover', { dataTransfer, bubbles: true, cancelable: true })),
+    carried,
+  );
+  await page.dispatchEvent('header', 'drop', { dataTransfer: carried });
 };
 
 test('a history that failed is dropped on the page, and shows there what went wrong', async () => {
