@@ -12,6 +12,8 @@ let server: ChildProcess;
 let redis: Redis;
 /** Where it is older than 7.2, it keeps groups of consumers by other rules. */
 let isOlder = false;
+/** The longest valid relative expiry in a random command. Absolute expiry times are centuries later. */
+const MAX_TTL_SECONDS = 1_000_000;
 const OF_GROUPS = /^X(ACK|AUTOCLAIM|CLAIM|GROUP|INFO|PENDING|READGROUP|SETID)$/;
 
 beforeAll(async () => {
@@ -20,7 +22,7 @@ beforeAll(async () => {
   // Fails if there is none: install redis-server.
   await once(server, 'spawn');
   // Replicas answer in the shapes of RESP2.
-  redis = new Redis({ port, host: '127.0.0.1', protocol: 2, retryStrategy: () => 20 });
+  redis = new Redis({ port, host: '127.0.0.1', protocol: 2, retryStrategy: () => 20, maxRetriesPerRequest: null });
   const [, major = 0, minor = 0] = /redis_version:(\d+)\.(\d+)/.exec(await redis.info('server')) ?? [];
   isOlder = Number(major) < 7 || (Number(major) === 7 && Number(minor) < 2);
 });
@@ -60,6 +62,7 @@ test('random commands get the answers of a real Redis, and leave the same keys',
     const random = setupCommands(seed + round);
     await redis.flushall();
     const history: string[] = [];
+    const startedAt = Date.now();
     for (let step = 0; step < 100; step++) {
       const [name, ...args] = randomCommand(random);
       if (isOlder && OF_GROUPS.test(name)) continue;
@@ -73,7 +76,11 @@ test('random commands get the answers of a real Redis, and leave the same keys',
         .catch((error: unknown) => error);
       const ours = replica.run(name, ...args);
       const where = `seed ${seed + round}:\n${history.slice(-12).join('\n')}`;
-      expect([where, comparable(name, ours)]).toEqual([where, comparable(name, latin1(real))]);
+      if (name === 'EXPIRETIME' && typeof ours === 'number' && ours > 0 && ours < startedAt / 1000 + 2 * MAX_TTL_SECONDS) {
+        // Redis reads its clock later than the replica, so a relative expiry may fall in a later second.
+        expect(real, where).toBeGreaterThanOrEqual(ours);
+        expect(real, where).toBeLessThanOrEqual(ours + Math.ceil((Date.now() - startedAt) / 1000));
+      } else expect([where, comparable(name, ours)]).toEqual([where, comparable(name, latin1(real))]);
     }
   }
 });

@@ -51,10 +51,10 @@ test('redlock gives a lock to one, who can extend it and give it back', async ()
   const program = `
     const { default: Redlock } = await import('redlock');
     const [mine, theirs] = [one, other].map((each) => new Redlock([each], { retryCount: 0 }));
-    const lock = await mine.lock('lock', 5000);
-    const second = await theirs.lock('lock', 5000).then(() => 'taken twice', () => 'refused');
-    await (await lock.extend(5000)).unlock();
-    await theirs.lock(['lock', 'another'], 5000);
+    const lock = await mine.lock('lock', 600_000);
+    const second = await theirs.lock('lock', 600_000).then(() => 'taken twice', () => 'refused');
+    await (await lock.extend(600_000)).unlock();
+    await theirs.lock(['lock', 'another'], 600_000);
     return [second, await one.exists('lock', 'another')];`;
   expect(await outcome(program)).toEqual(['refused', 2]);
 });

@@ -4,7 +4,7 @@ const { Redis } = await import(version);
 const redis = new Redis(`${url}/4`, { connectionName: 'shop' });
 redis.defineCommand('plus', { numberOfKeys: 1, lua: "return redis.call('INCRBY', KEYS[1], ARGV[1])" });
 const replies = [
-  await redis.set('a', 1, 'PX', 5000),
+  await redis.set('a', 1, 'PX', 600_000),
   await redis.pipeline().incr('a').get('a').exec(),
   await redis.multi().incr('a').get('a').exec(),
   await redis.plus('a', 3),

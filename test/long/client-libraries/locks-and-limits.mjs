@@ -5,7 +5,7 @@ import Redlock from 'redlock';
 const redis = new Redis(process.argv[2]);
 const locks = new Redlock([redis], { retryCount: 0 });
 const acquire = () =>
-  locks.acquire(['lock'], 5000).then(
+  locks.acquire(['lock'], 600_000).then(
     (lock) => lock,
     () => 'taken',
   );

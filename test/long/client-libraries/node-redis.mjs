@@ -6,7 +6,7 @@ const errors = [];
 client.on('error', ({ message }) => errors.push(message));
 await client.connect();
 const replies = [
-  await client.set('a', '1', { EX: 10 }),
+  await client.set('a', '1', { EX: 600 }),
   await client.incr('a'),
   await client.mGet(['a', 'none']),
   await client.multi().set('b', '2').get('b').exec(),

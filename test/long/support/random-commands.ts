@@ -38,7 +38,7 @@ const WORDS: Readonly<Record<string, readonly string[]>> = {
   future: ['99999999999', 'x', '0'],
   pattern: ['*', 'a*', '[ab]', '?', 'zz'],
   // Bits of syntax, in and out of place.
-  option: ['NX', 'XX', 'GET', 'KEEPTTL', 'EX', 'PX', '1000', 'PERSIST', 'REPLACE', 'nonsense'],
+  option: ['NX', 'XX', 'GET', 'KEEPTTL', 'EX', 'PX', '1000000', 'PERSIST', 'REPLACE', 'nonsense'],
   compare: ['NX', 'XX', 'GT', 'LT', 'nonsense'],
   member: ['a', 'b', 'c', 'd', 'e', '', '1', '22', '\xff'],
   place: ['0', '1', '2', '-1', '-2', '7', '-9', 'x'],
