@@ -35,8 +35,10 @@ test.runIf(process.platform === 'linux')('a store of 3 MB lives in 640 MB, howev
   const command = `ulimit -d ${640 * 1024} && exec "$0" "$@"`;
   const node = spawn('sh', ['-c', command, process.execPath, ...NODE_FLAGS, built('main.js'), '--node', 'a', '--config', file]);
   try {
-    while (!String(await once(node.stdout, 'data')).includes('leads'));
-    node.stdout.resume();
+    let output = '';
+    node.stdout.on('data', (text) => (output += text));
+    // The node may be elected before or after it opens its Redis port.
+    for (const line of ['leads', 'Redis on']) await expect.poll(() => output).toContain(line);
     expect(await overwrite(redis, 700)).toBe(700);
     expect(node.exitCode).toBeNull();
   } finally {

@@ -5,7 +5,7 @@ import { fileStorage } from '@synod/storage-file';
 import { tcpTransport } from '@synod/transport-tcp';
 import { ContainerModule } from 'inversify';
 import { lastValueFrom } from 'rxjs';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { type Places, places } from '../docs/addresses.js';
 
 const cluster = colocated(['a', 'b', 'c']);
@@ -65,7 +65,7 @@ test('each step of real nodes, over TCP and on disks, is one that the specificat
     );
   };
   await submit(30);
-  const leader = [...nodes.values()][0]?.leads() as 'a';
+  const leader = (await vi.waitUntil(() => nodes.get('a')?.leads(), UNHURRIED.deadline)) as 'a';
   await nodes.get(leader)?.stop();
   nodes.delete(leader);
   await submit(30);

@@ -31,8 +31,8 @@ test('a cluster that keeps locks is upgraded node by node while workers of both 
   const tokens: number[] = [];
   const turns = new Map<string, number>();
   let isOver = false;
-  /** It wants the lock again and again. */
-  const work = async (self: string, program: URL): Promise<void> => {
+  /** Acquires and releases the lock in a loop. A replacement worker counts its turns under the `name` of the first. */
+  const work = async (self: string, program: URL, name = self): Promise<void> => {
     const settings: WorkerSettings = { self, doors, lease: 30_000 };
     const worker = new Child<WorkerWords>(self, program, settings);
     children.set(self, worker);
@@ -46,15 +46,15 @@ test('a cluster that keeps locks is upgraded node by node while workers of both 
       const granted = worker.hears('granted');
       order('acquire');
       const grant = await granted.catch(unlessReleased);
-      if (grant === undefined) return work(`${self}2`, program);
+      if (grant === undefined) return work(`${self}2`, program, name);
       tokens.push(grant.token);
       expect(++inside).toBe(1);
-      turns.set(self, (turns.get(self) ?? 0) + 1);
+      turns.set(name, (turns.get(name) ?? 0) + 1);
       const gone = worker.hears('released');
       inside--;
       order('release');
       const outcome = await gone.catch(unlessReleased);
-      if (outcome === undefined) return work(`${self}2`, program);
+      if (outcome === undefined) return work(`${self}2`, program, name);
       expect(outcome.held).toBe(true);
     }
   };

@@ -5,7 +5,7 @@ import { encrypted } from '@synod/encryption';
 import { type Db, sqlite } from '@synod/sqlite';
 import { fileStorage } from '@synod/storage-file';
 import { firstValueFrom, lastValueFrom } from 'rxjs';
-import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { copyDirectory } from '../../support/copy-directory.js';
 import { directory } from '../../support/machine.js';
 import { PATIENT } from './cluster.js';
@@ -234,8 +234,8 @@ test('after nodes stop under load, a stricter write loses no acknowledged row', 
   const lenient = shopWith(running(INSERT));
   const nodes = await startAll(lenient);
   await nodes[0]?.of(lenient).count(undefined, PATIENT);
-  const leaderId = Object.values(nodes[0]?.status().groups ?? {})[0]?.leader;
-  const leader = nodes[ids.indexOf(leaderId as string)] as RunningNode;
+  const leaderId = await vi.waitUntil(() => nodes[0]?.status().groups.sqlite?.leader, PATIENT.timeout);
+  const leader = nodes[ids.indexOf(leaderId)] as RunningNode;
   let acknowledged = 0;
   const payUntilStopped = async (): Promise<void> => {
     for (;;)

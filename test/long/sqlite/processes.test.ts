@@ -82,16 +82,17 @@ test('bookings survive as nodes are killed in turn and go to the next version, a
   for (const id of [...NODES, ...NODES]) {
     const before = booked.length;
     await end(id, 'SIGKILL');
-    await expect.poll(() => booked.length, { timeout: 30_000 }).toBeGreaterThan(before + 50);
+    await expect.poll(() => booked.length).toBeGreaterThan(before + 50);
     // Each begins its second life with the next version.
     await start(id);
   }
   isOver = true;
   await Promise.all(callers);
-  await expect.poll(async () => (await ask('a', 'PUT', 'x1?who=ada').catch(() => undefined))?.status, { timeout: 60_000 }).toBe(200);
-  for (const seat of ['x2', 'x3', 'x4']) expect((await ask('b', 'PUT', `${seat}?who=ada`)).status).toBe(200);
+  await expect.poll(async () => (await ask('a', 'PUT', 'x1?who=ada').catch(() => undefined))?.status).toBe(200);
+  // A node that stalls loses its transaction and answers 503. Booking the same seat again is idempotent.
+  for (const seat of ['x2', 'x3', 'x4']) await expect.poll(async () => (await ask('b', 'PUT', `${seat}?who=ada`)).status).toBe(200);
   // The rule of the second version.
-  await expect.poll(async () => (await ask('c', 'PUT', `x${Math.random()}?who=ada`)).status, { timeout: 60_000 }).toBe(409);
+  await expect.poll(async () => (await ask('c', 'PUT', `x${Math.random()}?who=ada`)).status).toBe(409);
   const all = (await ask('b', 'GET', '')).body as readonly { readonly seat: string }[];
   const seats = new Set(all.map(({ seat }) => seat));
   expect(booked.filter((seat) => !seats.has(seat))).toEqual([]);
@@ -102,4 +103,4 @@ test('bookings survive as nodes are killed in turn and go to the next version, a
   expect(a).toHaveLength(all.length);
   expect(b).toEqual(a);
   expect(c).toEqual(a);
-}, 300_000);
+});
