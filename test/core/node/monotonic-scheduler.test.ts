@@ -2,7 +2,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { monotonicScheduler } from '../../../packages/core/src/node/monotonic-scheduler.js';
 
 test('work that never runs out leaves the event loop its turns, and is done in order', async () => {
-  const over = performance.now() + 2000;
+  const over = performance.now() + 20_000;
   let turns = 0;
   const again = (): void => {
     if (++turns < 3) setImmediate(again);

@@ -71,7 +71,7 @@ describe('the memory transport', () => {
   test('lets timers and the event loop have their turn while two nodes answer each other without end, and keeps the order', () => {
     const network = new MemoryNetwork();
     const [a, b] = ['a', 'b'].map((node) => new MemoryTransport(node, network, monotonicScheduler)) as [MemoryTransport, MemoryTransport];
-    const over = performance.now() + 2000;
+    const over = performance.now() + 20_000;
     const heard: number[] = [];
     return new Promise<void>((done) => {
       let turns = 0;

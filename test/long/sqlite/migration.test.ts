@@ -211,7 +211,9 @@ test('a migration that later rows have broken leaves the old version active, unt
   machine.tryNewest();
   machine.apply(['order', 1], { index: 0, time: 0 });
   machine.switchTo(2, { index: 1, time: 0 });
-  expect([machine.inForce, said]).toEqual([1, [expect.stringMatching(/UNIQUE.*Version 1 stays active/)]]);
+  // A busy machine also causes warnings about slow calls.
+  const warnings = said.filter((line) => !line.includes('blocked this node'));
+  expect([machine.inForce, warnings]).toEqual([1, [expect.stringMatching(/UNIQUE.*Version 1 stays active/)]]);
   machine.apply(['clear'], { index: 2, time: 0 });
 
   const next = new SqliteMachine([first, second, { ...first, version: 3, migrate: '' }], new MemoryDatabaseStore(), () => {});

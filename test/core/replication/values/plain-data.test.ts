@@ -112,14 +112,15 @@ test('what is too large is refused before it is encoded: far entries, and parts 
   let twice: object = {};
   for (let i = 0; i < 60; i++) twice = i % 2 === 0 ? [twice, twice] : { a: twice, b: twice };
   for (const command of [far, twice, { deep: [{ text: 'x'.repeat(1001) }] }, new Uint8Array(1001)]) {
-    const began = performance.now();
+    const began = process.cpuUsage();
     expect(() => encode(command, 1000)).toThrow(
       expect.objectContaining({
         code: 'TOO_LARGE',
         message: 'a command of more than 1000 bytes; at most 1000 are allowed. Nothing was sent',
       }),
     );
-    expect(performance.now() - began).toBeLessThan(2000);
+    const { user, system } = process.cpuUsage(began);
+    expect((user + system) / 1000).toBeLessThan(2000);
   }
   const fits = { list: [1, 'two', null, [], {}], bytes: new Uint8Array(9), at: new Date(0), ü: { yes: true, no: undefined } };
   const { length } = encode(fits);

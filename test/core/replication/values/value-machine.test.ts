@@ -112,7 +112,9 @@ test('the warning reaches the logger of the node', async () => {
     logger,
   );
   expect(await node.of(counter).submit(2, PATIENT)).toEqual({ total: 2 });
-  expect(told).toEqual([expect.stringContaining('Modify it in place')]);
+  // A slow first election is also reported, as an outage.
+  const warnings = told.filter((line) => !/^group counter (has been unavailable|is available again)/.test(line));
+  expect(warnings).toEqual([expect.stringContaining('Modify it in place')]);
   await node.stop();
 });
 
