@@ -34,7 +34,7 @@ test('errors of another copy of the package are recognized, each as what it is',
   expect(new Own('X', 'x') instanceof Own && new Own('X', 'x') instanceof theirs.SynodError).toBe(true);
 });
 
-test('a node of one copy runs what another copy has made, also a later version of it', async () => {
+test('a node runs groups defined by another copy of the package, and later versions of them', async () => {
   const theirs = await another();
   const commands = { add: (value: { total: number }, by: number) => (value.total += by) };
   const first = theirs.replicated({ initial: { total: 0 }, commands });

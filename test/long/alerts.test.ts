@@ -67,7 +67,7 @@ test('Prometheus reads the alert rules', () => {
   expect(check('check', 'rules', ALERTS)).toEqual([0, expect.stringContaining(`SUCCESS: ${CASES.length} rules found`)]);
 });
 
-test('each alert fires at what it is for, and none where all is well', () => {
+test('each alert fires on its condition, and none fires on a healthy cluster', () => {
   const directory = mkdtempSync(join(tmpdir(), 'synod-alerts-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const file = join(directory, 'test.yaml');

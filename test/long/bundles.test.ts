@@ -40,7 +40,7 @@ const opening = (from: string, make: string): string => `
 /** With it, files can be locked without a binary of ours. */
 const hasSqlite = process.getBuiltinModule?.('node:sqlite') !== undefined;
 
-test('a storage whose native part was put into a bundle says so, and works once that is installed beside', async () => {
+test('a storage reports that its native addon was bundled, and works once the addon is installed beside the bundle', async () => {
   const inFiles = opening('@synod/storage-file', 'fileStorage');
   expect(await printedBy(inFiles)).toMatch(
     hasSqlite ? /^opened/ : /^NO_LOCK .*data\/LOCK cannot be locked: fs-native-extensions cannot find its binary, because it was bundled/,
@@ -51,7 +51,7 @@ test('a storage whose native part was put into a bundle says so, and works once 
   );
 });
 
-test('so does the transport over ZeroMQ', async () => {
+test('the ZeroMQ transport reports a bundled native addon, and loads an installed one', async () => {
   const program = `import('@synod/transport-zmq')
     .then(({ zmqTransport }) => console.log('loaded', typeof zmqTransport), ({ code, message }) => console.log(code, message));`;
   expect(await printedBy(program)).toMatch(/^NO_ADDON zmqTransport: zeromq failed to load: .* install zeromq/);

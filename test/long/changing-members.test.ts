@@ -8,7 +8,7 @@ let cluster: ChangingCluster;
 afterEach(() => cluster.close());
 
 test.each(['zmq', 'tcp', 'nats'] as const)(
-  'members come and go over %s while others are killed and stand still, and nothing that was acknowledged is lost',
+  'no acknowledged write is lost when members change over %s while nodes are killed and paused',
   async (transport) => {
     cluster = await ChangingCluster.begin(
       transport,

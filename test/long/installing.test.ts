@@ -98,7 +98,7 @@ describe('the packages, from tarballs and with whatever versions npm has today,'
     tarballs = (await readdir(join(folder, 'packed'))).map((name) => join(folder, 'packed', name));
   });
 
-  test.each([OLDEST, '24'])('run on Node %s, and find on their disks what they left', async (version) => {
+  test.each([OLDEST, '24'])('run on Node %s, and recover their data from disk', async (version) => {
     const provider = await project();
     await provider.install(`node@npm:node-${process.platform}-${process.arch}@${version}`);
     const theirs = await project(join(provider.folder, 'node_modules/node/bin/node'));

@@ -12,7 +12,7 @@ const TESTS = fileURLToPath(new URL('..', import.meta.url));
 
 /** The first that the packages allow, and others whose V8 counts memory in another way. */
 test.each(['22.3.0', '22', '24'])(
-  'on Node %s a node whose heap is nearly full refuses what adds to it, and does not end',
+  'on Node %s, a node whose heap is nearly full refuses writes that grow it, and does not crash',
   async (version) => {
     const place = join(await directory(), 'node');
     mkdirSync(place);

@@ -4,7 +4,7 @@ import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
 import { directory } from '../support/machine.js';
 
-test('npm run soak goes over all protocols and sizes until it is told to stop', async () => {
+test('npm run soak cycles through protocols and cluster sizes until it reaches its limit', async () => {
   const program = fileURLToPath(new URL('../simulator/dist/soak.js', import.meta.url));
   const args = ['--seeds', '6', '--duration', '1', '--mutants', 'no', '--json', '--out', await directory()];
   const { stdout } = await promisify(execFile)(process.execPath, [program, ...args]);

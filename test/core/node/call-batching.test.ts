@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { PATIENT } from '../../support/single-node.js';
 import { counters } from './cluster.js';
 
-test('what several connections ask for in one round of the event loop is one command of the log', async () => {
+test('calls from several connections in one event loop iteration share one log entry', async () => {
   const counter = counters('a');
   const node = await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), memoryStorage(), counter);
   try {

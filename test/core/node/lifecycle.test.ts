@@ -151,7 +151,7 @@ describe('a node that starts', () => {
     expect(asked).toEqual(['open', 'start', 'stop', 'close']);
   });
 
-  test('tells whoever subscribes at once what happened while it asked the others for their cluster', async () => {
+  test('replays the events of cluster discovery to an immediate subscriber', async () => {
     const cluster = Cluster.of('a', 'b', 'c');
     const self = cluster.follower;
     follow(cluster.node(self).stop$());
@@ -177,7 +177,7 @@ describe('a node that starts', () => {
 });
 
 describe('a node that stops', () => {
-  test('closes transport and storage, whatever either does, and says so once', () => {
+  test('closes transport and storage even if either fails, and reports the stop once', () => {
     const { node, asked } = recorded({ stop: () => throwError(() => new Error('socket')) });
     const events: NodeEvent[] = [];
     follow(node.start$());
@@ -199,7 +199,7 @@ describe('a node that stops', () => {
     expect(stopped.completed).toBe(true);
   });
 
-  test('tells its callers what is known: a command may have happened, a query was not answered, a new call is refused', () => {
+  test('fails a pending command with an unknown outcome, rejects a pending query, and refuses new calls', () => {
     const cluster = Cluster.of();
     const client = cluster.client('a');
     const submitted = follow(client.submit$({ add: 1 }));
@@ -270,7 +270,7 @@ describe('the status of a node, followed,', () => {
 });
 
 describe('a node that fails', () => {
-  test('handles nothing more, tells why once, to those who come later too, and ends its calls', () => {
+  test('stops handling messages, reports the error once to current and late subscribers, and fails its calls', () => {
     const cluster = Cluster.of();
     const { follower } = cluster;
     const node = cluster.node(follower);

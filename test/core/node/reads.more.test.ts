@@ -100,7 +100,7 @@ test.each(['read', 'query'])('a "%s" that returns a promise fails by its name', 
   await expect(node.of(scores).query(undefined as never, PATIENT)).rejects.toThrow(`state({ … }): ${kind} returned a promise`);
 });
 
-test('a state machine without "read" takes commands, and says why it answers no query', async () => {
+test('a state machine without "read" accepts commands, and rejects queries with the reason', async () => {
   const scores = group('scores', multiPaxos(), state({ initial, apply: push } as never));
   const node = await started(scores);
   expect(await node.of(scores).submit(4 as never, PATIENT)).toBe(4);

@@ -23,7 +23,7 @@ const ledger = {
   reads: { total: (value: { readonly total: number }) => value.total },
 };
 
-test('who follows a replicated value is told each command by its name, with an argument of its type', async () => {
+test('the change feed of a replicated value yields each command with its name and a typed argument', async () => {
   const value = replicated(ledger);
   const parts = [memoryTransport(new MemoryNetwork()), memoryStorage()];
   const node = await startNode({ self: 'a', cluster: colocated(['a']) }, ...parts, value);

@@ -122,7 +122,7 @@ describe('a new version of a state machine', () => {
     expect(await node('b').of(now).submit({ kind: 'transfer', tenant: 't', owner: 'bob' }, PATIENT)).toBe('transfer 1');
   });
 
-  test('does not run on a node with the old program, which says what to do', async () => {
+  test('stops a node with the old program, with an error that gives the remedy', async () => {
     const { run, node, until, partsOf } = deployed();
     await run(now, 'a', 'b', 'c');
     await node('a').of(now).submit({ kind: 'claim', tenant: 't', owner: 'ada' }, PATIENT);

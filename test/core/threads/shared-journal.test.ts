@@ -8,7 +8,7 @@ const identity = { node: 'a', cluster: 'test', newGeneration: 'g' };
 const record = (role: string, byte: number): JournalRecord => ({ role, bytes: Uint8Array.of(byte) });
 const written = (done: Parameters<typeof from>[0]): Promise<unknown> => lastValueFrom(from(done), { defaultValue: undefined });
 
-test('a checkpoint replaces what its writer had written before it, wherever the records of others lie', async () => {
+test('a checkpoint replaces the earlier records of its writer, however they interleave with other records', async () => {
   const storage = new MemoryStorage();
   await firstValueFrom(storage.open(identity));
   const journal = new SharedJournal(storage, 0);
@@ -30,7 +30,7 @@ test('a checkpoint replaces what its writer had written before it, wherever the 
   });
 });
 
-test('what is written while an append is under way leaves as one', () => {
+test('records written during an append are batched into one append', () => {
   const appends: { readonly records: readonly JournalRecord[]; readonly done$: Subject<void> }[] = [];
   const slow: Journal = {
     append: (records) => {

@@ -47,7 +47,7 @@ test('a group that the threads do not have runs beside callers', async () => {
   await node.stop();
 });
 
-test('the node does not start if a thread cannot, and says why', async () => {
+test('the node fails to start with the error of a thread that cannot start', async () => {
   const broken = { post: () => {}, messages$: throwError(() => new Error('no such module')), close: () => EMPTY };
   const threads = given({ count: 1, open: () => broken });
   await expect(
@@ -55,7 +55,7 @@ test('the node does not start if a thread cannot, and says why', async () => {
   ).rejects.toThrow('no such module');
 });
 
-test('what decorates the actors of the node is refused, since it would not reach those of threads', async () => {
+test('a node-level actor decorator is refused, because it would not apply in worker threads', async () => {
   const threads = given({ count: 1, open: () => ({ post: () => {}, messages$: EMPTY, close: () => EMPTY }) });
   const parts = [memoryTransport(new MemoryNetwork()), memoryStorage(), counters(), threads, decorate('learner', (actor) => actor)];
   await expect(startNode({ self: 'a', cluster }, ...parts)).rejects.toThrow('does not apply to actors in worker threads');

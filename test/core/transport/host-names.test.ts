@@ -17,7 +17,7 @@ const setting = () => {
   return { asked, names, giveUp: () => waiting.shift()?.() };
 };
 
-test('who asks for a name that is being looked up shares the answer', async () => {
+test('concurrent lookups of a name share one result', async () => {
   const { asked, names, giveUp } = setting();
   const both = [names.addresses('silent'), names.addresses('silent')].map((answer) => answer.catch((error: Error) => error.message));
   giveUp();

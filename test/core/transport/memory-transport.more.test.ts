@@ -30,7 +30,7 @@ describe('the memory transport', () => {
     expect(a.heard).toEqual([]);
   });
 
-  test('drops what is for nobody, for itself, too large, or sent before start or after stop', () => {
+  test('drops frames that are for an unknown node or itself, too large, or sent before start or after stop', () => {
     const { scheduler, network, transports } = joined('a', 'b');
     const [a, b] = transports as [(typeof transports)[0], (typeof transports)[0]];
     const fresh = new MemoryTransport('c', network, scheduler);
@@ -123,7 +123,7 @@ describe('the memory transport', () => {
     expect(network.find('a')).toBeUndefined();
   });
 
-  test('tells what it dropped, later and counted', () => {
+  test('reports drop counts asynchronously', () => {
     const { scheduler, transports } = joined('a', 'b');
     const [a] = transports as [(typeof transports)[0]];
     const told: TransportStatus[] = [];
@@ -139,7 +139,7 @@ describe('the memory transport', () => {
     ]);
   });
 
-  test('answers a stranger where it was heard from, until another address is told', () => {
+  test('replies to an unknown node at its source address, until another address is set', () => {
     const { scheduler, network, transports } = joined('a');
     const [a] = transports as [(typeof transports)[0]];
     const heard: string[] = [];
@@ -161,7 +161,7 @@ describe('the memory transport', () => {
     expect(heard).toEqual(['here']);
   });
 
-  test('tells no drops of a node that it forgot', () => {
+  test('reports no drops for a forgotten node', () => {
     const { scheduler, transports } = joined('a');
     const [a] = transports as [(typeof transports)[0]];
     const told: TransportStatus[] = [];

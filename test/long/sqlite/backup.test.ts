@@ -15,7 +15,7 @@ const items = sqlite({
   read: { names: (db) => db.prepare<[], string>('SELECT name FROM items ORDER BY id').pluck().all() },
 });
 
-test('a majority is lost: a new cluster begins with the database of a backup, and goes on', async () => {
+test('after a majority is lost, a new cluster starts from a backup and accepts writes', async () => {
   const { nodes } = await nodesWith(items, items, items);
   const [a] = nodes as [RunningNode];
   for (const name of ['pen', 'ink']) await a.of(items).add(name, PATIENT);

@@ -38,7 +38,7 @@ test.each([
   expect(call()).toEqual({ code: 'THREW', refused: expect.stringContaining(sql) });
 });
 
-test('what only looks like that is taken', () => {
+test('forbidden keywords are accepted in comments and values', () => {
   const call = machineOf((db, name: string) => db.prepare('REPLACE INTO items VALUES (1, ?) -- COMMIT').run(name).changes);
   expect(call('BEGIN')).toEqual({ value: 1 });
 });
@@ -47,7 +47,7 @@ test.each([
   ['CREATE TABLE t (id UNIQUE ON CONFLICT ROLLBACK)', 'Write ABORT'],
   [`${TABLES}; CREATE TRIGGER few BEFORE INSERT ON items BEGIN SELECT RAISE (rollback, 'no'); END`, 'Write ABORT'],
   [`${TABLES}; CREATE TABLE parts (item REFERENCES items DEFERRABLE INITIALLY DEFERRED)`, 'Leave these words out'],
-])('tables by which one call could take back others are refused before a node starts: %s', (sql, advice) => {
+])('a schema that lets one call roll back others is refused before a node starts: %s', (sql, advice) => {
   const none = { write: {}, read: {} };
   const before = sqlite({ schema: "CREATE TABLE t (id REFERENCES t NOT DEFERRABLE INITIALLY DEFERRED DEFAULT 'or rollback')", ...none });
   expect(() => sqlite({ schema: sql, ...none })).toThrow(advice);
@@ -83,14 +83,14 @@ test('a write may change rows while it goes through them', () => {
   expect(call()).toEqual({ value: 4 });
 });
 
-test('integers above 2^53 come whole to a statement that asks for that, and to no other', () => {
+test('integers above 2^53 are exact only for a statement that uses safeIntegers()', () => {
   const large = (db: Db) => db.prepare('SELECT 9007199254740993').pluck();
   expect(machineOf((db) => [large(db).safeIntegers().get(), large(db).get()].map(String))()).toEqual({
     value: ['9007199254740993', '9007199254740992'],
   });
 });
 
-test('what a call leaves for later cannot write, and a statement that is kept works on the database of each call', () => {
+test('handles are unusable after their call, and a cached statement runs on the database of each call', () => {
   let [leaked, kept]: [Db | undefined, Statement | undefined] = [undefined, undefined];
   const add = (db: Db): unknown => {
     leaked = db;
@@ -115,7 +115,7 @@ test.each<[string, (db: Db) => unknown]>([
   ['prepare takes one statement', (db) => db.prepare('SELECT 1; SELECT 2')],
   ['each write is a transaction already', (db) => (db as Db & { transaction(): void }).transaction()],
   ['returned an iterator', (db) => db.prepare('SELECT 1').iterate()],
-])('a caller is told of a usual mistake: %s', (told, run) => {
+])('a common mistake gets a specific error message: %s', (told, run) => {
   expect(machineOf(run)()).toEqual({ code: 'THREW', refused: expect.stringContaining(told) });
 });
 
@@ -126,7 +126,7 @@ test('an error of the user keeps its code', () => {
   expect(call()).toEqual({ code: 'NO_FUNDS', refused: 'too little' });
 });
 
-test('of a schema that was changed, and not by a later version, an operator is told', () => {
+test('a schema that is edited without a new version causes a warning', () => {
   const said: string[] = [];
   const withSchema = (migrate: string): SqliteMachine =>
     new SqliteMachine([{ version: 1, migrate, write: {}, read: {} }], new MemoryDatabaseStore(), (message) => said.push(message));
@@ -137,7 +137,7 @@ test('of a schema that was changed, and not by a later version, an operator is t
   expect(said).toEqual([expect.stringMatching(/"schema".*add a version with "migrate"/)]);
 });
 
-test('an operator is told once of a call that holds up its node, and how to mend that', () => {
+test('a call that blocks its node causes one warning, which includes a remedy', () => {
   const said: string[] = [];
   const run = (_: Db, ms: number): void => {
     for (const end = performance.now() + ms; performance.now() < end; );
@@ -177,7 +177,7 @@ test.each(['(id INT PRIMARY KEY)', '(id INTEGER PRIMARY KEY) WITHOUT ROWID'])('a
   expect(call()).toEqual({ value: 1 });
 });
 
-test('a full-text index that is told to delete what it never had refuses that call, and no other', () => {
+test('deleting a missing row from a full-text index fails only that call', () => {
   const schema = `${TABLES}; CREATE VIRTUAL TABLE words USING fts5(name, content = 'items', content_rowid = 'id')`;
   const call = machineOf((db, sql: string) => db.prepare(sql).run().changes, schema);
   expect(call("INSERT INTO words (words, rowid, name) VALUES ('delete', 1, 'pen')")).toMatchObject({ code: 'SQLITE_CORRUPT_VTAB' });
@@ -197,7 +197,7 @@ test.each([
   ["timediff('now', '2001-09-09')", '+0000-00-00 01:46:40.000'],
   ["timediff('2001-09-09', 'NOW')", '-0000-00-00 01:46:40.000'],
   ["date(CAST('now' AS BLOB))", '2001-09-09'],
-])('%s is what SQLite says at the time of the log', (sql, value) => {
+])('%s is evaluated at log time', (sql, value) => {
   expect(machineOf((db) => db.prepare(`SELECT ${sql}`).pluck().get())()).toEqual({ value });
 });
 
@@ -220,7 +220,7 @@ test('a statement for a table that is gone cannot be prepared, as at a node that
 test.each([
   'SELECT 1 FROM (SELECT 0 AS failed, 1 AS rollback) WHERE failed OR rollback',
   "SELECT 'powered_by_synod' > '' -- and no pragma_table_info",
-])('words that only look like what is refused are taken: %s', (sql) => {
+])('names and strings that resemble forbidden SQL are accepted: %s', (sql) => {
   expect(machineOf((db) => db.prepare(sql).pluck().get())()).toEqual({ value: 1 });
 });
 

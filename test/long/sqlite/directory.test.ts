@@ -72,7 +72,7 @@ test('no new database takes the name of one that is missing, so that it can be p
   expect(db.progress.next).toBe(8);
 });
 
-test('a database of which the log knows nothing is set aside, and the operator is told; one without calls just goes', async () => {
+test('a database that is unknown to the log is moved aside with a warning, and an unused one is deleted', async () => {
   const { path } = await ended();
   const said: string[] = [];
   for (let life = 0; life < 2; life++) new DirectoryStore(path, (message) => said.push(message)).create(...HOW).close();
@@ -121,7 +121,7 @@ test('a checkpoint becomes durable although its database is closed meanwhile, fo
   await expect(place.onDisk.sync()).resolves.toBeUndefined();
 });
 
-test('a node that gets the database is told how far the calls have come again, each time anew', async () => {
+test('each snapshot transfer includes the current replay progress', async () => {
   const { path, checkpoint } = await ended();
   const place = new DirectoryStore(path);
   const db = open(place, [checkpoint]);
@@ -137,7 +137,7 @@ test('a node that gets the database is told how far the calls have come again, e
   expect(await received()).toEqual({ reached: 8, digest: db.digest });
 });
 
-test('pages that nobody has read are let go when the node ends, and do not pass for a whole database', async () => {
+test('unread pages are released when the node stops, and are not mistaken for a complete database', async () => {
   const path = await directory();
   const place = new DirectoryStore(path);
   const db = place.create(...HOW);
@@ -149,7 +149,7 @@ test('pages that nobody has read are let go when the node ends, and do not pass 
   expect(() => [...pages]).toThrow(/closed before all of it was read/);
 });
 
-test('what a last life in this process closes late leaves the locks of the next one alone', async () => {
+test('closing a previous incarnation late does not release the locks of the next one in the same process', async () => {
   const path = await directory();
   const file = join(path, '1.sqlite');
   const first = new DirectoryStore(path);

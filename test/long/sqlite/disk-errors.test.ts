@@ -59,7 +59,7 @@ const opened = async () => {
 test.each([
   ['all of the transaction', 'INSERT INTO items (what) VALUES (zeroblob(1000000))'],
   ['only the statement', 'INSERT INTO items SELECT id + 100, zeroblob(1000000) FROM items'],
-])('a full disk stops the node though the write catches the error, if SQLite takes back %s', async (_, large) => {
+])('a full disk stops the node although the write catches the error, if SQLite rolls back %s', async (_, large) => {
   const { machine, left, fillDisk } = await opened();
   fillDisk();
   machine.apply(PEN, { index: 0, time: 0 });
@@ -68,14 +68,14 @@ test.each([
   expect(left()).toEqual([0, 0, 0]);
 });
 
-test('a read in which SQLite takes back writes is not answered, and the file does not claim to have them', async () => {
+test('a read fails if SQLite rolls back writes during it, and the file does not record them as applied', async () => {
   const { machine, own, left } = await opened();
   machine.apply(PEN, { index: 0, time: 0 });
   expect(() => machine.query(['after', () => own.exec('ROLLBACK')])).toThrow('SQLite has rolled back writes');
   expect(left()).toEqual([0, 0, 0]);
 });
 
-test('a full disk at the next version is the trouble of this node, and not of the migration', async () => {
+test('a full disk during an upgrade is a failure of the node, not of the migration', async () => {
   const { machine, fillDisk } = await opened();
   fillDisk();
   expect(() => machine.switchTo(2, { index: 0, time: 0 })).toThrow(expect.objectContaining({ code: 'STATE_NOT_KEPT' }));

@@ -87,7 +87,7 @@ test("no index of dates is made of a row with 'now'", () => {
   expect(run('DROP INDEX i')).toBe('no such index: i');
 });
 
-test('what an index leaves out, or has gone with it, is free', () => {
+test('rows outside a partial index, and columns of a dropped index, are not restricted', () => {
   const { run, migrate } = databaseOf(
     `${TABLE}; CREATE INDEX i ON t (date(at)) WHERE other; CREATE INDEX j ON t (date(other))`,
     'DROP INDEX i; ALTER TABLE t DROP at',

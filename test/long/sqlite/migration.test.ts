@@ -68,7 +68,7 @@ test.each([
   ['CREATE TRIGGER t AFTER INSERT ON users BEGIN SELECT CASE WHEN 1 THEN 2 END; END; end;', 'has end, but'],
   ['ROLLBACK; DROP TABLE orders', 'has ROLLBACK, but'],
   ['DROP TABLE orders; VACUUM;', 'already runs as one transaction'],
-])('what a migration cannot do is refused before a node starts: %s', (sql, told) => {
+])('unsupported SQL in a migration is refused before a node starts: %s', (sql, told) => {
   expect(() => machineWith(sql)).toThrow(told);
 });
 
@@ -80,7 +80,7 @@ test('a table of a later version refuses the largest rowid, too', () => {
   expect(replyCodec.decode(replyCodec.encode(told))).toMatchObject({ code: 'SQLITE_CONSTRAINT_TRIGGER' });
 });
 
-test('time and chance in a migration are those of the log, and the same at all nodes', async () => {
+test('time and randomness in a migration come from the log, and are the same on all nodes', async () => {
   const next = sqlite({
     version: 2,
     before,
@@ -142,14 +142,14 @@ test.each([
   expect(machine.inForce).toBe(2);
 });
 
-test('last_insert_rowid() in a migration tells of nothing before it', () => {
+test('last_insert_rowid() in a migration does not reflect earlier inserts', () => {
   const machine = machineWith('UPDATE orders SET user = 1 + last_insert_rowid()');
   machine.apply(['order', 2], { index: 7, time: 0 });
   machine.switchTo(2, { index: 8, time: 0 });
   expect(machine.query(['orders'])).toEqual([1, 1, 1]);
 });
 
-test('a database that was migrated has no digest while the log before that comes again', async () => {
+test('a migrated database has no digest while earlier log entries are replayed', async () => {
   const place = await directory();
   const { versions } = sqlite({ version: 2, before, migrate: 'CREATE TABLE more (id)', ...functions });
   const [first, second] = [0, 1].map(() => new SqliteMachine(versions, new DirectoryStore(place), () => {})) as [

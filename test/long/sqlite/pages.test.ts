@@ -94,7 +94,7 @@ test('a node gets the database as it was if the thread moves all of the WAL just
   expect(rowsOf(join(place, 'other/1.sqlite'))).toEqual(expected);
 });
 
-test('a node gets what is in a WAL so long that its index has several blocks', async () => {
+test('a snapshot includes a WAL whose index has several blocks', async () => {
   const place = await directory();
   const source = new DirectoryStore(join(place, 'source'));
   const db = source.create(SCHEMA, moment);
@@ -108,7 +108,7 @@ test('a node gets what is in a WAL so long that its index has several blocks', a
   expect(rowsOf(join(place, 'other/1.sqlite'))).toEqual(rowsOf(join(place, 'source/1.sqlite')));
 });
 
-test('pages that were read ahead stay what they are while later ones are read', async () => {
+test('prefetched pages are not overwritten by later reads', async () => {
   const place = await directory();
   const source = new DirectoryStore(place);
   const db = source.create(SCHEMA, moment);
@@ -125,7 +125,7 @@ test('pages that were read ahead stay what they are while later ones are read', 
   expect(Buffer.concat(pieces).equals(readFileSync(join(place, '1.sqlite')))).toBe(true);
 });
 
-test('what comes from another node is no database until it is whole, and goes when another comes', async () => {
+test('an incoming snapshot stays a partial file until it is complete, and a new transfer deletes it', async () => {
   const place = await directory();
   const source = new DirectoryStore(join(place, 'source'));
   const db = source.create(SCHEMA, moment);
@@ -142,7 +142,7 @@ test('what comes from another node is no database until it is whole, and goes wh
   expect(readdirSync(join(place, 'other')).filter((name) => !/-(wal|shm)$/.test(name))).toEqual(['2.sqlite']);
 });
 
-test('a node that cannot write what comes from another says so', async () => {
+test('a failure to write an incoming snapshot is reported', async () => {
   const place = await directory();
   const taken = new DirectoryStore(join(place, 'gone')).receiveSnapshot();
   await rm(join(place, 'gone'), { recursive: true });

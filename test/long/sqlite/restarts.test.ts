@@ -49,7 +49,7 @@ test('a start that fails at a damaged checkpoint leaves the database alone, so t
   expect(await second.of(items).count(undefined, PATIENT)).toBe(50);
 });
 
-test('nodes that have all lost their database say so in their status, and go on once one file is put back', async () => {
+test('nodes that have all lost their database report it in their status, and recover once one file is restored', async () => {
   const [place, ids] = [await directory(), ['a', 'b', 'c']];
   const startAll = async () => {
     const network = new MemoryNetwork();

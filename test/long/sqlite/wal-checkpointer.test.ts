@@ -41,7 +41,7 @@ const countIn = (path: string): unknown => {
   }
 };
 
-test('a thread moves what is committed into the file and begins the WAL anew, and no commit does', async () => {
+test('a worker thread checkpoints and resets the WAL, and commits do not', async () => {
   const { path, write, walBytes } = await growing();
   // More than SQLite itself would leave there, and too little for the thread.
   write(MEGABYTES / 2);
@@ -53,7 +53,7 @@ test('a thread moves what is committed into the file and begins the WAL anew, an
   expect(countIn(path)).toBe(MEGABYTES + 1);
 });
 
-test('a reader of an older state keeps it, and the WAL begins anew once that has gone', async () => {
+test('a reader keeps its older snapshot, and the WAL is reset after the reader closes', async () => {
   const { path, write, walBytes } = await growing();
   write(2);
   const reader = connect(path, { readonly: true });
@@ -72,7 +72,7 @@ test('a reader of an older state keeps it, and the WAL begins anew once that has
   await expect.poll(afterWrite, { interval: 500 }).toBeLessThan(MEGABYTES * 1e6);
 });
 
-test('the WAL begins anew although each move finds a reader one commit behind', async () => {
+test('the WAL is reset although each checkpoint finds a reader one commit behind', async () => {
   const { db, path, write, walBytes } = await growing();
   const reader = connect(path, { readonly: true });
   onTestFinished(() => void reader.close());
@@ -112,7 +112,7 @@ test.each(['write', 'transfer'])('a %s that comes while the thread has the datab
   expect([countIn(join(place, 'other/1.sqlite')), countIn(path)]).toEqual([rows, rows + 2]);
 });
 
-test('the WAL begins anew while writes never end', async () => {
+test('the WAL is reset under continuous writes', async () => {
   const { db, path, write, walBytes } = await growing();
   let [before, times] = [0, 0];
   while (times < 2 && db.progress.next < 500) {
@@ -127,7 +127,7 @@ test('the WAL begins anew while writes never end', async () => {
   expect(countIn(path)).toBe(db.progress.next);
 });
 
-test('the WAL stays if the file could not be synced, for only it may have what was moved', async () => {
+test('the WAL is kept if the file could not be synced, because it may hold the only copy of the pages', async () => {
   const path = join(await directory(), '1.sqlite');
   const db = new Database(path, SCHEMA, moment);
   const file = new DatabaseFileHandles(path);

@@ -14,7 +14,7 @@ import { ContainerModule } from 'inversify';
 import { expect, test } from 'vitest';
 import { PATIENT } from '../../../support/single-node.js';
 
-test('a node tells how long its turns and syncs were, in its status and to its metrics', async () => {
+test('a node reports turn and sync durations in its status and metrics', async () => {
   const told: (readonly [name: string, ms: number])[] = [];
   const metrics = { count: () => {}, duration: (name: string, ms: number) => told.push([name, ms]) };
   const busy = state({

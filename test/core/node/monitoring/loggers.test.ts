@@ -37,20 +37,20 @@ const leadWith = async (logger: Logger): Promise<void> => {
   await node.stop();
 };
 
-test('the logger of pino is one as it is, and has the details as fields', async () => {
+test('a pino logger needs no adapter, and receives details as fields', async () => {
   const lines: string[] = [];
   await leadWith(pino({ level: 'debug' }, { write: (line: string) => void lines.push(line) }));
   expect(lines.map((line) => JSON.parse(line))).toContainEqual(expect.objectContaining({ msg: 'leading', group: 'counters', level: 30 }));
 });
 
-test('so is one like console, which takes the message first', async () => {
+test('a console-style logger receives the message first', async () => {
   const calls: unknown[][] = [];
   const say = (...words: unknown[]): void => void calls.push(words);
   await leadWith({ ...consoleLogger('a'), debug: say, info: say, warn: say, error: say });
   expect(calls).toContainEqual(['leading', { group: 'counters', ballot: expect.any(String) }]);
 });
 
-test('a caller cannot write lines of the log, whoever keeps it', async () => {
+test('a caller cannot inject log lines, with a custom logger or the default one', async () => {
   const said: string[] = [];
   const say = (message: string): void => void said.push(message);
   const refuse = (_: object, name: string): never => {
@@ -75,7 +75,7 @@ test('a caller cannot write lines of the log, whoever keeps it', async () => {
   for (const line of told) expect(line).toMatch(/^[\x20-\x7e]+$/);
 });
 
-test('a service finds in the logger what a program has added to it, even if nobody may change it', async () => {
+test('a service sees the custom properties of a logger, even a frozen one', async () => {
   const logger = Object.freeze({ ...silentLogger, tag: 'shop' });
   const found: unknown[] = [];
   const look = service((_, given) => ({ start: async () => void found.push((given as typeof logger).tag), stop: async () => {} }));
@@ -91,11 +91,11 @@ test.each<[string, () => unknown, RegExp]>([
   ['clock', () => clock({} as never), /clock\(…\) was given object without now/],
   ['random', () => random(null as never), /random\(…\) was given null without uint32/],
   ['meter', () => meter({ duration: () => {} } as never), /meter\(…\) was given object without count/],
-])('%s says what is missing', (_, make, message) => {
+])('%s names the missing methods', (_, make, message) => {
   expect(make).toThrow(message);
 });
 
-test('chance and the time of day may be plain functions', async () => {
+test('the random source and the clock may be plain functions', async () => {
   const drawn: number[] = [];
   const chance = random(() => {
     drawn.push(0.5);

@@ -58,7 +58,7 @@ test('commands and queries are called by their names, with the types of their fu
   expectTypeOf(a!.ownerOf).returns.resolves.toEqualTypeOf<string | undefined>();
 });
 
-test('chance is the same at every replica, and another for each command', async () => {
+test('random numbers are the same on every replica, and differ between commands', async () => {
   const clients = await three(tenants());
   await Promise.all(Array.from({ length: 30 }, (_, i) => clients[i % 3]!.draw(undefined, PATIENT)));
   // A linearizable read brings each replica up to date.

@@ -57,12 +57,12 @@ test.each([
   [[new WeakMap()], 'command[0] is a WeakMap'],
   [[new Response('x')], 'command[0] is a Response'],
   [itself, 'command contains itself'],
-])('what would arrive as nothing is refused, and its place named: %s', (command, message) => {
+])('a value that encoding would lose is refused with its path: %s', (command, message) => {
   expect(() => encode(command)).toThrow(expect.objectContaining({ code: 'NOT_PLAIN_DATA', message: expect.stringContaining(message) }));
   expect(() => encode(command)).toThrow(RefusedError);
 });
 
-test('what arrives as data is let through, also of objects of a class or with functions beside', () => {
+test('encodable data is accepted, including class instances and objects that also have functions', () => {
   const arrives = (value: unknown) => decode(encode(value));
   expect(arrives(new Deposit(5))).toMatchObject({ amount: 5 });
   expect(arrives({ amount: 5, next: { done: () => 1, by: 'a' } })).toEqual({ amount: 5, next: { by: 'a' } });
@@ -106,7 +106,7 @@ test('commands, queries, and arguments and values of registers are refused so', 
   await node.stop();
 });
 
-test('what is too large is refused before it is encoded: far entries, and parts that come again and again', () => {
+test('an oversized command is refused before encoding, including sparse arrays and repeated references', () => {
   const far: unknown[] = [];
   far[1e8] = true;
   let twice: object = {};

@@ -34,7 +34,7 @@ test.each([
   ['', 'a string'],
   [null, 'null'],
   [undefined, 'undefined'],
-])('a state that no command can change is told of at the start: %j', (initial, kind) => {
+])('a state that no command can change is reported at startup: %j', (initial, kind) => {
   const told: string[] = [];
   valueMachine({ initial, apply: (value) => value, query: (value) => value }, (message) => told.push(message));
   expect(told).toEqual([expect.stringContaining(`initial is ${kind}, which no command can change`)]);
@@ -68,7 +68,7 @@ test('a state has the same digest after it was read from a snapshot, even with h
   expect(managedStateOf(live)?.digest()).not.toBe(managedStateOf(restored)?.digest());
 });
 
-test('an "apply" that returns the next state and changes nothing is told of once', () => {
+test('an "apply" that returns the next state and changes nothing causes one warning', () => {
   const add = (value: Total, by: number): Total => ({ ...value, total: value.total + by });
   expect(warnings({ total: 0 }, add, 1, 2, 3)).toBe(1);
   expect(warnings([] as number[], (value, item: number) => [...value, item], 1)).toBe(1);
@@ -86,7 +86,7 @@ test('an "apply" that changes the state may return what it wants', () => {
   expect(warnings({}, () => ({ ok: false }), { key: 'a' })).toBe(0);
 });
 
-test('an "apply" that is async is told of once', () => {
+test('an async "apply" causes one warning', () => {
   const add = async (value: Total, by: number): Promise<number> => {
     value.total += by;
     return value.total;
