@@ -1,5 +1,6 @@
 /** One life of three nodes: `node life.js DIRECTORY THREADS…`, with a number of threads for each node. Tells what it found as JSON. */
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { colocated, MemoryNetwork, memoryTransport, startNode } from '@synod/core';
 import { fileStorage } from '@synod/storage-file';
 import { threads } from '@synod/threads';
@@ -29,6 +30,8 @@ for await (const { length } of first.backup()) backup += length;
 const leads = (node) => Object.entries(node.status().groups).flatMap(([group, { leader }]) => (leader === node.id ? [group] : []));
 const led = leads(first);
 const handedOver = led.length === 0 ? new Map() : await first.handOver({ groups: led, ...PATIENT });
+// A worker reports its gauges and metrics up to a second late.
+while (!(first.status().groups['orders-6-0'].applied > 0)) await delay(20);
 const measured = first.measures().durations.some(({ name }) => name === 'turn');
 console.log(
   JSON.stringify({
