@@ -37,7 +37,7 @@ test('a machine stays in the picture, and keeps the focus, while the history in 
   expect(problems).toEqual([]);
 });
 
-test('who answers is told with the next caption whether he was right, and some answers are on the picture', async () => {
+test('the next caption shows whether an answer was right, and some answers are given on the diagram', async () => {
   const { page, problems } = await open('#promise');
   await page.getByRole('button', { name: 'yes', exact: true }).click();
   await page.getByText('✗ “yes” was wrong.').waitFor();
@@ -48,7 +48,7 @@ test('who answers is told with the next caption whether he was right, and some a
   expect(problems).toEqual([]);
 });
 
-test('who tries something in a lesson sees at once what follows, and is led back to where he was', async () => {
+test('a change during a lesson takes effect at once, and the user can return to the same step', async () => {
   const { page, problems } = await open('#leader-dies');
   await page.getByText('1/5').waitFor();
   const time = (): Promise<number> => page.locator('.time input').inputValue().then(Number);
@@ -63,7 +63,7 @@ test('who tries something in a lesson sees at once what follows, and is led back
   expect(problems).toEqual([]);
 });
 
-test('a link plays how somebody broke Paxos, and other sites show the clash with it', async () => {
+test('a shared link replays a violation, and has a link preview', async () => {
   const { page } = await open('#break-quorum');
   for (const id of ['a', 'c']) {
     await machine(page, id).click();

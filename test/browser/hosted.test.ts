@@ -16,7 +16,7 @@ test('it works when it is opened as a file', async () => {
   expect(problems).toEqual([]);
 });
 
-test('who comes from a link runs the quickstart in the page, changes it, and starts with the first lesson', async () => {
+test('a visitor runs the quickstart in the page, edits it, and starts the first lesson', async () => {
   const { page, problems } = await open('');
   const written = page.getByRole('region', { name: 'example program' }).getByRole('status');
   await page.getByRole('button', { name: 'run' }).click();
@@ -31,7 +31,7 @@ test('who comes from a link runs the quickstart in the page, changes it, and sta
   expect(problems).toEqual([]);
 });
 
-test('whatever the protocol, a lesson needs less than 350 kB, and other sites find what to show with a link', () => {
+test('a lesson needs less than 350 kB with any protocol, and the page has link preview tags', () => {
   const sizeOf = (name: string): number => gzipSync(readFileSync(join(site, name))).length;
   const common = ['index.html', 'page.css', 'page.js'].reduce((sum, name) => sum + sizeOf(name), 0);
   const protocols = readdirSync(site).filter((name) => name.startsWith('nodes-'));

@@ -63,7 +63,7 @@ test('the page of a running store shows who leads, also once the leader that ser
   expect(problems).toEqual([]);
 });
 
-test('the page of a suspended node goes on with that of another, and tells since when nothing is known once all are suspended', async () => {
+test('the page of a suspended node fails over to another node, and shows the time of the last data once all are suspended', async () => {
   const { at, suspend, wake } = await startStore();
   const { page, problems } = await open(at('a'));
   await page.getByText('The cluster is healthy').waitFor();
@@ -82,7 +82,7 @@ test('the page of a suspended node goes on with that of another, and tells since
 test.each([
   ['at once', 0],
   ['late, as on a busy machine', 1_000],
-])('of seven pages of a node five are live, and two say why they are not, if the others answer %s', async (_, late) => {
+])('five of seven tabs are live, and two show why they are not, if the others answer %s', async (_, late) => {
   const { url } = await threeNodes();
   const context = await browser.newContext();
   onTestFinished(() => context.close());
@@ -103,7 +103,7 @@ test.each([
   await expect.poll(() => showing('this browser already shows it in five other tabs')).toBe(2);
 });
 
-test.each(SIZES)('on %s one goes back to when all was well, and on to now', async (_, viewport) => {
+test.each(SIZES)('on %s the user rewinds to a healthy state, and returns to the present', async (_, viewport) => {
   const { url, node: of, leader } = await threeNodes();
   const served = ['a', 'b', 'c'].find((id) => id !== leader()) as string;
   const other = ['a', 'b', 'c'].find((id) => id !== leader() && id !== served) as string;

@@ -35,7 +35,7 @@ test('a lesson goes to its end, step by step, and shows what is decided', async 
   expect(problems).toEqual([]);
 });
 
-test('a link that is copied in a lesson leads to its step; that this is said hides no caption, and goes away', async () => {
+test('a link copied in a lesson opens its step, and the notice hides no caption and disappears', async () => {
   const { page, problems } = await open('#highest');
   await stepUntil(page, '3/6');
   const caption = page.getByText(LESSONS[2]?.captions[2]?.text as string);
@@ -54,7 +54,7 @@ test('a link that is copied in a lesson leads to its step; that this is said hid
   expect([...problems, ...other.problems]).toEqual([]);
 });
 
-test('who touches a node begins a history of his own, and its link holds all of it', async () => {
+test('acting on a node starts a custom simulation, which its link reproduces', async () => {
   const { page, problems } = await open('#leader-dies');
   await node(page, 'b').click();
   await page.getByRole('button', { name: 'crash' }).click();
@@ -78,7 +78,7 @@ test('who touches a node begins a history of his own, and its link holds all of 
   expect([...problems, ...other.problems]).toEqual([]);
 });
 
-test('who chooses a line, by keyboard too, cuts it one way', async () => {
+test('a link can be selected by keyboard and cut in one direction', async () => {
   const { page, problems } = await open('#leader-dies');
   await page.getByRole('button', { name: 'link between a and b' }).press('Enter');
   await page.getByRole('group', { name: 'a → b' }).getByLabel('cut').check();
@@ -177,14 +177,14 @@ test.each([
   expect(problems).toEqual([]);
 });
 
-test('fits a phone, and says what is wrong with a link', async () => {
+test('fits a phone, and reports a damaged link', async () => {
   const { page, problems } = await open('#nonsense', { viewport: { width: 390, height: 800 } });
   await page.getByText('this link is incomplete or damaged').waitFor();
   expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBeLessThanOrEqual(390);
   expect(problems).toEqual([]);
 });
 
-test('who takes out a rule and is shown a way to break Paxos sees two values chosen, the message and the rule; with it, one', async () => {
+test('the counterexample for a disabled rule shows two chosen values, the message and the rule; with the rule, one value', async () => {
   const { page, problems } = await open('#break-value');
   await page.getByRole('button', { name: 'find a way to break it' }).click();
   const broken = page.getByText('Two values are chosen:');
@@ -210,7 +210,7 @@ test('who takes out a rule and is shown a way to break Paxos sees two values cho
   expect(problems).toEqual([]);
 });
 
-test('who breaks Paxos himself chooses nodes, and needs two steps where one acceptor is enough', async () => {
+test('the user breaks Paxos in two steps if one acceptor is a quorum', async () => {
   const { page, problems } = await open('#break-quorum');
   for (const id of ['a', 'c']) {
     await node(page, id).click();
@@ -220,7 +220,7 @@ test('who breaks Paxos himself chooses nodes, and needs two steps where one acce
   expect(problems).toEqual([]);
 });
 
-test('free play says why nothing can be decided', async () => {
+test('free play explains why nothing can be decided', async () => {
   const { page, problems } = await open('#leader-dies');
   for (const id of ['a', 'b']) {
     await node(page, id).click();

@@ -98,7 +98,7 @@ test('a history that failed is dropped on the page, and shows there what went wr
   expect(problems).toEqual([]);
 });
 
-test.each(SIZES)('on %s a recording is looked at by keyboard alone, and nothing moves for who wants that', async (_, viewport) => {
+test.each(SIZES)('on %s a recording can be viewed by keyboard alone, and respects reduced motion', async (_, viewport) => {
   const { page, problems } = await open('#recording', { viewport, reducedMotion: 'reduce' });
   await page.getByText('Drop a recording on this page').waitFor();
   await drop(page, 'playground.json.gz', recorded());
@@ -121,7 +121,7 @@ test.each(SIZES)('on %s a recording is looked at by keyboard alone, and nothing 
   expect(problems).toEqual([]);
 });
 
-test('what real nodes recorded shows who led, and when nobody did', async () => {
+test('traces of real nodes show the leader and the periods without one', async () => {
   const cluster = await threeNodes({}, { besides: () => [recorder()] });
   const leader = cluster.leader();
   const others = ['a', 'b', 'c'].filter((node) => node !== leader);

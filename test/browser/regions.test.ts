@@ -4,7 +4,7 @@ import { fits, SIZES } from './sizes.js';
 
 const open = playground();
 
-test.each(SIZES)('on %s the example is compared at once, and one sentence says the result', async (_, viewport) => {
+test.each(SIZES)('on %s the example is compared at once, and one sentence summarizes the result', async (_, viewport) => {
   const { page, problems } = await open('regions.html', { viewport });
   const result = page.getByText(/is fastest: a write takes \d+ ms on average/);
   await result.waitFor();
@@ -15,7 +15,7 @@ test.each(SIZES)('on %s the example is compared at once, and one sentence says t
   expect(problems).toEqual([]);
 });
 
-test('who enters places sees how long writes take there, stops when that is enough, and gets the program and a link', async () => {
+test('the user enters regions, sees their write latencies, stops the comparison, and gets the program and a link', async () => {
   const { page, problems } = await open('regions.html');
   await page.getByLabel('add a region').selectOption('Virginia');
   await page.getByRole('button', { name: 'remove Dublin' }).click();
@@ -35,7 +35,7 @@ test('who enters places sees how long writes take there, stops when that is enou
   expect([...problems, ...other.problems]).toEqual([]);
 });
 
-test('back takes back what was entered last, and the title leads home', async () => {
+test('the back button undoes the last edit, and the title links to the home page', async () => {
   const { page, problems } = await open('');
   await page.getByRole('link', { name: 'which protocol suits your regions' }).click();
   await page.getByLabel('example').selectOption('five around the world');

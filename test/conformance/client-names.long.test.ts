@@ -74,7 +74,7 @@ test.each(Object.keys(ways))('two clients of one name are both served, over %s',
   expect(totals.flat().sort((one, other) => one - other)).toEqual(Array.from({ length: 40 }, (_, i) => i + 2));
 });
 
-test('where NATS servers know their users by name, the second client of one name is refused, and told why', async () => {
+test('with NATS user authentication, a second client with the same name is refused with the reason', async () => {
   const { url: servers } = await runningNatsServer('authorization { users: [ { user: "all", password: "secret" } ] }');
   const transport = () => natsTransport({ servers, user: 'all', pass: 'secret' });
   const { add } = await started('a', transport(), memoryStorage());

@@ -38,7 +38,7 @@ const leadersAt = (watched: LiveRecorder, time: number): readonly string[] =>
     .nodes.filter(({ leading }) => leading === 'leads')
     .map(({ node }) => node);
 
-test('who watches a cluster can go back to what was so before, of each group', () => {
+test('the live view can rewind to an earlier state of each group', () => {
   const watched = new LiveRecorder();
   watched.add(seenAfter(0, { kv: 'a', locks: 'c' }));
   watched.add(seenAfter(1000, { kv: 'b', locks: 'c' }));
@@ -58,7 +58,7 @@ test('a node that was taken out is shown only when it was there', () => {
   expect([0, 1000].map((time) => watched.recording.at(time).nodes.length)).toEqual([3, 2]);
 });
 
-test.runIf(isLong)('of a long time the end is kept', () => {
+test.runIf(isLong)('a long recording keeps its most recent part', () => {
   const watched = new LiveRecorder();
   const others = Object.fromEntries(Array.from({ length: 200 }, (_, i) => [`locks ${i}`, 'c']));
   for (let second = 0; second < 100; second++) watched.add(seenAfter(1000 * second, { kv: second < 95 ? 'a' : 'b', ...others }));

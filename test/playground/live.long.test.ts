@@ -30,7 +30,7 @@ const told = (node: string, at: number, group: Partial<GroupStatus>, more: Parti
   } as unknown as OperatorStatus,
 });
 
-test('a node is behind by what others had told before it was asked, not by what was chosen since', () => {
+test('a node’s lag is relative to the progress that others reported before it was polled', () => {
   const progress = new Progress();
   const all = [
     told('a', 0, { chosen: 100, applied: 100 }),
@@ -63,7 +63,7 @@ const factsOf = (node: string, seen: LiveView): readonly string[] =>
     .find((view) => view.node === node)
     ?.facts?.map(({ text }) => text) ?? [];
 
-test('only of a node that answers it is said that it is up to date', () => {
+test('only a responding node is shown as up to date', () => {
   const status = told('a', 0, { chosen: 9, applied: 9, executed: { a: 9, b: 9 } }, { peers: { b: 'connected' } });
   const linesWith = (problems: ReadonlyMap<string, string>): readonly string[] =>
     factsOf('b', { view: seenIn(status), findings: [], paces: new Map(), problems } as unknown as LiveView);
@@ -95,7 +95,7 @@ test('the pace of a node is that of the last seconds, and begins again when the 
   expect(paces.all.get('a')).toEqual({ commands: {} });
 });
 
-test('an election is told once, as of when it was heard of first, also if the node that won it is gone', () => {
+test('an election is listed once, at the time of its first report, even if the winner is gone', () => {
   const event = (name: string, ballot: string, time: number, more = {}): PastEvent => ({ event: name, group: 'kv', ballot, time, ...more });
   const events = new Map([
     ['b', [event('following', '1.a', 5, { leader: 'a' }), event('leading', '2.b', 20)]],
@@ -107,13 +107,13 @@ test('an election is told once, as of when it was heard of first, also if the no
   ]);
 });
 
-test('an election in several groups at once is told of another one of them only if its ballot is in force there', () => {
+test('an election in several groups is listed for another group only if its ballot is current there', () => {
   const elected = (ballot: string, time: number): PastEvent => ({ event: 'leading', group: 'other', groups: 5, ballot, time });
   const events = new Map([['a', [elected('7.a', 1), elected('3.a', 2)]]]);
   expect(electionsOf({ events, view: seenIn(told('a', 0, { ballot: '3.a' })) }, 'kv')).toEqual([{ leader: 'a', ballot: '3.a', at: 2 }]);
 });
 
-test('where there are many groups, it is told how many each node leads', () => {
+test('with many groups, the summary shows how many each node leads', () => {
   expect(leadersText([{ leader: 'a' }])).toBe('Node a is the leader. ');
   expect(leadersText([{ leader: 'b' }, { leader: 'a' }, { leader: 'b' }])).toBe('Of 3 groups, a leads 1 and b leads 2. ');
   expect(leadersText([{}])).toBe('');

@@ -47,7 +47,7 @@ describe('traces of three nodes', () => {
     expect(first(new RegExp(`leads with ${ballot}`))).toBeLessThan(first(new RegExp(`votes at ${ballot}`)));
   });
 
-  test.runIf(isLong)('say which rule is broken', () => {
+  test.runIf(isLong)('identify the violated invariant', () => {
     const wrong = traces.map((trace) => ({ ...trace, events: trace.events.map((event) => (trace.node === 'b' ? changed(event) : event)) }));
     expect(recordingOfTraces(wrong).violation).toMatch(/^Agreement does not hold: slot \d+: /);
   });
@@ -79,14 +79,14 @@ test('a file that is damaged or too new is refused in words', () => {
   expect(tracesIn(`${JSON.stringify(head)}\n{"at":1,"node":"a","event":"rest"}\n{"at":`)[0]?.events).toHaveLength(1);
 });
 
-describe('of what a few nodes recorded', () => {
+describe('in partial traces', () => {
   const entry = (seq: number): object => ({ type: 3, time: 5, session: 1, seq, floor: 0, payload: new Uint8Array(4) });
   const step = (node: string, event: string, round: number, owner: string, more: object = {}): TracedEvent =>
     ({ at: 0, node, event, group: 'list', ballot: { round, node: owner }, ...more }) as TracedEvent;
   const slot = (seq: number): object => ({ first: 70, entries: [entry(seq)] });
   const violation = (...events: readonly TracedEvent[]): string | undefined => violationIn('multi-paxos', NODES, events);
 
-  test('a promise that is broken is told, if the node has not started again since', () => {
+  test('a broken promise is reported, unless the node has restarted since', () => {
     const [promise, vote] = [step('b', 'promise', 4, 'c'), step('b', 'vote', 3, 'a', slot(1))];
     const started = { at: 0, node: 'b', event: 'says', of: 'started', text: 'started' } as TracedEvent;
     expect(violation(promise, vote)).toBe('VoteGuard does not hold: b votes at 3.a, after it had promised 4.c');
@@ -94,7 +94,7 @@ describe('of what a few nodes recorded', () => {
     expect(violation(vote, promise)).toBeUndefined();
   });
 
-  test('another value for what was chosen is told, and a repetition is none', () => {
+  test('a different proposal for a chosen slot is reported, and a repeated one is not', () => {
     const chosen = step('a', 'choose', 3, 'a', slot(1));
     const proposed = (seq: number): TracedEvent => step('b', 'propose', 4, 'b', { ...slot(seq), commit: 60 });
     expect(violation(chosen, proposed(2))).toMatch(/^SafeAt does not hold: b proposes batch 2 .* at ballot 3\.a batch 1 .* was chosen$/);

@@ -69,7 +69,7 @@ describe.each([
   });
 });
 
-test('what nodes were told after a backup is restored too, if their directories are given with it', async () => {
+test('commands committed after a backup are restored too, if the nodes’ directories are given with it', async () => {
   const place = await directory();
   const counters = group('counters', multiPaxos(LOG), counter);
   const network = new MemoryNetwork();

@@ -162,7 +162,7 @@ describe('data of one node', () => {
   });
 });
 
-test('what a node missed while it was away is on its disk soon after it came back, and so is what followed', async () => {
+test('commands that a node missed are on its disk soon after it restarts, as are later commands', async () => {
   const shop = new Machines('shop', await directory(), file, countersBy(multiPaxos()));
   await shop.start(...NODES);
   await shop.add('a', 5);
@@ -180,7 +180,7 @@ test('what a node missed while it was away is on its disk soon after it came bac
 });
 
 describe('a restore', () => {
-  test('refuses what it must not use, names it, and leaves the target for another try', async () => {
+  test('refuses invalid sources and targets with the reason, and leaves the target usable for a retry', async () => {
     const place = await directory();
     const counters = countersBy(multiPaxos(LOG));
     const [shop, bank] = [

@@ -153,7 +153,7 @@ test('a record that ends in zeros is not found without them where the file ends 
 
 const temporary = (disk: MemoryDisk): string[] => [...disk.names.keys()].filter((name) => name.endsWith('.tmp'));
 
-describe('what was being written under a temporary name', () => {
+describe('a temporary file', () => {
   const draft = 'checkpoint-0000000002.tmp';
   /** A storage whose second checkpoint is half written. */
   const writing = () => {
@@ -228,7 +228,7 @@ test('a checkpoint with anything behind its end is refused', () => {
   expect(failure(storageOn(disk).storage.open(IDENTITY))).toMatchObject({ code: 'DAMAGED_CHECKPOINT' });
 });
 
-test('whatever is left without its identity is refused, and stays, be it a single file', () => {
+test('any data file without an identity file is refused and left in place', () => {
   for (const name of original.names.keys()) {
     if (name === 'IDENTITY') continue;
     const disk = new MemoryDisk();

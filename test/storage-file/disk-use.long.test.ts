@@ -15,7 +15,7 @@ const VALUE = 'x'.repeat(8 << 10);
 const sizeOf = (directory: string): number =>
   readdirSync(directory).reduce((sum, name) => sum + (statSync(join(directory, name), { throwIfNoEntry: false })?.size ?? 0), 0);
 
-test('the disk that a node takes follows what it keeps, not what was written', async () => {
+test('a node’s disk usage depends on the retained data, not on the total written', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'synod-use-'));
   const values = group(
     'values',

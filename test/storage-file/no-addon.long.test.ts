@@ -26,7 +26,7 @@ const program = (directory: string): string => `
   console.log(JSON.stringify([...told, await lock(second), readdirSync(${JSON.stringify(directory)})]));
 `;
 
-test('where the addon has no binary, SQLite locks the directory, or an error says what to run instead', async () => {
+test('without the addon’s binary, SQLite locks the directory, or locking fails with NO_LOCK', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'synod-no-addon-'));
   try {
     const { stdout } = await promisify(execFile)(process.execPath, ['--no-warnings', '--input-type=module', '-e', program(directory)]);

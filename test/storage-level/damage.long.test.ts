@@ -182,7 +182,7 @@ test('a log that a crash cut anywhere gives back whole batches, and each that it
   }
 });
 
-test('what a crash left behind the last acknowledged batch, zeros or anything, is no harm', async () => {
+test('zeros or garbage after the last acknowledged batch are harmless', async () => {
   const { at, log } = await killed('small', LONGER_THAN_A_BLOCK);
   for (const rest of [Buffer.alloc(100), Buffer.alloc(100_000), Buffer.alloc(5_000, 'garbage')]) {
     const torn = copyOf(at);
@@ -214,7 +214,7 @@ test('a log whose end, or all of it, was lost is refused once it is on record ap
   });
 });
 
-test('rot at the end of a log that was not closed looks torn just after it was written: LevelDB leaves out what follows in the block, and says nothing', async () => {
+test('corruption at the end of an unclosed, just-written log looks like a torn write: LevelDB silently drops the rest of the block', async () => {
   const { at, log, acknowledged } = await killed('one', 'two', 'three');
   flip(log, (acknowledged[0] as number) + 20);
   expect(await outcome(at)).toMatchObject({ position: 2, records: ['one', 'one'] });

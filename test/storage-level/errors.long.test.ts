@@ -53,7 +53,7 @@ test('after a checkpoint that failed, or whose state threw, no append is acknowl
   await expect(append(full.storage, 'later')).rejects.toMatchObject({ code: 'NO_SPACE' });
 });
 
-test('a copy that cannot be read says why, and leaves the data to their node', async () => {
+test('an unreadable copy fails with the reason, and leaves the data usable by its node', async () => {
   const at = directory();
   await life(at, (storage) => append(storage, 'one'));
   vi.stubEnv('TMPDIR', '/none');
@@ -93,7 +93,7 @@ test('an append that is under way when another call fails is not acknowledged', 
   await appended;
 });
 
-test('a directory that cannot be made is told by its name', async () => {
+test('the error for a directory that cannot be created contains its path', async () => {
   const at = directory();
   mkdirSync(dirname(at), { recursive: true });
   writeFileSync(at, 'a file');

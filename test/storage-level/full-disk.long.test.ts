@@ -7,7 +7,7 @@ import { append, contents, directory, done, IDENTITY, life } from './support.js'
 
 const GIGABYTE = 1 << 30;
 
-test('on a full disk an append waits for room, and goes on by itself; operators are told', async () => {
+test('on a full disk an append waits for space and then resumes, and both are logged', async () => {
   const at = directory();
   let free = 0;
   const space = vi.spyOn(NodeDisk.prototype, 'space').mockImplementation(() => of({ free, total: GIGABYTE }));
@@ -32,7 +32,7 @@ test('on a full disk an append waits for room, and goes on by itself; operators 
   await life(at, (_, recovered) => expect(contents(recovered)).toEqual(['one']));
 });
 
-test('what a group needs to go on is still appended when no room is left for checkpoints', async () => {
+test('appends continue when no space is left for checkpoints', async () => {
   const MIB = 1 << 20;
   let free = 60 * MIB;
   const space = vi.spyOn(NodeDisk.prototype, 'space').mockImplementation(() => of({ free, total: GIGABYTE }));

@@ -66,15 +66,18 @@ test("an attempt in a worker thread, which has modules of its own, is refused, a
   await life(at, (_, recovered) => expect(contents(recovered)).toEqual(['one']));
 });
 
-test.each(['IDENTITY', 'segment-0000000001'])('where %s tells that the data is in @synod/storage-file, nothing is begun', async (name) => {
-  const at = directory();
-  mkdirSync(at, { recursive: true });
-  writeFileSync(join(at, name), 'data');
-  const error = await refusal(at);
-  expect(error).toMatchObject({ name: 'StorageError', code: 'FOREIGN_STORAGE' });
-  expect((error as Error).message).toContain(`${at} holds ${name}, which @synod/storage-file wrote`);
-  expect(readdirSync(at).sort()).toEqual([name, 'owner.lock'].sort());
-});
+test.each(['IDENTITY', 'segment-0000000001'])(
+  'a directory that contains %s of @synod/storage-file is refused, and no database is created',
+  async (name) => {
+    const at = directory();
+    mkdirSync(at, { recursive: true });
+    writeFileSync(join(at, name), 'data');
+    const error = await refusal(at);
+    expect(error).toMatchObject({ name: 'StorageError', code: 'FOREIGN_STORAGE' });
+    expect((error as Error).message).toContain(`${at} holds ${name}, which @synod/storage-file wrote`);
+    expect(readdirSync(at).sort()).toEqual([name, 'owner.lock'].sort());
+  },
+);
 
 test('an open that failed holds no lock', async () => {
   const at = directory();

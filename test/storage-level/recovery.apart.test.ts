@@ -121,7 +121,7 @@ test('close waits for what is being appended, and leaves a checkpoint off', asyn
   });
 });
 
-test('what a crash left of the file beside the database, at the first start, is in nobody’s way', async () => {
+test('a CONTENTS.tmp left by a crash during the first start is harmless', async () => {
   const at = directory();
   mkdirSync(at);
   writeFileSync(join(at, 'CONTENTS.tmp'), 'half of it');

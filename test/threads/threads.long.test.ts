@@ -32,7 +32,7 @@ const found = (lives: number) => ({
   measured: true,
 });
 
-test('nodes with and without threads are one cluster, and each may have another number of them in its next life', async () => {
+test('nodes with and without threads form one cluster, and may restart with a different thread count', async () => {
   expect(await life(2, 0, 1)).toEqual(found(1));
   expect(await life(0, 3, 2)).toEqual(found(2));
 });
@@ -42,7 +42,7 @@ test('a program may be the module of its own threads', async () => {
   expect((await promisify(execFile)(process.execPath, [program])).stdout).toBe('worker\n');
 });
 
-describe('what is no module of groups is refused, with the way to name one', () => {
+describe('an invalid module argument is refused with the remedy', () => {
   const WAY = "Pass new URL('./groups.js', import.meta.url), or require.resolve('./groups')";
   test.each([
     ['a relative path', './orders.js'],

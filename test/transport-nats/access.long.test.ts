@@ -18,7 +18,7 @@ const refused = (options: Parameters<typeof started>[1]) => probe('a', options).
 
 const WRONG = { code: 'NOT_AUTHORIZED', message: expect.stringMatching(/rejected this user: .*Check the credentials/) };
 
-test('a user and a password are asked for and let in', async () => {
+test('authenticates with a user and a password', async () => {
   const { url: servers } = await runningNatsServer('authorization { user: synod, password: secret }');
   await meet({ servers, user: 'synod', pass: 'secret' });
   await meet({ servers, authenticator: usernamePasswordAuthenticator('synod', 'secret') });
@@ -26,13 +26,13 @@ test('a user and a password are asked for and let in', async () => {
   await expect(refused({ servers, user: 'synod', pass: 'wrong' })).rejects.toMatchObject(WRONG);
 });
 
-test('a token is asked for and let in', async () => {
+test('authenticates with a token', async () => {
   const { url: servers } = await runningNatsServer('authorization { token: secret }');
   await meet({ servers, token: 'secret' });
   await expect(refused({ servers, token: 'wrong' })).rejects.toMatchObject(WRONG);
 });
 
-test('an nkey is asked for and let in', async () => {
+test('authenticates with an nkey', async () => {
   const key = nkeys.createUser();
   const seed = (of: typeof key) => new TextDecoder().decode(of.getSeed());
   const { url: servers } = await runningNatsServer(`authorization { users: [{ nkey: ${key.getPublicKey()} }] }`);
@@ -40,7 +40,7 @@ test('an nkey is asked for and let in', async () => {
   await expect(refused({ servers, nkey: seed(nkeys.createUser()) })).rejects.toMatchObject(WRONG);
 });
 
-test('credentials of an operator’s account are asked for and let in', async () => {
+test('authenticates with the credentials of an operator’s account', async () => {
   const { configuration, creds } = await operator();
   const { url: servers } = await runningNatsServer(configuration);
   await meet({ servers, creds });
@@ -55,7 +55,7 @@ test('over TLS the authority’s certificate is enough', async () => {
   await meet({ servers: `nats://localhost:${port}`, tls });
 });
 
-test('a server that offers TLS, and does not insist on it, is used in plain text by who wants that', async () => {
+test('tls: null selects plain text on a server where TLS is optional', async () => {
   const { url: servers } = await runningNatsServer(`${await tlsConfiguration(await authority())}\nallow_non_tls: true`);
   await meet({ servers, tls: null });
   await expect(refused({ servers })).rejects.toMatchObject({
@@ -85,7 +85,7 @@ test('certificates are taken from files, and a file that is not there is an erro
   await meet(options);
 });
 
-test('a server that an unknown authority vouches for is an error at once', async () => {
+test('a server certificate from an unknown authority is an immediate error', async () => {
   const { port } = await runningNatsServer(await tlsConfiguration(await authority()));
   const failure = { code: 'TLS_FAILED', message: expect.stringMatching(/127\.0\.0\.1:\d+: .*certificate.*Check the option tls/) };
   await expect(refused({ servers: `tls://127.0.0.1:${port}` })).rejects.toMatchObject(failure);
@@ -99,7 +99,7 @@ test('a server without TLS is an error at once where TLS is asked for', async ()
   await expect(refused({ servers: `tls://127.0.0.1:${port}` })).rejects.toMatchObject({ code: 'TLS_FAILED' });
 });
 
-test('a client’s certificate is asked for and let in', async () => {
+test('authenticates with a client certificate', async () => {
   const trusted = await authority();
   const { port } = await runningNatsServer(await tlsConfiguration(trusted, trusted));
   const servers = `tls://127.0.0.1:${port}`;
@@ -122,7 +122,7 @@ test('a user that may not use the subjects is an error that names them', async (
   await meet({ servers, user: 'enough', pass: 'x' });
 });
 
-test('what the server does not let a node publish is told', async () => {
+test('a publish that the server denies is reported', async () => {
   const { url: servers } = await runningNatsServer(`authorization { users: [
     { user: half, password: x, permissions: { publish: ["synod.test.a.>"], subscribe: ["synod.test.>"] } },
   ] }`);
@@ -131,7 +131,7 @@ test('what the server does not let a node publish is told', async () => {
   expect((await told(a, 'refused')).reason).toMatch(/^by the server: .*synod\.test\.b/);
 });
 
-test('a node that runs goes on trying when it is no longer let in', async () => {
+test('a running node keeps retrying when its credentials are rejected', async () => {
   const server = await natsServer('authorization { token: one }');
   await server.start();
   const a = await started('a', { servers: server.url, token: 'one' });

@@ -84,7 +84,7 @@ test('where one node may not subscribe to the subject, commands go through a nod
 const tell = (from: Probe, text: string, to: Probe): Promise<unknown> =>
   insist(() => void from.transport.broadcast?.(bytes(text)), heard(to, text));
 
-test('a connection of the caller’s hears broadcasts too, its own among them', async () => {
+test('an application-supplied connection receives broadcasts, including its own', async () => {
   const { url } = await runningNatsServer();
   const connection = await connect({ servers: url });
   onTestFinished(() => connection.close());

@@ -17,13 +17,13 @@ const stranger = async ({ url }: NatsServer) => {
   return connection;
 };
 
-test('what is no node id is not sent to', async () => {
+test('a frame for an invalid node id is dropped', async () => {
   const { a } = await pair();
   for (const node of ['', '*', '>', 'b.here', 'b 0\r\nPUB x', 'x'.repeat(65)]) expect(a.transport.send(node, bytes('lost'))).toBe(false);
   expect(await told(a, 'dropped')).toMatchObject({ count: 1, reason: 'unknown node' });
 });
 
-test('nodes of another cluster on the same server are not heard', async () => {
+test('clusters on the same server do not receive each other’s frames', async () => {
   const { a, b, server } = await pair();
   const names = ['test.a', 'other', 'te*t', 'test.>', 'Test', 'test%2Ea', 'über'];
   const others = await Promise.all(names.map((cluster) => started('b', { servers: server.url }, { cluster })));
@@ -37,7 +37,7 @@ test('nodes of another cluster on the same server are not heard', async () => {
   }
 });
 
-test('what a stranger sends that is no frame is refused and counted, and the next frame arrives', async () => {
+test('a foreign message that is not a frame is refused and counted, and the next frame arrives', async () => {
   const { a, b, server } = await pair({ maxFrameBytes: 2048 });
   const nats = await stranger(server);
   const own = headers();

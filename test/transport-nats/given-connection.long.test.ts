@@ -39,7 +39,7 @@ describe.each(CLIENTS)('a connection of %s', (_, connect) => {
     expect(a.transport.send('a', bytes('to itself'))).toBe(false);
   });
 
-  test('that has found another server tells of another node under the id there', async () => {
+  test('reports a duplicate node id after it fails over to another server', async () => {
     const [first, second] = (await runningNatsCluster(2)) as [NatsServer, NatsServer];
     const connection = await given(first);
     const a = await started('a', { connection });
@@ -83,7 +83,7 @@ describe.each(CLIENTS)('a connection of %s', (_, connect) => {
     await heard(a, 'the first go on');
   });
 
-  test('that does not hear itself will do', async () => {
+  test('works with noEcho', async () => {
     const server = await runningNatsServer();
     const a = await started('a', { connection: await given(server, { noEcho: true }) });
     const b = await started('b', { connection: await given(server, { noEcho: true }) });
@@ -91,7 +91,7 @@ describe.each(CLIENTS)('a connection of %s', (_, connect) => {
     await heard(b, 'hello');
   });
 
-  test('that reconnects is told of, and what is sent meanwhile is dropped and counted', async () => {
+  test('reports a reconnect, and drops and counts the frames sent meanwhile', async () => {
     const server = await runningNatsServer();
     const a = await started('a', { connection: await given(server) });
     const b = await started('b', { connection: await given(server) });
@@ -103,7 +103,7 @@ describe.each(CLIENTS)('a connection of %s', (_, connect) => {
     await insist(() => a.transport.send('b', bytes('fresh')), heard(b, 'fresh'));
   });
 
-  test('goes on by another server of its cluster', async () => {
+  test('fails over to another server of its cluster', async () => {
     const servers = (await runningNatsCluster(3)) as [NatsServer, NatsServer, NatsServer];
     const urls = servers.map(({ url }) => url);
     const a = await started('a', { connection: await connectTo(urls) });
@@ -155,7 +155,7 @@ describe.each(CLIENTS)('a connection of %s', (_, connect) => {
     await insist(() => b.transport.send('a', bytes('here')), heard(a, 'here'));
   });
 
-  test('that its owner closes is told of, and the transport stops all the same', async () => {
+  test('is reported when its owner closes it, and the transport still stops', async () => {
     const server = await runningNatsServer();
     const connection = await given(server);
     const a = await started('a', { connection });
@@ -165,7 +165,7 @@ describe.each(CLIENTS)('a connection of %s', (_, connect) => {
     await within(1_000, a.transport.stop());
   });
 
-  test('to a server that stands still costs a bounded queue', async () => {
+  test('keeps a bounded queue while its server is suspended', async () => {
     const server = await runningNatsServer();
     const queueBytes = 4 * 1024 * 1024;
     const a = await started('a', { connection: await given(server), queueBytes });

@@ -26,7 +26,7 @@ test('a server that stalls within its first line is given up, and no connection 
   await expect.poll(() => new Promise((done) => stalling.getConnections((_, count) => done(count)))).toBe(0);
 });
 
-test('a second node of an id that is up does not start, says why, and the first goes on', async () => {
+test('a second node with the id of a running node fails with DUPLICATE_NODE, and the first keeps working', async () => {
   const server = await runningNatsServer();
   const a = await started('a', { servers: server.url });
   const b = await started('b', { servers: server.url });
@@ -44,7 +44,7 @@ test('a second node of an id that is up does not start, says why, and the first 
   await heard(a, 'and back');
 });
 
-test('of nodes of one id that start at the same time one does', async () => {
+test('exactly one of several nodes that start concurrently with the same id succeeds', async () => {
   const server = await runningNatsServer();
   for (let round = 0; round < 5; round++) {
     const all = Array.from({ length: 4 }, () => probe('a', { servers: server.url }));
@@ -89,7 +89,7 @@ test('a killed process leaves its id free', async () => {
   await second.said('you are back');
 });
 
-test('a process that stands still under an id does not keep it for ever', async () => {
+test('a suspended process does not keep its id forever', async () => {
   const server = await runningNatsServer();
   const b = await started('b', { servers: server.url });
   const first = run(life(server.url, 'one'));
@@ -100,7 +100,7 @@ test('a process that stands still under an id does not keep it for ever', async 
   await heard(a, 'hello');
 });
 
-test('what was sent just before stop arrives', async () => {
+test('frames sent just before stop arrive', async () => {
   const server = await runningNatsServer();
   const a = await started('a', { servers: server.url });
   const b = await started('b', { servers: server.url });
@@ -110,7 +110,7 @@ test('what was sent just before stop arrives', async () => {
   await heard(b, 'the last');
 });
 
-test('a server that takes less than a frame is an error that says what to do', async () => {
+test('a max_payload below maxFrameBytes is an error that includes the remedy', async () => {
   const server = await runningNatsServer('max_payload: 4096');
   const a = probe('a', { servers: server.url, maxFrameBytes: 8192 });
   await expect(a.transport.start()).rejects.toMatchObject({
@@ -119,7 +119,7 @@ test('a server that takes less than a frame is an error that says what to do', a
   });
 });
 
-test('the client’s connection can be had while there is one', async () => {
+test('unwrap returns the NATS connection only while the transport runs', async () => {
   const server = await runningNatsServer();
   const a = probe('a', { servers: server.url });
   expect(() => a.transport.unwrap()).toThrow(StoppedError);
@@ -141,7 +141,7 @@ test('the server shows whose connection it is', async () => {
   await expect.poll(names).toEqual(['synod shop a']);
 });
 
-test('a node that finds another under its id after an outage says so', async () => {
+test('a node reports a duplicate of its id after an outage', async () => {
   const server = await runningNatsServer();
   const a = await started('a', { servers: server.url });
   const nats = await connect({ servers: server.url });

@@ -18,7 +18,7 @@ import {
 /** Time enough for a few hundred microtasks and the sockets' turn. */
 const breath = () => new Promise((done) => setImmediate(done));
 
-test('a node starts before its server, says that it waits, and is heard once the server is there', async () => {
+test('a node that starts before its server reports the wait, and delivers frames once the server is up', async () => {
   const server = await natsServer();
   const warnings: string[] = [];
   const nothing = () => {};
@@ -36,7 +36,7 @@ test('a node starts before its server, says that it waits, and is heard once the
   await heard(b, 'in time');
 });
 
-test('what is sent while no server is there is dropped and counted, and nothing stale arrives later', async () => {
+test('frames sent while no server is up are dropped and counted, and do not arrive later', async () => {
   const server = await runningNatsServer();
   const a = await started('a', { servers: server.url });
   await server.kill();
@@ -62,7 +62,7 @@ test('of several servers one is enough, at the start and later', async () => {
   await insist(() => b.transport.send('a', bytes('both ways')), heard(a, 'both ways'));
 });
 
-test('a node that was given one server of a cluster goes on by those that it told of', async () => {
+test('a node configured with one server of a cluster fails over to the advertised servers', async () => {
   const [one] = (await runningNatsCluster(3)) as [NatsServer, NatsServer, NatsServer];
   // Connected later than all routes stand, the server tells of all.
   const a = await started('a', { servers: one.url });
@@ -73,7 +73,7 @@ test('a node that was given one server of a cluster goes on by those that it tol
   expect((await told(again, 'listening', ({ at }) => at !== one.url)).at).toMatch(/^nats:\/\/127\.0\.0\.1:/);
 });
 
-test('a server that stands still is given up after a few silent heartbeats, and another is taken', async () => {
+test('a node fails over from a suspended server after a few missed heartbeats', async () => {
   const [one, two] = (await runningNatsCluster(2)) as [NatsServer, NatsServer];
   const servers = [one.url, two.url];
   const a = await started('a', { servers, heartbeat: 100 });
@@ -85,7 +85,7 @@ test('a server that stands still is given up after a few silent heartbeats, and 
   still.resume();
 });
 
-test('a node that stood still until the server cut it off is heard again', async () => {
+test('a node that was suspended until the server disconnected it reconnects', async () => {
   const server = await runningNatsServer('write_deadline: "500ms"\nmax_pending: 4194304');
   const a = await started('a', { servers: server.url });
   const b = run(`
@@ -106,7 +106,7 @@ test('a node that stood still until the server cut it off is heard again', async
   await insist(() => a.transport.send('b', bytes('you are back')), heard(a, 'you are back'));
 });
 
-test('a server that stands still costs a bounded queue, and drops are told', async () => {
+test('the queue for a suspended server is bounded, and drops are reported', async () => {
   const server = await runningNatsServer();
   const queueBytes = 8 * 1024 * 1024;
   const a = await started('a', { servers: server.url, queueBytes, heartbeat: 60_000 });
@@ -128,7 +128,7 @@ test('a server that stands still costs a bounded queue, and drops are told', asy
   await insist(() => a.transport.send('b', bytes('it goes on')), heard(b, 'it goes on'));
 });
 
-test('sockets at a server that stands still do not pile up, and stop is quick', async () => {
+test('sockets to a suspended server do not accumulate, and stop is quick', async () => {
   const server = await runningNatsServer();
   const a = await started('a', { servers: server.url, heartbeat: 100 });
   server.pause();
@@ -141,7 +141,7 @@ test('sockets at a server that stands still do not pile up, and stop is quick', 
   server.resume();
 });
 
-test('on a server that takes less than before larger frames are dropped and told', async () => {
+test('after the server’s max_payload is lowered, larger frames are dropped and reported', async () => {
   const server = await runningNatsServer();
   const a = await started('a', { servers: server.url });
   await server.kill();

@@ -14,7 +14,7 @@ test('a new node needs a user of its own, and no other node’s permissions chan
   await insist(() => a.transport.send('d', bytes('to d')), heard(d, 'to d'));
 });
 
-test('who asks for a node that does not answer is told why', async () => {
+test('whoIs reports why a node does not answer', async () => {
   const server = await runningNatsServer();
   const d = await started('d', { servers: server.url });
   const stranger = await connect({ servers: server.url });
@@ -32,7 +32,7 @@ test('who asks for a node that does not answer is told why', async () => {
   expect(await d.transport.whoIs('a').catch(why)).toMatch(/^NOT_RUNNING/);
 });
 
-test('a node answers nowhere but where nodes of its cluster ask', async () => {
+test('a node answers identity probes only on the reply subjects of its cluster', async () => {
   const { url: servers } = await runningNatsServer();
   await started('a', { servers });
   const stranger = await connect({ servers });

@@ -40,7 +40,7 @@ const slowing = async (port: number) => {
   };
 };
 
-test('a server that is slow, and greets others, is told as slow and not given up', async () => {
+test('a slow server that accepts new connections is reported as slow, and its connection is kept', async () => {
   const { port } = await runningNatsServer();
   const proxy = await slowing(port);
   const a = await started('a', { servers: proxy.url, heartbeat: 200 });
@@ -65,7 +65,7 @@ test('a server that joined later takes over when the only one that was known end
   await told(a, 'listening', ({ at }) => at === two.url);
 });
 
-test('servers that were only told of are not tried while one that was given is there', async () => {
+test('advertised servers are not tried while a configured server is up', async () => {
   const { port } = await runningNatsServer();
   let tried = 0;
   const trap = createServer((socket) => {
@@ -84,7 +84,7 @@ test('servers that were only told of are not tried while one that was given is t
   expect(tried).toBe(0);
 });
 
-test('a server whose host name nobody knows is told with the reason', async () => {
+test('a server with an unknown host name is reported with the reason', async () => {
   const { url } = await runningNatsServer();
   const failures: string[] = [];
   const dialer = new Dialer({ servers: ['kv..b:4222'] }, 'test');

@@ -33,7 +33,7 @@ test('a stop that comes when a lost connection has just been replaced closes the
   expect(uplink.link).toBeUndefined();
 });
 
-test('a server that says nothing does not hold up a stop that came before it was asked', async () => {
+test('a probe of a silent server fails at once if the transport has already stopped', async () => {
   const silent = createServer().listen(0, '127.0.0.1');
   onTestFinished(() => void silent.close());
   await new Promise((done) => silent.once('listening', done));

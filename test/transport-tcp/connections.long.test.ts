@@ -20,7 +20,7 @@ test('of two clients of one name the one that came last is answered, and the oth
   await insist(() => a.transport.send('shop', bytes('to the old one')), heard(older, 'to the old one'));
 });
 
-test('whoever says what no node says is refused and told, and costs that connection alone', async () => {
+test('an invalid handshake or frame is refused and reported, and closes only that connection', async () => {
   const strangers: readonly [said: Buffer, reason: RegExp][] = [
     [Buffer.from('GET / HTTP/1.1\r\n\r\n'), /does not speak synod-tcp\/2/],
     [framed('synod-tcp/9\nb\nnode\ntest'), /does not speak synod-tcp\/2/],
@@ -46,7 +46,7 @@ test('whoever says what no node says is refused and told, and costs that connect
   expect(statuses.filter(({ status }) => status === 'connected')).toEqual([{ status: 'connected', node: 'a' }]);
 });
 
-test('a frame that is too long for the node that gets it is dropped and told, and costs nothing else', async () => {
+test('a frame above the receiver’s limit is dropped and reported, and the connection stays open', async () => {
   const peers = await freePeers();
   const a = await started('a', { listen: peers.a, peers, maxFrameBytes: 1_024 });
   const b = await started('b', { listen: peers.b, peers });
@@ -60,7 +60,7 @@ test('a frame that is too long for the node that gets it is dropped and told, an
   expect(statuses.filter((event) => event.status === 'disconnected' && event.node === 'a')).toEqual([]);
 });
 
-test('an address that leads to another node is told, and nothing is sent there', async () => {
+test('an address that belongs to another node is reported, and no frame is sent there', async () => {
   const peers = await freePeers();
   const c = await started('c', { listen: peers.c, peers });
   const a = await started('a', { listen: peers.a, peers: { ...peers, b: peers.c, c: peers.c.replace('127.0.0.1', 'localhost') } });
@@ -72,7 +72,7 @@ test('an address that leads to another node is told, and nothing is sent there',
   expect((await lastValueFrom(c.frames$.pipe(toArray()))).map(textOf)).toEqual(['for c']);
 });
 
-test('a peer whose host name nobody knows is told with the reason, and holds up no other', async () => {
+test('a peer with an unknown host name is reported with the reason, and does not block other peers', async () => {
   const peers = { ...(await freePeers()), b: 'kv..b:7101' };
   const a = await started('a', { listen: peers.a, peers });
   await started('c', { listen: peers.c, peers });
@@ -84,7 +84,7 @@ test('a peer whose host name nobody knows is told with the reason, and holds up 
   expect(a.log).toEqual([`transport-tcp: cannot connect to b: ${reason}`]);
 });
 
-test('a peer that nobody finds is told of, with the address', async () => {
+test('an unreachable peer is reported with its address', async () => {
   const peers = await freePeers();
   const a = await started('a', { listen: peers.a, peers });
   expect(await told(a, 'disconnected', ({ node }) => node === 'c')).toMatchObject({ reason: `nobody answers at ${peers.c}` });

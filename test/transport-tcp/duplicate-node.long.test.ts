@@ -27,7 +27,7 @@ import {
 /** Calls wait until the cluster serves, however busy the machine is. */
 const DEADLINE = { deadline: 60_000 };
 
-test('a node on a copy of the disk of one that runs does not start, wherever it listens, and that one goes on', async () => {
+test('a node on a copy of a running node’s disk does not start at any address, and the original keeps working', async () => {
   const data = await directory();
   const peers = await freePeers();
   const [elsewhere] = (await freeAddresses(1)) as [string];
@@ -54,7 +54,7 @@ test('a node on a copy of the disk of one that runs does not start, wherever it 
   expect(await again.of(counters).submit({ add: 4 }, DEADLINE)).toBe(7);
 });
 
-test('of two nodes of one name that have not found each other the first is heard, and the second is told why it is not', async () => {
+test('if two nodes with the same name connect, the first is accepted and the second is refused with the reason', async () => {
   const peers = await freePeers();
   const [elsewhere] = (await freeAddresses(1)) as [string];
   const heartbeat = 50;
@@ -73,7 +73,7 @@ test('of two nodes of one name that have not found each other the first is heard
   await heard(a, 'of the copy');
 });
 
-test('what is sent to a node over its own connection does not go to a second node of its name', async () => {
+test('a frame sent over a node’s inbound connection does not reach a second node with its name', async () => {
   const a = await alone('a');
   const toA = { listen: ANYWHERE, peers: { a: placeOf(a) } };
   const b = await started('b', toA, ['a', 'b']);
@@ -86,7 +86,7 @@ test('what is sent to a node over its own connection does not go to a second nod
   await heard(b, 'for the first');
 });
 
-test('a node that still asks whether another of its name is up can be stopped, though whoever is there says nothing', async () => {
+test('a node can be stopped while its duplicate check waits for a silent endpoint', async () => {
   const silent = createServer().listen(0, '127.0.0.1');
   onTestFinished(() => void silent.close());
   await once(silent, 'listening');

@@ -42,7 +42,7 @@ test.runIf(isLong).each([false, true])('frames arrive as they were, in one piece
   expect([queue.length, queue.bytes]).toEqual([0, 0]);
 });
 
-test.runIf(isLong)('what comes behind a large frame passes it once that has taken long, and not before', () => {
+test.runIf(isLong)('small frames overtake a large frame only after it has taken long', () => {
   const { clock, queue, heard, step, all } = queued(true);
   queue.push(noise(4 * FRAGMENT_BYTES));
   step();
@@ -90,7 +90,7 @@ test('parts come out as one frame, however the stream is cut, with others and he
   }
 });
 
-test('of a large frame over the limit nothing is kept, and it is told once', () => {
+test('a fragmented frame over the limit is discarded, and reported once', () => {
   const reader = new FrameReader();
   let tooLong = 0;
   reader.setLimit(50, () => tooLong++);

@@ -14,19 +14,22 @@ const LISTENER = `
 const server = require('node:net').createServer().listen({ port: 0, host: '127.0.0.1', backlog: 1 }, () => console.log(server.address().port));
 `;
 
-test.runIf(process.platform === 'linux')('a host is reached that takes a second, though nobody is at its other address', async () => {
-  const listener = spawn(process.execPath, ['--eval', LISTENER], { stdio: ['ignore', 'pipe', 'inherit'] });
-  onTestFinished(() => void listener.kill('SIGKILL'));
-  const port = Number(String((await once(listener.stdout, 'data'))[0]));
-  // While its queue is full the system drops who wants to connect, and who has tried once tries again after a second.
-  listener.kill('SIGSTOP');
-  const queue = Array.from({ length: 4 }, () => connect(port, '127.0.0.1').on('error', () => {}));
-  await Promise.all(queue.slice(0, 2).map((socket) => once(socket, 'connect')));
-  const begun = performance.now();
-  const far = dial({ host: 'far.test', port }, undefined);
-  onTestFinished(() => void [far, ...queue].map((socket) => socket.destroy()));
-  setTimeout(() => listener.kill('SIGCONT'), 300);
-  await once(far, 'connect');
-  expect(far.remoteAddress).toBe('127.0.0.1');
-  expect(performance.now() - begun).toBeGreaterThan(300);
-});
+test.runIf(process.platform === 'linux')(
+  'a host that takes a second to accept is reached, although its other address refuses connections',
+  async () => {
+    const listener = spawn(process.execPath, ['--eval', LISTENER], { stdio: ['ignore', 'pipe', 'inherit'] });
+    onTestFinished(() => void listener.kill('SIGKILL'));
+    const port = Number(String((await once(listener.stdout, 'data'))[0]));
+    // While its queue is full the system drops who wants to connect, and who has tried once tries again after a second.
+    listener.kill('SIGSTOP');
+    const queue = Array.from({ length: 4 }, () => connect(port, '127.0.0.1').on('error', () => {}));
+    await Promise.all(queue.slice(0, 2).map((socket) => once(socket, 'connect')));
+    const begun = performance.now();
+    const far = dial({ host: 'far.test', port }, undefined);
+    onTestFinished(() => void [far, ...queue].map((socket) => socket.destroy()));
+    setTimeout(() => listener.kill('SIGCONT'), 300);
+    await once(far, 'connect');
+    expect(far.remoteAddress).toBe('127.0.0.1');
+    expect(performance.now() - begun).toBeGreaterThan(300);
+  },
+);

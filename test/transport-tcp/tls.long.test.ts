@@ -50,7 +50,7 @@ test('nodes and clients with certificates of one authority reach each other, by 
   expect(new Set(protocols.filter((protocol) => protocol !== null))).toEqual(new Set(['TLSv1.3']));
 });
 
-test('whoever has a certificate of another authority, or none, is not let in, and told apart', async () => {
+test('peers with an untrusted certificate or none are refused, with distinct reasons', async () => {
   const a = await alone('a', { tls: await signed(ours, 'a') });
   const peers = { a: placeOf(a) };
   const stranger = await started('shop', { peers, tls: await signed(theirs, 'shop', ours) }, ['a']);
@@ -67,7 +67,7 @@ test('whoever has a certificate of another authority, or none, is not let in, an
   expect(a.transport.send('shop', bytes('hello'))).toBe(false);
 });
 
-test('a node of another authority, or without TLS, learns nothing of who connects to it', async () => {
+test('a client does not identify itself to a node with an untrusted certificate or without TLS', async () => {
   const impostor = await alone('a', { tls: await signed(theirs, 'a') });
   const plain = await alone('b');
   const tls = await signed(ours, 'shop');
@@ -81,7 +81,7 @@ test('a node of another authority, or without TLS, learns nothing of who connect
   expect(impostor.transport.send('shop', bytes('hello'))).toBe(false);
 });
 
-test('a certificate lets nobody speak for another, wherever he connects', async () => {
+test('a certificate for another id is refused on inbound and outbound connections', async () => {
   const peers = await freePeers();
   const a = await started('a', { listen: peers.a, peers, tls: await signed(ours, 'a') });
   // b has the certificate of c, and is dialled, too.
@@ -92,7 +92,7 @@ test('a certificate lets nobody speak for another, wherever he connects', async 
   await told(a, 'disconnected', ({ node, reason = '' }) => node === 'b' && reason.includes('its certificate (CN=c)'));
 });
 
-test('a frame in the name of another node ends the connection of who sends it, and reaches nobody', async () => {
+test('a frame with a forged sender closes the connection and is not delivered', async () => {
   const a = await alone('a', { tls: await signed(ours, 'a') });
   const shop = await started('shop', { peers: { a: placeOf(a) }, tls: await signed(ours, 'shop') }, ['a']);
   await connected(shop, 'a');
@@ -145,7 +145,7 @@ test('certificates are renewed without a restart: each connection has those of i
   );
 });
 
-test('while an authority is replaced both are believed', async () => {
+test('both authorities are trusted during a rotation', async () => {
   const both = `${ours.certificate}\n${theirs.certificate}`;
   const a = await alone('a', { tls: { ...(await signed(ours, 'a')), ca: both } });
   for (const [name, authority] of Object.entries({ older: ours, newer: theirs })) {
@@ -154,7 +154,7 @@ test('while an authority is replaced both are believed', async () => {
   }
 });
 
-test('who connects and shows nothing is sent away after five heartbeats, and holds up no stop', async () => {
+test('a connection without a TLS handshake is closed after five heartbeats, and does not delay stop', async () => {
   const a = await alone('a', { tls: await signed(ours, 'a'), heartbeat: 20 });
   await closed(await dial(placeOf(a)));
   const silent = await dial(placeOf(a));
@@ -162,7 +162,7 @@ test('who connects and shows nothing is sent away after five heartbeats, and hol
   await closed(silent);
 });
 
-test('a connection that says something else under TLS is refused like any other', async () => {
+test('a plain-text handshake on a TLS port is refused', async () => {
   const a = await alone('a', { tls: await signed(ours, 'a') });
   const plain = await dial(placeOf(a));
   plain.write(framed('synod-tcp/2\nshop\nclient\ntest'));
@@ -170,7 +170,7 @@ test('a connection that says something else under TLS is refused like any other'
   await refused(a, /^from 127\.0\.0\.1: it does not use TLS/);
 });
 
-test('who goes before he has shown a certificate is told by his address, and a node without TLS asks whether the other has it', async () => {
+test('an aborted TLS handshake is reported with its address, and a node without TLS suggests a TLS mismatch', async () => {
   const tls = await signed(ours, 'a');
   // A handshake times out after five heartbeats. The first case must not reach that timeout, and the second waits for it.
   const patient = await alone('a', { tls, heartbeat: 60_000 });

@@ -54,7 +54,7 @@ test('a single frame that is sent before the door opens gets its reply once it d
   await heard(shop, 'hello to you');
 });
 
-test('a client that was never heard cannot be sent to', async () => {
+test('a frame for a client that never connected is dropped', async () => {
   const { a } = await echoing();
   expect(a.transport.send('shop', bytes('hello'))).toBe(false);
   expect(await told(a, 'dropped')).toMatchObject({ node: 'shop', reason: 'unknown node' });
@@ -84,7 +84,7 @@ test('a client that comes again while its older connection still stands takes ov
   await roundTrip(second, 'second life');
 });
 
-test('a client that vanished is forgotten, and what was for it is counted', async () => {
+test('a disconnected client is forgotten, and frames for it are counted as dropped', async () => {
   const { a, door } = await echoing();
   const shop = await client(door);
   await roundTrip(shop, 'hello');
@@ -131,7 +131,7 @@ test('a killed client process does not trouble the server, and its next life is 
   await run(life('two')).said('echo of two');
 });
 
-test('nobody comes in under the name of a listed node, under no name, or with parts that are no frame', async () => {
+test('clients with a node’s name or an invalid name, and multipart messages, are refused', async () => {
   const { a, door } = await echoing();
   await stranger(door, 'b').send('I am b');
   await stranger(door, null).send('I am nobody');
@@ -149,7 +149,7 @@ test('nobody comes in under the name of a listed node, under no name, or with pa
   expect(await frames(a, 1)).toEqual([Buffer.from('hello')]);
 });
 
-test('a server remembers a bounded number of clients, the least recently heard forgotten first', async () => {
+test('a server tracks a bounded number of clients, and evicts the least recently seen first', async () => {
   const [door] = (await freeEndpoints(1)) as [string];
   const peers = await freePeers();
   const a = await started('a', { bind: peers.a, peers, door, maxClients: 2 });
@@ -161,7 +161,7 @@ test('a server remembers a bounded number of clients, the least recently heard f
   expect(['one', 'two', 'three'].map((name) => a.transport.send(name, bytes('hello')))).toEqual([false, true, true]);
 });
 
-test('a client talks to the doors that are open while others are shut', async () => {
+test('a client uses the reachable nodes while others are down', async () => {
   const { door } = await echoing();
   const [shut] = (await freeEndpoints(1)) as [string];
   const shop = await started('shop', { doors: { a: door, b: shut } });

@@ -27,7 +27,7 @@ test('a node that never answers is not given up: released versions do not', () =
   expect(beatsOf(replaced, 0)).toBe(100);
 });
 
-test('what may still pass over a slow line is no silence', () => {
+test('the time that sent data may need on a slow link does not count as silence', () => {
   // 16 MiB at 64 KiB a second: 256 s, and a beat is 5 s.
   expect(beatsOf(answering(), 16 * 1024 * 1024)).toBeGreaterThan(6 + 256 / 5);
 });

@@ -57,7 +57,7 @@ test.each<[string, (at: Endpoints) => void, RegExp]>([
   expect(a.log.map(({ message }) => message)).toEqual([expect.stringMatching(reason)]);
 });
 
-test('the log says whose key was refused, and from where', async () => {
+test('the log contains the refused key and its source address', async () => {
   const at = await endpoints();
   const a = await started('a', ofA(at));
   atDoor(at, withKeys(keys.stranger));
@@ -92,7 +92,7 @@ test('a frame of exactly the limit arrives, and a larger one does not', async ()
   expect((await frames(a, 2)).map(({ length }) => length)).toEqual([2048, 5]);
 });
 
-test('who has CURVE and who has not do not meet, and both are told why', async () => {
+test('peers with and without CURVE do not connect, and both report the reason', async () => {
   const at = await endpoints();
   const a = await started('a', { bind: at.peers.a, peers: at.peers, door: at.door });
   const shop = await started('shop', ofClient(at));
@@ -104,21 +104,21 @@ test('who has CURVE and who has not do not meet, and both are told why', async (
   expect(await texts(a)).toEqual(['hello']);
 });
 
-test('a node without CURVE lets in who has no key', async () => {
+test('a node without CURVE accepts a client without a key', async () => {
   const at = await endpoints();
   const a = await started('a', { bind: at.peers.a, peers: at.peers, door: at.door });
   withoutKey(at.door, 'DEALER');
   await heard(a, 'let me in');
 });
 
-test('a client without CURVE is told that the door wants it', async () => {
+test('a client without CURVE reports that the node requires it', async () => {
   const at = await endpoints();
   await started('a', ofA(at));
   const shop = await started('shop', { doors: { a: at.door } });
   await refusals(shop, /by a: .* CURVE/, 2);
 });
 
-test('a client that is refused hears so, tries again, and comes in once its key is on the list', async () => {
+test('a refused client reports it, retries, and connects once its key is listed', async () => {
   const at = await endpoints();
   const first = await started('a', ofA(at, { clients: [] }));
   const shop = await started('shop', ofClient({ ...at, door: at.door.replace('127.0.0.1', 'localhost') }));
@@ -128,7 +128,7 @@ test('a client that is refused hears so, tries again, and comes in once its key 
   await talks(shop, await started('a', ofA(at)), 'at last');
 });
 
-test('a peer without CURVE is met once it has it', async () => {
+test('a peer without CURVE is reached once it enables CURVE', async () => {
   const at = await endpoints();
   const first = await started('a', { bind: at.peers.a, peers: at.peers });
   const b = await started('b', ofB(at));
@@ -137,7 +137,7 @@ test('a peer without CURVE is met once it has it', async () => {
   await talks(b, await started('a', ofA(at)), 'at last');
 });
 
-test('a node is met under either key while both are listed, so it gets another by restarts alone', async () => {
+test('a node is accepted with either key while both are listed, so restarts suffice to rotate its key', async () => {
   const at = await endpoints();
   const renewed = newCurveKeys();
   const both = { ...nodes, a: [keys.a.publicKey, renewed.publicKey] };
@@ -155,7 +155,7 @@ test('a node is met under either key while both are listed, so it gets another b
   await insist(() => young.transport.send('b', bytes('from the only key')), heard(last, 'from the only key'));
 });
 
-test('a node that kept its old key is heard no more by those that list the new one', async () => {
+test('a node that kept its old key is refused by nodes that list only the new one', async () => {
   const at = await endpoints();
   const a = await started('a', ofA(at, { nodes: { ...nodes, b: newCurveKeys().publicKey } }));
   const b = await started('b', ofB(at));
@@ -213,7 +213,7 @@ test('a message that was changed on its way does not arrive, and its connection 
   }
 });
 
-test('nonsense at the handler of keys is answered, and does not stop it', async () => {
+test('the ZAP handler answers malformed requests and keeps running', async () => {
   const at = await endpoints();
   const a = await started('a', ofA(at));
   const asks = new Dealer({ context: a.transport.unwrap().context, linger: 0 });
@@ -241,7 +241,7 @@ test('nonsense at the handler of keys is answered, and does not stop it', async 
   await talks(await started('shop', ofClient(at)), a, 'hello');
 });
 
-test('without its handler of keys a node lets nobody in', async () => {
+test('a node without its ZAP handler refuses connections', async () => {
   const at = await endpoints();
   const a = await started('a', ofA(at));
   const { zap } = a.transport.unwrap();
@@ -253,7 +253,7 @@ test('without its handler of keys a node lets nobody in', async () => {
   expect(await frames(a)).toEqual([]);
 });
 
-test('no secret key is told, whatever is refused', async () => {
+test('refusals never reveal a secret key', async () => {
   const at = await endpoints();
   const a = await started('a', ofA(at));
   atDoor(at, withKeys(keys.stranger));

@@ -19,13 +19,13 @@ const stranger = (endpoint: string): Push => {
   return push;
 };
 
-test('a frame for a node that nobody knows is dropped and counted', async () => {
+test('a frame for an unknown node is dropped and counted', async () => {
   const { a } = await pair();
   expect(a.transport.send('z', bytes('lost'))).toBe(false);
   expect(await told(a, 'dropped')).toMatchObject({ node: 'z', count: 1, reason: 'unknown node' });
 });
 
-test('a frame over the limit that comes in is dropped and told, and costs nothing else', async () => {
+test('an inbound frame over the limit is dropped and reported, and later frames arrive', async () => {
   const { a, b, peers } = await pair({ maxFrameBytes: 2048 });
   const push = stranger(peers.b);
   await push.send(Buffer.alloc(2048, 1));
@@ -47,7 +47,7 @@ test('a message of several parts is refused, and the next frame arrives', async 
   expect((await told(b, 'refused')).reason).toContain('multipart');
 });
 
-test('nodes meet over UNIX domain sockets', async () => {
+test('nodes connect over UNIX domain sockets', async () => {
   const at = await directory();
   const peers = { a: `ipc://${join(at, 'a.sock')}`, b: `ipc://${join(at, 'b.sock')}` };
   const a = await started('a', { bind: peers.a, peers }, ['a', 'b']);
@@ -56,7 +56,7 @@ test('nodes meet over UNIX domain sockets', async () => {
   await insist(() => b.transport.send('a', bytes('and back')), heard(a, 'and back'));
 });
 
-test('a node that listens on every address says at which endpoint', async () => {
+test('a node that listens on every address reports its endpoint', async () => {
   const { b, c } = await freePeers();
   const a = await started('a', { bind: 'tcp://*:*', peers: { b, c } });
   expect((await told(a, 'listening')).at).toMatch(/^tcp:\/\/0\.0\.0\.0:\d+$/);

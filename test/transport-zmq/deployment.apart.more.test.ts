@@ -26,7 +26,7 @@ test.runIf(isLong)('three nodes and a client agree over ZeroMQ, and the client n
 });
 
 test.runIf(isLong)(
-  'three nodes and a client agree over CURVE, and a node of another cluster is not heard though its key is listed',
+  'three nodes and a client agree over CURVE, and a node of another cluster is refused though its key is listed',
   async () => {
     const peers = await freePeers();
     const [a, b, c] = (await freeEndpoints(3)) as [string, string, string];
@@ -62,7 +62,7 @@ test.runIf(isLong)(
   },
 );
 
-test('a node whose transport is configured wrongly does not start, and says which option', async () => {
+test('a node with an invalid endpoint fails to start with BAD_ENDPOINT', async () => {
   const peers = await freePeers();
   const start = startNode({ self: 'a', cluster }, zmqTransport({ bind: 'http://0.0.0.0:7101', peers }), memoryStorage(), counters);
   await expect(start).rejects.toMatchObject({ name: 'ConfigurationError', code: 'BAD_ENDPOINT' });

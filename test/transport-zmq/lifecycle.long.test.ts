@@ -4,7 +4,7 @@ import { StoppedError, SynodError } from '@synod/core';
 import { expect, test } from 'vitest';
 import { bytes, directory, freeEndpoints, freePeers, probe, run, started } from './support.js';
 
-test('a port in use is an error that names the endpoint and says what to do', async () => {
+test('a port in use is an error that includes the endpoint and the remedy', async () => {
   const peers = await freePeers();
   await started('a', { bind: peers.a, peers });
   const second = probe('a', { bind: peers.a, peers });
@@ -24,7 +24,7 @@ test('a door in use is an error, and frees what was bound before it', async () =
   await started('a', { bind: peers.a, peers });
 });
 
-test('an address of another machine is an error that says so', async () => {
+test('binding to a non-local address fails with the reason', async () => {
   const peers = await freePeers();
   const a = probe('a', { bind: 'tcp://192.0.2.1:7101', peers });
   await expect(a.transport.start()).rejects.toMatchObject({ code: 'BIND_FAILED', message: expect.stringContaining('no such address') });
@@ -58,7 +58,7 @@ test('a stale socket file of a process that was killed does not keep a node from
   await started('a', { bind, peers: { b: `ipc://${join(at, 'b.sock')}` } }, ['a', 'b']);
 });
 
-test('the library’s sockets can be had while the transport runs', async () => {
+test('unwrap returns the ZeroMQ sockets only while the transport runs', async () => {
   const peers = await freePeers();
   const [door] = (await freeEndpoints(1)) as [string];
   const { transport } = probe('a', { bind: peers.a, peers, door });

@@ -13,7 +13,7 @@ const neverReads = (endpoint: string): string => `
   setInterval(() => pull.closed, 1000);
 `;
 
-test('what is sent to a peer that is not there yet arrives once it is', async () => {
+test('frames sent to a peer before it starts arrive once it is up', async () => {
   const peers = await freePeers();
   const a = await started('a', { bind: peers.a, peers });
   for (const text of ['one', 'two', 'three']) expect(a.transport.send('b', bytes(text))).toBe(true);
@@ -21,13 +21,13 @@ test('what is sent to a peer that is not there yet arrives once it is', async ()
   expect(await texts(b, 3)).toEqual(['one', 'two', 'three']);
 });
 
-test('a peer that nobody finds is told of, with the endpoint', async () => {
+test('an unreachable peer is reported with its endpoint', async () => {
   const peers = await freePeers();
   const a = await started('a', { bind: peers.a, peers });
   expect(await told(a, 'disconnected', ({ node }) => node === 'c')).toMatchObject({ reason: `nobody answers at ${peers.c}` });
 });
 
-test('a peer that takes connections and says nothing is told of as that, and not as one that refuses them', async () => {
+test('a peer that accepts connections but sends nothing is reported as silent, not as refusing', async () => {
   const peers = await freePeers();
   const silent = createServer().listen(Number(peers.b.split(':').at(-1)), '127.0.0.1');
   onTestFinished(() => void silent.close());
@@ -64,7 +64,7 @@ test('the queue of a slow peer is bounded by bytes too', async () => {
   expect(accepted).toBeLessThan(900);
 });
 
-test('a stopped process is given up after a few silent heartbeats, and holds up nobody meanwhile', async () => {
+test('a suspended peer is disconnected after a few missed heartbeats, and does not block other peers', async () => {
   const peers = await freePeers();
   const program = run(neverReads(peers.b));
   await program.said('bound');
@@ -79,7 +79,7 @@ test('a stopped process is given up after a few silent heartbeats, and holds up 
   program.process.kill('SIGCONT');
 });
 
-test('an endpoint that is no node’s is said to be refused', async () => {
+test('connecting a node to a client endpoint is reported as refused', async () => {
   const [bind, door] = (await freeEndpoints(2)) as [string, string];
   const peers = { a: bind, b: door };
   await started('b', { bind: (await freeEndpoints(1))[0]!, peers: { a: bind }, door }, ['a', 'b']);

@@ -32,7 +32,7 @@ test('the first frame of a new node can be answered at once', async () => {
   }
 });
 
-test('what waits for a node at its old address arrives at the new one', async () => {
+test('frames queued for a node’s old address arrive at the new one', async () => {
   const peers = await freePeers();
   const a = await started('a', { bind: peers.a, peers });
   for (const text of ['one', 'two', 'three']) a.transport.send('b', bytes(text));
@@ -41,7 +41,7 @@ test('what waits for a node at its old address arrives at the new one', async ()
   expect(await texts(b, 3)).toEqual(['one', 'two', 'three']);
 });
 
-test('a node that moves is told as disconnected, with the new address, and as connected once it is reached there', async () => {
+test('a node that moves is reported as disconnected, with the new address, and as connected once it is reached there', async () => {
   const [a, first, second] = await Promise.all([alone('a'), alone('b'), alone('b')]);
   a.transport.reach('b', reachedAt(first));
   await connected(a, 'b');
@@ -90,7 +90,7 @@ test('a client under the name of a node that was reached is refused at the door,
   await insist(() => impostor.transport.send('a', bytes('I am a client')), heard(a, 'I am a client'));
 });
 
-test('who asks where nobody answers is told why', async () => {
+test('whoIs reports the reason when no node answers at the address', async () => {
   const d = await alone('d');
   const why = (at: string) => d.transport.whoIs(at).catch((error: { code: string; message: string }) => `${error.code}: ${error.message}`);
   const [free = ''] = await freeEndpoints(1);
@@ -113,7 +113,7 @@ test('who asks where nobody answers is told why', async () => {
   expect(silent).toMatch(/the handshake got no reply\. Check that it is a node of this cluster .* it can reach this node at tcp:/);
 });
 
-test('a question that is under way when the transport stops ends', async () => {
+test('a pending whoIs fails when the transport stops', async () => {
   const d = await alone('d');
   const [free = ''] = await freeEndpoints(1);
   const asked = d.transport.whoIs(free).catch(({ code }: { code: string }) => code);

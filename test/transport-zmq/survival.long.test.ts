@@ -57,7 +57,7 @@ test('a node goes on when the older of two clients of one name is killed', async
   expect(a.process.exitCode).toBeNull();
 });
 
-test('ZeroMQ’s own heartbeats are off on every socket, and TCP finds out who is gone', async () => {
+test('ZeroMQ’s own heartbeats are off on every socket, and TCP keepalive detects dead peers', async () => {
   const peers = await freePeers();
   const [door] = (await freeEndpoints(1)) as [string];
   const a = await started('a', { bind: peers.a, peers, door });
@@ -73,7 +73,7 @@ test('ZeroMQ’s own heartbeats are off on every socket, and TCP finds out who i
     });
 });
 
-test('a peer whose host name nobody knows is told with the reason, and holds up no other', async () => {
+test('a peer with an unknown host name is reported with the reason, and does not block other peers', async () => {
   const peers = { ...(await freePeers()), b: 'tcp://kv..b:7101' };
   const a = await started('a', { bind: peers.a, peers });
   await started('c', { bind: peers.c, peers });

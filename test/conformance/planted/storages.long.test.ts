@@ -26,11 +26,11 @@ test('a storage that keeps the rules breaks none', async () => {
   expect(await brokenBy(ReferenceStorage, [])).toEqual([]);
 });
 
-test.concurrent.each(storageBugs)('a storage that %s is found out', async (_, Storage, cases) => {
+test.concurrent.each(storageBugs)('a storage that %s is detected', async (_, Storage, cases) => {
   expect(await brokenBy(Storage, cases)).toEqual(cases);
 });
 
-test('a storage that never gives space back is found out', async () => {
+test('a storage that never reclaims space is detected', async () => {
   class Hoarding extends ReferencePlace {
     override async size(): Promise<number> {
       return this.data.log.reduce((sum, { bytes }) => sum + bytes.length, 0);
@@ -40,7 +40,7 @@ test('a storage that never gives space back is found out', async () => {
   expect(await brokenBy(ReferenceStorage, cases, Hoarding)).toEqual(cases);
 });
 
-test('a storage that keeps older checkpoints for ever is found out', async () => {
+test('a storage that keeps older checkpoints forever is detected', async () => {
   class Attic extends ReferencePlace {
     older = 0;
     override async size(): Promise<number> {

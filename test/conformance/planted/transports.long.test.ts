@@ -31,7 +31,7 @@ test('a transport that keeps the rules breaks none', async () => {
 });
 
 test.concurrent.each([...broadcastBugs, ...frameBugs, ...lifecycleBugs, ...memberBugs])(
-  'a transport that %s is found out',
+  'a transport that %s is detected',
   async (_, fault, cases) => {
     expect(await brokenBy(fault, cases)).toEqual(cases);
   },
