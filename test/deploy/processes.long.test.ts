@@ -2,9 +2,10 @@ import { mkdirSync, readdirSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Redis } from 'ioredis';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { Machines } from '../redis-store/support/machines.js';
 import { BUNDLED, type Program } from '../redis-store/support/program.js';
+import { PATIENCE } from '../support/probe.js';
 import { deployments, type Started } from './support/deployments.js';
 
 const SYNOD = fileURLToPath(new URL('../../packages/operator/bin/synod.js', import.meta.url));
@@ -42,8 +43,12 @@ test.each(deployments())('with $name three nodes serve, and go on when the one t
   const [first] = nodes as [(typeof nodes)[0]];
   for (const healthcheck of first.node.healthchecks ?? []) expect(await run(first.node, healthcheck).ending()).toEqual([0, '']);
 
-  const { groups } = (await (await ask(first.node, '/status'))!.json()) as { groups: { kv: { leader: string } } };
-  const leading = nodes.find(({ node }) => node.variables.SYNOD_NODE === groups.kv.leader)!;
+  // The status names no leader during an election.
+  const leader = await vi.waitUntil(async () => {
+    const { groups } = (await (await ask(first.node, '/status'))!.json()) as { groups: { kv: { leader?: string } } };
+    return groups.kv.leader;
+  }, PATIENCE);
+  const leading = nodes.find(({ node }) => node.variables.SYNOD_NODE === leader)!;
   const [one, other] = nodes.filter((each) => each !== leading).map(({ node }) => clientOf(node)) as [Redis, Redis];
   let written = 0;
   const write = async (): Promise<void> => expect(await one.incr('count')).toBe(++written);

@@ -3,7 +3,8 @@ import { rmSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { PATIENCE } from '../support/probe.js';
 import { Machines } from './support/machines.js';
 import type { Program } from './support/program.js';
 
@@ -78,14 +79,16 @@ test('nodes find each other by name, and again when a name has another address',
 test('a leader that is told to stop is not ready from then on, and leaves the lead to another', async () => {
   const nodes = new Map(IDS.map((id) => [id, start(id)]));
   await allReady();
-  const first = await leader('a');
+  const first = await vi.waitUntil(() => leader('a'), PATIENCE);
   const other = IDS.find((id) => id !== first)!;
   const client = redis(other);
   await client.set('k', 0);
   // A client that does not go keeps the port open for a moment.
   const lingering = connect({ host: machines.addressOf(`kv-${first}`), port: 7001, allowHalfOpen: true });
   lingering.on('error', () => {});
-  await once(lingering, 'connect');
+  // Only a reply shows that the node has accepted the connection.
+  lingering.write('PING\r\n');
+  await once(lingering, 'data');
   const ending = nodes.get(first)!;
   ending.child.kill('SIGTERM');
   const answers: (number | undefined)[] = [];
@@ -96,7 +99,7 @@ test('a leader that is told to stop is not ready from then on, and leaves the le
   expect(answers.slice(answers.indexOf(503))).not.toContain(200);
   expect(await ending.code).toBe(0);
   expect(await client.incr('k')).toBe(1);
-  expect(await leader(other)).not.toBe(first);
+  await expect.poll(() => leader(other)).not.toBe(first);
   expect(ending.output).not.toContain('did not stop');
 });
 

@@ -18,7 +18,7 @@ const start = (node: string): Program => workshop.program('main.js', '--config',
 test('a node that lost its disk is taken in again by one command, and another leaves, while the store serves', async () => {
   const nodes = new Map(['a', 'b', 'c'].map((id) => [id, start(id)]));
   const [a, b] = workshop.ports as [number, number];
-  await nodes.get('a')?.prints(/leads|follows/);
+  await nodes.get('a')?.prints(/node a (leads|follows)/);
   const members = (...words: string[]) => workshop.program('members.js', ...words, '-p', String(a)).ending();
   expect(await workshop.cli(a, 'SET', 'kept', 'yes')).toBe('OK');
 
@@ -35,11 +35,12 @@ test('a node that lost its disk is taken in again by one command, and another le
   nodes.get('c')?.child.kill('SIGKILL');
   expect(await workshop.cli(b, 'GET', 'kept')).toBe('yes');
   expect(await workshop.cli(b, 'INCR', 'count')).toBe('(integer) 1');
+  // A node's list of members is updated after the change has completed.
+  await expect.poll(() => members()).toEqual([0, expect.stringMatching(/^a at [\d.:]+\nb at [\d.:]+\n$/)]);
   expect(await members('remove', 'c')).toEqual([0, expect.stringMatching(/^c is not a member; the members are a, b\ndone: c /)]);
   expect(await members('remove', 'bb')).toEqual([1, 'ERR no node bb is known; the members are a, b\n']);
-  expect(await members()).toEqual([0, expect.stringMatching(/^a at [\d.:]+\nb at [\d.:]+\n$/)]);
   expect(await members('change', 'b', '--roles', 'acceptor,learner')).toEqual([0, expect.stringContaining('done: b has these roles')]);
-  expect(await members()).toEqual([0, expect.stringMatching(/\nb at [\d.:]+ as acceptor, learner\n$/)]);
+  await expect.poll(() => members()).toEqual([0, expect.stringMatching(/\nb at [\d.:]+ as acceptor, learner\n$/)]);
   expect(await members('change', 'b', '--roles=voter')).toEqual([1, expect.stringContaining('expected at least one of proposer, leader')]);
   expect(await members('remove', 'a', 'b')).toEqual([1, expect.stringContaining('no remaining node would have')]);
   expect(await members('remove', 'b')).toEqual([0, expect.stringContaining('done: b can be shut down')]);
@@ -51,7 +52,7 @@ test('a node that joins a store with a password, and was given none, lets no Red
   const [redis, joined, , peer, other] = workshop.ports as [number, number, number, number, number];
   const nodes = [{ id: 'a', address: `tcp://127.0.0.1:${peer}`, redis: `127.0.0.1:${redis}` }];
   const file = workshop.write('one.json', { nodes, redis: { users: { shop: 'secret' } } });
-  await workshop.program('main.js', '--config', file, '--node', 'a').prints('leads');
+  await workshop.program('main.js', '--config', file, '--node', 'a').prints('node a leads');
   const d = workshop.program(
     'main.js',
     ...['--node', 'd', '--cluster', 'test', '--join', `tcp://127.0.0.1:${peer}`, '--data', join(workshop.directory, 'joined')],
@@ -71,7 +72,7 @@ test.each([
     workshop.write('kv.json', { ...JSON.parse(readFileSync(workshop.configFile, 'utf8')), protocol, transport });
     const nodes = new Map(['a', 'b', 'c'].map((id) => [id, start(id)]));
     const [a, , , peerOfA] = workshop.ports as [number, number, number, number];
-    await nodes.get('a')?.prints(/leads|follows/);
+    await nodes.get('a')?.prints(/node a (leads|follows)/);
     expect(await workshop.cli(a, 'SET', 'kept', 'yes')).toBe('OK');
     const [redis, first, second] = (await freePorts(3)) as [number, number, number];
     const directory = join(workshop.directory, 'joined');

@@ -29,7 +29,7 @@ test.runIf(existsSync('/dev/full'))('a node whose output goes to a full disk ser
   };
   const node = start('--node', 'a', '--config', workshop.write('one.json', { nodes, storage: 'memory' }));
   onTestFinished(() => void node.kill('SIGKILL'));
-  while ((await once(node, 'message'))[0] !== 'listening');
+  for await (const [message] of on(node, 'message')) if (message === 'listening') break;
   const client = await RawClient.to(redis);
   client.send('SET k v\r\n');
   await client.expect('+OK\r\n');

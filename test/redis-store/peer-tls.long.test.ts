@@ -64,9 +64,10 @@ test.runIf(isLong)(
     const again = await startStoreClient(config, 'shop');
     onTestFinished(() => again.node.stop());
     expect(await again.client.submit([call('INCR', 'count')], { deadline: 60_000 })).toEqual([2]);
-    expect(told.filter((reason) => reason.includes('certificate'))).toEqual([
-      expect.stringMatching(/^keeps using its current certificates: tls\.cert: found ".*a\.pem", a certificate for CN=b/),
-    ]);
+    // The command can commit before node a has accepted the new connection.
+    await expect
+      .poll(() => told.filter((reason) => reason.includes('certificate')))
+      .toEqual([expect.stringMatching(/^keeps using its current certificates: tls\.cert: found ".*a\.pem", a certificate for CN=b/)]);
   },
 );
 

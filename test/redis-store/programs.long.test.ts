@@ -1,7 +1,8 @@
 import { cpSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { PATIENCE } from '../support/probe.js';
 import { Workshop } from './support/program.js';
 
 let workshop: Workshop;
@@ -24,7 +25,7 @@ describe('npm start', () => {
     expect(await first.code).toBe(0);
     expect(first.output).toMatch(/stopped\n$/);
     const second = workshop.program('start.js', '--config', workshop.configFile);
-    await second.prints('leads');
+    await second.prints('leads; data');
     expect(await workshop.cli(workshop.ports[2]!, 'GET', 'greeting')).toBe('hello');
     second.child.kill('SIGTERM');
     expect(await second.code).toBe(0);
@@ -32,7 +33,7 @@ describe('npm start', () => {
 
   test('says of a store that runs there already who and where it is, and what to do', async () => {
     const holder = workshop.program('start.js', '--config', workshop.configFile);
-    await holder.prints('leads');
+    await holder.prints('leads; data');
     const [code, output] = await workshop.program('start.js', '--config', workshop.configFile).ending();
     expect(code).toBe(1);
     const redis = workshop.ports.slice(0, 3).map((port) => `127.0.0.1:${port}`);
@@ -44,11 +45,11 @@ describe('npm start', () => {
   test('names the next leader when one dies, and says how many nodes are left', async () => {
     const start = workshop.program('start.js', '--config', workshop.configFile);
     await start.prints('Ctrl-C stops all nodes');
-    const [, leader] = /node ([abc]) leads;/.exec(start.output)!;
+    const lastLeader = () => [...start.output.matchAll(/node ([abc]) leads(?:;| now\n)/g)].at(-1)?.[1];
+    const leader = lastLeader();
     const [, pid] = new RegExp(`node ${leader} .*PID (\\d+)`).exec(start.output)!;
     process.kill(Number(pid), 'SIGKILL');
-    await start.prints(/node [abc] leads now\n/);
-    expect(start.output).not.toContain(`node ${leader} leads now`);
+    await expect.poll(lastLeader).not.toBe(leader);
     await start.prints(`node ${leader} ended (SIGKILL)\n  2 of 3 voting nodes run here, and 2 are needed: the store is still available\n`);
   });
 
@@ -89,16 +90,19 @@ describe('npm start', () => {
 
   test('says that a node whose data is lost may not vote, and so does INFO there', async () => {
     const first = workshop.program('start.js', '--config', workshop.configFile);
-    await first.prints('leads');
-    expect(await workshop.cli(workshop.ports[1]!, 'INFO', 'synod')).toMatch(/synod_may_vote:yes\r?\nsynod_may_not_vote_because:\r?\n/);
+    await first.prints('leads; data');
+    await expect
+      .poll(() => workshop.cli(workshop.ports[1]!, 'INFO', 'synod'))
+      .toMatch(/synod_may_vote:yes\r?\nsynod_may_not_vote_because:\r?\n/);
     first.child.kill('SIGINT');
     await first.code;
     rmSync(join(workshop.directory, 'data', 'b'), { recursive: true });
     const second = workshop.program('start.js', '--config', workshop.configFile);
     await second.prints(/node b may not vote: the data of node b was lost or replaced.*members\.js replace b"/);
-    expect(await workshop.cli(workshop.ports[1]!, 'INFO', 'synod')).toMatch(
-      /synod_may_vote:no\r?\nsynod_may_not_vote_because:the cluster has other data on record for it/,
-    );
+    await expect
+      .poll(() => workshop.cli(workshop.ports[1]!, 'INFO', 'synod'))
+      .toMatch(/synod_may_vote:no\r?\nsynod_may_not_vote_because:the cluster has other data on record for it/);
+    await second.prints('leads; data');
     expect(await workshop.cli(workshop.ports[1]!, 'SET', 'k', 'v')).toBe('OK');
   });
 
@@ -106,7 +110,7 @@ describe('npm start', () => {
     const data = join(workshop.directory, 'data', 'b');
     for (const life of ['copied', 'lost']) {
       const store = workshop.program('start.js', '--config', workshop.configFile);
-      await store.prints('leads');
+      await store.prints('leads; data');
       await workshop.cli(workshop.ports[0]!, 'SET', 'life', life);
       // Then another node has this start of b on record.
       while (!(await workshop.cli(workshop.ports[1]!, 'INFO', 'synod')).includes('synod_may_vote:yes'));
@@ -120,7 +124,7 @@ describe('npm start', () => {
     await store.prints(
       /OLD_DATA: the data of node b is an old copy.* Restore its newest data.*Restoring ends the cluster, which the other nodes may still be serving.* --node b --config .*kv\.json --restore .*copies\/a .*copies\/b /,
     );
-    await store.prints('leads');
+    await store.prints('leads; data');
     expect(await workshop.cli(workshop.ports[0]!, 'GET', 'life')).toBe('lost');
   });
 });
@@ -158,7 +162,8 @@ describe('a node process', () => {
     await node.prints('"leading"');
     node.child.kill('SIGTERM');
     expect(await node.code).toBe(0);
-    const events = node.rows;
+    // A slow start adds these events.
+    const events = node.rows.filter(({ event }) => !['still starting', 'unavailable', 'available'].includes(String(event)));
     expect(events.map(({ self, event }) => [self, event])).toEqual([
       ['a', 'listening'],
       ['a', 'leading'],
@@ -175,11 +180,12 @@ describe('the leader', () => {
     for (const node of nodes.values()) await node.prints('Redis on');
     const clients = new Map(['a', 'b', 'c'].map((id, i) => [id, new Redis({ port: workshop.ports[i]!, host: '127.0.0.1' })]));
     try {
+      await nodes.get('a')!.prints(/node a (leads|follows)/);
       await clients.get('a')!.set('k', 'before');
-      const leader = await leaderOf(clients.get('a')!);
+      const leader = await vi.waitUntil(() => leaderOf(clients.get('a')!), PATIENCE);
       const [other] = ['a', 'b', 'c'].filter((id) => id !== leader).map((id) => clients.get(id)!) as [Redis];
       nodes.get(leader)!.child.kill('SIGSTOP');
-      while ((await leaderOf(other)) === leader) await other.ping();
+      while ([leader, ''].includes(await leaderOf(other))) await other.ping();
       expect(await other.set('k', 'meanwhile')).toBe('OK');
       nodes.get(leader)!.child.kill('SIGCONT');
       const back = clients.get(leader)!;

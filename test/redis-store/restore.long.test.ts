@@ -22,7 +22,7 @@ test('a new cluster begins from copies of an old one, and what a node holds can 
   const nodes = JSON.parse(readFileSync(workshop.configFile, 'utf8')).nodes.slice(0, 1);
   const old = workshop.write('old.json', { nodes });
   const first = workshop.program('main.js', '--node', 'a', '--config', old);
-  await first.prints('leads');
+  await first.prints('node a leads');
   expect(await workshop.cli(workshop.ports[0] as number, 'SET', 'order', 'paid')).toBe('OK');
   first.child.kill('SIGINT');
   await first.code;
@@ -63,7 +63,7 @@ test('a backup of a running store begins a new cluster, and can be read as Redis
   expect(await restore(`${file}.half`)).toEqual([1, expect.stringContaining('BACKUP_TRUNCATED')]);
   expect(await restore(file)).toEqual([0, expect.stringContaining('Every write acknowledged before the backup started is restored')]);
   const next = workshop.program('main.js', '--node', 'a', '--config', workshop.write('next.json', { nodes }));
-  await next.prints('leads');
+  await next.prints('node a leads');
   expect(await workshop.cli(workshop.ports[0] as number, 'GET', 'order')).toBe('paid');
 });
 

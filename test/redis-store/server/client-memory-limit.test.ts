@@ -43,13 +43,15 @@ test('a client without a password that reads no replies is let go', async () => 
 });
 
 test('who has the password comes in however many have not given it', async () => {
+  const start = Date.now();
+  const now = vi.spyOn(Date, 'now').mockReturnValue(start);
+  onTestFinished(() => void now.mockRestore());
   const port = await openDoor({ ...GUARDED, maxclients: 2 });
   const silent = [await RawClient.to(port), await RawClient.to(port)];
   for (const client of silent) client.send('PING\r\n');
   for (const client of silent) await client.expect(MISSING);
   expect(await (await RawClient.to(port)).rest()).toBe('-ERR max number of clients reached\r\n');
-  const now = vi.spyOn(Date, 'now').mockReturnValue(Date.now() + 10_000);
-  onTestFinished(() => void now.mockRestore());
+  now.mockReturnValue(start + 10_000);
   const client = await RawClient.to(port);
   client.send('AUTH secret\r\n');
   await client.expect('+OK\r\n');

@@ -4,7 +4,7 @@ import { createConnection } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type ConnectionOptions, connect } from 'node:tls';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { parseConfig } from '../../../packages/redis-store/src/config.js';
 import { effectiveMaxClients } from '../../../packages/redis-store/src/server/connection-limits.js';
 import { RedisServer } from '../../../packages/redis-store/src/server/redis-server.js';
@@ -108,10 +108,10 @@ test('whoever has not agreed on TLS when the server closes is let go at once, an
   await once(socket, 'connect');
   // The server takes them in order.
   expect(await pingBy(port, { ca: own.certificate })).toBe('+PONG\r\n');
-  const begun = performance.now();
+  // The grace period for commands in flight never ends, so the server must close without it.
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  onTestFinished(() => void vi.useRealTimers());
   const closed = server.close();
   expect(await pingBy(port, { ca: own.certificate, socket })).not.toContain('PONG');
   await closed;
-  // Whoever is served has 2,500 ms for what is under way.
-  expect(performance.now() - begun).toBeLessThan(2_000);
 });

@@ -26,6 +26,8 @@ export class Program {
   /** All that it printed, warnings on stderr among it. */
   output = '';
   #stdout = '';
+  /** True once all output has been read. The exit code can arrive earlier. */
+  #isClosed = false;
   readonly child: ChildProcess;
   readonly code: Promise<number | null>;
   #changed = (): void => {};
@@ -34,6 +36,7 @@ export class Program {
     const env = { ...process.env, ...environment };
     this.child = spawn(program!, args, { stdio: ['ignore', 'pipe', 'pipe'], env, cwd: directory });
     this.code = once(this.child, 'close').then(([code]) => {
+      this.#isClosed = true;
       this.#changed();
       return code;
     });
@@ -56,7 +59,7 @@ export class Program {
   /** Resolves once the output holds it. */
   async prints(expected: string | RegExp): Promise<void> {
     while (!(typeof expected === 'string' ? this.output.includes(expected) : expected.test(this.output))) {
-      if (this.child.exitCode !== null || this.child.signalCode !== null) throw new Error(`ended without ${expected}:\n${this.output}`);
+      if (this.#isClosed) throw new Error(`ended without ${expected}:\n${this.output}`);
       await new Promise<void>((resolve) => {
         this.#changed = resolve;
       });
