@@ -25,7 +25,7 @@ test.runIf(isLong)('a node reports liveness and readiness, and why it is not rea
   const ready = await fetch(`${url('a')}/readyz`);
   expect([ready.status, await ready.text()]).toEqual([200, 'ok\n']);
   await Promise.all([node('b').stop(), node('c').stop()]);
-  await expect.poll(async () => (await fetch(`${url('a')}/readyz`)).status, { timeout: 10_000 }).toBe(503);
+  await expect.poll(async () => (await fetch(`${url('a')}/readyz`)).status).toBe(503);
   expect(await (await fetch(`${url('a')}/readyz`)).text()).toMatch(/^group counters: no node leads/);
   expect((await fetch(`${url('a')}/livez`)).status).toBe(200);
 });

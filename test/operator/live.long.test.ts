@@ -40,6 +40,11 @@ class Viewer {
     }
   }
 
+  /** The messages of all problems reported for `node` so far. */
+  problemsOf(node: string): readonly string[] {
+    return this.#news.filter(isSilent(node)).map(({ problem }) => problem.message);
+  }
+
   /** Resolves with the first news, from now on, that is like that. */
   async hears<Wanted extends News>(isIt: (news: News) => news is Wanted): Promise<Wanted> {
     for (let next = 0; ; next++) {
@@ -77,7 +82,8 @@ test('one node tells viewers of all, and why one is silent', async () => {
   const { hour } = await viewer.hears((news): news is HistoryMessage => 'hour' in news && news.node === 'b');
   expect(hour).toMatchObject({ every: 30_000, curves: { commands: [] } });
   await node('c').stop();
-  expect((await viewer.hears(isSilent('c'))).problem.message).toMatch(/^no response from 127\.0\.0\.1:\d+: nothing listens there$/);
+  // A request that is in flight when the node stops fails with another reason.
+  await expect.poll(() => viewer.problemsOf('c').at(-1)).toMatch(/^no response from 127\.0\.0\.1:\d+: nothing listens there$/);
   await node('a').stop();
   await viewer.ended;
 });
@@ -141,8 +147,8 @@ test('what is no node, or does not come to an end, is told as such, and no more 
   const places = { a: `127.0.0.1:${own}`, b: `127.0.0.1:${stranger}`, c: `127.0.0.1:${endless}` };
   const { url } = await threeNodes({ nodes: places });
   const viewer = await Viewer.at(url('a'));
-  expect((await viewer.hears(isSilent('b'))).problem.message).toBe(`the server at ${places.b} is not a Synod node`);
-  expect((await viewer.hears(isSilent('c'))).problem.message).toBe(`the node at ${places.c} did not finish its response in time`);
+  await expect.poll(() => viewer.problemsOf('b')).toContain(`the server at ${places.b} is not a Synod node`);
+  await expect.poll(() => viewer.problemsOf('c')).toContain(`the node at ${places.c} did not finish its response in time`);
   for (let more = 1; more < 10; more++) await Viewer.at(url('a'));
   expect((await fetch(`${url('a')}/live`)).status).toBe(503);
 });

@@ -46,8 +46,15 @@ test('whoever agreed to a change is asked again if others vote by then', async (
   const questions: string[] = [];
   const { exit, out } = await answered(['members', 'remove', 'c', '--at', at()], async (question) => {
     questions.push(question);
-    if (questions.length === 1) await node('a').members.change({ roles: { b: ['learner', 'proposer'] } });
-    else expect(node('a').members.list().length).toBe(3);
+    if (questions.length === 1) {
+      await node('a').members.change({ roles: { b: ['learner', 'proposer'] } });
+      // The command reads the roles from the nodes' lists, which are updated later.
+      const rolesOfB = (at: string) =>
+        node(at)
+          .members.list()
+          .find((member) => member.node === 'b')?.roles;
+      for (const id of ['a', 'b', 'c']) await expect.poll(() => rolesOfB(id)).toHaveLength(2);
+    } else expect(node('a').members.list().length).toBe(3);
   });
   expect(questions).toEqual([
     expect.stringContaining('Then a and b vote'),

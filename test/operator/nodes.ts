@@ -62,7 +62,7 @@ export const threeNodes = async (options: OperatorOptions = {}, { transport, sto
   onTestFinished(async () => void (await Promise.all([...nodes.values()].map((node) => node.stop()))));
   await Promise.all(NODES.map((self) => start(self)));
   const node = (id: string): RunningNode => nodes.get(id) as RunningNode;
-  await node('a').of(counters).submit(1);
+  await node('a').of(counters).submit(1, { deadline: 60_000 });
   const url = (id: string): string => urls.get(id) as string;
   const leader = (): string => node('a').status().groups.counters?.leader as string;
   /** As `--at` wants them. */
