@@ -11,6 +11,7 @@ import {
 import { silentLogger } from '@synod/core';
 import { describe, expect, test, vi } from 'vitest';
 import { PATIENCE } from '../support/probe.js';
+import { fakeClocks } from './fake-group.js';
 import { type Instance, instances, knowLines } from './instances.js';
 
 /** Work of one instance that waits to be told how to end. */
@@ -125,13 +126,14 @@ describe('a lock', () => {
 });
 
 describe('a singleton', () => {
-  const standing = (all: readonly Instance[], work: ReturnType<typeof waiting>) =>
-    all.map(({ node, coordinator }) => coordinator.singleton('mailer', work.by(node.id), { lease: 2_000 }));
+  const standing = (all: readonly Instance[], work: ReturnType<typeof waiting>, lease: number) =>
+    all.map(({ node, coordinator }) => coordinator.singleton('mailer', work.by(node.id), { lease }));
 
   test('runs on one instance, and at once on another when that stops properly', async () => {
     const all = await instances();
     const work = waiting();
-    standing(all, work);
+    // The lease outlasts the test, so only a release lets another instance start.
+    standing(all, work, 600_000);
     const first = await work.next(1);
     await all.find(({ node }) => node.id === first.by)!.node.stop();
     const second = await work.next(2);
@@ -144,7 +146,7 @@ describe('a singleton', () => {
   test('runs on another when its instance dies, and when its work fails', async () => {
     const all = await instances();
     const work = waiting();
-    standing(all, work);
+    standing(all, work, 2_000);
     const first = await work.next(1);
     await all.find(({ node }) => node.id === first.by)!.kill();
     const second = await work.next(2);
@@ -212,6 +214,7 @@ describe('a job that is due every second', () => {
   });
 
   test('runs each time though its instance has a clock that is a year ahead of the log', async () => {
+    fakeClocks();
     const table = new LockTable();
     let asked = 0;
     const client = {
@@ -223,7 +226,7 @@ describe('a job that is due every second', () => {
     const coordinator = new Coordinator(new LockClient(client, 'one'), silentLogger);
     const runs: number[] = [];
     const job = coordinator.every('* * * * * *', 'cleanup', ({ due }) => void runs.push(due.getTime()));
-    await vi.waitFor(() => expect(runs.length).toBeGreaterThanOrEqual(2), { timeout: 10_000 });
+    for (let ms = 0; runs.length < 2 && ms < 10_000; ms += 50) await vi.advanceTimersByTimeAsync(50);
     await job.stop();
     expect(runs[1]! - runs[0]!).toBe(1_000);
     expect(asked).toBeLessThan(15);

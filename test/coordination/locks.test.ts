@@ -1,6 +1,6 @@
 import { type Held, LockClient, type LockCommand, type LockResult, LockTable } from '@synod/coordination';
 import { RefusedError, type ReplicatedClient, UnknownOutcomeError } from '@synod/core';
-import { defer, firstValueFrom, map, of, throwError, timer } from 'rxjs';
+import { defer, of, throwError } from 'rxjs';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { LogClock } from '../../packages/core/src/consensus/log-clock.js';
 import { fakeClocks } from './fake-group.js';
@@ -92,12 +92,19 @@ describe('the client of locks', () => {
   };
   const granted: LockResult = { is: 'granted', token: 7 };
   const patient = { lease: 1000, patience: 60_000 };
+  /** Runs a call on fake clocks, so that a stall of the process does not use up its lease. */
+  const inVirtualTime = async <Result>(call: () => Promise<Result>): Promise<Result> => {
+    fakeClocks();
+    const result = call();
+    await Promise.allSettled([result, vi.runAllTimersAsync()]);
+    return result;
+  };
 
   test('asks again for an unknown outcome under its number, and submits nothing twice', async () => {
     const again = new UnknownOutcomeError<LockResult>('no answer', () => of(granted));
     const unknown = new UnknownOutcomeError<LockResult>('no answer', () => throwError(() => again));
     const { client, submitted } = answering(() => Promise.reject(unknown));
-    expect(await new LockClient(client, 'one').acquire('x', patient)).toMatchObject({ lock: 'x', token: 7 });
+    expect(await inVirtualTime(() => new LockClient(client, 'one').acquire('x', patient))).toMatchObject({ lock: 'x', token: 7 });
     expect(submitted).toHaveLength(1);
   });
 
@@ -109,7 +116,7 @@ describe('the client of locks', () => {
       () => Promise.resolve(granted),
     );
     const locks = new LockClient(client, 'one', { waiting: (reason) => why.push(reason) });
-    expect(await locks.acquire('x', patient)).toMatchObject({ lock: 'x', token: 7 });
+    expect(await inVirtualTime(() => locks.acquire('x', patient))).toMatchObject({ lock: 'x', token: 7 });
     expect(submitted).toHaveLength(3);
     expect(why).toEqual(['nobody leads', 'two holds it']);
   });
@@ -154,12 +161,13 @@ describe('the client of locks', () => {
       () => Promise.reject(unknown),
       () => Promise.resolve(granted),
     );
-    expect(await new LockClient(client, 'one').acquire('x', { lease: 150 })).toMatchObject({ token: 7 });
+    expect(await inVirtualTime(() => new LockClient(client, 'one').acquire('x', { lease: 150 }))).toMatchObject({ token: 7 });
     expect(submitted).toHaveLength(2);
   });
 
   test('relies on a lock for no longer than it lasts in a log whose time is catching up with the clocks', async () => {
     const { client } = answering(() => Promise.resolve(granted));
+    fakeClocks();
     const began = performance.now();
     const { until } = (await new LockClient(client, 'one').acquire('x', patient))!;
     const relied = until - performance.now();
@@ -170,8 +178,8 @@ describe('the client of locks', () => {
 
   test('does not say that nothing happened when a lock was granted, and only its renewal was refused', async () => {
     const refused = () => Promise.reject(new RefusedError('UNAVAILABLE', 'nobody leads'));
-    const { client } = answering(() => firstValueFrom(timer(40).pipe(map(() => granted))), ...new Array(5).fill(refused));
-    const claimed = new LockClient(client, 'one').acquire('x', { lease: 60, patience: 0 });
+    const { client } = answering(() => new Promise((resolve) => setTimeout(() => resolve(granted), 40)), ...new Array(5).fill(refused));
+    const claimed = inVirtualTime(() => new LockClient(client, 'one').acquire('x', { lease: 60, patience: 0 }));
     await expect(claimed).rejects.toBeInstanceOf(UnknownOutcomeError);
   });
 
