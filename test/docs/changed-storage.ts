@@ -25,7 +25,7 @@ export const changedStorage = async (): Promise<{ readonly node: RunningNode; th
     );
   const nodes = new Map(await Promise.all(NODES.map(async (self) => [self, await start(self, fileStorage)] as const)));
   const on = (self: (typeof NODES)[number]): RunningNode => nodes.get(self) as RunningNode;
-  await on('a').of(counters).add(2);
+  await on('a').of(counters).add(2, { deadline: 60_000 });
   const change = async (self: (typeof NODES)[number]): Promise<void> => {
     await on(self).stop();
     nodes.set(self, await start(self, levelStorage));
@@ -39,7 +39,7 @@ export const changedStorage = async (): Promise<{ readonly node: RunningNode; th
         await on('a').members.change({ replace: [self] });
         await rm(join(directory, `${self}-${fileStorage.name}`), { recursive: true });
       }
-      const totals = await Promise.all(NODES.map((self) => on(self).of(counters).total()));
+      const totals = await Promise.all(NODES.map((self) => on(self).of(counters).total(undefined, { deadline: 60_000 })));
       await Promise.all(NODES.map((self) => on(self).stop()));
       const left = (await readdir(directory)).length;
       await rm(directory, { recursive: true });

@@ -86,12 +86,18 @@ test('every command of the manual does what it says, on a store that needs it', 
   for (const command of COMMANDS) {
     if (command.startsWith('export ')) continue;
     await before[command]?.();
-    const { status, stdout, stderr } = spawnSync('sh', ['-c', command], {
-      cwd: workshop.directory,
-      env,
-      encoding: 'utf8',
-      timeout: 120_000,
-    });
-    expect({ command, status, said: status === 0 ? '' : stdout + stderr }).toEqual({ command, status: 0, said: '' });
+    const run = () => {
+      const { status, stdout, stderr } = spawnSync('sh', ['-c', command], {
+        cwd: workshop.directory,
+        env,
+        encoding: 'utf8',
+        timeout: 120_000,
+      });
+      return { command, status, output: status === 0 ? '' : stdout + stderr };
+    };
+    const success = { command, status: 0, output: '' };
+    // These report transient problems too: all nodes can be ready before the two followers have connected to each other.
+    if (command === 'synod status' || command === 'synod why') await expect.poll(run).toEqual(success);
+    else expect(run()).toEqual(success);
   }
 });

@@ -50,13 +50,15 @@ const machine = async (root: string, name: string, makeKey: string) => {
   return { cwd, publicKey: stdout.trim() };
 };
 
+const SLOW_PEER_WARNINGS = /^(.* (has been unavailable for|is available again after|does not answer this node although) .*\n)*$/;
+
 /** A node that runs until the end of the test, and says nothing on stderr but that it waits for others, which may take long to start. */
 const running = (cwd: string, program: string, self: string): void => {
   const run = exec(process.execPath, [program, self], { cwd });
   const ended = run.catch(({ signal, stderr }: { signal: unknown; stderr: string }) => ({ signal, stderr }));
   onTestFinished(async () => {
     run.child.kill('SIGKILL');
-    expect(await ended).toEqual({ signal: 'SIGKILL', stderr: expect.stringMatching(/^(.* has been unavailable for .*\n)*$/) });
+    expect(await ended).toEqual({ signal: 'SIGKILL', stderr: expect.stringMatching(SLOW_PEER_WARNINGS) });
   });
 };
 
@@ -69,11 +71,12 @@ test('the commands and programs on the page make keys, and a deployment in which
   const machines = await Promise.all(NAMES.map((name) => machine(root, name, makeKeys)));
   for (const { cwd } of machines) expect((await stat(join(cwd, 'secret.key'))).mode & 0o777).toBe(0o600);
 
-  // Only addresses and keys are not those of the page.
+  // Only addresses, keys and the deadline differ from the page. The client starts at the same time as the nodes.
+  const patientClient = client.replace('{ add: 2 }', '{ add: 2 }, { deadline: 60_000 }');
   const [addresses, keys] = [await freeEndpoints(6), machines.map(({ publicKey }) => publicKey)];
   for (const { cwd } of machines) {
     const [local, listed] = [[...addresses], [...keys]];
-    for (const code of [curveDeployment, node, client]) {
+    for (const code of [curveDeployment, node, patientClient]) {
       const [, name] = /^\/\/ (\w+\.js)\n/.exec(code)!;
       const here = code.replace(/tcp:\/\/10\.0\.0\.\d:\d+/g, () => local.shift()!).replace(/'[^' ]{40}'/g, () => `'${listed.shift()}'`);
       await writeFile(join(cwd, name!), here);
@@ -82,7 +85,7 @@ test('the commands and programs on the page make keys, and a deployment in which
   }
 
   for (const [i, { cwd }] of machines.slice(0, 3).entries()) running(cwd, 'node.js', NAMES[i]!);
-  const { stdout } = await exec(process.execPath, ['client.js'], { cwd: machines[3]!.cwd, timeout: 30_000 });
+  const { stdout } = await exec(process.execPath, ['client.js'], { cwd: machines[3]!.cwd, timeout: 120_000 });
   expect(stdout).toBe('total: 2\n');
 });
 
@@ -106,7 +109,7 @@ test('the configuration and the program for NATS make a deployment that a listed
   const asClient = program
     .replace(/.*fileStorage.*\n/g, '')
     .replace('await startNode(', 'const client = await startNode(')
-    .concat("console.log('total:', await client.of(counters).submit({ add: 2 }));\nawait client.stop();\n");
+    .concat("console.log('total:', await client.of(counters).submit({ add: 2 }, { deadline: 60_000 }));\nawait client.stop();\n");
   for (const { cwd } of machines) {
     await writeFile(join(cwd, 'deployment.js'), deployment);
     await writeFile(join(cwd, 'ca.pem'), trusted.certificate);
@@ -115,14 +118,14 @@ test('the configuration and the program for NATS make a deployment that a listed
   }
   for (const [i, { cwd }] of machines.slice(0, 3).entries()) running(cwd, 'nats-node.js', NAMES[i]!);
   const { cwd } = machines[3]!;
-  expect((await exec(process.execPath, ['client.js', 'shop-1'], { cwd, timeout: 30_000 })).stdout).toBe('total: 2\n');
+  expect((await exec(process.execPath, ['client.js', 'shop-1'], { cwd, timeout: 120_000 })).stdout).toBe('total: 2\n');
   // Under another's name a client would receive what is for that one.
-  await expect(exec(process.execPath, ['client.js', 'shop-2'], { cwd, timeout: 30_000 })).rejects.toThrow(
+  await expect(exec(process.execPath, ['client.js', 'shop-2'], { cwd, timeout: 120_000 })).rejects.toThrow(
     /NOT_AUTHORIZED|synod\.shop\.shop-2/,
   );
   const stranger = await machine(root, 'stranger', makeNkey);
   await writeFile(join(cwd, 'nkey.seed'), await readFile(join(stranger.cwd, 'nkey.seed')), { flag: 'w' });
-  await expect(exec(process.execPath, ['client.js', 'shop-1'], { cwd, timeout: 30_000 })).rejects.toThrow('rejected this user');
+  await expect(exec(process.execPath, ['client.js', 'shop-1'], { cwd, timeout: 120_000 })).rejects.toThrow('rejected this user');
 });
 
 test('the commands and the program for TCP make certificates, and a deployment that lets in whom they name', async () => {
@@ -135,7 +138,7 @@ test('the commands and the program for TCP make certificates, and a deployment t
     .replace(/.*fileStorage.*\n/g, '')
     .replace('listen: peers[self], ', '')
     .replace('await startNode(', 'const client = await startNode(')
-    .concat("console.log('total:', await client.of(counters).submit({ add: 2 }));\nawait client.stop();\n");
+    .concat("console.log('total:', await client.of(counters).submit({ add: 2 }, { deadline: 60_000 }));\nawait client.stop();\n");
   const prepare = async (name: string): Promise<string> => {
     const cwd = join(root, `machine of ${name}`);
     await mkdir(cwd);
@@ -148,7 +151,7 @@ test('the commands and the program for TCP make certificates, and a deployment t
   };
   const machines = await Promise.all(NAMES.map(prepare));
   for (const [i, cwd] of machines.slice(0, 3).entries()) running(cwd, 'tcp-node.js', NAMES[i]!);
-  const { stdout } = await exec(process.execPath, ['client.js', 'shop-1'], { cwd: machines[3]!, timeout: 30_000 });
+  const { stdout } = await exec(process.execPath, ['client.js', 'shop-1'], { cwd: machines[3]!, timeout: 120_000 });
   expect(stdout).toBe('total: 2\n');
 });
 

@@ -82,7 +82,7 @@ const network = new MemoryNetwork();`;
 export const commandWith = (
   parts: string,
 ): string => `const node = await startNode({ self: 'a', cluster }, memoryTransport(network), memoryStorage(), counters, ${parts});
-const total = await node.of(counters).submit({ add: 2 });
+const total = await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });
 await node.stop();`;
 
 /** What the table of a section names must be what this module exports. */

@@ -15,7 +15,7 @@ test('a node keeps its state in one file from life to life', async () => {
   for (let life = 1; life <= 3; life++) {
     const cluster = colocated(['a']);
     const node = await startNode({ self: 'a', cluster }, memoryTransport(new MemoryNetwork()), oneFileStorage({ directory }), counters);
-    expect(await node.of(counters).submit({ add: 2 })).toBe(2 * life);
+    expect(await node.of(counters).submit({ add: 2 }, { deadline: 60_000 })).toBe(2 * life);
     await node.stop();
   }
   rmSync(directory, { recursive: true });

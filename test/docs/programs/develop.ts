@@ -142,7 +142,7 @@ ${COUNTERS}`,
       after: `export const told: number[] = [];
 for (const start of [overZmq, overNats]) {
   const nodes = await Promise.all((['a', 'b', 'c'] as const).map(start));
-  told.push(await nodes[0]!.of(counters).add(2));
+  told.push(await nodes[0]!.of(counters).add(2, { deadline: 60_000 }));
   await Promise.all(nodes.map((node) => node.stop()));
 }
 await place.remove();`,
@@ -271,7 +271,7 @@ export const told = removed[0];`,
         "new URL('./orders.js', import.meta.url)": "new URL('../../threads/orders.js', import.meta.url)",
       },
       after: `${TCP_OTHERS.replace('counters', 'orders')}
-export const told = await node.of(orders).submit('ada', { customer: 'ada', add: 2 });
+export const told = await node.of(orders).submit('ada', { customer: 'ada', add: 2 }, { deadline: 60_000 });
 ${STOP}`,
       tells: 2,
     },

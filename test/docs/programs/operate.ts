@@ -1,6 +1,9 @@
 import type { Program } from '../program.js';
 import { CORE, COUNTERS, FILE, STOP, TCP, TCP_OTHERS, TEST_PLACES, ZMQ } from '../snippets.js';
 
+/** The body of a loop that waits for `members.list()`, which is updated after a change has completed. */
+const PAUSE = 'await new Promise((resolve) => setTimeout(resolve, 5));';
+
 export const OPERATE_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
   'docs/backup.md': [
     {
@@ -21,7 +24,7 @@ export const OPERATE_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
         COUNTERS,
         "const cluster = colocated(['a']);",
         "const node = await startNode({ self: 'a', cluster }, memoryTransport(new MemoryNetwork()), memoryStorage(), counters);",
-        'await node.of(counters).submit({ add: 2 });',
+        'await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });',
         "await writeFile(place.directory + '/shop.backup', node.backup());",
         'await node.stop();',
       ].join('\n'),
@@ -46,7 +49,7 @@ export const OPERATE_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
         'const start = (self: keyof typeof peers) =>',
         '  startNode({ self, cluster }, zmqTransport({ bind: peers[self], peers }), memoryStorage(), counters);',
         "const first = await Promise.all([start('a'), start('b'), start('c')]);",
-        'await first[0].of(counters).submit({ add: 2 });',
+        'await first[0].of(counters).submit({ add: 2 }, { deadline: 60_000 });',
       ].join('\n'),
       replace: { "'tcp://10.0.0.1:7101'": 'peers.a', "'tcp://10.0.0.4:7101'": "'tcp://127.0.0.1:*'", "'./data/d'": 'place.directory' },
       after: `export const told = await d.of(counters).query('total');
@@ -62,7 +65,7 @@ await place.remove();`,
         'const network = new MemoryNetwork();',
         'const start = (self: string, joins = false) => startNode({ self, cluster, joins }, memoryTransport(network), memoryStorage(), counters);',
         "const [a, lost, c] = await Promise.all([start('a'), start('b'), start('c')]);",
-        'await a.of(counters).submit({ add: 2 });',
+        'await a.of(counters).submit({ add: 2 }, { deadline: 60_000 });',
         'await lost.stop();',
         "const b = await start('b');",
         "const d = await start('d', true);",
@@ -73,6 +76,7 @@ await place.remove();`,
       ].join('\n'),
       replace: { 'console.log': 'print' },
       after: `await done;
+while (a.members.list().length < 4) ${PAUSE}
 export const told = [await d.of(counters).query('total'), a.members.list().map((member) => member.node)];
 for (const each of [a, b, c, d]) await each.stop();`,
       tells: [2, ['a', 'b', 'c', 'd']],
@@ -101,7 +105,9 @@ await place.remove();`,
         "const nodes = await Promise.all([start('a'), start('b'), start('c'), start('e', true)]);",
         'const [, node = nodes[0]] = nodes;',
       ].join('\n'),
-      after: `export const told = node.members.list().map((member) => [member.node, member.roles.length]);
+      after: `const roleCounts = () => node.members.list().map((member) => [member.node, member.roles.length]);
+while (roleCounts().join(' ') !== 'a,2 b,4 c,4 e,4') ${PAUSE}
+export const told = roleCounts();
 for (const each of nodes) await each.stop();`,
       tells: Object.entries({ a: 2, b: 4, c: 4, e: 4 }),
     },
@@ -113,7 +119,7 @@ for (const each of nodes) await each.stop();`,
         "const nodes = await Promise.all([...cluster.nodes.map((self) => start(self)), start('f', true)]);",
         'const [, node = nodes[0]] = nodes;',
       ].join('\n'),
-      after: `export const told = await node.of(counters).submit({ add: 2 });
+      after: `export const told = await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });
 for (const each of nodes) await each.stop();`,
       tells: 2,
     },
@@ -167,7 +173,8 @@ const node = await startNode({ self: 'a', cluster: colocated(['a']) }, ...parts)
         'logger(console)': 'logger({ ...console, debug: () => {}, info: () => {} })',
         'console.log(event)': 'events.push(event.event)',
       },
-      after: "await node.of(counters).submit({ add: 2 });\nawait node.stop();\nexport const told = events.includes('leading');",
+      after:
+        "await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });\nawait node.stop();\nexport const told = events.includes('leading');",
       tells: true,
     },
   ],
@@ -193,7 +200,8 @@ const node = await startNode({ self: 'a', cluster: colocated(['a']) }, ...parts)
         'const [transport, storage] = [memoryTransport(new MemoryNetwork()), memoryStorage()];',
       ].join('\n'),
       replace: { 'operator()': "operator({ listen: '127.0.0.1:0' })", "'./traces/a'": 'place.directory' },
-      after: 'export const told = await node.of(counters).submit({ add: 2 });\nawait node.stop();\nawait place.remove();',
+      after:
+        'export const told = await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });\nawait node.stop();\nawait place.remove();',
       tells: 2,
     },
   ],
@@ -205,7 +213,7 @@ const node = await startNode({ self: 'a', cluster: colocated(['a']) }, ...parts)
         "'0.0.0.0:7101', peers": 'addresses.a, peers: addresses',
         "'./data/a'": 'place.directory',
       },
-      after: `export const told = await node.of(counters).submit({ add: 2 });\n${STOP}`,
+      after: `export const told = await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });\n${STOP}`,
       tells: 2,
     },
     {
@@ -214,7 +222,7 @@ const node = await startNode({ self: 'a', cluster: colocated(['a']) }, ...parts)
         TEST_PLACES,
         COUNTERS,
         "const node = await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), memoryStorage(), counters);",
-        'await node.of(counters).submit({ add: 2 });',
+        'await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });',
         "const keys = { current: 'one', keys: { one: Buffer.alloc(32, 7) } };",
       ].join('\n'),
       replace: { "'shop.backup'": "place.directory + '/shop.backup'" },

@@ -42,7 +42,7 @@ export const PACKAGES_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
     {
       before: [CORE, ZMQ, TEST_PLACES, COUNTERS, OTHERS].join('\n'),
       replace: NODE_A,
-      after: `export const told = await node.of(counters).submit({ add: 2 });\n${STOP}`,
+      after: `export const told = await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });\n${STOP}`,
       tells: 2,
     },
   ],
@@ -53,13 +53,13 @@ export const PACKAGES_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
         "['nats://10.0.0.1:4222', 'nats://10.0.0.2:4222', 'nats://10.0.0.3:4222'], creds": 'servers',
         "'./data/a'": 'place.directory',
       },
-      after: `export const told = await node.of(counters).submit({ add: 2 });\n${STOP}`,
+      after: `export const told = await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });\n${STOP}`,
       tells: 2,
     },
     {
       before: [CORE, FILE, NATS, "import { connect } from 'nats';", NATS_PLACES, COUNTERS, NATS_OTHERS].join('\n'),
       replace: { "'./data/a'": 'place.directory' },
-      after: `export const told = await node.of(counters).submit({ add: 2 });\n${STOP}\nawait connection.close();`,
+      after: `export const told = await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });\n${STOP}\nawait connection.close();`,
       tells: 2,
     },
   ],
@@ -67,7 +67,7 @@ export const PACKAGES_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
     {
       before: [CORE, ZMQ, TEST_PLACES, COUNTERS, OTHERS].join('\n'),
       replace: NODE_A,
-      after: `export const told = await node.of(counters).submit({ add: 2 });\n${STOP}`,
+      after: `export const told = await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });\n${STOP}`,
       tells: 2,
     },
   ],
@@ -81,14 +81,14 @@ export const PACKAGES_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
         "'10.0.0.3:7101'": 'addresses.c',
         "'./data/a'": 'place.directory',
       },
-      after: `export const told = await node.of(counters).submit({ add: 2 });\n${STOP}`,
+      after: `export const told = await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });\n${STOP}`,
       tells: 2,
     },
     {
       before: [CORE, TEST_PLACES, TCP, COUNTERS, TCP_OTHERS].join('\n'),
       replace: { "'10.0.0.1:7101'": 'addresses.a', "'10.0.0.2:7101'": 'addresses.b', "'10.0.0.3:7101'": 'addresses.c' },
       after: `const node = await startNode({ self: 'a', cluster: colocated(['a', 'b', 'c']) }, tcpTransport({ listen: addresses.a, peers: addresses }), memoryStorage(), counters);
-export const told = await client.of(counters).submit({ add: 2 });
+export const told = await client.of(counters).submit({ add: 2 }, { deadline: 60_000 });
 await client.stop();\n${STOP}`,
       tells: 2,
     },
@@ -108,7 +108,7 @@ await client.stop();\n${STOP}`,
         "'tcp://10.0.0.3:7101'": 'peers.c',
         "'tcp://0.0.0.0:7201'": 'place.doors.a',
       },
-      after: `export const told = await node.of(counters).submit({ add: 2 });\n${STOP}`,
+      after: `export const told = await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });\n${STOP}`,
       tells: 2,
     },
     {
@@ -119,7 +119,7 @@ await client.stop();\n${STOP}`,
         "'tcp://10.0.0.3:7201'": 'place.doors.c',
       },
       after: `const node = await startNode({ self: 'a', cluster: colocated(['a', 'b', 'c']) }, zmqTransport({ bind: peers.a, peers, clientBind: place.doors.a }), memoryStorage(), counters);
-export const told = await client.of(counters).submit({ add: 2 });
+export const told = await client.of(counters).submit({ add: 2 }, { deadline: 60_000 });
 await client.stop();\n${STOP}`,
       tells: 2,
     },
