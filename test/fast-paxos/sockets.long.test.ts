@@ -88,7 +88,7 @@ describe(`over ZeroMQ's sockets, ${ONE_WAY} ms from node to node`, () => {
 
   test('a change of a register takes four message delays, and two once its proposer has made the last', async () => {
     const client = nodes[0]!.of(counts);
-    const change = (key: string) => client.change(key, (count) => ({ n: (count?.n ?? 0) + 1 }), PATIENT);
+    const change = (key: string) => client.change(key, (count) => ({ n: (count?.n ?? 0) + 1 }), undefined, PATIENT);
     await change('any');
     let keys = 0;
     expect(await delays(4, () => change(`key ${keys++}`))).toBe(4);

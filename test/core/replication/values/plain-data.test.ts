@@ -102,7 +102,7 @@ test('commands, queries, and arguments and values of registers are refused so', 
   await expect(node.of(things).submit(lost)).rejects.toEqual(refused('command.f'));
   await expect(node.of(things).query(lost)).rejects.toEqual(refused('query.f'));
   await expect(node.of(registers).setOnce('key', lost)).rejects.toEqual(refused('argument.f'));
-  await expect(node.of(registers).change('key', () => lost, PATIENT)).rejects.toEqual(refused('value.f'));
+  await expect(node.of(registers).change('key', () => lost, undefined, PATIENT)).rejects.toEqual(refused('value.f'));
   await node.stop();
 });
 
