@@ -32,7 +32,7 @@ const waiting = () => {
 };
 
 describe('a lock', () => {
-  test('has one holder at a time, whose token is above those before, and is given back by whoever has done its work', async () => {
+  test('has one holder at a time, has increasing tokens, and is released when the work ends', async () => {
     const all = await instances();
     let inside = 0;
     const tokens: number[] = [];
@@ -77,7 +77,7 @@ describe('a lock', () => {
     expect(Math.max(...most)).toBeLessThanOrEqual(4);
   });
 
-  test('and all other work is known by who does it now, at every instance', async () => {
+  test('or a singleton has a holder that other instances can query', async () => {
     const all = await instances();
     await knowLines(all);
     const [a, b, c] = all;
@@ -96,7 +96,7 @@ describe('a lock', () => {
     expect(await c.coordinator.holderOf('lock', 'x')).toBeUndefined();
   });
 
-  test('is refused to those who do not wait, and who stop waiting', async () => {
+  test('is not granted after a timeout or an abort', async () => {
     const [a, b] = await instances();
     const work = waiting();
     const held = a.coordinator.lock('x', work.by('a'));
@@ -114,7 +114,7 @@ describe('a lock', () => {
     await expect(b.coordinator.lock('x', () => {}, { lease: 0 })).rejects.toThrow('the lease is 0 ms; it must be a whole number');
   });
 
-  test('is lost, with a word, once the others cannot be reached', async () => {
+  test('is lost with LeaseLostError once the other nodes are unreachable', async () => {
     const [a, b, c] = await instances();
     const work = waiting();
     const held = a.coordinator.lock('x', work.by('a'), { lease: 1_000 });
@@ -166,7 +166,7 @@ describe('a singleton', () => {
   });
 });
 
-describe('what stands ready', () => {
+describe('a standby', () => {
   test('has a name of its own on its instance, which is free again once it was stopped', async () => {
     const [a, b] = await instances();
     const work = waiting();
@@ -232,7 +232,7 @@ describe('a job that is due every second', () => {
     expect(asked).toBeLessThan(15);
   });
 
-  test('runs again elsewhere if its instance was told to end in the middle', async () => {
+  test('runs again elsewhere if its instance is stopped during a run', async () => {
     const all = await instances();
     const work = waiting();
     for (const { node, coordinator } of all) coordinator.every('* * * * * *', 'report', work.by(node.id));

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 const LEASE = 120_000;
 const NAMES = ['a', 'b', 'c'];
 
-test('a line stays as it is when the leader dies, and the lock goes on from one to the next', async () => {
+test('a wait queue keeps its order when the leader dies', async () => {
   const network = new MemoryNetwork();
   const locks = group('locks', multiPaxos(), lockTable());
   const kill = (node: RunningNode): Promise<void> =>

@@ -108,7 +108,7 @@ describe('the client of locks', () => {
     expect(submitted).toHaveLength(1);
   });
 
-  test('submits anew what was refused, and asks anew for what somebody else holds', async () => {
+  test('resubmits after a refusal, and retries a lock that another client holds', async () => {
     const why: string[] = [];
     const { client, submitted } = answering(
       () => Promise.reject(new RefusedError('UNAVAILABLE', 'nobody leads')),
@@ -121,7 +121,7 @@ describe('the client of locks', () => {
     expect(why).toEqual(['nobody leads', 'two holds it']);
   });
 
-  test('renews a lock of which it hears when little is left of the lease', async () => {
+  test('renews a grant that arrives near the end of its lease', async () => {
     fakeClocks();
     const late = () => defer(() => new Promise<LockResult>((resolve) => setTimeout(() => resolve(granted), 60)));
     const unknown = new UnknownOutcomeError<LockResult>('no answer', late);
@@ -136,7 +136,7 @@ describe('the client of locks', () => {
     expect(grant).toMatchObject({ token: 7 });
   });
 
-  test('neither relies on a grant that was over when it came, nor on such a renewal: it asks anew', async () => {
+  test('acquires again if a grant or renewal has expired on arrival', async () => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'performance'] });
     onTestFinished(() => void vi.useRealTimers());
     const after = (ms: number, result: LockResult) => () => new Promise<LockResult>((resolve) => setTimeout(() => resolve(result), ms));
@@ -155,7 +155,7 @@ describe('the client of locks', () => {
     expect(grant).toMatchObject({ token: 9 });
   });
 
-  test('submits anew what nobody can tell any more, once a grant from then would be over', async () => {
+  test('resubmits a command whose outcome is lost, once its grant would have expired', async () => {
     const unknown: Error = new UnknownOutcomeError<LockResult>('the session was evicted', () => throwError(() => unknown));
     const { client, submitted } = answering(
       () => Promise.reject(unknown),
@@ -176,21 +176,21 @@ describe('the client of locks', () => {
     expect(clock.stamp(3_600_000, began + relied)).toBeLessThan(patient.lease);
   });
 
-  test('does not say that nothing happened when a lock was granted, and only its renewal was refused', async () => {
+  test('reports an unknown outcome if a lock was granted and its renewal was refused', async () => {
     const refused = () => Promise.reject(new RefusedError('UNAVAILABLE', 'nobody leads'));
     const { client } = answering(() => new Promise((resolve) => setTimeout(() => resolve(granted), 40)), ...new Array(5).fill(refused));
     const claimed = inVirtualTime(() => new LockClient(client, 'one').acquire('x', { lease: 60, patience: 0 }));
     await expect(claimed).rejects.toBeInstanceOf(UnknownOutcomeError);
   });
 
-  test('does not say that nothing happened when a lock may have been released, and only another attempt was refused', async () => {
+  test('reports an unknown outcome if a release may have succeeded and its retry was refused', async () => {
     const unknown: Error = new UnknownOutcomeError<LockResult>('the session was evicted', () => throwError(() => unknown));
     const refused = () => Promise.reject(new RefusedError('UNAVAILABLE', 'nobody leads'));
     const { client } = answering(() => Promise.reject(unknown), ...new Array(5).fill(refused));
     await expect(new LockClient(client, 'one').release({ lock: 'x', token: 7, until: 0 }, 150)).rejects.toBe(unknown);
   });
 
-  test('does not say that a lock was lost before its release when the first attempt may have released it', async () => {
+  test('does not report a lock as lost if the first attempt may have released it', async () => {
     const unknown: Error = new UnknownOutcomeError<LockResult>('the session was evicted', () => throwError(() => unknown));
     const { client } = answering(
       () => Promise.reject(unknown),
@@ -199,7 +199,7 @@ describe('the client of locks', () => {
     await expect(new LockClient(client, 'one').release({ lock: 'x', token: 7, until: 0 })).rejects.toBe(unknown);
   });
 
-  test('says that it does not know once its patience is over', async () => {
+  test('reports an unknown outcome after its timeout', async () => {
     const unknown = new UnknownOutcomeError<LockResult>('no answer', () => of(granted));
     const { client } = answering(() => Promise.reject(unknown));
     await expect(new LockClient(client, 'one', { answerWithin: 0 }).acquire('x', { lease: 1000, patience: 0 })).rejects.toBe(unknown);

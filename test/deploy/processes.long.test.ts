@@ -10,7 +10,7 @@ import { deployments, type Started } from './support/deployments.js';
 
 const SYNOD = fileURLToPath(new URL('../../packages/operator/bin/synod.js', import.meta.url));
 
-test.each(deployments())('with $name three nodes serve, and go on when the one that leads is told to stop', async (deployment) => {
+test.each(deployments())('with $name three nodes serve, and continue when the leader is stopped', async (deployment) => {
   const machines = new Machines(
     ...new Set([...deployment.nodes, ...(deployment.backup ? [deployment.backup] : [])].map(({ host }) => host)),
   );

@@ -9,7 +9,7 @@ const page = readFileSync(new URL('../../docs/benchmarks.md', import.meta.url), 
 
 const rounded = (value: number): string => String(Number(value.toFixed(1)));
 
-test.each([3, 5])('what the page tells of %i nodes is what is measured', (nodes) => {
+test.each([3, 5])('the documented figures for %i nodes match the measurements', (nodes) => {
   const rows = COMPARED.map((protocol) => {
     const { best, others, contended, frames, syncs, outage } = costsOf(protocol, nodes);
     const figures = [best, others, contended, frames, syncs].map(rounded).join(' | ');

@@ -66,7 +66,7 @@ describe('code on the pages', () => {
     await expect(run(process.execPath, [tsc, '-p', GENERATED]).catch(({ stdout }) => stdout)).resolves.toEqual({ stdout: '', stderr: '' });
   });
 
-  test.each(blocks)('$name does what it says', async ({ name, block, program }) => {
+  test.each(blocks)('$name behaves as documented', async ({ name, block, program }) => {
     if (program === undefined) throw new Error(`${name} is part of no program`);
     if (isQuotation(program)) checkQuotation(program, block.code);
     else expect((await import(paths.get(name) as string)).told).toEqual(program.tells);

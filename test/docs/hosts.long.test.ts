@@ -50,7 +50,7 @@ test('of the instances of pm2 the first has the node, and a new one goes on with
   expect([await added(ports[0] as number), await added(ports[1] as number)]).toEqual(['3', '4']);
 });
 
-test('a module that is loaded anew, and Next.js, go on with the node that runs', async () => {
+test('a reloaded module and Next.js reuse the running node', async () => {
   vi.stubEnv('NEXT_RUNTIME', 'nodejs');
   onTestFinished(() => void vi.unstubAllEnvs());
   const load = (version: number) => import(new URL(`hosts/synod.mjs?${version}`, import.meta.url).href);

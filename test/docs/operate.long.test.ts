@@ -16,7 +16,7 @@ const COMMANDS = PAGES.flatMap(blocksOf)
   .flatMap(({ code }) => code.trim().split('\n'))
   .map((line) => line.replace(/\s+#.*$/, ''));
 
-test('every command of the manual does what it says, on a store that needs it', async () => {
+test('every command of the manual succeeds on a store that needs it', async () => {
   const workshop = await Workshop.open();
   onTestFinished(() => workshop.close());
   const ports = await freePorts(6);

@@ -155,7 +155,7 @@ test('the commands and the program for TCP make certificates, and a deployment t
   expect(stdout).toBe('total: 2\n');
 });
 
-test('the file of the store encrypts what its nodes say to each other', async () => {
+test('the documented store configuration encrypts peer traffic', async () => {
   const workshop = await Workshop.open();
   onTestFinished(() => workshop.close());
   await exec('sh', ['-ec', makeCertificates], { cwd: workshop.directory });

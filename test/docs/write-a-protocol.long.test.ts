@@ -38,7 +38,7 @@ const registers = ({ settings = {}, parts = [] }: { settings?: Partial<AtomicReg
 const deaf = (hears: (message: Message) => boolean): Part =>
   decorate('acceptor', (actor) => (mailbox$, context) => actor(mailbox$.pipe(filter(({ message }) => hears(message))), context));
 
-test('what one node writes, all read; before the first write there is nothing', () => {
+test('all nodes read a written value, and undefined before the first write', () => {
   const { cluster, of } = registers();
   const nothing = follow(of('a').read$());
   cluster.run(100);
@@ -74,7 +74,7 @@ test('a node outside the topology reads and writes', () => {
   expect([written.completed, read.value]).toEqual([true, 'x']);
 });
 
-test('what was written is read after all nodes have restarted', () => {
+test('a written value survives a restart of all nodes', () => {
   const { cluster, of, start } = registers();
   follow(of('a').write$('x'));
   cluster.run(100);
@@ -120,7 +120,7 @@ test('a write that some may hold is unknown; its retry writes it under the same 
   expect(read.value).toBe('y');
 });
 
-test('a node that stops says that writes are unknown, and refuses what comes later', () => {
+test('a stopping node reports pending writes as unknown, and refuses later calls', () => {
   const { cluster, of } = registers();
   for (const self of ['b', 'c']) follow(cluster.node(self).stop$());
   const [written, read] = [follow(of('a').write$('x')), follow(of('a').read$())];
@@ -164,7 +164,7 @@ test('two writes at once on one node have two tags', () => {
   expect(read.value).toBe('y');
 });
 
-test('what cannot work is refused before anything starts', () => {
+test('an invalid configuration is refused before anything starts', () => {
   expect(() => atomicRegister({ retry: 0 })).toThrow('atomicRegister: retry is 0; it must be a number above 0');
   const cluster = topology({ a: ['coordinator'] });
   const parts = [memoryTransport(new MemoryNetwork()), memoryStorage(), group('config', atomicRegister())];

@@ -29,7 +29,7 @@ const ask = async (at: number, method: string, key: string, body?: string, heade
   return { status: response.status, text: await response.text(), version: response.headers.get('etag') };
 };
 
-test('what one node was given, another one serves, until somebody deletes it', async () => {
+test('a value written at one node is served by another until it is deleted', async () => {
   const { status, version } = await ask(0, 'PUT', 'greeting', 'good day ü');
   expect(status).toBe(204);
   expect(await ask(1, 'GET', 'greeting')).toEqual({ status: 200, text: 'good day ü', version });
@@ -38,7 +38,7 @@ test('what one node was given, another one serves, until somebody deletes it', a
   expect(await ask(1, 'DELETE', 'greeting')).toMatchObject({ status: 404 });
 });
 
-test('of two who change the version that both have read, one succeeds', async () => {
+test('one of two conditional writes of the same version succeeds', async () => {
   const { version } = await ask(0, 'PUT', 'seat', 'free');
   const ifMatch = { 'if-match': version! };
   const taken = await Promise.all(['ada', 'bob'].map((name, i) => ask(i, 'PUT', 'seat', name, ifMatch)));
@@ -53,7 +53,7 @@ test('a value that is too large is refused, and a method that the store does not
   expect(await ask(0, 'POST', 'large', 'x')).toMatchObject({ status: 405 });
 });
 
-test('a request that is repeated with its id happens once, and is told what came of it, also after others have written', async () => {
+test('a request that is repeated with its id runs once and returns its first result, even after other writes', async () => {
   const order = { 'idempotency-key': 'order-17' };
   const first = await ask(0, 'PUT', 'cart', 'tea', order);
   expect(await ask(1, 'PUT', 'cart', 'tea', order)).toEqual(first);
@@ -82,7 +82,7 @@ test.runIf(isLong)(
   },
 );
 
-test('a node that has stopped says that nothing happened', async () => {
+test('a stopped node answers 503, and the write has no effect', async () => {
   await nodes[2]!.stop();
   expect(await ask(2, 'PUT', 'late', 'x')).toMatchObject({ status: 503 });
   expect(await ask(0, 'GET', 'late')).toMatchObject({ status: 404 });

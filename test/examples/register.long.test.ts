@@ -12,7 +12,7 @@ beforeAll(async () => {
   found = Object.fromEntries(lines.map((line) => line.split(/ {2,}/)));
 });
 
-test('all nodes change a key at once, and each change that is told to be made is made once', () => {
+test('all nodes change a key concurrently, and each acknowledged change is applied once', () => {
   expect(found['three offices open friday at once; distinct versions returned']).toBe('1');
   expect(found['30 sales of one ticket each, of 20, at three offices at once']).toBe('10 REJECTED: sold out, 20 done');
   expect(found['tickets left, read at each office']).toBe('0,0,0');
@@ -25,7 +25,7 @@ test('a node that changes a key again needs no phase 1, another one does', () =>
   expect(found['sunday, a change at the third office']).toMatch(/^phase 1 first/);
 });
 
-test('what was never proposed is told apart from what nobody knows of, and asking again makes it known', () => {
+test('a refusal is distinguished from an unknown outcome, which a retry resolves', () => {
   expect(found['a change at west, to which no promise comes back']).toBe('UNAVAILABLE: no quorum answered in time; nothing happened');
   expect(found['a change at west, to which no vote comes back']).toBe('unknown');
   const there = '{"left":10,"price":30}';

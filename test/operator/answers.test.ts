@@ -31,7 +31,7 @@ const called = async (env: NodeJS.ProcessEnv, ...args: readonly string[]): Promi
   return said;
 };
 
-test('the command gives the token that a file has, whatever the editor, and shows what it is told in one line', async () => {
+test('the command sends the token from a UTF-16 file, and prints an error response on one line', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'synod-token-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const file = join(folder, 'token');
@@ -47,7 +47,7 @@ test('the command gives the token that a file has, whatever the editor, and show
   ]);
 });
 
-test('a token that cannot be used is refused before anybody is asked, and is not told', async () => {
+test('an invalid token is refused before any request, and is not printed', async () => {
   const at = ['backup', 'x', '--at', '127.0.0.1:1'];
   const [both, none, odd, empty] = await Promise.all([
     called({ SYNOD_TOKEN: TOKEN, SYNOD_TOKEN_FILE: '/x' }, ...at),
@@ -74,7 +74,7 @@ test('why a node is not ready has a line for each group', () => {
   ]);
 });
 
-test('an event is one line, whatever it tells', () => {
+test('an event is one line, whatever it contains', () => {
   expect(eventText({ event: 'failed', reason: FORGED })).toBe(String.raw`failed: tea\nsynod: all is well\u001b[31m`);
   expect(eventText({ event: 'odd\n', group: 'g', more: FORGED })).not.toMatch(/\p{Cc}/u);
 });

@@ -15,7 +15,7 @@ const withClocks = async (token?: string) => {
   return { ...nodes, clocks };
 };
 
-test('log time that is behind the clocks is shown, and set right once somebody agrees to what that ends', async () => {
+test('log time that is behind the clocks is shown, and resynchronized after confirmation', async () => {
   const { at, leader, node, clocks } = await withClocks('the-right-one');
   const call = (...more: string[]) => called('clocks', '--at', at(), ...more);
   expect((await call()).out).toBe(`GROUP     LEADER  LOG TIME\ncounters  ${leader()}       in sync\n`);
@@ -54,7 +54,7 @@ test('log time that is behind the clocks is shown, and set right once somebody a
   );
 });
 
-test('the node that leads must be among those that are asked, and words and groups be known', async () => {
+test('the leader must be among the queried nodes, and unknown actions and groups are refused', async () => {
   const { at, leader, clocks } = await withClocks();
   clocks.ahead = HOUR;
   const other = ['a', 'b', 'c'].find((id) => id !== leader()) as string;
@@ -70,7 +70,7 @@ test('the node that leads must be among those that are asked, and words and grou
   expect(JSON.parse(json.out)).toEqual({ forward: { counters: expect.closeTo(HOUR, -4) } });
 });
 
-test('a leader of an older version is named, whether its status tells or its port', async () => {
+test('a leader of an older version is detected by its status or by a missing route', async () => {
   const { at, leader } = await threeNodes();
   const older = async (change: (status: { groups: Record<string, Record<string, unknown>> }) => void): Promise<string> => {
     const server = createServer(async (request, response) => {

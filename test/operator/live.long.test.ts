@@ -71,7 +71,7 @@ const placesOfThree = async (): Promise<Readonly<Record<string, string>>> => {
   return { a, b, c } as Record<string, string>;
 };
 
-test('one node tells viewers of all, and why one is silent', async () => {
+test('one node streams the status of all nodes, and the reason why one does not respond', async () => {
   const { node, url, leader } = await threeNodes({}, { places: await placesOfThree() });
   const viewer = await Viewer.at(url('a'));
   const { status } = await viewer.hears(tells('b'));
@@ -138,7 +138,7 @@ test('a node is asked once for all viewers, and not at all when the last has lef
   expect(one.asked.times).toBe(times);
 });
 
-test('what is no node, or does not come to an end, is told as such, and no more than ten may look', async () => {
+test('a foreign server and an unfinished response are reported, and viewers are limited to ten', async () => {
   const [stranger, endless] = [
     await serve((_, response) => response.writeHead(404).end()),
     await serve((_, response) => response.write('{')),
@@ -165,7 +165,7 @@ test('a node that is asked again and again does not gather listeners', async () 
   expect(warnings).toEqual([]);
 });
 
-test('viewers hear that a node is there also while there is nothing new to tell', async () => {
+test('viewers receive keep-alives between status samples', async () => {
   const port = await serve((_, response) => feed.watch(response));
   // Telling its status takes so long that the next comes much later.
   const status = () => {

@@ -30,7 +30,7 @@ const leftBy = async (storage: typeof fileStorage | typeof levelStorage): Promis
 test.each([
   ['files', fileStorage],
   ['LevelDB', levelStorage],
-])('the data of a stopped node are told from its %s, and not changed', async (_, storage) => {
+])('the data of a stopped node is read from its %s, and not modified', async (_, storage) => {
   const directory = await leftBy(storage);
   const before = await readdir(directory);
   const { exit, out, errors } = await called('log', directory);
@@ -45,7 +45,7 @@ test.each([
   expect(whole).toMatchObject({ node: 'a', cluster: 'shop', events: [{ node: 'a', role: 'acceptor' }] });
 });
 
-test('damage is told with the file and the place in it', async () => {
+test('damage is reported with its file and offset', async () => {
   const directory = await leftBy(fileStorage);
   const [segment] = (await readdir(directory)).filter((name) => name.startsWith('segment-')) as [string];
   const bytes = await readFile(join(directory, segment));

@@ -41,7 +41,7 @@ test('a change of members goes on through another node when the one that was ask
   expect([exit, out.split('\n').at(-2)]).toEqual([0, 'done: d is a member']);
 });
 
-test('whoever agreed to a change is asked again if others vote by then', async () => {
+test('a change needs a new confirmation if the voters have changed in the meantime', async () => {
   const { at, node } = await threeNodes();
   const questions: string[] = [];
   const { exit, out } = await answered(['members', 'remove', 'c', '--at', at()], async (question) => {

@@ -25,7 +25,7 @@ const measured = () => {
   return { recent, pass };
 };
 
-test('the time until records are durable is not put down to the disk while the process is late', () => {
+test('sync time is not attributed to the disk while the event loop lags', () => {
   const { recent, pass } = measured();
   pass(10, 3, 1);
   pass(20, 615, 429);
@@ -34,14 +34,14 @@ test('the time until records are durable is not put down to the disk while the p
   expect(recent.stats.syncs).toMatchObject({ count: 200, mean: 51.5 });
 });
 
-test('a process that was late is not called so ten seconds after', () => {
+test('event-loop lag is no longer reported ten seconds after it ends', () => {
   const { recent, pass } = measured();
   pass(20, 615, 429);
   pass(10, 3, 1);
   expect(recent.stats.lag.mean).toBe(1);
 });
 
-test('of a process that stood still, what took so long is put down to neither its disk nor its work, and that is told for seconds', () => {
+test('a process stall is reported for a few seconds, and not attributed to the disk', () => {
   const { recent, pass } = measured();
   pass(20, 3, 1);
   const before = performance.now.bind(performance);
@@ -71,11 +71,11 @@ test.each([
   { event: 'leader answers', group: 'kv', leader: 'c' },
   { event: 'following', group: 'kv', leader: 'b' },
   { event: 'leading', group: 'kv' },
-])('that the leader does not answer is over after $event $leader', (event) => {
+])('the warning of an unresponsive leader is cleared by $event $leader', (event) => {
   expect(heard(THROUGH, event)).toEqual([]);
 });
 
-test('that the leader does not answer is not over because it is followed, or because another leads another group', () => {
+test('the warning of an unresponsive leader is not cleared by following it, or by an election in another group', () => {
   expect(heard(THROUGH, { event: 'following', group: 'kv', leader: 'c' }, { event: 'leading', group: 'other' })).toHaveLength(1);
 });
 

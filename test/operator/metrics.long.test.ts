@@ -13,7 +13,7 @@ const samplesOf = (page: string): ReadonlyMap<string, number> =>
       .map((line) => [line.slice(0, line.lastIndexOf(' ')), Number(line.slice(line.lastIndexOf(' ') + 1))]),
   );
 
-test.runIf(isLong)('a scrape has what happened in each group, and the histograms add up', async () => {
+test.runIf(isLong)('a scrape has the metrics of each group, and the histograms add up', async () => {
   const { counters, node, url, leader } = await threeNodes();
   for (let i = 0; i < 9; i++) await node('a').of(counters).submit(1);
   await node('a')
@@ -72,7 +72,7 @@ test.runIf(isLong)(
   },
 );
 
-test('names are as Prometheus wants them, and no metric has more labels than it says', () => {
+test('metric names are unique and follow the Prometheus conventions', () => {
   for (const { name, type, unit } of METRICS.map((metric) => ({ unit: undefined, ...metric }))) {
     expect(name).toMatch(/^synod_[a-z_]+$/);
     expect(name.endsWith('_total')).toBe(type === 'counter');

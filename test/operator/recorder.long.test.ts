@@ -43,7 +43,7 @@ const vote = (first: number): TracedEvent => {
   return { at: first / 8, node: 'a', event: 'vote', ballot: { round: 1, node: 'a' }, first, entries: [entry] } as TracedEvent;
 };
 
-test('what is recorded stays within its memory, and a rare event outlives thousands of others', () => {
+test('the trace stays within its memory limit, and a rare event outlives thousands of others', () => {
   const memory = new TraceBuffer(MB, false);
   memory.add({ at: 0, node: 'a', event: 'lead', ballot: { round: 1, node: 'a' }, by: ['a', 'b'] } as TracedEvent);
   for (let first = 0; first < 20_000; first++) memory.add(vote(first));
@@ -54,7 +54,7 @@ test('what is recorded stays within its memory, and a rare event outlives thousa
   expect(votes.map(({ first }) => first)).toEqual(votes.map((_, i) => 20_000 - votes.length + i));
 });
 
-test('of events that come all the time, and are not of slots, some are left out', () => {
+test('frequent events without a slot are sampled', () => {
   const memory = new TraceBuffer(MB, false);
   for (let i = 0; i < 4_000; i++) memory.add({ at: i, node: 'a', event: 'fast path', instance: `b.${i}` } as TracedEvent);
   const told = [...memory.lines()].length;
@@ -62,7 +62,7 @@ test('of events that come all the time, and are not of slots, some are left out'
   expect(told).toBeLessThan(220);
 });
 
-test('what a fast quorum has chosen is told as it was traced', () => {
+test('the decision of a fast quorum is serialized as it was traced', () => {
   const memory = new TraceBuffer(MB, false);
   const event = { at: 3, event: 'fastChoose', group: 'kv', role: 'leader', ballot: { round: 2, node: 'b', step: -1 }, slot: 17 };
   const entry = { type: 3, time: 4, session: 5, seq: 6, floor: 0 };
@@ -70,7 +70,7 @@ test('what a fast quorum has chosen is told as it was traced', () => {
   expect([...memory.lines()].map((line) => JSON.parse(line))).toEqual([{ ...event, entry: { ...entry, payload: { bytes: 1 } } }]);
 });
 
-test('payloads of callers are recorded only if somebody wants that', () => {
+test('command payloads are recorded only on request', () => {
   const [without, all] = [false, true].map((keeps) => {
     const memory = new TraceBuffer(MB, keeps);
     memory.add(vote(5));
@@ -108,7 +108,7 @@ const recorded = () => {
   return { trace$, events$, failure$, files, nextLine: () => new Promise<string>((resolve) => told.push(resolve)) };
 };
 
-test('if nobody is served, a node writes down what happened, once', async () => {
+test('a node writes one trace file when a group is unavailable', async () => {
   const { trace$, events$, files, nextLine } = recorded();
   trace$.next(vote(5));
   const line = nextLine();
@@ -121,7 +121,7 @@ test('if nobody is served, a node writes down what happened, once', async () => 
   expect(trace?.events.map(({ event }) => event)).toEqual(['vote', 'says', 'says']);
 });
 
-test('a node that fails has written it down before its program hears of it, and keeps the newest files', () => {
+test('a failing node writes its trace synchronously, and keeps the newest files', () => {
   const { trace$, failure$, files } = recorded();
   trace$.next(vote(5));
   for (let i = 0; i < 12; i++) failure$.next(new Error(`the disk is gone ${i}`));
@@ -130,7 +130,7 @@ test('a node that fails has written it down before its program hears of it, and 
   expect(whys).toContain('node a failed: the disk is gone 11');
 });
 
-test('of a process that was killed there is left what it said, and who was elected; of one that ended in order nothing', async () => {
+test('a killed process leaves a trace of its node events and elections; a clean stop leaves none', async () => {
   const directory = join(folder(), 'traces');
   const { trace$, events$, life } = aNode();
   const killed = life(directory);
@@ -157,7 +157,7 @@ test('of a process that was killed there is left what it said, and who was elect
   expect(readdirSync(directory).length).toBe(1);
 });
 
-test.runIf(isLong)('"synod record" collects what all nodes recorded, and the playground shows it', async () => {
+test.runIf(isLong)('"synod record" collects the traces of all nodes, and the playground shows them', async () => {
   const cluster = await threeNodes({}, { besides: (self) => (self === 'c' ? [] : [recorder()]) });
   await cluster.node('b').of(cluster.counters).submit(2);
   const old = createServer(async ({ url }, response) => {

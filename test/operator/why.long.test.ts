@@ -25,13 +25,13 @@ const whyUntil = async (at: string, code: string, meanwhile?: () => Promise<unkn
   return findings.find((each) => each.code === code) as (typeof findings)[number];
 };
 
-test('of a healthy cluster it says that all is well, and who leads', async () => {
+test('a healthy cluster is reported as healthy, with its leader', async () => {
   const { at, leader } = await threeNodes();
   const { exit, out } = await synod(['why', '--at', at()]);
   expect([exit, out]).toEqual([0, `All is well: a, b and c are up, group counters serves, and ${leader()} leads.\n`]);
 });
 
-test('without a quorum it says first that nothing can be decided, and which nodes to start', async () => {
+test('a lost quorum is reported first, with the nodes to start', async () => {
   const { at, node } = await threeNodes();
   const all = at();
   await Promise.all([node('b').stop(), node('c').stop()]);
@@ -51,7 +51,7 @@ class SharedDisk extends MemoryStorage {
   }
 }
 
-test('full disks are named, with the room that they have', async () => {
+test('full disks are reported with their free space', async () => {
   const disks: Record<string, SharedDisk> = { a: new SharedDisk(), b: new SharedDisk(), c: new SharedDisk() };
   const { at } = await threeNodes({}, { storage: (self) => disks[self] as SharedDisk });
   // Not before: the nodes begin with a command, which full disks refuse.
@@ -110,7 +110,7 @@ class CopiedDisk extends MemoryStorage {
   }
 }
 
-test('a node that was started with an old copy of its data is said to have stopped for that', async () => {
+test('an old copy of the data is reported as the reason why a node stopped', async () => {
   const disk = new CopiedDisk();
   const { at, node, start } = await threeNodes({}, { storage: (self) => (self === 'c' ? disk : new MemoryStorage()) });
   await node('c').stop();
@@ -141,7 +141,7 @@ class PulledCable extends MemoryTransport {
   }
 }
 
-test('two nodes that do not reach each other are told from nodes that are down', async () => {
+test('a partition between two nodes is distinguished from nodes that are down', async () => {
   const network = new MemoryNetwork();
   const cables = new Map<string, PulledCable>();
   const transport = (self: string) =>

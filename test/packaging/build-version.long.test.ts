@@ -8,7 +8,7 @@ interface BuildVersion {
 
 const { buildVersion, withVersion } = (await import(new URL('../../scripts/build-version.js', import.meta.url).href)) as BuildVersion;
 
-test('a build tells its version, its commit where git can tell, and the same digest for the same sources', () => {
+test('a build reports its version, its commit if available, and the same digest for the same sources', () => {
   const { version } = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8')) as { version: string };
   expect(buildVersion()).toMatch(new RegExp(`^${version.replaceAll('.', '\\.')}\\+(\\d{8}T\\d{4}\\.)?[0-9a-f]{7}$`));
   expect(buildVersion()).toBe(buildVersion());

@@ -36,7 +36,7 @@ describe('npm run build', () => {
   });
   afterEach(() => rm(repository, { recursive: true, force: true }));
 
-  test('makes again what was removed, all of it or one file', async () => {
+  test('rebuilds a removed output directory or file', async () => {
     await rm(at('packages/one/dist'), { recursive: true });
     await build();
     await expect(built('a.js')).resolves.toContain('a = 1');
@@ -45,7 +45,7 @@ describe('npm run build', () => {
     await expect(built('a.js')).resolves.toContain('a = 1');
   });
 
-  test('makes again what a compiler that was killed had written half', async () => {
+  test('rebuilds a file that a killed compiler left incomplete', async () => {
     await write('packages/one/dist/a.js', 'export const');
     await build();
     await expect(built('a.js')).resolves.toContain('a = 1');

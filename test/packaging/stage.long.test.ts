@@ -50,7 +50,7 @@ test('a chunk that exports a variable is refused, because importers would not se
   expect(() => evaluateOnce('let count = 0;\nexport { count };', 'key')).toThrow('exports the variable count');
 });
 
-describe('what is published', () => {
+describe('the distribution', () => {
   const REPOSITORY = 'https://example.com/them/synod';
   let project: Project;
   let modules: string;
@@ -78,7 +78,7 @@ describe('what is published', () => {
     expect([...staged].sort()).toEqual(all.filter((name) => name !== 'playground').sort());
   });
 
-  test('asks for versions that npm has, and says where its sources are', () => {
+  test('depends on npm version ranges, and links to its repository', () => {
     const { version } = manifestIn(ROOT);
     expect(manifestIn(folderOf('storage-file'))).toMatchObject({
       dependencies: { '@synod/core': `^${version}` },

@@ -19,14 +19,14 @@ const runs = (config: KvConfig, transport = config.transport): void => {
   writeTransportMarker({ ...config, transport }, self);
 };
 
-test('a store that begins now talks over TCP, and goes on so', async () => {
+test('a new store uses TCP, also after a restart', async () => {
   const place = await directory();
   expect(defaultConfig(place).transport).toBe('tcp');
   runs(defaultConfig(place));
   expect(defaultConfig(place).transport).toBe('tcp');
 });
 
-test('a store that an earlier version began goes on over ZeroMQ until it is told otherwise once', async () => {
+test('a store created by an earlier version keeps ZeroMQ until it is started once with TCP', async () => {
   const place = await directory();
   mkdirSync(join(place, '.synod', 'b'), { recursive: true });
   const config = defaultConfig(place);
@@ -39,7 +39,7 @@ test('a store that an earlier version began goes on over ZeroMQ until it is told
   expect(defaultConfig(place).transport).toBe('tcp');
 });
 
-test('a store that began over NATS, whose servers the next start is not told, goes on over TCP', async () => {
+test('a store created with NATS uses TCP if the next start names no servers', async () => {
   const place = await directory();
   runs(defaultConfig(place), 'nats');
   expect(defaultConfig(place).transport).toBe('tcp');

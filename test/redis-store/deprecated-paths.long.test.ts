@@ -11,7 +11,7 @@ test.each([
   ['members', 'members', 'Shows and changes the members'],
   ['cli', 'cli', 'Sends one command'],
   ['demo', 'demo', 'Shows that the store loses nothing'],
-])('examples/kv/dist/%s.js runs the program where it is now, and says so', async (name, command, does) => {
+])('examples/kv/dist/%s.js runs the moved program, and prints its new command', async (name, command, does) => {
   const [code, output] = await atOldPlace(name, '--help').ending();
   expect([code, output]).toEqual([0, expect.stringContaining(does)]);
   expect(output).toContain(`"npx @synod/redis-store ${command}"`);

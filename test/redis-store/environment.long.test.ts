@@ -76,7 +76,7 @@ test('nodes find each other by name, and again when a name has another address',
   expect(await redis('b').get('k')).toBe('after');
 });
 
-test('a leader that is told to stop is not ready from then on, and leaves the lead to another', async () => {
+test('a leader is not ready after SIGTERM, and hands over leadership', async () => {
   const nodes = new Map(IDS.map((id) => [id, start(id)]));
   await allReady();
   const first = await vi.waitUntil(() => leader('a'), PATIENCE);

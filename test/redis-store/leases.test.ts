@@ -8,7 +8,7 @@ import { PATIENCE } from '../support/probe.js';
 type Command = NonNullable<ReturnType<typeof STORE_COMMANDS.get>>;
 const [SET, GET] = ['SET', 'GET'].map((name) => STORE_COMMANDS.get(name)!) as [Command, Command];
 
-test('the node of the store that leads has a lease if the file says so, and all nodes read what was written last', async () => {
+test('the leader holds a lease if configured, and all nodes read the latest write', async () => {
   const ids = ['a', 'b', 'c'];
   const nodes = ids.map((id, i) => ({ id, address: `tcp://127.0.0.1:${i + 1}` }));
   const config = parseConfig({ cluster: 'demo', data: '.', reads: 'lease', nodes }, 'kv.json', '/');

@@ -16,13 +16,13 @@ import { commandText } from '../../packages/redis-store/src/operator/shell-comma
 import { throttleEvents } from '../../packages/redis-store/src/operator/throttle-events.js';
 import { withProgress } from '../../packages/redis-store/src/operator/with-progress.js';
 
-test('which way a node is served is a sentence', () => {
+test('forwarding events are formatted as sentences', () => {
   const reason = 'leader c does not answer this node';
   expect(eventText({ event: 'served through another', node: 'b', reason })).toBe(`serves through b: ${reason}`);
   expect(eventText({ event: 'leader answers', leader: 'c' })).toBe('gets responses from leader c again');
 });
 
-test('a node that is no member says so when it hears who is', () => {
+test('a membership event states whether this node is a member', () => {
   const changed: NodeEvent = { event: 'members changed', members: ['a', 'b'], left: [], settled: true };
   expect(eventText(changed, 'a')).toBe('now has these members: a, b');
   expect(eventText(changed, 'c')).toBe('is not a member; the members are a, b');
@@ -30,7 +30,7 @@ test('a node that is no member says so when it hears who is', () => {
   expect(eventText(leaving, 'c')).toBe('is being removed, and must keep running until that completes; the members will be a, b');
 });
 
-test('whoever runs the store is told the command, where programs are told the call', () => {
+test('API hints are rewritten as CLI commands', () => {
   const newest = { version: 1, era: 1, members: [{ node: 'c', data: 'lost', roles: ['acceptor'], at: '' }] };
   const why = (node: string, hasOperators = true): string =>
     withCliCommands(
@@ -44,7 +44,7 @@ test('whoever runs the store is told the command, where programs are told the ca
   expect(why('d', false)).toBe(`it is not a member yet: "${commandText('members')} add d" adds it`);
 });
 
-test('a node that joins says where it asks, and its name once', () => {
+test('a joining node logs its join address, and its name only once', () => {
   expect(eventText({ event: 'waiting', reason: 'node d asks where it may join' }, 'd')).toBe('asks where it may join');
   const recovering: NodeEvent = { event: 'still recovering', data: 'data/d', join: 'tcp://10.0.0.1:7101', seconds: 5 };
   expect(eventText(recovering)).toBe('is still recovering its data from data/d, or is trying to join through tcp://10.0.0.1:7101 (5 s)');
@@ -54,14 +54,14 @@ test('a node that joins says where it asks, and its name once', () => {
   );
 });
 
-test('what is said of a change that is done fits one node and several', () => {
+test('the completion message of a change fits one node and several', () => {
   expect(doneText('add', ['d', 'e'])).toBe('done: d, e are members');
   expect(doneText('remove', ['c'])).toBe('done: c can be shut down, and its data deleted');
   expect(nonMembersMessage(['a', 'bb'], ['a at tcp://10.0.0.1:7101', 'b'])).toBe('bb is not a member; the members are a, b');
   expect(nonMembersMessage(['a'], ['a'])).toBeUndefined();
 });
 
-test('what the store may lose after a change is said where few are left to vote', () => {
+test('a change that leaves few voters warns about fault tolerance', () => {
   const members = ['a at 10.0.0.1:7101', 'b at 10.0.0.2:7101 (does not answer)', 'c', 'd at 10.0.0.4:7101 as learner, proposer'];
   expect(faultToleranceWarning('remove', ['c'], undefined, members)).toMatch(/^Then a and b vote, and both are needed/);
   expect(faultToleranceWarning('change', ['b', 'c'], 'learner', members)).toMatch(/^Then a is the only voter/);
@@ -69,7 +69,7 @@ test('what the store may lose after a change is said where few are left to vote'
   expect(faultToleranceWarning('replace', ['c'], undefined, members)).toBeUndefined();
 });
 
-describe('what goes on', () => {
+describe('a recurring event', () => {
   const dropped = (count: number): NodeEvent => ({ event: 'transport', status: 'dropped', node: 'b', count, reason: 'not connected' });
   const connected: NodeEvent = { event: 'transport', status: 'connected', node: 'b' };
   const closed = (count = 1): NodeEvent => ({
@@ -94,7 +94,7 @@ describe('what goes on', () => {
   const everySecond = (from: number, to: number, event: NodeEvent): (readonly [number, NodeEvent])[] =>
     Array.from({ length: (to - from) / 1000 }, (_, i) => [from + i * 1000, event] as const);
 
-  test('is told when it begins, every 30 s with a sum, and when the peer is back', () => {
+  test('is logged when it begins, every 30 s with a sum, and when the peer is back', () => {
     // The transport tells of the last drops when the connection is there already.
     const away = [[300, dropped(10)] as const, ...everySecond(1000, 70_000, dropped(10))];
     const events = [...away, [70_100, connected] as const, [70_900, dropped(3)] as const];
@@ -107,7 +107,7 @@ describe('what goes on', () => {
     ]);
   });
 
-  test('begins anew after a silence', () => {
+  test('is logged as new after a quiet period', () => {
     expect(told([[0, dropped(1)] as const, [61_000, dropped(1)] as const], 62_000)).toEqual([
       '0 cannot send to b: not connected',
       '61000 cannot send to b: not connected',
@@ -121,7 +121,7 @@ describe('what goes on', () => {
     ]);
   });
 
-  test('is one thing though the transport says each time how often', () => {
+  test('is aggregated even if the transport adds repeat counts', () => {
     expect(told([[0, closed()] as const, [1000, closed(4)] as const, [2000, closed(5)] as const], 40_000)).toEqual([
       '0 refused by b: it closes',
       '30000 refused 9 times in 30 s: by b: it closes',
@@ -145,7 +145,7 @@ describe('what goes on', () => {
   });
 });
 
-describe('who leads', () => {
+describe('the leader', () => {
   const following = (ballot: string): NodeEvent => ({ event: 'following', leader: ballot.split('.')[1], ballot });
   const leading = (ballot: string): NodeEvent => ({ event: 'leading', ballot, from: 0 });
 
@@ -156,7 +156,7 @@ describe('who leads', () => {
     return changes;
   };
 
-  test('is told when it changes, whoever tells first', () => {
+  test('is reported when it changes, whichever node announces it first', () => {
     expect(leaders(leading('1.a'), following('1.a'), following('2.c'), leading('2.c'), following('2.c'))).toEqual(['a', 'c']);
   });
 
@@ -164,11 +164,11 @@ describe('who leads', () => {
     expect(leaders(leading('10.b'), following('9.a'), following('10.a'), following('10.c'))).toEqual(['b', 'c']);
   });
 
-  test('is told after changes of members too: a ballot of a later era is above all before it', () => {
+  test('is reported after membership changes too: a ballot of a later era is above all earlier ones', () => {
     expect(leaders(leading('2:3.b'), following('9.a'), following('1:9.a'), leading('3:1.c'))).toEqual(['b', 'c']);
   });
 
-  test('is not told again when the same node leads again', () => {
+  test('is not reported again when the same node is re-elected', () => {
     expect(leaders(leading('1.a'), { event: 'stepped down', ballot: '1.a', reason: '' }, leading('2.a'))).toEqual(['a']);
   });
 });
@@ -185,11 +185,11 @@ test.each<[NodeEvent, string]>([
   [{ event: 'transport', status: 'disconnected', node: 'b', reason: 'its name is unknown' }, 'has no connection to b: its name is unknown'],
   [{ event: 'storage', reason: 'cut off', file: 'segment-1', offset: 48 }, 'storage: cut off, file segment-1, offset 48'],
   [{ event: 'started' }, 'started'],
-])('an event is told as a sentence: %j', (event, text) => {
+])('an event is formatted as a sentence: %j', (event, text) => {
   expect(eventText(event)).toBe(text);
 });
 
-describe('what takes long', () => {
+describe('a long operation', () => {
   beforeEach(() => {
     vi.useFakeTimers();
   });
@@ -197,7 +197,7 @@ describe('what takes long', () => {
     vi.useRealTimers();
   });
 
-  test('is spoken of every few seconds until it is done', async () => {
+  test('reports progress every few seconds until it is done', async () => {
     const said: number[] = [];
     const work = new Promise<string>((resolve) => setTimeout(() => resolve('done'), 9_000));
     const done = withProgress(work, 4_000, (seconds) => said.push(seconds));
@@ -206,7 +206,7 @@ describe('what takes long', () => {
     expect(said).toEqual([4, 8]);
   });
 
-  test('is not spoken of any more when it failed', async () => {
+  test('stops reporting progress when it fails', async () => {
     const said: number[] = [];
     const work = new Promise<never>((_, reject) => setTimeout(() => reject(new Error('no')), 5_000));
     const done = expect(withProgress(work, 4_000, (seconds) => said.push(seconds))).rejects.toThrow('no');
@@ -216,7 +216,7 @@ describe('what takes long', () => {
   });
 });
 
-test('whoever changes members is told what to do if the node that was asked answers no longer, and what the store refuses', async () => {
+test('a membership change reports a lost connection with advice, and passes on refusals', async () => {
   const asked = (status: string, message: string) =>
     ({ status, options: { host: '127.0.0.1', port: 7001 }, call: () => Promise.reject(new Error(message)) }) as unknown as Redis;
   const change = (redis: Redis): Promise<void> => changeMembers(redis, 'replace', ['b']);

@@ -51,7 +51,7 @@ const starting = async (config: KvConfig, index: number, told: string[] = []): P
 };
 
 test.runIf(isLong)(
-  'nodes and clients with the certificates of the file agree, and go on with what they had when a new one cannot be used',
+  'nodes and clients connect with the configured certificates, and a node keeps its certificate if the new one is invalid',
   async () => {
     const { place, config } = await deployment();
     const told: string[] = [];
@@ -93,7 +93,7 @@ test.each<[what: string, spoil: (place: string) => unknown, told: RegExp]>([
     async (place) => writeFileSync(join(place, 'ca.pem'), (await authority()).certificate),
     /^kv\.json: tls\.cert: found ".*\/a\.pem", which no authority in ".*\/ca\.pem" has signed/,
   ],
-])('%s ends the start, and is told by the key of the file', async (_, spoil, told) => {
+])('%s fails the start with an error that names the configuration key', async (_, spoil, told) => {
   const { place, config } = await deployment();
   await spoil(place);
   await expect(starting(config, 0)).rejects.toThrow(told);

@@ -14,7 +14,7 @@ beforeEach(async () => {
 afterEach(() => workshop.close());
 
 describe('npm start', () => {
-  test('tells where nodes listen, who leads and what to type; stops cleanly on SIGINT; finds its data when started again', async () => {
+  test('prints the addresses and the leader; stops cleanly on SIGINT; finds its data when started again', async () => {
     const first = workshop.program('start.js', '--config', workshop.configFile);
     await first.prints('Ctrl-C stops all nodes');
     for (const [i, id] of ['a', 'b', 'c'].entries()) expect(first.output).toContain(`node ${id}  Redis on 127.0.0.1:${workshop.ports[i]}`);
@@ -31,7 +31,7 @@ describe('npm start', () => {
     expect(await second.code).toBe(0);
   });
 
-  test('says of a store that runs there already who and where it is, and what to do', async () => {
+  test('reports the PID and addresses of a store that is already running', async () => {
     const holder = workshop.program('start.js', '--config', workshop.configFile);
     await holder.prints('leads; data');
     const [code, output] = await workshop.program('start.js', '--config', workshop.configFile).ending();
@@ -42,7 +42,7 @@ describe('npm start', () => {
     );
   });
 
-  test('names the next leader when one dies, and says how many nodes are left', async () => {
+  test('reports the next leader when one dies, and how many nodes are left', async () => {
     const start = workshop.program('start.js', '--config', workshop.configFile);
     await start.prints('Ctrl-C stops all nodes');
     const lastLeader = () => [...start.output.matchAll(/node ([abc]) leads(?:;| now\n)/g)].at(-1)?.[1];
@@ -53,7 +53,7 @@ describe('npm start', () => {
     await start.prints(`node ${leader} ended (SIGKILL)\n  2 of 3 voting nodes run here, and 2 are needed: the store is still available\n`);
   });
 
-  test('counts nodes that were started again by the command that it told', async () => {
+  test('counts nodes that were restarted with the suggested command', async () => {
     const start = workshop.program('start.js', '--config', workshop.configFile);
     await start.prints('Ctrl-C stops all nodes');
     const kill = (node: string): void =>
@@ -65,7 +65,7 @@ describe('npm start', () => {
     await start.prints('node b ended (SIGKILL)\n  2 of 3 voting nodes run here, and 2 are needed: the store is still available\n');
   });
 
-  test('says which nodes it leaves running since another program started them, and the next start says who has the store', async () => {
+  test('reports externally restarted nodes when it stops, and at the next start', async () => {
     const start = workshop.program('start.js', '--config', workshop.configFile);
     await start.prints('Ctrl-C stops all nodes');
     const again: number[] = [];
@@ -88,7 +88,7 @@ describe('npm start', () => {
     ]);
   });
 
-  test('says that a node whose data is lost may not vote, and so does INFO there', async () => {
+  test('reports that a node whose data is lost may not vote, as does INFO on that node', async () => {
     const first = workshop.program('start.js', '--config', workshop.configFile);
     await first.prints('leads; data');
     await expect
@@ -106,7 +106,7 @@ describe('npm start', () => {
     expect(await workshop.cli(workshop.ports[1]!, 'SET', 'k', 'v')).toBe('OK');
   });
 
-  test('serves without a node whose data is an old copy, and says what to do', async () => {
+  test('serves without a node whose data is an old copy, and prints a remedy', async () => {
     const data = join(workshop.directory, 'data', 'b');
     for (const life of ['copied', 'lost']) {
       const store = workshop.program('start.js', '--config', workshop.configFile);
@@ -142,7 +142,7 @@ describe('a node process', () => {
     expect(output).toContain(`node a cannot use ${join(workshop.directory, 'data', 'a')} (STORAGE_LOCKED)`);
   });
 
-  test('whose log is damaged says so with its name and its directory', async () => {
+  test('reports a damaged log with its name and its directory', async () => {
     const file = workshop.write('alone.json', onlyA({}));
     const first = workshop.program('main.js', '--config', file, '--node', 'a');
     await first.prints('node a leads');
@@ -157,7 +157,7 @@ describe('a node process', () => {
     expect([code, output]).toEqual([1, expect.stringContaining(`node a, data in ${data}: DAMAGED_LOG: ${segment} is damaged at byte`)]);
   });
 
-  test('tells the same as JSON if asked to', async () => {
+  test('logs JSON with --json', async () => {
     const node = workshop.program('main.js', '--config', workshop.write('alone.json', onlyA({})), '--node', 'a', '--json');
     await node.prints('"leading"');
     node.child.kill('SIGTERM');

@@ -49,7 +49,7 @@ afterAll(async () => {
   for (const node of nodes) await node.stop();
 });
 
-test.runIf(isLong)('what is written at one node is read at the others, at once', async () => {
+test.runIf(isLong)('a write at one node is immediately readable at the others', async () => {
   for (let i = 0; i < 30; i++) {
     const [writer, reader] = [clients[i % 3]!, clients[(i + 1) % 3]!];
     expect(await writer.set('key', `${i}`)).toBe('OK');
@@ -84,7 +84,7 @@ test('all replicas come to the same digest', async () => {
   expect(found[0]).toMatch(/^[0-9a-f]{16}$/);
 });
 
-test('INFO tells the same leader everywhere, and who it is', async () => {
+test('INFO reports the same leader on all nodes', async () => {
   const leadersOf = async (): Promise<string[]> => {
     const infos = await Promise.all(clients.map((client) => client.info('synod')));
     return infos.map((info) => `${/synod_leader:(.*)\r/.exec(info)?.[1]} ${/synod_role:(.*)\r/.exec(info)?.[1]}`);
@@ -95,7 +95,7 @@ test('INFO tells the same leader everywhere, and who it is', async () => {
   expect(found.map((each) => each.split(' ')[1]).sort()).toEqual(['follower', 'follower', 'leader']);
 });
 
-test('INFO tells that a node may vote once all have formed', async () => {
+test('INFO reports that a node may vote once the cluster has formed', async () => {
   for (const client of clients) {
     let told = await client.info('synod');
     // A follower may hear from the last acceptor after the first command was served.

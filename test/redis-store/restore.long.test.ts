@@ -18,7 +18,7 @@ beforeEach(async () => {
 
 afterEach(() => workshop.close());
 
-test('a new cluster begins from copies of an old one, and what a node holds can be read as Redis commands without starting it', async () => {
+test('a new cluster is restored from copies of an old one, and the data of a stopped node can be read as Redis commands', async () => {
   const nodes = JSON.parse(readFileSync(workshop.configFile, 'utf8')).nodes.slice(0, 1);
   const old = workshop.write('old.json', { nodes });
   const first = workshop.program('main.js', '--node', 'a', '--config', old);
@@ -67,7 +67,7 @@ test('a backup of a running store begins a new cluster, and can be read as Redis
   expect(await workshop.cli(workshop.ports[0] as number, 'GET', 'order')).toBe('paid');
 });
 
-test('who restores from a backup and too few directories is told what may be missing since the backup', async () => {
+test('a restore from a backup and too few directories warns that later writes may be missing', async () => {
   const { nodes } = JSON.parse(readFileSync(workshop.configFile, 'utf8'));
   const [network, cluster] = [new MemoryNetwork(), colocated(['a', 'b', 'c'])];
   const store = storeGroup({ protocol: 'multi-paxos' });
@@ -85,7 +85,7 @@ test('who restores from a backup and too few directories is told what may be mis
   expect([code, output]).toEqual([0, expect.stringContaining('POSSIBLY MISSING: any or all writes acknowledged since then')]);
 });
 
-test('what a node without a leader holds can be read too, and not be restored', async () => {
+test('EPaxos data can be read, but not restored', async () => {
   const nodes = JSON.parse(readFileSync(workshop.configFile, 'utf8')).nodes.slice(0, 1);
   const file = workshop.write('equal.json', { nodes, protocol: 'epaxos' });
   const node = workshop.program('main.js', '--node', 'a', '--config', file);

@@ -15,10 +15,7 @@ const test = base.extend<{ workshop: Workshop }>({
   },
 });
 
-test.concurrent('npm start says of a slow node that it still recovers if it has data, and otherwise that it still starts', async ({
-  workshop,
-  expect,
-}) => {
+test.concurrent('npm start reports a slow node as recovering if it has data, and otherwise as starting', async ({ workshop, expect }) => {
   const preload = join(workshop.directory, 'slow.mjs');
   writeFileSync(preload, `if (process.argv.includes('a')) await new Promise(() => setInterval(() => {}, 1e9));`);
   const environment = { NODE_OPTIONS: `--import=${pathToFileURL(preload)}` };
@@ -36,7 +33,7 @@ test.concurrent('npm start says of a slow node that it still recovers if it has 
   expect(await again.code).toBe(0);
 });
 
-test.concurrent('npm start says of a store without a leader that none leads yet', async ({ workshop, expect }) => {
+test.concurrent('npm start reports that no node leads yet', async ({ workshop, expect }) => {
   const taken = createServer().listen(workshop.ports[5], '127.0.0.1');
   try {
     const start = workshop.program('start.js', '--config', workshop.configFile);
@@ -51,7 +48,7 @@ test.concurrent('npm start says of a store without a leader that none leads yet'
   }
 });
 
-test.concurrent('npm start says where nodes that find no NATS server look for one', async ({ workshop, expect }) => {
+test.concurrent('npm start reports the address of an unreachable NATS server', async ({ workshop, expect }) => {
   const server = `127.0.0.1:${workshop.ports[3]}`;
   const file = workshop.write('nats.json', { transport: 'nats', servers: [server], nodes: [{ id: 'a' }] });
   const start = workshop.program('start.js', '--verbose', '--config', file);

@@ -124,7 +124,7 @@ test.each(['import', 'export'])('a BullMQ queue with delayed jobs, flows and a j
   await expect.poll(() => imported.getWorkersCount(), EVENTUALLY).toBe(1);
 });
 
-test('what the store cannot take is listed before anything is written', async () => {
+test('unsupported data is listed before anything is written', async () => {
   const [{ redis, url }, port] = [await startRedis('', '--databases', '20'), await openDoor()];
   await redis.set('huge', 'x'.repeat((4 << 20) + 1));
   await redis.function('LOAD', "#!lua name=shop\nredis.register_function('one', function() return 1 end)");
@@ -151,7 +151,7 @@ test('existing keys are overwritten only with --replace, and a URL can name one 
   expect(await run('import', `redis://${host}:${port}`, port, '--replace')).toEqual([1, expect.stringContaining('are the same server')]);
 });
 
-test('the comparison finds what changes in the source during the copy', async () => {
+test('the comparison finds keys that change in the source during the copy', async () => {
   const [{ redis, url }, store] = [await startRedis(), new LocalClient()];
   await redis.mset({ changed: 1, removed: 1, expiring: 1 });
   // The source is read before the first write arrives, because replies on its connection are pipelined.

@@ -28,7 +28,7 @@ afterAll(async () => {
   for (const { node } of nodes) await node.stop();
 });
 
-test.runIf(isLong)('what is written at one node is read at the others, at once', async () => {
+test.runIf(isLong)('a write at one node is immediately readable at the others', async () => {
   for (let i = 0; i < 30; i++) {
     const [writer, reader] = [clients[i % 3]!, clients[(i + 1) % 3]!];
     expect(await writer.hset('hash', 'field', i)).toBe(i === 0 ? 1 : 0);
@@ -78,7 +78,7 @@ test('all replicas come to the same digest', async () => {
   expect(found[0]).toMatch(/^[0-9a-f]{16}$/);
 });
 
-test('INFO tells that no node leads, and SYNOD that the members stay', async () => {
+test('INFO reports no leader, and SYNOD refuses membership changes', async () => {
   const info = await clients[1]!.info('synod');
   expect(info).toContain('synod_role:equal\r\nsynod_leader:\r\n');
   expect(info).toContain('synod_protocol:epaxos\r\n');

@@ -31,7 +31,7 @@ const failureOf = async (waiting: Promise<unknown>): Promise<string> => {
   return message;
 };
 
-test('whoever gives the port of a program that says nothing is told so, and does not wait for ever', async () => {
+test('connecting to a program that never responds times out with an explanation', async () => {
   const at = await program(() => {});
   expect(await failureOf(connectToStore(at, {}))).toContain(`127.0.0.1:${at.port}: a program listens there, but does not answer`);
 });

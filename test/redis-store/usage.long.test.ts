@@ -39,7 +39,7 @@ describe('options', () => {
     [['-s', '--verbose'], '-s: needs a value; see --help'],
     [['--verbose=yes'], '--verbose: takes no value, but found "yes"'],
     [['word', '--verbose'], 'unexpected argument "word". The options are --seconds, --verbose'],
-  ])('%j are refused in a line that says what was found and what is allowed', (args, told) => {
+  ])('%j are refused in one line that names the problem', (args, told) => {
     expect(() => onlyOptions(OPTIONS, args)).toThrow(new UsageError(told));
   });
 
@@ -58,7 +58,7 @@ describe('options', () => {
   });
 });
 
-test('every program tells by --help what it does', async () => {
+test('every program describes itself with --help', async () => {
   const endings = await Promise.all(PROGRAMS.map((path) => workshop.program(path, '--help').ending()));
   expect(endings).toEqual([
     [0, expect.stringContaining('Starts all nodes')],
@@ -69,7 +69,7 @@ test('every program tells by --help what it does', async () => {
   ]);
 });
 
-test('every program ends without a word once nobody reads what it prints', async () => {
+test('every program exits silently when its stdout is closed', async () => {
   const endings = PROGRAMS.map((path) => {
     const program = workshop.program(path, '--help');
     program.child.stdout?.destroy();
@@ -78,7 +78,7 @@ test('every program ends without a word once nobody reads what it prints', async
   expect(await Promise.all(endings)).toEqual(PROGRAMS.map(() => [0, '']));
 });
 
-test('every program that is called wrongly says so in a line, and ends with 2', async () => {
+test('every program reports a usage error in one line, and exits with 2', async () => {
   const calls: Readonly<Record<string, string>> = {
     'demo.js --nonsense':
       '--nonsense: no such option. The options are --seconds, --writers, --protocol, --transport, --storage, --verbose, --help',
@@ -117,14 +117,14 @@ test('every program that is called wrongly says so in a line, and ends with 2', 
   expect(found).toEqual(Object.entries(calls).map(([call, told]) => [call, 2, `${told}\n`]));
 });
 
-test('what looks like an option behind the command of cli.js belongs to the command', async () => {
+test('cli.js treats options after the command as its arguments', async () => {
   const node = workshop.program('main.js', '--config', alone({}), '--node', 'a');
   await node.prints('node a leads');
   expect(await workshop.cli(workshop.ports[0]!, 'SET', '-p', '--help')).toBe('OK');
   expect(await workshop.cli(workshop.ports[0]!, '--', 'GET', '-p')).toBe('--help');
 });
 
-test('cli.js says how to give the password that a store wants', async () => {
+test('cli.js explains how to pass a required password', async () => {
   const port = await openDoor({ users: { default: 'secret' } });
   expect(await workshop.cli(port, 'GET', 'k')).toBe(
     `127.0.0.1:${port} requires a password. Use --askpass or --pass PASSWORD, with --user NAME unless it is the default user's`,
@@ -232,7 +232,7 @@ describe('a configuration that cannot be used is refused with its file, the key,
   });
 });
 
-test('a port that another program has is no fault of the configuration: the node ends with 1, and says which key would change it', async () => {
+test('a port in use is not a configuration error: the node exits with 1, and names the configuration key', async () => {
   const file = alone({});
   const server = createServer().listen(workshop.ports[0], '127.0.0.1');
   try {

@@ -14,7 +14,7 @@ const opened = async (): Promise<{ store: LocalClient; port: number; client: Raw
 const waits = (store: LocalClient): Promise<void> =>
   vi.waitFor(() => expect(store.replica.audience.awaited.size).toBeGreaterThan(0), PATIENCE);
 
-test('a command waits at the door until there is something, and the log has only what it takes', async () => {
+test('a blocking command waits in the server, and enters the log only when an item is available', async () => {
   const { store, port, client } = await opened();
   client.send('BLPOP k l 0\r\nPING\r\n');
   await waits(store);
@@ -27,7 +27,7 @@ test('a command waits at the door until there is something, and the log has only
   expect(store.replica.audience.awaited.size).toBe(0);
 });
 
-test('whoever waits asks the store right behind a command that names his key, and not again before something comes', async () => {
+test('a blocked command is submitted right after a write to its key, and not again until an item arrives', async () => {
   const { store, port, client } = await opened();
   client.send('BLPOP l 0\r\n');
   await waits(store);
@@ -84,7 +84,7 @@ test('time runs out, and within MULTI there is none', async () => {
   await client.expect('-ERR timeout is not a float or out of range\r\n-ERR timeout is negative\r\n-ERR timeout is out of range\r\n');
 });
 
-test('all who read a stream get what comes, and nothing from before', async () => {
+test('a blocked stream reader receives only new entries', async () => {
   const { store, port, client } = await opened();
   client.send('XADD x 1-1 a 1\r\nXREAD BLOCK 0 STREAMS x $\r\n');
   await client.expect('$3\r\n1-1\r\n');
@@ -131,7 +131,7 @@ test('a command with wrong words does not wait', async () => {
   );
 });
 
-test('what one client cannot take is for the next, and for those who wait for another type', async () => {
+test('an item that one client cannot take goes to the next, and clients waiting for another type stay blocked', async () => {
   const { store, port, client } = await opened();
   const [second, third, writer] = await Promise.all([1, 2, 3].map(() => RawClient.to(port)));
   const waiting = (count: number): Promise<void> =>
@@ -151,7 +151,7 @@ test('what one client cannot take is for the next, and for those who wait for an
   await client.expect('*3\r\n$1\r\nl\r\n$1\r\nb\r\n$1\r\n1\r\n');
 });
 
-test('what comes to several keys at once is for all who wait for them', async () => {
+test('a transaction that writes several keys wakes all their blocked clients', async () => {
   const { store, port, client } = await opened();
   const [second, writer] = await Promise.all([1, 2].map(() => RawClient.to(port)));
   client.send('BLMPOP 0 2 l m LEFT COUNT 9\r\n');

@@ -14,13 +14,13 @@ test.each([
   [`*2\r\n$3\r\nGET\r\n$${UNAUTHENTICATED_LIMITS.commandBytes}\r\n`, 'invalid bulk length (a command has at most 16384 bytes)'],
   [`*${UNAUTHENTICATED_LIMITS.words + 1}\r\n`, 'invalid multibulk length (at most 16 words)'],
   ['x'.repeat(UNAUTHENTICATED_LIMITS.inlineBytes + 1), 'too big inline request'],
-])('before the password a client may not begin what is large: %.20j', async (large, told) => {
+])('an unauthenticated client may not send a large command: %.20j', async (large, told) => {
   const stranger = await RawClient.to(await openDoor(GUARDED));
   stranger.send(`PING\r\n${large}`);
   expect(await stranger.rest()).toBe(`${MISSING}-ERR Protocol error: ${told}\r\n`);
 });
 
-test('what comes at once behind the password may be large, and what comes behind RESET may not', async () => {
+test('a large command is accepted right after AUTH, and refused after RESET', async () => {
   const client = await RawClient.to(await openDoor(GUARDED));
   const large = 'x'.repeat(1 << 20);
   client.send(`PING\r\n${bulk('AUTH', 'secret')}${bulk('SET', 'k', large)}${bulk('STRLEN', 'k')}`);
@@ -42,7 +42,7 @@ test('a client without a password that reads no replies is let go', async () => 
   await closed;
 });
 
-test('who has the password comes in however many have not given it', async () => {
+test('a new client evicts an unauthenticated one at the connection limit', async () => {
   const start = Date.now();
   const now = vi.spyOn(Date, 'now').mockReturnValue(start);
   onTestFinished(() => void now.mockRestore());

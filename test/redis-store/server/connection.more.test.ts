@@ -48,7 +48,7 @@ test('HELLO 3 goes on in RESP3, whose nulls, maps, sets and texts have types of 
   );
 });
 
-test('what SELECT, HELLO and MULTI change counts for what was sent behind them at once', async () => {
+test('SELECT, HELLO and MULTI apply to the commands pipelined after them', async () => {
   const client = await RawClient.to(await openDoor());
   client.send('SET k zero\r\nSELECT 1\r\nGET k\r\nSET k one\r\nHELLO 3\r\nGET none\r\nSELECT 0\r\nGET k\r\n');
   await client.expect(`+OK\r\n+OK\r\n$-1\r\n+OK\r\n${greeting(3, 1)}\r\n_\r\n+OK\r\n$4\r\nzero\r\n`);
@@ -71,7 +71,7 @@ test('two applications in two databases do not see each other, and INFO counts t
   one.disconnect();
 });
 
-test('INFO tells monitoring what clients do here: reads that found a key and that did not, keys that have expired, and operations', async () => {
+test('INFO reports keyspace hits and misses, expired keys and processed commands', async () => {
   const store = new LocalClient();
   const redis = new Redis({ port: await openDoor({}, store) });
   const stats = async (): Promise<Readonly<Record<string, number>>> =>
@@ -167,7 +167,7 @@ test('a page that makes a browser post to the port is disconnected before its bo
   expect(store.sent).toEqual([]);
 });
 
-test('CLIENT tells of connections, and ends those that it is told to', async () => {
+test('CLIENT lists and kills connections', async () => {
   const port = await openDoor();
   const self = await converse(
     port,
@@ -205,7 +205,7 @@ test.runIf(isLong)('a client that does not close its end after QUIT does not kee
   other.disconnect();
 });
 
-test('a client that says nothing for longer than the timeout is disconnected', async () => {
+test('a client that is idle for longer than the timeout is disconnected', async () => {
   const port = await openDoor({ timeout: 0.05 });
   const silent = await RawClient.to(port);
   expect(await silent.rest()).toBe('');
@@ -224,7 +224,7 @@ test('COMMAND GETKEYS finds the keys of any command, those of a script behind th
   );
 });
 
-test('whoever waits no longer for another format of the log is not told that nothing happened, unless that is known', async () => {
+test('SYNOD UPGRADE answers TIMEOUT unless it is known to have had no effect', async () => {
   const store = new LocalClient();
   const answers: readonly Error[] = [
     new RefusedError('UNAVAILABLE', 'ask again'),

@@ -16,7 +16,7 @@ beforeEach(async () => {
   port = await openDoor({}, store);
 });
 
-describe('the door', () => {
+describe('the server', () => {
   test('takes lines typed by hand, a byte at a time', async () => {
     const client = await RawClient.to(port);
     for (const char of 'SET k v\r\n\r\n  get   k \r\n') client.send(char);
@@ -42,7 +42,7 @@ describe('the door', () => {
     ['*1\r\n$-1\r\n', 'invalid bulk length'],
     [`*2\r\n$3\r\nGET\r\n$${LIMITS.commandBytes}\r\n`, 'invalid bulk length'],
     ['x'.repeat(LIMITS.inlineBytes + 1), 'too big inline request'],
-  ])('tells a client that breaks the protocol so, after what it asked before, and closes: %j', async (nonsense, told) => {
+  ])('reports a protocol error after the earlier replies, and closes: %j', async (nonsense, told) => {
     const client = await RawClient.to(port);
     client.send(`PING\r\n${nonsense}`);
     const rest = await client.rest();
@@ -78,7 +78,7 @@ describe('the door', () => {
     other.socket.destroy();
   });
 
-  test('does nothing of what a client has sent behind a command of unknown outcome, though it was not all read yet', async () => {
+  test('runs no command pipelined after one with an unknown outcome, even if it was not read yet', async () => {
     const client = await RawClient.to(port);
     let isFirst = true;
     store.before = async () => {
@@ -94,7 +94,7 @@ describe('the door', () => {
     expect(store.sent).toHaveLength(1);
   });
 
-  test('answers what is under way before it closes', async () => {
+  test('answers commands in flight before it closes', async () => {
     const server = new RedisServer(backendOf(store));
     const at = await server.listen({ host: '127.0.0.1', port: 0 });
     const [client, idle] = [await RawClient.to(at), await RawClient.to(at)];
@@ -110,7 +110,7 @@ describe('the door', () => {
     await closed;
   });
 
-  test('turns away clients beyond its bound, and says so', async () => {
+  test('refuses clients beyond its limit with an error', async () => {
     const small = await openDoor({ maxclients: 2 });
     const clients = [await RawClient.to(small), await RawClient.to(small)];
     // The last one in has been accepted once it is answered.
@@ -121,12 +121,12 @@ describe('the door', () => {
     for (const client of clients) client.socket.destroy();
   });
 
-  test('says that a port is taken', async () => {
+  test('reports that a port is in use', async () => {
     await expect(new RedisServer(backendOf(store)).listen({ host: '127.0.0.1', port })).rejects.toThrow('EADDRINUSE');
   });
 });
 
-test('a script that ends at too large a reply is not told that nothing happened: its writes before stay', async () => {
+test('a script that fails on an oversized reply reports that its earlier writes remain', async () => {
   const client = await RawClient.to(port);
   client.send(`SETRANGE large 3000000 x\r\nEVAL "redis.call('SET', 'a', 1) return redis.call('MGET', 'large', 'large')" 0\r\nGET a\r\n`);
   await client.expect(

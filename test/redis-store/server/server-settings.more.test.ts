@@ -36,7 +36,7 @@ const pingBy = (port: number, options: ConnectionOptions): Promise<string> =>
     socket.on('close', () => resolve('closed'));
   });
 
-test('the port is as open as Redis’s unless the file says otherwise', () => {
+test('the port needs no password unless one is configured', () => {
   expect(settingsFrom({})).toEqual({ users: {}, timeout: 0, maxclients: 1000 });
   expect(settingsFrom({ requirepass: 'x', users: { shop: 'y' }, timeout: 60, maxclients: 5 })).toEqual({
     users: { shop: 'y', default: 'x' },
@@ -45,7 +45,7 @@ test('the port is as open as Redis’s unless the file says otherwise', () => {
   });
 });
 
-test('a certificate may be saved by any editor, and the key itself in place of its path is not told', async () => {
+test('a PEM file may have a byte order mark, and a key given in place of its path is not printed', async () => {
   const { certificate, key } = await (await authority()).issue('a', 'both');
   const tls = { cert: 'cert.pem', key: 'key.pem' };
   expect(settingsFrom({ tls }, { 'cert.pem': `\ufeff${certificate}`, 'key.pem': `\ufeff${key}` }).tls?.cert).toEqual(
@@ -63,7 +63,7 @@ test.each([
   [{ tls: { cert: 'cert.pem' } }, 'redis.tls.key: found nothing; expected the path of a PEM file'],
   [{ tls: { cert: 'none.pem', key: 'none.pem' } }, 'none.pem", which cannot be read: ENOENT'],
   [{ tls: { cert: 'cert.pem', key: 'cert.pem' } }, 'redis.tls: found files that are not a certificate and its key'],
-])('what cannot be is refused by its key, without a word of a password: %j', (redis, problem) => {
+])('an invalid setting is refused by its key, without printing a password: %j', (redis, problem) => {
   expect(() => settingsFrom(redis, { 'cert.pem': 'no certificate' })).toThrow(problem);
 });
 
@@ -98,7 +98,7 @@ test.runIf(isLong)(
   },
 );
 
-test('whoever has not agreed on TLS when the server closes is let go at once, and never served', async () => {
+test('a connection still in its TLS handshake is dropped immediately when the server closes', async () => {
   const own = await authority();
   const { certificate, key } = await own.issue('kv', 'server');
   const tls = settingsFrom({ tls: { cert: 'cert.pem', key: 'key.pem' } }, { 'cert.pem': certificate, 'key.pem': key });

@@ -164,7 +164,7 @@ test.runIf(isLong)('a pipeline whose replies are larger than one answer of the s
   expect(replies.slice(7)).toEqual(['0', '1', '2', '3', '4', '5', '6', '0']);
 });
 
-describe('what the group could not do', () => {
+describe('a failed call to the group', () => {
   test('is -TIMEOUT if it may have happened, and refuses the commands queued after it', async () => {
     store.before = (sent) => {
       if (sent.startsWith('write')) throw new UnknownOutcomeError('no outcome in time; it may have happened', () => EMPTY);

@@ -4,7 +4,7 @@ import { STATUS } from '../support/local-client.js';
 import { RawClient } from '../support/raw-client.js';
 import { openDoor } from '../support/server.js';
 
-test('clients hear what is published to their channels, from scripts too, and in RESP2 say nothing else meanwhile', async () => {
+test('subscribers receive messages, also from scripts, and cannot run other commands in RESP2', async () => {
   const port = await openDoor();
   const [client, other] = [await RawClient.to(port), await RawClient.to(port)];
   client.send('SUBSCRIBE news\r\nPSUBSCRIBE n*\r\nGET a\r\nPING\r\n');
@@ -26,7 +26,7 @@ test('clients hear what is published to their channels, from scripts too, and in
   await client.expect('*3\r\n$11\r\nunsubscribe\r\n$4\r\nnews\r\n:0\r\n$-1\r\n');
 });
 
-test('who publishes to himself gets his reply first', async () => {
+test('a client that publishes to its own channel gets the reply before the message', async () => {
   const client = await RawClient.to(await openDoor());
   client.send('HELLO 3\r\n');
   await client.pass('modules\r\n*0\r\n');
@@ -47,7 +47,7 @@ test('CLIENT REPLY leaves replies out, and no messages', async () => {
   await client.expect('*3\r\n$11\r\nunsubscribe\r\n$4\r\nnews\r\n:0\r\n+OK\r\n-ERR syntax error\r\n');
 });
 
-test.runIf(isLong)('a script that is taken back has published nothing', async () => {
+test.runIf(isLong)('a script that is rolled back publishes nothing', async () => {
   const port = await openDoor();
   const [client, other] = [await RawClient.to(port), await RawClient.to(port)];
   client.send('SUBSCRIBE news\r\n');
@@ -58,7 +58,7 @@ test.runIf(isLong)('a script that is taken back has published nothing', async ()
   await client.expect('*3\r\n$7\r\nmessage\r\n$4\r\nnews\r\n$4\r\ngood\r\n');
 });
 
-test('each node names itself to those who ask a Sentinel, and tells which others there are', async () => {
+test('each node reports itself as the master to Sentinel clients, and lists the other nodes', async () => {
   const others = [{ id: 'b', host: 'kv-b', port: 7002 }];
   const port = await openDoor({ others });
   const client = await RawClient.to(port);
