@@ -51,7 +51,7 @@ const hasPeers = (node: RunningNode, ...names: readonly string[]) =>
   firstValueFrom(node.status$.pipe(filter(({ peers }) => Object.keys(peers).sort().join() === names.join())));
 
 describe.each(transports)('over %s', (_, open) => {
-  test('a node joins by one address, and the cluster goes on without its first nodes, which nobody asks for any more', async () => {
+  test('a node joins by one address, and the cluster continues without its initial nodes and stops connecting to them', async () => {
     const { transport, at, node, join, stop } = await machines(open);
     const [d, e] = (await Promise.all(['d', 'e'].map((self) => join(self, at('b').node)))) as [RunningNode, RunningNode];
     await d.of(counters).changeMembers({ add: ['d', 'e'] }, DEADLINE);
@@ -78,7 +78,7 @@ describe.each(transports)('over %s', (_, open) => {
     expect(await b.of(counters).submit({ add: 2 }, DEADLINE)).toBe(3);
   });
 
-  test('nodes that come back elsewhere are found there, and told so, though the programs of the others say where they were', async () => {
+  test('nodes that restart at new addresses are listed there, although the others are configured with the old ones', async () => {
     const { transport, places, member, node, stop } = await machines(open);
     for (const self of FIRST) {
       await stop(self);
@@ -86,14 +86,14 @@ describe.each(transports)('over %s', (_, open) => {
       const again = await member(self, { ...places, ...moved });
       expect(await again.of(counters).submit({ add: 1 }, DEADLINE)).toBeGreaterThan(1);
       const other = node(self === 'a' ? 'b' : 'a');
-      await firstValueFrom(other.status$.pipe(filter(({ peers }) => peers[self] !== 'disconnected')));
-      const told = other.members.list().find((each) => each.node === self);
-      expect(told?.at).toContain(moved[self]?.node);
-      expect(told?.answers).not.toBe(false);
+      // Gossip updates the member list independently of the connection status.
+      await expect
+        .poll(() => other.members.list().find((each) => each.node === self))
+        .toMatchObject({ at: expect.stringContaining((moved[self] as Place).node), answers: true });
     }
   });
 
-  test('a client joins by one address, and goes on with members that it was never told of', async () => {
+  test('a client joins by one address, and continues with members that it was not configured with', async () => {
     const { transport, at, join, stop } = await machines(open);
     const shop = await startNode({ self: 'shop', join: [at('a').client] }, transport.client(), counters);
     onTestFinished(() => shop.stop());

@@ -88,6 +88,21 @@ const startGrown = (cluster: MovingCluster, self: string, site: number): void =>
   cluster.start(self, { at: `${self}-${site}`, ...(self === 'a' ? { peers: { a: `a-${site}` } } : { join: [`a-${site}`] }) });
 
 describe('a cluster that grew by join', () => {
+  test('lists a node as responsive as soon as it restarts at its old address, despite the retry backoff', () => {
+    const cluster = grown();
+    const isResponsive = () =>
+      cluster
+        .node('a')
+        .members.list()
+        .find(({ node }) => node === 'c')?.answers;
+    for (const self of 'ab') startGrown(cluster, self, 1);
+    cluster.run(35_000);
+    expect(isResponsive()).toBe(false);
+    startGrown(cluster, 'c', 1);
+    cluster.run(500);
+    expect(isResponsive()).toBe(true);
+  });
+
   test.runIf(isLong).each(['abc', 'acb', 'bac', 'bca', 'cab', 'cba'])(
     'serves at new addresses and back, started in the order %s',
     (order) => {

@@ -127,6 +127,8 @@ export class Directory implements Role<DirectoryMessage> {
     if ((this.#groups.has(node) || this.#peerAddresses.has(node)) && this.#foreignGroups.learn(node, places)) this.#persist();
     if (ask === 'again') this.#peerAddresses.probeAdvertised(node);
     if (ask !== 'nothing') this.#send(node, 'nothing');
+    // An unresponsive peer is running again. Only a reply proves that it is reachable, and the next retry may be half a minute away.
+    if (this.#polls.has(node) && !this.#isResponsive(node)) this.#send(node, 'answer');
     if (ask !== 'nothing' && !this.#peerAddresses.has(node)) this.#clients.set(node, this.context.now());
     if (learned) this.#propagate(ask === 'nothing' ? undefined : node);
     else this.#updateGauges();
