@@ -61,6 +61,14 @@ test('a learner with the answer of few and the state of most is not told that it
   expect(told).toEqual([]);
 });
 
+test.each(['xabc', 'abxc'])('the digests of a node that is not a member raise no alarm and hide none, in the order %s', (order) => {
+  const { answers, told, report } = comparing('c');
+  for (const node of order) answers.onDigests(node, { first: 0, digests: [node === 'x' ? 1 : 2], state: node === 'x' ? '' : 's' });
+  expect(told).toEqual([]);
+  report(1, [2, ''], [2, ''], [1, '']);
+  expect(told).toMatchObject([{ from: 1, most: 'answered otherwise' }]);
+});
+
 test('a node counts as alone no longer once it is known to hold the same, or says that it goes on', () => {
   const { answers, gauges } = comparing('a');
   answers.onDigests('a', { first: 0, digests: [2], state: 's' });

@@ -34,7 +34,7 @@ export class LearnerDigestTable {
 
   constructor(private readonly roster: Pick<Roster, 'learners'>) {}
 
-  /** Stores a report, and compares it with the reports of each other learner. */
+  /** Stores a report, and compares it with those of the other learners. Nodes that have left or not yet joined are not compared. */
   add(node: string, { first, digests, state }: ResultDigests): readonly DigestComparison[] {
     const at = first + digests.length;
     const before = this.#byLearner.get(node);
@@ -46,7 +46,9 @@ export class LearnerDigestTable {
     const earlier = (before?.states ?? []).filter((known) => known.at !== at || known.digest === state || state === '');
     const states = [...earlier.slice(1 - MAX_STATE_DIGESTS), ...(state === '' ? [] : [{ at, digest: state }])];
     this.#byLearner.set(node, { first: at - all.length, digests: all, states });
-    const others = [...this.#byLearner].filter(([other]) => other !== node);
+    const { learners } = this.roster;
+    if (!learners.includes(node)) return [];
+    const others = [...this.#byLearner].filter(([other]) => other !== node && learners.includes(other));
     return others.map(([, known]) => {
       const otherState = stateOf(known, at);
       const isKnown = otherState !== undefined && state !== '';
