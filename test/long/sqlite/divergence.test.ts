@@ -22,7 +22,7 @@ const items = (nameOf: (name: string) => string, schema = 'CREATE TABLE items (i
 
 const same = items((name) => name);
 
-test('a node that keeps writing other rows than most is repaired twice and then stops, though its answers are the same', async () => {
+test('a node that keeps writing other rows than the majority is repaired twice and then stops, although its results are the same', async () => {
   const { nodes, said } = await nodesWith(
     same,
     same,
@@ -36,8 +36,8 @@ test('a node that keeps writing other rows than most is repaired twice and then 
   }
   expect(await a.of(same).add('pen', PATIENT)).toBe(1);
   await expect(failure).resolves.toMatchObject({ code: 'ANSWERED_ALONE' });
-  expect(await a.of(same).add('ink')).toBe(1);
-  expect(await a.of(same).count()).toBe(4);
+  expect(await a.of(same).add('ink', PATIENT)).toBe(1);
+  expect(await a.of(same).count(undefined, PATIENT)).toBe(4);
   expect(a.status().groups.sqlite?.engine).toMatch(/^SQLite 3\.\d+\.\d+$/);
 });
 
@@ -67,19 +67,19 @@ test.each([
   await expect.poll(() => said.join()).toContain('serves again');
 });
 
-test('an operator is told of rows that come from a clock or chance', async () => {
+test('rows that depend on a clock or randomness are reported in the log', async () => {
   const chance = items((name) => `${name} ${Math.random()}`);
   const { nodes, said } = await nodesWith(chance, chance, chance);
-  await (nodes[0] as RunningNode).of(chance).add('pen');
-  await expect.poll(() => said.join('\n'), { timeout: 60_000 }).toMatch(/a, b, c all diverged from each other at slot.*randomness/);
+  await (nodes[0] as RunningNode).of(chance).add('pen', PATIENT);
+  await expect.poll(() => said.join('\n')).toMatch(/a, b, c all diverged from each other at slot.*randomness/);
   expect(nodes.map((node) => node.status().state)).toEqual(['running', 'running', 'running']);
 });
 
-test('a node whose schema differs is repaired, and one that only wrote it otherwise is not', async () => {
+test('a node whose schema differs is repaired, and one that only formats it differently is not', async () => {
   const written = items((name) => name, 'create table if not exists [items] (\n  "id" integer primary key, -- counted\n  name text\n)');
   const larger = items((name) => name, 'CREATE TABLE items (id INTEGER PRIMARY KEY, name TEXT, price INTEGER)');
   const { nodes, said } = await nodesWith(same, written, larger);
-  await (nodes[0] as RunningNode).of(same).add('pen');
+  await (nodes[0] as RunningNode).of(same).add('pen', PATIENT);
   await expect.poll(() => said.join()).toContain('serves again');
   expect(said.filter((line) => line.includes('sets its state aside'))).toEqual([expect.stringContaining('differently from a and b')]);
   expect(nodes.map((node) => node.status().state)).toEqual(['running', 'running', 'running']);
@@ -95,17 +95,19 @@ const uniqueIn = (columns: string, format: number) =>
 
 test.each([7, 8, 9])('in format %i, a node whose edited constraint replaces rows is repaired before it serves them', async (format) => {
   const [original, edited] = [uniqueIn('name, id', format), uniqueIn('name', format)];
-  const { nodes } = await nodesWith(original, original, edited);
+  const { nodes, said } = await nodesWith(original, original, edited);
   for (let i = 0; i < 2; i++) await nodes[0]?.of(original).add('pen', PATIENT);
   expect(await nodes[2]?.of(edited).count(undefined, PATIENT)).toBe(2);
+  await expect.poll(() => said.join()).toContain('serves again');
 });
 
 test('an edited constraint is also noticed if the database has only ever run statements', async () => {
   const original = sqliteDatabase({ from: uniqueIn('name, id', 9) });
   const edited = sqliteDatabase({ from: uniqueIn('name', 9) });
-  const { nodes } = await nodesWith(original, original, edited);
+  const { nodes, said } = await nodesWith(original, original, edited);
   await nodes[0]?.of(original).execute("INSERT INTO items VALUES (1, 'pen'), (2, 'pen')", [], PATIENT);
   expect((await nodes[2]?.of(edited).execute('SELECT count(*) FROM items', [], PATIENT))?.values).toEqual([[2]]);
+  await expect.poll(() => said.join()).toContain('serves again');
 });
 
 test('replicas compare the stored values, and not the text of statements', () => {
