@@ -90,7 +90,7 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
   /** The log slot of the most recently applied command, or -1 before the first. */
   #slot = -1;
   /** The slot after the last call of a named write function, or after the first command, which builds on this program's `schema`. */
-  #namedCallsEnd = 0;
+  #verificationEnd = 0;
   /** The last slot that ran a migration or named calls, rather than being answered from stored results. */
   #executedSlot = -1;
   #isFormat9 = false;
@@ -113,7 +113,7 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
     );
     if (rules !== NO_FUNCTIONS)
       this.verification = {
-        end: () => this.#namedCallsEnd,
+        end: () => this.#verificationEnd,
         checksum: (next) => (next < this.#database.progress.found ? undefined : this.#database.checksum),
         slotDigest: (slot) => (slot === this.#executedSlot ? this.#database.checksum : undefined),
         setFormat: (format) => {
@@ -261,7 +261,7 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
   apply(command: Command, at: At): EncodedReply {
     const db = this.#database;
     if (db.failure !== undefined) throw db.failure;
-    if (isNamed(command) || db.progress.next === 0) this.#namedCallsEnd = at.index + 1;
+    if (isNamed(command) || db.progress.next === 0) this.#verificationEnd = at.index + 1;
     if (at.index < db.progress.found) {
       const storedResult = db.progress.replayedResult(at.index);
       if (storedResult !== undefined) return new EncodedReply(storedResult);
