@@ -34,7 +34,7 @@ const partsOf = (choice: Choice): { readonly lines: readonly string[]; readonly 
     lines: [
       `${choice.protocol}(),`,
       'counter,',
-      ...(leaders ? ['// The first available node in this list becomes the leader.', `election(() => ${list(leaders)}),`] : []),
+      ...(leaders ? ['// Elections prefer these nodes as the leader, in this order.', `election(() => ${list(leaders)}),`] : []),
       ...(quorums ? [`quorums(counts({ phase1: ${quorums.phase1}, phase2: ${quorums.phase2} })),`] : []),
     ],
     imported: {
