@@ -11,16 +11,17 @@ const list = group('list', multiPaxos(), stateMachine(() => ({
 })));
 const node = await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), memoryStorage(), list);
 const client = node.of(list);
-const add = () => client.submit(50_000);
+const options = { deadline: 60_000 };
+const add = () => client.submit(50_000, options);
 try {
   // As from sockets: with turns of the event loop between.
   for (;;) await add().then(() => new Promise(setImmediate));
 } catch (error) {
   console.log(error.code);
 }
-console.log((await client.query('length')) > 50 ? 'reads go on' : 'it was refused too early');
-await client.submit(0);
-while (await add().then(() => false, () => true)) await client.query('length');
+console.log((await client.query('length', options)) > 50 ? 'reads go on' : 'it was refused too early');
+await client.submit(0, options);
+while (await add().then(() => false, () => true)) await client.query('length', options);
 console.log('there is room again');
 process.exit();
 `;

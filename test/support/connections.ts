@@ -137,7 +137,8 @@ export const testConnections = ({ started, probe, helloOfB }: Wire): void => {
     expect(a.transport.send('b', bytes('for later'))).toBe(true);
     await a.transport.stop();
     const statuses = await lastValueFrom(a.status$.pipe(toArray()));
-    expect(statuses.filter(({ status }) => status !== 'listening')).toEqual([]);
+    // Like any absent peer, b is reported as disconnected after a while.
+    expect(statuses.filter(({ status }) => status !== 'listening' && status !== 'disconnected')).toEqual([]);
   });
 
   test('it says where it listens, also where any free port was asked for', async () => {
