@@ -48,9 +48,10 @@ export const checkConvergence = async (addresses: readonly ListenAddress[], time
   const deadline = performance.now() + timeoutMs;
   let lastStates = '';
   while (performance.now() < deadline) {
-    const states = await Promise.all(addresses.map(stateOf));
+    const results = await Promise.allSettled(addresses.map(stateOf));
+    const states = results.map((result) => (result.status === 'fulfilled' ? result.value : (result.reason as Error).message));
     lastStates = states.join(' | ');
-    if (new Set(states).size === 1) return { what, ok: true, found: states[0]! };
+    if (results.every(({ status }) => status === 'fulfilled') && new Set(states).size === 1) return { what, ok: true, found: states[0]! };
     await sleep(50);
   }
   return { what, ok: false, found: lastStates };
@@ -63,8 +64,6 @@ const stateOf = async (address: ListenAddress): Promise<string> => {
     const digest = await redis.call('DEBUG', 'DIGEST');
     const { keys } = parseInfo(await redis.info());
     return `${digest}, ${keys} keys`;
-  } catch (error) {
-    return (error as Error).message;
   } finally {
     redis.disconnect();
   }
