@@ -1,9 +1,9 @@
 import { cpSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 
-/** What is in a directory, with all that tells one state of a file from another. */
+/** Lists all files below a directory, with the attributes that a write changes. */
 const listing = (directory: string): string =>
-  readdirSync(directory)
+  readdirSync(directory, { recursive: true, encoding: 'utf8' })
     .sort()
     .map((name) => {
       const { ino, size, mtimeNs } = statSync(join(directory, name), { bigint: true });
