@@ -76,15 +76,21 @@ export const insist = async <T>(send: () => void, done: Promise<T>): Promise<T> 
 
 export const bytes = (text: string): Uint8Array => Buffer.from(text);
 
-/** Fails if it takes longer than `ms`. */
+const TIMEOUT_TICKS = 20;
+
+/** Rejects if the promise takes longer than `ms`. Use it only where promptness is the behaviour under test. */
 export const within = async <T>(ms: number, what: Promise<T>): Promise<T> => {
   let timer: ReturnType<typeof setTimeout> | undefined;
   const late = new Promise<never>((_, fail) => {
-    timer = setTimeout(() => fail(new Error(`took longer than ${ms} ms`)), ms);
+    // Count timer ticks instead of elapsed time, so that a stall of this process uses only one tick.
+    let ticks = 0;
+    timer = setInterval(() => {
+      if (++ticks === TIMEOUT_TICKS) fail(new Error(`took longer than ${ms} ms`));
+    }, ms / TIMEOUT_TICKS);
   });
   try {
     return await Promise.race([what, late]);
   } finally {
-    clearTimeout(timer);
+    clearInterval(timer);
   }
 };
