@@ -99,7 +99,7 @@ test('a leader is not ready after SIGTERM, and hands over leadership', async () 
   expect(answers.slice(answers.indexOf(503))).not.toContain(200);
   expect(await ending.code).toBe(0);
   expect(await client.incr('k')).toBe(1);
-  await expect.poll(() => leader(other)).not.toBe(first);
+  await expect.poll(() => leader(other)).toBeOneOf(IDS.filter((id) => id !== first));
   expect(ending.output).not.toContain('did not stop');
 });
 

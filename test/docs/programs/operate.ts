@@ -76,7 +76,7 @@ await place.remove();`,
       ].join('\n'),
       replace: { 'console.log': 'print' },
       after: `await done;
-while (a.members.list().length < 4) ${PAUSE}
+for (const end = Date.now() + 60_000; Date.now() < end && a.members.list().length < 4; ) ${PAUSE}
 export const told = [await d.of(counters).query('total'), a.members.list().map((member) => member.node)];
 for (const each of [a, b, c, d]) await each.stop();`,
       tells: [2, ['a', 'b', 'c', 'd']],
@@ -106,7 +106,7 @@ await place.remove();`,
         'const [, node = nodes[0]] = nodes;',
       ].join('\n'),
       after: `const roleCounts = () => node.members.list().map((member) => [member.node, member.roles.length]);
-while (roleCounts().join(' ') !== 'a,2 b,4 c,4 e,4') ${PAUSE}
+for (const end = Date.now() + 60_000; Date.now() < end && roleCounts().join(' ') !== 'a,2 b,4 c,4 e,4'; ) ${PAUSE}
 export const told = roleCounts();
 for (const each of nodes) await each.stop();`,
       tells: Object.entries({ a: 2, b: 4, c: 4, e: 4 }),
