@@ -122,10 +122,12 @@ const runDemo = async (store: TrialStore, { seconds, writers: count, protocol }:
   logStep(`${count} writers end`);
   const gapWithNone = journal.takeLongestGap();
 
+  // Wait for convergence first, because a read can time out on a node that is still catching up.
+  const convergence = await checkConvergence(addresses, 90_000);
   const checks: CheckResult[] = [
     await checkNoLostWrites(journal, store.redisAddresses.get(leader)!),
     await checkNoDuplicateWrites(journal, addresses[0]!),
-    await checkConvergence(addresses, 90_000),
+    convergence,
   ];
   console.log();
   printTable([
