@@ -1,46 +1,27 @@
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
+import { RunJournal } from './test/support/run-journal.js';
+import { byTier } from './test/support/tier.js';
 
 const source = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
 /**
- * The name of a test file determines how it runs:
+ * The name of a test file selects its project:
  *
- * - `x.test.ts` is quick, starts no process and changes nothing global, so it can share a worker process with other files;
- * - `x.apart.test.ts` has its own process;
- * - `x.long.test.ts`, like every file in `test/long`, is slow or needs the npm registry. Only `npm run test:long` runs it;
- * - `x.more.test.ts` and `x.apart.more.test.ts` run in both suites, with more cases in the long one (`test/support/histories.ts`).
+ * - `x.test.ts` (`quick`) is the only kind that `npm test` runs;
+ * - `x.slow.test.ts` (`slow`) computes for seconds or minutes;
+ * - `x.e2e.test.ts` (`e2e`) uses processes, servers or a browser, or changes global state.
+ *
+ * Each `e2e` file has its own process. The other files share processes, which saves loading the packages for each of them.
  */
-const ALL = ['test/**/*.test.ts'];
-const APART = ['test/**/*.apart.test.ts', 'test/**/*.apart.more.test.ts'];
-const LONG = ['test/long/**/*.test.ts', 'test/**/*.long.test.ts'];
-const MORE = ['test/**/*.more.test.ts'];
-/**
- * Long tests that only `npm run test:deep` runs, so that CI stays within its time limit on two cores. They cover parts that rarely change.
- * `npm test` still runs the short form of each `.more` file.
- */
-const DEEP = [
-  'test/core/specification/formation.long.test.ts',
-  'test/long/package-managers.test.ts',
-  'test/bench/bench.long.test.ts',
-  'test/docs/choose-a-protocol.long.test.ts',
-  'test/docs/simulation.more.test.ts',
-  'test/epaxos/load.long.test.ts',
-  'test/examples/scale.long.test.ts',
-  // The client settings in the store's README, under node failures. No other test covers them.
-  'test/long/recipes.test.ts',
-];
-const SETUP = ['test/support/nats-setup.ts', 'test/support/programs-setup.ts'];
-/** Tests that need a browser: `npm run test:browser`. */
-const BROWSER = ['test/browser/**/*.test.ts'];
-const NEVER = ['**/node_modules/**', '**/dist/**'];
-const MINUTE = 60_000;
-const LONG_RUN = {
-  env: { SYNOD_TESTS: process.env.SYNOD_TESTS ?? 'long' },
-  exclude: process.env.SYNOD_TESTS === 'deep' ? NEVER : [...DEEP, ...NEVER],
-  testTimeout: 10 * MINUTE,
-  hookTimeout: 10 * MINUTE,
-};
+const SLOW = 'test/**/*.slow.test.ts';
+const E2E = 'test/**/*.e2e.test.ts';
+const GENERATED = ['**/node_modules/**', '**/dist/**'];
+const MINUTE_MS = 60_000;
+/** Only a hung test reaches these timeouts: tests wait for events, however busy the machine is. */
+const QUICK_TIMEOUT_MS = 4 * MINUTE_MS;
+const LONG_TIMEOUT_MS = byTier(10, 120) * MINUTE_MS;
+const LONG_RUN = { exclude: GENERATED, testTimeout: LONG_TIMEOUT_MS, hookTimeout: LONG_TIMEOUT_MS };
 
 /**
  * With `--mode built`, which `npm test` and `npm run test:long` use, Node loads the build output directly. Vitest needs seconds to transform
@@ -79,38 +60,33 @@ export default defineConfig(({ mode }) => ({
   },
   test: {
     ...(mode === 'built' && { server: { deps: { external: [/\/(?:packages|examples)\/[\w-]+\/dist\//] } } }),
-    // Only a hung test reaches this timeout: tests wait for events, however busy the machine is.
-    testTimeout: 4 * MINUTE,
-    hookTimeout: 4 * MINUTE,
-    expect: { poll: { timeout: 3 * MINUTE } },
+    testTimeout: byTier(QUICK_TIMEOUT_MS, LONG_TIMEOUT_MS),
+    hookTimeout: QUICK_TIMEOUT_MS,
+    expect: { poll: { timeout: 3 * MINUTE_MS } },
     pool: 'forks',
     // More than there are cores, since many tests wait most of the time.
     maxWorkers: 3,
-    // Projects run in the order of their names, so the short files come last and keep the workers busy. A project does not inherit `mode`.
+    setupFiles: ['test/support/file-timer.ts'],
+    // `minimal` prints only failures and the summary. `default` adds a line per file, as progress.
+    reporters: [
+      process.env.npm_lifecycle_event === 'test' ? 'minimal' : 'default',
+      new RunJournal(process.env.SYNOD_TESTS_JOURNAL ?? source('.synod/test-times.tsv')),
+    ],
+    silent: 'passed-only',
+    // A project does not inherit `mode`.
     projects: [
-      {
-        extends: true,
-        mode,
-        test: {
-          name: 'apart',
-          include: APART,
-          exclude: NEVER,
-          globalSetup: SETUP,
-        },
-      },
-      { extends: true, mode, test: { name: 'together', include: ALL, exclude: [...APART, ...LONG, ...BROWSER, ...NEVER], isolate: false } },
-      { extends: true, test: { name: 'browser', include: BROWSER, exclude: NEVER, globalSetup: ['test/browser/site-setup.ts'] } },
+      { extends: true, mode, test: { name: 'quick', include: ['test/**/*.test.ts'], exclude: [SLOW, E2E, ...GENERATED], isolate: false } },
+      { extends: true, mode, test: { ...LONG_RUN, name: 'slow', include: [SLOW], isolate: false } },
       {
         extends: true,
         mode,
         test: {
           ...LONG_RUN,
-          name: 'long',
-          include: [...LONG, 'test/**/*.apart.more.test.ts'],
-          globalSetup: [...SETUP, 'test/support/servers-setup.ts'],
+          name: 'e2e',
+          include: [E2E],
+          globalSetup: ['test/support/nats-setup.ts', 'test/support/programs-setup.ts', 'test/support/servers-setup.ts'],
         },
       },
-      { extends: true, mode, test: { ...LONG_RUN, name: 'more', include: MORE, exclude: [...APART, ...LONG_RUN.exclude], isolate: false } },
     ],
   },
 }));

@@ -27,12 +27,12 @@ const browserPath = (): string => {
 };
 
 /** A history goes on with the frames of its page, and a busy machine draws few: only what hangs comes to that. */
-const PATIENT = 180_000;
+const LONG_DEADLINE = 180_000;
 
 /** A new page, until the test ends. `problems`: what it complained of. */
 export const visit = async (page: Page, url: string): Promise<{ page: Page; problems: string[] }> => {
   onTestFinished(() => page.close());
-  page.setDefaultTimeout(PATIENT);
+  page.setDefaultTimeout(LONG_DEADLINE);
   const problems: string[] = [];
   page.on('pageerror', (error) => problems.push(error.message));
   await page.goto(url);

@@ -11,7 +11,7 @@ const delivered = (s: Schedule, most: number): number => {
 test('decisions beyond one that nobody knows are told once, not again and again', () => {
   const s = new Schedule('A,B,C').submit('A', 'x').lose();
   // Larger than an answer.
-  s.submit('A', 'y'.repeat(300_000)).ask('preAccept', 'A', 'B').flow();
+  s.submit('A', 'y'.repeat(300_000)).ask('preAccept', 'A', 'B').deliverAll();
   s.fire('B', 'tell', 'acceptor');
   expect(delivered(s, 1000)).toBeLessThan(10);
 });

@@ -4,7 +4,7 @@ import { EVERY_KEY, epaxos, type Keys } from '@synod/epaxos';
 import { checkedKeys } from '@synod/epaxos/simulation';
 import { expect, onTestFinished, test } from 'vitest';
 import { valueMachine } from '../../packages/core/src/replication/values/value-machine.js';
-import { PATIENT } from '../support/single-node.js';
+import { LONG_DEADLINE } from '../support/single-node.js';
 
 interface Transfer {
   readonly from: string;
@@ -31,9 +31,9 @@ const tried = async (keys: Keys<Transfer, string>, ...transfers: readonly Transf
   onTestFinished(() => node.stop());
   const client = node.of(accounts);
   try {
-    await client.query('x', PATIENT);
-    for (const transfer of transfers) await client.submit(transfer, PATIENT);
-    return `x has ${await client.query('x', PATIENT)}`;
+    await client.query('x', LONG_DEADLINE);
+    for (const transfer of transfers) await client.submit(transfer, LONG_DEADLINE);
+    return `x has ${await client.query('x', LONG_DEADLINE)}`;
   } catch (error) {
     return String(error);
   }

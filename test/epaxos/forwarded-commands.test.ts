@@ -154,7 +154,7 @@ test('an outcome that was meant for an earlier life of the guest is not taken fo
 
 test('a query that nobody waits for any more is neither kept for a host nor asked again', () => {
   // A has lost its data, so others lead for it.
-  const s = new Schedule('A,B,C').restart('A', 'lost').flow();
+  const s = new Schedule('A,B,C').restart('A', 'lost').deliverAll();
   const sentAgain = (): readonly string[] => {
     s.lose().now += 2e9;
     s.fire('A', 'tooLate', 'leader').fire('A', 'resend', 'leader');

@@ -18,14 +18,14 @@ const take = (s: Schedule, executed: Prefixes = [0, 0, 0], beyond: readonly numb
 };
 
 test('a state that comes when the node has executed more than it holds is not taken over', () => {
-  const s = new Schedule('A,B,C').submit('A', 'x').flow();
+  const s = new Schedule('A,B,C').submit('A', 'x').deliverAll();
   take(s);
   expect(s.executed.get('A')).toEqual(['x']);
 });
 
 test('a state is not taken over that lacks what the node has executed and forgotten', () => {
   const s = new Schedule('A,B,C', { snapshot: 1 });
-  for (const command of ['x', 'y', 'z']) s.submit('A', command).flow();
+  for (const command of ['x', 'y', 'z']) s.submit('A', command).deliverAll();
   s.says('B', 'A', 'acceptor', { kind: 'progress', committed: [3, 0, 0], saved: [3, 0, 0] });
   expect(s.gauges('A', 'acceptor').kept).toBe(1);
   take(s, [0, 1, 0]);
@@ -49,7 +49,7 @@ test('a read waits until the node has executed what it must see', () => {
   s.read('A', (count) => counts.push(count)).deliver('survey', 'A', 'B,C');
   s.deliver('surveyed', 'B,C', 'A');
   expect(counts).toEqual([]);
-  s.flow().fire('A', 'tell', 'acceptor').flow().fire('A', 'tell', 'acceptor').flow();
+  s.deliverAll().fire('A', 'tell', 'acceptor').deliverAll().fire('A', 'tell', 'acceptor').deliverAll();
   expect(counts).toEqual([1]);
 });
 
@@ -75,7 +75,7 @@ test('nor does it begin to ask about one until that is on its disk', () => {
   const s = new Schedule('A,B,C').submit('B', 'x');
   s.deliver('preAccept', 'B', 'A');
   take(s, [0, 1, 0]);
-  s.see('A').lose().flow();
+  s.see('A').lose().deliverAll();
   s.fire('A', 'resend', 'leader');
   expect(s.gauges('A', 'leader').open).toBe(0);
 });
@@ -84,6 +84,6 @@ test('a query whose instance another node has executed is asked again: it change
   const counts: number[] = [];
   const s = new Schedule('A,B,C').read('A', (count) => counts.push(count), ['one', 'other']);
   take(s, [1, 0, 0]);
-  s.flow();
+  s.deliverAll();
   expect(counts).toEqual([0]);
 });

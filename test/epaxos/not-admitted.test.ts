@@ -26,7 +26,7 @@ test('an acceptor relays no decision until it is admitted, since it may be runni
   expect(s.executed.get('C')).toEqual(['x']);
   expect(answersOfC(s)).toEqual([]);
   s.take(({ message }) => message.kind === 'progress');
-  expect(answersOfC(s.flow())).toEqual(['commit']);
+  expect(answersOfC(s.deliverAll())).toEqual(['commit']);
 });
 
 test('an acceptor reports no snapshot until it is admitted', () => {
@@ -37,6 +37,6 @@ test('an acceptor reports no snapshot until it is admitted', () => {
     return (report?.message as Progress | undefined)?.saved;
   };
   expect(reported()).toEqual([0, 0, 0]);
-  s.flow();
+  s.deliverAll();
   expect(reported()).toEqual([1, 0, 0]);
 });

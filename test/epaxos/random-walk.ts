@@ -86,7 +86,7 @@ export const wander = (
     members.every(
       (node) => s.gauges(node, 'acceptor').undecided === 0 && s.executed.get(node)?.length === s.executed.get(members[0] as string)?.length,
     );
-  do s.live(1000);
+  do s.runFor(1000);
   while (!isDone() && s.now < end);
   const [first = [], ...others] = s.executed.values();
   for (const other of others)

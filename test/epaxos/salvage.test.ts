@@ -30,7 +30,7 @@ test.each([
   ['a snapshot and what came since', 2],
 ])('what a node has executed is read from %s, and what it does not know to be decided is counted', (_, snapshot) => {
   const s = new Schedule('A,B,C', { snapshot });
-  for (const command of ['x', 'y', 'z']) s.submit('A', command).flow();
+  for (const command of ['x', 'y', 'z']) s.submit('A', command).deliverAll();
   s.submit('A', 'open');
   const left = s.left('A');
   const { query, next, leftOut } = read(left);
@@ -38,7 +38,7 @@ test.each([
 });
 
 test('the data of several nodes are not put together', () => {
-  const s = new Schedule('A,B,C').submit('A', 'x').flow();
+  const s = new Schedule('A,B,C').submit('A', 'x').deliverAll();
   const salvage = new StateSalvage(machine());
   salvage.add(s.left('A'));
   expect(() => salvage.add(s.left('B'))).toThrow(ConfigurationError);

@@ -15,7 +15,7 @@ describe('the fast path', () => {
     expect(s.executed.get('A')).toEqual([]);
     s.ask('preAccept', 'A', 'D');
     expect(s.executed.get('A')).toEqual(['x']);
-    s.flow();
+    s.deliverAll();
     expect(everywhere(s)).toEqual(['x']);
   });
 
@@ -25,7 +25,7 @@ describe('the fast path', () => {
     expect(s.executed.get('A')).toEqual([]);
     s.ask('preAccept', 'A', 'C,D');
     expect(s.executed.get('A')).toEqual([]);
-    s.flow();
+    s.deliverAll();
     expect(everywhere(s)).toHaveLength(2);
   });
 });
@@ -43,15 +43,15 @@ test('S7.1: of two accepted proposals the one of the later vote is proposed, how
   s.deliver('accept', 'B', 'A', 'acceptor');
   s.lose();
   // C and A promise twice before anything is proposed again: C starts again each time, or it would go on with what it had begun.
-  s.restart('C').flow().see('C').deliver('prepare', 'C', 'A', 'acceptor');
-  s.lose().restart('C').flow().see('C').ask('prepare', 'C', 'A');
+  s.restart('C').deliverAll().see('C').deliver('prepare', 'C', 'A', 'acceptor');
+  s.lose().restart('C').deliverAll().see('C').ask('prepare', 'C', 'A');
   const picks = s.picks.filter(({ instance }) => instance === x);
   expect(picks).toMatchObject([
     { rule: 'begun', dependencies: alone },
     { rule: 'begun', dependencies: alone },
     { rule: 'accepted', dependencies: afterY },
   ]);
-  s.live(20_000);
+  s.runFor(20_000);
   expect(everywhere(s).toSorted()).toEqual(['x', 'y']);
 });
 
@@ -59,7 +59,7 @@ test('S7.2: of two commands that begin at once, one depends on the other, and al
   const s = new Schedule('A,B,C,D,E').submit('A', 'x').submit('E', 'y');
   s.deliver('preAccept', 'A', 'B,C');
   s.deliver('preAccept', 'E', 'D');
-  s.flow();
+  s.deliverAll();
   expect(everywhere(s).toSorted()).toEqual(['x', 'y']);
 });
 
@@ -78,12 +78,12 @@ describe('an owner that committed on the fast path, and died before anybody hear
     expect(s.picks).toMatchObject([{ instance: 0, rule: 'fast', dependencies: [0, 0, 0, 0, 0] }]);
     s.ask('accept', 'C', 'D,E');
     expect(s.executed.get('C')).toEqual(['x']);
-    s.live(5000);
+    s.runFor(5000);
     expect(everywhere(s)).toEqual(['x', 'y']);
   });
 
   test('S7.4: says so when it is back, and is asked', () => {
-    const s = committed().restart('A').live(0).lose().see('C');
+    const s = committed().restart('A').runFor(0).lose().see('C');
     s.deliver('prepare', 'C', 'A', 'acceptor');
     s.deliver('commit', 'A', 'C');
     expect(s.executed.get('C')).toEqual(['x']);
@@ -95,7 +95,7 @@ describe('S7.5', () => {
   test('three commands that wait for each other are executed in the same order everywhere', () => {
     const s = new Schedule('A,B,C').submit('A', 'x').submit('B', 'y').submit('C', 'z');
     s.ask('preAccept', 'A', 'B').ask('preAccept', 'B', 'C').ask('preAccept', 'C', 'A');
-    s.flow();
+    s.deliverAll();
     expect(everywhere(s).toSorted()).toEqual(['x', 'y', 'z']);
     expect(s.largestCircle).toBe(3);
   });
@@ -112,7 +112,7 @@ describe('S7.5', () => {
     s.wire.push(...late);
     s.deliver('preAccept', 'A', 'C', 'acceptor');
     expect(s.onWire()).toContain('C→A.leader refused');
-    s.live(20_000);
+    s.runFor(20_000);
     expect(everywhere(s).toSorted()).toEqual(['x', 'y']);
   });
 });

@@ -43,12 +43,12 @@ test('an owner does not commit on the fast path what it has promised to somebody
   s.see('C').deliver('prepare', 'C', 'A', 'acceptor');
   s.deliver('preAccepted', 'B,C', 'A');
   expect(s.executed.get('A')).toEqual([]);
-  s.live(20_000);
+  s.runFor(20_000);
   for (const node of 'ABC') expect(s.executed.get(node)).toEqual(['x']);
 });
 
 test('an acceptor that has lost its data does not say what a read must wait for', () => {
-  const s = new Schedule('A,B,C').submit('A', 'x').flow().restart('B', 'lost').lose();
+  const s = new Schedule('A,B,C').submit('A', 'x').deliverAll().restart('B', 'lost').lose();
   s.read('A', () => {}).deliver('survey', 'A', 'B');
   expect(from(s, 'B').map(({ kind }) => kind)).not.toContain('surveyed');
 });
@@ -65,7 +65,7 @@ test('whoever was refused for a higher promise asks at a higher ballot the next 
 test('a snapshot does not count any more once its node has lost its data', () => {
   const kept = (...toldByB: readonly (readonly number[])[]): unknown => {
     const s = new Schedule('A,B,C', { snapshot: 4 });
-    for (let i = 0; i < 6; i++) s.submit('A', `x${i}`).flow();
+    for (let i = 0; i < 6; i++) s.submit('A', `x${i}`).deliverAll();
     for (const saved of toldByB) s.says('B', 'A', 'acceptor', { kind: 'progress', committed: [6, 0, 0], saved });
     return s.say('A', 'acceptor', { kind: 'saved', executed: [6, 0, 0] }).gauges('A', 'acceptor').kept;
   };
@@ -75,7 +75,7 @@ test('a snapshot does not count any more once its node has lost its data', () =>
 
 test('a decision that comes late does not bring back what is forgotten', () => {
   const s = new Schedule('A,B,C', { snapshot: 1 });
-  for (let i = 0; i < 6; i++) s.submit('A', `x${i}`).flow();
+  for (let i = 0; i < 6; i++) s.submit('A', `x${i}`).deliverAll();
   const late = s.submit('A', 'late').take(({ message }) => message.kind === 'preAccept');
   s.says('B', 'A', 'acceptor', { kind: 'progress', committed: [6, 0, 0], saved: [6, 0, 0] });
   const { kept } = s.gauges('A', 'acceptor');

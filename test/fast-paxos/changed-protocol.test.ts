@@ -13,7 +13,7 @@ import {
 } from '@synod/core';
 import { fastMajority, fastPaxos, fastSynod } from '@synod/fast-paxos';
 import { expect, test } from 'vitest';
-import { PATIENT } from '../support/single-node.js';
+import { LONG_DEADLINE } from '../support/single-node.js';
 
 const adder = state({ initial: { n: 0 }, apply: (value) => ++value.n, query: (value) => value.n });
 
@@ -39,7 +39,7 @@ test.each<[before: Deployment, after: Deployment]>([
       DEPLOYMENTS[deployment],
     );
   const first = await start(before);
-  await first.of(DEPLOYMENTS[before]).submit({}, PATIENT);
+  await first.of(DEPLOYMENTS[before]).submit({}, LONG_DEADLINE);
   await first.stop();
   await expect(start(after)).rejects.toMatchObject({
     name: 'ConfigurationError',
@@ -49,7 +49,7 @@ test.each<[before: Deployment, after: Deployment]>([
     ),
   });
   const again = await start(before);
-  expect(await again.of(DEPLOYMENTS[before]).query({}, PATIENT)).toBe(1);
+  expect(await again.of(DEPLOYMENTS[before]).query({}, LONG_DEADLINE)).toBe(1);
   await again.stop();
 });
 
@@ -60,10 +60,10 @@ test('a node that has voted by single-decree Fast Paxos refuses to go on by the 
   const start = (decree: typeof quick) =>
     startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), memoryStorage(storage), decree);
   const first = await start(quick);
-  await first.of(quick).propose('one', PATIENT);
+  await first.of(quick).propose('one', LONG_DEADLINE);
   await first.stop();
   await expect(start(slow)).rejects.toMatchObject({ code: 'CHANGED_ACCEPTORS' });
   const again = await start(quick);
-  expect(await again.of(quick).learn(PATIENT)).toBe('one');
+  expect(await again.of(quick).learn(LONG_DEADLINE)).toBe('one');
   await again.stop();
 });

@@ -60,7 +60,7 @@ export const KEYS = { current: 'k', keys: { k: new Uint8Array(32).fill(7) } };
 /** The clocks of all nodes are ten years ahead. */
 export const CLOCK_OFFSET_MS = 10 * 365 * 24 * 3_600_000;
 /** Only a call that hangs reaches this deadline. */
-export const PATIENT = { deadline: 180_000 };
+export const LONG_DEADLINE = { deadline: 180_000 };
 
 export const echo = actor<{ kind: 'ping' }, { kind: 'pong' }>({
   name: 'echo',
@@ -132,7 +132,7 @@ export class Cluster {
       this.ledger,
       ...this.otherLogs,
       ...(this.row.groups === 'one' ? [] : [GROUPS.cells]),
-      ...(this.hasThreads(self) ? [threads(1, MODULE, { timeout: PATIENT.deadline })] : []),
+      ...(this.hasThreads(self) ? [threads(1, MODULE, { timeout: LONG_DEADLINE.deadline })] : []),
       GROUPS.parent,
       echo,
       logger({ debug: () => {}, info: log, warn: log, error: log }),
@@ -169,12 +169,12 @@ export class Cluster {
     this.total += this.version === 1 ? 1 : 100;
     return this.node(name)
       .of(this.ledger)
-      .submit({ id: this.#payments++, amount: 1 }, PATIENT);
+      .submit({ id: this.#payments++, amount: 1 }, LONG_DEADLINE);
   }
 
   read(name: string, options?: QueryOptions): Promise<number> {
     return this.node(name)
       .of(this.ledger)
-      .query('total', { ...PATIENT, ...options });
+      .query('total', { ...LONG_DEADLINE, ...options });
   }
 }

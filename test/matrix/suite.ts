@@ -2,11 +2,11 @@ import { backupCopy, colocated, restoreNode } from '@synod/core';
 import { decryptedStream, encryptedStream } from '@synod/encryption';
 import { firstValueFrom } from 'rxjs';
 import { expect, vi } from 'vitest';
-import { CLOCK_OFFSET_MS, type Cluster, echo, GROUPS, KEYS, type Observed, PATIENT } from './cluster.js';
+import { CLOCK_OFFSET_MS, type Cluster, echo, GROUPS, KEYS, LONG_DEADLINE, type Observed } from './cluster.js';
 
 type Step = (cluster: Cluster) => Promise<void>;
 
-const eventually = <T>(check: () => T | Promise<T>): Promise<T> => vi.waitFor(check, { timeout: PATIENT.deadline, interval: 20 });
+const eventually = <T>(check: () => T | Promise<T>): Promise<T> => vi.waitFor(check, { timeout: LONG_DEADLINE.deadline, interval: 20 });
 
 /** EPaxos and Speculative Paxos have no leader, versions, change feed, backups or membership changes. The suite checks how they refuse. */
 const hasAllFeatures = ({ row }: Cluster): boolean => row.protocol === 'multiPaxos' || row.protocol === 'fastPaxos';
@@ -22,8 +22,8 @@ const expectTotalEverywhere = async (cluster: Cluster): Promise<void> => {
 const expectOtherLogs = async (cluster: Cluster, name: string): Promise<void> => {
   if (cluster.row.groups === 'one') return;
   const node = cluster.node(name);
-  expect(await node.of(GROUPS.orders).query('ada', 'total', PATIENT)).toBe(5);
-  expect(await node.of(GROUPS.shop).count(undefined, PATIENT)).toBe(1);
+  expect(await node.of(GROUPS.orders).query('ada', 'total', LONG_DEADLINE)).toBe(5);
+  expect(await node.of(GROUPS.shop).count(undefined, LONG_DEADLINE)).toBe(1);
   expect(await node.of(GROUPS.locks).lock('door', async () => 'opened')).toBe('opened');
 };
 
@@ -32,9 +32,9 @@ const calls: Step = async (cluster) => {
   expect(totals.toSorted()).toEqual(cluster.founders.map((_, i) => i + 1));
   if (cluster.row.groups === 'one') return;
   const node = cluster.node('a');
-  expect(await node.of(GROUPS.orders).submit('ada', { id: 0, amount: 5 }, PATIENT)).toBe(5);
-  expect(await node.of(GROUPS.shop).book('12A', PATIENT)).toBe(1);
-  expect(await node.of(GROUPS.cells).setOnce('key', 'value', PATIENT)).toMatchObject({ value: 'value' });
+  expect(await node.of(GROUPS.orders).submit('ada', { id: 0, amount: 5 }, LONG_DEADLINE)).toBe(5);
+  expect(await node.of(GROUPS.shop).book('12A', LONG_DEADLINE)).toBe(1);
+  expect(await node.of(GROUPS.cells).setOnce('key', 'value', LONG_DEADLINE)).toMatchObject({ value: 'value' });
   await expectOtherLogs(cluster, 'b');
 };
 
@@ -46,10 +46,10 @@ const reads: Step = async (cluster) => {
 
 const parts: Step = async (cluster) => {
   const [node, observed] = [cluster.node('b'), cluster.observed.get('b') as Observed];
-  expect(await node.of(cluster.ledger).query('time', PATIENT)).toBeGreaterThan(Date.now() + CLOCK_OFFSET_MS / 2);
+  expect(await node.of(cluster.ledger).query('time', LONG_DEADLINE)).toBeGreaterThan(Date.now() + CLOCK_OFFSET_MS / 2);
   expect(observed.log).toContainEqual(expect.stringContaining(`acceptor runs in ${cluster.row.threads ? 'a worker' : 'the main thread'}`));
   expect(observed.log.filter((line) => line.includes('the main thread runs'))).toEqual([]);
-  expect(await node.of(echo).ask({ kind: 'ping' }, PATIENT)).toEqual({ kind: 'pong' });
+  expect(await node.of(echo).ask({ kind: 'ping' }, LONG_DEADLINE)).toEqual({ kind: 'pong' });
   await Promise.all([firstValueFrom(node.trace$), cluster.pay('b')]);
   expect([...observed.metrics]).toEqual(expect.arrayContaining(['turn', 'sync']));
   await eventually(async () => expect((await fetch(`${observed.operatorUrl}/readyz`)).status).toBe(200));
@@ -107,7 +107,7 @@ const versions: Step = async (cluster) => {
 };
 
 const membership: Step = async (cluster) => {
-  const change = () => cluster.node('a').members.change({ add: ['new'], remove: ['c'] }, PATIENT);
+  const change = () => cluster.node('a').members.change({ add: ['new'], remove: ['c'] }, LONG_DEADLINE);
   if (!hasAllFeatures(cluster)) return expect(change()).rejects.toMatchObject({ code: 'FIXED_MEMBERS' });
   await cluster.start('new', { self: 'new', join: ['a', 'b'] });
   await change();
@@ -117,7 +117,7 @@ const membership: Step = async (cluster) => {
   await expectTotalEverywhere(cluster);
   await expectOtherLogs(cluster, 'new');
   if (cluster.row.groups === 'several')
-    expect(await cluster.node('new').of(GROUPS.cells).read('key', PATIENT)).toMatchObject({ value: 'value' });
+    expect(await cluster.node('new').of(GROUPS.cells).read('key', LONG_DEADLINE)).toMatchObject({ value: 'value' });
 };
 
 const backupAndRestore: Step = async (cluster) => {

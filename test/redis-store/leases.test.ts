@@ -3,7 +3,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { parseConfig } from '../../packages/redis-store/src/config.js';
 import { startStoreOn } from '../../packages/redis-store/src/start-store-node.js';
 import { STORE_COMMANDS } from '../../packages/redis-store/src/store/commands.js';
-import { PATIENCE } from '../support/probe.js';
+import { WAIT_TIMEOUT_MS } from '../support/probe.js';
 
 type Command = NonNullable<ReturnType<typeof STORE_COMMANDS.get>>;
 const [SET, GET] = ['SET', 'GET'].map((name) => STORE_COMMANDS.get(name)!) as [Command, Command];
@@ -21,7 +21,7 @@ test('the leader holds a lease if configured, and all nodes read the latest writ
     // A group that is asked for nothing rests, and has none.
     await stores[0]!.client.query([{ command: GET, args: ['key'] }]);
     expect(stores.filter(({ node }) => node.status().groups.kv?.lease === true)).toHaveLength(1);
-  }, PATIENCE);
+  }, WAIT_TIMEOUT_MS);
   for (let i = 0; i < 30; i++) {
     await stores[i % 3]!.client.submit([{ command: SET, args: ['key', `${i}`] }]);
     for (const { client } of stores) expect(await client.query([{ command: GET, args: ['key'] }])).toEqual([`${i}`]);

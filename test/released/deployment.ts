@@ -51,7 +51,7 @@ const groupsOf = () => ({
 });
 
 /** A busy machine takes its time. */
-const PATIENT = { deadline: 60_000 };
+const LONG_DEADLINE = { deadline: 60_000 };
 
 const call = (name: string, ...args: readonly string[]): Call => ({ command: STORE_COMMANDS.get(name)!, args });
 
@@ -79,32 +79,33 @@ export class Deployment {
   async write(life: number): Promise<void> {
     const [a, b, c] = this.nodes;
     for (let i = 0; i < 40; i++) {
-      await a.of(this.groups.log).submit({ add: i }, PATIENT);
-      await b.of(this.groups.fastLog).submit({ add: 2 * i }, PATIENT);
-      await c.of(this.groups.register).change(`k${i % 4}`, (value) => (value ?? 0) + i, undefined, PATIENT);
+      await a.of(this.groups.log).submit({ add: i }, LONG_DEADLINE);
+      await b.of(this.groups.fastLog).submit({ add: 2 * i }, LONG_DEADLINE);
+      await c.of(this.groups.register).change(`k${i % 4}`, (value) => (value ?? 0) + i, undefined, LONG_DEADLINE);
       const calls = [call('SET', `key:${life}:${i}`, `value ${i} ü`), call('INCRBY', `count:${i % 5}`, `${i}`)];
       const far = [call('SET', `far:${i}`, 'hello', 'PXAT', '4102444800000'), call('APPEND', 'text', `${i},`)];
-      for (const stored of [this.groups.store, this.groups.fastStore]) await a.of(stored).submit([...calls, { transaction: far }], PATIENT);
+      for (const stored of [this.groups.store, this.groups.fastStore])
+        await a.of(stored).submit([...calls, { transaction: far }], LONG_DEADLINE);
     }
-    await a.of(this.groups.decree).propose('alpha', PATIENT);
-    await b.of(this.groups.fastDecree).propose('beta', PATIENT);
+    await a.of(this.groups.decree).propose('alpha', LONG_DEADLINE);
+    await b.of(this.groups.fastDecree).propose('beta', LONG_DEADLINE);
   }
 
   /** All that it holds. */
   async read(): Promise<object> {
     const [a, b, c] = this.nodes;
     const contentOf = async (stored: typeof this.groups.store | typeof this.groups.fastStore): Promise<object> => {
-      const ask = async (asked: Call): Promise<Reply> => (await c.of(stored).query([asked], PATIENT))[0]!;
+      const ask = async (asked: Call): Promise<Reply> => (await c.of(stored).query([asked], LONG_DEADLINE))[0]!;
       const [, keys] = (await ask(call('SCAN', '0', 'COUNT', '10000'))) as [string, string[]];
       const values = (await ask(call('MGET', ...keys.sort()))) as string[];
       return Object.fromEntries(keys.map((key, i) => [key, values[i]]));
     };
     return {
-      log: await b.of(this.groups.log).query('total', PATIENT),
-      fastLog: await c.of(this.groups.fastLog).query('total', PATIENT),
-      decree: await c.of(this.groups.decree).learn(PATIENT),
-      fastDecree: await a.of(this.groups.fastDecree).learn(PATIENT),
-      register: await Promise.all(['k0', 'k1', 'k2', 'k3'].map((key) => a.of(this.groups.register).read(key, PATIENT))),
+      log: await b.of(this.groups.log).query('total', LONG_DEADLINE),
+      fastLog: await c.of(this.groups.fastLog).query('total', LONG_DEADLINE),
+      decree: await c.of(this.groups.decree).learn(LONG_DEADLINE),
+      fastDecree: await a.of(this.groups.fastDecree).learn(LONG_DEADLINE),
+      register: await Promise.all(['k0', 'k1', 'k2', 'k3'].map((key) => a.of(this.groups.register).read(key, LONG_DEADLINE))),
       store: await contentOf(this.groups.store),
       fastStore: await contentOf(this.groups.fastStore),
     };

@@ -6,7 +6,7 @@ import { Acceptors, commandsOf, hashOf } from './acceptors.js';
 const [x, y] = commandsOf('xy') as [Command, Command];
 
 describe('an acceptor that has the state after x and y, and has forgotten these', () => {
-  const forgetful = (): Acceptors => new Acceptors('ABC').takesOver('C', 'xy').flow();
+  const forgetful = (): Acceptors => new Acceptors('ABC').takesOver('C', 'xy').deliverAll();
 
   test('tells what came of them, and does not execute them again', () => {
     const nodes = forgetful();

@@ -58,7 +58,7 @@ describe('a leader', () => {
 
   test('that is alone does not trace what is chosen before it is durable', () => {
     const events: TraceEvent['event'][] = [];
-    expect(new Acceptors('A', events).executes('A', 'x').live(100).gauges('A', 'acceptor').chosen).toBe(1);
+    expect(new Acceptors('A', events).executes('A', 'x').runFor(100).gauges('A', 'acceptor').chosen).toBe(1);
     expect(events).not.toContain('choose');
   });
 });

@@ -100,7 +100,7 @@ export const wander = (seed: number, { nodes, commands, steps, tail }: Walk): vo
   for (const node of members) submit(node);
   const end = s.now + 60_000;
   const texts = (): Set<string> => new Set([...lists.values()].map(({ text }) => text));
-  do s.live(500);
+  do s.runFor(500);
   while ((texts().size > 1 || !last.every((command) => told.has(command))) && s.now < end);
   const [text = '', other] = texts();
   if (other !== undefined) throw new Error(`EventualProgress: one has ${text}, another ${other}`);

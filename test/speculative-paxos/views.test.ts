@@ -191,6 +191,6 @@ test('an acceptor neither persists nor tells anything before the state that it t
   nodes.says('A', 'C', 'acceptor', { kind: 'facts', first: 2, before: hashOf('yz'), commands: commandsOf('x') });
   nodes.fire('C', 'watch', 'acceptor');
   expect([persisted(), nodes.onWire()]).toEqual([0, untilDurable]);
-  nodes.flow().executes('C', 'x');
+  nodes.deliverAll().executes('C', 'x');
   expect(persisted()).toBe(1);
 });

@@ -7,7 +7,7 @@ import { firstValueFrom, ReplaySubject, timeout } from 'rxjs';
 import { filter } from 'rxjs/operators';
 import { onTestFinished } from 'vitest';
 import { isFree } from '../../packages/redis-store/src/cluster/reserve-ports.js';
-import { PATIENCE } from './probe.js';
+import { WAIT_TIMEOUT_MS } from './probe.js';
 
 export { freePorts } from '../../packages/redis-store/src/cluster/reserve-ports.js';
 
@@ -55,7 +55,7 @@ export const run = (program: string, ...flags: readonly string[]): Program => {
       await firstValueFrom(
         lines$.pipe(
           filter((said) => said === line),
-          timeout(PATIENCE),
+          timeout(WAIT_TIMEOUT_MS),
         ),
       );
     },

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { findNatsServer, HOW_TO_GET_NATS_SERVER } from '../../packages/redis-store/src/cluster/find-program.js';
 import { directory, freePorts } from './machine.js';
-import { PATIENCE } from './probe.js';
+import { WAIT_TIMEOUT_MS } from './probe.js';
 
 /** A server of the test's own, on a port of the loopback interface, killed at the test's end. */
 export interface NatsServer {
@@ -22,7 +22,7 @@ export interface NatsServer {
 const ready = (server: ChildProcess): Promise<void> =>
   new Promise((resolve, reject) => {
     let log = '';
-    const timer = setTimeout(() => reject(new Error(`nats-server was not ready within ${PATIENCE} ms:\n${log}`)), PATIENCE);
+    const timer = setTimeout(() => reject(new Error(`nats-server was not ready within ${WAIT_TIMEOUT_MS} ms:\n${log}`)), WAIT_TIMEOUT_MS);
     server.stderr!.setEncoding('utf8').on('data', (text: string) => {
       log = (log + text).slice(-10_000);
       if (!log.includes('Server is ready')) return;

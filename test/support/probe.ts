@@ -4,7 +4,7 @@ import { defaultIfEmpty, filter, map } from 'rxjs/operators';
 import { onTestFinished } from 'vitest';
 
 /** ms. No wait of a test is longer; far more than a busy machine needs. */
-export const PATIENCE = 60_000;
+export const WAIT_TIMEOUT_MS = 60_000;
 
 /** A transport whose frames and statuses are kept from the start, and which the test's end stops. */
 export interface Probe<T extends Transport = Transport> {
@@ -26,7 +26,7 @@ export const probing = <T extends Transport>(transport: T): Probe<T> => {
 
 /** The first frames, once there are `count`. */
 export const frames = (from: Probe, count = 1): Promise<Uint8Array[]> =>
-  firstValueFrom(from.frames$.pipe(take(count), toArray(), timeout(PATIENCE)));
+  firstValueFrom(from.frames$.pipe(take(count), toArray(), timeout(WAIT_TIMEOUT_MS)));
 
 export const texts = async (from: Probe, count = 1): Promise<string[]> =>
   (await frames(from, count)).map((frame) => Buffer.from(frame).toString());
@@ -36,7 +36,7 @@ export const heard = (from: Probe, text: string): Promise<Uint8Array> =>
   firstValueFrom(
     from.frames$.pipe(
       filter((frame) => Buffer.from(frame).toString() === text),
-      timeout(PATIENCE),
+      timeout(WAIT_TIMEOUT_MS),
     ),
   );
 
@@ -57,7 +57,7 @@ export const told = <S extends TransportStatus['status']>(
       filter((event) => event.status === status),
       map((event) => event as Status<S>),
       filter(which),
-      timeout(PATIENCE),
+      timeout(WAIT_TIMEOUT_MS),
     ),
   );
 

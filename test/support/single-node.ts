@@ -17,7 +17,7 @@ import {
 import { expect, onTestFinished } from 'vitest';
 
 export const ALONE = { self: 'a', cluster: colocated(['a']) };
-export const PATIENT = { deadline: 60_000 };
+export const LONG_DEADLINE = { deadline: 60_000 };
 
 /** Multi-Paxos that elects a leader quickly. */
 export const quickPaxos = () => multiPaxos({ election: { least: 150, most: 500 } });
@@ -35,7 +35,7 @@ export const upgradeToVersion2 = (node: Node, group: Group<Pick<LogClient, 'upgr
     .poll(() =>
       node
         .of(group)
-        .upgrade(PATIENT)
+        .upgrade(LONG_DEADLINE)
         .then(() => node.status().groups[group.name]?.version),
     )
     .toBe(2);

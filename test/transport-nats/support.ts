@@ -4,7 +4,7 @@ import { type Probe as AnyProbe, probing } from '../support/probe.js';
 
 export { directory, freePorts, run } from '../support/machine.js';
 export { type NatsServer, natsServer, natsServerAt, runningNatsCluster, runningNatsServer } from '../support/nats-server.js';
-export { bytes, frames, heard, insist, PATIENCE, texts, told, within } from '../support/probe.js';
+export { bytes, frames, heard, insist, texts, told, WAIT_TIMEOUT_MS, within } from '../support/probe.js';
 
 export const NODES = ['a', 'b', 'c'];
 

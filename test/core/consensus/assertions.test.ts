@@ -4,7 +4,7 @@ import { NEVER } from 'rxjs';
 import { describe, expect, test } from 'vitest';
 import { DurabilityGate, PendingWrites } from '../../../packages/core/src/actor/durability-gate.js';
 import { NO_BALLOT } from '../../../packages/core/src/consensus/ballot.js';
-import { Transcript } from './scripted-cluster.js';
+import { ScriptedCluster } from './scripted-cluster.js';
 import { AcceptorBench, addressOf, ballotOf, entryOf } from './synod.js';
 
 const failure = (invariant: string): Error =>
@@ -23,9 +23,11 @@ describe('a failed assertion stops', () => {
   });
 
   test('a learner that receives another entry for an executed slot', () => {
-    const cluster = Transcript.led('A');
+    const cluster = ScriptedCluster.withLeader('A');
     const caughtUp = { kind: 'caughtUp', first: 1, entries: [entryOf('y')], commit: 2 } as Message;
-    expect(() => cluster.send('A→B', 'learner', 'learner', caughtUp).flow()).toThrow(failure('a chosen slot never changes its value'));
+    expect(() => cluster.send('A→B', 'learner', 'learner', caughtUp).deliverAll()).toThrow(
+      failure('a chosen slot never changes its value'),
+    );
   });
 
   test('an acceptor that a plug-in asks to vote below its promise', () => {

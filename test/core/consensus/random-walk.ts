@@ -1,6 +1,6 @@
 import { colocated } from '@synod/core';
 import { multiPaxosInvariants, SeededRandom } from '@synod/core/simulation';
-import { Transcript } from './scripted-cluster.js';
+import { ScriptedCluster } from './scripted-cluster.js';
 
 /** What happens on the way. */
 export interface Walk {
@@ -22,7 +22,7 @@ const SMALL = {
 /** Of what lies on the wire, one of so many of the oldest comes next. */
 const NEAR = 10;
 
-class Wandering extends Transcript {
+class Wandering extends ScriptedCluster {
   /** One of the oldest messages arrives, and perhaps not only once; or it is lost. */
   stray(random: SeededRandom, lost: number, doubled: number): void {
     const all = this.wire.take('*→*');
@@ -44,7 +44,7 @@ export const wander = (seed: number, { nodes, commands, steps, reads }: Walk): v
   const topology = colocated(members);
   const settings = { ...SMALL, ...(reads && { reads: 'lease' as const }) };
   const t = new Wandering({ topology, options: settings, newcomers: [], invariants: multiPaxosInvariants({ topology, settings }) });
-  t.form().elect('A').flow();
+  t.form().elect('A').deliverAll();
   const up = new Set(members);
   const asked = new Map<number, string>();
   /** What somebody was told last. */
@@ -92,7 +92,7 @@ export const wander = (seed: number, { nodes, commands, steps, reads }: Walk): v
   const lists = () => members.map((node) => String(t.applied(node)));
   const isDone = (): boolean => last.every((ticket) => places.has(ticket)) && new Set(lists()).size === 1;
   for (let tries = 0; tries < 100 && !isDone(); tries++) {
-    t.live(200);
+    t.runFor(200);
     hear();
   }
   const [text = '', other] = new Set(lists());

@@ -36,7 +36,7 @@ export const NOON = 1_800_000_000_000;
  * says to another lies on the wire until the script delivers, loses or goes on holding it, and time moves only when the script
  * says so. Within a node everything happens at once. A checker watches all of it.
  */
-export class Transcript extends ScriptedWire {
+export class ScriptedCluster extends ScriptedWire {
   readonly scheduler = new VirtualScheduler();
   readonly events: (NodeEvent & { node: string })[] = [];
   readonly checker: Checker;
@@ -81,18 +81,18 @@ export class Transcript extends ScriptedWire {
 
   /** All nodes know each other; nobody leads. */
   form(): this {
-    return this.flow();
+    return this.deliverAll();
   }
 
   /** A cluster that `leader` leads, with a session open for each of `clients`, and everything known everywhere. */
-  static led(leader: string, clients: readonly string[] = [leader], setting: Setting = {}): Transcript {
-    const transcript = new Transcript(setting).form().elect(leader).flow();
+  static withLeader(leader: string, clients: readonly string[] = [leader], setting: Setting = {}): ScriptedCluster {
+    const transcript = new ScriptedCluster(setting).form().elect(leader).deliverAll();
     for (const client of clients) transcript.submit(client, `hello from ${client}`);
-    return transcript.flow().commit().flow().tellTime(leader);
+    return transcript.deliverAll().commit().deliverAll().sendLogTime(leader);
   }
 
   /** All that may lead hear the log time, as from a later heartbeat of the leader. */
-  tellTime(leader: string): this {
+  sendLogTime(leader: string): this {
     const time = Number(this.gauges(leader, 'learner').logTime);
     for (const node of this.#topology.playing('leader'))
       if (node !== leader) this.send(`${leader}→${node}`, 'leader', 'leader', { kind: 'logTime', time } as Message);
@@ -140,7 +140,7 @@ export class Transcript extends ScriptedWire {
   /** It lives again, and every acceptor that is up has this life on record. */
   restart(node: string): this {
     if (this.#lives.has(node)) this.crash(node);
-    return this.start(node).flowOnly(`${node}→*`, 'enrol').flowOnly(`*→${node}`, 'enrolled');
+    return this.start(node).deliverPending(`${node}→*`, 'enrol').deliverPending(`*→${node}`, 'enrolled');
   }
 
   /** The node comes back under its name with an empty disk. */
@@ -178,9 +178,9 @@ export class Transcript extends ScriptedWire {
   }
 
   /** Time goes by while everything among these nodes is delivered at once; what goes elsewhere is lost. */
-  live(ms: number, ...nodes: string[]): this {
+  runFor(ms: number, ...nodes: string[]): this {
     for (const end = this.scheduler.now() + ms; this.scheduler.now() < end; ) {
-      this.wait(Math.min(5, end - this.scheduler.now())).flow(...nodes);
+      this.wait(Math.min(5, end - this.scheduler.now())).deliverAll(...nodes);
       this.lose('*→*');
     }
     return this;

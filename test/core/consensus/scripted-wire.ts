@@ -20,7 +20,7 @@ export abstract class ScriptedWire {
   }
 
   /** Delivers what lies on this link of these kinds, if anything does. */
-  flowOnly(link: Link, ...kinds: string[]): this {
+  deliverPending(link: Link, ...kinds: string[]): this {
     return this.release(this.wire.take(link, kinds));
   }
 
@@ -64,7 +64,7 @@ export abstract class ScriptedWire {
   }
 
   /** Delivers everything among these nodes (all, unless named), and what follows from it, until nothing is left to say. Fails if that never is. */
-  flow(...nodes: string[]): this {
+  deliverAll(...nodes: string[]): this {
     for (let left = MOST_AT_ONCE; left > 0; left--) {
       const envelope = this.wire.next(nodes);
       if (envelope === undefined) return this;

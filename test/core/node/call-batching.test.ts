@@ -1,6 +1,6 @@
 import { colocated, MemoryNetwork, memoryStorage, memoryTransport, startNode } from '@synod/core';
 import { expect, test } from 'vitest';
-import { PATIENT } from '../../support/single-node.js';
+import { LONG_DEADLINE } from '../../support/single-node.js';
 import { counters } from './cluster.js';
 
 test('calls from several connections in one event loop iteration share one log entry', async () => {
@@ -8,16 +8,16 @@ test('calls from several connections in one event loop iteration share one log e
   const node = await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), memoryStorage(), counter);
   try {
     const client = node.of(counter);
-    await client.submit({ add: 1 }, PATIENT);
+    await client.submit({ add: 1 }, LONG_DEADLINE);
     const applied = (): number => node.status().groups.counters?.applied ?? 0;
     const before = applied();
     // Each callback has a turn of its own, with its microtasks, as the data of each socket has.
     const calls = Array.from(
       { length: 50 },
-      () => new Promise((resolve) => setImmediate(() => resolve(client.submit({ add: 1 }, PATIENT)))),
+      () => new Promise((resolve) => setImmediate(() => resolve(client.submit({ add: 1 }, LONG_DEADLINE)))),
     );
     await Promise.all(calls);
-    expect([await client.query('total', PATIENT), applied() - before]).toEqual([51, 1]);
+    expect([await client.query('total', LONG_DEADLINE), applied() - before]).toEqual([51, 1]);
   } finally {
     await node.stop();
   }

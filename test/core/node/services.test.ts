@@ -1,7 +1,7 @@
 import { MemoryNetwork, memoryStorage, memoryTransport, type Node, service, startNode } from '@synod/core';
 import { EMPTY, throwError } from 'rxjs';
 import { expect, test } from 'vitest';
-import { PATIENT } from '../../support/single-node.js';
+import { LONG_DEADLINE } from '../../support/single-node.js';
 import { Cluster, colocatedOne, counters as counterGroup, follow } from './cluster.js';
 
 /** A part that tells what it is called for, and in which state the node is then. */
@@ -41,7 +41,7 @@ test('a service may leave while its node still serves, and cannot keep it from i
   const leaving = service((node) => ({
     start: () => EMPTY,
     leave: async () => {
-      said.push(`the state is ${node.status().state}, and the total ${await node.of(counters).submit({ add: 2 }, PATIENT)}`);
+      said.push(`the state is ${node.status().state}, and the total ${await node.of(counters).submit({ add: 2 }, LONG_DEADLINE)}`);
       throw new Error('nobody is there');
     },
     stop: () => {

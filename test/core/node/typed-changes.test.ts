@@ -11,7 +11,7 @@ import {
 } from '@synod/core';
 import { epaxos } from '@synod/epaxos';
 import { expect, test } from 'vitest';
-import { PATIENT } from '../../support/single-node.js';
+import { LONG_DEADLINE } from '../../support/single-node.js';
 
 const ledger = {
   initial: { total: 0, notes: [] as string[] },
@@ -27,9 +27,9 @@ test('the change feed of a replicated value yields each command with its name an
   const value = replicated(ledger);
   const parts = [memoryTransport(new MemoryNetwork()), memoryStorage()];
   const node = await startNode({ self: 'a', cluster: colocated(['a']) }, ...parts, value);
-  await node.of(value).add(2, PATIENT);
-  await node.of(value).note('two', PATIENT);
-  await node.of(value).clear(undefined, PATIENT);
+  await node.of(value).add(2, LONG_DEADLINE);
+  await node.of(value).note('two', LONG_DEADLINE);
+  await node.of(value).clear(undefined, LONG_DEADLINE);
   const heard: string[] = [];
   for await (const { command, result } of node.of(logOf(value)).changes()) {
     const told: number | boolean | undefined = result ?? undefined;
@@ -48,7 +48,7 @@ test('the change feed of a replicated value yields each command with its name an
   }
   expect(heard).toEqual(['2.0 2', 'TWO', '1']);
   // As before: any call by name.
-  expect(await node.of(value.group).submit(['add', 1], PATIENT)).toBe(1);
+  expect(await node.of(value.group).submit(['add', 1], LONG_DEADLINE)).toBe(1);
   await node.stop();
 });
 
@@ -67,9 +67,9 @@ test('a replicated value may be one of EPaxos, whose keys are those of its calls
   const start = (self: string) =>
     startNode({ self, cluster: colocated(['a', 'b']) }, memoryTransport(network), memoryStorage(), shop, plain);
   const [a, b] = await Promise.all([start('a'), start('b')]);
-  expect(await a.of(shop).add(['tea', 2], PATIENT)).toBe(2);
-  expect(await b.of(shop).count('tea', PATIENT)).toBe(2);
-  expect(await b.of(plain).add(3, PATIENT)).toBe(3);
+  expect(await a.of(shop).add(['tea', 2], LONG_DEADLINE)).toBe(2);
+  expect(await b.of(shop).count('tea', LONG_DEADLINE)).toBe(2);
+  expect(await b.of(plain).add(3, LONG_DEADLINE)).toBe(3);
   expect(a.status().groups.replicated?.protocol).toBe('epaxos/1');
   await Promise.all([a.stop(), b.stop()]);
 });

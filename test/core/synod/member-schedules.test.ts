@@ -69,7 +69,7 @@ class Following extends ScriptedRoles {
   #live(ms: number): this {
     for (let i = 0; i < ms; i += 10) {
       this.take(({ from, to }) => from.node !== to.node && [from.node, to.node].includes('A'));
-      this.live(10);
+      this.runFor(10);
     }
     return this;
   }
@@ -92,7 +92,7 @@ describe('a proposer that hears of two changes of members at once', () => {
     if (other !== undefined) s.propose('B', other);
     s.change('a1', 'a2', 'b3').change('a1', 'b2', 'b3').tell();
     for (const said of late) s.hand(said);
-    s.live(20_000).propose('C', 'z').live(20_000);
+    s.runFor(20_000).propose('C', 'z').runFor(20_000);
     expect([s.told.get('A'), s.told.get('C')]).toEqual([other ?? 'x', other ?? 'x']);
   });
 
@@ -107,7 +107,7 @@ describe('a proposer that hears of two changes of members at once', () => {
     s.propose('B', 'y');
     s.change('a1', 'a2', 'b3').change('a1', 'b2', 'b3');
     for (const said of late) s.hand(said);
-    s.live(20_000).tell().propose('C', 'z').live(20_000);
+    s.runFor(20_000).tell().propose('C', 'z').runFor(20_000);
     expect([s.told.get('A'), s.told.get('B'), s.told.get('C')]).toEqual(['y', 'y', 'y']);
   });
 });

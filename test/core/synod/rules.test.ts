@@ -68,7 +68,7 @@ test('a proposer does not believe in a ballot that no honest node can have come 
   const s = new Schedule({ proposers: ['A'] });
   s.propose('A', 'x').lose();
   const nack: Nack = { kind: 'nack', ballot: { round: 1, node: 'A' }, promised: { round: 2 ** 40, node: 'A' } };
-  s.says('a1', 'A', 'proposer', nack).fire('A', 'backOff').flow();
+  s.says('a1', 'A', 'proposer', nack).fire('A', 'backOff').deliverAll();
   expect(s.told.get('A')).toBe('x');
 });
 

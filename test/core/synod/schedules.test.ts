@@ -23,7 +23,7 @@ describe('the single-decree Synod', () => {
     // Nobody else hears of that, and then it is forgotten by one of the two who voted, and by whoever counted.
     s.lose().restart('a1', 'lost').restart('A').lose();
     s.say('C', 'learner', { kind: 'watch' } as never);
-    s.live(60_000);
+    s.runFor(60_000);
     expect(s.told.get('C')).toBe('x');
   });
 
@@ -34,7 +34,7 @@ describe('the single-decree Synod', () => {
     expect(voted(s, 'A', 'a1,a2')).toEqual(['accepted', 'accepted']);
     expect(s.chosen).toBe('x');
     expect(s.told.get('A')).toBe('x');
-    s.flow();
+    s.deliverAll();
     expect([...s.told]).toEqual(expect.arrayContaining(['A', 'B', 'C', 'D'].map((node) => [node, 'x'])));
   });
 
@@ -45,8 +45,8 @@ describe('the single-decree Synod', () => {
     voted(s, 'A', 'a1');
     const old = s.wire.filter(({ message }) => message.kind === 'accept');
     expect(old).toHaveLength(2);
-    s.lose().restart('A').flow();
-    s.propose('A', 'y').flow();
+    s.lose().restart('A').deliverAll();
+    s.propose('A', 'y').deliverAll();
     expect(s.gauges('A', 'proposer').ballot).toBe('2.A');
     expect(s.chosen).toBe('x');
     s.wire.push(...old);
@@ -55,8 +55,8 @@ describe('the single-decree Synod', () => {
 
   test('S1.1: a proposer that lost its data begins no ballot, and its client is served by another', () => {
     const s = new Schedule();
-    s.restart('A', 'lost').flow();
-    s.propose('A', 'x').live(3000);
+    s.restart('A', 'lost').deliverAll();
+    s.propose('A', 'x').runFor(3000);
     expect(s.gauges('A', 'proposer')).toMatchObject({ phase: 'idle', ballot: '⊥' });
     expect(s.told.get('A')).toBe('x');
   });
@@ -98,7 +98,7 @@ describe('the single-decree Synod', () => {
       [one, other] = [other, one];
     }
     expect(s.chosen).toBeUndefined();
-    s.live(10_000);
+    s.runFor(10_000);
     expect(s.chosen).toBeDefined();
     expect([s.told.get('A'), s.told.get('B')]).toEqual([s.chosen, s.chosen]);
   });
@@ -136,7 +136,7 @@ describe('the single-decree Synod', () => {
     s.deliver('accept', 'C', 'a2');
     // All of these votes, two of them for x, come to every learner.
     s.wire = [...votes, ...s.wire.filter(({ message, to }) => message.kind === 'accepted' && to.role === 'learner')];
-    s.flow();
+    s.deliverAll();
     expect(s.told).toEqual(new Map());
     expect(s.chosen).toBeUndefined();
     s.propose('D', 'w');
@@ -164,7 +164,7 @@ describe('the single-decree Synod', () => {
     expect(voted(s, 'C', 'a3')).toEqual(['accepted']);
     expect(s.gauges('a3', 'acceptor').promised).toBe('1.C');
     expect(voted(s, 'B', 'a3')).toEqual(['nack']);
-    s.restart('a3').flow();
+    s.restart('a3').deliverAll();
     expect(s.gauges('a3', 'acceptor')).toMatchObject({ promised: '1.C', voted: '1.C' });
   });
 
@@ -252,7 +252,7 @@ describe('the single-decree Synod', () => {
     s.wire.push(...vote, ...vote);
     s.answers('A');
     s.wire = s.wire.filter(({ message }) => message.kind === 'accepted');
-    s.flow();
+    s.deliverAll();
     expect(s.told).toEqual(new Map());
   });
 
@@ -284,7 +284,7 @@ describe('the single-decree Synod', () => {
     const s = new Schedule();
     s.propose('A', 'x').propose('A', 'y');
     expect(s.gauges('A', 'learner').callers).toBe(2);
-    s.flow();
+    s.deliverAll();
     expect(s.gauges('A', 'learner').callers).toBe(0);
   });
 });

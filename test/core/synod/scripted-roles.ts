@@ -69,7 +69,7 @@ export class ScriptedRoles {
     this.#book = new AddressBook(Object.keys(roles));
     for (const [node, played] of Object.entries(roles)) for (const role of played) this.#start(node, role);
     // Acceptors are formed, and who owns ballots knows what they promised: nothing.
-    this.live(1000).lose();
+    this.runFor(1000).lose();
   }
 
   /** The client of this node says this to a role of it. */
@@ -123,7 +123,7 @@ export class ScriptedRoles {
   }
 
   /** Delivers everything, and what follows from it. */
-  flow(): this {
+  deliverAll(): this {
     for (let said = this.wire.shift(); said !== undefined; said = this.wire.shift()) this.#hand(said.from, said.to, said.message);
     return this;
   }
@@ -135,8 +135,8 @@ export class ScriptedRoles {
   }
 
   /** Lets time go by, with everything delivered at once. */
-  live(ms: number): this {
-    this.flow();
+  runFor(ms: number): this {
+    this.deliverAll();
     for (const end = this.now + ms; ; ) {
       const next = this.#nextTimer();
       if (next === undefined || next.at > end) {
@@ -146,7 +146,7 @@ export class ScriptedRoles {
       this.now = Math.max(this.now, next.at);
       next.played.timers.delete(next.name);
       next.played.handlers[next.message.kind]?.(next.message, next.address);
-      this.flow();
+      this.deliverAll();
     }
   }
 

@@ -15,7 +15,7 @@ import { simulatedThreads } from '@synod/core/simulation';
 import { ContainerModule } from 'inversify';
 import { EMPTY, throwError } from 'rxjs';
 import { expect, test } from 'vitest';
-import { PATIENT } from '../../support/single-node.js';
+import { LONG_DEADLINE } from '../../support/single-node.js';
 
 const counters = () =>
   group(
@@ -43,7 +43,7 @@ test('a group that the threads do not have runs beside callers', async () => {
     there,
     simulatedThreads(2, there),
   );
-  expect([await node.of(here).submit(2, PATIENT), await node.of(there).submit('add', PATIENT)]).toEqual([2, 1]);
+  expect([await node.of(here).submit(2, LONG_DEADLINE), await node.of(there).submit('add', LONG_DEADLINE)]).toEqual([2, 1]);
   await node.stop();
 });
 

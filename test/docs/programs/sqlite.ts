@@ -4,7 +4,7 @@ import { ADDRESSES, TEST_PLACES } from '../snippets.js';
 /** A node with a table of seats, for an ORM. */
 const SHOP_WITH_SEATS = `import { colocated, MemoryNetwork, memoryStorage, memoryTransport, startNode } from '@synod/core';
 import { sqliteDatabase } from '@synod/sqlite';
-import { buildDriver } from '../../long/sqlite/driver.js';
+import { buildDriver } from '../../sqlite/driver.js';
 buildDriver();
 const shop = sqliteDatabase();
 const node = await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), memoryStorage(), shop);
@@ -29,7 +29,7 @@ export const SQLITE_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
   'packages/sqlite/README.md': [
     {
       before: [
-        "import { buildDriver } from '../../long/sqlite/driver.js';",
+        "import { buildDriver } from '../../sqlite/driver.js';",
         TEST_PLACES.replace('peers =', 'endpoints ='),
         ADDRESSES,
         'buildDriver();',
@@ -53,7 +53,7 @@ export const SQLITE_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
         "import { colocated, MemoryNetwork, memoryStorage, memoryTransport, startNode } from '@synod/core';",
         "import { sqliteDatabase } from '@synod/sqlite';",
         "import { fileStorage } from '@synod/storage-file';",
-        "import { buildDriver } from '../../long/sqlite/driver.js';",
+        "import { buildDriver } from '../../sqlite/driver.js';",
         "import { places } from '../../docs/addresses.js';",
         'buildDriver();',
         'const shop = sqliteDatabase();',
@@ -78,7 +78,7 @@ export const SQLITE_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
     schemaWith(['seat', 'who']),
     {
       before: [
-        "import { buildDriver } from '../../long/sqlite/driver.js';",
+        "import { buildDriver } from '../../sqlite/driver.js';",
         TEST_PLACES.replace('peers =', 'endpoints ='),
         ADDRESSES,
         'buildDriver();',
@@ -103,7 +103,7 @@ export const SQLITE_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
         "import { colocated, MemoryNetwork, memoryStorage, memoryTransport, startNode } from '@synod/core';",
         "import { sqliteDatabase } from '@synod/sqlite';",
         "import { sqliteTable, text } from 'drizzle-orm/sqlite-core';",
-        "import { buildDriver } from '../../long/sqlite/driver.js';",
+        "import { buildDriver } from '../../sqlite/driver.js';",
         "import { places } from '../../docs/addresses.js';",
         'buildDriver();',
         'const place = await places();',

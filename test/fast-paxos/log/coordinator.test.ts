@@ -2,17 +2,18 @@ import { type Entry, EntryType, emptyEntry, type Message } from '@synod/core/con
 import { describe, expect, test } from 'vitest';
 import { CollisionRate } from '../../../packages/fast-paxos/src/log/collision-rate-policy.js';
 import type { FastPaxosMessage } from '../../../packages/fast-paxos/src/log/messages.js';
-import type { Transcript } from '../../core/consensus/scripted-cluster.js';
+import type { ScriptedCluster } from '../../core/consensus/scripted-cluster.js';
 import { everywhere, executed, FIVE, happened, opened } from './opened.js';
 
 const BALLOT = { round: 1, node: 'A' };
 const WINDOW = 16;
 const REQUEST = { kind: 'request', origin: 'B', session: 1, seq: 7, floor: 1, hops: 0, learner: '', payload: new Uint8Array(0) } as const;
 
-const chosen = (t: Transcript): number => Number(t.gauges('A', 'leader').chosen);
+const chosen = (t: ScriptedCluster): number => Number(t.gauges('A', 'leader').chosen);
 
 /** From somebody who is not what he should be. */
-const say = (t: Transcript, from: string, message: FastPaxosMessage): Transcript => t.send(`${from}→A`, 'proposer', 'leader', message);
+const say = (t: ScriptedCluster, from: string, message: FastPaxosMessage): ScriptedCluster =>
+  t.send(`${from}→A`, 'proposer', 'leader', message);
 
 describe('the window of a coordinator', () => {
   test('is full when something was proposed in its last slot, however little is in it', () => {
@@ -23,7 +24,7 @@ describe('the window of a coordinator', () => {
     // It waits for room, and is not proposed where nobody may vote, again and again.
     expect(t.traced.filter(({ event }) => event === 'lost')).toEqual([]);
     expect(t.onWire('A→*')).toEqual([]);
-    t.live(1000);
+    t.runFor(1000);
     expect(t.traced.filter(({ event, node, entry }) => event === 'apply' && node === 'A' && (entry as Entry).seq === 7)).toHaveLength(1);
   });
 
@@ -35,7 +36,7 @@ describe('the window of a coordinator', () => {
     for (let i = 0; i < 80 && chosen(t) === first; i++) {
       t.wait(5);
       sent.push(...t.onWire('A→*').filter((line) => line.includes('fastPropose')));
-      t.flow();
+      t.deliverAll();
     }
     expect(sent.toSorted()).toEqual(['A→B fastPropose', 'A→C fastPropose', 'A→D fastPropose', 'A→E fastPropose']);
   });
@@ -47,7 +48,7 @@ describe('the window of a coordinator', () => {
     t.send('C→D', 'proposer', 'acceptor', ahead as never);
     // So D is among those that confirm the read.
     const read = t.lose('*→*').mute('B,C→A', 'heard').query('C');
-    t.live(300);
+    t.runFor(300);
     expect(t.outcome(read)).toEqual(['hello from B']);
   });
 
@@ -83,8 +84,8 @@ describe('a coordinator', () => {
     t.submit('C', 'y');
     t.deliver('C→B,D,E', 'fastPropose').lose('*→*');
     t.tell('A', 'leader', { kind: 'learnerState', next: chosen(t), behind: 0, time: 0, deadline: t.scheduler.now() + 1 } as never);
-    t.wait(2).flow();
-    t.live(500);
+    t.wait(2).deliverAll();
+    t.runFor(500);
     expect(executed(t)).toEqual(everywhere('y'));
     expect(ticks()).toHaveLength(1);
   });
@@ -96,7 +97,7 @@ describe('a coordinator', () => {
     t.deliver('B→A', 'fastPropose').deliver('C→A', 'fastPropose').lose('*→*');
     t.tell('A', 'leader', { kind: 'fallBack', ballot: BALLOT, reason: 'told so' } as never);
     // No time goes by: nobody has become impatient.
-    t.flow();
+    t.deliverAll();
     expect(t.applied('A').slice(3)).toEqual(['x', 'y']);
     expect([t.outcome(x), t.outcome(y)]).toEqual([4, 5]);
   });
@@ -110,9 +111,9 @@ describe('a coordinator', () => {
     };
     vote(['B', 'C'], emptyEntry(EntryType.Tick, 0));
     vote(['D', 'E'], emptyEntry(EntryType.Noop, 0));
-    t.live(100);
+    t.runFor(100);
     expect([happened(t, 'fallBack'), t.gauges('A', 'leader').fast]).toEqual([true, false]);
-    t.live(250);
+    t.runFor(250);
     expect(t.gauges('A', 'leader').fast).toBe(true);
     t.tell('A', 'leader', { kind: 'fallBack', ballot: BALLOT, reason: 'told so late' } as Message);
     expect([t.leads('A'), t.gauges('A', 'leader').fast]).toEqual([true, true]);
@@ -123,10 +124,10 @@ describe('a coordinator', () => {
     t.mute('*→A', 'progress');
     const reasons = (): readonly unknown[] => t.traced.filter(({ event }) => event === 'fallBack').map(({ reason }) => reason);
     t.submit('B', 'x'.repeat(3000));
-    t.live(100);
+    t.runFor(100);
     expect(reasons()).toEqual([]);
     t.submit('B', 'x'.repeat(3000));
-    t.live(100);
+    t.runFor(100);
     expect(reasons()).toEqual(['the log is full']);
   });
 
@@ -137,12 +138,12 @@ describe('a coordinator', () => {
       const before = bytes();
       for (let i = 0; i < 4; i++) {
         t.submit('A', 'x'.repeat(1000));
-        t.flow();
+        t.deliverAll();
       }
       return Math.floor((bytes() - before) / 1000);
     };
     const open = grows();
-    t.tell('A', 'leader', { kind: 'fallBack', ballot: BALLOT, reason: 'told so' } as Message).flow();
+    t.tell('A', 'leader', { kind: 'fallBack', ballot: BALLOT, reason: 'told so' } as Message).deliverAll();
     expect([open, grows()]).toEqual([4, 4]);
   });
 
@@ -150,7 +151,7 @@ describe('a coordinator', () => {
     const t = opened(undefined, { patience: 5 }, undefined, {}, { recovery: () => undefined });
     for (const command of ['x1', 'x2']) t.submit('B', command);
     for (const command of ['y1', 'y2']) t.submit('C', command);
-    t.deliver('B→A,D', 'fastPropose').deliver('C→E', 'fastPropose').flow().live(400);
+    t.deliver('B→A,D', 'fastPropose').deliver('C→E', 'fastPropose').deliverAll().runFor(400);
     expect(t.traced.filter(({ event }) => event === 'fallBack')).toHaveLength(1);
     expect(t.applied('A')).toHaveLength(7);
   });
@@ -158,16 +159,16 @@ describe('a coordinator', () => {
   test('proposes the opening of a session again that lost its slot, though other openings are decided', () => {
     const t = opened();
     t.submit('D', 'hello');
-    t.flow().submit('C', 'y');
+    t.deliverAll().submit('C', 'y');
     t.deliver('C→B,D,E', 'fastPropose').hold('*→A', 'fastPropose', 'fastAccepted');
     const z = t.submit('E', 'z');
-    t.deliver('E→A', 'request').flow();
+    t.deliver('E→A', 'request').deliverAll();
     expect(t.outcome(z)).toEqual(expect.any(Number));
   });
 
   test('tells a proposer that no topology lists that its ballot is open, but not before it is', () => {
     const t = opened();
-    t.tell('A', 'leader', { kind: 'fallBack', ballot: BALLOT, reason: 'told so' } as Message).flow();
+    t.tell('A', 'leader', { kind: 'fallBack', ballot: BALLOT, reason: 'told so' } as Message).deliverAll();
     say(t, 'guest', { ...REQUEST, origin: 'guest' });
     expect([t.leads('A'), t.onWire('A→guest')]).toEqual([true, []]);
     t.wait(51);
@@ -177,11 +178,11 @@ describe('a coordinator', () => {
   test('tells such a proposer no more when it has been silent for ten seconds', () => {
     const t = opened([], {}, FIVE, { heartbeat: 1000, election: { least: 3000, most: 6000 } })
       .wait(1000)
-      .flow();
+      .deliverAll();
     say(t, 'guest', { kind: 'fastPropose', ballot: BALLOT, first: 0, entries: [] }).lose('*→*');
     const told = Array.from({ length: 12 }, () => {
       const lines = t.wait(1000).onWire('A→guest');
-      t.flow();
+      t.deliverAll();
       return lines.length;
     });
     expect(told).toEqual([...new Array(10).fill(1), 0, 0]);
@@ -190,7 +191,7 @@ describe('a coordinator', () => {
   test('says that its ballot is open no longer than it leads', () => {
     const t = opened();
     expect(t.gauges('A', 'leader').fast).toBe(true);
-    t.cut('A→*', '*→A').live(5000).heal();
+    t.cut('A→*', '*→A').runFor(5000).heal();
     expect(t.gauges('A', 'leader').fast).toBe(false);
     say(t, 'guest', { ...REQUEST, origin: 'guest' });
     expect(t.onWire('A→guest')).toEqual([]);
@@ -211,7 +212,7 @@ describe('a coordinator', () => {
     const x = t.submit('A', 'x');
     t.wait(300).heal();
     expect(t.onWire('A→B').filter((line) => line.includes('fastPropose'))).toHaveLength(2);
-    t.live(500);
+    t.runFor(500);
     expect(happened(t, 'fallBack')).toBe(false);
     expect(t.outcome(x)).toBe(4);
   });

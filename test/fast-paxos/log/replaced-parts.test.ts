@@ -3,16 +3,16 @@ import { EntryType, emptyEntry } from '@synod/core/consensus';
 import { simulate } from '@synod/core/simulation';
 import { coordinator, type FastAccepted, FastPhase2, type FastStrategies, recovery } from '@synod/fast-paxos';
 import { describe, expect, test } from 'vitest';
-import type { Transcript } from '../../core/consensus/scripted-cluster.js';
+import type { ScriptedCluster } from '../../core/consensus/scripted-cluster.js';
 import { counterAt } from '../../core/node/cluster.js';
 import { fastListOn } from '../../simulator/src/subjects/fast-lists.js';
 import { CountsRivals, favouring, UntilTheFirst } from '../../simulator/src/subjects/replaced-fast-parts.js';
 import { collisions, everywhere, executed, happened, opened } from './opened.js';
 
-const replaced = (ways: FastStrategies, steps = 1): Transcript => opened(undefined, { steps }, undefined, {}, ways);
+const replaced = (ways: FastStrategies, steps = 1): ScriptedCluster => opened(undefined, { steps }, undefined, {}, ways);
 
 /** Three acceptors vote for x, the command of B, and two for y, that of C. */
-const collide = (t: Transcript): Transcript => {
+const collide = (t: ScriptedCluster): ScriptedCluster => {
   t.submit('B', 'x');
   t.submit('C', 'y');
   return t.deliver('B→A,D', 'fastPropose').deliver('C→E', 'fastPropose');
@@ -24,8 +24,8 @@ describe('a group with another recovery from collisions', () => {
     ['each acceptor by itself', 2],
   ])('goes on with what %s is told by it', (_, steps) => {
     const t = collide(replaced({ recovery: favouring('C') }, steps))
-      .flow()
-      .live(500);
+      .deliverAll()
+      .runFor(500);
     expect(executed(t)).toEqual(everywhere('y', 'x'));
   });
 
@@ -37,9 +37,9 @@ describe('a group with another recovery from collisions', () => {
     ['nothing to acceptors', nothing, 2],
     ['what nobody has voted for', unknown, 1],
   ])('leaves a slot to the next ballot if that returns %s', (_, rule, steps) => {
-    const t = collide(replaced({ recovery: rule }, steps)).flow();
+    const t = collide(replaced({ recovery: rule }, steps)).deliverAll();
     expect([happened(t, 'recover'), collisions(t)]).toEqual([false, []]);
-    t.live(3000);
+    t.runFor(3000);
     expect(happened(t, 'fallBack')).toBe(true);
     expect(executed(t)).toEqual(everywhere('x', 'y'));
   });
@@ -49,7 +49,7 @@ describe('a group with another recovery from collisions', () => {
     const t = replaced({ recovery: (collision) => void asked.push(collision) });
     t.submit('B', 'x');
     t.submit('C', 'y');
-    t.crash('E').deliver('B→A,D', 'fastPropose').lose('B,C→*', 'fastPropose').live(500);
+    t.crash('E').deliver('B→A,D', 'fastPropose').lose('B,C→*', 'fastPropose').runFor(500);
     expect(collisions(t)).toEqual([{ slot: expect.any(Number), forced: true }]);
     expect(asked).toEqual([]);
     expect(t.applied('A').slice(3)).toEqual(['x', 'y']);
@@ -59,10 +59,10 @@ describe('a group with another recovery from collisions', () => {
 test('another rule says when a ballot is open to proposers', () => {
   const t = replaced({ fastMode: () => new UntilTheFirst(1000) });
   const isFast = (): unknown => t.gauges('A', 'leader').fast;
-  collide(t).flow().live(300);
+  collide(t).deliverAll().runFor(300);
   expect(t.traced.find(({ event }) => event === 'fallBack')?.reason).toBe('two commands have collided');
   expect(isFast()).toBe(false);
-  t.live(1500);
+  t.runFor(1500);
   expect(isFast()).toBe(true);
 });
 
@@ -75,8 +75,8 @@ test('another coordinator hears what is proposed beside it', () => {
     }
   }
   const t = collide(replaced({ coordinator: (term) => new Hears(term) }))
-    .flow()
-    .live(500);
+    .deliverAll()
+    .runFor(500);
   expect(proposed.slice(0, 2)).toEqual(['B', 'C']);
   expect(executed(t)).toEqual(everywhere('x', 'y'));
 });

@@ -3,14 +3,14 @@ import { EntryType, emptyEntry, type VoteEvent } from '@synod/core/consensus';
 import type { FastOptions } from '@synod/fast-paxos';
 import { describe, expect, test } from 'vitest';
 import { fastPaxosLog } from '../../../packages/fast-paxos/src/log/protocol.js';
-import { Transcript } from '../../core/consensus/scripted-cluster.js';
+import { ScriptedCluster } from '../../core/consensus/scripted-cluster.js';
 import { collisions, everywhere, executed, FIVE, happened, opened } from './opened.js';
 
 const BALLOT = { round: 1, node: 'A' };
 const NOOP = emptyEntry(EntryType.Noop, 0);
 
 /** Where this acceptor has voted, since its ballot was open, and at which step. */
-const votesOf = (t: Transcript, node: string): readonly unknown[] =>
+const votesOf = (t: ScriptedCluster, node: string): readonly unknown[] =>
   t.traced
     .filter((traced) => traced.event === 'vote' && traced.node === node)
     .map((traced) => traced as unknown as VoteEvent)
@@ -27,7 +27,7 @@ describe('the fast path', () => {
     t.deliver('D→B', 'fastAccepted');
     expect(t.outcome(x)).toBe(4);
     expect(happened(t, 'choose')).toBe(false);
-    t.live(500);
+    t.runFor(500);
     expect(executed(t)).toEqual(everywhere('x'));
   });
 
@@ -38,9 +38,9 @@ describe('the fast path', () => {
     expect(t.outcome(x)).toBe(4);
     const votes = t.hold('*→*', 'fastAccepted');
     const read = t.query('C');
-    for (let i = 0; i < 4; i++) t.flowOnly('*→*', 'read', 'heartbeat', 'heard', 'readIndex', 'query', 'answers');
+    for (let i = 0; i < 4; i++) t.deliverPending('*→*', 'read', 'heartbeat', 'heard', 'readIndex', 'query', 'answers');
     expect(t.outcome(read)).toBeUndefined();
-    t.release(votes).live(300);
+    t.release(votes).runFor(300);
     expect(t.outcome(read)).toEqual(expect.arrayContaining(['x']));
   });
 
@@ -49,7 +49,7 @@ describe('the fast path', () => {
     const x = t.submit('B', 'x');
     t.deliver('B→A,C', 'fastPropose').lose('B→D,E').deliver('A,C→B', 'fastAccepted');
     expect(t.outcome(x)).toBeUndefined();
-    t.live(400);
+    t.runFor(400);
     expect(t.outcome(x)).toBe(4);
   });
 });
@@ -62,7 +62,7 @@ describe('S6.1: four of five voted for x', () => {
     // C has voted for y itself.
     t.deliver('B→A,D,E', 'fastPropose').lose('*→*');
     t.crash('A').crash('E').wait(1000).lose('*→*');
-    t.live(6000, 'B', 'C', 'D');
+    t.runFor(6000, 'B', 'C', 'D');
     expect(t.applied('B').slice(3)).toEqual(['x', 'y']);
     expect(t.applied('C').slice(3)).toEqual(['x', 'y']);
     expect([t.outcome(x), t.outcome(y)]).toEqual([4, 5]);
@@ -74,9 +74,9 @@ describe('S6.2: three of five voted for x, two for y', () => {
     const t = opened();
     t.submit('B', 'x');
     t.submit('C', 'y');
-    t.deliver('B→A,D', 'fastPropose').deliver('C→E', 'fastPropose').flow();
+    t.deliver('B→A,D', 'fastPropose').deliver('C→E', 'fastPropose').deliverAll();
     expect(collisions(t)).toEqual([{ slot: expect.any(Number), forced: false }]);
-    t.live(500);
+    t.runFor(500);
     expect(executed(t)).toEqual(everywhere('x', 'y'));
   });
 
@@ -87,7 +87,7 @@ describe('S6.2: three of five voted for x, two for y', () => {
     // A and D vote for x as B did, E for y as C did. Only one x is left when three remain.
     t.deliver('B→A,D', 'fastPropose').deliver('C→E', 'fastPropose').lose('*→*');
     t.crash('A').crash('D').wait(1000).lose('*→*');
-    t.live(8000, 'B', 'C', 'E');
+    t.runFor(8000, 'B', 'C', 'E');
     expect(t.applied('E').slice(3)).toEqual(['y', 'x']);
   });
 });
@@ -97,7 +97,7 @@ describe('S6.5: two proposers reach the acceptors in opposite orders in two slot
     const t = opened();
     const calls = [t.submit('B', 'x1'), t.submit('B', 'x2'), t.submit('C', 'y1'), t.submit('C', 'y2')];
     t.deliver('B→A,D', 'fastPropose').deliver('C→E', 'fastPropose').deliver('C→A,B,D', 'fastPropose').deliver('B→C,E', 'fastPropose');
-    t.flow().live(1000);
+    t.deliverAll().runFor(1000);
     expect(collisions(t).length).toBeGreaterThan(0);
     for (const node of FIVE) expect(t.applied(node).slice(3).toSorted()).toEqual(['x1', 'x2', 'y1', 'y2']);
     for (const node of FIVE) expect(t.applied(node)).toEqual(t.applied('A'));
@@ -113,7 +113,7 @@ describe('an acceptor', () => {
     t.submit('B', 'x');
     t.deliver('B→E', 'fastPropose');
     expect(t.onWire('E→*').filter((line) => line.includes('fastAccepted'))).toEqual([]);
-    t.lose('*→*').live(1000);
+    t.lose('*→*').runFor(1000);
     expect(executed(t)).toEqual(everywhere('x'));
   });
 
@@ -122,7 +122,7 @@ describe('an acceptor', () => {
     t.submit('B', 'x');
     t.deliver('B→E', 'fastPropose').lose('*→*');
     t.restart('E').lose('*→*');
-    t.live(60, 'A', 'E');
+    t.runFor(60, 'A', 'E');
     t.submit('C', 'y');
     t.deliver('C→E', 'fastPropose');
     const votes = t.traced.filter(({ event, node }) => event === 'vote' && node === 'E');
@@ -143,12 +143,12 @@ describe('an acceptor', () => {
 
 describe('an acceptor that has promised a higher ballot', () => {
   const ballot = { round: 1, node: 'A' };
-  const promised = (steps = 1): Transcript => {
+  const promised = (steps = 1): ScriptedCluster => {
     const t = opened(['A', 'B', 'C'], { steps });
     t.send('B→E', 'leader', 'acceptor', { kind: 'prepare', ballot: { round: 2, node: 'B' }, nonce: 1, from: 0 } as never);
     return t.lose('*→*');
   };
-  const votes = (t: Transcript): readonly unknown[] => t.traced.filter(({ event, node }) => event === 'vote' && node === 'E');
+  const votes = (t: ScriptedCluster): readonly unknown[] => t.traced.filter(({ event, node }) => event === 'vote' && node === 'E');
 
   test('is told in vain that the one before is open', () => {
     const t = promised();
@@ -173,7 +173,7 @@ describe('an acceptor that has promised a higher ballot', () => {
 });
 
 describe('an acceptor whose life is not on record with the others yet', () => {
-  const unrecorded = (steps = 1): Transcript => opened(['A', 'B', 'C'], { steps }).crash('E').start('E').lose('*→*');
+  const unrecorded = (steps = 1): ScriptedCluster => opened(['A', 'B', 'C'], { steps }).crash('E').start('E').lose('*→*');
 
   test('promises no ballot that is open', () => {
     const t = unrecorded();
@@ -196,7 +196,7 @@ describe('a coordinator', () => {
     t.submit('B', 'x');
     t.deliver('B→E', 'fastPropose').crash('B').deliver('E→A,C', 'fastAccepted').lose('*→*');
     t.submit('C', 'y');
-    t.live(1000);
+    t.runFor(1000);
     for (const node of ['A', 'C', 'D', 'E']) expect(t.applied(node).slice(3)).toEqual(['x', 'y']);
   });
 
@@ -207,16 +207,16 @@ describe('a coordinator', () => {
     // C names the slot behind the one that only B has voted in, as if it had heard of that.
     t.send('C→C', 'learner', 'proposer', { kind: 'taken', ballot: { round: 1, node: 'A' }, next: 12 } as never);
     t.submit('C', 'y');
-    t.live(1000);
+    t.runFor(1000);
     expect(t.applied('A').slice(3)).toEqual(['y']);
   });
 
   test('opens no ballot before it knows all that earlier ones may have chosen', () => {
     const t = opened().mute('*→A', 'accepted');
     t.tell('A', 'leader', { kind: 'fallBack', ballot: BALLOT, reason: 'told so' } as never);
-    t.live(200);
+    t.runFor(200);
     expect([t.leads('A'), t.gauges('A', 'leader').fast]).toEqual([true, false]);
-    t.heal().live(500);
+    t.heal().runFor(500);
     expect(t.gauges('A', 'leader').fast).toBe(true);
   });
 
@@ -225,9 +225,9 @@ describe('a coordinator', () => {
     t.submit('B', 'x');
     const y = t.submit('C', 'y');
     const late = t.hold('C→A', 'fastPropose');
-    t.lose('C→*').flow();
+    t.lose('C→*').deliverAll();
     expect(t.applied('A').slice(3)).toEqual(['x']);
-    t.release(late).flow();
+    t.release(late).deliverAll();
     expect(t.outcome(y)).toBe(5);
   });
 
@@ -235,14 +235,14 @@ describe('a coordinator', () => {
     const t = opened(['A', 'B', 'C'], { holdOff: 500 });
     t.crash('D').crash('E');
     const x = t.submit('B', 'x');
-    t.live(1500);
+    t.runFor(1500);
     expect(happened(t, 'fallBack')).toBe(true);
     expect(t.outcome(x)).toEqual(4);
     expect(t.gauges('A', 'leader').fast).toBe(false);
     const y = t.submit('C', 'y');
-    t.live(300);
+    t.runFor(300);
     expect(t.outcome(y)).toEqual(5);
-    t.start('D').live(3000);
+    t.start('D').runFor(3000);
     expect(t.gauges('A', 'leader').fast).toBe(true);
     const z = t.submit('C', 'z');
     t.deliver('C→A,B,D', 'fastPropose').deliver('A,B,D→C', 'fastAccepted');
@@ -254,17 +254,17 @@ describe('a coordinator', () => {
     for (let i = 0; i < 24 && !happened(t, 'fallBack'); i++) {
       t.submit('B', `x${i}`);
       t.submit('C', `y${i}`);
-      t.deliver('B→A,D', 'fastPropose').deliver('C→E', 'fastPropose').flow().live(30);
+      t.deliver('B→A,D', 'fastPropose').deliver('C→E', 'fastPropose').deliverAll().runFor(30);
     }
     expect(t.traced.find(({ event }) => event === 'fallBack')?.reason).toBe('too much collides');
-    t.live(1000);
+    t.runFor(1000);
     expect(t.applied('A')).toEqual(t.applied('D'));
   });
 });
 
 describe('a coordinator that has settled a collision', () => {
   /** Two acceptors have voted for x, which it proposes, and two for y. */
-  const settled = (fast: Partial<FastOptions> = {}): Transcript => {
+  const settled = (fast: Partial<FastOptions> = {}): ScriptedCluster => {
     const t = opened(['A', 'B', 'C'], fast);
     t.submit('B', 'x');
     t.submit('C', 'y');
@@ -276,21 +276,21 @@ describe('a coordinator that has settled a collision', () => {
     const votes = t.hold('*→B,C', 'fastAccepted').toReversed();
     for (const { from, message } of votes) t.send(`${from.node}→A`, 'acceptor', 'leader', message);
     expect(collisions(t)).toHaveLength(1);
-    t.flow().live(500);
+    t.deliverAll().runFor(500);
     expect(executed(t)).toEqual(everywhere('x', 'y'));
   });
 
   test('keeps its ballot, however long the answers take', () => {
-    const t = settled({ patience: 5 }).lose('A→*', 'accept').live(280);
+    const t = settled({ patience: 5 }).lose('A→*', 'accept').runFor(280);
     expect([t.applied('A').slice(3), happened(t, 'fallBack')]).toEqual([[], false]);
-    t.live(500);
+    t.runFor(500);
     expect(executed(t)).toEqual(everywhere('x', 'y'));
   });
 });
 
 describe('acceptors that recover by themselves', () => {
   /** E hears that these have voted for the batch of this number. */
-  const hear = (t: Transcript, nodes: string, { slot, step, seq }: { slot: number; step: number; seq: number }): void => {
+  const hear = (t: ScriptedCluster, nodes: string, { slot, step, seq }: { slot: number; step: number; seq: number }): void => {
     const vote = { kind: 'fastAccepted', at: { ...BALLOT, step }, first: slot, entries: [{ ...NOOP, type: EntryType.Batch, seq }] };
     for (const node of nodes) t.send(`${node}→E`, 'acceptor', 'acceptor', vote as never);
   };
@@ -301,10 +301,10 @@ describe('acceptors that recover by themselves', () => {
     t.submit('C', 'y');
     t.deliver('B→A,D', 'fastPropose').deliver('C→E', 'fastPropose');
     // Nothing of the coordinator's gets through.
-    t.flowOnly('*→*', 'fastAccepted').flowOnly('*→*', 'fastAccepted');
+    t.deliverPending('*→*', 'fastAccepted').deliverPending('*→*', 'fastAccepted');
     expect(t.outcome(x)).toBe(4);
     expect(happened(t, 'collided')).toBe(false);
-    t.flow().live(1000);
+    t.deliverAll().runFor(1000);
     expect(executed(t)).toEqual(everywhere('x', 'y'));
   });
 
@@ -327,7 +327,7 @@ describe('acceptors that recover by themselves', () => {
     t.submit('C', 'y1');
     t.submit('C', 'y2');
     t.deliver('B→A,D', 'fastPropose').deliver('C→E', 'fastPropose');
-    t.flowOnly('*→*', 'fastAccepted').flowOnly('*→*', 'fastAccepted');
+    t.deliverPending('*→*', 'fastAccepted').deliverPending('*→*', 'fastAccepted');
     expect(calls.map((call) => t.outcome(call))).toEqual([4, 5]);
   });
 
@@ -367,10 +367,10 @@ describe('learners', () => {
       X: ['learner'],
       Y: ['learner', 'proposer'],
     };
-    const t = Transcript.led('L', ['Y'], { topology: topology(roles), protocol: fastPaxosLog() }).live(200);
+    const t = ScriptedCluster.withLeader('L', ['Y'], { topology: topology(roles), protocol: fastPaxosLog() }).runFor(200);
     const x = t.submit('Y', 'x');
     t.deliver('Y→A,B,C', 'fastPropose').deliver('A,B,C→L', 'fastAccepted').lose('*→X,Y');
-    t.live(100, 'L', 'A', 'B', 'C').live(1500);
+    t.runFor(100, 'L', 'A', 'B', 'C').runFor(1500);
     expect([t.applied('X'), t.applied('Y')].map((all) => all.slice(1))).toEqual([['x'], ['x']]);
     expect(t.outcome(x)).toBe(2);
   });

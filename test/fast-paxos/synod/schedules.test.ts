@@ -17,7 +17,7 @@ describe('single-decree Fast Paxos, of five acceptors', () => {
     s.deliver('accepted', 'a5', 'P');
     expect(s.told.get('P')).toBe('x');
     expect(s.chosenAt.get('P')).toEqual(FAST);
-    s.flow();
+    s.deliverAll();
     expect(s.gauges('A', 'coordinator').phase).toBe('decided');
   });
 
@@ -81,7 +81,7 @@ describe('single-decree Fast Paxos, of five acceptors', () => {
     s.deliver('accepted', 'a1,a2,a3,a5', 'Q');
     expect(s.told.get('Q')).toBe('x');
     expect(s.chosenAt.get('Q')).toEqual(FAST);
-    s.flow();
+    s.deliverAll();
     expect([...s.told.values()]).toEqual(['x', 'x', 'x']);
   });
 
@@ -97,7 +97,7 @@ describe('single-decree Fast Paxos, of five acceptors', () => {
     for (const { from, message } of s.wire) if (message.kind === 'accepted' && from.role === 'acceptor') second.set(from.node, message);
     const vote = (value: string) => expect.objectContaining({ ballot: FAST, value: new TextEncoder().encode(value) });
     expect(Object.fromEntries(second)).toMatchObject({ a1: vote('y'), a2: vote('y'), a3: vote('x'), a5: vote('x') });
-    s.live(10_000);
+    s.runFor(10_000);
     const decided = s.told.get('P');
     expect(['x', 'y']).toContain(decided);
     expect(s.told.get('Q')).toBe(decided);
@@ -108,7 +108,7 @@ describe('an acceptor', () => {
   test('votes once at a step, across a crash, and tells who proposes later for what', () => {
     const s = new Schedule();
     s.propose('P', 'x').votes('P', 'a1').lose();
-    s.restart('a1').flow();
+    s.restart('a1').deliverAll();
     s.fire('A', 'retry', 'coordinator').deliver('any', 'A', 'a1');
     s.propose('Q', 'y').deliver('proposal', 'Q', 'a1');
     expect(s.gauges('a1', 'acceptor')).toMatchObject({ promised: '1.A', voted: '1.A-1' });
@@ -118,7 +118,7 @@ describe('an acceptor', () => {
 
   test('does not vote after a restart until it is told again that the step is open; then, for what was proposed meanwhile', () => {
     const s = new Schedule();
-    s.restart('a1').flow();
+    s.restart('a1').deliverAll();
     s.propose('P', 'x').deliver('proposal', 'P', 'a1');
     expect(s.gauges('a1', 'acceptor')).toMatchObject({ promised: '1.A', voted: '⊥' });
     s.fire('A', 'retry', 'coordinator').deliver('any', 'A', 'a1');
@@ -220,7 +220,7 @@ describe('a coordinator', () => {
     s.take(({ from }) => from.node === 'B');
     const refused = s.take(({ message }) => message.kind === 'nack');
     for (const nack of refused) s.hand(nack);
-    s.lose().live(100);
+    s.lose().runFor(100);
     expect([refused.length, s.gauges('A', 'coordinator').ballot]).toEqual([5, '3.A']);
   });
 
@@ -236,13 +236,13 @@ describe('a coordinator', () => {
 
   test('that has lost its data takes no ballot, whoever asks', () => {
     const s = new Schedule();
-    s.restart('A', 'lost').flow().say('A', 'coordinator', asks('P', 'x'));
+    s.restart('A', 'lost').deliverAll().say('A', 'coordinator', asks('P', 'x'));
     expect([s.gauges('A', 'coordinator').phase, s.onWire()]).toEqual(['idle', []]);
   });
 
   test('that is asked when it has just started takes one ballot, though more acceptors say then what they have promised', () => {
     const s = new Schedule();
-    s.propose('P', 'x').lose().restart('A').say('A', 'coordinator', asks('P', 'x')).flow();
+    s.propose('P', 'x').lose().restart('A').say('A', 'coordinator', asks('P', 'x')).deliverAll();
     expect([s.gauges('A', 'coordinator').ballot, s.told.get('P')]).toEqual(['2.A', 'x']);
   });
 
@@ -271,21 +271,21 @@ describe('a coordinator', () => {
 
   test('that is asked to propose, and finds nothing, proposes by itself', () => {
     const s = new Schedule();
-    s.restart('A').flow();
+    s.restart('A').deliverAll();
     s.propose('P', 'x').lose();
     s.fire('P', 'look');
-    s.live(5000);
+    s.runFor(5000);
     expect(s.told.get('P')).toBe('x');
   });
 
   test('that restarts opens another ballot where nobody voted, and lets be what somebody voted for until somebody asks', () => {
     const s = new Schedule();
-    s.restart('A').live(1000);
+    s.restart('A').runFor(1000);
     expect(s.gauges('A', 'coordinator')).toMatchObject({ phase: 'open', ballot: '2.A' });
     s.propose('P', 'x').votes('P', 'a1').lose();
-    s.restart('A').live(100);
+    s.restart('A').runFor(100);
     expect(s.gauges('A', 'coordinator')).toMatchObject({ phase: 'idle' });
-    s.live(5000);
+    s.runFor(5000);
     expect(s.told.get('P')).toBe('x');
   });
 
@@ -307,7 +307,7 @@ describe('a coordinator', () => {
       [one, other] = [other, one];
     }
     expect(s.chosenAt.size).toBe(0);
-    s.live(20_000);
+    s.runFor(20_000);
     expect(['x', 'y']).toContain(s.told.get('P'));
     expect(s.told.get('Q')).toBe(s.told.get('P'));
   });
@@ -317,15 +317,15 @@ describe('a learner', () => {
   test('has a coordinator finish what votes alone do not tell, for whoever watches, and for nobody else', () => {
     const s = new Schedule();
     s.propose('P', 'x').votes('P', 'a1').lose();
-    s.restart('P').restart('A').live(60_000);
+    s.restart('P').restart('A').runFor(60_000);
     expect(s.told).toEqual(new Map());
-    s.say('Q', 'proposer', { kind: 'watch' } as never).live(60_000);
+    s.say('Q', 'proposer', { kind: 'watch' } as never).runFor(60_000);
     expect(s.told.get('Q')).toBe('x');
   });
 
   test('has no coordinator close its fast step while nobody has voted, however long somebody watches', () => {
     const s = new Schedule();
-    s.say('Q', 'proposer', { kind: 'watch' }).live(60_000);
+    s.say('Q', 'proposer', { kind: 'watch' }).runFor(60_000);
     expect(s.gauges('A', 'coordinator')).toMatchObject({ phase: 'open', ballot: '1.A' });
   });
 

@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { PATIENCE } from '../../support/probe.js';
+import { WAIT_TIMEOUT_MS } from '../../support/probe.js';
 import { LocalClient } from '../support/local-client.js';
 import { RawClient } from '../support/raw-client.js';
 import { openDoor } from '../support/server.js';
@@ -12,7 +12,7 @@ const opened = async (): Promise<{ store: LocalClient; port: number; client: Raw
 };
 
 const waits = (store: LocalClient): Promise<void> =>
-  vi.waitFor(() => expect(store.replica.audience.awaited.size).toBeGreaterThan(0), PATIENCE);
+  vi.waitFor(() => expect(store.replica.audience.awaited.size).toBeGreaterThan(0), WAIT_TIMEOUT_MS);
 
 test('a blocking command waits in the server, and enters the log only when an item is available', async () => {
   const { store, port, client } = await opened();
@@ -41,7 +41,7 @@ test('a blocked command is submitted right after a write to its key, and not aga
         })
       : undefined;
   other.send('RPUSH l a\r\n');
-  await vi.waitFor(() => expect(written()).toEqual(['write RPUSH', 'write BLPOP']), PATIENCE);
+  await vi.waitFor(() => expect(written()).toEqual(['write RPUSH', 'write BLPOP']), WAIT_TIMEOUT_MS);
   const third = await RawClient.to(port);
   third.send('EVAL "return 2" 1 l\r\nDEL l\r\n');
   await third.expect(':2\r\n:0\r\n');
@@ -57,7 +57,7 @@ test('each item goes to one client, to the first first', async () => {
   await waits(store);
   second.send('CLIENT ID\r\nBZPOPMIN z 0\r\n');
   await second.expect(':2\r\n');
-  await vi.waitFor(() => expect(store.sent.filter((sent) => sent === 'local EXISTS')).toHaveLength(2), PATIENCE);
+  await vi.waitFor(() => expect(store.sent.filter((sent) => sent === 'local EXISTS')).toHaveLength(2), WAIT_TIMEOUT_MS);
   const third = await RawClient.to(port);
   third.send('ZADD z 1 a 2 b\r\n');
   await client.expect('*3\r\n$1\r\nz\r\n$1\r\na\r\n$1\r\n1\r\n');
@@ -69,7 +69,7 @@ test('nothing is taken for a client that is gone', async () => {
   client.send('BRPOPLPUSH l m 0\r\n');
   await waits(store);
   client.socket.destroy();
-  await vi.waitFor(() => expect(store.replica.audience.awaited.size).toBe(0), PATIENCE);
+  await vi.waitFor(() => expect(store.replica.audience.awaited.size).toBe(0), WAIT_TIMEOUT_MS);
   const other = await RawClient.to(port);
   other.send('LPUSH l a\r\nLLEN l\r\n');
   await other.expect(':1\r\n:1\r\n');
@@ -89,7 +89,7 @@ test('a blocked stream reader receives only new entries', async () => {
   client.send('XADD x 1-1 a 1\r\nXREAD BLOCK 0 STREAMS x $\r\n');
   await client.expect('$3\r\n1-1\r\n');
   await waits(store);
-  await vi.waitFor(() => expect(store.sent).toContain('read XREAD'), PATIENCE);
+  await vi.waitFor(() => expect(store.sent).toContain('read XREAD'), WAIT_TIMEOUT_MS);
   const other = await RawClient.to(port);
   other.send('XADD x 1-2 a 2\r\n');
   await client.expect('*1\r\n*2\r\n$1\r\nx\r\n*1\r\n*2\r\n$3\r\n1-2\r\n*2\r\n$1\r\na\r\n$1\r\n2\r\n');
@@ -112,13 +112,13 @@ test('a client goes on waiting if something else has come to its key', async () 
   const other = await RawClient.to(port);
   other.send('MULTI\r\nRPUSH l a\r\nDEL l\r\nSADD l a\r\nEXEC\r\n');
   await other.expect('+OK\r\n+QUEUED\r\n+QUEUED\r\n+QUEUED\r\n*3\r\n:1\r\n:1\r\n:1\r\n');
-  await vi.waitFor(() => expect(store.sent.filter((sent) => sent === 'write BLPOP')).toHaveLength(1), PATIENCE);
+  await vi.waitFor(() => expect(store.sent.filter((sent) => sent === 'write BLPOP')).toHaveLength(1), WAIT_TIMEOUT_MS);
   other.send('BLPOP l 0\r\nDEL l\r\nRPUSH l b\r\n');
   await other.expect('-WRONGTYPE Operation against a key holding the wrong kind of value\r\n:1\r\n:1\r\n');
   await client.expect('*2\r\n$1\r\nl\r\n$1\r\nb\r\n');
   client.send('XREAD BLOCK 0 STREAMS x 0\r\n');
   await waits(store);
-  await vi.waitFor(() => expect(store.sent).toContain('read XREAD'), PATIENCE);
+  await vi.waitFor(() => expect(store.sent).toContain('read XREAD'), WAIT_TIMEOUT_MS);
   other.send('RPUSH x a\r\nDEL x\r\nXADD x 1-1 a 1\r\n');
   await client.expect('*1\r\n*2\r\n$1\r\nx\r\n*1\r\n*2\r\n$3\r\n1-1\r\n*2\r\n$1\r\na\r\n$1\r\n1\r\n');
 });
@@ -135,7 +135,7 @@ test('an item that one client cannot take goes to the next, and clients waiting 
   const { store, port, client } = await opened();
   const [second, third, writer] = await Promise.all([1, 2, 3].map(() => RawClient.to(port)));
   const waiting = (count: number): Promise<void> =>
-    vi.waitFor(() => expect(store.sent.filter((sent) => sent === 'local EXISTS')).toHaveLength(count), PATIENCE);
+    vi.waitFor(() => expect(store.sent.filter((sent) => sent === 'local EXISTS')).toHaveLength(count), WAIT_TIMEOUT_MS);
   writer!.send('SET taken 1\r\n');
   await writer!.expect('+OK\r\n');
   client.send('BZPOPMIN l 0\r\n');
@@ -155,9 +155,9 @@ test('a transaction that writes several keys wakes all their blocked clients', a
   const { store, port, client } = await opened();
   const [second, writer] = await Promise.all([1, 2].map(() => RawClient.to(port)));
   client.send('BLMPOP 0 2 l m LEFT COUNT 9\r\n');
-  await vi.waitFor(() => expect(store.sent.filter((sent) => sent === 'write BLMPOP')).toHaveLength(1), PATIENCE);
+  await vi.waitFor(() => expect(store.sent.filter((sent) => sent === 'write BLMPOP')).toHaveLength(1), WAIT_TIMEOUT_MS);
   second!.send('BLMPOP 0 2 l m LEFT COUNT 9\r\n');
-  await vi.waitFor(() => expect(store.sent.filter((sent) => sent === 'write BLMPOP')).toHaveLength(2), PATIENCE);
+  await vi.waitFor(() => expect(store.sent.filter((sent) => sent === 'write BLMPOP')).toHaveLength(2), WAIT_TIMEOUT_MS);
   writer!.send('MULTI\r\nRPUSH l a\r\nRPUSH m b\r\nEXEC\r\n');
   await client.expect('*2\r\n$1\r\nl\r\n*1\r\n$1\r\na\r\n');
   await second!.expect('*2\r\n$1\r\nm\r\n*1\r\n$1\r\nb\r\n');

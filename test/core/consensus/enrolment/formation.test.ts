@@ -1,14 +1,14 @@
 import { colocated, topology } from '@synod/core';
 import { describe, expect, test } from 'vitest';
 import { FOUNDER_GENERATION } from '../../../../packages/core/src/replication/log/membership-types-and-codecs.js';
-import { Transcript } from '../scripted-cluster.js';
+import { ScriptedCluster } from '../scripted-cluster.js';
 
-const formed = (t: Transcript, nodes = ['A', 'B', 'C']): string[] => nodes.filter((node) => t.gauges(node, 'acceptor').formed);
+const formed = (t: ScriptedCluster, nodes = ['A', 'B', 'C']): string[] => nodes.filter((node) => t.gauges(node, 'acceptor').formed);
 
 describe('formation', () => {
   test('nobody votes or stands before every acceptor has recorded its generation', () => {
-    const t = new Transcript();
-    t.flow('A', 'B').wait(5000).flow('A', 'B');
+    const t = new ScriptedCluster();
+    t.deliverAll('A', 'B').wait(5000).deliverAll('A', 'B');
     expect(formed(t)).toEqual([]);
     for (const node of ['A', 'B']) expect(t.gauges(node, 'leader').phase).toBe('passive');
     const ballot = { round: 1, node: 'B' };
@@ -16,54 +16,54 @@ describe('formation', () => {
     t.send('B→A', 'leader', 'acceptor', { kind: 'accept', ballot, first: 0, entries: [], commit: 0, truncate: 0 } as never);
     t.send('B→A', 'leader', 'acceptor', { kind: 'heartbeat', ballot, round: 1, commit: 0, truncate: 0 } as never);
     expect(t.onWire('A→B').filter((line) => !/enrol/.test(line))).toEqual([]);
-    t.live(2000);
+    t.runFor(2000);
     expect(formed(t)).toEqual(['A', 'B', 'C']);
     expect(['A', 'B', 'C'].filter((node) => t.leads(node))).toHaveLength(1);
   });
 
   test('survives restarts on the way, and lost questions', () => {
-    const t = new Transcript();
+    const t = new ScriptedCluster();
     for (const node of ['A', 'B', 'C']) {
-      t.lose('*→A').live(400, 'A', 'B').restart(node);
+      t.lose('*→A').runFor(400, 'A', 'B').restart(node);
     }
-    t.live(3000);
+    t.runFor(3000);
     expect(formed(t)).toEqual(['A', 'B', 'C']);
   });
 
   test('is remembered: nodes that formed once need no more than a majority in their next lives', () => {
-    const t = Transcript.led('A').crash('A').crash('B').crash('C').start('B').start('C');
+    const t = ScriptedCluster.withLeader('A').crash('A').crash('B').crash('C').start('B').start('C');
     expect(formed(t, ['B', 'C'])).toEqual(['B', 'C']);
-    t.live(2000);
+    t.runFor(2000);
     expect(['B', 'C'].filter((node) => t.leads(node))).toHaveLength(1);
   });
 
   test('is done for a leader whom a majority of those that formed has on record, so nobody is missed that led and died at once', () => {
-    const t = new Transcript().flowOnly('*→*', 'enrol');
+    const t = new ScriptedCluster().deliverPending('*→*', 'enrol');
     // The acceptors of B and C hear from A, and their leaders do not.
     const answers = t.hold('A→B,C', 'enrolled');
     t.release(answers.filter(({ to }) => to.role === 'acceptor')).form();
     expect(formed(t)).toEqual(['A', 'B', 'C']);
-    t.elect('A').flow();
+    t.elect('A').deliverAll();
     const x = t.submit('A', 'x');
-    t.flow().commit().flow();
+    t.deliverAll().commit().deliverAll();
     expect(t.outcome(x)).toBe(1);
-    t.crash('A').live(3000);
+    t.crash('A').runFor(3000);
     expect(['B', 'C'].filter((node) => t.leads(node))).toHaveLength(1);
     expect(t.applied('B')).toEqual(['x']);
   });
 
   test('is made up for by a node that missed it, with a majority of those that were there, though one is gone for good', () => {
-    const t = new Transcript({ topology: colocated(['A', 'B', 'C', 'D', 'E']) });
-    t.mute('*→C', 'enrolled').live(3000);
+    const t = new ScriptedCluster({ topology: colocated(['A', 'B', 'C', 'D', 'E']) });
+    t.mute('*→C', 'enrolled').runFor(3000);
     expect(formed(t, ['A', 'B', 'C', 'D', 'E'])).toEqual(['A', 'B', 'D', 'E']);
-    t.crash('C').crash('E').heal().start('C').live(1000);
+    t.crash('C').crash('E').heal().start('C').runFor(1000);
     expect(formed(t, ['C'])).toEqual(['C']);
   });
 
   describe('once members have changed', () => {
     /** Whether C is formed by such answers of A and B, after the log has listed it with these data. */
     const formedBy = (isFormed: boolean, listed: string | undefined): unknown => {
-      const t = new Transcript({ newcomers: ['D'] });
+      const t = new ScriptedCluster({ newcomers: ['D'] });
       const roles = ['proposer', 'leader', 'acceptor', 'learner'];
       const members = ['A', 'B', 'C'].map((node) => ({
         node,
@@ -95,45 +95,45 @@ describe('formation', () => {
   });
 
   test('refuses a node that lost its disk: it neither votes nor stands under its old name, and says why', () => {
-    const t = Transcript.led('A');
+    const t = ScriptedCluster.withLeader('A');
     t.submit('A', 'x');
     // Chosen by A and B alone; B then loses its disk.
-    t.lose('A→C').flow('A', 'B');
+    t.lose('A→C').deliverAll('A', 'B');
     expect(t.slot(3)).toBe('x');
-    t.wipe('B').crash('A').live(10_000);
+    t.wipe('B').crash('A').runFor(10_000);
     expect(formed(t, ['B', 'C'])).toEqual(['C']);
     expect(['B', 'C'].filter((node) => t.leads(node))).toEqual([]);
     const refused = t.events.filter(({ event }) => event === 'generation refused');
     expect(refused.map(({ node, by }) => [node, by])).toContainEqual(['B', 'C']);
     expect(refused[0]?.reason).toMatch(/the data of node B was lost or replaced.*its data has generation B#2, but C has B#1 on record/);
     // With A back there are two that remember, and x is safe.
-    t.start('A').live(3000);
+    t.start('A').runFor(3000);
     expect(t.applied('C')).toEqual(['hello from A', 'x']);
   });
 
   test('refuses the old name on each node that has it on record, however often it asks', () => {
-    const t = Transcript.led('A').wipe('C').live(5000);
+    const t = ScriptedCluster.withLeader('A').wipe('C').runFor(5000);
     expect(t.gauges('C', 'acceptor').formed).toBe(false);
     expect(t.events.filter(({ event, node }) => event === 'generation refused' && node === 'C').length).toBeLessThanOrEqual(2);
     // The others serve on.
     const x = t.submit('A', 'x');
-    t.live(200);
+    t.runFor(200);
     expect(t.outcome(x)).toBe(2);
   });
 
   test('records a generation before it says so', () => {
-    const t = new Transcript();
+    const t = new ScriptedCluster();
     t.disk('B').stuck = true;
     t.deliver('A→B', 'enrol');
     expect(t.onWire('B→A').filter((line) => line.endsWith('enrolled'))).toEqual([]);
-    t.crash('B').start('B').live(2000);
+    t.crash('B').start('B').runFor(2000);
     expect(formed(t)).toEqual(['A', 'B', 'C']);
   });
 
   test('asks of a node that only leads what it asks of one that votes', () => {
     const placed = topology({ L: ['proposer', 'leader', 'learner'], x: ['acceptor'], y: ['acceptor'], z: ['acceptor'] });
-    const t = Transcript.led('L', ['L'], { topology: placed });
-    t.wipe('L').live(5000);
+    const t = ScriptedCluster.withLeader('L', ['L'], { topology: placed });
+    t.wipe('L').runFor(5000);
     expect(t.leads('L')).toBe(false);
     expect(t.events.filter(({ event }) => event === 'generation refused')).toMatchObject([{ node: 'L' }]);
   });

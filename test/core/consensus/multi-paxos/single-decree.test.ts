@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { Transcript } from '../scripted-cluster.js';
+import { ScriptedCluster } from '../scripted-cluster.js';
 import { Synod } from '../synod.js';
 
 describe('S1.1: a ballot is used again', () => {
@@ -16,25 +16,25 @@ describe('S1.1: a ballot is used again', () => {
   });
 
   test('a leader that restarts takes a new round, finds x, and its old Accept comes too late', () => {
-    const t = Transcript.led('A');
+    const t = ScriptedCluster.withLeader('A');
     const x = t.submit('A', 'x');
     const old = t.hold('A→B,C', 'accept');
     expect(old).toHaveLength(2);
     t.restart('A').wait(1000);
     t.lose('*→*');
-    t.elect('A').flow();
+    t.elect('A').deliverAll();
     expect(t.gauges('A', 'leader').ballot).toBe('2.A');
     expect(t.slot(3)).toBe('x');
     t.release(old);
     expect(t.onWire('B,C→A')).toEqual(['B→A nack', 'C→A nack']);
-    t.flow();
+    t.deliverAll();
     expect(t.leads('A')).toBe(true);
     expect(t.outcome(x)).toBeUndefined();
   });
 
   test('a leader that restarts without its disk does not stand at all', () => {
-    const t = Transcript.led('A');
-    t.wipe('A').flow().live(3000, 'A');
+    const t = ScriptedCluster.withLeader('A');
+    t.wipe('A').deliverAll().runFor(3000, 'A');
     t.elect('A');
     expect(t.gauges('A', 'leader').phase).toBe('passive');
     expect(t.onWire('A→*').filter((line) => line.endsWith('prepare'))).toEqual([]);
@@ -85,11 +85,11 @@ describe('S2.1: a duel', () => {
   });
 
   test('leaders that are preempted back off, so that one of two candidates comes to lead', () => {
-    const t = new Transcript().form();
+    const t = new ScriptedCluster().form();
     for (const node of ['A', 'B']) t.tell(node, 'leader', { kind: 'electionTimer' });
     t.deliver('*→*', 'probe').deliver('*→*', 'probed');
     expect(t.onWire().filter((line) => line.endsWith('prepare'))).toHaveLength(4);
-    t.live(3000);
+    t.runFor(3000);
     expect(['A', 'B', 'C'].filter((node) => t.leads(node))).toHaveLength(1);
     expect(t.slot(0)).toBe('barrier');
   });

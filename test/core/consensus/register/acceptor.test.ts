@@ -176,7 +176,7 @@ describe('a proposer that removes a deleted key', () => {
   const swept = (): Bench => {
     const bench = new Bench();
     bench.ask('P1', () => 1);
-    bench.flow('P1');
+    bench.deliverAll('P1');
     bench.remove('P1');
     for (let tries = 0; tries < 5 && !bench.wire.lines('P1→*').includes('P1→P3 forget'); tries++)
       bench.deliver('P1→a1,a2,a3').deliver('*→P1').fire('P1', 'deletion');

@@ -183,7 +183,7 @@ export class Bench {
   }
 
   /** Everything between a proposer and these acceptors, until nothing is under way between them. */
-  flow(proposer: string, ...acceptors: string[]): this {
+  deliverAll(proposer: string, ...acceptors: string[]): this {
     const some = acceptors.length > 0 ? acceptors.join(',') : '*';
     for (let more = true; more; ) {
       const before = this.wire.lines(`${proposer}→${some}`).length + this.wire.lines(`${some as '*'}→${proposer}`).length;
@@ -195,7 +195,7 @@ export class Bench {
 
   /** The same, with as many attempts as it takes. */
   finish(proposer: string, ...acceptors: string[]): this {
-    for (let tries = 0; tries < 5; tries++) this.flow(proposer, ...acceptors).fire(proposer, 'again k');
+    for (let tries = 0; tries < 5; tries++) this.deliverAll(proposer, ...acceptors).fire(proposer, 'again k');
     return this;
   }
 

@@ -10,7 +10,7 @@ const done = (value: unknown) => ({ status: 'done', value: expect.objectContaini
 /** Takes over the states, while these acceptors answer. */
 const takenOver = (t: Bench, proposer: string, ...acceptors: string[]): string | undefined => {
   for (let times = 0; times < 10 && t.takeOver(proposer) !== undefined; times++) {
-    t.flow(proposer, ...acceptors);
+    t.deliverAll(proposer, ...acceptors);
     t.now += 250;
     t.fire(proposer, 'look');
   }
@@ -25,7 +25,7 @@ describe('when the acceptors of registers change', () => {
     t.change('b1', 'b2', 'b3');
     expect(takenOver(t, 'P1')).toBeUndefined();
     t.settle();
-    t.flow('P2');
+    t.deliverAll('P2');
     const read = t.read('P2');
     t.finish('P2', 'b1', 'b2');
     expect(read.settlement).toEqual(done(5));
@@ -102,7 +102,7 @@ describe('when the acceptors of registers change', () => {
     t.change('a1', 'a2', 'b3');
     expect(takenOver(t, 'P1')).toBeUndefined();
     t.settle('P1', 'P2', 'P3', 'a1', 'a2', 'b3');
-    for (const proposer of ['P1', 'P2', 'P3']) t.flow(proposer, 'a1', 'a2', 'b3');
+    for (const proposer of ['P1', 'P2', 'P3']) t.deliverAll(proposer, 'a1', 'a2', 'b3');
     t.delete('P1');
     t.deliver('P1→*', 'prepare').deliver('*→P1', 'promise');
     const accepts = t.wire.take('P1→*', ['accept']);

@@ -73,7 +73,7 @@ export const wander = (seed: number, { steps, cachedKeys }: Walk): void => {
   const last = PROPOSERS.map(ask);
   for (let tries = 0; tries < 200 && last.some(({ heard }) => !heard); tries++) {
     bench.now += 100;
-    for (const node of PROPOSERS) bench.fire(node, 'again k').fire(node, 'look').flow(node);
+    for (const node of PROPOSERS) bench.fire(node, 'again k').fire(node, 'look').deliverAll(node);
     hear();
   }
   if (last.some(({ heard }) => !heard)) throw new Error('EventualProgress: not all are answered');

@@ -13,9 +13,9 @@ describe('S3.1: a rejection', () => {
   const prepared = (): Bench => {
     const bench = new Bench();
     bench.ask('P1', set(0));
-    bench.flow('P1');
+    bench.deliverAll('P1');
     bench.ask('P1', set(1));
-    bench.flow('P1', 'a1').deliver('P1→a2', 'prepare').deliver('a2→P1').deliver('P1→a1', 'accept').lose('*→*');
+    bench.deliverAll('P1', 'a1').deliver('P1→a2', 'prepare').deliver('a2→P1').deliver('P1→a1', 'accept').lose('*→*');
     return bench;
   };
   const fromZero = (state: number | undefined) => (state === 0 ? 5 : reject(`${state} is there`));
@@ -135,7 +135,7 @@ describe('S3.4: a stale cache', () => {
   test('a change in one round trip that meets a higher promise falls back, and happens once', () => {
     const bench = new Bench({ cachedKeys: 10 });
     bench.ask('P1', increment);
-    bench.flow('P1');
+    bench.deliverAll('P1');
     expect(bench.gauges('P1').cachedKeys).toBe(1);
     bench.startProposer('P2');
     bench.read('P2');
@@ -158,7 +158,7 @@ describe('S3.4: a stale cache', () => {
   test('a change whose time is over then is unknown, and not refused', () => {
     const bench = new Bench({ cachedKeys: 10 });
     bench.ask('P1', increment);
-    bench.flow('P1');
+    bench.deliverAll('P1');
     bench.startProposer('P2');
     bench.read('P2');
     bench.deliver('P2→a2,a3', 'prepare').lose('*→*');
@@ -172,9 +172,9 @@ describe('S3.4: a stale cache', () => {
   test('a ballot that was cached is used for one proposal', () => {
     const bench = new Bench({ cachedKeys: 10 });
     bench.ask('P1', increment);
-    bench.flow('P1');
+    bench.deliverAll('P1');
     const [first, second] = [bench.ask('P1', increment), bench.ask('P1', increment)];
-    bench.flow('P1');
+    bench.deliverAll('P1');
     expect([first.settlement, second.settlement]).toEqual([done(2), done(3)]);
   });
 

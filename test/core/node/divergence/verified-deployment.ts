@@ -6,7 +6,7 @@ import { follow } from '../cluster.js';
 import { ORIGINAL, type Program, VerifiedList } from './verified-list.js';
 
 export const IDS = ['a', 'b', 'c'];
-const PATIENT = { deadline: 60_000 };
+const LONG_DEADLINE = { deadline: 60_000 };
 
 const listWith = (program: Program) =>
   group(
@@ -75,7 +75,7 @@ export class Deployment {
     };
     this.node(id)
       .of(this.#groupOf(id))
-      .submit$(command, PATIENT)
+      .submit$(command, LONG_DEADLINE)
       .subscribe({ next, error: () => {} });
   }
 
@@ -113,7 +113,7 @@ export class Deployment {
       follow(
         this.node(id)
           .of(this.#groupOf(id))
-          .query$(null, { ...PATIENT, consistency }),
+          .query$(null, { ...LONG_DEADLINE, consistency }),
       ),
     );
     this.world.runFor(8000);

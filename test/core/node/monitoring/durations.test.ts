@@ -12,7 +12,7 @@ import {
 } from '@synod/core';
 import { ContainerModule } from 'inversify';
 import { expect, test } from 'vitest';
-import { PATIENT } from '../../../support/single-node.js';
+import { LONG_DEADLINE } from '../../../support/single-node.js';
 
 test('a node reports turn and sync durations in its status and metrics', async () => {
   const told: (readonly [name: string, ms: number])[] = [];
@@ -33,7 +33,7 @@ test('a node reports turn and sync durations in its status and metrics', async (
     workers,
     new ContainerModule(({ bind }) => void bind(METRICS).toConstantValue(metrics)),
   );
-  await node.of(workers).submit(60, PATIENT);
+  await node.of(workers).submit(60, LONG_DEADLINE);
   const { durations } = node.status();
   await node.stop();
   expect(durations?.turn.longest).toBeGreaterThanOrEqual(60);

@@ -19,7 +19,7 @@ import {
 } from '@synod/core';
 import pino from 'pino';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { PATIENT } from '../../../support/single-node.js';
+import { LONG_DEADLINE } from '../../../support/single-node.js';
 import { counters, part } from '../cluster.js';
 
 /** Runs a node alone until it leads, with that logger. */
@@ -33,7 +33,7 @@ const leadWith = async (logger: Logger): Promise<void> => {
     handle,
     logs,
   );
-  await node.of(handle).submit({ add: 1 }, PATIENT);
+  await node.of(handle).submit({ add: 1 }, LONG_DEADLINE);
   await node.stop();
 };
 
@@ -68,7 +68,7 @@ test('a caller cannot inject log lines, with a custom logger or the default one'
       shop,
       logs,
     );
-    await expect(node.of(shop).submit('tea\nnode b: \x1b[31mleads', PATIENT)).rejects.toMatchObject({ code: 'COMMAND_THREW' });
+    await expect(node.of(shop).submit('tea\nnode b: \x1b[31mleads', LONG_DEADLINE)).rejects.toMatchObject({ code: 'COMMAND_THREW' });
   }
   const told = said.filter((line) => line.includes('no tea'));
   expect(told).toHaveLength(2);
@@ -112,7 +112,7 @@ test('the random source and the clock may be plain functions', async () => {
     clock(() => 1_000_000),
   );
   // Log time goes on from it by itself.
-  expect(Math.floor((await node.of(ticks).submit('tick', PATIENT)) / 1_000_000)).toBe(1);
+  expect(Math.floor((await node.of(ticks).submit('tick', LONG_DEADLINE)) / 1_000_000)).toBe(1);
   await node.stop();
   expect(drawn).not.toHaveLength(0);
 });

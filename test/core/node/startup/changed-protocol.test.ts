@@ -13,7 +13,7 @@ import {
 import { epaxos } from '@synod/epaxos';
 import { fastPaxos } from '@synod/fast-paxos';
 import { expect, test } from 'vitest';
-import { PATIENT } from '../../../support/single-node.js';
+import { LONG_DEADLINE } from '../../../support/single-node.js';
 import { type Command, counterAt } from '../cluster.js';
 
 type Part = Parameters<typeof startNode>[1];
@@ -34,7 +34,7 @@ const ways: readonly (readonly [from: string, to: string, before: Counters, afte
 test.each(ways)('data of %s are refused by %s, which names the way to change the protocol, and stay', async (_from, _to, before, after) => {
   const storage = new MemoryStorage();
   const first = await started(storage, before);
-  expect(await first.of(before).submit({ add: 1 }, PATIENT)).toBe(1);
+  expect(await first.of(before).submit({ add: 1 }, LONG_DEADLINE)).toBe(1);
   await first.stop();
   await expect(started(storage, after)).rejects.toMatchObject({
     code: expect.stringMatching(/^(CHANGED_PROTOCOL|CHANGED_ACCEPTORS|UNKNOWN_FORMAT)$/),

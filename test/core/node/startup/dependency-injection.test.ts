@@ -29,7 +29,7 @@ import { Container, ContainerModule, decorate, inject, injectable, preDestroy } 
 import { firstValueFrom, type SchedulerLike, throwError } from 'rxjs';
 import { beforeEach, describe, expect, expectTypeOf, onTestFinished, test } from 'vitest';
 import { MemoryTransport } from '../../../../packages/core/src/transport/memory-transport.js';
-import { ALONE, backupOf, PATIENT, quickPaxos, startAlone, upgradeToVersion2 } from '../../../support/single-node.js';
+import { ALONE, backupOf, LONG_DEADLINE, quickPaxos, startAlone, upgradeToVersion2 } from '../../../support/single-node.js';
 
 /** What was destroyed, in order. */
 let destroyed: string[];
@@ -99,11 +99,11 @@ describe('a state machine that is a class', () => {
     const client = node.of(ledger);
     expectTypeOf(client.submit).parameter(0).toEqualTypeOf<number>();
     expectTypeOf(client.query).parameter(0).toEqualTypeOf<'total'>();
-    expect(await client.submit(10, PATIENT)).toBe(9);
+    expect(await client.submit(10, LONG_DEADLINE)).toBe(9);
     const changes = client.changes({ begin: 'state' });
     const { value: first } = await changes.next();
     await changes.return();
-    expect(await client.submit(10, PATIENT)).toBe(18);
+    expect(await client.submit(10, LONG_DEADLINE)).toBe(18);
     expect(first?.state?.query('total')).toBe(9);
 
     await node.stop();
@@ -124,9 +124,9 @@ describe('a state machine that is a class', () => {
       fee(async () => 0),
     );
     const node = await startAlone(memoryStorage(), ledger);
-    await node.of(ledger).submit(5, PATIENT);
+    await node.of(ledger).submit(5, LONG_DEADLINE);
     await upgradeToVersion2(node, ledger);
-    expect(await node.of(ledger).submit(1, PATIENT)).toBe(6);
+    expect(await node.of(ledger).submit(1, LONG_DEADLINE)).toBe(6);
     await node.stop();
     expect(destroyed).toEqual([...Array(ledgers).fill('ledger'), 'fee']);
   });
@@ -135,7 +135,7 @@ describe('a state machine that is a class', () => {
     const ledger = injected();
     const services = fee(async () => 1);
     const node = await startAlone(services, memoryStorage(), ledger);
-    await node.of(ledger).submit(10, PATIENT);
+    await node.of(ledger).submit(10, LONG_DEADLINE);
     const backup = await backupOf(node);
     const data = await readData(backup, services, ledger);
     expect(data.queryOf(ledger)('total')).toBe(9);
@@ -180,7 +180,7 @@ describe('a transport and a storage that are classes', () => {
     });
     const ledger = plain();
     const node = await startNode(ALONE, parts, ledger, logger(silentLogger));
-    expect(await node.of(ledger).submit(2, PATIENT)).toBe(2);
+    expect(await node.of(ledger).submit(2, LONG_DEADLINE)).toBe(2);
     await node.stop();
     expect(destroyed).toEqual(['wire']);
   });
@@ -239,7 +239,7 @@ describe('deactivation', () => {
     const [storage, ledger] = [new MemoryStorage(), plain()];
     const node = await startAlone(pool(), memoryStorage(storage), ledger);
     storage.append = () => throwError(() => new Error('disk failure'));
-    await expect(node.of(ledger).submit(1, PATIENT)).rejects.toThrow();
+    await expect(node.of(ledger).submit(1, LONG_DEADLINE)).rejects.toThrow();
     await firstValueFrom(node.failure$);
     await expect.poll(() => destroyed).toEqual(['metrics', 'pool']);
   });
@@ -296,7 +296,7 @@ describe('one machine instance with two purposes', () => {
       return node;
     };
     const node = await start('a', memoryStorage());
-    expect(await (await start('client')).of(ledger).submit(2, PATIENT)).toBe(2);
+    expect(await (await start('client')).of(ledger).submit(2, LONG_DEADLINE)).toBe(2);
     await expect(startAlone(memoryStorage(), ledger)).rejects.toMatchObject(REFUSED);
     await expect(readData(await backupOf(node), ledger)).rejects.toMatchObject(REFUSED);
     await node.stop();
@@ -310,7 +310,7 @@ describe('one machine instance with two purposes', () => {
       quickPaxos(),
       stateMachine(() => (last = new Ledger())),
     );
-    await (await startAlone(memoryStorage(), ledger)).of(ledger).submit(2, PATIENT);
+    await (await startAlone(memoryStorage(), ledger)).of(ledger).submit(2, LONG_DEADLINE);
     expect(last?.query('total')).toBe(2);
   });
 
@@ -322,9 +322,9 @@ describe('one machine instance with two purposes', () => {
       stateMachine(() => new Array(machine)[0] as Ledger),
     );
     const client = (await startAlone(memoryStorage(), ledger)).of(ledger);
-    await client.submit(2, PATIENT);
+    await client.submit(2, LONG_DEADLINE);
     await expect(client.changes({ begin: 'state' }).next()).rejects.toMatchObject(REFUSED);
-    expect(await client.submit(1, PATIENT)).toBe(3);
+    expect(await client.submit(1, LONG_DEADLINE)).toBe(3);
   });
 });
 
@@ -332,7 +332,7 @@ test('a factory with an optional parameter of its own is called without argument
   const create = (amount?: number): Ledger => new Ledger(amount ?? 1);
   const ledger = group('ledger', quickPaxos(), stateMachine(create as () => Ledger));
   const node = await startAlone(memoryStorage(), ledger);
-  expect(await node.of(ledger).submit(3, PATIENT)).toBe(2);
+  expect(await node.of(ledger).submit(3, LONG_DEADLINE)).toBe(2);
 });
 
 test.each(['Transient', 'Singleton'] as const)(
@@ -342,7 +342,7 @@ test.each(['Transient', 'Singleton'] as const)(
     app.bind('fee').toConstantValue(1);
     const ledger = group('ledger', quickPaxos(), stateMachine(Ledger));
     const node = await startAlone(memoryStorage(), parentContainer(app), ledger);
-    expect(await node.of(ledger).submit(3, PATIENT)).toBe(2);
+    expect(await node.of(ledger).submit(3, LONG_DEADLINE)).toBe(2);
     await node.stop();
     expect([destroyed.length, app.isCurrentBound(Ledger)]).toEqual([ledgers, false]);
   },

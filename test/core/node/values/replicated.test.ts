@@ -10,7 +10,7 @@ import {
   startNode,
 } from '@synod/core';
 import { describe, expect, expectTypeOf, onTestFinished, test } from 'vitest';
-import { PATIENT } from '../../../support/single-node.js';
+import { LONG_DEADLINE } from '../../../support/single-node.js';
 
 interface Claim {
   readonly tenant: string;
@@ -47,12 +47,12 @@ const three = async <Client>(part: Replicated<Client>): Promise<readonly Client[
 
 test('commands and queries are called by their names, with the types of their functions', async () => {
   const [a, b, c] = await three(tenants());
-  expect(await a!.claim({ tenant: 't1', owner: 'ada' }, PATIENT)).toBe('ada');
-  expect(await b!.claim({ tenant: 't1', owner: 'bob' }, PATIENT)).toBe('ada');
-  expect(await c!.ownerOf('t1', PATIENT)).toBe('ada');
-  expect(await c!.count(undefined, { ...PATIENT, consistency: 'sequential' })).toBe(1);
-  await a!.reset(undefined, PATIENT);
-  expect(await b!.ownerOf('t1', PATIENT)).toBeUndefined();
+  expect(await a!.claim({ tenant: 't1', owner: 'ada' }, LONG_DEADLINE)).toBe('ada');
+  expect(await b!.claim({ tenant: 't1', owner: 'bob' }, LONG_DEADLINE)).toBe('ada');
+  expect(await c!.ownerOf('t1', LONG_DEADLINE)).toBe('ada');
+  expect(await c!.count(undefined, { ...LONG_DEADLINE, consistency: 'sequential' })).toBe(1);
+  await a!.reset(undefined, LONG_DEADLINE);
+  expect(await b!.ownerOf('t1', LONG_DEADLINE)).toBeUndefined();
   expectTypeOf(a!.claim).parameter(0).toEqualTypeOf<Claim>();
   expectTypeOf(a!.count).returns.resolves.toEqualTypeOf<number>();
   expectTypeOf(a!.ownerOf).returns.resolves.toEqualTypeOf<string | undefined>();
@@ -60,12 +60,12 @@ test('commands and queries are called by their names, with the types of their fu
 
 test('random numbers are the same on every replica, and differ between commands', async () => {
   const clients = await three(tenants());
-  await Promise.all(Array.from({ length: 30 }, (_, i) => clients[i % 3]!.draw(undefined, PATIENT)));
+  await Promise.all(Array.from({ length: 30 }, (_, i) => clients[i % 3]!.draw(undefined, LONG_DEADLINE)));
   // A linearizable read brings each replica up to date.
   const drawn = await Promise.all(
     clients.map(async (client) => {
-      await client.count(undefined, PATIENT);
-      return client.drawn(undefined, { ...PATIENT, consistency: 'local' });
+      await client.count(undefined, LONG_DEADLINE);
+      return client.drawn(undefined, { ...LONG_DEADLINE, consistency: 'local' });
     }),
   );
   expect(drawn[0]).toHaveLength(30);
@@ -83,7 +83,7 @@ describe('refused is', () => {
     onTestFinished(() => node.stop());
     await expect(node.of(part.group).submit(['toString'])).rejects.toThrow('there is no command "toString"; there are claim, draw, reset');
     await expect(node.of(part.group).query(['claim'])).rejects.toThrow('there is no query "claim"; there are ownerOf, count, drawn');
-    await expect(node.of(part).claim((() => {}) as never, PATIENT)).rejects.toBeInstanceOf(RefusedError);
+    await expect(node.of(part).claim((() => {}) as never, LONG_DEADLINE)).rejects.toBeInstanceOf(RefusedError);
     expect(() => node.of('tenants' as never)).toThrow('node.of was given "tenants". Pass the same part');
     expect(() => node.of(part.group).changes('x/tenants/5.0' as never)).toThrow('Pass an options object, such as { after: position }');
   });
@@ -127,11 +127,11 @@ test.each<[string, (old: { owners: Record<string, string> }) => unknown, string]
   const started = (part: Replicated<never>) =>
     startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), memoryStorage(disk), part);
   const node = await started(first as never);
-  await node.of(first).claim({ tenant: 't1', owner: 'ada' }, PATIENT);
+  await node.of(first).claim({ tenant: 't1', owner: 'ada' }, LONG_DEADLINE);
   await node.stop();
   const second = replicated({ version: 2, before: first, migrate, commands: {} } as never);
   await expect(started(second as never)).rejects.toMatchObject({ name: 'ConfigurationError', message: expect.stringContaining(message) });
   const again = await started(first as never);
   onTestFinished(() => again.stop());
-  expect(await again.of(first).ownerOf('t1', PATIENT)).toBe('ada');
+  expect(await again.of(first).ownerOf('t1', LONG_DEADLINE)).toBe('ada');
 });

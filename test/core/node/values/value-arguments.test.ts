@@ -1,6 +1,6 @@
 import { memoryStorage, multiPaxos, replicated } from '@synod/core';
 import { expect, test } from 'vitest';
-import { PATIENT, startAlone } from '../../../support/single-node.js';
+import { LONG_DEADLINE, startAlone } from '../../../support/single-node.js';
 
 const echoIn = async (format: number) => {
   const echo = (_: object, argument: unknown): unknown => argument;
@@ -21,13 +21,13 @@ test('a lone surrogate arrives unchanged, and an instance with only getters is r
   class Marker {}
   const client = await echoIn(8);
   for (const call of [client.echo, client.read]) {
-    for (const argument of [HALF, { [HALF]: 1 }, [{ title: `a${HALF}` }]]) expect(await call(argument, PATIENT)).toEqual(argument);
-    await expect(call({ price: new Discounted() }, PATIENT)).rejects.toMatchObject({ code: 'NOT_PLAIN_DATA' });
-    expect(await call(new Marker(), PATIENT)).toEqual({});
+    for (const argument of [HALF, { [HALF]: 1 }, [{ title: `a${HALF}` }]]) expect(await call(argument, LONG_DEADLINE)).toEqual(argument);
+    await expect(call({ price: new Discounted() }, LONG_DEADLINE)).rejects.toMatchObject({ code: 'NOT_PLAIN_DATA' });
+    expect(await call(new Marker(), LONG_DEADLINE)).toEqual({});
   }
 });
 
 test('format 7 still accepts a lone surrogate, and replaces it as earlier releases do', async () => {
   const client = await echoIn(7);
-  for (const call of [client.echo, client.read]) expect(await call(HALF, PATIENT)).toMatch(/^\uFFFD+$/);
+  for (const call of [client.echo, client.read]) expect(await call(HALF, LONG_DEADLINE)).toMatch(/^\uFFFD+$/);
 });

@@ -12,7 +12,7 @@ import {
 } from '@synod/core';
 import { expect, test } from 'vitest';
 import { plainData } from '../../../../packages/core/src/replication/values/plain-data-codec.js';
-import { PATIENT } from '../../../support/single-node.js';
+import { LONG_DEADLINE } from '../../../support/single-node.js';
 
 const { encode, decode } = plainData('command');
 
@@ -102,7 +102,7 @@ test('commands, queries, and arguments and values of registers are refused so', 
   await expect(node.of(things).submit(lost)).rejects.toEqual(refused('command.f'));
   await expect(node.of(things).query(lost)).rejects.toEqual(refused('query.f'));
   await expect(node.of(registers).setOnce('key', lost)).rejects.toEqual(refused('argument.f'));
-  await expect(node.of(registers).change('key', () => lost, undefined, PATIENT)).rejects.toEqual(refused('value.f'));
+  await expect(node.of(registers).change('key', () => lost, undefined, LONG_DEADLINE)).rejects.toEqual(refused('value.f'));
   await node.stop();
 });
 

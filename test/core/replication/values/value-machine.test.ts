@@ -14,7 +14,7 @@ import { ContainerModule } from 'inversify';
 import { expect, test } from 'vitest';
 import { managedStateOf, valueMachine } from '../../../../packages/core/src/replication/values/value-machine.js';
 import { VersionedMachine } from '../../../../packages/core/src/replication/versioned-machine.js';
-import { PATIENT } from '../../../support/single-node.js';
+import { LONG_DEADLINE } from '../../../support/single-node.js';
 
 interface Total {
   total: number;
@@ -111,7 +111,7 @@ test('the warning reaches the logger of the node', async () => {
     counter,
     logger,
   );
-  expect(await node.of(counter).submit(2, PATIENT)).toEqual({ total: 2 });
+  expect(await node.of(counter).submit(2, LONG_DEADLINE)).toEqual({ total: 2 });
   // A slow first election is also reported, as an outage.
   const warnings = told.filter((line) => !/^group counter (has been unavailable|is available again)/.test(line));
   expect(warnings).toEqual([expect.stringContaining('Modify it in place')]);

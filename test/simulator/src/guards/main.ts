@@ -68,7 +68,7 @@ const EXPLORATIONS = '**/specification*.test.ts';
 const runTests = (plan: string, journal: string, tests: readonly string[], patience: number): Promise<boolean> =>
   new Promise((resolve, reject) => {
     const args = ['vitest', 'run', '--config', 'test/guards.config.ts', '--project', 'together', '--exclude', EXPLORATIONS, ...tests];
-    const env = { ...process.env, SYNOD_WITHOUT: plan, SYNOD_TESTS: 'long', NO_COLOR: '1' };
+    const env = { ...process.env, SYNOD_WITHOUT: plan, NO_COLOR: '1' };
     const child = spawn('npx', args, { cwd: ROOT, stdio: ['ignore', 'ignore', 'pipe'], env, detached: true });
     let errors = '';
     child.stderr.setEncoding('utf8').on('data', (text: string) => {

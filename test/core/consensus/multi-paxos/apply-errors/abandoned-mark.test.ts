@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { Transcript } from '../../scripted-cluster.js';
+import { ScriptedCluster } from '../../scripted-cluster.js';
 
 const ALL = ['A', 'B', 'C'];
 
 /** A alone votes for `commands` and then for the mark that cancels "bad". All crash, and the others execute "bad" with a repaired program. */
-const abandonMark = (commands: number, format?: number): Transcript => {
-  const t = Transcript.led('A', ['A'], { options: format === undefined ? {} : { format } });
+const abandonMark = (commands: number, format?: number): ScriptedCluster => {
+  const t = ScriptedCluster.withLeader('A', ['A'], { options: format === undefined ? {} : { format } });
   for (const node of ALL) t.bad[node] = ['bad'];
   t.submit('A', 'bad');
   t.mute('A→B,C', 'accept');
@@ -13,28 +13,28 @@ const abandonMark = (commands: number, format?: number): Transcript => {
     t.submit('A', `lost ${i}`);
     t.wait(1);
   }
-  t.flow().live(100).live(400, 'A');
+  t.deliverAll().runFor(100).runFor(400, 'A');
   for (const node of ALL) t.crash(node);
   for (const node of ALL) t.bad[node] = [];
-  t.heal().start('B').start('C').live(5000, 'B', 'C');
+  t.heal().start('B').start('C').runFor(5000, 'B', 'C');
   expect(t.applied('B').at(-1)).toBe('bad');
   return t;
 };
 
 test.each([1, 4, undefined])('a node that voted for an abandoned mark catches up with an idle log of format %s', (format) => {
-  const t = abandonMark(3, format).start('A').live(3000);
+  const t = abandonMark(3, format).start('A').runFor(3000);
   expect(t.applied('A')).toEqual(t.applied('B'));
 });
 
 test('the log is extended once, and only up to the slot of the mark', () => {
-  const t = abandonMark(3).start('A').live(3000);
+  const t = abandonMark(3).start('A').runFor(3000);
   const { applied } = t.gauges('A', 'learner');
   expect(t.slot(Number(applied) - 1)).toBe('no-op');
-  expect(t.live(3000).gauges('A', 'learner').applied).toBe(applied);
+  expect(t.runFor(3000).gauges('A', 'learner').applied).toBe(applied);
 });
 
 test('it also catches up if its requests are lost at first', () => {
-  const t = abandonMark(3).mute('A→B,C', 'extendLog').start('A').live(2000);
+  const t = abandonMark(3).mute('A→B,C', 'extendLog').start('A').runFor(2000);
   expect(t.applied('A')).not.toContain('bad');
-  expect(t.heal().live(2000).applied('A')).toEqual(t.applied('B'));
+  expect(t.heal().runFor(2000).applied('A')).toEqual(t.applied('B'));
 });

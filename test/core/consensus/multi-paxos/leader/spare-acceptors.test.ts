@@ -4,17 +4,17 @@ import type { Phase2Context } from '../../../../../packages/core/src/consensus/m
 import { SpareAcceptors } from '../../../../../packages/core/src/consensus/multi-paxos/leader/phase-2/spare-acceptors.js';
 import { MESSAGE_CHUNK_BYTES } from '../../../../../packages/core/src/consensus/multi-paxos/message-size-limits.js';
 import { placementOf } from '../../../../../packages/core/src/consensus/multi-paxos/role-placement.js';
-import { Transcript } from '../../scripted-cluster.js';
+import { ScriptedCluster } from '../../scripted-cluster.js';
 import { entryOf } from '../../synod.js';
 import type { Link } from '../../wire.js';
 
-const acceptsOn = (t: Transcript, link: Link): number => t.onWire(link).filter((line) => line.endsWith(' accept')).length;
+const acceptsOn = (t: ScriptedCluster, link: Link): number => t.onWire(link).filter((line) => line.endsWith(' accept')).length;
 
 /** A leads, knows who answers, and has just proposed something that all have. */
-const busy = (nodes: string[] = ['A', 'B', 'C']): Transcript => {
-  const t = Transcript.led('A', ['A'], { topology: colocated(nodes) }).live(1200);
+const busy = (nodes: string[] = ['A', 'B', 'C']): ScriptedCluster => {
+  const t = ScriptedCluster.withLeader('A', ['A'], { topology: colocated(nodes) }).runFor(1200);
   t.submit('A', 'first');
-  return t.flow();
+  return t.deliverAll();
 };
 
 type Sent = readonly [nodes: readonly string[], first: number, entries: number];
@@ -41,11 +41,11 @@ describe('an acceptor that no quorum needs', () => {
       expect([acceptsOn(t, 'A→B'), acceptsOn(t, 'A→C')]).toEqual([i + 1, 1]);
       return ticket;
     });
-    t.flow();
+    t.deliverAll();
     for (const ticket of asked) expect(t.outcome(ticket)).toBeTypeOf('number');
     t.wait(5);
     expect(acceptsOn(t, 'A→C')).toBe(1);
-    t.flow().commit().flow();
+    t.deliverAll().commit().deliverAll();
     expect(t.applied('C').slice(-4)).toEqual(['first', 'x', 'y', 'z']);
   });
 
@@ -53,7 +53,7 @@ describe('an acceptor that no quorum needs', () => {
     const t = busy().cut('A→B');
     const x = t.submit('A', 'x');
     expect(acceptsOn(t, 'A→C')).toBe(1);
-    t.flow();
+    t.deliverAll();
     expect(t.outcome(x)).toBeTypeOf('number');
   });
 
@@ -67,20 +67,20 @@ describe('an acceptor that no quorum needs', () => {
     const t = busy().cut('A→B');
     const many = 'x'.repeat(1024);
     const x = t.submit('A', many);
-    t.flow();
+    t.deliverAll();
     expect(t.outcome(x)).toBeUndefined();
-    t.wait(5).flow();
+    t.wait(5).deliverAll();
     expect(t.outcome(x)).toBeTypeOf('number');
     const y = t.submit('A', many);
-    t.flow();
+    t.deliverAll();
     expect(t.outcome(y)).toBeTypeOf('number');
   });
 
   test('is not found among those that a new leader knows nothing of', () => {
-    const t = busy().crash('A').wait(5000).lose('*→*').elect('C', 'B').flow();
+    const t = busy().crash('A').wait(5000).lose('*→*').elect('C', 'B').deliverAll();
     for (const command of ['x', 'y']) {
       const ticket = t.submit('C', command);
-      t.flow();
+      t.deliverAll();
       expect(t.outcome(ticket)).toBeTypeOf('number');
     }
   });

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { Transcript } from '../../scripted-cluster.js';
+import { ScriptedCluster } from '../../scripted-cluster.js';
 
 /** So many callers of B ask one after the other, and nobody has answered. */
-const asked = (callers: number): { t: Transcript; tickets: number[] } => {
-  const t = Transcript.led('A', ['B']);
+const asked = (callers: number): { t: ScriptedCluster; tickets: number[] } => {
+  const t = ScriptedCluster.withLeader('A', ['B']);
   return { t, tickets: Array.from({ length: callers }, (_, i) => t.submit('B', `command ${i}`)) };
 };
 
@@ -15,9 +15,9 @@ test('while many ask, commands wait for those under way, and then leave together
   const { t, tickets } = asked(20);
   const before = t.onWire('B→A').length;
   expect(before).toBeLessThan(10);
-  t.deliver('B→A').flow('A', 'C').deliver('A→B', 'reply').wait(1);
+  t.deliver('B→A').deliverAll('A', 'C').deliver('A→B', 'reply').wait(1);
   expect(t.onWire('B→A')).toHaveLength(1);
-  t.flow();
+  t.deliverAll();
   for (const ticket of tickets) expect(t.outcome(ticket)).toBeTypeOf('number');
 });
 

@@ -91,10 +91,10 @@ test('a node that has left the lead and the cluster does not send callers to and
   const t = led('ABC', '');
   // The next one to stand is not heard at first.
   t.mute('B,C→*', 'prepare').changeMembers('B', { remove: ['A'] });
-  for (let ms = 0; t.traced.findLast(({ event }) => event === 'stand')?.node === 'A' && ms < 10_000; ms += 5) t.live(5);
+  for (let ms = 0; t.traced.findLast(({ event }) => event === 'stand')?.node === 'A' && ms < 10_000; ms += 5) t.runFor(5);
   t.submit('A', 'x');
   for (let i = 0; i < 20; i++) t.release(t.hold('*→*'));
   expect(t.onWire()).toEqual([]);
-  t.heal().live(1000);
+  t.heal().runFor(1000);
   expect(t.applied('A')).toEqual(['begun', 'x']);
 });

@@ -2,7 +2,7 @@ import { colocated, multiPaxos } from '@synod/core';
 import { fastPaxos } from '@synod/fast-paxos';
 import { describe, expect, test } from 'vitest';
 import { DEFAULTS, withDefaults } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
-import { Transcript } from '../../scripted-cluster.js';
+import { ScriptedCluster } from '../../scripted-cluster.js';
 import { AcceptorBench, addressOf, ballotOf } from '../../synod.js';
 
 const LEASE = { reads: 'lease' } as const;
@@ -89,14 +89,14 @@ describe('an acceptor that has granted a lease', () => {
 
 describe('a leader with a lease', () => {
   /** Time goes by, and all is delivered, until A asks for a lease; that lies on the wire. */
-  const untilAsked = (t: Transcript): Transcript => {
-    t.flow();
-    for (let ms = 0; ms < 1000 && !t.onWire().includes('A→B askLease'); ms++) t.flow().wait(1);
+  const untilAsked = (t: ScriptedCluster): ScriptedCluster => {
+    t.deliverAll();
+    for (let ms = 0; ms < 1000 && !t.onWire().includes('A→B askLease'); ms++) t.deliverAll().wait(1);
     expect(t.onWire()).toContain('A→B askLease');
     return t;
   };
   /** A leads, and its last lease was asked for in this moment. */
-  const leased = () => untilAsked(Transcript.led('A', ['A', 'B'], { options: LEASE })).flow();
+  const leased = () => untilAsked(ScriptedCluster.withLeader('A', ['A', 'B'], { options: LEASE })).deliverAll();
 
   test('answers reads without a message', () => {
     const t = leased();
@@ -114,9 +114,9 @@ describe('a leader with a lease', () => {
   });
 
   test('counts it from when it asked, however long the answer took', () => {
-    const t = Transcript.led('A', ['A'], { options: LEASE }).mute('*→A', 'leaseGranted').live(GRANTED);
+    const t = ScriptedCluster.withLeader('A', ['A'], { options: LEASE }).mute('*→A', 'leaseGranted').runFor(GRANTED);
     expect(t.outcome(t.query('A'))).toBeUndefined();
-    const granted = untilAsked(t.flow().heal()).deliver('A→B', 'askLease').hold('B→A', 'leaseGranted');
+    const granted = untilAsked(t.deliverAll().heal()).deliver('A→B', 'askLease').hold('B→A', 'leaseGranted');
     t.cut('A→*', '*→A').lose('*→*').wait(200).release(granted);
     expect(t.outcome(t.query('A'))).toEqual(['hello from A']);
     t.wait(HELD - 200);
@@ -135,25 +135,25 @@ describe('a leader with a lease', () => {
   });
 
   test('has none, and asks for each read, where acceptors know no leases', () => {
-    const t = Transcript.led('A', ['A'], { options: LEASE }).mute('*→*', 'askLease', 'leaseGranted');
-    t.wait(GRANTED).flow().wait(60).flow();
+    const t = ScriptedCluster.withLeader('A', ['A'], { options: LEASE }).mute('*→*', 'askLease', 'leaseGranted');
+    t.wait(GRANTED).deliverAll().wait(60).deliverAll();
     const read = t.query('A');
     expect(t.outcome(read)).toBeUndefined();
-    t.flow();
+    t.deliverAll();
     expect(t.outcome(read)).toEqual(['hello from A']);
   });
 
   test('gives it back when it leads no more, so that another can at once', () => {
-    const t = Transcript.led('A', ['A', 'B'], { options: LEASE, newcomers: ['D'], topology: colocated(['A', 'B', 'C']) });
+    const t = ScriptedCluster.withLeader('A', ['A', 'B'], { options: LEASE, newcomers: ['D'], topology: colocated(['A', 'B', 'C']) });
     const change = t.changeMembers('B', { remove: ['A'] });
     let released = false;
     for (let i = 0; i < 400 && !(t.leads('B') || t.leads('C')); i++) {
       t.wait(5);
       released ||= t.onWire().includes('A→B endLease');
-      t.flow();
+      t.deliverAll();
     }
     expect(released).toBe(true);
-    t.live(500);
+    t.runFor(500);
     expect(t.outcome(change)).toBe('done');
   });
 });

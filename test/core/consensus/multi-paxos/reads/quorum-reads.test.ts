@@ -5,15 +5,15 @@ import type { AskEnd, Query } from '../../../../../packages/core/src/consensus/m
 import { DEFAULTS } from '../../../../../packages/core/src/consensus/multi-paxos/options.js';
 import { led } from '../../membership-helpers.js';
 import { readsOfB } from '../../proposer-reads.js';
-import { Transcript } from '../../scripted-cluster.js';
+import { ScriptedCluster } from '../../scripted-cluster.js';
 
 const HELLO = ['hello from A', 'hello from B'];
 
 /** A leads, and the last read of B got its index from a quorum. */
-const served = (nodes = ['A', 'B', 'C']): Transcript => {
-  const t = Transcript.led('A', ['A', 'B'], { topology: colocated(nodes), options: { reads: 'quorum' } });
+const served = (nodes = ['A', 'B', 'C']): ScriptedCluster => {
+  const t = ScriptedCluster.withLeader('A', ['A', 'B'], { topology: colocated(nodes), options: { reads: 'quorum' } });
   const first = t.query('B');
-  expect(t.flow().outcome(first)).toEqual(HELLO);
+  expect(t.deliverAll().outcome(first)).toEqual(HELLO);
   return t;
 };
 
@@ -46,7 +46,7 @@ describe('a read by quorum', () => {
     const read = t.query('B');
     t.deliver('B→C').deliver('C→B');
     expect(t.outcome(read)).toBeUndefined();
-    t.wait(1000).lose('*→*').elect('B', 'C').flow('B', 'C');
+    t.wait(1000).lose('*→*').elect('B', 'C').deliverAll('B', 'C');
     expect(t.outcome(read)).toEqual([...HELLO, 'x']);
   });
 
@@ -59,27 +59,27 @@ describe('a read by quorum', () => {
     const read = t.query('D');
     t.deliver('D→C,E', 'askEnd').deliver('C,E→D', 'endIs');
     expect(t.outcome(read)).toBeUndefined();
-    t.release(accepts).flow().commit().flow();
+    t.release(accepts).deliverAll().commit().deliverAll();
     expect(t.outcome(read)).toEqual([...HELLO, 'x']);
   });
 
   test('asks the leader if too few acceptors answer in time, and from then on at once until they answer again', () => {
     const t = served().mute('*→*', 'askEnd');
     const read = t.query('B');
-    expect(t.flow().outcome(read)).toBeUndefined();
-    t.wait(DEFAULTS.retry + 50).flow();
+    expect(t.deliverAll().outcome(read)).toBeUndefined();
+    t.wait(DEFAULTS.retry + 50).deliverAll();
     expect(t.outcome(read)).toEqual(HELLO);
     const next = t.query('B');
-    expect(t.flow().outcome(next)).toEqual(HELLO);
+    expect(t.deliverAll().outcome(next)).toEqual(HELLO);
     t.heal().query('B');
-    t.flow().query('B');
+    t.deliverAll().query('B');
     expect(t.onWire()).toEqual(['B→A askEnd', 'B→C askEnd']);
   });
 
   test('is not answered by a learner that knows of later acceptors than were asked', () => {
     const t = led('ABC', 'D');
     t.changeMembers('A', { add: ['D'] });
-    t.live(5000);
+    t.runFor(5000);
     for (const era of [0, 1]) {
       const told = { by: new Set(['A', 'C']), era, promised: NO_BALLOT };
       t.tell('B', 'learner', { kind: 'query', origin: 'B', id: era, index: 0, queries: [], told } as Query);

@@ -2,14 +2,14 @@ import { colocated, topology } from '@synod/core';
 import { describe, expect, test } from 'vitest';
 import { ReadIndexRounds } from '../../../../../packages/core/src/consensus/multi-paxos/reads/read-index.js';
 import { majority } from '../../../../../packages/core/src/consensus/quorums/majority.js';
-import { Transcript } from '../../scripted-cluster.js';
+import { ScriptedCluster } from '../../scripted-cluster.js';
 
 /** Long enough for the acceptors to support another, and too short for the leader to know that nobody answers it. */
 const STILL_LEADING = 410;
 
 describe('a linearizable read', () => {
   test('is answered once a quorum has answered a heartbeat that was sent after it', () => {
-    const t = Transcript.led('A');
+    const t = ScriptedCluster.withLeader('A');
     t.wait(50);
     // An answer to an earlier heartbeat, still on its way, proves nothing for a later read.
     t.deliver('A→B,C', 'heartbeat');
@@ -22,7 +22,7 @@ describe('a linearizable read', () => {
   });
 
   test('counts a node that answers twice once', () => {
-    const t = Transcript.led('A', ['A'], { topology: colocated(['A', 'B', 'C', 'D', 'E']) });
+    const t = ScriptedCluster.withLeader('A', ['A'], { topology: colocated(['A', 'B', 'C', 'D', 'E']) });
     const read = t.query('A');
     t.deliver('A→B', 'heartbeat');
     const heard = t.hold('B→A', 'heard');
@@ -33,7 +33,7 @@ describe('a linearizable read', () => {
   });
 
   test('is not confirmed by an acceptor that has promised a higher ballot', () => {
-    const t = Transcript.led('A');
+    const t = ScriptedCluster.withLeader('A');
     t.wait(STILL_LEADING).lose('*→*');
     t.tell('B', 'leader', { kind: 'electionTimer' }).deliver('B→C', 'probe').deliver('C→B', 'probed').deliver('B→C', 'prepare');
     const read = t.query('A');
@@ -45,7 +45,7 @@ describe('a linearizable read', () => {
   });
 
   test('at another node is served from what the leader knows to be chosen, once that is executed there', () => {
-    const t = Transcript.led('A', ['A', 'B']);
+    const t = ScriptedCluster.withLeader('A', ['A', 'B']);
     const x = t.submit('A', 'x');
     // B votes, but has not been told of the commit.
     t.deliver('A→B', 'accept').deliver('B→A', 'accepted');
@@ -61,7 +61,7 @@ describe('a linearizable read', () => {
   });
 
   test('waits at a new leader until its barrier is chosen, for only then it knows everything that may have been', () => {
-    const t = Transcript.led('A', ['A', 'B']);
+    const t = ScriptedCluster.withLeader('A', ['A', 'B']);
     const x = t.submit('A', 'x');
     t.deliver('A→C', 'accept').deliver('C→A', 'accepted');
     expect(t.outcome(x)).toBe(3);
@@ -70,9 +70,9 @@ describe('a linearizable read', () => {
     expect(t.leads('B')).toBe(true);
     const accepts = t.hold('B→C', 'accept');
     const read = t.query('B');
-    t.flow('B', 'C').wait(60).flow('B', 'C');
+    t.deliverAll('B', 'C').wait(60).deliverAll('B', 'C');
     expect(t.outcome(read)).toBeUndefined();
-    t.release(accepts).flow('B', 'C');
+    t.release(accepts).deliverAll('B', 'C');
     expect(t.outcome(read)).toEqual(['hello from A', 'hello from B', 'x']);
   });
 
@@ -96,16 +96,16 @@ describe('a linearizable read', () => {
 
   test('of a node without a learner is answered by one, from the same index', () => {
     const cluster = topology({ front: ['proposer', 'leader'], x: ['acceptor'], y: ['acceptor'], z: ['acceptor'], l: ['learner'] });
-    const t = Transcript.led('front', ['front'], { topology: cluster });
+    const t = ScriptedCluster.withLeader('front', ['front'], { topology: cluster });
     const read = t.query('front');
-    t.flow();
+    t.deliverAll();
     expect(t.outcome(read)).toEqual(['hello from front']);
   });
 });
 
 describe('the other reads', () => {
   test('sequential: sees at least what its node has shown to its callers, and asks no leader', () => {
-    const t = Transcript.led('A', ['A', 'B']);
+    const t = ScriptedCluster.withLeader('A', ['A', 'B']);
     const x = t.submit('B', 'x');
     t.deliver('B→A', 'request').deliver('A→C', 'accept').deliver('C→A', 'accepted').deliver('A→B', 'reply');
     expect(t.outcome(x)).toBe(3);
@@ -113,37 +113,37 @@ describe('the other reads', () => {
     expect(t.onWire('B→*')).toEqual([]);
     expect(t.outcome(local)).toEqual(['hello from A', 'hello from B']);
     expect(t.outcome(sequential)).toBeUndefined();
-    t.flow().wait(10).flow().wait(60).flow();
+    t.deliverAll().wait(10).deliverAll().wait(60).deliverAll();
     expect(t.outcome(sequential)).toEqual(['hello from A', 'hello from B', 'x']);
   });
 
   test('sequential: sees what the callers of another node were told, if given their position', () => {
-    const t = Transcript.led('A', ['A', 'B']);
+    const t = ScriptedCluster.withLeader('A', ['A', 'B']);
     const before = t.position('A');
     const x = t.submit('A', 'x');
     t.deliver('A→C', 'accept').deliver('C→A', 'accepted');
     expect(t.outcome(x)).toBe(3);
     const [seen, unseen] = [t.query('B', 'sequential', 5000, before), t.query('B', 'sequential', 5000, t.position('A'))];
     expect([t.outcome(seen), t.outcome(unseen)]).toEqual([['hello from A', 'hello from B'], undefined]);
-    t.flow().wait(10).flow().wait(60).flow();
+    t.deliverAll().wait(10).deliverAll().wait(60).deliverAll();
     expect(t.outcome(unseen)).toEqual(['hello from A', 'hello from B', 'x']);
     expect(t.position('B')).toBeGreaterThanOrEqual(t.position('A'));
   });
 
   test.each(['sequential', 'linearizable'] as const)('%s: is refused at once if its position is of another group', (consistency) => {
-    const t = Transcript.led('A');
+    const t = ScriptedCluster.withLeader('A');
     const read = t.query('B', consistency, 5000, 1_000_000);
-    t.flow().wait(10).flow().wait(60).flow();
+    t.deliverAll().wait(10).deliverAll().wait(60).deliverAll();
     expect(t.outcomeOf(read)).toMatchObject({
       code: 'BEYOND_THE_LOG',
       message: expect.stringMatching(/^atLeast is 1000000, but the log ends at \d+\. Pass a position returned by a client of this group$/),
     });
-    t.flow().wait(1000).flow();
+    t.deliverAll().wait(1000).deliverAll();
     expect(t.position('B')).toBeLessThan(1000);
   });
 
   test('local: is answered by a node that is cut off from everybody', () => {
-    const t = Transcript.led('A').cut('*→C', 'C→*');
+    const t = ScriptedCluster.withLeader('A').cut('*→C', 'C→*');
     const read = t.query('C', 'local');
     expect(t.outcome(read)).toEqual(['hello from A']);
   });

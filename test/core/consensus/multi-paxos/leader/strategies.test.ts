@@ -1,0 +1,197 @@
+import { colocated, createNode, group, MemoryNetwork, majority, memoryStorage, memoryTransport, multiPaxos } from '@synod/core';
+import { type Candidates, election, type LeaderStrategies, Proposals, phase2 } from '@synod/core/multi-paxos';
+import { simulate } from '@synod/core/simulation';
+import { fastPaxos } from '@synod/fast-paxos';
+import { describe, expect, test } from 'vitest';
+import { multiPaxosLog } from '../../../../../packages/core/src/consensus/multi-paxos/protocol.js';
+import { Leader } from '../../../../../packages/core/src/consensus/multi-paxos/roles.js';
+import { listOn } from '../../../../simulator/src/subjects/lists.js';
+import {
+  Doubling,
+  furthestFirst,
+  Measured,
+  RateLimit,
+  Told,
+  whileSynchronized,
+} from '../../../../simulator/src/subjects/replaced-parts.js';
+import { Cluster, counterAt } from '../../../node/cluster.js';
+import { ScriptedCluster, type Setting } from '../../scripted-cluster.js';
+
+const NODES = ['A', 'B', 'C'];
+
+const replaced = (ways: LeaderStrategies, options: Setting['options'] = {}): Setting => ({
+  options,
+  protocol: { ...multiPaxosLog, leader: (context, effects, placement, given) => new Leader(context, effects, placement, given, ways) },
+});
+const leaders = (t: ScriptedCluster, among = NODES): string[] => among.filter((node) => t.leads(node));
+
+describe('a group with another election', () => {
+  test('is led by the best that is there', () => {
+    const t = new ScriptedCluster(replaced({ election: () => ['C', 'B', 'A'] })).runFor(3000);
+    expect(leaders(t)).toEqual(['C']);
+    t.crash('C').runFor(3000);
+    expect(leaders(t, ['A', 'B'])).toEqual(['B']);
+  });
+
+  test('is never led by a node that the rule leaves out, even if no other is there', () => {
+    const t = new ScriptedCluster(replaced({ election: ({ nodes }) => nodes.filter((node) => node === 'B') })).runFor(3000);
+    expect(leaders(t)).toEqual(['B']);
+    t.crash('B').runFor(20_000);
+    expect(leaders(t, ['A', 'C'])).toEqual([]);
+    t.start('B').runFor(5000);
+    expect(leaders(t)).toEqual(['B']);
+  });
+
+  test('passes the eligible nodes and their progress to its rule', () => {
+    let told: Candidates | undefined;
+    const asked = replaced({
+      election: (candidates) => {
+        told = candidates;
+        return furthestFirst(candidates);
+      },
+    });
+    const t = ScriptedCluster.withLeader('A', ['A', 'B'], asked).runFor(5000);
+    expect(told?.nodes).toEqual(NODES);
+    expect(NODES.map((node) => told?.executed(node))).toEqual(NODES.map((node) => t.gauges(node, 'learner').applied));
+  });
+});
+
+test('the one that has executed most stands first', () => {
+  const executed = (node: string): number => ({ a: 5, b: 7, c: 5 })[node] ?? 0;
+  expect(furthestFirst({ group: 'g', nodes: ['a', 'b', 'c'], executed })).toEqual(['b', 'a', 'c']);
+});
+
+test('another back-off decides how long a leader may be silent', () => {
+  const patient = replaced({ backOff: (bounds, random) => new Doubling({ least: 10 * bounds.least, most: 10 * bounds.most }, random) });
+  const t = ScriptedCluster.withLeader('A', ['A'], patient).crash('A').runFor(3500);
+  expect(leaders(t, ['B', 'C'])).toEqual([]);
+  t.runFor(5000);
+  expect(leaders(t, ['B', 'C'])).toHaveLength(1);
+});
+
+test('a duel doubles the patience up to its bound, and progress ends that', () => {
+  const patience = new Doubling({ least: 100, most: 350 }, { uint32: () => 0 });
+  const times = [1, 2, 3].map(() => {
+    patience.preempted();
+    return patience.time;
+  });
+  patience.progressed();
+  expect([...times, patience.time]).toEqual([200, 350, 350, 100]);
+});
+
+test('another way to pick values is asked after each phase 1', () => {
+  const open: number[] = [];
+  const t = ScriptedCluster.withLeader('A', ['A'], replaced({ picks: () => new Told((slots) => open.push(slots)) }));
+  expect(open).toEqual([0]);
+  t.crash('A').runFor(3000);
+  expect(leaders(t, ['B', 'C'])).toHaveLength(1);
+  expect(open).toHaveLength(2);
+});
+
+test('another phase 2 proposes the commands of clients', () => {
+  const t = ScriptedCluster.withLeader('A', ['A'], replaced({ phase2: (term) => new Measured(term) }));
+  const ticket = t.submit('A', 'x');
+  t.runFor(1000);
+  expect(t.outcome(ticket)).toBe(2);
+  expect(NODES.map((node) => t.applied(node).at(-1))).toEqual(['x', 'x', 'x']);
+});
+
+test('a guard delays callers, and the status of the leader lists them', () => {
+  const t = ScriptedCluster.withLeader('A', ['A'], replaced({ guard: ({ context }) => new RateLimit(2, context) })).runFor(1000);
+  const tickets = [1, 2, 3].map((i) => {
+    const ticket = t.submit('A', `${i}`);
+    t.runFor(10);
+    return ticket;
+  });
+  expect(tickets.map((ticket) => t.outcome(ticket) !== undefined)).toEqual([true, true, false]);
+  expect(t.gauges('A', 'leader').limited).toEqual(['A']);
+  t.runFor(3000);
+  expect(t.applied('A').slice(-3)).toEqual(['1', '2', '3']);
+});
+
+test.each([
+  [true, 'read by lease'],
+  [false, undefined],
+])('while the clock is synchronized (%s), reads are confirmed by a lease', (isSynchronized, event) => {
+  const confirmed = replaced({ confirmation: whileSynchronized(() => isSynchronized) }, { reads: 'lease' });
+  const t = ScriptedCluster.withLeader('A', ['A'], confirmed).runFor(500);
+  t.query('A');
+  t.runFor(500);
+  expect(t.traced.find((traced) => traced.event === 'read by lease')?.event).toBe(event);
+});
+
+test('a phase 2 that breaks its contract is caught by the specification in simulation', () => {
+  /** Treats a value as chosen after a single vote. */
+  class Hasty extends Proposals {
+    override accepted(_node: string, first: number, count: number): void {
+      for (const node of ['a', 'b', 'c']) super.accepted(node, first, count);
+    }
+  }
+  const subject = listOn(colocated(['a', 'b', 'c']), undefined, majority, () => [phase2((term) => new Hasty(term))]);
+  const invariants = subject.invariants.filter(({ name }) => name === 'AsSpecified');
+  expect(simulate({ ...subject, invariants, seed: 1, duration: 2000 }).verdict).toMatchObject({
+    verdict: 'violated',
+    invariant: 'AsSpecified',
+  });
+});
+
+describe('a part of a group', () => {
+  test('is bound like quorums', () => {
+    const cluster = new Cluster();
+    for (const self of ['a', 'b', 'c'])
+      cluster.add(
+        self,
+        group(
+          'others',
+          multiPaxos(),
+          counterAt(self),
+          election(() => ['b']),
+        ),
+      );
+    cluster.run(3000);
+    expect(cluster.node('a').status().groups.others?.leader).toBe('b');
+  });
+
+  test('that its protocol does in a way of its own is refused', () => {
+    const fast = group(
+      'counters',
+      fastPaxos(),
+      counterAt('a'),
+      phase2((term) => new Measured(term)),
+    );
+    const make = () => createNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), memoryStorage(), fast);
+    expect(make).toThrow(expect.objectContaining({ code: 'OVERLAPPING_PARTS', message: expect.stringContaining('phase2') }));
+  });
+
+  test('that was given twice is refused by its name', () => {
+    const twice = group(
+      'counters',
+      multiPaxos(),
+      counterAt('a'),
+      election(() => ['a']),
+      election(() => []),
+    );
+    const make = () => createNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), memoryStorage(), twice);
+    expect(make).toThrow(
+      expect.objectContaining({ code: 'OVERLAPPING_PARTS', message: expect.stringContaining('more than one election(…)') }),
+    );
+  });
+
+  test('an election without a candidate is reported as a reason for having no leader', () => {
+    const cluster = new Cluster();
+    for (const self of ['a', 'b', 'c'])
+      cluster.add(
+        self,
+        group(
+          'others',
+          multiPaxos(),
+          counterAt(self),
+          election(() => ['d']),
+        ),
+      );
+    cluster.run(3000);
+    const { counters, others } = cluster.node('a').status().groups;
+    expect(counters?.obstacle).toBeUndefined();
+    expect(others).toMatchObject({ leader: undefined, obstacle: expect.stringContaining('election(…) must name one that is up') });
+  });
+});

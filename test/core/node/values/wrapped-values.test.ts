@@ -1,0 +1,90 @@
+import { group, MemoryStorage, memoryStorage, msgpack, multiPaxos, type StateMachine, state } from '@synod/core';
+import { STATE_MACHINE } from '@synod/core/consensus';
+import { ContainerModule } from 'inversify';
+import { expect, test, vi } from 'vitest';
+import { LONG_DEADLINE, quickPaxos, startAlone } from '../../../support/single-node.js';
+
+const wrapper = (overrides: (inner: StateMachine) => Partial<StateMachine> = () => ({})) =>
+  new ContainerModule(({ onActivation }) =>
+    onActivation(STATE_MACHINE, (_, inner) => ({
+      apply: (command, at) => inner.apply(command, at),
+      query: (query) => inner.query(query),
+      snapshot: () => inner.snapshot(),
+      restore: (pieces) => inner.restore(pieces),
+      ...overrides(inner),
+    })),
+  );
+
+const list = (padding = 0) =>
+  state({
+    initial: { items: [] as unknown[], padding: new Uint8Array(padding) },
+    apply: ({ items }, item: string) => {
+      items.push(item === 'function' ? () => {} : item);
+      if (item === 'throw') throw new Error('no');
+      return new Set(items);
+    },
+    read: ({ items }, _: string) => items,
+  });
+
+/** The commands share a batch. */
+const outcomesOf = (client: { submit(command: string, options: object): Promise<unknown> }, commands: readonly string[]) =>
+  Promise.all(commands.map((command) => client.submit(command, LONG_DEADLINE).catch(({ code }) => code)));
+
+test('a wrapped value has the rules of format 8, and is rolled back without a copy', async () => {
+  const restore = vi.fn();
+  const wrapped = group(
+    'list',
+    quickPaxos(),
+    list(),
+    wrapper(() => ({ restore })),
+  );
+  const client = (await startAlone(memoryStorage(), wrapped)).of(wrapped);
+  const outcomes = await outcomesOf(client, ['a', 'throw', 'function', 'b']);
+  expect(outcomes).toEqual([new Set('a'), 'COMMAND_THREW', 'NOT_PLAIN_DATA', new Set('ab')]);
+  expect(restore).not.toHaveBeenCalled();
+});
+
+test.each([7, 8])('a throw also rolls back the state of the wrapper, in a log that began with format %i', async (format) => {
+  const counting = wrapper((inner) => {
+    let count = 0;
+    return {
+      apply: (command, at) => {
+        count++;
+        return inner.apply(command, at);
+      },
+      query: (query) => [count, inner.query(query)],
+      snapshot: () => [msgpack().encode(count), ...inner.snapshot()],
+      restore: ([first, ...rest]) => {
+        count = msgpack<number>().decode(first as Uint8Array);
+        inner.restore(rest);
+      },
+    };
+  });
+  const storage = memoryStorage(new MemoryStorage());
+  const old = group('list', multiPaxos({ format }), list(1 << 20), counting);
+  const before = await startAlone(storage, old);
+  await before.of(old).submit('a', LONG_DEADLINE);
+  await before.stop();
+
+  const wrapped = group('list', quickPaxos(), list(), counting);
+  const client = (await startAlone(storage, wrapped)).of(wrapped);
+  await client.upgrade(LONG_DEADLINE);
+  await outcomesOf(client, ['b', 'throw', 'c']);
+  expect(await client.query('all', LONG_DEADLINE)).toEqual([3, ['a', 'b', 'c']]);
+});
+
+test.each([6, 7])('in format %i a wrapped value is never copied after a command, as in earlier releases', async (format) => {
+  const constant = {};
+  const keeping = state({
+    initial: { kept: {} },
+    apply: (value, _: string) => {
+      const isSame = value.kept === constant;
+      value.kept = constant;
+      return isSame;
+    },
+    read: () => 0,
+  });
+  const wrapped = group('keeping', multiPaxos({ format }), keeping, wrapper());
+  const client = (await startAlone(memoryStorage(), wrapped)).of(wrapped);
+  expect([await client.submit('store', LONG_DEADLINE), await client.submit('store', LONG_DEADLINE)]).toEqual([false, true]);
+});

@@ -1,0 +1,53 @@
+import { execFileSync } from 'node:child_process';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { delimiter, join, relative, resolve } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { FOLDER, image } from './support/files.js';
+
+const ROOT = resolve(FOLDER, '../..');
+
+/** Whether Docker would leave a path out, by patterns of the kinds that the file has. */
+const isIgnored = (path: string): boolean =>
+  readFileSync(join(FOLDER, 'Dockerfile.dockerignore'), 'utf8')
+    .trim()
+    .split('\n')
+    .some((pattern) => {
+      const [, end] = /^\*\*\/(.*)$/.exec(pattern) ?? [];
+      if (end === undefined) return path === pattern;
+      return end.startsWith('*') ? path.endsWith(end.slice(1)) : path.split('/').includes(end);
+    });
+
+const stages = readFileSync(join(FOLDER, 'Dockerfile'), 'utf8')
+  .split(/^FROM /m)
+  .slice(1)
+  .map((stage) => stage.split('\n').filter((line) => /^[A-Z]+ /.test(line)));
+
+test('the steps that build the image make a program that runs without the rest of the repository', () => {
+  const directory = mkdtempSync(join(tmpdir(), 'synod-image-'));
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  const env = {
+    ...process.env,
+    npm_config_prefix: join(directory, 'usr'),
+    PATH: join(directory, 'usr/bin') + delimiter + process.env.PATH,
+  };
+  const placed = (text: string): string => text.replace(/(?<= )\/(?=\w)/g, `${directory}/`);
+  const [build, last] = stages as [string[], string[]];
+  let at = directory;
+  for (const line of build) {
+    const [name, ...rest] = line.split(' ');
+    if (name === 'WORKDIR') mkdirSync((at = join(directory, rest[0]!)));
+    if (name === 'RUN') execFileSync('sh', ['-c', placed(` ${rest.join(' ')}`)], { cwd: at, env, stdio: ['ignore', 'ignore', 'inherit'] });
+    if (name === 'COPY')
+      for (const source of rest.slice(0, -1))
+        cpSync(join(ROOT, source), join(at, source), { recursive: true, filter: (file) => !isIgnored(relative(ROOT, file)) });
+  }
+  const { directory: home, command } = image();
+  expect(last).toContain(`COPY --from=build ${home} ./`);
+  // Nothing of it may lead back to where it was built.
+  rmSync(join(directory, 'synod'), { recursive: true });
+  const help = execFileSync(process.execPath, [...command.slice(1), '--help'], { cwd: join(directory, home), encoding: 'utf8' });
+  expect(help).toContain('Runs one node of the replicated store');
+  const PATH = image().variables.PATH!.replace(home, join(directory, home)).replace('$PATH', process.env.PATH!);
+  expect(execFileSync('synod', ['--help'], { env: { PATH }, encoding: 'utf8' })).toContain('synod status');
+});

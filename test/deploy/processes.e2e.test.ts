@@ -1,0 +1,77 @@
+import { mkdirSync, readdirSync, symlinkSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { Redis } from 'ioredis';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { Machines } from '../redis-store/support/machines.js';
+import { BUNDLED, type Program } from '../redis-store/support/program.js';
+import { WAIT_TIMEOUT_MS } from '../support/probe.js';
+import { deployments, type Started } from './support/deployments.js';
+
+const SYNOD = fileURLToPath(new URL('../../packages/operator/bin/synod.js', import.meta.url));
+
+test.each(deployments())('with $name three nodes serve, and continue when the leader is stopped', async (deployment) => {
+  const machines = new Machines(
+    ...new Set([...deployment.nodes, ...(deployment.backup ? [deployment.backup] : [])].map(({ host }) => host)),
+  );
+  onTestFinished(() => machines.close());
+  // The same for all, as images are.
+  const program = join(machines.directory, 'program');
+  mkdirSync(join(program, 'node_modules/.bin'), { recursive: true });
+  symlinkSync(BUNDLED, join(program, 'dist'));
+  symlinkSync(SYNOD, join(program, 'node_modules/.bin/synod'));
+
+  const run = ({ host, variables }: Pick<Started, 'host' | 'variables'>, command: readonly string[]): Program => {
+    const data = join(machines.directory, host);
+    const placed = Object.entries(variables).map(([name, value]) => [name, value === deployment.data ? data : value]);
+    const PATH = variables.PATH?.replace(deployment.program, program).replace('$PATH', `${dirname(process.execPath)}:${process.env.PATH}`);
+    const found = command.map((word) => (/^(\/usr\/bin\/)?node$/.test(word) ? process.execPath : word));
+    return machines.runIn(program, host, { ...Object.fromEntries(placed), ...(PATH && { PATH }) }, found);
+  };
+  const ask = ({ host, ready }: Started, path: string): Promise<Response | undefined> =>
+    fetch(`http://${machines.addressOf(host)}:${ready.port}${path}`).catch(() => undefined);
+  const clientOf = ({ host, redis }: Started): Redis => {
+    const client = new Redis({ host: machines.addressOf(host), port: redis });
+    onTestFinished(() => client.disconnect());
+    return client;
+  };
+
+  const nodes = deployment.nodes.map((node) => ({ node, running: run(node, node.command) }));
+  expect(nodes).toHaveLength(3);
+  for (const { node } of nodes)
+    await expect.poll(async () => (await ask(node, node.ready.path))?.status, { timeout: 120_000, interval: 200 }).toBe(200);
+  const [first] = nodes as [(typeof nodes)[0]];
+  for (const healthcheck of first.node.healthchecks ?? []) expect(await run(first.node, healthcheck).ending()).toEqual([0, '']);
+
+  // The status names no leader during an election.
+  const leader = await vi.waitUntil(async () => {
+    const { groups } = (await (await ask(first.node, '/status'))!.json()) as { groups: { kv: { leader?: string } } };
+    return groups.kv.leader;
+  }, WAIT_TIMEOUT_MS);
+  const leading = nodes.find(({ node }) => node.variables.SYNOD_NODE === leader)!;
+  const [one, other] = nodes.filter((each) => each !== leading).map(({ node }) => clientOf(node)) as [Redis, Redis];
+  let written = 0;
+  const write = async (): Promise<void> => expect(await one.incr('count')).toBe(++written);
+  await write();
+  expect(await other.get('count')).toBe('1');
+
+  if (deployment.backup) {
+    const { folder, command } = deployment.backup;
+    const backups = join(machines.directory, 'backups');
+    mkdirSync(backups);
+    const here = command.map((word) => (word === folder ? backups : word.replace(/^\/opt\/synod/, program)));
+    expect(await run(deployment.backup, here).ending()).toEqual([0, expect.stringContaining('contains cluster shop')]);
+    expect(readdirSync(backups)).toEqual([expect.stringMatching(/^shop-.*\.backup$/)]);
+  }
+
+  if (leading.node.beforeStop) {
+    const before = run(leading.node, leading.node.beforeStop);
+    while (before.child.exitCode === null) await write();
+    expect(await before.ending()).toEqual([0, expect.stringMatching(/^[\w-]+ leads group kv now\n$/)]);
+  }
+  leading.running.child.kill('SIGTERM');
+  while (leading.running.child.exitCode === null) await write();
+  expect(await leading.running.code).toBe(0);
+  await write();
+  expect(await other.get('count')).toBe(String(written));
+});

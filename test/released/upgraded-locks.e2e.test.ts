@@ -1,0 +1,89 @@
+import { expect, onTestFinished, test, vi } from 'vitest';
+import type { NodeSettings } from '../../examples/lock-service/src/node.js';
+import type { Order, WorkerSettings, WorkerWords } from '../../examples/lock-service/src/worker.js';
+import { Child, freePlaces } from '../../examples/processes/src/index.js';
+import { directory } from '../support/machine.js';
+import { ReleasedBuild } from './released-build.js';
+
+const NODES = ['a', 'b', 'c'];
+const PROGRAMS = 'examples/lock-service/dist';
+const LONG = { timeout: 240_000, interval: 50 };
+
+const today = (path: string): URL => new URL(`../../${path}`, import.meta.url);
+
+test('a cluster that keeps locks is upgraded node by node while workers of both versions use them, and then they stand in line', async () => {
+  const released = ReleasedBuild.of('3ac3ade5', 'examples/lock-service');
+  const { peers, doors } = await freePlaces(NODES);
+  const data = await directory();
+  const children = new Map<string, Child>();
+  onTestFinished(async () => {
+    await Promise.all([...children.values()].map((child) => child.running && child.kill()));
+  });
+  const node = async (self: string, program: URL): Promise<void> => {
+    await children.get(self)?.stop();
+    const settings: NodeSettings = { self, peers, door: doors[self]!, directory: `${data}/${self}` };
+    const child = new Child(self, program, settings);
+    children.set(self, child);
+    await child.hears('running');
+  };
+
+  let inside = 0;
+  const tokens: number[] = [];
+  const turns = new Map<string, number>();
+  let isOver = false;
+  /** Acquires and releases the lock in a loop. A replacement worker counts its turns under the `name` of the first. */
+  const work = async (self: string, program: URL, name = self): Promise<void> => {
+    const settings: WorkerSettings = { self, doors, lease: 30_000 };
+    const worker = new Child<WorkerWords>(self, program, settings);
+    children.set(self, worker);
+    await worker.hears('running');
+    const order = (what: Order['do']): void => worker.say({ do: what } satisfies Order);
+    // The released worker exits after a minute without the lock, or 5 s without a leader. A slow machine causes both, so another one takes over.
+    const unlessReleased = (error: unknown): undefined => {
+      if (!self.startsWith('old')) throw error;
+    };
+    while (!isOver) {
+      const granted = worker.hears('granted');
+      order('acquire');
+      const grant = await granted.catch(unlessReleased);
+      if (grant === undefined) return work(`${self}2`, program, name);
+      tokens.push(grant.token);
+      expect(++inside).toBe(1);
+      turns.set(name, (turns.get(name) ?? 0) + 1);
+      const gone = worker.hears('released');
+      inside--;
+      order('release');
+      const outcome = await gone.catch(unlessReleased);
+      if (outcome === undefined) return work(`${self}2`, program, name);
+      expect(outcome.held).toBe(true);
+    }
+  };
+  const goesOn = async (workers: readonly string[], count: number): Promise<void> => {
+    const before = new Map(turns);
+    const more = (self: string): number => (turns.get(self) ?? 0) - (before.get(self) ?? 0);
+    await vi.waitFor(() => expect(Math.min(...workers.map(more))).toBeGreaterThanOrEqual(count), LONG);
+  };
+
+  const oldNode = released.url(`${PROGRAMS}/node.js`);
+  const newNode = today(`${PROGRAMS}/node.js`);
+  const newWorker = today(`${PROGRAMS}/worker.js`);
+  await Promise.all(NODES.map((self) => node(self, oldNode)));
+  const working = [work('old', released.url(`${PROGRAMS}/worker.js`)), work('new', newWorker)];
+  await goesOn(['old', 'new'], 1);
+  const [first, second, third] = NODES as [string, string, string];
+  for (const [self, program] of [
+    [first, newNode],
+    [second, newNode],
+    [second, oldNode],
+    [second, newNode],
+  ] as const) {
+    await node(self, program);
+    await goesOn(['new'], 1);
+  }
+  working.push(work('another', newWorker), work('third', newWorker));
+  await node(third, newNode);
+  await goesOn(['new', 'another', 'third'], 20);
+  isOver = true;
+  await Promise.all(working);
+  expect(tokens).toEqual([...new Set(tokens)].sort((a, b) => a - b));
+}, 600_000);

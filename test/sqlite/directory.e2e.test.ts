@@ -1,0 +1,223 @@
+import { execFileSync } from 'node:child_process';
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import type { Database } from '../../packages/sqlite/dist/database.js';
+import { DirectoryStore } from '../../packages/sqlite/dist/directory-store.js';
+import { connect, driverModule } from '../../packages/sqlite/dist/load-driver.js';
+import { SqliteMachine } from '../../packages/sqlite/dist/state-machine.js';
+import { directory } from '../support/machine.js';
+import { buildDriver } from './driver.js';
+import { execute, moment } from './execute.js';
+
+beforeAll(buildDriver, 600_000);
+
+const HOW = ['CREATE TABLE items (slot INTEGER)', moment] as const;
+
+/** A tool that believes it has the last connection removes the WAL. */
+const TOOL = `const loaded = require(process.argv[1]); const db = new (loaded.DatabaseSync ?? loaded)(process.argv[2]); db.exec('SELECT * FROM items'); db.close()`;
+
+const write = (db: Database, slot: number): void => execute(db, slot, (tables) => tables.prepare('INSERT INTO items VALUES (?)').run(slot));
+
+const open = (place: DirectoryStore, pieces: Iterable<Uint8Array>): Database => {
+  const taken = place.receiveSnapshot();
+  for (const piece of pieces) taken.add(piece);
+  return taken.open(...HOW);
+};
+
+/** A node has ended with slots 0 to 7 in its database, and a checkpoint after the first. */
+const ended = async () => {
+  const path = await directory();
+  const place = new DirectoryStore(path);
+  const db = place.create(...HOW);
+  write(db, 0);
+  const checkpoint = place.onDisk.checkpoint(db);
+  await place.onDisk.sync();
+  for (let slot = 1; slot < 8; slot++) write(db, slot);
+  db.close();
+  return { path, file: join(path, '1.sqlite'), checkpoint };
+};
+
+test('a database that cannot be opened just now does not count as lost', async () => {
+  const { path, file, checkpoint } = await ended();
+  renameSync(file, join(path, 'aside'));
+  mkdirSync(file);
+  expect(() => open(new DirectoryStore(path), [checkpoint])).toThrow(expect.objectContaining({ code: 'STATE_NOT_KEPT' }));
+});
+
+test('a damaged database stays until a checkpoint names another', async () => {
+  const { path, file, checkpoint } = await ended();
+  writeFileSync(file, 'x'.repeat(8192));
+  const place = new DirectoryStore(path);
+  expect(() => open(place, [checkpoint])).toThrow(expect.objectContaining({ code: 'STATE_LOST' }));
+  const db = place.create(...HOW);
+  onTestFinished(() => db.close());
+  place.onDisk.checkpoint(db);
+  await place.onDisk.sync();
+  expect(existsSync(file)).toBe(true);
+  place.onDisk.saved(db);
+  expect(readdirSync(path).filter((name) => name.endsWith('.sqlite'))).toEqual(['2.sqlite']);
+});
+
+test('no new database takes the name of one that is missing, so that it can be put back', async () => {
+  const { path, file, checkpoint } = await ended();
+  renameSync(file, join(path, 'aside'));
+  const place = new DirectoryStore(path);
+  expect(() => open(place, [checkpoint])).toThrow(expect.objectContaining({ code: 'STATE_LOST' }));
+  place.create(...HOW).close();
+  expect(existsSync(file)).toBe(false);
+  renameSync(join(path, 'aside'), file);
+  const db = open(new DirectoryStore(path), [checkpoint]);
+  onTestFinished(() => db.close());
+  expect(db.progress.next).toBe(8);
+});
+
+test('a database that is unknown to the log is moved aside with a warning, and an unused one is deleted', async () => {
+  const { path } = await ended();
+  const said: string[] = [];
+  for (let life = 0; life < 2; life++) new DirectoryStore(path, (message) => said.push(message)).create(...HOW).close();
+  const [, aside = ''] = readdirSync(path).toSorted();
+  expect(readdirSync(path).toSorted()).toEqual(['1.sqlite', aside]);
+  expect(said).toEqual([expect.stringContaining(`moved to ${join(path, aside)}`)]);
+  const kept = connect(join(path, aside, '1.sqlite'), { readonly: true });
+  onTestFinished(() => void kept.close());
+  expect(kept.prepare('SELECT count(*) FROM items').pluck().get()).toBe(8);
+});
+
+test('a copy from before a migration counts as older, though no call came since', async () => {
+  const { path, file, checkpoint } = await ended();
+  const copy = readFileSync(file);
+  const place = new DirectoryStore(path);
+  const db = open(place, [checkpoint]);
+  db.migrate('ALTER TABLE items ADD paid', 2, db.progress.next);
+  const later = place.onDisk.checkpoint(db);
+  await place.onDisk.sync();
+  db.close();
+  writeFileSync(file, copy);
+  expect(() => open(new DirectoryStore(path), [later])).toThrow(/older copy than the log: it has version 1/);
+});
+
+test('the results of slots before a checkpoint go with later commits, and no others', async () => {
+  const path = await directory();
+  const place = new DirectoryStore(path);
+  const db = place.create(...HOW);
+  onTestFinished(() => db.close());
+  for (let slot = 0; slot < 40; slot++) write(db, slot);
+  place.onDisk.checkpoint(db);
+  await place.onDisk.sync();
+  place.onDisk.saved(db);
+  for (let slot = 40; slot < 60; slot++) write(db, slot);
+  const reader = connect(join(path, '1.sqlite'), { readonly: true });
+  onTestFinished(() => void reader.close());
+  expect(reader.prepare('SELECT min(first), count(*) FROM _synod_results').raw().get()).toEqual([40, 20]);
+});
+
+test('a checkpoint becomes durable although its database is closed meanwhile, for one of another node', async () => {
+  const place = new DirectoryStore(await directory());
+  const db = place.create(...HOW);
+  write(db, 0);
+  place.onDisk.checkpoint(db);
+  db.close();
+  await expect(place.onDisk.sync()).resolves.toBeUndefined();
+});
+
+test('each snapshot transfer includes the current replay progress', async () => {
+  const { path, checkpoint } = await ended();
+  const place = new DirectoryStore(path);
+  const db = open(place, [checkpoint]);
+  onTestFinished(() => db.close());
+  const received = async (): Promise<unknown> => {
+    const copy = open(new DirectoryStore(await directory()), place.pagesOf(db));
+    const [reached, digest] = [copy.progress.reached, copy.digest];
+    copy.close();
+    return { reached, digest };
+  };
+  expect(await received()).toEqual({ reached: 1, digest: '' });
+  for (let slot = 1; slot < 8; slot++) db.progress.replayedResult(slot);
+  expect(await received()).toEqual({ reached: 8, digest: db.digest });
+});
+
+test('unread pages are released when the node stops, and are not mistaken for a complete database', async () => {
+  const path = await directory();
+  const place = new DirectoryStore(path);
+  const db = place.create(...HOW);
+  const pages = place.pagesOf(db);
+  place.onDisk.close();
+  db.close();
+  // The last connection removes the WAL.
+  expect(readdirSync(path)).toEqual(['1.sqlite']);
+  expect(() => [...pages]).toThrow(/closed before all of it was read/);
+});
+
+test('closing a previous incarnation late does not release the locks of the next one in the same process', async () => {
+  const path = await directory();
+  const file = join(path, '1.sqlite');
+  const first = new DirectoryStore(path);
+  const before = first.create(...HOW);
+  const checkpoint = first.onDisk.checkpoint(before);
+  await first.onDisk.sync();
+  const db = open(new DirectoryStore(path), [checkpoint]);
+  onTestFinished(() => db.close());
+  write(db, 0);
+  before.close();
+  execFileSync(process.execPath, ['-e', TOOL, driverModule(), file]);
+  expect(existsSync(`${file}-wal`)).toBe(true);
+});
+
+test('a database whose schema fails is left closed', async () => {
+  const path = await directory();
+  expect(() => new DirectoryStore(path).create('CREATE TABLE', moment)).toThrow(/schema/);
+  // SQLite removes the WAL with the last connection.
+  expect(readdirSync(path)).toEqual(['1.sqlite']);
+});
+
+test('a database that is too new for the program is left closed', async () => {
+  const { path, checkpoint } = await ended();
+  const db = open(new DirectoryStore(path), [checkpoint]);
+  db.migrate('ALTER TABLE items ADD COLUMN price', 2, db.progress.next);
+  db.close();
+  const machine = new SqliteMachine([{ version: 1, migrate: HOW[0], write: {}, read: {} }], new DirectoryStore(path), () => {});
+  expect(() => machine.restore([checkpoint])).toThrow(expect.objectContaining({ code: 'OLDER_PROGRAM' }));
+  expect(readdirSync(path)).toEqual(['1.sqlite']);
+});
+
+test.runIf(process.platform === 'linux')('a copy made in this process does not let a tool delete the WAL', async () => {
+  const path = await directory();
+  const file = join(path, '1.sqlite');
+  const db = new DirectoryStore(path).create(...HOW);
+  onTestFinished(() => db.close());
+  write(db, 0);
+  for (const suffix of ['', '-wal', '-shm']) readFileSync(file + suffix);
+  execFileSync(process.execPath, ['-e', TOOL, driverModule(), file]);
+  expect(existsSync(`${file}-wal`)).toBe(true);
+  write(db, 1);
+});
+
+test('a deleted WAL is noticed before the log is truncated, and at the next commit', async () => {
+  const path = await directory();
+  const place = new DirectoryStore(path);
+  const db = place.create(...HOW);
+  onTestFinished(() => db.close());
+  write(db, 0);
+  rmSync(join(path, '1.sqlite-wal'));
+  expect(() => place.onDisk.checkpoint(db)).toThrow('was deleted while in use');
+  expect(() => write(db, 1)).toThrow('was deleted while in use');
+});
+
+test('an old file beside a newer WAL counts as lost, and the right one does not', async () => {
+  const { path, file, checkpoint } = await ended();
+  const yesterday = readFileSync(file);
+  const second = open(new DirectoryStore(path), [checkpoint]);
+  write(second, 300);
+  second.close();
+  const third = open(new DirectoryStore(path), [checkpoint]);
+  onTestFinished(() => third.close());
+  write(third, 301);
+  const [crashed, restored] = [await directory(), await directory()];
+  for (const copy of [crashed, restored]) cpSync(path, copy, { recursive: true });
+  writeFileSync(join(restored, '1.sqlite'), yesterday);
+  expect(() => open(new DirectoryStore(restored), [checkpoint])).toThrow('is an older copy than its WAL');
+  const db = open(new DirectoryStore(crashed), [checkpoint]);
+  onTestFinished(() => db.close());
+  expect(db.progress.next).toBe(302);
+});

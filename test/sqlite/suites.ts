@@ -1,0 +1,121 @@
+import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, truncateSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type StateMachinePlace, stateMachineSuite, type TestRunner } from '@synod/core/testing';
+import { from, lastValueFrom } from 'rxjs';
+import type { DatabaseDefinition, EncodedReply, NamedCall, Reply } from '../../packages/sqlite/dist/call-types.js';
+import { DirectoryStore } from '../../packages/sqlite/dist/directory-store.js';
+import { MemoryDatabaseStore } from '../../packages/sqlite/dist/memory-store.js';
+import { SqliteMachine } from '../../packages/sqlite/dist/state-machine.js';
+import type { Entry } from '../../packages/sqlite/dist/statements/entry.js';
+
+type Machine = SqliteMachine;
+type Place = StateMachinePlace<NamedCall | Entry, EncodedReply | Reply, NamedCall | null, unknown>;
+
+const RULES: readonly [DatabaseDefinition] = [
+  {
+    version: 1,
+    migrate: `
+      CREATE TABLE seats (seat TEXT PRIMARY KEY, who TEXT NOT NULL, at TEXT NOT NULL DEFAULT CURRENT_TIMESTAMP, chance INTEGER NOT NULL DEFAULT (random()));
+      CREATE TABLE log (id INTEGER PRIMARY KEY AUTOINCREMENT, what TEXT NOT NULL);
+      CREATE TRIGGER told AFTER INSERT ON seats BEGIN INSERT INTO log (what) VALUES (new.seat || strftime('%f')); END;`,
+    write: {
+      book: (db, { seat, who }: { seat: string; who: string }) =>
+        db.prepare('INSERT INTO seats (seat, who) VALUES (?, ?)').run(seat, who).changes,
+      leave: (db, who: string) => db.prepare('DELETE FROM seats WHERE who = ?').run(who).changes,
+      // Otherwise it would tell of the call before, which a node that has started again did not execute.
+      last: (db) => db.prepare('SELECT last_insert_rowid(), changes()').raw().get(),
+      half: (db, seat: string) => {
+        db.prepare('DELETE FROM seats').run();
+        throw new Error(`no ${seat}`);
+      },
+    },
+    read: {
+      all: (db) =>
+        [db.prepare('SELECT * FROM seats ORDER BY seat').all(), db.prepare('SELECT * FROM log').all()].map((rows) => JSON.stringify(rows)),
+    },
+  },
+];
+
+const COMMANDS: readonly NamedCall[] = [
+  ...[...'abcdef'].map((seat): NamedCall => ['book', { seat, who: seat < 'd' ? 'ada' : 'ben' }]),
+  ...(['last', 'half', 'leave'] as const).map((name): NamedCall => [name, 'ada']),
+  ['book', { seat: 'a', who: 'cleo' }],
+  ['leave', 'ben'],
+  ['book', { seat: 'z', who: 'x'.repeat(9000) }],
+  ['leave', 'x'.repeat(9000)],
+];
+
+/** Of a WAL: what tells it from the next one, and how long it is. */
+const walOf = (path: string): { readonly salt: string; readonly size: number } =>
+  existsSync(path) && statSync(path).size > 0
+    ? { salt: readFileSync(path).subarray(16, 24).toString('hex'), size: statSync(path).size }
+    : { salt: '', size: 0 };
+
+/** A directory of a machine. A crash is a copy of its files: as they are, or without what was not synced of the WAL, and of a file that came from another node. */
+class RealPlace implements Place {
+  readonly #root = mkdtempSync(join(tmpdir(), 'synod-sqlite-'));
+  #life = 0;
+  #machine: Machine | undefined;
+  /** By the name of a file, what is durable of its WAL. */
+  readonly #synced = new Map<string, ReturnType<typeof walOf>>();
+
+  get #path(): string {
+    return join(this.#root, `${this.#life}`);
+  }
+
+  open(): Machine {
+    const machine = new SqliteMachine(RULES, new DirectoryStore(this.#path), () => {});
+    this.#machine = machine;
+    const { onDisk } = machine;
+    if (onDisk === undefined) throw new Error('it is not on disk');
+    const [checkpoint, sync] = [onDisk.checkpoint.bind(onDisk), onDisk.sync?.bind(onDisk)];
+    let became: () => unknown = () => {};
+    onDisk.checkpoint = () => {
+      const pieces = [...checkpoint()];
+      const file = Buffer.from(pieces[0] as Uint8Array)
+        .toString()
+        .split(' ')[2] as string;
+      const wal = walOf(join(this.#path, `${file}.sqlite-wal`));
+      became = () => this.#synced.set(`${file}.sqlite`, wal);
+      return pieces;
+    };
+    onDisk.sync = async () => {
+      const durable = became;
+      await lastValueFrom(from(sync?.() ?? []), { defaultValue: undefined });
+      durable();
+    };
+    return machine;
+  }
+
+  crash(how: 'kill' | 'power cut'): void {
+    const before = this.#path;
+    this.#life++;
+    if (existsSync(before)) cpSync(before, this.#path, { recursive: true });
+    this.#machine?.onDisk?.close();
+    rmSync(before, { recursive: true, force: true });
+    const files = how === 'kill' || !existsSync(this.#path) ? [] : readdirSync(this.#path).filter((name) => name.endsWith('.sqlite'));
+    for (const name of files) {
+      const [file, synced] = [join(this.#path, name), this.#synced.get(name)];
+      const wal = `${file}-wal`;
+      if (existsSync(wal)) truncateSync(wal, walOf(wal).salt === synced?.salt ? synced.size : 0);
+      if (synced === undefined) truncateSync(file, statSync(file).size / 2);
+    }
+  }
+
+  remove(): void {
+    rmSync(this.#root, { recursive: true, force: true });
+  }
+}
+
+const subject = { commands: COMMANDS as readonly (NamedCall | Entry)[], queries: [['all']] as readonly (NamedCall | null)[] };
+
+/** The rules of state machines for databases on disk and in memory, whichever driver there is. */
+export const databaseSuites = (runner: TestRunner): void => {
+  stateMachineSuite(runner, { ...subject, name: 'of a database on disk', create: () => new RealPlace() });
+  stateMachineSuite(runner, {
+    ...subject,
+    name: 'of a database in memory',
+    create: () => ({ open: () => new SqliteMachine(RULES, new MemoryDatabaseStore(), () => {}), crash: () => {}, remove: () => {} }),
+  });
+};

@@ -1,0 +1,110 @@
+import { colocated, type Group, group, memoryStorage, type ReplicatedClient, type RunningNode, startNode, state } from '@synod/core';
+import { speculativePaxos } from '@synod/speculative-paxos';
+import { type NatsOptions, natsTransport } from '@synod/transport-nats';
+import { connect } from 'nats';
+import { expect, onTestFinished, test } from 'vitest';
+import { LONG_DEADLINE } from '../support/single-node.js';
+import { bytes, heard, insist, NODES, type Probe, runningNatsServer, started, told } from './support.js';
+
+const ALL = 'synod.test.~all';
+const cluster = colocated(NODES);
+
+const counters = (): Group<ReplicatedClient<number, number, string, number>> =>
+  group(
+    'counters',
+    speculativePaxos(
+      state({
+        initial: { total: 0 },
+        apply: (value, add: number) => (value.total += add),
+        query: (value, _query: string) => value.total,
+      }),
+    ),
+  );
+
+/** How many messages have come to the subject of all nodes. */
+const counted = async (servers: string) => {
+  const connection = await connect({ servers });
+  onTestFinished(() => connection.close());
+  let count = 0;
+  connection.subscribe('synod.*.~all', { callback: () => void count++ });
+  await connection.flush();
+  return async () => {
+    await connection.flush();
+    return count;
+  };
+};
+
+const startAll = async (
+  served: ReturnType<typeof counters>,
+  optionsOf: (node: string) => NatsOptions | Promise<NatsOptions>,
+): Promise<readonly RunningNode[]> =>
+  Promise.all(
+    NODES.map(async (self) => {
+      const node = await startNode({ self, cluster }, natsTransport(await optionsOf(self)), memoryStorage(), served);
+      onTestFinished(() => node.stop());
+      return node;
+    }),
+  );
+
+/** Every node adds 1, so often, one after the other; all at the same time. */
+const addAll = async (nodes: readonly RunningNode[], served: ReturnType<typeof counters>, times: number): Promise<void> => {
+  const addOften = async (node: RunningNode): Promise<void> => {
+    for (let i = 0; i < times; i++) await node.of(served).submit(1, LONG_DEADLINE);
+  };
+  await Promise.all(nodes.map(addOften));
+};
+
+test('the commands of all nodes go to one subject, and each happens once on every node', async () => {
+  const { url } = await runningNatsServer();
+  const [served, count] = [counters(), await counted(url)];
+  const nodes = await startAll(served, () => ({ servers: url }));
+  let added = 0;
+  // On a busy machine it may take a while until all have said in time that they hear the subject.
+  for (let published = 0; published < 30; added += 30) {
+    const before = await count();
+    await addAll(nodes, served, 10);
+    published = (await count()) - before;
+  }
+  for (const node of nodes) expect(await node.of(served).query('total', LONG_DEADLINE)).toBe(added);
+});
+
+test('where one node may not subscribe to the subject, commands go through a node as before', async () => {
+  const allowed = '["synod.>", "_INBOX.>"]';
+  const { url } = await runningNatsServer(`authorization { users: [
+    { user: new, password: x, permissions: { publish: ${allowed}, subscribe: ${allowed} } }
+    { user: old, password: x, permissions: { publish: ${allowed}, subscribe: { allow: ${allowed}, deny: "synod.*.~all" } } }
+  ] }`);
+  const served = counters();
+  const nodes = await startAll(served, (node) => ({ servers: url, user: node === 'c' ? 'old' : 'new', pass: 'x' }));
+  await addAll(nodes, served, 50);
+  for (const node of nodes) expect(await node.of(served).query('total', LONG_DEADLINE)).toBe(150);
+});
+
+/** `from` says it to all, until this one has heard it. */
+const tell = (from: Probe, text: string, to: Probe): Promise<unknown> =>
+  insist(() => void from.transport.broadcast?.(bytes(text)), heard(to, text));
+
+test('an application-supplied connection receives broadcasts, including its own', async () => {
+  const { url } = await runningNatsServer();
+  const connection = await connect({ servers: url });
+  onTestFinished(() => connection.close());
+  const [a, b] = [await started('a', { connection }), await started('b', { servers: url })];
+  for (const { transport } of [a, b]) transport.hearBroadcasts();
+  for (const from of [a, b]) for (const to of [a, b]) await tell(from, `${from === a} ${to === a}`, to);
+});
+
+test('broadcasts stay within their cluster, and one over the limit is refused', async () => {
+  const { url } = await runningNatsServer();
+  const [a, b] = [await started('a', { servers: url, maxFrameBytes: 2000 }), await started('b', { servers: url }, { cluster: 'other' })];
+  for (const { transport } of [a, b]) transport.hearBroadcasts();
+  const strange: Uint8Array[] = [];
+  b.frames$.subscribe((frame) => strange.push(frame));
+  await tell(a, 'of test', a);
+  await tell(b, 'of other', b);
+  expect(strange.map((frame) => Buffer.from(frame).toString())).not.toContain('of test');
+  const stranger = await connect({ servers: url });
+  onTestFinished(() => stranger.close());
+  stranger.publish(ALL, new Uint8Array(2001));
+  await told(a, 'refused', ({ reason }) => reason.includes('more than 2000 bytes'));
+  await tell(a, 'still there', a);
+});
