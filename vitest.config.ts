@@ -73,6 +73,10 @@ export default defineConfig(({ mode }) => ({
       new RunJournal(process.env.SYNOD_TESTS_JOURNAL ?? source('.synod/test-times.tsv')),
     ],
     silent: 'passed-only',
+    coverage: {
+      include: [mode === 'built' ? 'packages/*/dist/**/*.js' : 'packages/*/src/**/*.{ts,tsx}'],
+      reporter: ['text-summary', 'html', 'json-summary'],
+    },
     // A project does not inherit `mode`.
     projects: [
       { extends: true, mode, test: { name: 'quick', include: ['test/**/*.test.ts'], exclude: [SLOW, E2E, ...GENERATED], isolate: false } },
