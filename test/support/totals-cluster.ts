@@ -1,25 +1,13 @@
-import { createNode, group, type ProtocolPart, type ReplicatedClient, state, type Topology } from '@synod/core';
+import { createNode, group, type ProtocolPart, type ReplicatedClient, type Topology } from '@synod/core';
 import { always, calm, type NodeParts, quickDisk, simulated, World } from '@synod/core/simulation';
 import { logStorage } from '@synod/storage-file/log';
-import { type Followed, follow } from '../core/node/cluster.js';
+import { type Followed, follow } from './follow.js';
+import { type Add, totals } from './totals.js';
 
 /** ms that a message takes. */
 export const ONE_WAY = 5;
 
-type Totals = Record<string, number>;
-export type Add = { to: string; add: number };
-
-export const totals = state({
-  initial: {} as Totals,
-  apply: (all, { to, add }: Add) => (all[to] = (all[to] ?? 0) + add),
-  query: (all, of: string) => {
-    if (of === 'nobody') throw new Error('nobody has no total');
-    return all[of] ?? 0;
-  },
-  validate: ({ add }) => {
-    if (!Number.isInteger(add)) throw new TypeError('add must be whole');
-  },
-});
+export { type Add, totals };
 
 /** What a cluster has besides. */
 export interface Surroundings {

@@ -9,71 +9,27 @@ import {
   memoryTransport,
   multiPaxos,
   type Node,
-  ProtocolPart,
   RANDOM,
   SCHEDULER,
   silentLogger,
-  state,
   type Topology,
   TRACING,
   type Tracing,
   WALL_CLOCK,
 } from '@synod/core';
 import { SeededRandom, VirtualScheduler } from '@synod/core/simulation';
-import type { Observable } from 'rxjs';
+import { counterAt } from '../../support/counters.js';
+import { type Followed, follow } from '../../support/follow.js';
+import { part } from '../../support/part.js';
 
-/** A part of a deployment that binds whatever a test needs. Parts are container modules; tests depend on no container of their own. */
-export const part = (bindings: ConstructorParameters<typeof ProtocolPart>[0]): Part => new ProtocolPart(bindings);
+export { counterAt, type Followed, follow, part };
 export type Part = Parameters<typeof createNode>[1];
-
-export type Command = { add: number } | { explode: string };
-
-/** Adds; `explode` throws at the node of that name only, as a replica that is not like the others would. */
-export const counterAt = (node: string) =>
-  state<{ total: number }, Command, number, 'total' | 'nonsense', number>({
-    initial: { total: 0 },
-    apply(state, command) {
-      if ('explode' in command && command.explode === node) throw new Error('this replica cannot');
-      if ('add' in command) state.total += command.add;
-      return state.total;
-    },
-    query(state, query) {
-      if (query === 'nonsense') throw new Error('no such query');
-      return state.total;
-    },
-    validate(command) {
-      if ('add' in command && !Number.isInteger(command.add)) throw new TypeError('add must be whole');
-    },
-  });
 
 export const counters = (node: string, name = 'counters') => group(name, multiPaxos(), counterAt(node));
 export type Counters = ReturnType<typeof counters>;
 
 /** One node that is all there is. */
 export const colocatedOne = colocated(['a']);
-
-/** What became of something observable: its last value, its error, or that it completed. */
-export interface Followed<T> {
-  value?: T;
-  error?: unknown;
-  completed: boolean;
-}
-
-export const follow = <T>(source$: Observable<T>): Followed<T> => {
-  const followed: Followed<T> = { completed: false };
-  source$.subscribe({
-    next: (value) => {
-      followed.value = value;
-    },
-    error: (error) => {
-      followed.error = error;
-    },
-    complete: () => {
-      followed.completed = true;
-    },
-  });
-  return followed;
-};
 
 /** Real nodes over the memory transport, in virtual time. */
 export class Cluster {

@@ -13,8 +13,8 @@ import {
 import { epaxos } from '@synod/epaxos';
 import { fastPaxos } from '@synod/fast-paxos';
 import { expect, test } from 'vitest';
+import { type Command, counterAt } from '../../../support/counters.js';
 import { LONG_DEADLINE } from '../../../support/single-node.js';
-import { type Command, counterAt } from '../cluster.js';
 
 type Part = Parameters<typeof startNode>[1];
 
