@@ -1,30 +1,39 @@
-import { readFileSync } from 'node:fs';
-import { resolve } from 'node:path';
+/** The Vitest configuration of `npm run guards`. */
+import { relative, resolve } from 'node:path';
 import { mergeConfig, type Plugin } from 'vite';
+import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import config from '../vitest.config.js';
-import { withSwitches } from './simulator/src/guards/find.js';
-import type { Plan } from './simulator/src/guards/journal.js';
+import { readPlan } from './simulator/src/guards/journal.js';
+import { instrument } from './simulator/src/guards/switches.js';
 
-const { guards } = JSON.parse(readFileSync(process.env.SYNOD_WITHOUT as string, 'utf8')) as Plan;
+const { mutants, tests } = readPlan();
+const mutatedFiles = new Set(mutants.map(({ file }) => resolve(file)));
 
-/** Puts a switch at each guard that `npm run guards` wants to see missed. */
 const switches: Plugin = {
-  name: 'switches-at-guards',
+  name: 'mutant-switches',
   enforce: 'pre',
   transform: (source, id) => {
-    const here = guards.filter(({ file }) => resolve(file) === id);
-    return here.length === 0 ? undefined : withSwitches(source, here);
+    if (!mutatedFiles.has(id)) return undefined;
+    const file = relative('.', id);
+    return instrument(
+      source,
+      mutants.filter((mutant) => mutant.file === file),
+    );
   },
 };
 
+class PlannedOrder extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const position = ({ moduleId }: TestSpecification): number => tests.indexOf(relative('.', moduleId));
+    return files.toSorted((a, b) => position(a) - position(b));
+  }
+}
+
 export default mergeConfig(config({ command: 'serve', mode: 'test' }), {
   plugins: [switches],
-  // One process, since it remembers which guards are missed already.
   test: {
     runner: './test/support/without-guards.ts',
-    maxWorkers: 1,
     silent: true,
-    // Those that it tries first are then of many kinds.
-    sequence: { shuffle: { files: true }, seed: 1 },
+    sequence: { sequencer: PlannedOrder },
   },
 });

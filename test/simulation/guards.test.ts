@@ -1,55 +1,51 @@
 import { expect, test } from 'vitest';
-import { guardsIn, withSwitches } from '../simulator/src/guards/find.js';
+import { findMutants } from '../simulator/src/guards/find.js';
+import { instrument, MutantSwitches } from '../simulator/src/guards/switches.js';
 
-const SOURCE = `
-/** if (no guard) return; */
-const take = (ballot: Ballot): void => {
-  if (ballot < promised || log.isFull('if (x) return')) return;
-  if (isNew && !isLost) {
-    keep(ballot); // if (no guard) return;
-  }
-  until = Math.max(until, now() + lasts);
-  if (tracing) trace(until);
-  return !isLost && until > now();
-};
-`;
-
-/** The source without a guard. */
-const without = (line: number, what: string): string => {
-  const { from, to, instead } = guardsIn(SOURCE).find((guard) => guard.line === line && guard.what === what) as ReturnType<
-    typeof guardsIn
-  >[number];
-  return (SOURCE.slice(0, from) + instead + SOURCE.slice(to)).split('\n')[line - 1]?.trim() as string;
-};
-
-test('each reason to leave, each condition, each bound and each part of a conjunction is a guard of its own', () => {
-  expect(guardsIn(SOURCE).map(({ line, what }) => [line, what])).toEqual([
-    [4, 'ballot < promised'],
-    [4, "log.isFull('if (x) return')"],
-    [5, 'isNew'],
-    [5, '!isLost'],
-    [8, 'Math.max(until, now() + lasts)'],
-    [8, 'Math.max(until, now() + lasts)'],
-    [10, '!isLost'],
-    [10, 'until > now()'],
+test('finds conditions, boundaries, statements, clamps and offsets, and ignores comments, strings and tracing', () => {
+  const source = `/** if (a comment) return; */
+    const vote = (ballot: Ballot): boolean => {
+      if (ballot < promised || log.isFull('if (x) return')) return false;
+      if (isNew) persist(ballot);
+      if (tracing) trace(until);
+      return Math.max(until, end + 1) && isLive;
+    };`;
+  expect(findMutants(source).map(({ line, original, replacement }) => `${line}: ${original} -> ${replacement}`)).toEqual([
+    '3: ballot < promised -> false',
+    '3: ballot < promised -> ballot <= promised',
+    "3: log.isFull('if (x) return') -> false",
+    '4: isNew -> true',
+    '4: persist(ballot) -> undefined',
+    '6: Math.max(until, end + 1) -> true',
+    '6: Math.max(until, end + 1) -> Math.max(end + 1)',
+    '6: Math.max(until, end + 1) -> Math.max(until)',
+    '6: end + 1 -> end',
+    '6: isLive -> true',
   ]);
 });
 
-test('without it the code goes on as if nothing was in the way', () => {
-  expect(without(4, 'ballot < promised')).toBe("if (false || log.isFull('if (x) return')) return;");
-  expect(without(5, '!isLost')).toBe('if (isNew && true) {');
-  expect(without(8, 'Math.max(until, now() + lasts)')).toBe('until = until;');
+const BODY = 'let sum = 0; if (a < 0 || (b - 1) >= a + 1) return -1; sum += Math.min(a, b); return sum > 1 ? sum : 0;';
+const INPUTS = [-1, 0, 1, 2, 3].flatMap((a) => [-1, 0, 1, 2, 3].map((b) => [a, b]));
+
+const instrumented = () => {
+  const mutants = findMutants(`function f(a, b) { ${BODY} }`).map((mutant, id) => ({ ...mutant, id }));
+  const switches = new MutantSwitches();
+  const compile = (source: string): ((...args: number[]) => number) => new Function('mutantSwitches', `return ${source}`)(switches);
+  return { mutants, switches, compile, source: `function f(a, b) { ${BODY} }` };
+};
+
+test('instrumented code behaves like the original, or like the source with the active mutant applied', () => {
+  const { mutants, switches, compile, source } = instrumented();
+  const resultsOf = (code: string): number[] => INPUTS.map((input) => compile(code)(...input));
+  expect(resultsOf(instrument(source, mutants))).toEqual(resultsOf(source));
+  for (const { id, start, end, replacement } of mutants) {
+    switches.active = id;
+    expect(resultsOf(instrument(source, mutants))).toEqual(resultsOf(`${source.slice(0, start)}(${replacement})${source.slice(end)}`));
+  }
 });
 
-test('all can be switched off in one source, which otherwise does the same', () => {
-  const text = 'const least = (a, b) => { if (a < 0 || Math.min(a, b) < 0) return 0; return Math.min(a, b); };';
-  const guards = guardsIn(text).map((guard, number) => ({ ...guard, number }));
-  let gone: number | undefined;
-  const guardIsGone = (number: number): boolean => number === gone;
-  const guardSays = (_number: number, _instead: unknown, value: unknown): unknown => value;
-  const made = new Function('guardIsGone', 'guardSays', `${withSwitches(text, guards)} return least;`)(guardIsGone, guardSays);
-  const least = made as (a: number, b: number) => number;
-  expect([least(2, 1), least(1, -1), least(-1, 1)]).toEqual([1, 0, 0]);
-  gone = guards.findIndex(({ what }) => what === 'Math.min(a, b) < 0');
-  expect([least(1, -1), least(-1, 1)]).toEqual([-1, 0]);
+test('a mutant counts as reached only if it would have changed a value', () => {
+  const { mutants, switches, compile, source } = instrumented();
+  compile(instrument(source, mutants))(-1, 0);
+  expect([...switches.reached].map((id) => mutants[id])).toMatchObject([{ original: 'a < 0', replacement: 'false' }]);
 });

@@ -1,139 +1,113 @@
-import { readFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { type RunnerTestCase, TestRunner } from 'vitest';
-import { Journal, type Plan, write } from '../simulator/src/guards/journal.js';
+import { append, Journal, readPlan } from '../simulator/src/guards/journal.js';
+import { MutantSwitches } from '../simulator/src/guards/switches.js';
 
-const TRIES = 100_000;
-const AGAIN = [{ name: 'Again', message: 'without the next guard' }];
-/** ms: tests that take less judge every guard; others none that tests passed without for so long altogether. */
-const QUICK = 5;
-const LONG_ENOUGH = 1000;
-/** How much longer than with all guards a test may take, in time and in guards that it comes by, before it counts as one that does not end. */
-const LONGER = 20;
+const MAX_RUNS = 100_000;
+const RUN_AGAIN = [{ name: 'RunAgain', message: 'with the next mutant' }];
+/** A test that is faster than this runs against every live mutant that it reaches, regardless of `Plan.maxMutantMs`. */
+const FAST_TEST_MS = 5;
+/** A test counts as hung once a mutant multiplies its duration, or the number of switches that it evaluates, by this factor. */
+const HANG_FACTOR = 20;
 
 const nameOf = ({ file, fullTestName }: RunnerTestCase): string => `${relative(process.cwd(), file.filepath)} > ${fullTestName}`;
 
-/** ms that this process has worked or waited: what it had to leave to others on a busy machine does not count. */
-const costs = (): number => {
+/** Returns the time that this process has spent computing or idle. It excludes waiting for a core on a busy machine. */
+const elapsedMs = (): number => {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1000 + performance.eventLoopUtilization().idle;
 };
 
-/**
- * Runs each test once with all guards, and then again without each guard that made a difference to it and that no test has missed yet: `npm run
- * guards` says which, and the sources ask `guardIsGone`.
- */
-export default class WithoutGuards extends TestRunner {
-  readonly #plan = JSON.parse(readFileSync(process.env.SYNOD_WITHOUT as string, 'utf8')) as Plan;
-  readonly #before = new Journal(this.#plan.journal);
-  readonly #missed = new Set(this.#before.missed.keys());
-  /** Those that made a difference to the test at hand: they did not say what takes their place. */
-  readonly #met = new Set<number>();
-  #left: number[] = [];
-  /** ms for which tests have passed without each guard. */
-  readonly #passed = new Map<number, number>();
-  #gone: number | undefined;
-  /** The guard that a test has just missed, if it passes once more with all guards. */
-  #suspected: number | undefined;
-  #asked = 0;
-  #mostAsked = Number.POSITIVE_INFINITY;
-  #ms = 0;
-  #mostMs = 0;
+/** The test runner of `npm run guards`. Runs each test against the original code, and then against each live mutant that it reached. */
+export default class MutationRunner extends TestRunner {
+  readonly #plan = readPlan();
+  readonly #journal = new Journal(this.#plan.journal);
+  readonly #switches = new MutantSwitches();
+  #queue: number[] = [];
+  /** The mutant that has just failed the test. It counts as killed if the test passes again without it. */
+  #suspect: number | undefined;
+  #lastRunMs = 0;
+  #timeoutMs: number | undefined;
 
   constructor(...args: ConstructorParameters<typeof TestRunner>) {
     super(...args);
-    Object.assign(globalThis, {
-      guardIsGone: (number: number) => this.#isGone(number),
-      guardSays: (number: number, instead: unknown, value: unknown) => this.#says(number, instead, value),
-    });
-  }
-
-  #isGone(number: number): boolean {
-    if (++this.#asked > this.#mostAsked) throw new Error('the test does not end');
-    return number === this.#gone;
-  }
-
-  #says(number: number, instead: unknown, value: unknown): unknown {
-    if (this.#gone === undefined && (typeof instead === 'boolean' ? Boolean(value) : value) !== instead) this.#met.add(number);
-    return value;
+    Object.assign(globalThis, { mutantSwitches: this.#switches });
   }
 
   override async onBeforeRunTask(test: RunnerTestCase): Promise<void> {
     const name = nameOf(test);
-    if (test.fails || this.#before.done.has(name)) test.mode = 'skip';
+    if (test.fails || this.#journal.done.has(name)) test.mode = 'skip';
     await super.onBeforeRunTask(test);
     if (test.mode === 'skip') return;
-    write(this.#plan.journal, { begins: name });
-    test.retry = TRIES;
-    this.#begin(undefined);
-    this.#met.clear();
-    this.#mostMs = 0;
-    this.#mostAsked = Number.POSITIVE_INFINITY;
-  }
-
-  #begin(gone: number | undefined): void {
-    this.#gone = gone;
-    this.#asked = 0;
+    append(this.#plan.journal, { started: name });
+    test.retry = MAX_RUNS;
+    this.#activate(undefined);
+    this.#switches.reached.clear();
+    this.#timeoutMs = undefined;
   }
 
   async runTask(test: RunnerTestCase): Promise<void> {
-    const begin = costs();
+    const start = elapsedMs();
     const run = Promise.resolve(TestRunner.getTestFn(test)());
-    if (this.#mostMs === 0) await run;
-    else {
-      let timer: NodeJS.Timeout | undefined;
-      const late = new Promise((_, reject) => {
-        timer = setTimeout(() => reject(new Error('the test does not end')), this.#mostMs);
-      });
-      await Promise.race([run, late]).finally(() => clearTimeout(timer));
-    }
-    this.#ms = costs() - begin;
+    let timer: NodeJS.Timeout | undefined;
+    const timeout = new Promise((_, reject) => {
+      if (this.#timeoutMs !== undefined) timer = setTimeout(() => reject(new Error('the test does not terminate')), this.#timeoutMs);
+    });
+    await Promise.race([run, timeout]).finally(() => clearTimeout(timer));
+    this.#lastRunMs = elapsedMs() - start;
   }
 
-  /** Decides what the test runs without next: vitest repeats it as long as it fails. */
+  /** Vitest retries a test as long as it fails, so the test is marked as failed until no mutant is left. */
   onAfterRetryTask(test: RunnerTestCase): void {
     const { result } = test;
     if (result === undefined || result.state === 'skip') return;
-    const again = this.#goesOn(test, result.state !== 'fail');
-    result.state = again ? 'fail' : 'pass';
-    result.errors = again ? AGAIN : [];
+    const runsAgain = this.#advance(nameOf(test), result.state !== 'fail');
+    if (!runsAgain) this.#switches.maxEvaluations = Number.POSITIVE_INFINITY;
+    result.state = runsAgain ? 'fail' : 'pass';
+    result.errors = runsAgain ? RUN_AGAIN : [];
   }
 
-  #goesOn(test: RunnerTestCase, passed: boolean): boolean {
-    const name = nameOf(test);
-    if (this.#gone !== undefined) {
-      if (passed) this.#pass(this.#gone);
-      else this.#suspected = this.#gone;
-    } else if (this.#suspected !== undefined) {
-      // A test that fails from now on anyhow judges nothing.
-      if (passed) this.#miss(this.#suspected, name);
-      this.#suspected = undefined;
-      if (!passed) return false;
+  /** Records the result of a run and activates the next mutant. Returns whether the test must run again. */
+  #advance(test: string, passed: boolean): boolean {
+    const { active } = this.#switches;
+    if (active !== undefined) {
+      if (passed) this.#recordSurvival(active);
+      else this.#suspect = active;
+    } else if (!passed) {
+      append(this.#plan.journal, { failed: test });
+      this.#suspect = undefined;
+      return false;
+    } else if (this.#suspect !== undefined) {
+      this.#journal.killed.set(this.#suspect, test);
+      append(this.#plan.journal, { killed: this.#suspect, by: test });
+      this.#suspect = undefined;
     } else {
-      if (!passed) write(this.#plan.journal, { fails: name });
-      if (!passed || this.#ms > this.#plan.longest) return false;
-      this.#left = [...this.#met].filter((guard) => this.#isOpen(guard));
-      this.#mostMs = 5000 + LONGER * this.#ms;
-      this.#mostAsked = 10_000 + LONGER * this.#asked;
+      if (this.#lastRunMs > this.#plan.maxTestMs) return false;
+      this.#queue = [...this.#switches.reached].filter((id) => this.#isWorthTrying(id, test));
+      this.#timeoutMs = 5000 + HANG_FACTOR * this.#lastRunMs;
+      this.#switches.maxEvaluations = 10_000 + HANG_FACTOR * this.#switches.evaluations;
     }
-    const next = this.#suspected === undefined ? this.#left.shift() : undefined;
-    if (next !== undefined) write(this.#plan.journal, { without: next, test: name });
-    this.#begin(next);
-    return next !== undefined || this.#suspected !== undefined;
+    const next = this.#suspect === undefined ? this.#queue.shift() : undefined;
+    if (next !== undefined) append(this.#plan.journal, { trying: next, test });
+    this.#activate(next);
+    return next !== undefined || this.#suspect !== undefined;
   }
 
-  #isOpen(guard: number): boolean {
-    return !this.#missed.has(guard) && (this.#ms < QUICK || (this.#passed.get(guard) ?? 0) < LONG_ENOUGH);
+  #activate(id: number | undefined): void {
+    this.#switches.active = id;
+    this.#switches.evaluations = 0;
   }
 
-  #pass(guard: number): void {
-    this.#passed.set(guard, (this.#passed.get(guard) ?? 0) + this.#ms);
-    write(this.#plan.journal, { passed: guard });
+  #isWorthTrying(id: number, test: string): boolean {
+    const { killed, spentMs, interrupted, tried } = this.#journal;
+    if (killed.has(id) || (test === interrupted && tried.has(id))) return false;
+    return this.#lastRunMs < FAST_TEST_MS || (spentMs.get(id) ?? 0) < this.#plan.maxMutantMs;
   }
 
-  #miss(guard: number, by: string): void {
-    this.#missed.add(guard);
-    write(this.#plan.journal, { missed: guard, by });
+  #recordSurvival(id: number): void {
+    const { spentMs } = this.#journal;
+    spentMs.set(id, (spentMs.get(id) ?? 0) + this.#lastRunMs);
+    append(this.#plan.journal, { survived: id, ms: Math.round(this.#lastRunMs) });
   }
 }
