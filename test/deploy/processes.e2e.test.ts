@@ -3,35 +3,35 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Redis } from 'ioredis';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { Machines } from '../redis-store/support/machines.js';
-import { BUNDLED, type Program } from '../redis-store/support/program.js';
 import { WAIT_TIMEOUT_MS } from '../support/probe.js';
+import { ProcessCluster } from '../support/process-cluster.js';
+import { BUNDLED, type Program } from '../support/program.js';
+import { VirtualHosts } from '../support/virtual-hosts.js';
 import { deployments, type Started } from './support/deployments.js';
 
 const SYNOD = fileURLToPath(new URL('../../packages/operator/bin/synod.js', import.meta.url));
 
-test.each(deployments())('with $name three nodes serve, and continue when the leader is stopped', async (deployment) => {
-  const machines = new Machines(
-    ...new Set([...deployment.nodes, ...(deployment.backup ? [deployment.backup] : [])].map(({ host }) => host)),
-  );
-  onTestFinished(() => machines.close());
-  // The same for all, as images are.
-  const program = join(machines.directory, 'program');
+test.each(deployments())('three nodes deployed with $name serve, and keep serving when the leader is stopped', async (deployment) => {
+  const cluster = await ProcessCluster.open();
+  const names = [...deployment.nodes, ...(deployment.backup ? [deployment.backup] : [])].map(({ host }) => host);
+  const hosts = new VirtualHosts(cluster.directory, new Set(names));
+  // All hosts share the program, as they would share an image.
+  const program = join(cluster.directory, 'program');
   mkdirSync(join(program, 'node_modules/.bin'), { recursive: true });
   symlinkSync(BUNDLED, join(program, 'dist'));
   symlinkSync(SYNOD, join(program, 'node_modules/.bin/synod'));
 
   const run = ({ host, variables }: Pick<Started, 'host' | 'variables'>, command: readonly string[]): Program => {
-    const data = join(machines.directory, host);
+    const data = join(cluster.directory, host);
     const placed = Object.entries(variables).map(([name, value]) => [name, value === deployment.data ? data : value]);
     const PATH = variables.PATH?.replace(deployment.program, program).replace('$PATH', `${dirname(process.execPath)}:${process.env.PATH}`);
     const found = command.map((word) => (/^(\/usr\/bin\/)?node$/.test(word) ? process.execPath : word));
-    return machines.runIn(program, host, { ...Object.fromEntries(placed), ...(PATH && { PATH }) }, found);
+    return cluster.spawn(found, { ...Object.fromEntries(placed), ...(PATH && { PATH }), ...hosts.environmentOf(host) }, program);
   };
   const ask = ({ host, ready }: Started, path: string): Promise<Response | undefined> =>
-    fetch(`http://${machines.addressOf(host)}:${ready.port}${path}`).catch(() => undefined);
+    fetch(`http://${hosts.addressOf(host)}:${ready.port}${path}`).catch(() => undefined);
   const clientOf = ({ host, redis }: Started): Redis => {
-    const client = new Redis({ host: machines.addressOf(host), port: redis });
+    const client = new Redis({ host: hosts.addressOf(host), port: redis });
     onTestFinished(() => client.disconnect());
     return client;
   };
@@ -57,7 +57,7 @@ test.each(deployments())('with $name three nodes serve, and continue when the le
 
   if (deployment.backup) {
     const { folder, command } = deployment.backup;
-    const backups = join(machines.directory, 'backups');
+    const backups = join(cluster.directory, 'backups');
     mkdirSync(backups);
     const here = command.map((word) => (word === folder ? backups : word.replace(/^\/opt\/synod/, program)));
     expect(await run(deployment.backup, here).ending()).toEqual([0, expect.stringContaining('contains cluster shop')]);

@@ -1,46 +1,63 @@
-import { afterEach, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { NATS_FRAME_BYTES } from '../../packages/redis-store/src/node-components.js';
 import { runningNatsServer } from '../support/nats-server.js';
-import { ChangingCluster } from './support/changing-cluster.js';
+import { ProcessCluster } from '../support/process-cluster.js';
+import { WriteLoad } from './support/write-load.js';
 
-let cluster: ChangingCluster;
-
-afterEach(() => cluster.close());
+const WRITERS = 4;
+/** The errors of `members.js` whose remedy is to ask another node. */
+const NODE_IS_GONE = /cannot connect to|no response from|stopped responding|does not answer/;
 
 test.each(['zmq', 'tcp', 'nats'] as const)(
   'no acknowledged write is lost when members change over %s while nodes are killed and paused',
   async (transport) => {
-    cluster = await ChangingCluster.begin(
-      transport,
-      transport === 'nats' ? [(await runningNatsServer(`max_payload: ${NATS_FRAME_BYTES}`)).url] : undefined,
-    );
+    const servers = transport === 'nats' && [(await runningNatsServer(`max_payload: ${NATS_FRAME_BYTES}`)).url];
+    const cluster = await ProcessCluster.start({ config: { transport, ...(servers && { servers }) } });
+    let members = cluster.ids;
+    const load = new WriteLoad(cluster);
+    const join = (id: string, seed: string) =>
+      cluster.start(id, '--config', cluster.writeConfig(`${id}.json`, {}, [id]), '--join', servers ? seed : cluster.peerUrl(seed));
+    const change = async (...words: readonly string[]): Promise<string> => {
+      for (let attempt = 0; ; attempt++) {
+        const port = cluster.clientPort(members[attempt % members.length]!);
+        const [code, output] = await cluster.program('members.js', '-p', String(port), ...words).ending();
+        if (code === 0) return output;
+        expect(output).toMatch(NODE_IS_GONE);
+      }
+    };
+    load.start(WRITERS);
+    await load.progress();
 
-    // A disk is lost, and the node that has a new one stands still while it is taken in.
-    await cluster.lose('b');
+    // A node loses its disk, and is paused while it is readmitted.
+    await cluster.destroy('b');
     await cluster.start('b');
-    const replaced = cluster.change('replace', 'b');
-    await cluster.pause('b');
+    const replaced = change('replace', 'b');
+    await cluster.pause('b', () => load.progress());
     expect(await replaced).toContain('done: b is a member with its current data');
 
-    // The leader dies when the log has decided on the next members, and before those are at work.
-    await Promise.all([cluster.start('d', 'a'), cluster.start('e', 'c')]);
-    const added = cluster.change('add', 'd', 'e');
-    await cluster.says('d', /now has these members: a, b, c, d, e/);
+    // The leader is killed after the new members are chosen, and before the change completes.
+    await Promise.all([join('d', 'a'), join('e', 'c')]);
+    members = [...members, 'd', 'e'];
+    load.useNodes(members);
+    const added = change('add', 'd', 'e');
+    await cluster.node('d').prints('now has these members: a, b, c, d, e');
     const leader = await cluster.leader();
     await cluster.kill(leader);
-    await cluster.serves();
-    await cluster.start(leader);
+    await load.progress();
+    await (cluster.ids.includes(leader) ? cluster.start(leader) : join(leader, 'c'));
     expect(await added).toContain('done: d, e are members');
 
-    // The leader itself is let go, with one more; a newcomer dies meanwhile.
-    const gone = [await cluster.leader(), 'a', 'b'].filter((id, at, all) => all.indexOf(id) === at).slice(0, 2);
-    const removed = cluster.change('remove', ...gone);
-    const stays = ['e', 'd'].find((id) => !gone.includes(id))!;
-    await cluster.kill(stays);
-    await cluster.start(stays, 'c');
+    // The leader and one more node are removed, and a new member is killed meanwhile.
+    const leaving = [...new Set([await cluster.leader(), 'a', 'b'])].slice(0, 2);
+    const removed = change('remove', ...leaving);
+    const staying = ['e', 'd'].find((id) => !leaving.includes(id))!;
+    await cluster.kill(staying);
+    await join(staying, 'c');
     expect(await removed).toContain('can be shut down');
-    for (const id of gone) await cluster.turnOff(id);
+    load.useNodes(members.filter((id) => !leaving.includes(id)));
+    for (const id of leaving) await cluster.destroy(id);
 
-    for (const { what, ok, found } of await cluster.end()) expect(`${what}: ${ok ? 'yes' : found}`).toBe(`${what}: yes`);
+    await load.progress();
+    await load.verify();
   },
 );

@@ -3,33 +3,29 @@ import { rmSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
-import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { WAIT_TIMEOUT_MS } from '../support/probe.js';
-import { Machines } from './support/machines.js';
-import type { Program } from './support/program.js';
+import { ProcessCluster } from '../support/process-cluster.js';
+import type { Program } from '../support/program.js';
+import { VirtualHosts } from '../support/virtual-hosts.js';
 
 const IDS = ['a', 'b', 'c'];
 
-let machines: Machines;
-let clients: Redis[];
+let cluster: ProcessCluster;
+let hosts: VirtualHosts;
 
-beforeEach(() => {
-  machines = new Machines('kv-a', 'kv-b', 'kv-c');
-  clients = [];
-});
-
-afterEach(async () => {
-  for (const client of clients) client.disconnect();
-  await machines.close();
+beforeEach(async () => {
+  cluster = await ProcessCluster.open();
+  hosts = new VirtualHosts(cluster.directory, ['kv-a', 'kv-b', 'kv-c', 'kv-d']);
 });
 
 const start = (id: string, variables = {}): Program =>
-  machines.run(
-    `kv-${id}`,
+  cluster.programWith(
     {
+      ...hosts.environmentOf(`kv-${id}`),
       SYNOD_NODE: id,
       SYNOD_PEERS: 'a=kv-a:7101,b=kv-b:7101,c=kv-c:7101',
-      SYNOD_DATA: join(machines.directory, 'data'),
+      SYNOD_DATA: join(cluster.directory, 'data'),
       SYNOD_REDIS: '0.0.0.0:7001',
       SYNOD_OPERATOR: '0.0.0.0:7300',
       ...variables,
@@ -38,40 +34,38 @@ const start = (id: string, variables = {}): Program =>
   );
 
 const redis = (id: string): Redis => {
-  const client = new Redis({ host: machines.addressOf(`kv-${id}`), port: 7001, maxRetriesPerRequest: null });
+  const client = new Redis({ host: hosts.addressOf(`kv-${id}`), port: 7001, maxRetriesPerRequest: null });
   client.on('error', () => {});
-  clients.push(client);
+  onTestFinished(() => client.disconnect());
   return client;
 };
 
-const operator = (id: string, path: string): Promise<Response> => fetch(`http://${machines.addressOf(`kv-${id}`)}:7300${path}`);
+const operator = (id: string, path: string): Promise<Response> => fetch(`http://${hosts.addressOf(`kv-${id}`)}:7300${path}`);
 
 const readiness = async (id: string): Promise<number | undefined> => (await operator(id, '/readyz').catch(() => undefined))?.status;
 
 const allReady = async (): Promise<void> => {
-  for (const id of IDS) await expect.poll(() => readiness(id), { timeout: 60_000 }).toBe(200);
+  for (const id of IDS) await expect.poll(() => readiness(id)).toBe(200);
 };
 
-/** The last thing that a told of a change of members. */
+/** Requests a membership change from node a, and resolves with the last line of the response. */
 const change = async (wanted: object): Promise<string | undefined> => {
-  const answer = await fetch(`http://${machines.addressOf('kv-a')}:7300/members`, { method: 'POST', body: JSON.stringify(wanted) });
+  const answer = await fetch(`http://${hosts.addressOf('kv-a')}:7300/members`, { method: 'POST', body: JSON.stringify(wanted) });
   return (await answer.text()).trim().split('\n').at(-1);
 };
 
 const leader = async (id: string): Promise<string> => (await (await operator(id, '/status')).json()).groups.kv.leader;
 
-test('nodes find each other by name, and again when a name has another address', async () => {
+test('nodes find each other by host name, also after the address of a name has changed', async () => {
   const nodes = new Map(IDS.map((id) => [id, start(id)]));
   await allReady();
   expect(await redis('a').set('k', 'before')).toBe('OK');
-  nodes.get('b')!.child.kill('SIGTERM');
-  expect(await nodes.get('b')!.code).toBe(0);
-  machines.move('kv-b');
+  expect(await nodes.get('b')!.kill('SIGTERM')).toBe(0);
+  hosts.assignAddress('kv-b');
   start('b');
-  await expect.poll(() => readiness('b'), { timeout: 60_000 }).toBe(200);
-  // Without c the others decide nothing unless they hear b, and b them.
-  nodes.get('c')!.child.kill('SIGKILL');
-  await nodes.get('c')!.code;
+  await expect.poll(() => readiness('b')).toBe(200);
+  // Without c, a quorum needs a connection between a and b.
+  await nodes.get('c')!.kill();
   expect(await redis('a').set('k', 'after')).toBe('OK');
   expect(await redis('b').get('k')).toBe('after');
 });
@@ -83,8 +77,8 @@ test('a leader is not ready after SIGTERM, and hands over leadership', async () 
   const other = IDS.find((id) => id !== first)!;
   const client = redis(other);
   await client.set('k', 0);
-  // A client that does not go keeps the port open for a moment.
-  const lingering = connect({ host: machines.addressOf(`kv-${first}`), port: 7001, allowHalfOpen: true });
+  // A client that does not disconnect delays the shutdown for a moment.
+  const lingering = connect({ host: hosts.addressOf(`kv-${first}`), port: 7001, allowHalfOpen: true });
   lingering.on('error', () => {});
   // Only a reply shows that the node has accepted the connection.
   lingering.write('PING\r\n');
@@ -94,7 +88,7 @@ test('a leader is not ready after SIGTERM, and hands over leadership', async () 
   const answers: (number | undefined)[] = [];
   while (ending.child.exitCode === null) answers.push(await readiness(first));
   lingering.destroy();
-  // The signal may come behind the first question.
+  // The signal may arrive after the first request.
   expect(answers).toContain(503);
   expect(answers.slice(answers.indexOf(503))).not.toContain(200);
   expect(await ending.code).toBe(0);
@@ -103,20 +97,17 @@ test('a leader is not ready after SIGTERM, and hands over leadership', async () 
   expect(ending.output).not.toContain('did not stop');
 });
 
-test('a node that is not among the first ones joins them, and one of the first comes back without its data', async () => {
+test('a node that is not in SYNOD_PEERS joins the cluster, and a founder that lost its data is replaced', async () => {
   const nodes = new Map(IDS.map((id) => [id, start(id)]));
   await allReady();
-  machines.move('kv-d');
   start('d', { SYNOD_ADDRESS: 'kv-d:7101' });
-  await expect.poll(async () => (await operator('d', '/livez').catch(() => undefined))?.status, { timeout: 60_000 }).toBe(200);
+  await expect.poll(async () => (await operator('d', '/livez').catch(() => undefined))?.status).toBe(200);
   expect(await change({ add: ['d'] })).toContain('"done":true');
-  await expect.poll(() => readiness('d'), { timeout: 60_000 }).toBe(200);
-  const lost = nodes.get('b')!;
-  lost.child.kill('SIGKILL');
-  await lost.code;
-  rmSync(join(machines.directory, 'data/b'), { recursive: true });
+  await expect.poll(() => readiness('d')).toBe(200);
+  await nodes.get('b')!.kill();
+  rmSync(cluster.dataOf('b'), { recursive: true });
   start('b');
-  await expect.poll(() => operator('b', '/readyz').then((answer) => answer.text(), String), { timeout: 60_000 }).toContain('has no vote');
+  await expect.poll(() => operator('b', '/readyz').then((answer) => answer.text(), String)).toContain('has no vote');
   expect(await change({ replace: ['b'] })).toContain('"done":true');
-  await expect.poll(() => readiness('b'), { timeout: 60_000 }).toBe(200);
+  await expect.poll(() => readiness('b')).toBe(200);
 });

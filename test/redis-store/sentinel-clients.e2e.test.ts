@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { generate } from 'selfsigned';
-import { afterAll, beforeAll, onTestFinished, test } from 'vitest';
+import { afterAll, beforeAll, test } from 'vitest';
 import { installServer } from '../support/apt-get.js';
+import { ProcessCluster } from '../support/process-cluster.js';
 import { Cluster } from './support/cluster.js';
-import { Program, tellIfTestFails } from './support/program.js';
 
 const PYTHON = '/usr/bin/python3';
 const run = promisify(execFile);
@@ -37,9 +37,11 @@ test.each([
     });
     const announce = { host: 'localhost' };
     const cluster = await Cluster.start(() => ({ tls: { cert, key }, announce, address: announce }));
-    const client = new Program([...command, cert, ...cluster.ids.map((id) => String(cluster.node(id).port))], {}, directory);
-    tellIfTestFails([client]);
-    onTestFinished(() => void client.child.kill('SIGKILL'));
+    const client = (await ProcessCluster.open()).spawn(
+      [...command, cert, ...cluster.ids.map((id) => String(cluster.node(id).port))],
+      {},
+      directory,
+    );
     await client.prints('wrote at a');
     cluster.isolated.add('a');
     await client.prints(/wrote at [bc]/);

@@ -1,82 +1,88 @@
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { NATS_FRAME_BYTES } from '../../packages/redis-store/src/node-components.js';
-import { built } from '../redis-store/support/program.js';
+import { WriteLoad } from '../redis-store/support/write-load.js';
 import { runningNatsServer } from '../support/nats-server.js';
-import { isDeep } from '../support/tier.js';
-import { IDS, MixedCluster, type Setting } from './mixed-cluster.js';
+import { ProcessCluster } from '../support/process-cluster.js';
 import { ReleasedBuild } from './released-build.js';
 
 const RELEASES = ['524464f', '8803312', '3ac3ade5', 'd4863737'] as const;
+type Release = (typeof RELEASES)[number];
 const [FIRST] = RELEASES;
-/** What scripts get for a random number there: the first release has no scripts, and the next one draws always the same. */
-const DRAWN = { '524464f': /SYNOD UPGRADE/, '8803312': /^0$/, '3ac3ade5': /^0\.\d+$/, d4863737: /^0\.\d+$/ };
-const MAIN = built('main.js');
+/** The result of `math.random()` in a script. The first release has no scripts, and the second always returns 0. */
+const RANDOM_RESULT = { '524464f': /SYNOD UPGRADE/, '8803312': /^0$/, '3ac3ade5': /^0\.\d+$/, d4863737: /^0\.\d+$/ };
+const RANDOM_SCRIPT = "redis.call('SET', 'drawn', tostring(math.random())) return redis.call('GET', 'drawn')";
+const WRITERS = 3;
+/** How many writes must succeed before and after each step. */
+const WRITES = 100;
 
-/**
- * Upgrades a cluster node by node under load, and one of them back and up again; the leader comes last. Only then its log can be switched
- * to what the released version does not know.
- */
-const upgrade = async (release: (typeof RELEASES)[number], setting: Setting): Promise<void> => {
-  const released = ReleasedBuild.of(release);
-  const cluster = await MixedCluster.open(setting);
-  onTestFinished(() => cluster.close());
-  await cluster.run(released.main, ...IDS);
-  const leader = await cluster.leader();
-  const [first, second] = IDS.filter((id) => id !== leader) as [(typeof IDS)[number], (typeof IDS)[number]];
-  // Later releases have these commands.
-  const notYet = async (): Promise<void> =>
-    expect(await cluster.ask(first, 'HSET', 'hash', 'old', 'value')).toContain(release === FIRST ? 'SYNOD UPGRADE' : '(integer)');
-  const draw = (): Promise<string> =>
-    cluster.ask(first, 'EVAL', "redis.call('SET', 'drawn', tostring(math.random())) return redis.call('GET', 'drawn')", '0');
-  const drawnAsBefore = async (): Promise<void> => expect(await draw()).toMatch(DRAWN[release]);
-  const switchLog = async (): Promise<void> => {
-    expect(await cluster.ask(first, 'SYNOD', 'UPGRADE')).toBe('format 9');
-    expect(await draw()).toMatch(/^0\.\d+$/);
-    expect(await cluster.ask(first, 'HSET', 'hash', 'field', 'value')).toBe('(integer) 1');
+/** Starts three nodes of a release. `upgradedConfig` has keys that only the current version knows. */
+const startRelease = async (release: Release, config: object, upgradedConfig: object = {}) => {
+  const { main } = ReleasedBuild.of(release);
+  const cluster = await ProcessCluster.open({ config });
+  const upgradedFile = cluster.writeConfig('upgraded.json', upgradedConfig);
+  const startReleased = (id: string) => cluster.startWith(id, cluster.storeLaunch(id, main));
+  await Promise.all(cluster.ids.map(startReleased));
+  const load = new WriteLoad(cluster);
+  return {
+    cluster,
+    upgrade: (id: string) => cluster.stop(id).then(() => cluster.start(id, '--config', upgradedFile)),
+    downgrade: (id: string) => cluster.stop(id).then(() => startReleased(id)),
+    /** Runs a step while clients write, and then verifies all writes. */
+    underLoad: async (label: string, step: () => Promise<unknown>): Promise<void> => {
+      load.start(WRITERS);
+      await load.progress(WRITES);
+      await step();
+      await load.progress(WRITES);
+      await load.verify(label);
+    },
   };
-  const steps = [
-    [`${first} upgraded`, () => cluster.run(MAIN, first)],
-    [`${second} upgraded`, () => cluster.run(MAIN, second)],
-    [`${second} put back`, () => cluster.run(released.main, second)],
-    [`${second} upgraded again`, () => cluster.run(MAIN, second)],
-    ['new commands refused, and scripts run as before', () => notYet().then(drawnAsBefore)],
-    [`${leader}, which led, upgraded`, () => cluster.run(MAIN, leader)],
-    ['log switched', switchLog],
-  ] as const;
-  for (const [step, change] of steps) {
-    const failed = (await cluster.under(change)).filter(({ ok }) => !ok);
-    expect([step, failed]).toEqual([step, []]);
-  }
 };
 
-test.each(RELEASES)('a cluster of release %s is upgraded node by node under load, and loses nothing', async (release) => {
-  await upgrade(release, { protocol: 'multi-paxos', storage: 'file' });
-});
+/** Upgrades the followers, rolls one back and forward again, and upgrades the leader. Only then can the log switch to the new format. */
+const rollingUpgrade = async (release: Release, config: object): Promise<void> => {
+  const { cluster, upgrade, downgrade, underLoad } = await startRelease(release, config);
+  const leader = await cluster.leader();
+  const [first, second] = cluster.ids.filter((id) => id !== leader) as [string, string];
+  const reply = (command: string, ...args: readonly string[]): Promise<string> =>
+    cluster.call(first, command, ...args).then(String, String);
+  await underLoad('first follower upgraded', () => upgrade(first));
+  await underLoad('second follower upgraded', () => upgrade(second));
+  await underLoad('second follower rolled back', () => downgrade(second));
+  await underLoad('second follower upgraded again', () => upgrade(second));
+  await underLoad('commands behave as in the release', async () => {
+    // The first release has no hashes.
+    expect(await reply('HSET', 'hash', 'old', 'value')).toMatch(release === FIRST ? /SYNOD UPGRADE/ : /^1$/);
+    expect(await reply('EVAL', RANDOM_SCRIPT, '0')).toMatch(RANDOM_RESULT[release]);
+  });
+  await underLoad('leader upgraded', () => upgrade(leader));
+  await underLoad('log format switched', async () => {
+    expect(await reply('SYNOD', 'UPGRADE')).toBe('format 9');
+    expect(await reply('EVAL', RANDOM_SCRIPT, '0')).toMatch(/^0\.\d+$/);
+    expect(await reply('HSET', 'hash', 'field', 'value')).toBe('1');
+  });
+};
 
-test.runIf(isDeep)('so is one by Fast Paxos, over NATS, on LevelDB', async () => {
-  const { url } = await runningNatsServer(`max_payload: ${NATS_FRAME_BYTES}`);
-  await upgrade(FIRST, { protocol: 'fast-paxos', storage: 'level', servers: [url] });
-});
-
-test.runIf(isDeep)(
-  'two of three nodes that were upgraded have leases, and the third, of the released version, serves beside them',
-  async () => {
-    const released = ReleasedBuild.of(FIRST);
-    const cluster = await MixedCluster.open({ protocol: 'multi-paxos', storage: 'file', reads: 'lease' });
-    onTestFinished(() => cluster.close());
-    await cluster.run(released.main, ...IDS);
-    const old = await cluster.leader();
-    const upgraded = IDS.filter((id) => id !== old);
-    const steps = [
-      ...upgraded.map((id) => () => cluster.run(MAIN, id)),
-      // Another leads then.
-      () => cluster.run(released.main, old),
-      async () => {
-        const leader = await cluster.leader();
-        expect(upgraded).toContain(leader);
-        await vi.waitFor(async () => expect(await cluster.ask(leader, 'INFO', 'synod')).toContain('synod_lease:yes'), 30_000);
-      },
-    ];
-    for (const change of steps) expect((await cluster.under(change)).filter(({ ok }) => !ok)).toEqual([]);
-  },
+test.each(RELEASES)('a rolling upgrade from release %s under load loses no write', (release) =>
+  rollingUpgrade(release, { protocol: 'multi-paxos', storage: 'file', transport: 'zmq' }),
 );
+
+test('a rolling upgrade with Fast Paxos, NATS and LevelDB loses no write', async () => {
+  const { url } = await runningNatsServer(`max_payload: ${NATS_FRAME_BYTES}`);
+  await rollingUpgrade(FIRST, { protocol: 'fast-paxos', storage: 'level', transport: 'nats', servers: [url] });
+});
+
+test('two upgraded nodes use leader leases while the third runs a release without leases', async () => {
+  const config = { protocol: 'multi-paxos', storage: 'file', transport: 'zmq' };
+  const { cluster, upgrade, underLoad } = await startRelease(FIRST, config, { reads: 'lease' });
+  const old = await cluster.leader();
+  const upgraded = cluster.ids.filter((id) => id !== old);
+  for (const id of upgraded) await underLoad(`${id} upgraded`, () => upgrade(id));
+  await underLoad('an upgraded node takes over', async () => {
+    await cluster.stop(old);
+    await cluster.leader(upgraded);
+    await cluster.startWith(old, cluster.storeLaunch(old, ReleasedBuild.of(FIRST).main));
+  });
+  await underLoad('the leader holds a lease', () =>
+    expect.poll(async () => cluster.call(await cluster.leader(), 'INFO', 'synod')).toContain('synod_lease:yes'),
+  );
+});

@@ -1,17 +1,17 @@
 import { createRequire } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import { type Plugin, rolldown } from 'rolldown';
-import { BUNDLED, built, builtBench } from '../redis-store/support/program.js';
+import { BUNDLED, built, builtBench } from './program.js';
 
 const PROGRAMS = ['cli', 'command', 'demo', 'main', 'members', 'start'];
 const BENCH = { main: 'main.js', worker: 'worker.js', 'job-worker': 'queue/job-worker.js' };
 
-/** Parts that are compiled for the machine, found beside their own files. */
+/** Packages with native addons, which they find relative to their own files. */
 const NATIVE = ['classic-level', 'fs-native-extensions', 'zeromq'];
 
-/** What a module finds by where it lies, it finds from the bundle too. */
-const places: Plugin = {
-  name: 'places',
+/** Makes a bundled module resolve packages from its original location. */
+const originalLocations: Plugin = {
+  name: 'original-locations',
   transform: (code, id) => code.replaceAll('createRequire(import.meta.url)', `createRequire('${pathToFileURL(id).href}')`),
   resolveId: (id, importer) =>
     importer !== undefined && NATIVE.includes(id)
@@ -20,15 +20,15 @@ const places: Plugin = {
 };
 
 /**
- * Before all tests, once: joins what was built into few files. The store loads a thousand modules, which takes most of the time of a
- * process that does little else, and tests start hundreds.
+ * Global setup: bundles the built programs. The store loads a thousand modules, which takes most of the time of a short-lived process, and
+ * the tests start hundreds of them.
  */
 export const setup = async (): Promise<void> => {
   const input = Object.fromEntries([
     ...PROGRAMS.map((name) => [name, built(`${name}.js`)]),
     ...Object.entries(BENCH).map(([name, file]) => [`bench/${name}`, builtBench(file)]),
   ]);
-  const bundle = await rolldown({ input, platform: 'node', plugins: [places], logLevel: 'warn' });
+  const bundle = await rolldown({ input, platform: 'node', plugins: [originalLocations], logLevel: 'warn' });
   // A program that starts another looks for it one folder up.
   await bundle.write({ dir: BUNDLED, chunkFileNames: 'chunks/[name].js' });
   await bundle.close();

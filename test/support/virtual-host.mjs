@@ -1,6 +1,6 @@
 /**
- * Loaded into a process before its program: then that runs as on a machine of its own, as in a container. All that it listens at is at
- * MACHINE_ADDRESS, an address of the loopback network, and so is its own 127.0.0.1. Names are those of the file MACHINE_HOSTS, now.
+ * Preloaded into a process to put it on a virtual host. It listens on MACHINE_ADDRESS, a loopback address that also stands for its own
+ * 127.0.0.1, and resolves host names with the current contents of the file MACHINE_HOSTS.
  */
 import dns from 'node:dns';
 import { readFileSync } from 'node:fs';
@@ -26,7 +26,7 @@ Server.prototype.listen = function (at, ...more) {
 
 const { connect } = Socket.prototype;
 Socket.prototype.connect = function (...args) {
-  // Node's own callers have put the arguments in order already.
+  // Node's internal callers pass the normalized arguments as one array.
   const [options] = Array.isArray(args[0]) ? args[0] : args;
   if (typeof options === 'object' && !options.path) {
     if (isHere(options.host)) options.host = here;
