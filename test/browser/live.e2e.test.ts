@@ -4,7 +4,7 @@ import { freePorts } from '../../packages/redis-store/src/cluster/reserve-ports.
 import { threeNodes } from '../operator/nodes.js';
 import { built, Workshop } from '../redis-store/support/program.js';
 import { startBrowser, visit } from './page.js';
-import { fits, SIZES } from './sizes.js';
+import { expectToFit, SIZES } from './sizes.js';
 
 let browser: Browser;
 beforeAll(async () => {
@@ -15,7 +15,7 @@ afterAll(() => browser?.close());
 const node = (page: Page, id: string, state: RegExp) =>
   page.getByRole('button', { name: new RegExp(`^node ${id}: ${state.source}`) }).first();
 
-/** What `npm start` starts, on free ports, and its data in a folder of their own. */
+/** Starts the store as `npm start` does, on free ports and with a temporary data directory. */
 const startStore = async () => {
   const workshop = await Workshop.open();
   onTestFinished(() => workshop.close());
@@ -36,7 +36,7 @@ const startStore = async () => {
     kill: (id: string): void => void process.kill(pidOf(id), 'SIGKILL'),
     suspend: (id: string): void => {
       process.kill(pidOf(id), 'SIGSTOP');
-      // Otherwise it would not hear that it is to end.
+      // A suspended process would not notice that its parent has exited.
       onTestFinished(() => void process.kill(pidOf(id), 'SIGCONT'));
     },
     wake: (id: string): void => void process.kill(pidOf(id), 'SIGCONT'),
@@ -45,10 +45,10 @@ const startStore = async () => {
 
 const open = async (url: string, options: Parameters<Browser['newPage']>[0] = {}) => visit(await browser.newPage(options), url);
 
-test('the page of a running store shows who leads, also once the leader that served it was killed', async () => {
+test('the page of a running store shows the leader, even after the leader that served the page is killed', async () => {
   const { printed, at, kill } = await startStore();
   const { page, problems } = await open(printed);
-  // On a busy machine the lead may have passed on since the start.
+  // Any node may be the leader.
   const leads = await node(page, '\\w', /leads/).getAttribute('aria-label');
   const leader = leads?.charAt('node '.length) as string;
   const others = ['a', 'b', 'c'].filter((id) => id !== leader);
@@ -120,6 +120,6 @@ test.each(SIZES)('on %s the user rewinds to a healthy state, and returns to the 
   const between = [served, other].sort().join(' and ');
   await page.getByRole('button', { name: `link between ${between}` }).press('Enter');
   await page.getByRole('region', { name: `between ${between}` }).waitFor();
-  await fits(page);
+  await expectToFit(page);
   expect(problems).toEqual([]);
 });

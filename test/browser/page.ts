@@ -2,19 +2,17 @@ import { createReadStream } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { extname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { type Browser, chromium, type Page } from 'playwright-core';
 import { afterAll, beforeAll, onTestFinished } from 'vitest';
 import { findProgram } from '../../packages/redis-store/src/cluster/find-program.js';
 import { installServer } from '../support/apt-get.js';
+import { builtPlayground } from './site.js';
 
-const root = fileURLToPath(new URL('../..', import.meta.url));
-export const site = join(root, 'packages/playground/site');
-/** Most hosts have it in a folder of its own. */
+/** Most hosts serve the playground from a subfolder. */
 const PATH = '/some/folder/';
 const TYPES: Readonly<Record<string, string>> = { '.html': 'text/html', '.js': 'text/javascript', '.css': 'text/css' };
 
-/** That of `SYNOD_BROWSER`, or one on PATH. */
+/** Returns the browser that `SYNOD_BROWSER` names, or one on PATH. */
 const findBrowser = (): string | undefined =>
   process.env.SYNOD_BROWSER ?? ['chromium', 'chromium-browser', 'google-chrome'].map(findProgram).find((path) => path !== undefined);
 
@@ -22,30 +20,31 @@ const browserPath = (): string => {
   if (findBrowser() === undefined) installServer('chromium');
   const path = findBrowser();
   if (path === undefined)
-    throw new Error('there is no browser: install chromium, or name one that is like it in the environment variable SYNOD_BROWSER');
+    throw new Error('No browser was found. Install Chromium, or set SYNOD_BROWSER to the path of a compatible browser.');
   return path;
 };
 
-/** A history goes on with the frames of its page, and a busy machine draws few: only what hangs comes to that. */
-const LONG_DEADLINE = 180_000;
+/** A simulation advances with the page's frames, and a busy machine draws few. Only a hung page reaches this timeout. */
+const PAGE_TIMEOUT_MS = 180_000;
 
-/** A new page, until the test ends. `problems`: what it complained of. */
+/** Loads `url`, and closes the page when the test ends. `problems` collects the page's uncaught errors. */
 export const visit = async (page: Page, url: string): Promise<{ page: Page; problems: string[] }> => {
   onTestFinished(() => page.close());
-  page.setDefaultTimeout(LONG_DEADLINE);
+  page.setDefaultTimeout(PAGE_TIMEOUT_MS);
   const problems: string[] = [];
   page.on('pageerror', (error) => problems.push(error.message));
   await page.goto(url);
   return { page, problems };
 };
 
-export const startBrowser = (): Promise<Browser> =>
-  chromium.launch({ executablePath: browserPath(), args: process.getuid?.() === 0 ? ['--no-sandbox'] : [] });
+/** Without `--disable-gpu`, Chromium emulates a GPU to composite each frame, which takes most of the CPU time. */
+export const startBrowser = (): Promise<Browser> => chromium.launch({ executablePath: browserPath(), args: ['--disable-gpu'] });
 
-/** Serves the page, and starts a browser, for all tests of a file. Returns what opens the page. */
+/** Serves the playground and starts a browser for all tests of a file. Returns a function that opens a page. */
 export const playground = () => {
   let browser: Browser;
   let url: string;
+  let site: string;
   const server = createServer(({ url: path = '/' }, response) => {
     const file = path === PATH ? 'index.html' : path.slice(PATH.length);
     response.setHeader('content-type', TYPES[extname(file)] ?? 'application/octet-stream');
@@ -54,6 +53,7 @@ export const playground = () => {
       .pipe(response);
   });
   beforeAll(async () => {
+    site = await builtPlayground();
     await new Promise<void>((listening) => server.listen(0, '127.0.0.1', listening));
     url = `http://127.0.0.1:${(server.address() as AddressInfo).port}${PATH}`;
     browser = await startBrowser();
@@ -62,7 +62,7 @@ export const playground = () => {
     await browser?.close();
     server.close();
   });
-  /** `link`: what comes after the address of the page, or another address. */
+  /** `link` is a URL, absolute or relative to the playground. */
   return async (link = '#decision', options: Parameters<Browser['newPage']>[0] = {}) =>
     visit(await browser.newPage({ viewport: { width: 1400, height: 950 }, ...options }), URL.canParse(link) ? link : url + link);
 };

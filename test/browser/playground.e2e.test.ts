@@ -8,10 +8,10 @@ const open = playground();
 const node = (page: Page, id: string) => page.getByRole('button', { name: new RegExp(`^node ${id}:`) });
 const step = (page: Page) => page.getByRole('button', { name: 'one step' }).click();
 
-/** Opens what few need. */
+/** Opens the menu of advanced controls. */
 const more = (page: Page) => page.getByText('more', { exact: true }).click();
 
-/** Steps through the history until the page says this. It looks and presses at one moment: a step that waits for the nodes may end at any other. */
+/** Steps until the caption contains `text`. The check and the click are atomic, because a step that waits for the worker can end at any time. */
 const stepUntil = async (page: Page, text: string): Promise<void> => {
   const button = (await page.getByRole('button', { name: 'one step' }).elementHandle()) as ElementHandle<HTMLElement>;
   await page.waitForFunction(([step, wanted]) => document.querySelector('.caption')?.textContent?.includes(wanted) || step.click(), [
@@ -20,7 +20,7 @@ const stepUntil = async (page: Page, text: string): Promise<void> => {
   ] as const);
 };
 
-test('a lesson goes to its end, step by step, and shows what is decided', async () => {
+test('a lesson can be stepped to its end, and shows the chosen value', async () => {
   const { page, problems } = await open();
   await stepUntil(page, '5/5');
   await page.getByText(LESSONS[0]?.captions.at(-1)?.text as string).waitFor();
@@ -63,7 +63,7 @@ test('acting on a node starts a custom simulation, which its link reproduces', a
   await page.getByLabel('value to propose').fill('lemon');
   await page.getByRole('button', { name: 'propose', exact: true }).click();
   await page.getByLabel('speed').fill('5');
-  // It stops where the client is answered.
+  // Playback stops when the client receives its reply.
   await page.getByRole('button', { name: 'play', exact: true }).click();
   await expect.poll(() => node(page, 'a').textContent()).toMatch(/◆ \d+ lemon/);
   await more(page);
@@ -90,7 +90,7 @@ test('a link can be selected by keyboard and cut in one direction', async () => 
   expect(problems).toEqual([]);
 });
 
-test('quorums can be chosen, and those that are not safe are refused in words', async () => {
+test('the user can select quorums, and unsafe ones are refused with an explanation', async () => {
   const { page, problems } = await open('#fast');
   await more(page);
   await page.getByLabel('protocol').selectOption('synod');
@@ -109,11 +109,11 @@ test('quorums can be chosen, and those that are not safe are refused in words', 
   expect(problems).toEqual([]);
 });
 
-test('it plays by itself, and goes back', async () => {
+test('Space plays to the next caption, and the left arrow key steps back', async () => {
   const { page } = await open();
   const time = async (): Promise<number> => Number(await page.locator('.time input').inputValue());
   await page.getByText('1/5').waitFor();
-  // By then it listens to the keyboard.
+  // The page sets its title after it has added the keyboard listener.
   await expect.poll(() => page.title()).toContain(LESSONS[0]?.title);
   for (const caption of ['2/5', '3/5']) {
     await page.keyboard.press('Space');
@@ -128,27 +128,30 @@ test('it plays by itself, and goes back', async () => {
 test.each([
   ['a laptop', { width: 1366, height: 650 }],
   ['a phone', { width: 390, height: 844 }],
-])('on %s a lesson is read by "continue" alone, which stays where it is, with the caption, whatever is scrolled', async (_, viewport) => {
-  const { page, problems } = await open('#leader-dies', { viewport });
-  const lesson = LESSONS.find(({ id }) => id === 'leader-dies') as (typeof LESSONS)[number];
-  const button = page.getByRole('button', { name: 'continue' });
-  await page.mouse.wheel(0, 400);
-  const places = new Set<string>();
-  for (const [i, { text }] of lesson.captions.entries()) {
-    // The first is there from the beginning.
-    if (i > 0) await button.click();
-    await page.getByText(text).waitFor();
-    const { x, y } = (await page.locator('.play').boundingBox()) ?? { x: -1, y: -1 };
-    places.add(`${x} ${y}`);
-    const caption = await page.locator('.caption').boundingBox();
-    expect((caption?.y ?? -1) >= 0 && (caption?.y ?? 0) + (caption?.height ?? 0) < viewport.height).toBe(true);
-  }
-  expect(places.size).toBe(1);
-  await page.getByText('End of the lesson.').waitFor();
-  expect(problems).toEqual([]);
-});
+])(
+  'on %s the "continue" button keeps its position throughout a lesson, and the caption stays in view after scrolling',
+  async (_, viewport) => {
+    const { page, problems } = await open('#leader-dies', { viewport });
+    const lesson = LESSONS.find(({ id }) => id === 'leader-dies') as (typeof LESSONS)[number];
+    const button = page.getByRole('button', { name: 'continue' });
+    await page.mouse.wheel(0, 400);
+    const positions = new Set<string>();
+    for (const [i, { text }] of lesson.captions.entries()) {
+      // The lesson opens with the first caption.
+      if (i > 0) await button.click();
+      await page.getByText(text).waitFor();
+      const { x, y } = (await page.locator('.play').boundingBox()) ?? { x: -1, y: -1 };
+      positions.add(`${x} ${y}`);
+      const caption = await page.locator('.caption').boundingBox();
+      expect((caption?.y ?? -1) >= 0 && (caption?.y ?? 0) + (caption?.height ?? 0) < viewport.height).toBe(true);
+    }
+    expect(positions.size).toBe(1);
+    await page.getByText('End of the lesson.').waitFor();
+    expect(problems).toEqual([]);
+  },
+);
 
-test('it plays where motion is to be reduced, too', async () => {
+test('a lesson also plays with reduced motion', async () => {
   const { page } = await open('#promise', { reducedMotion: 'reduce' });
   await node(page, 'a').waitFor();
   const marks = () => page.locator('.mark').evaluateAll((all) => all.map((mark) => mark.getAttribute('transform')).join());
@@ -177,7 +180,7 @@ test.each([
   expect(problems).toEqual([]);
 });
 
-test('fits a phone, and reports a damaged link', async () => {
+test('the page fits a phone, and reports an invalid link', async () => {
   const { page, problems } = await open('#nonsense', { viewport: { width: 390, height: 800 } });
   await page.getByText('this link is incomplete or damaged').waitFor();
   expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBeLessThanOrEqual(390);
@@ -235,5 +238,20 @@ test('the lesson that introduces the log draws it, with the leader’s vote in t
   const log = page.getByRole('table', { name: 'The log on each node' });
   await log.getByRole('row', { name: /^c leader .*milk.*tea/ }).waitFor();
   expect(await log.getByRole('cell', { name: 'tea' }).count()).toBe(1);
+  expect(problems).toEqual([]);
+});
+
+test('an added node is shown as joining and then as a follower, and a removed node disappears', async () => {
+  const { page, problems } = await open();
+  await page.getByText('more', { exact: true }).click();
+  await page.getByLabel('protocol').selectOption('multi-paxos');
+  await page.getByRole('button', { name: 'add a node' }).click();
+  await page.getByRole('button', { name: 'node d: joining' }).waitFor();
+  await page.getByText('d joins').waitFor();
+  await page.getByLabel('speed').fill('5');
+  await page.getByRole('button', { name: 'node d: follows' }).waitFor();
+  await page.getByRole('button', { name: /^node c:/ }).click();
+  await page.getByRole('button', { name: 'remove', exact: true }).click();
+  await expect.poll(() => page.getByRole('button', { name: /^node / }).count()).toBe(3);
   expect(problems).toEqual([]);
 });

@@ -11,22 +11,22 @@ import { afterAll, expect, test } from 'vitest';
 import { called } from '../operator/command.js';
 import { threeNodes } from '../operator/nodes.js';
 import { playground } from './page.js';
-import { fits, SIZES } from './sizes.js';
+import { expectToFit, SIZES } from './sizes.js';
 
 const open = playground();
 const directory = mkdtempSync(join(tmpdir(), 'synod-recording-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 /**
- * An acceptor tells of its votes, and does not keep them. `npm run simulate -- --mutant vote-not-persisted` finds such a history, but on a busy machine
- * it has less time to shorten it, and saves another.
+ * A history in which an acceptor reports a vote that it has not persisted. `npm run simulate -- --mutant vote-not-persisted` finds one too, but
+ * its result depends on how much time it has for shrinking.
  */
 const FAILED = {
   ...{ protocol: 'multi-paxos', nodes: 3, mutant: 'vote-not-persisted', seed: 20, duration: 1816, clients: 1, network: 'calm' },
   plan: [{ number: 4, fault: 'old copy', at: 1664.002, lasts: 1445.952 }],
 };
 
-/** What the command saves of it. */
+/** Returns the recording that the simulator saves for that history. */
 const record = (): Buffer => {
   const program = fileURLToPath(new URL('../simulator/dist/main.js', import.meta.url));
   const schedule = join(directory, 'schedule.json');
@@ -38,7 +38,7 @@ const record = (): Buffer => {
 let made: Buffer | undefined;
 const recorded = (): Buffer => (made ??= record());
 
-/** As by a mouse that carries it from another window. */
+/** Drags a file onto the page. */
 const drop = async (page: Page, name: string, bytes: Buffer): Promise<void> => {
   const carried = await page.evaluateHandle(
     ([file, content]) => {
@@ -56,16 +56,16 @@ const drop = async (page: Page, name: string, bytes: Buffer): Promise<void> => {
   await page.dispatchEvent('header', 'drop', { dataTransfer: carried });
 };
 
-test('a history that failed is dropped on the page, and shows there what went wrong', async () => {
+test('dropping the recording of a failed simulation on the page shows the violation', async () => {
   const { page, problems } = await open();
   await drop(page, 'playground.json.gz', recorded());
   await page.getByText(/^DurableReply does not hold: \w reported a vote in slot/).waitFor();
   await page.getByText('Invariant: An acceptor writes its promises and votes to disk').waitFor();
-  // A little before: what it voted for is still there. In the end it is not.
+  // The recording opens shortly before the vote is lost.
   expect(await page.locator('.node.about').textContent()).not.toContain('✗');
   await page.getByRole('button', { name: 'to the end' }).click();
   expect(await page.locator('.node.about').textContent()).toContain('✗');
-  // The others still have what was chosen.
+  // The other nodes still have the chosen value.
   await page.getByText(/^\w and \w have voted for client-/).waitFor();
   await page
     .getByRole('button', { name: /✗ its vote in slot \d+ was not on its disk/ })
@@ -82,7 +82,7 @@ test('a history that failed is dropped on the page, and shows there what went wr
     return (await page.locator('.node').allTextContents()).join();
   };
   await expect.poll(next).toContain('prepares');
-  // A card has room for little of what a node knows.
+  // The details show the state that does not fit on the card.
   await page.getByRole('button', { name: /^node a:/ }).press('Enter');
   await page.getByRole('region', { name: 'details of node a' }).waitFor();
   await page.keyboard.press('Escape');
@@ -105,7 +105,7 @@ test.each(SIZES)('on %s a recording can be viewed by keyboard alone, and respect
   const node = page.getByRole('button', { name: /^node a:/ });
   await node.focus();
   await node.press('Enter');
-  // The focus moves into what opens, and back.
+  // The focus moves into the popover, and back.
   const focus = () => page.evaluate(() => document.activeElement?.getAttribute('aria-label'));
   await expect.poll(focus).toBe('close');
   await page.keyboard.press('Escape');
@@ -117,7 +117,7 @@ test.each(SIZES)('on %s a recording can be viewed by keyboard alone, and respect
   expect(Number(after)).toBeGreaterThan(Number(before));
   await page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done))));
   expect(await time()).toBe(after);
-  await fits(page);
+  await expectToFit(page);
   expect(problems).toEqual([]);
 });
 
@@ -126,7 +126,7 @@ test('traces of real nodes show the leader and the periods without one', async (
   const leader = cluster.leader();
   const others = ['a', 'b', 'c'].filter((node) => node !== leader);
   await Promise.all(others.map((node) => cluster.node(node).stop()));
-  // It cannot lead alone, and says so.
+  // Without a quorum, the node reports that it is unavailable.
   await firstValueFrom(cluster.node(leader).events$.pipe(filter(({ event }) => event === 'unavailable')));
   const to = join(directory, 'traces');
   expect((await called('record', to, '--at', cluster.at(leader))).exit).toBe(0);

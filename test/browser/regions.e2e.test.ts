@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { playground } from './page.js';
-import { fits, SIZES } from './sizes.js';
+import { expectToFit, SIZES } from './sizes.js';
 
 const open = playground();
 
@@ -11,7 +11,7 @@ test.each(SIZES)('on %s the example is compared at once, and one sentence summar
   const { y, height } = (await result.boundingBox()) ?? { y: -1, height: 0 };
   expect(y >= 0 && y + height <= viewport.height).toBe(true);
   await expect.poll(() => page.getByRole('list', { name: 'average write latency' }).getByRole('listitem').count()).toBe(5);
-  await fits(page);
+  await expectToFit(page);
   expect(problems).toEqual([]);
 });
 
@@ -39,7 +39,7 @@ test('the back button undoes the last edit, and the title links to the home page
   const { page, problems } = await open('');
   await page.getByRole('link', { name: 'which protocol suits your regions' }).click();
   await page.getByLabel('example').selectOption('five around the world');
-  // More protocols fit there: what is known of the last one must not be taken for one that fits here.
+  // This example has more protocols. Its results must not be shown for the previous example.
   await expect.poll(() => page.getByRole('listitem').filter({ hasText: 'Egalitarian Paxos' }).count()).toBe(1);
   await page.goBack();
   await page.getByRole('button', { name: 'remove Dublin' }).click();

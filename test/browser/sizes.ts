@@ -1,20 +1,20 @@
 import type { Page } from 'playwright-core';
 import { expect } from 'vitest';
 
-/** What people have in their hands, on their tables, and on their walls. */
+/** The viewports of typical screens. */
 export const SIZES = [
   ['a phone', { width: 390, height: 844 }],
   ['a laptop', { width: 1366, height: 768 }],
   ['a projector', { width: 1920, height: 1080 }],
 ] as const;
 
-/** Nothing stands beside the page, and the text is as large as the wall asks for. */
-export const fits = async (page: Page): Promise<void> => {
-  const { width, most, letters } = await page.evaluate(() => ({
+/** Asserts that the page does not scroll horizontally, and that its font is large enough for the screen. */
+export const expectToFit = async (page: Page): Promise<void> => {
+  const { width, viewportWidth, fontSize } = await page.evaluate(() => ({
     width: document.documentElement.scrollWidth,
-    most: document.documentElement.clientWidth,
-    letters: Number.parseFloat(getComputedStyle(document.body).fontSize),
+    viewportWidth: document.documentElement.clientWidth,
+    fontSize: Number.parseFloat(getComputedStyle(document.body).fontSize),
   }));
-  expect(width).toBeLessThanOrEqual(most);
-  expect(letters).toBeGreaterThanOrEqual(most > 1800 ? 20 : 16);
+  expect(width).toBeLessThanOrEqual(viewportWidth);
+  expect(fontSize).toBeGreaterThanOrEqual(viewportWidth > 1800 ? 20 : 16);
 };

@@ -1,29 +1,32 @@
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { delimiter, join, relative, resolve } from 'node:path';
+import { basename, delimiter, join, relative } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { copyBuildOutput, ROOT } from '../packaging/checkout.js';
 import { FOLDER, image } from './support/files.js';
 
-const ROOT = resolve(FOLDER, '../..');
+const IGNORED = readFileSync(join(FOLDER, 'Dockerfile.dockerignore'), 'utf8').trim().split('\n');
 
-/** Whether Docker would leave a path out, by patterns of the kinds that the file has. */
+/** Returns true if Docker would exclude this path. Supports only the kinds of pattern that the file uses. */
 const isIgnored = (path: string): boolean =>
-  readFileSync(join(FOLDER, 'Dockerfile.dockerignore'), 'utf8')
-    .trim()
-    .split('\n')
-    .some((pattern) => {
-      const [, end] = /^\*\*\/(.*)$/.exec(pattern) ?? [];
-      if (end === undefined) return path === pattern;
-      return end.startsWith('*') ? path.endsWith(end.slice(1)) : path.split('/').includes(end);
-    });
+  IGNORED.some((pattern) => {
+    const [, end] = /^\*\*\/(.*)$/.exec(pattern) ?? [];
+    if (end === undefined) return path === pattern;
+    return end.startsWith('*') ? path.endsWith(end.slice(1)) : path.split('/').includes(end);
+  });
+
+/** The packages that the store's compilation references. The test reuses their output, and compiles only the store. */
+const STORE_REFERENCES = (
+  JSON.parse(readFileSync(join(ROOT, 'packages/redis-store/tsconfig.json'), 'utf8')) as { references: { path: string }[] }
+).references.map(({ path }) => basename(path));
 
 const stages = readFileSync(join(FOLDER, 'Dockerfile'), 'utf8')
   .split(/^FROM /m)
   .slice(1)
   .map((stage) => stage.split('\n').filter((line) => /^[A-Z]+ /.test(line)));
 
-test('the steps that build the image make a program that runs without the rest of the repository', () => {
+test('the build steps of the image produce a program that runs without the rest of the repository', () => {
   const directory = mkdtempSync(join(tmpdir(), 'synod-image-'));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
   const env = {
@@ -37,6 +40,7 @@ test('the steps that build the image make a program that runs without the rest o
   for (const line of build) {
     const [name, ...rest] = line.split(' ');
     if (name === 'WORKDIR') mkdirSync((at = join(directory, rest[0]!)));
+    if (line.includes('scripts/build.js')) copyBuildOutput(at, STORE_REFERENCES);
     if (name === 'RUN') execFileSync('sh', ['-c', placed(` ${rest.join(' ')}`)], { cwd: at, env, stdio: ['ignore', 'ignore', 'inherit'] });
     if (name === 'COPY')
       for (const source of rest.slice(0, -1))
@@ -44,7 +48,7 @@ test('the steps that build the image make a program that runs without the rest o
   }
   const { directory: home, command } = image();
   expect(last).toContain(`COPY --from=build ${home} ./`);
-  // Nothing of it may lead back to where it was built.
+  // The result must not depend on the build directory.
   rmSync(join(directory, 'synod'), { recursive: true });
   const help = execFileSync(process.execPath, [...command.slice(1), '--help'], { cwd: join(directory, home), encoding: 'utf8' });
   expect(help).toContain('Runs one node of the replicated store');

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { parseConfig } from '../../packages/redis-store/src/config.js';
-import { REGION_PROGRAMS } from '../playground/region-programs.js';
+import { REGION_PROGRAMS } from '../playground/regions/example-programs.js';
 import { BUNDLED } from '../redis-store/support/program.js';
 import { type Block, blocksOf, clearGenerated, PAGES as EVERY_PAGE, GENERATED, generate, textOf, withPackagesOfClone } from './blocks.js';
 import { type Composed, isQuotation, type Quotation } from './program.js';

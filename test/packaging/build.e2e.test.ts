@@ -18,7 +18,7 @@ describe('npm run build', () => {
   const build = () => promisify(execFile)(process.execPath, [at('scripts/build.js')]);
   const built = (path: string): Promise<string> => readFile(at(`packages/one/dist/${path}`), 'utf8');
 
-  /** A repository such as this one, of one package. */
+  /** Creates a repository with this one's scripts and a single package. */
   beforeEach(async () => {
     repository = await realpath(await mkdtemp(join(tmpdir(), 'synod build ')));
     await cp(join(ROOT, 'scripts'), at('scripts'), { recursive: true });
@@ -51,14 +51,14 @@ describe('npm run build', () => {
     await expect(built('a.js')).resolves.toContain('a = 1');
   });
 
-  test('leaves nothing behind of sources that are gone, as after a change of branch', async () => {
+  test('removes the output of deleted sources, as after a change of branch', async () => {
     await rm(at('packages/one/src/b.ts'));
     await build();
     await expect(built('b.js')).rejects.toThrow('ENOENT');
     await expect(built('a.js')).resolves.toContain('a = 1');
   });
 
-  test('fails as the compiler does', async () => {
+  test('fails with the exit code and the message of the compiler', async () => {
     await write('packages/one/src/a.ts', 'export const a: string = 1;\n');
     await expect(build()).rejects.toMatchObject({ code: 2, stdout: expect.stringContaining('TS2322') });
   });

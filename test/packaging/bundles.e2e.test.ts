@@ -8,10 +8,10 @@ import { build } from 'vite';
 import { expect, onTestFinished, test } from 'vitest';
 
 const packages = fileURLToPath(new URL('../../packages/', import.meta.url));
-/** Whose dependencies they are. */
+/** Each native addon, with the package that depends on it. */
 const NATIVE = { 'fs-native-extensions': 'storage-file', zeromq: 'transport-zmq' } as const;
 
-/** What a program prints that was put into a bundle, with these packages installed beside it. */
+/** Bundles and runs a program, with the packages `beside` installed next to the bundle. Returns its stdout. */
 const printedBy = async (program: string, ...beside: readonly (keyof typeof NATIVE)[]): Promise<string> => {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), 'synod-bundle-')));
   onTestFinished(() => rmSync(folder, { recursive: true }));
@@ -23,13 +23,13 @@ const printedBy = async (program: string, ...beside: readonly (keyof typeof NATI
   writeFileSync(entry, program.replace(/@synod\/([\w-]+)/g, `${packages}$1/dist/index.js`));
   const ssr = { noExternal: true as const, external: [...beside] };
   await build({ configFile: false, root: folder, logLevel: 'error', ssr, build: { ssr: entry, outDir: join(folder, 'out') } });
-  // Package managers start tests with a path on which everything is found.
+  // pnpm sets NODE_PATH, through which the program would find every addon.
   const env = { ...process.env, NODE_PATH: '' };
   const { stdout } = await promisify(execFile)(process.execPath, [join(folder, 'out/program.js')], { cwd: folder, env });
   return stdout;
 };
 
-/** Starts a node with a part that makes its storage, and says whether that was opened. */
+/** Returns a program that starts a node with the storage `make`, and prints whether it opened. */
 const opening = (from: string, make: string): string => `
   import { colocated, group, MemoryNetwork, memoryTransport, multiPaxos, startNode, state } from '@synod/core';
   import { ${make} } from '${from}';
@@ -37,7 +37,7 @@ const opening = (from: string, make: string): string => `
   startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), ${make}({ directory: 'data' }), counter)
     .then(async (node) => { console.log('opened'); await node.stop(); }, ({ code, message }) => console.log(code, message));`;
 
-/** With it, files can be locked without a binary of ours. */
+/** With `node:sqlite`, files can be locked without a native addon. */
 const hasSqlite = process.getBuiltinModule?.('node:sqlite') !== undefined;
 
 test('a storage reports that its native addon was bundled, and works once the addon is installed beside the bundle', async () => {

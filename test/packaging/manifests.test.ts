@@ -25,13 +25,13 @@ const needed = ({ dependencies, optionalDependencies }: Manifest) => ({ ...depen
 const declared = (manifest: Manifest) => ({ ...needed(manifest), ...manifest.peerDependencies });
 
 const synod = manifestIn(ROOT);
-/** Those that are published. */
+/** The published packages. */
 const packages = readdirSync(join(ROOT, 'packages'))
   .map((name) => ({ name, folder: join(ROOT, 'packages', name), manifest: manifestIn(join(ROOT, 'packages', name)) }))
   .filter(({ manifest }) => manifest.private !== true);
 
-describe('synod, the package that holds all others,', () => {
-  test('exports what they export, @synod/NAME as synod/NAME, and core as itself', () => {
+describe('synod, the all-in-one package,', () => {
+  test('exports each @synod/NAME as synod/NAME, and core as its main entry point', () => {
     const expected = packages.flatMap(({ name, manifest }) =>
       Object.entries(manifest.exports).map(([path, { types, default: module }]) => [
         path.replace('.', `./${name}`),
@@ -42,7 +42,7 @@ describe('synod, the package that holds all others,', () => {
     expect(own).toEqual({ ...Object.fromEntries(expected), '.': synod.exports['./core'] });
   });
 
-  test('brings the commands that they bring', () => {
+  test('provides the commands of all packages', () => {
     const commands = packages.flatMap(({ name, folder, manifest }) =>
       Object.entries(manifest.bin ?? {}).map(([command, path]) => {
         const [, program] = /^import '\.\.\/dist\/(.+)';$/m.exec(readFileSync(join(folder, path), 'utf8')) ?? [];
@@ -52,7 +52,7 @@ describe('synod, the package that holds all others,', () => {
     expect(synod.bin).toEqual(Object.fromEntries(commands));
   });
 
-  test('declares exactly the libraries that they declare', () => {
+  test('declares exactly the dependencies of all packages', () => {
     const theirs = packages.flatMap(({ manifest }) => Object.entries(declared(manifest))).filter(([name]) => !name.startsWith('@synod/'));
     expect(new Set(Object.entries(declared(synod)).map(String))).toEqual(new Set(theirs.map(String)));
   });
@@ -74,11 +74,11 @@ test.each(packages)('$name shares RxJS and Inversify with the application', ({ m
 });
 
 describe.each([{ name: 'synod', folder: ROOT, manifest: synod }, ...packages])('$name', ({ folder, manifest }) => {
-  test('has the version and the engines of all others', () => {
+  test('has the same version and engines as all other packages', () => {
     expect([manifest.version, manifest.engines]).toEqual([synod.version, synod.engines]);
   });
 
-  test('tells compilers that know no exports where its types are', () => {
+  test('declares its types for compilers that do not support `exports`', () => {
     const { '.': main, ...paths } = manifest.exports;
     expect({ default: manifest.main, types: manifest.types }).toEqual(main);
     expect(manifest.typesVersions?.['*'] ?? {}).toEqual(
@@ -90,7 +90,7 @@ describe.each([{ name: 'synod', folder: ROOT, manifest: synod }, ...packages])('
     );
   });
 
-  test('names one exact version of what has a native part, however it comes to need it', () => {
+  test('pins the exact version of each direct or indirect dependency that has a native addon', () => {
     const own = needed(manifest);
     const loose = Object.keys(own)
       .filter((name) => !name.startsWith('@synod/') && existsSync(join(folder, 'node_modules', name)))
@@ -106,6 +106,6 @@ describe.each([{ name: 'synod', folder: ROOT, manifest: synod }, ...packages])('
   });
 });
 
-/** It brings a program for one machine, or makes one when it is installed. */
+/** Returns true if the package ships a native addon, or builds one when it is installed. */
 const isNative = (folder: string): boolean =>
   existsSync(join(folder, 'prebuilds')) || existsSync(join(folder, 'binding.gyp')) || manifestIn(folder).scripts?.install !== undefined;

@@ -1,23 +1,18 @@
 import { execFile } from 'node:child_process';
-import { mkdirSync } from 'node:fs';
-import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
 import { FILLING } from '../restore/filling.js';
-import { directory } from '../support/machine.js';
+import { nodeExecutable } from './artifacts.js';
 
 const run = promisify(execFile);
 const TESTS = fileURLToPath(new URL('..', import.meta.url));
 
-/** The first that the packages allow, and others whose V8 counts memory in another way. */
+/** The oldest supported Node 22, and versions whose V8 accounts for memory differently. */
 test.each(['22.3.0', '22', '24'])(
   'on Node %s, a node whose heap is nearly full refuses writes that grow it, and does not crash',
   async (version) => {
-    const place = join(await directory(), 'node');
-    mkdirSync(place);
-    await run('npm', ['install', '--prefix', place, '--no-audit', '--no-fund', `node@${version}`]);
-    const node = join(place, 'node_modules/node/bin/node');
+    const node = await nodeExecutable(version);
     for (const megabytes of [64, 256]) {
       const args = [`--max-old-space-size=${megabytes}`, '--input-type=module', '--eval', FILLING];
       const { stdout } = await run(node, args, { cwd: TESTS });

@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 
 const run = promisify(execFile);
 
-/** Somebody's project, in a folder far from this repository, whose name has a space. */
+/** A user's project, in a folder outside this repository whose name contains a space. */
 export class Project {
   private constructor(
     readonly folder: string,
@@ -24,26 +24,26 @@ export class Project {
     await writeFile(join(this.folder, file), text);
   }
 
-  /** What a program of theirs prints. */
+  /** Runs the project's Node with these arguments, and returns its stdout. */
   async run(...args: readonly string[]): Promise<string> {
     return (await run(this.node, args, { cwd: this.folder, env: this.environment(), timeout: 120_000 })).stdout;
   }
 
-  /** The same for another program, such as one that installs packages, with its warnings. */
+  /** Runs another program, such as a package manager, and returns its stdout and stderr. */
   async execute(program: string, ...args: readonly string[]): Promise<string> {
     const { stdout, stderr } = await run(program, args, { cwd: this.folder, env: this.environment(), timeout: 400_000 });
     return stdout + stderr;
   }
 
-  async install(...what: readonly string[]): Promise<void> {
-    await run('npm', ['install', '--no-audit', '--no-fund', '--prefer-offline', ...what], { cwd: this.folder, env: this.environment() });
+  async install(...args: readonly string[]): Promise<void> {
+    await run('npm', ['install', '--no-audit', '--no-fund', '--prefer-offline', ...args], { cwd: this.folder, env: this.environment() });
   }
 
   remove(): Promise<void> {
     return rm(this.folder, { recursive: true, force: true, maxRetries: 3 });
   }
 
-  /** npm and its scripts run on the project's Node, and know nothing of the npm that runs the tests. */
+  /** npm and its scripts run on the project's Node, without the variables of the npm that runs the tests. */
   private environment(): NodeJS.ProcessEnv {
     const own = Object.entries(process.env).filter(([name]) => !/^(npm_|INIT_CWD$|NODE_ENV$|NODE_OPTIONS$|NODE_PATH$|VITEST)/i.test(name));
     return { ...Object.fromEntries(own), PATH: [dirname(this.node), process.env.PATH].join(delimiter) };

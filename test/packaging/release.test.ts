@@ -14,20 +14,20 @@ const { compareApis, nextVersion } = (await import(new URL('../../scripts/api.js
 const API = ['synod value startNode', 'synod type SubmitOptions: deadline? query?'];
 
 test.each([
-  { what: 'nothing that is exported changed', now: API, after: { '0.1.0': '0.1.1', '1.4.2': '1.4.3' } },
-  { what: 'there is more', now: [...API, 'synod value stopNode'], after: { '0.1.0': '0.1.1', '1.4.2': '1.5.0' } },
+  { change: 'no export has changed', now: API, after: { '0.1.0': '0.1.1', '1.4.2': '1.4.3' } },
+  { change: 'an export is added', now: [...API, 'synod value stopNode'], after: { '0.1.0': '0.1.1', '1.4.2': '1.5.0' } },
   {
-    what: 'there is one more option',
+    change: 'an option is added',
     now: [...API.slice(0, 1), 'synod type SubmitOptions: after? deadline? query?'],
     after: { '0.1.0': '0.1.1', '1.4.2': '1.5.0' },
   },
-  { what: 'a name is gone', now: API.slice(1), after: { '0.1.0': '0.2.0', '1.4.2': '2.0.0' } },
+  { change: 'an export is removed', now: API.slice(1), after: { '0.1.0': '0.2.0', '1.4.2': '2.0.0' } },
   {
-    what: 'an option must be given now',
+    change: 'an option becomes required',
     now: [...API.slice(0, 1), 'synod type SubmitOptions: deadline query?'],
     after: { '0.1.0': '0.2.0', '1.4.2': '2.0.0' },
   },
-])('when $what, the next version says so', ({ now, after }) => {
+])('the next version follows semver when $change', ({ now, after }) => {
   const changes = compareApis(API, now);
   for (const [last, next] of Object.entries(after)) expect(nextVersion(last, changes)).toBe(next);
 });

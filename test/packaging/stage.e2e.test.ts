@@ -38,11 +38,11 @@ test.each([
   'git+https://them:secret@example.com/them/synod',
   'ssh://git@example.com/them/synod.git',
   'git@example.com:them/synod.git',
-])('%s is a repository that the web has at one address', (remote) => {
+])('the remote %s maps to the web address of its repository', (remote) => {
   expect(repositoryUrl(remote)).toBe('https://example.com/them/synod');
 });
 
-test.each(['/srv/git/synod', 'file:///srv/git/synod', 'synod', ''])('"%s" is no repository on the web', (remote) => {
+test.each(['/srv/git/synod', 'file:///srv/git/synod', 'synod', ''])('the remote "%s" has no web address', (remote) => {
   expect(() => repositoryUrl(remote)).toThrow('is no address of a repository');
 });
 
@@ -73,7 +73,7 @@ describe('the distribution', () => {
   });
   afterAll(() => project.remove());
 
-  test('is each package but the playground, which is a page', async () => {
+  test('contains every package except the playground', async () => {
     const all = await readdir(join(ROOT, 'packages'));
     expect([...staged].sort()).toEqual(all.filter((name) => name !== 'playground').sort());
   });
@@ -159,7 +159,7 @@ describe('the distribution', () => {
     expect(files.filter((file) => !existsSync(join(modules, 'synod/dist', file)))).toEqual([]);
   });
 
-  test('has a licence, and a page whose links lead somewhere from anywhere', async () => {
+  test('has a licence, and READMEs without relative links', async () => {
     for (const name of staged) {
       await expect(read(name, 'LICENSE')).resolves.toContain('MIT');
       const links = [...(await read(name, 'README.md')).matchAll(/\]\(([^)]+)\)/g)].map(([, target]) => target as string);

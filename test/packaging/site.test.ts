@@ -1,0 +1,19 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { directory } from '../support/machine.js';
+
+interface Site {
+  readonly texts: { load(id: string): string | undefined };
+}
+
+const { texts } = (await import(new URL('../../scripts/site.js', import.meta.url).href)) as Site;
+
+test('a `?raw` import returns the text of its file, even in a folder whose name contains "#"', async () => {
+  const folder = join(await directory(), 'project #1');
+  mkdirSync(folder);
+  const file = join(folder, 'main.ts');
+  writeFileSync(file, 'console.log("a");\n');
+  expect(texts.load(`${file}?raw`)).toBe(String.raw`export default "console.log(\"a\");\n"`);
+  expect(texts.load(file)).toBeUndefined();
+});

@@ -1,0 +1,46 @@
+import { nodesOf, Play, Recording, STAGES, scenarioOf, stageOf } from '@synod/playground/history';
+import { expect, test } from 'vitest';
+
+const NODES = 3;
+const scene = scenarioOf(
+  {
+    protocol: 'multi-paxos',
+    nodes: NODES,
+    seed: 1,
+    acts: [
+      { at: 700, do: 'slow', from: 'a', to: 'b', ms: 300 },
+      { at: 700, do: 'lose', from: 'b', to: 'c', perMille: 500 },
+      { at: 800, do: 'propose', node: 'a', text: 'tea' },
+      { at: 900, do: 'kill', node: 'c' },
+    ],
+  },
+  STAGES,
+);
+const update = new Play(scene, stageOf(scene.protocol)).run(1500);
+const recording = new Recording(nodesOf(NODES));
+recording.add(update);
+
+const MOMENTS = Array.from({ length: 301 }, (_, i) => 5 * i);
+
+test('each moment has the messages in flight, and the latest view of each node', () => {
+  const lost = new Map(update.lost.map(({ id, at }) => [id, at]));
+  for (const time of MOMENTS) {
+    const { flights, nodes } = recording.at(time);
+    const seen = update.flights.filter(
+      ({ id, leaves, arrives }) => leaves <= time && time < (lost.has(id) ? (lost.get(id) as number) + 15 : arrives),
+    );
+    expect(flights.map(({ id }) => id)).toEqual(seen.map(({ id }) => id));
+    const newest = nodesOf(NODES).map((node) => update.nodes.findLast(({ at, view }) => view.node === node && at <= time)?.view);
+    expect(nodes).toEqual(newest.filter((view) => view !== undefined));
+  }
+});
+
+test('the views of the nodes are the same object until a node changes', () => {
+  expect(recording.at(1400).nodes).toBe(recording.at(1400.001).nodes);
+});
+
+test('`after` returns the time of the next node change or non-routine message', () => {
+  const important = update.flights.filter(({ isRoutine }) => !isRoutine).flatMap(({ leaves, arrives }) => [leaves, arrives]);
+  const changes = [...important, ...update.nodes.map(({ at }) => at)].sort((a, b) => a - b);
+  for (const time of MOMENTS) expect(recording.after(time)).toBe(changes.find((at) => at > time) ?? Number.POSITIVE_INFINITY);
+});

@@ -1,0 +1,130 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { msgpack } from '@synod/core';
+import { EntryType } from '@synod/core/consensus';
+import { type Fields, phrase, type TracedEvent, transcriptOf } from '@synod/core/tracing';
+import { stageOf } from '@synod/playground/history';
+import { expect, test } from 'vitest';
+import { Batches } from '../../../packages/playground/src/history/batch-descriptions.js';
+import { withContents } from '../../../packages/playground/src/history/describe-slot-contents.js';
+import {
+  DETAIL_LINES,
+  HOUSEKEEPING_ENTRIES,
+  LEADERSHIP_LINES,
+  labelOf,
+  NODE_FAULT_LINE,
+  paxosKindOf,
+  SIMPLIFICATIONS,
+} from '../../../packages/playground/src/history/text-patterns.js';
+import { namedIn, slotsNamed } from '../../../packages/playground/src/saved/relevant-lines.js';
+
+// Every input here is produced by the real phrasebooks, so these tests fail if a phrase that the playground matches is reworded.
+
+const ballot = { round: 1, node: 'a' };
+const NO_BALLOT = { round: 0, node: '' };
+const entryOf = (type: number) => ({ type, session: 7, seq: 2, payload: msgpack<string>().encode('tea') });
+const [noop, batch, barrier] = [EntryType.Noop, EntryType.Batch, EntryType.Barrier].map(entryOf);
+const command = { type: 'no-op' };
+
+const readingOf = (protocol: string) => stageOf(protocol).among?.(['a', 'b', 'c']) ?? stageOf(protocol);
+const describeMessage = (protocol: string, kind: string, fields: Fields): string =>
+  phrase(withContents(readingOf(protocol)).messages, kind, fields);
+
+const MESSAGES: readonly (readonly [protocol: string, kind: string, fields: Fields, label: string, paxosKind?: string])[] = [
+  ['synod', 'prepare', { ballot }, 'prepare 1.a', 'prepare'],
+  ['synod', 'probe', {}, 'what have you promised?', 'prepare'],
+  ['synod', 'enrol', { epochs: { first: 2, nonces: ['n'] } }, 'may I vote?', 'prepare'],
+  ['synod', 'enrolled', { recorded: { epoch: 2 } }, 'your disk on record', 'promise'],
+  ['multi-paxos', 'prepare', { ballot, from: 3 }, 'prepare 1.a', 'prepare'],
+  [
+    'multi-paxos',
+    'promise',
+    { ballot, votes: [{ slot: 3, ballot, entry: noop }], chosen: 3 },
+    'promise 1.a: voted no-op at 1.a',
+    'promise',
+  ],
+  ['multi-paxos', 'accept', { ballot, first: 3, entries: [noop, barrier], commit: 2 }, 'accept 1.a no-op', 'accept'],
+  ['multi-paxos', 'accepted', { ballot, first: 3, count: 1 }, 'accepted 1.a', 'accepted'],
+  ['multi-paxos', 'nack', { ballot, promised: ballot }, 'nack 1.a: promised 1.a', 'nack'],
+  ['multi-paxos', 'decided', { first: 3, entries: [entryOf(EntryType.Settled)] }, 'decided settled'],
+  ['multi-paxos', 'probe', { silence: 400 }, 'is the leader alive?', 'prepare'],
+  ['multi-paxos', 'probed', { silent: true }, 'no leader', 'promise'],
+  ['multi-paxos', 'probed', { silent: false }, 'leader is alive', 'promise'],
+  ['multi-paxos', 'newcomer', {}, 'request to join'],
+  ['multi-paxos', 'membersAre', { status: 'waiting', reason: 'b is down' }, 'the change is pending'],
+  ['fast-paxos', 'fastPropose', { ballot, first: 3, entries: [noop] }, 'propose no-op', 'accept'],
+  ['fast-paxos', 'fastAccepted', { at: ballot, first: 3, entries: [noop] }, 'voted no-op', 'accepted'],
+  ['epaxos', 'preAccept', { instance: 0, ballot: 0, command, dependencies: [0, 0, 0] }, 'pre-accept a.1: no-op', 'accept'],
+  ['epaxos', 'preAccepted', { instance: 0, unchanged: true }, 'pre-accepted a.1', 'accepted'],
+  ['speculative-paxos', 'executed', { number: 1, slot: 3, view: 1, hash: 5, needs: 2 }, 'executed'],
+  ['speculative-paxos', 'begin', { view: 2, first: 3 }, 'send your log', 'prepare'],
+  ['speculative-paxos', 'reported', { view: 2, last: 1, chosen: 1, commands: [] }, 'my log', 'promise'],
+  ['speculative-paxos', 'enter', { view: 2, order: 'leader', first: 3, commands: [] }, 'the leader’s order'],
+  ['speculative-paxos', 'enter', { view: 2, order: 'network', first: 3, commands: [] }, 'my log'],
+];
+
+const lineOf = (protocol: string, event: string, fields: Fields): string =>
+  transcriptOf([{ at: 1, node: 'b', event, ...fields } as TracedEvent], { phrasebook: readingOf(protocol).phrasebook })
+    .join()
+    .trim();
+const sentLine = (protocol: string, message: Fields): string => lineOf(protocol, 'send', { to: { node: 'c' }, message });
+const unmatched = (patterns: readonly RegExp[], texts: readonly string[]): readonly RegExp[] =>
+  patterns.filter((pattern) => texts.every((text) => text.search(pattern) === -1));
+
+for (const [protocol, kind, fields, label, paxosKind] of MESSAGES)
+  test(`the ${protocol} message "${kind}" gets the label "${label}" and its Paxos kind`, () => {
+    const description = describeMessage(protocol, kind, fields);
+    expect([labelOf(description), paxosKindOf(description)]).toEqual([label, paxosKind]);
+  });
+
+test('every simplification matches a current phrase', () => {
+  const texts = [
+    ...MESSAGES.map(([protocol, kind, fields]) => describeMessage(protocol, kind, fields)),
+    lineOf('speculative-paxos', 'execute', { role: 'acceptor', slot: 3, view: 1, hash: 5 }),
+  ];
+  const patterns = SIMPLIFICATIONS.map(([pattern]) => pattern);
+  expect(unmatched(patterns, texts)).toEqual([]);
+});
+
+test('every pattern for detail lines matches a current transcript line', () => {
+  const lines = [
+    lineOf('multi-paxos', 'request', { role: 'proposer', session: 0, seq: 0 }),
+    lineOf('multi-paxos', 'apply', { role: 'learner', slot: 0, entry: barrier }),
+    lineOf('multi-paxos', 'ignore', { role: 'acceptor', message: 'accept', reason: 'stale' }),
+    lineOf('multi-paxos', 'drop', { reason: 'damaged' }),
+    lineOf('synod', 'request', { role: 'learner', payload: new Uint8Array(1) }),
+    sentLine('synod', { kind: 'probe' }),
+    sentLine('synod', { kind: 'probed', promised: NO_BALLOT }),
+  ];
+  expect(unmatched(DETAIL_LINES, lines)).toEqual([]);
+});
+
+test('every pattern for leadership matches a current transcript line', () => {
+  const lines = ['synod', 'multi-paxos'].flatMap((protocol) =>
+    ['stand', 'lead', 'preempted'].map((event) => lineOf(protocol, event, { role: 'leader', ballot })),
+  );
+  expect(unmatched(LEADERSHIP_LINES, lines)).toEqual([]);
+});
+
+test.each(['boot', 'crash', 'failure', 'pause', 'wipe', 'damage'])('the line of the event "%s" is a fault of its node', (event) => {
+  expect(NODE_FAULT_LINE.exec(lineOf('multi-paxos', event, {}))?.[1]).toBe('b');
+});
+
+test('slots, batches and housekeeping entries are recognized by their current names', () => {
+  const { cellsIn } = readingOf('multi-paxos');
+  const eventOf = (entries: readonly unknown[]) => ({ at: 1, node: 'a', event: 'vote', first: 3, entries }) as TracedEvent;
+  expect(slotsNamed(describeMessage('multi-paxos', 'accepted', { ballot, first: 3, count: 2 }))).toEqual(['3', '4']);
+  expect(slotsNamed(phrase(stageOf('epaxos').phrasebook.events, 'execute', { instance: 17 }))).toEqual(['17']);
+  const batches = new Batches();
+  batches.onEvent(eventOf([batch]), () => [{ at: '3', text: 'tea' }]);
+  expect(batches.readable(describeMessage('multi-paxos', 'decided', { first: 3, entries: [batch] }))).toBe('decided slot 3 = tea');
+  const housekeeping = [EntryType.Open, EntryType.Barrier, EntryType.Tick].map(entryOf);
+  expect(cellsIn(eventOf(housekeeping)).map(({ text }) => text)).toEqual(HOUSEKEEPING_ENTRIES);
+});
+
+test('node a is recognized before every word that follows a node in the violation messages of core', () => {
+  const folder = new URL('../../../packages/core/src/simulation/invariants/', import.meta.url);
+  const sources = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.ts'));
+  const words = sources.flatMap((file) => readFileSync(new URL(file, folder), 'utf8').match(/(?<=\$\{node\} )[a-z]+/g) ?? []);
+  expect(words.length).toBeGreaterThan(10);
+  expect(words.filter((word) => !namedIn(`a ${word} something`, ['a']).nodes.has('a'))).toEqual([]);
+});

@@ -1,0 +1,68 @@
+import type { GroupStatus } from '@synod/core';
+import { expect, test } from 'vitest';
+import { viewOf } from '../../../packages/operator/src/command/cluster/cluster-view.js';
+import type { OperatorStatus } from '../../../packages/operator/src/http/status.js';
+import { LiveRecorder } from '../../../packages/playground/src/live/live-recorder.js';
+import type { LiveView } from '../../../packages/playground/src/live/live-view.js';
+
+const START_MS = 1.7e12;
+
+/** Returns the view of a cluster `after` ms from the start. `leaders` maps each group to its leader. */
+const seenAfter = (after: number, leaders: Readonly<Record<string, string>>, members = ['a', 'b', 'c']): LiveView => {
+  const groups = Object.fromEntries(
+    Object.entries(leaders).map(([group, leader]) => [group, { roles: [], leader, ballot: `1.${leader}` } as GroupStatus]),
+  );
+  const peers = Object.fromEntries(members.map((node) => [node, 'connected']));
+  const view = viewOf(
+    members.map((node) => ({
+      status: { node, state: 'running', groups, peers } as unknown as OperatorStatus,
+      clock: { least: 0, most: 0 },
+      place: { host: '', port: 0, text: '' },
+    })),
+  );
+  return {
+    view,
+    now: START_MS + after,
+    findings: [],
+    problems: new Map(),
+    paces: new Map(),
+    events: new Map(),
+    hours: new Map(),
+  } as unknown as LiveView;
+};
+
+const leadersAt = (recorder: LiveRecorder, time: number): readonly string[] =>
+  recorder.recording
+    .at(time)
+    .nodes.filter(({ leading }) => leading === 'leads')
+    .map(({ node }) => node);
+
+test('the live view can rewind to an earlier state of each group', () => {
+  const recorder = new LiveRecorder();
+  recorder.add(seenAfter(0, { kv: 'a', locks: 'c' }));
+  recorder.add(seenAfter(1000, { kv: 'b', locks: 'c' }));
+  expect([0, 999, 1000].map((time) => leadersAt(recorder, time))).toEqual([['a'], ['a'], ['b']]);
+  expect(recorder.at(999)?.now).toBe(START_MS);
+  recorder.choose('locks');
+  expect([0, 1000].map((time) => leadersAt(recorder, time))).toEqual([['c'], ['c']]);
+  // A link may name a group that does not exist.
+  recorder.choose('orders');
+  expect(recorder.group).toBe('kv');
+});
+
+test('a removed node is shown only at the times when it was a member', () => {
+  const recorder = new LiveRecorder();
+  recorder.add(seenAfter(0, { kv: 'a' }));
+  recorder.add(seenAfter(1000, { kv: 'a' }, ['a', 'b']));
+  expect([0, 1000].map((time) => recorder.recording.at(time).nodes.length)).toEqual([3, 2]);
+});
+
+test('a long recording keeps its most recent part', () => {
+  const recorder = new LiveRecorder();
+  const others = Object.fromEntries(Array.from({ length: 200 }, (_, i) => [`locks ${i}`, 'c']));
+  for (let second = 0; second < 100; second++) recorder.add(seenAfter(1000 * second, { kv: second < 95 ? 'a' : 'b', ...others }));
+  expect(recorder.recording.end).toBe(99_000);
+  expect(recorder.from).toBeGreaterThan(30_000);
+  expect(leadersAt(recorder, recorder.from)).toEqual(['a']);
+  expect(recorder.recording.views.length).toBeLessThan(10);
+});
