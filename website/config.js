@@ -57,7 +57,7 @@ export const configOf = ({ base, repository, sources, sidebar }) => ({
   description: 'A Paxos framework for TypeScript that replicates your state inside your own processes.',
   head: [['link', { rel: 'icon', href: `${base}logo.svg` }]],
   metaChunk: true,
-  // test/long/website.test.ts checks the links of the built pages, with their anchors and the links into the playground.
+  // test/docs/website.e2e.test.ts checks the links of the built pages, with their anchors and the links into the playground.
   ignoreDeadLinks: true,
   markdown: {
     anchor: { slugify },

@@ -2,7 +2,8 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { freePorts } from '../../packages/redis-store/src/cluster/reserve-ports.js';
 import { threeNodes } from '../operator/nodes.js';
-import { built, Workshop } from '../redis-store/support/program.js';
+import { ProcessCluster } from '../support/process-cluster.js';
+import { built } from '../support/program.js';
 import { startBrowser, visit } from './page.js';
 import { expectToFit, SIZES } from './sizes.js';
 
@@ -17,16 +18,15 @@ const node = (page: Page, id: string, state: RegExp) =>
 
 /** Starts the store as `npm start` does, on free ports and with a temporary data directory. */
 const startStore = async () => {
-  const workshop = await Workshop.open();
-  onTestFinished(() => workshop.close());
+  const cluster = await ProcessCluster.open();
   const operators = await freePorts(3);
   const nodes = ['a', 'b', 'c'].map((id, i) => ({
     id,
-    address: `tcp://127.0.0.1:${workshop.ports[i + 3]}`,
-    redis: `127.0.0.1:${workshop.ports[i]}`,
+    address: `tcp://127.0.0.1:${cluster.ports[i + 3]}`,
+    redis: `127.0.0.1:${cluster.ports[i]}`,
     operator: `127.0.0.1:${operators[i]}`,
   }));
-  const store = workshop.program(built('start.js'), '--config', workshop.write('live.json', { nodes }));
+  const store = cluster.program(built('start.js'), '--config', cluster.write('live.json', { nodes }));
   await store.prints('Ctrl-C');
   const found = (pattern: RegExp): string => pattern.exec(store.output)?.[1] as string;
   const pidOf = (id: string): number => Number(found(new RegExp(`node ${id} .*PID (\\d+)`)));

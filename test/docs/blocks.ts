@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 
-/** Where programs made of blocks lie while they are checked and run. */
+/** The folder of the programs that are generated from code blocks. */
 export const GENERATED = join(ROOT, 'test/dist/docs');
 
 export const textOf = (path: string): string => readFileSync(join(ROOT, path), 'utf8');
@@ -12,7 +12,7 @@ export const textOf = (path: string): string => readFileSync(join(ROOT, path), '
 /** A block of code on a page. */
 export interface Block {
   readonly page: string;
-  /** Where it begins, from 1. */
+  /** The line of the opening fence, counted from 1. */
   readonly line: number;
   readonly language: string;
   readonly code: string;
@@ -31,7 +31,7 @@ const readmesBelow = (folder: string): readonly string[] =>
 /** Every page that a user reads, relative to the root. */
 export const PAGES: readonly string[] = [...pagesIn('.'), ...pagesIn('docs'), ...readmesBelow('packages'), ...readmesBelow('examples')];
 
-/** What those read who change the code, beside it. */
+/** The notes for maintainers that are kept beside the code. */
 export const NOTES: readonly string[] = [
   'packages/core/src/consensus/RULES.md',
   ...['epaxos', 'fast-paxos', 'speculative-paxos'].map((name) => `packages/${name}/src/RULES.md`),
@@ -61,7 +61,7 @@ const TSCONFIG = {
     incremental: false,
     declaration: false,
     declarationMap: false,
-    // Those of NestJS.
+    // NestJS needs them.
     experimentalDecorators: true,
     types: ['node'],
   },
@@ -75,13 +75,13 @@ export const clearGenerated = (): void => {
   writeFileSync(join(GENERATED, 'tsconfig.json'), JSON.stringify(TSCONFIG));
 };
 
-/** Writes a program into that folder; its path. */
+/** Writes a program into that folder, and returns its path. */
 export const generate = ({ page, line }: Block, program: string): string => {
   const path = join(GENERATED, `${page.replace(/\W+/g, '-')}-${line}.ts`);
   writeFileSync(path, program);
   return path;
 };
 
-/** The pages import everything from the package `synod`, as users have it. In a clone its parts are packages of their own. */
+/** The pages import everything from the package `synod`, as users do. In a clone, each entry point is a separate package. */
 export const withPackagesOfClone = (code: string): string =>
   code.replace(/(['"])synod(\/[\w/-]+)?\1/g, (_, quote: string, path = '/core') => `${quote}@synod${path}${quote}`);

@@ -7,7 +7,7 @@ import { levelStorage } from '@synod/storage-level';
 
 const NODES = ['a', 'b', 'c'] as const;
 
-/** Three nodes with files, the first of which was given LevelDB instead. `theOthers` follow, and what all hold then is told. */
+/** Starts three nodes on file storage, and moves the first to LevelDB. `theOthers` moves the rest, and returns all totals and the number of data directories. */
 export const changedStorage = async (): Promise<{ readonly node: RunningNode; theOthers(): Promise<unknown> }> => {
   const directory = await mkdtemp(join(tmpdir(), 'synod-page-'));
   const network = new MemoryNetwork();

@@ -1,12 +1,15 @@
 import { execFile } from 'node:child_process';
+import { existsSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { beforeAll, describe, expect, test } from 'vitest';
+import { run as runCli } from '../../packages/operator/src/command/run-cli.js';
 import { parseConfig } from '../../packages/redis-store/src/config.js';
 import { REGION_PROGRAMS } from '../playground/regions/example-programs.js';
-import { BUNDLED } from '../redis-store/support/program.js';
+import { BUNDLED } from '../support/program.js';
+import { API_SOURCES } from './api-examples.js';
 import { type Block, blocksOf, clearGenerated, PAGES as EVERY_PAGE, GENERATED, generate, textOf, withPackagesOfClone } from './blocks.js';
 import { type Composed, isQuotation, type Quotation } from './program.js';
 import { PROGRAMS } from './programs.js';
@@ -14,7 +17,7 @@ import { PROGRAMS } from './programs.js';
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 const run = promisify(execFile);
 
-/** Their programs are deployments of several processes, which `security.long.test.ts` runs. */
+/** Their programs are deployments of several processes, which `security.e2e.test.ts` runs. */
 const RUN_AS_A_WHOLE: readonly string[] = ['docs/security.md', 'packages/transport-zmq/CURVE.md', 'packages/transport-nats/CREDENTIALS.md'];
 const PAGES = EVERY_PAGE.filter((page) => !RUN_AS_A_WHOLE.includes(page));
 
@@ -34,7 +37,8 @@ describe('code on the pages', () => {
     clearGenerated();
     for (const { name, block, program } of blocks)
       if (program !== undefined && !isQuotation(program)) paths.set(name, generate(block, programOf(block, program)));
-    // Those that the playground shows. Another test runs them.
+    // Other tests run the examples of the API reference and of the playground.
+    for (const [file, code] of API_SOURCES) writeFileSync(join(GENERATED, file), code);
     for (const [line, { program }] of REGION_PROGRAMS.entries())
       generate({ page: 'regions', line, language: 'ts', code: program }, program);
   });
@@ -44,8 +48,8 @@ describe('code on the pages', () => {
     expect(Object.values(PROGRAMS).flat()).toHaveLength(blocks.length);
   });
 
-  test('is in a language that is run or read', () => {
-    // What is in JavaScript there needs packages of others: `recipes.test.ts` runs it.
+  test('every block is in a language that a test runs or parses', () => {
+    // The store's JavaScript blocks need third-party packages. `redis-store/recipes.e2e.test.ts` runs them.
     const languages = PAGES.flatMap(blocksOf)
       .filter(({ page, language }) => page !== 'packages/redis-store/README.md' || language !== 'js')
       .map((block) => block.language);
@@ -53,7 +57,7 @@ describe('code on the pages', () => {
   });
 
   test.each(written('json').map((block) => [nameOf(block), block] as const))(
-    '%s is a part of a configuration that the store takes',
+    '%s is a valid fragment of a store configuration',
     (_name, block) => {
       const nodes = [{ id: 'a', address: 'tcp://127.0.0.1:7101', redis: '127.0.0.1:7001' }];
       const config = { cluster: 'demo', transport: 'zmq', data: 'data', nodes, ...JSON.parse(`{${block.code}}`) };
@@ -61,7 +65,7 @@ describe('code on the pages', () => {
     },
   );
 
-  test('has the types that it seems to have', async () => {
+  test('the manual, the API reference and the playground’s programs type-check', async () => {
     const tsc = join(dirname(createRequire(import.meta.url).resolve('typescript/package.json')), 'bin/tsc');
     await expect(run(process.execPath, [tsc, '-p', GENERATED]).catch(({ stdout }) => stdout)).resolves.toEqual({ stdout: '', stderr: '' });
   });
@@ -69,7 +73,7 @@ describe('code on the pages', () => {
   test.each(blocks)('$name behaves as documented', async ({ name, block, program }) => {
     if (program === undefined) throw new Error(`${name} is part of no program`);
     if (isQuotation(program)) checkQuotation(program, block.code);
-    else expect((await import(paths.get(name) as string)).told).toEqual(program.tells);
+    else expect((await import(paths.get(name) as string)).observed).toEqual(program.expected);
   });
 });
 
@@ -95,9 +99,9 @@ const programOf = ({ code, ...where }: Block, { before = '', replace = {}, after
 
 describe('commands on the pages', () => {
   const { scripts } = JSON.parse(textOf('package.json')) as { scripts: Record<string, string> };
-  /** Other people's programs, and what `test/long/installing.test.ts` runs. */
+  /** Third-party programs, and the commands that `test/packaging` runs. */
   const ELSEWHERE = /^(export|git|redis-cli|curl|docker|kubectl|sudo|for|((npm|pnpm|yarn|bun) (install|add|pack|--prefix)))\b/;
-  /** The command of operators, whoever runs it: a container, or the package manager of a project. */
+  /** The admin command, also when it runs through a container or a package manager. */
   const SYNOD = /(?:^|[ /])synod (?=[a-z])/;
 
   const commands = written('sh').flatMap((block) =>
@@ -108,7 +112,7 @@ describe('commands on the pages', () => {
       .map((line) => ({ line, name: nameOf(block) })),
   );
 
-  /** What `npm run NAME` ends with, and so what its arguments go to. */
+  /** Returns the last command of `npm run NAME`, which receives the arguments. */
   const programOfScript = (name: string): readonly string[] => {
     const script = scripts[name];
     if (script === undefined) throw new Error(`there is no script ${name}; there are ${Object.keys(scripts).join(', ')}`);
@@ -116,12 +120,10 @@ describe('commands on the pages', () => {
     return last.replace(/^ *([A-Z_]+=\S+ )*/, '').split(' ');
   };
 
-  /** What commands are in a clone. */
+  /** The paths of installed commands in a clone. */
   const HERE: Readonly<Record<string, string>> = { 'redis-store': 'packages/redis-store/dist/command.js' };
 
   const parsed = (line: string): readonly string[] => {
-    const [, called] = line.split(SYNOD);
-    if (called !== undefined) return ['node', 'packages/operator/bin/synod.js', ...called.split(/\s+/)];
     const [command, ...words] = line.replace(/^([A-Z_]+=\S+ )+/, '').split(/\s+/) as [string, ...string[]];
     if (command === 'npm') {
       const [name, ...args] = words[0] === 'run' ? words.slice(1) : words;
@@ -131,25 +133,42 @@ describe('commands on the pages', () => {
     return program === undefined ? [command, ...words] : ['node', program, ...words];
   };
 
-  /** Asked for help a program says so once it has understood the rest. */
-  const answers = new Map<string, Promise<{ readonly stdout: string }>>();
-  const answerTo = (args: readonly string[]): Promise<{ readonly stdout: string }> => {
+  /** With `--help`, a program parses its other options, prints its usage, and exits. */
+  const usages = new Map<string, Promise<{ readonly stdout: string }>>();
+  const usageOf = (args: readonly string[]): Promise<{ readonly stdout: string }> => {
     const key = JSON.stringify(args);
-    const answer = answers.get(key) ?? run('node', args, { cwd: ROOT });
-    answers.set(key, answer);
-    return answer;
+    const usage =
+      usages.get(key) ?? run('node', [...args, '--help'], { cwd: ROOT, env: { ...process.env, NODE_EXTRA_CA_CERTS: undefined } });
+    usages.set(key, usage);
+    return usage;
   };
 
-  test.each(commands)('$name: $line names a program, and options that it takes', async ({ line }) => {
-    const [program, ...args] = parsed(line);
-    // Tests and builds are what runs this.
-    if (program === 'vitest' || program === 'tsc' || program === 'npm') return;
-    expect(program).toBe('node');
-    const file = args.findIndex((word) => word.endsWith('.js'));
-    const flags = args.slice(0, file);
-    const own = args[file]?.includes('/') === true;
-    const quick = args.map((word) => word.replace(/^packages\/redis-store\/dist\//, BUNDLED));
-    const { stdout } = await answerTo(own ? [...quick, '--help'] : [...flags, '--eval', 'console.log(1)']);
-    expect(stdout).not.toBe('');
+  test.each(commands.filter(({ line }) => SYNOD.test(line)))('$name: $line has options that synod accepts', async ({ line }) => {
+    const [, args = ''] = line.split(SYNOD);
+    const printed: string[] = [];
+    const print = (text: string): void => void printed.push(text);
+    expect(await runCli([...args.split(/\s+/), '--help'], {}, { print, printError: print }), printed.join('\n')).toBe(0);
+    expect(printed).not.toEqual([]);
   });
+
+  test.each(commands.filter(({ line }) => !SYNOD.test(line)))(
+    '$name: $line names a program, and options that it accepts',
+    async ({ line }) => {
+      const [program, ...args] = parsed(line);
+      expect(['node', 'vitest', 'tsc', 'npm']).toContain(program);
+      // The others run this test suite or build the packages.
+      if (program !== 'node') return;
+      const [file = '', ...options] = args.slice(args.findIndex((word) => word.endsWith('.js')));
+      // The tests in `test/examples` run the examples. A program without options needs no process either.
+      if (file === 'scripts/example.js' && options.length === 1)
+        expect(existsSync(join(ROOT, `examples/${options[0]}/dist/main.js`))).toBe(true);
+      else if (options.length === 0) expect(existsSync(join(ROOT, file))).toBe(true);
+      else {
+        const bundled = args.map((word) =>
+          word.replace(/^packages\/redis-store\/dist\//, BUNDLED).replace(/^test\/bench\/dist\//, `${BUNDLED}bench/`),
+        );
+        expect((await usageOf(bundled)).stdout).not.toBe('');
+      }
+    },
+  );
 });

@@ -3,7 +3,7 @@ import { CALL_ERROR_CODES } from '../../packages/core/src/replication/call-error
 import { textOf } from './blocks.js';
 import { listed, namesInSources } from './names.js';
 
-/** What the first columns of all tables name. */
+/** The codes in the first column of every table. */
 const onThePage = listed(
   ...[...textOf('docs/errors.md').matchAll(/^\| (`[^|]+) \|/gm)].flatMap(([, cell = '']) =>
     [...cell.matchAll(/`(\w+)`/g)].map(([, code]) => code as string),
@@ -12,17 +12,17 @@ const onThePage = listed(
 
 test('the page names every code of an error that is thrown, and no other', () => {
   const thrown = namesInSources(/(?:new \w*Error\(|\bsuper\(|\brefuse\(|code: )\s*'([A-Z]+(?:_[A-Z]+)*)'/g, '', [
-    // They tell people, and have no codes for programs.
+    // These print messages for users, and have no codes for programs.
     'packages/redis-store/',
     'packages/operator/src/command/',
     'packages/playground/',
   ]);
   const others = ['DAMAGED_LOG', 'DAMAGED_CHECKPOINT', 'NO_LOCK'];
-  // Of the system, and one that never leaves its package.
+  // A system error, and an error that never leaves its package.
   const foreign = ['ENOSPC', 'TLS'];
   expect(onThePage).toEqual(listed(...thrown, ...others).filter((code) => !foreign.includes(code)));
 });
 
-test('the page names every code that a switch over the codes of calls knows', () => {
+test('the page names every code in CALL_ERROR_CODES', () => {
   expect(onThePage).toEqual(expect.arrayContaining([...CALL_ERROR_CODES]));
 });

@@ -4,11 +4,14 @@ import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } fro
 import { directory, freePorts } from '../support/machine.js';
 import { WAIT_TIMEOUT_MS } from '../support/probe.js';
 
-// What docs/frameworks.md shows of programs that run a node under something else.
+// Runs the programs of docs/frameworks.md that host a node in a process manager or a framework.
 
 const started = (program: string, env: Readonly<Record<string, string>>): ChildProcess => {
   const file = new URL(`hosts/${program}`, import.meta.url);
-  const child = spawn(process.execPath, [file.pathname], { env: { ...process.env, ...env }, stdio: ['ignore', 'inherit', 'inherit'] });
+  const child = spawn(process.execPath, [file.pathname], {
+    env: { ...process.env, NODE_EXTRA_CA_CERTS: undefined, ...env },
+    stdio: ['ignore', 'inherit', 'inherit'],
+  });
   onTestFinished(async () => {
     const exited = new Promise((done) => child.once('exit', done));
     if (child.exitCode !== null || child.signalCode !== null) return;
@@ -20,7 +23,7 @@ const started = (program: string, env: Readonly<Record<string, string>>): ChildP
 
 const ended = (child: ChildProcess): Promise<unknown> => new Promise((done) => child.once('exit', done));
 
-/** The total after one more, once somebody listens. */
+/** Waits until the port accepts connections, increments the counter, and returns the total. */
 const added = (port: number): Promise<string> =>
   vi.waitFor(async () => (await fetch(`http://127.0.0.1:${port}`, { headers: { connection: 'close' } })).text(), WAIT_TIMEOUT_MS);
 
@@ -29,7 +32,7 @@ const places = async () => {
   return { env: { PEERS: `127.0.0.1:${peer}`, DATA: await directory() }, ports };
 };
 
-test('in the cluster mode of Node the first process has the node, and all workers have clients of one name', async () => {
+test('in Node’s cluster mode, the primary runs the node, and all workers are clients with the same id', async () => {
   const { env, ports } = await places();
   const [port = 0] = ports;
   started('cluster-mode.mjs', { ...env, PORT: `${port}` });
@@ -38,7 +41,7 @@ test('in the cluster mode of Node the first process has the node, and all worker
   expect(totals).toEqual(['1', '2', '3', '4', '5', '6']);
 });
 
-test('of the instances of pm2 the first has the node, and a new one goes on with its data', async () => {
+test('under pm2, instance 0 runs the node, and keeps its data across a restart', async () => {
   const { env, ports } = await places();
   const start = (instance: number): ChildProcess =>
     started('pm2.mjs', { ...env, NODE_APP_INSTANCE: `${instance}`, PORT: `${ports[instance]}` });
@@ -78,7 +81,7 @@ describe('with fake timers', () => {
     vi.useRealTimers();
   });
 
-  test('a node sees the date of the test, and its timers go on', async () => {
+  test('a node sees the fake date, and its timers keep running', async () => {
     expect(new Date(await node.of(counters).visit()).getFullYear()).toBe(2031);
   });
 });

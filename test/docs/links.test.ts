@@ -6,21 +6,21 @@ import { NOTES, PAGES, textOf } from './blocks.js';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 
-/** What a page links to within the repository, relative to the root. */
+/** Returns the targets of a page's links within the repository, relative to the root. */
 const linksOf = (page: string): readonly string[] =>
   [...textOf(page).matchAll(/\]\(([^)\s#]+)[^)]*\)/g)]
     .map(([, target]) => target as string)
     .filter((target) => !/^\w+:/.test(target))
     .map((target) => join(dirname(page), target));
 
-test('every page links only to what is there', () => {
+test('every relative link leads to an existing file', () => {
   const dead = [...PAGES, ...NOTES]
     .flatMap((page) => linksOf(page).map((target) => `${page}: ${target}`))
     .filter((link) => !existsSync(join(ROOT, link.split(': ')[1] as string)));
   expect(dead).toEqual([]);
 });
 
-/** As GitHub names a heading. */
+/** Returns the anchors that GitHub generates for a page's headings. */
 const anchorsOf = (page: string): readonly string[] =>
   [...textOf(page).matchAll(/^#+ (.*)$/gm)].map(([, heading = '']) =>
     heading
@@ -29,7 +29,7 @@ const anchorsOf = (page: string): readonly string[] =>
       .replace(/\s/g, '-'),
   );
 
-test('every link to a heading finds it', () => {
+test('every link to a heading names an existing heading', () => {
   const links = [...PAGES, ...NOTES].flatMap((page) =>
     [...textOf(page).matchAll(/\]\(([^):#]*)#([^)]+)\)/g)].map(([, target = '', anchor = '']) => ({
       link: `${page}: ${target}#${anchor}`,

@@ -11,11 +11,11 @@ test('the page names every metric that a node counts, and no other', () => {
   expect(namesInTable(PAGE, 'Counter')).toEqual(listed(...counted, ...reasons));
 });
 
-test('the page names every gauge that metrics are told of, and no other', () => {
+test('the page names every gauge that a node reports, and no other', () => {
   expect(namesInTable(PAGE, 'Gauge')).toEqual(listed(...namesInSources(/\bgauge\('([^']+)'/g, 'core/src/node/')));
 });
 
-test('the page names every event that a node or a role tells, and no other', () => {
+test('the page names every event that a node or a role emits, and no other', () => {
   const ofRoles = namesInSources(/(?<!Atomics)\.notify\((?:\{ event: '([^']+)')?/g);
   const ofNodes = [...namesInSources(/\bevent: '([^']+)'/g, 'core/src/node/'), ...namesInSources(/eventReporter\.warnOnce\(\s*'([^']+)'/g)];
   expect(ofRoles).not.toContain('?');

@@ -2,9 +2,10 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { freePorts } from '../../packages/redis-store/src/cluster/reserve-ports.js';
-import { type Program, Workshop } from '../redis-store/support/program.js';
+import { ProcessCluster } from '../support/process-cluster.js';
+import type { Program } from '../support/program.js';
 import { blocksOf } from './blocks.js';
 
 const PAGES = ['docs/operate.md', 'docs/troubleshooting.md', 'docs/monitoring.md', 'docs/time.md'];
@@ -16,20 +17,19 @@ const COMMANDS = PAGES.flatMap(blocksOf)
   .flatMap(({ code }) => code.trim().split('\n'))
   .map((line) => line.replace(/\s+#.*$/, ''));
 
-test('every command of the manual succeeds on a store that needs it', async () => {
-  const workshop = await Workshop.open();
-  onTestFinished(() => workshop.close());
+test('every command of the manual succeeds on a store in the situation that it is meant for', async () => {
+  const cluster = await ProcessCluster.open();
   const ports = await freePorts(6);
   const ids = ['a', 'b', 'c'];
   const nodes = ids.map((id, i) => ({
     id,
-    address: `tcp://127.0.0.1:${workshop.ports[i + 3]}`,
-    redis: `127.0.0.1:${workshop.ports[i]}`,
+    address: `tcp://127.0.0.1:${cluster.ports[i + 3]}`,
+    redis: `127.0.0.1:${cluster.ports[i]}`,
     operator: `127.0.0.1:${ports[i]}`,
   }));
-  const config = workshop.write('kv.json', { nodes });
-  workshop.write('new.json', { nodes, cluster: 'new', data: 'restored' });
-  const start = (id: string): Program => workshop.program('main.js', '--node', id, '--config', config);
+  const config = cluster.write('kv.json', { nodes });
+  cluster.write('new.json', { nodes, cluster: 'new', data: 'restored' });
+  const start = (id: string): Program => cluster.program('main.js', '--node', id, '--config', config);
   const running = new Map(ids.map((id) => [id, start(id)]));
   const isReady = async (port: number | undefined): Promise<boolean> =>
     (await fetch(`http://127.0.0.1:${port}/readyz`).catch(() => undefined))?.ok ?? false;
@@ -40,8 +40,8 @@ test('every command of the manual succeeds on a store that needs it', async () =
   };
   for (const port of ports.slice(0, 3)) await ready(port);
 
-  // What the commands are on a machine that has them.
-  const bin = join(workshop.directory, 'bin');
+  // Puts the commands on PATH, as an installation does.
+  const bin = join(cluster.directory, 'bin');
   mkdirSync(bin);
   for (const [name, program] of [
     ['synod', 'packages/operator/bin/synod.js'],
@@ -50,6 +50,7 @@ test('every command of the manual succeeds on a store that needs it', async () =
     writeFileSync(join(bin, name), `#!/bin/sh\nexec "${process.execPath}" "${path(program)}" "$@"\n`, { mode: 0o755 });
   const env = {
     ...process.env,
+    NODE_EXTRA_CA_CERTS: undefined,
     PATH: `${bin}:${process.env.PATH}`,
     SYNOD_AT: ports
       .slice(0, 3)
@@ -59,10 +60,10 @@ test('every command of the manual succeeds on a store that needs it', async () =
 
   const before: Readonly<Record<string, () => Promise<void>>> = {
     'synod transfer --to b': async () => void spawnSync('synod', ['transfer', '--to', 'a'], { env }),
-    // Its disk is new.
+    // Node c has lost its disk.
     'synod members replace c --yes': async () => {
       await end('c');
-      rmSync(join(workshop.directory, 'data/c'), { recursive: true });
+      rmSync(join(cluster.directory, 'data/c'), { recursive: true });
       running.set('c', start('c'));
       await running.get('c')?.prints(/may not vote|no vote|lost or replaced/);
     },
@@ -73,9 +74,9 @@ test('every command of the manual succeeds on a store that needs it', async () =
         '--address',
         `tcp://127.0.0.1:${ports[3]}`,
         '--data',
-        join(workshop.directory, 'data'),
+        join(cluster.directory, 'data'),
       ];
-      running.set('d', workshop.program('main.js', '--node', 'd', '--cluster', 'test', '--operator', `127.0.0.1:${ports[4]}`, ...args));
+      running.set('d', cluster.program('main.js', '--node', 'd', '--cluster', 'test', '--operator', `127.0.0.1:${ports[4]}`, ...args));
       await expect
         .poll(async () => (await fetch(`http://127.0.0.1:${ports[4]}/status`).catch(() => undefined))?.ok, { timeout: 60_000 })
         .toBe(true);
@@ -88,7 +89,7 @@ test('every command of the manual succeeds on a store that needs it', async () =
     await before[command]?.();
     const run = () => {
       const { status, stdout, stderr } = spawnSync('sh', ['-c', command], {
-        cwd: workshop.directory,
+        cwd: cluster.directory,
         env,
         encoding: 'utf8',
         timeout: 120_000,

@@ -1,22 +1,22 @@
-/** A block that repeats a file of which other tests run every line. */
+/** A block that quotes a file which other tests run. */
 export type Quotation =
   /** The whole file. */
   | { readonly file: string }
-  /** Whole lines of it, as they stand there but for their common indentation. */
+  /** Consecutive lines of the file, without their common indentation. */
   | { readonly excerptOf: string };
 
 /**
- * A program of its own. Each text of `replace` must be in the block: what a user has, such as hosts and directories, becomes what a
- * test has. `after` exports `told`, which must come to be `tells`.
+ * A block that is completed to a program. Each key of `replace` must occur in the block; it replaces a user's hosts and directories with the
+ * test's. The program exports `observed`, which must equal `expected`.
  */
 export interface Composed {
   readonly before?: string;
   readonly replace?: Readonly<Record<string, string>>;
   readonly after?: string;
-  readonly tells?: unknown;
+  readonly expected?: unknown;
 }
 
-/** What a block of TypeScript is a part of. */
+/** The program to which a TypeScript block belongs. */
 export type Program = Quotation | Composed;
 
 export const isQuotation = (program: Program): program is Quotation => 'file' in program || 'excerptOf' in program;

@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
-import { Workshop } from '../redis-store/support/program.js';
 import { runningNatsServer } from '../support/nats-server.js';
+import { ProcessCluster } from '../support/process-cluster.js';
 import { authority } from '../transport-nats/credentials.js';
 import { freeEndpoints } from '../transport-zmq/support.js';
 import { blocksOf, textOf, withPackagesOfClone } from './blocks.js';
@@ -33,15 +33,15 @@ const [makeCertificates, deployment, tcpNode, store, makeKeys, curveDeployment, 
   ];
 const NAMES = ['a', 'b', 'c', 'shop-1'];
 
-/** A place for the machines of nodes and clients. */
-const place = async (): Promise<string> => {
+/** Creates the parent directory of the machines of nodes and clients. */
+const createRoot = async (): Promise<string> => {
   const root = await mkdtemp(join(tmpdir(), 'synod-security-'));
   onTestFinished(() => rm(root, { recursive: true, force: true }));
   await symlink(fileURLToPath(new URL('../node_modules', import.meta.url)), join(root, 'node_modules'));
   return root;
 };
 
-/** The machine of a node or client: a directory with a key of its own, made as the page says. */
+/** Creates the directory of a node or client, and generates its key with the page's command. */
 const machine = async (root: string, name: string, makeKey: string) => {
   const cwd = join(root, name);
   await mkdir(cwd);
@@ -52,7 +52,7 @@ const machine = async (root: string, name: string, makeKey: string) => {
 
 const SLOW_PEER_WARNINGS = /^(.* (has been unavailable for|is available again after|does not answer this node although) .*\n)*$/;
 
-/** A node that runs until the end of the test, and says nothing on stderr but that it waits for others, which may take long to start. */
+/** Runs a node until the test ends. Its stderr may contain only warnings about peers that are slow to start. */
 const running = (cwd: string, program: string, self: string): void => {
   const run = exec(process.execPath, [program, self], { cwd });
   const ended = run.catch(({ signal, stderr }: { signal: unknown; stderr: string }) => ({ signal, stderr }));
@@ -62,21 +62,21 @@ const running = (cwd: string, program: string, self: string): void => {
   });
 };
 
-test('the pages have the blocks that are run here', () => {
+test('the pages have exactly the code blocks that these tests run', () => {
   expect(blocks.map(({ language }) => language)).toEqual(['sh', 'js', 'js', 'json', 'sh', 'js', 'js', 'js', 'sh', 'conf', 'js']);
 });
 
-test('the commands and programs on the page make keys, and a deployment in which nodes and a client agree', async () => {
-  const root = await place();
+test('the documented CURVE keys and programs form a cluster that serves a client', async () => {
+  const root = await createRoot();
   const machines = await Promise.all(NAMES.map((name) => machine(root, name, makeKeys)));
   for (const { cwd } of machines) expect((await stat(join(cwd, 'secret.key'))).mode & 0o777).toBe(0o600);
 
   // Only addresses, keys and the deadline differ from the page. The client starts at the same time as the nodes.
-  const patientClient = client.replace('{ add: 2 }', '{ add: 2 }, { deadline: 60_000 }');
+  const clientWithDeadline = client.replace('{ add: 2 }', '{ add: 2 }, { deadline: 60_000 }');
   const [addresses, keys] = [await freeEndpoints(6), machines.map(({ publicKey }) => publicKey)];
   for (const { cwd } of machines) {
     const [local, listed] = [[...addresses], [...keys]];
-    for (const code of [curveDeployment, node, patientClient]) {
+    for (const code of [curveDeployment, node, clientWithDeadline]) {
       const [, name] = /^\/\/ (\w+\.js)\n/.exec(code)!;
       const here = code.replace(/tcp:\/\/10\.0\.0\.\d:\d+/g, () => local.shift()!).replace(/'[^' ]{40}'/g, () => `'${listed.shift()}'`);
       await writeFile(join(cwd, name!), here);
@@ -89,8 +89,8 @@ test('the commands and programs on the page make keys, and a deployment in which
   expect(stdout).toBe('total: 2\n');
 });
 
-test('the configuration and the program for NATS make a deployment that a listed client alone is let in to', async () => {
-  const root = await place();
+test('the documented NATS configuration admits only a listed client, and only under its own name', async () => {
+  const root = await createRoot();
   const machines = await Promise.all(NAMES.map((name) => machine(root, name, makeNkey)));
   const trusted = await authority();
   const { certificate, key } = await trusted.issue('server', 'server');
@@ -103,7 +103,7 @@ test('the configuration and the program for NATS make a deployment that a listed
   expect(keys).toEqual([]);
   const { port } = await runningNatsServer(configuration);
 
-  // Only the address of the servers is not that of the page.
+  // Only the address of the server differs from the page.
   const program = natsNode.replace(/\['tls:.*\]/, `['tls://127.0.0.1:${port}']`);
   expect(program).toContain(`${port}`);
   const asClient = program
@@ -119,17 +119,17 @@ test('the configuration and the program for NATS make a deployment that a listed
   for (const [i, { cwd }] of machines.slice(0, 3).entries()) running(cwd, 'nats-node.js', NAMES[i]!);
   const { cwd } = machines[3]!;
   expect((await exec(process.execPath, ['client.js', 'shop-1'], { cwd, timeout: 120_000 })).stdout).toBe('total: 2\n');
-  // Under another's name a client would receive what is for that one.
+  // Under another client's name, it would receive that client's replies.
   await expect(exec(process.execPath, ['client.js', 'shop-2'], { cwd, timeout: 120_000 })).rejects.toThrow(
     /NOT_AUTHORIZED|synod\.shop\.shop-2/,
   );
-  const stranger = await machine(root, 'stranger', makeNkey);
-  await writeFile(join(cwd, 'nkey.seed'), await readFile(join(stranger.cwd, 'nkey.seed')), { flag: 'w' });
+  const unlisted = await machine(root, 'unlisted', makeNkey);
+  await writeFile(join(cwd, 'nkey.seed'), await readFile(join(unlisted.cwd, 'nkey.seed')), { flag: 'w' });
   await expect(exec(process.execPath, ['client.js', 'shop-1'], { cwd, timeout: 120_000 })).rejects.toThrow('rejected this user');
 });
 
-test('the commands and the program for TCP make certificates, and a deployment that lets in whom they name', async () => {
-  const root = await place();
+test('the documented TLS certificates and TCP program form a cluster that serves a client with a certificate', async () => {
+  const root = await createRoot();
   await exec('sh', ['-ec', makeCertificates], { cwd: root });
   const addresses = await freeEndpoints(3);
   const here = deployment.replace(/tcp:\/\/10\.0\.0\.\d:71\d+/g, () => addresses.shift()!);
@@ -156,32 +156,31 @@ test('the commands and the program for TCP make certificates, and a deployment t
 });
 
 test('the documented store configuration encrypts peer traffic', async () => {
-  const workshop = await Workshop.open();
-  onTestFinished(() => workshop.close());
-  await exec('sh', ['-ec', makeCertificates], { cwd: workshop.directory });
-  // Only the addresses are not those of the page.
-  const [redis, peers] = [workshop.ports.slice(0, 3), workshop.ports.slice(3)];
+  const cluster = await ProcessCluster.open();
+  await exec('sh', ['-ec', makeCertificates], { cwd: cluster.directory });
+  // Only the addresses differ from the page.
+  const [redis, peers] = [cluster.ports.slice(0, 3), cluster.ports.slice(3)];
   const here = store
     .replace(/10\.0\.0\.\d:\d+/g, () => `127.0.0.1:${peers.shift()}`)
     .replace(/127\.0\.0\.1:700\d/g, () => `127.0.0.1:${redis.shift()}`);
   expect([redis, peers]).toEqual([[], []]);
-  await writeFile(workshop.configFile, here);
-  await workshop.program('start.js', '--config', workshop.configFile).prints('leads; data');
-  expect(await workshop.cli(workshop.ports[1]!, 'SET', 'greeting', 'hello')).toBe('OK');
-  const plain = connect({ port: workshop.ports[3]!, host: '127.0.0.1' });
-  const heard: Buffer[] = [];
-  plain.on('data', (bytes: Buffer) => heard.push(bytes)).end('synod-tcp');
+  await writeFile(cluster.configFile, here);
+  await cluster.program('start.js', '--config', cluster.configFile).prints('leads; data');
+  expect(await cluster.cli(cluster.ports[1]!, 'SET', 'greeting', 'hello')).toBe('OK');
+  const plain = connect({ port: cluster.ports[3]!, host: '127.0.0.1' });
+  const received: Buffer[] = [];
+  plain.on('data', (bytes: Buffer) => received.push(bytes)).end('synod-tcp');
   await once(plain, 'close');
-  // An alert of TLS at most.
-  expect(Buffer.concat(heard).toString('latin1')).not.toContain('synod');
+  // The node sends at most a TLS alert.
+  expect(Buffer.concat(received).toString('latin1')).not.toContain('synod');
 });
 
-test('every line of the log that the page explains is one that is written', () => {
+test('every log line that the page explains occurs in the sources', () => {
   const sources = ['zap-key-authenticator', 'zmq-transport', 'connection', 'handshake-errors']
     .map((name) => textOf(`packages/transport-zmq/src/${name}.ts`))
     .join('');
   const lines = [...textOf(CURVE).matchAll(/^\| `refused (?:at|by) [^`:]*: ([^`]*)` \|/gm)].map(([, line]) => line!);
   expect(lines.length).toBeGreaterThan(8);
-  const unsaid = lines.flatMap((line) => line.split(/…|node b/)).filter((part) => !sources.includes(part.trim()));
-  expect(unsaid).toEqual([]);
+  const missing = lines.flatMap((line) => line.split(/…|node b/)).filter((part) => !sources.includes(part.trim()));
+  expect(missing).toEqual([]);
 });

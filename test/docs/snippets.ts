@@ -1,6 +1,6 @@
 import { textOf } from './blocks.js';
 
-// What the programs of several pages have in common.
+// Code that the programs of several pages share.
 
 export const COUNTER = `
 const counter = state({
@@ -19,17 +19,17 @@ export const TEST_PLACES = `import { places } from '../../docs/addresses.js';
 const place = await places();
 const peers = place.peers;`;
 
-/** Nodes b and c of the deployment that a block starts node a of. */
+/** Starts nodes b and c, for a block that starts node a. */
 export const OTHERS = `const others = await Promise.all((['b', 'c'] as const).map((self) =>
-  startNode({ self, cluster: colocated(['a', 'b', 'c']) }, zmqTransport({ bind: peers[self], peers, door: place.doors[self] }), memoryStorage(), counters)));`;
+  startNode({ self, cluster: colocated(['a', 'b', 'c']) }, zmqTransport({ bind: peers[self], peers, clientBind: place.clientEndpoints[self] }), memoryStorage(), counters)));`;
 
 export const TCP_OTHERS = OTHERS.replace(
-  'zmqTransport({ bind: peers[self], peers, door: place.doors[self] })',
+  'zmqTransport({ bind: peers[self], peers, clientBind: place.clientEndpoints[self] })',
   'tcpTransport({ listen: addresses[self], peers: addresses })',
 );
 
 export const EXAMPLE_OTHERS = OTHERS.replace(
-  'zmqTransport({ bind: peers[self], peers, door: place.doors[self] })',
+  'zmqTransport({ bind: peers[self], peers, clientBind: place.clientEndpoints[self] })',
   'webSocketTransport({ port: ports[self], peers })',
 );
 
@@ -37,7 +37,7 @@ export const STOP = 'await Promise.all([node, ...others].map((one) => one.stop()
 
 export const NODE_A = { "'tcp://0.0.0.0:7101'": 'peers.a', "'./data/a'": 'place.directory' };
 
-/** The same over NATS. */
+/** Starts nodes b and c over NATS. */
 export const NATS_OTHERS = `const others = await Promise.all((['b', 'c'] as const).map((self) =>
   startNode({ self, cluster }, natsTransport({ servers }), memoryStorage(), counters)));`;
 
@@ -64,12 +64,12 @@ export const ZMQ = "import { zmqTransport } from '@synod/transport-zmq';";
 
 export const DECORATING = `import { colocated, decorate, type Envelope, group, MemoryNetwork, memoryStorage, memoryTransport, multiPaxos, startNode, state } from '@synod/core';`;
 
-/** What a node needs that is a cluster by itself. */
+/** The definitions for a cluster of one node. */
 export const ALONE = `const cluster = colocated(['a']);
 const network = new MemoryNetwork();
 const lines: string[] = [];`;
 
-/** What a node needs that an application starts by itself. */
+/** The definitions for a block that starts its own node. */
 export const IN_AN_APPLICATION = `import { colocated, MemoryNetwork, memoryStorage, memoryTransport, replicated, startNode } from '@synod/core';
 const counters = replicated({
   initial: { total: 0 },
@@ -78,14 +78,14 @@ const counters = replicated({
 const cluster = colocated(['a']);
 const network = new MemoryNetwork();`;
 
-/** A command on such a node, which has these parts besides. */
+/** Runs one command on a single node that has these additional parts. */
 export const commandWith = (
   parts: string,
 ): string => `const node = await startNode({ self: 'a', cluster }, memoryTransport(network), memoryStorage(), counters, ${parts});
 const total = await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });
 await node.stop();`;
 
-/** What the table of a section names must be what this module exports. */
+/** Imports every name in a section's table, so that the type check fails unless `module` exports it. */
 export const namesIn = (page: string, section: string, module: string): string => {
   const [, text = ''] = textOf(page).split(`\n## ${section}\n`);
   const rows = (text.split('\n## ')[0] as string).split('\n').filter((line) => line.startsWith('|'));

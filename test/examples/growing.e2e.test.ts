@@ -1,12 +1,8 @@
-import { execFile } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
+import { outputOf } from './run-example.js';
 
-const program = fileURLToPath(new URL('../../examples/growing/dist/main.js', import.meta.url));
-
-test('one node becomes five and all five are exchanged, and no addition is refused or lost', async () => {
-  const { stdout } = await promisify(execFile)(process.execPath, [program], { timeout: 480_000 });
+test('a cluster grows from one node to five and replaces all five, without refusing or losing a command', async () => {
+  const stdout = await outputOf('growing');
   const lines = stdout.trimEnd().split('\n');
   expect(lines.map((line) => line.replace(/:.*/, '')).slice(0, 8)).toEqual([
     ...['a b', 'a b c', 'a b c d e', 'b c d e v', 'c d e v w', 'd e v w x', 'e v w x y', 'v w x y z'],

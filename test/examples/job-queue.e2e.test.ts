@@ -1,13 +1,8 @@
-import { execFile } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
+import { outputOf } from './run-example.js';
 
-test('BullMQ does each job that was acknowledged, though all nodes of the store are killed in turn', async () => {
-  const program = fileURLToPath(new URL('../../examples/job-queue/dist/main.js', import.meta.url));
-  const { stdout } = await promisify(execFile)(process.execPath, [program]).catch((error) => {
-    throw new Error(`${error.message}\n${error.stdout}`);
-  });
+test('BullMQ completes every acknowledged job, although all nodes of the store are killed in turn', async () => {
+  const stdout = await outputOf('job-queue');
   expect(stdout.match(/node [abc] is killed/g)).toHaveLength(3);
   expect(stdout).toMatch(/ (\d+) jobs were acknowledged, and \1 are done.*\n$/);
 });

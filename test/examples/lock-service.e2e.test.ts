@@ -1,8 +1,6 @@
-import { execFile } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
 import { FencedLedger } from '../../examples/lock-service/src/fenced-ledger.js';
+import { outputOf } from './run-example.js';
 
 test('the ledger refuses a token below the highest that it has seen', () => {
   const ledger = new FencedLedger();
@@ -11,9 +9,8 @@ test('the ledger refuses a token below the highest that it has seen', () => {
   expect(ledger.lines).toEqual(['under 2', 'under 2', 'under 3']);
 });
 
-test('the late write of a frozen holder is refused, after the leader was killed and the lock went to another', async () => {
-  const program = fileURLToPath(new URL('../../examples/lock-service/dist/main.js', import.meta.url));
-  const { stdout } = await promisify(execFile)(process.execPath, [program]).catch((error) => error);
+test('the late write of a frozen holder is refused, after the leader was killed and the lock was granted to another worker', async () => {
+  const stdout = await outputOf('lock-service');
   const inOrder = [
     /worker-1 is granted the lock for 2 s: token (\d+)/,
     /leader [abc] is killed/,

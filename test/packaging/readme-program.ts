@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import { transformWithOxc } from 'vite';
 import { freePorts } from '../../packages/redis-store/src/cluster/reserve-ports.js';
-import { Program } from '../redis-store/support/program.js';
 import { runningNatsServer } from '../support/nats-server.js';
+import { Program } from '../support/program.js';
 import type { Project } from './project.js';
 
 const NODES = ['a', 'b', 'c'];
@@ -21,8 +21,8 @@ export const readmeProgram = async (): Promise<string> => {
 /** Runs `file` on three processes until each has printed its total, and kills them. Returns the totals in ascending order. */
 export const totalsOver = async (transport: 'zmq' | 'nats', project: Project, file: string): Promise<number[]> => {
   const TOTAL = /total: (\d+)\n/;
-  // Without the path on which the package manager that runs the tests makes the checkout's modules visible.
-  const environment = { NODE_PATH: '', NO_COLOR: '1', FORCE_COLOR: undefined };
+  // pnpm sets NODE_PATH, through which the programs would find the checkout's modules.
+  const environment = { NODE_PATH: '', NODE_EXTRA_CA_CERTS: undefined, NO_COLOR: '1', FORCE_COLOR: undefined };
   const nodes = NODES.map((self) => new Program([process.execPath, file, self, transport], environment, project.folder));
   try {
     await Promise.all(nodes.map((node) => node.prints(TOTAL)));

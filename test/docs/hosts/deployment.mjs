@@ -1,6 +1,6 @@
 import { colocated, replicated } from '@synod/core';
 
-/** A cluster of one node. `PEERS`, `DATA`: where the test wants it. */
+/** A cluster of one node. The test sets its address in `PEERS`, and its directory in `DATA`. */
 export const cluster = colocated(['a']);
 export const peers = { a: process.env.PEERS };
 export const directory = process.env.DATA;

@@ -3,9 +3,9 @@ import type { Program } from '../program.js';
 export const CONCEPTS_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
   'docs/actors.md': [
     {
-      before: 'export const told: unknown[] = [];',
-      replace: { 'console.log(effect)': 'told.push(effect)' },
-      tells: [
+      before: 'export const observed: unknown[] = [];',
+      replace: { 'console.log(effect)': 'observed.push(effect)' },
+      expected: [
         { effect: 'persist', record: Uint8Array.of(2) },
         { effect: 'send', to: 'a', message: { kind: 'promise' } },
         { effect: 'send', to: 'b', message: { kind: 'reject' } },

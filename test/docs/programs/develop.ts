@@ -14,7 +14,7 @@ const COUNTERS = `const counters = replicated({
   reads: { total: (value) => value.total },
 });`;
 
-const DEFINES_COUNTERS: Program = { before: imports('replicated'), after: 'export const told = counters.commands;', tells: ['add'] };
+const DEFINES_COUNTERS: Program = { before: imports('replicated'), after: 'export const observed = counters.commands;', expected: ['add'] };
 
 /** Starts a single `node` with one part. */
 const nodeWith = (part: string): string =>
@@ -22,21 +22,21 @@ const nodeWith = (part: string): string =>
 
 const RUNNING = [imports(`${IN_MEMORY}, replicated`), COUNTERS, nodeWith('counters')].join('\n');
 
-/** Collects the arguments of `console.log` in `told`. */
-const printing = (before: string, tells: readonly unknown[], after = ''): Program => ({
-  before: `${before}\nexport const told: unknown[] = [];`,
-  replace: { 'console.log(': 'told.push(' },
+/** Collects the arguments of `console.log` in `observed`. */
+const printing = (before: string, expected: readonly unknown[], after = ''): Program => ({
+  before: `${before}\nexport const observed: unknown[] = [];`,
+  replace: { 'console.log(': 'observed.push(' },
   after,
-  tells,
+  expected,
 });
 
 /** Starts every node of `cluster`, and runs one command of `counters`. */
 const ADDS_IN_CLUSTER = {
   after: `const network = new MemoryNetwork();
 const nodes = await Promise.all(cluster.nodes.map((self) => startNode({ self, cluster }, memoryTransport(network), memoryStorage(), counters)));
-export const told = await nodes[0]!.of(counters).add(2, { deadline: 60_000 });
+export const observed = await nodes[0]!.of(counters).add(2, { deadline: 60_000 });
 await Promise.all(nodes.map((node) => node.stop()));`,
-  tells: 2,
+  expected: 2,
 };
 
 /** The definitions at the top of frameworks.md, for blocks that have their own imports. */
@@ -53,13 +53,13 @@ export const DEVELOP_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
     printing(RUNNING, [2, 2], 'await node.stop();'),
     {
       before: `${RUNNING}\nconst counter = node.of(counters);`,
-      after: 'export const told = [await add(2)];\nawait node.stop();\ntold.push(await add(2));',
-      tells: ['the total is 2', expect.stringMatching(/^the command did not run: node a is not running/)],
+      after: 'export const observed = [await add(2)];\nawait node.stop();\ntold.push(await add(2));',
+      expected: ['the total is 2', expect.stringMatching(/^the command did not run: node a is not running/)],
     },
     printing(
       `${RUNNING}\nconst counter = node.of(counters);`,
       [2, 5],
-      `told.push(await withRetries(Promise.reject(new UnknownOutcomeError('timed out', () => counter.submit$(['add', 3])))));
+      `observed.push(await withRetries(Promise.reject(new UnknownOutcomeError('timed out', () => counter.submit$(['add', 3])))));
 await node.stop();`,
     ),
     {
@@ -68,8 +68,8 @@ ${COUNTERS}
 const [cluster, network] = [colocated(['a', 'b', 'c']), new MemoryNetwork()];
 const start = (self: string) => startNode({ self, cluster }, memoryTransport(network), memoryStorage(), counters);
 const [a, b, c] = await Promise.all([start('a'), start('b'), start('c')]);`,
-      after: 'export const told = [position > 0, total];\nawait Promise.all([a, b, c].map((each) => each.stop()));',
-      tells: [true, 1],
+      after: 'export const observed = [position > 0, total];\nawait Promise.all([a, b, c].map((each) => each.stop()));',
+      expected: [true, 1],
     },
   ],
   'docs/changes.md': [
@@ -77,13 +77,13 @@ const [a, b, c] = await Promise.all([start('a'), start('b'), start('c')]);`,
     {
       before: `${RUNNING}
 for (const by of [2, 3]) await node.of(counters).add(by);
-export const told: unknown[] = [];`,
+export const observed: unknown[] = [];`,
       replace: {
-        'console.log(command, result);': 'told.push(command, result);',
+        'console.log(command, result);': 'observed.push(command, result);',
         'saved = position;': 'saved = position;\n  if (result === 5) break;',
       },
       after: 'await node.stop();',
-      tells: [['add', 2], 2, ['add', 3], 5],
+      expected: [['add', 2], 2, ['add', 3], 5],
     },
     { ...DEFINES_COUNTERS, before: imports('multiPaxos, replicated') },
     {
@@ -98,11 +98,11 @@ const [cluster, network] = [colocated(['a']), new MemoryNetwork()];`,
 const db = new DatabaseSync(place.directory + '/orders.db');`,
         "db.exec('COMMIT');": "db.exec('COMMIT');\n  if (command?.id === 'last') break;",
       },
-      after: `export const told = db.prepare<Order>('SELECT * FROM orders ORDER BY id').all().map(({ id, customer }) => id + customer);
+      after: `export const observed = db.prepare<Order>('SELECT * FROM orders ORDER BY id').all().map(({ id, customer }) => id + customer);
 db.close();
 await node.stop();
 await place.remove();`,
-      tells: ['1ada', '2bob', 'last'],
+      expected: ['1ada', '2bob', 'last'],
     },
     {
       before: `import { lastValueFrom, take, tap } from 'rxjs';
@@ -116,9 +116,9 @@ await lastValueFrom(totals$.pipe(
   }),
   take(2),
 ));
-export const told = seen;
+export const observed = seen;
 await node.stop();`,
-      tells: [2, 5],
+      expected: [2, 5],
     },
   ],
   'docs/compose.md': [
@@ -139,40 +139,40 @@ ${COUNTERS}`,
         'fileStorage({ directory: `./data': 'fileStorage({ directory: place.directory + `/file',
         'levelStorage({ directory: `./data': 'levelStorage({ directory: place.directory + `/level',
       },
-      after: `export const told: number[] = [];
+      after: `export const observed: number[] = [];
 for (const start of [overZmq, overNats]) {
   const nodes = await Promise.all((['a', 'b', 'c'] as const).map(start));
-  told.push(await nodes[0]!.of(counters).add(2, { deadline: 60_000 }));
+  observed.push(await nodes[0]!.of(counters).add(2, { deadline: 60_000 }));
   await Promise.all(nodes.map((node) => node.stop()));
 }
 await place.remove();`,
-      tells: [2, 2],
+      expected: [2, 2],
     },
     { before: `${imports('MemoryNetwork, memoryStorage, memoryTransport, replicated, startNode')}\n${COUNTERS}`, ...ADDS_IN_CLUSTER },
     { before: `${imports(IN_MEMORY)}\nconst cluster = colocated(['a', 'b', 'c', 'd', 'e']);`, ...ADDS_IN_CLUSTER },
-    { before: IN_AN_APPLICATION, after: 'export const told = await node.of(counters).add(2);\nawait node.stop();', tells: 2 },
+    { before: IN_AN_APPLICATION, after: 'export const observed = await node.of(counters).add(2);\nawait node.stop();', expected: 2 },
   ],
   'docs/replicated-values.md': [
     printing('', ['ada', 'ada', 'ada']),
     {
       before: imports(`${IN_MEMORY}, replicated`),
       after: `${nodeWith('raffle')}
-export const told = [await node.of(raffle).draw([]), await node.of(raffle).draw(['ada'])];
+export const observed = [await node.of(raffle).draw([]), await node.of(raffle).draw(['ada'])];
 await node.stop();`,
-      tells: [{ error: 'no names' }, { winner: 'ada' }],
+      expected: [{ error: 'no names' }, { winner: 'ada' }],
     },
     printing(imports(IN_MEMORY), [2, 2]),
     {
       before: imports(IN_MEMORY),
       after: `${nodeWith('stock')}
-export const told = [await node.of(stock).add('nail'), await node.of(stock).add('nail'), await node.of(stock).count('screw')];
+export const observed = [await node.of(stock).add('nail'), await node.of(stock).add('nail'), await node.of(stock).count('screw')];
 await node.stop();`,
-      tells: [1, 2, 0],
+      expected: [1, 2, 0],
     },
   ],
   'docs/sharding.md': [printing('', [2, 2]), printing(imports(`${IN_MEMORY}, multiPaxos, partitioned, state`), [true])],
   'docs/frameworks.md': [
-    { after: 'export const told = [counters.commands, cluster.nodes, network !== undefined];', tells: [['add'], ['a'], true] },
+    { after: 'export const observed = [counters.commands, cluster.nodes, network !== undefined];', expected: [['add'], ['a'], true] },
     {
       before: APPLICATION,
       after: `const answers = [
@@ -180,8 +180,8 @@ await node.stop();`,
   await app.inject('/health'),
 ];
 await app.close();
-export const told = [...answers.map(({ body }) => body), node.status().state];`,
-      tells: ['{"total":2}', 'ok', 'stopped'],
+export const observed = [...answers.map(({ body }) => body), node.status().state];`,
+      expected: ['{"total":2}', 'ok', 'stopped'],
     },
     {
       before: APPLICATION,
@@ -189,28 +189,28 @@ export const told = [...answers.map(({ body }) => body), node.status().state];`,
 const total = await app.get(Counter).add(2);
 const health = app.get(Counter).health();
 await app.close();
-export const told = [total, health, node.status().state];`,
-      tells: [2, 'ok', 'stopped'],
+export const observed = [total, health, node.status().state];`,
+      expected: [2, 'ok', 'stopped'],
     },
     {
       before: `${IN_AN_APPLICATION}\nimport type { RunningNode } from '@synod/core';\nimport { Container } from 'inversify';`,
-      after: 'export const told = [total, node.status().state];',
-      tells: [1, 'stopped'],
+      after: 'export const observed = [total, node.status().state];',
+      expected: [1, 'stopped'],
     },
     { excerptOf: 'test/docs/hosts/cluster-mode.mjs' },
     { excerptOf: 'test/docs/hosts/pm2.mjs' },
     { excerptOf: 'test/docs/hosts/synod.mjs' },
     { excerptOf: 'test/docs/hosts/instrumentation.mjs' },
-    { excerptOf: 'test/docs/hosts.long.test.ts' },
+    { excerptOf: 'test/docs/hosts.e2e.test.ts' },
     {
       before: `${IN_AN_APPLICATION}\nimport { clock, logger, meter } from '@synod/core';`,
-      after: `await node.of(counters).add(2);\nawait node.stop();\nexport const told = [lines.length > 0, metrics.get('commands.done')];`,
-      tells: [true, 1],
+      after: `await node.of(counters).add(2);\nawait node.stop();\nexport const observed = [lines.length > 0, metrics.get('commands.done')];`,
+      expected: [true, 1],
     },
     {
       before: `${IN_AN_APPLICATION}\nimport { STORAGE } from '@synod/core';\nimport { ContainerModule } from 'inversify';`,
-      after: `await node.of(counters).add(2);\nawait node.stop();\nexport const told = records > 0;`,
-      tells: true,
+      after: `await node.of(counters).add(2);\nawait node.stop();\nexport const observed = records > 0;`,
+      expected: true,
     },
   ],
   'docs/upgrade-your-application.md': [
@@ -218,8 +218,8 @@ export const told = [total, health, node.status().state];`,
     {
       before: "import { first, withTransfer } from '../../docs/ledgers.js';",
       replace: { '  storage:': '  runs: 2,\n  storage:' },
-      after: 'export const told = result;',
-      tells: { verdict: 'passed', seed: 2 },
+      after: 'export const observed = result;',
+      expected: { verdict: 'passed', seed: 2 },
     },
   ],
   'packages/coordination/README.md': [
@@ -236,8 +236,8 @@ export const told = [total, health, node.status().state];`,
       ].join('\n'),
       after: `while (mails === '') await new Promise((resolve) => setTimeout(resolve, 5));
 await node.stop();
-export const told = [written, mails];`,
-      tells: [[1, false], 'began, ended'],
+export const observed = [written, mails];`,
+      expected: [[1, false], 'began, ended'],
     },
     {
       before: [
@@ -252,14 +252,14 @@ export const told = [written, mails];`,
       after: `while (removed.length === 0) await new Promise((resolve) => setTimeout(resolve, 5));
 await cron.shutdown();
 await node.stop();
-export const told = removed[0];`,
-      tells: 'old',
+export const observed = removed[0];`,
+      expected: 'old',
     },
   ],
   'packages/threads/README.md': [
     {
-      after: 'export const told = orders.groups.length;',
-      tells: 64,
+      after: 'export const observed = orders.groups.length;',
+      expected: 64,
     },
     {
       before: [imports('memoryStorage'), TEST_PLACES, TCP].join('\n'),
@@ -271,9 +271,9 @@ export const told = removed[0];`,
         "new URL('./orders.js', import.meta.url)": "new URL('../../threads/orders.js', import.meta.url)",
       },
       after: `${TCP_OTHERS.replace('counters', 'orders')}
-export const told = await node.of(orders).submit('ada', { customer: 'ada', add: 2 }, { deadline: 60_000 });
+export const observed = await node.of(orders).submit('ada', { customer: 'ada', add: 2 }, { deadline: 60_000 });
 ${STOP}`,
-      tells: 2,
+      expected: 2,
     },
   ],
   'docs/dependency-injection.md': [
@@ -288,17 +288,17 @@ const counters = replicated({ initial: { total: 0 }, commands: { add: (value, by
 const node = await startNode(options, transport, loggingStorage, counters, logger({ ...silentLogger, debug: (line) => lines.push(line) }));
 const total = await node.of(counters).add(2, { deadline: 60_000 });
 await node.stop();
-export const told = [total, lines.some((line) => line.startsWith('appending'))];`,
-      tells: [2, true],
+export const observed = [total, lines.some((line) => line.startsWith('appending'))];`,
+      expected: [2, true],
     },
     {
       before: `import { colocated, group, MemoryNetwork, memoryStorage, memoryTransport, multiPaxos, startNode, stateMachine } from '@synod/core';
 import { FileCounter } from '../../support/file-counter.js';`,
       after: `${START}
 const node = await startNode(options, transport, memoryStorage(), archive);
-export const told = await node.of(archive).submit(2, { deadline: 60_000 });
+export const observed = await node.of(archive).submit(2, { deadline: 60_000 });
 await node.stop();`,
-      tells: 2,
+      expected: 2,
     },
   ],
 };

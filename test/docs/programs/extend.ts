@@ -27,9 +27,9 @@ export const EXTEND_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
       before: "import { colocated, MemoryNetwork, memoryStorage, memoryTransport, startNode } from '@synod/core';",
       after: `const node = await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), memoryStorage(), batcher, echo);
 const replies = await Promise.all([1, 2].map((n) => node.of(batcher).ask({ kind: 'item', n })));
-export const told = [...replies, await node.of(echo).ask({ kind: 'ping' })];
+export const observed = [...replies, await node.of(echo).ask({ kind: 'ping' })];
 await node.stop();`,
-      tells: [
+      expected: [
         { kind: 'sum', sum: 3 },
         { kind: 'sum', sum: 3 },
         { kind: 'pong', node: 'a' },
@@ -41,31 +41,31 @@ await node.stop();`,
     {
       before: [DECORATING, "import { tap } from 'rxjs';", COUNTERS, ALONE].join('\n'),
       replace: { 'console.log': 'lines.push' },
-      after: `await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });\nawait node.stop();\nexport const told = lines.includes('a → a: reply');`,
-      tells: true,
+      after: `await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });\nawait node.stop();\nexport const observed = lines.includes('a → a: reply');`,
+      expected: true,
     },
     {
       before: [DECORATING, "import { tap } from 'rxjs';", COUNTERS, ALONE].join('\n'),
       replace: { 'console.log': 'lines.push' },
-      after: `${commandWith('delays')}\nexport const told = lines.some((line) => /^accepted from a after \\d+\\.\\d ms$/.test(line));`,
-      tells: true,
+      after: `${commandWith('delays')}\nexport const observed = lines.some((line) => /^accepted from a after \\d+\\.\\d ms$/.test(line));`,
+      expected: true,
     },
     {
       before: [DECORATING, "import { delay } from 'rxjs';", COUNTERS, ALONE].join('\n'),
-      after: `const begin = performance.now();\n${commandWith('farAway')}\nexport const told = performance.now() - begin > 20;`,
-      tells: true,
+      after: `const begin = performance.now();\n${commandWith('farAway')}\nexport const observed = performance.now() - begin > 20;`,
+      expected: true,
     },
     {
       before: [DECORATING, "import { randomBelow } from '@synod/core';\nimport { filter } from 'rxjs';", COUNTERS, ALONE].join('\n'),
-      after: `${commandWith('lossy')}\nexport const told = total;`,
-      tells: 2,
+      after: `${commandWith('lossy')}\nexport const observed = total;`,
+      expected: 2,
     },
     {
       before: [DECORATING, "import { type Metrics, meter } from '@synod/core';\nimport { tap } from 'rxjs';", ...[COUNTERS, ALONE]].join(
         '\n',
       ),
-      after: `${commandWith('meter(metrics), messages')}\nexport const told = totals.get('learner.decided') !== undefined;`,
-      tells: true,
+      after: `${commandWith('meter(metrics), messages')}\nexport const observed = totals.get('learner.decided') !== undefined;`,
+      expected: true,
     },
   ],
   'docs/write-a-transport.md': [
@@ -80,16 +80,16 @@ await node.stop();`,
         "const cluster = colocated(['a', 'b', 'c']);",
       ].join('\n'),
       replace: { 'port: 7101': 'port: ports.a' },
-      after: `export const told = await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });\n${STOP}`,
-      tells: 2,
+      after: `export const observed = await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });\n${STOP}`,
+      expected: 2,
     },
     {
       before: `import { type TestRunner, transportSuite } from '@synod/core/testing';
 import { webSocketTransports } from '@synod/example-custom-transport/testing';
-export const told: string[] = [];
-const describe: TestRunner['describe'] = (name, body) => { told.push(name); body(); };
-const it: TestRunner['it'] = (name) => { if (name.startsWith('carries frames between')) told.push(name); };`,
-      tells: ['the transport WebSocket', 'carries frames between two nodes, both ways'],
+export const observed: string[] = [];
+const describe: TestRunner['describe'] = (name, body) => { observed.push(name); body(); };
+const it: TestRunner['it'] = (name) => { if (name.startsWith('carries frames between')) observed.push(name); };`,
+      expected: ['the transport WebSocket', 'carries frames between two nodes, both ways'],
     },
   ],
   'docs/simulation.md': Array.from({ length: 5 }, () => ({ excerptOf: 'examples/simulation/src/main.ts' })),
@@ -105,8 +105,8 @@ const place = await places();`,
         '// Here the storage opens its files, appends, and closes them.':
           "const others = await firstValueFrom(new NodeDisk(place.directory, 'owner.lock').lock());",
       },
-      after: 'export const told = others;\nawait place.remove();',
-      tells: false,
+      after: 'export const observed = others;\nawait place.remove();',
+      expected: false,
     },
     {
       // Another test runs the cases.
@@ -116,15 +116,15 @@ const place = await places();`,
 const describe = (_: string, body: () => void) => body();
 const it = (name: string) => void cases.push(name);`,
       },
-      after: 'export const told = cases.length > 0;',
-      tells: true,
+      after: 'export const observed = cases.length > 0;',
+      expected: true,
     },
     { excerptOf: 'examples/custom-storage/src/one-file-storage.ts' },
     {
       before: [CORE, ZMQ, ONE_FILE, TEST_PLACES, COUNTERS, OTHERS].join('\n'),
       replace: NODE_A,
-      after: `export const told = await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });\n${STOP}`,
-      tells: 2,
+      after: `export const observed = await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });\n${STOP}`,
+      expected: 2,
     },
   ],
   'docs/write-a-protocol.md': [
@@ -138,8 +138,8 @@ const it = (name: string) => void cases.push(name);`,
         OTHERS.replace(' counters)', " counters, group('config', atomicRegister<{ motd: string }>()))"),
       ].join('\n'),
       replace: NODE_A,
-      after: `export const told = [await node.of(config).read(), await node.of(counters).query('total')];\n${STOP}`,
-      tells: [{ motd: 'hello' }, 2],
+      after: `export const observed = [await node.of(config).read(), await node.of(counters).query('total')];\n${STOP}`,
+      expected: [{ motd: 'hello' }, 2],
     },
     { excerptOf: 'examples/custom-protocol/src/acceptor.ts' },
   ],
@@ -153,8 +153,8 @@ const it = (name: string) => void cases.push(name);`,
         '  read: (all, account: string) => all[account] ?? 0,',
         '});',
       ].join('\n'),
-      after: 'export const told = accounts.name;',
-      tells: 'accounts',
+      after: 'export const observed = accounts.name;',
+      expected: 'accounts',
     },
     {
       before: [
@@ -171,25 +171,25 @@ const it = (name: string) => void cases.push(name);`,
         'const node = await startNode(started, memoryTransport(new MemoryNetwork()), memoryStorage(), checked);',
         "await node.of(checked).submit({ from: 'x', to: 'y' });",
         "const error = await node.of(checked).submit({ from: 'y', to: 'x' }).catch(String);",
-        "export const told = String(error).includes('their order matters');",
+        "export const observed = String(error).includes('their order matters');",
         'await node.stop();',
       ].join('\n'),
-      tells: true,
+      expected: true,
     },
   ],
   'packages/fast-paxos/README.md': [
     {
       before: ["import { group, state } from '@synod/core';", COUNTER].join('\n'),
-      after: 'export const told = counters.name;',
-      tells: 'counters',
+      after: 'export const observed = counters.name;',
+      expected: 'counters',
     },
     { excerptOf: 'test/simulator/src/subjects/replaced-fast-parts.ts' },
   ],
   'packages/speculative-paxos/README.md': [
     {
       before: ["import { group, state } from '@synod/core';", COUNTER].join('\n'),
-      after: 'export const told = counters.name;',
-      tells: 'counters',
+      after: 'export const observed = counters.name;',
+      expected: 'counters',
     },
     {
       before: [
@@ -210,9 +210,9 @@ const it = (name: string) => void cases.push(name);`,
         '  world.runFor(5);',
         '}',
         'world.runFor(5000);',
-        'export const told = nodes.some((node) => Number(world.host(node).node?.status().groups.accounts?.takenBack) > 0);',
+        'export const observed = nodes.some((node) => Number(world.host(node).node?.status().groups.accounts?.takenBack) > 0);',
       ].join('\n'),
-      tells: true,
+      expected: true,
     },
   ],
 };

@@ -33,10 +33,10 @@ export const OPERATE_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
         "'./data/a'": "place.directory + '/new'",
         "console.log(restored.groups.get('counters'));":
           "if (restored.groups.get('counters')?.isQuorum !== true) throw new Error('something may be missing');",
-        'console.log(': 'export const told = (',
+        'console.log(': 'export const observed = (',
       },
       after: 'await place.remove();',
-      tells: 2,
+      expected: 2,
     },
   ],
   'docs/membership.md': [
@@ -52,10 +52,10 @@ export const OPERATE_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
         'await first[0].of(counters).submit({ add: 2 }, { deadline: 60_000 });',
       ].join('\n'),
       replace: { "'tcp://10.0.0.1:7101'": 'peers.a', "'tcp://10.0.0.4:7101'": "'tcp://127.0.0.1:*'", "'./data/d'": 'place.directory' },
-      after: `export const told = await d.of(counters).query('total');
+      after: `export const observed = await d.of(counters).query('total');
 await Promise.all([d, ...first].map((node) => node.stop()));
 await place.remove();`,
-      tells: 2,
+      expected: 2,
     },
     {
       before: [
@@ -77,25 +77,25 @@ await place.remove();`,
       replace: { 'console.log': 'print' },
       after: `await done;
 for (const end = Date.now() + 60_000; Date.now() < end && a.members.list().length < 4; ) ${PAUSE}
-export const told = [await d.of(counters).query('total'), a.members.list().map((member) => member.node)];
+export const observed = [await d.of(counters).query('total'), a.members.list().map((member) => member.node)];
 for (const each of [a, b, c, d]) await each.stop();`,
-      tells: [2, ['a', 'b', 'c', 'd']],
+      expected: [2, ['a', 'b', 'c', 'd']],
     },
     {
       before: [
         "import { colocated, group, memoryStorage, multiPaxos, startNode, state } from '@synod/core';",
         ...[ZMQ, "import { places } from '../../docs/addresses.js';", COUNTERS],
         "const [cluster, place] = [colocated(['a', 'b', 'c']), await places()];",
-        'const { peers, doors } = place;',
+        'const { peers, clientEndpoints } = place;',
         'const start = (self: keyof typeof peers) =>',
-        '  startNode({ self, cluster }, zmqTransport({ bind: peers[self], peers, clientBind: doors[self] }), memoryStorage(), counters);',
+        '  startNode({ self, cluster }, zmqTransport({ bind: peers[self], peers, clientBind: clientEndpoints[self] }), memoryStorage(), counters);',
         "const members = await Promise.all([start('a'), start('b'), start('c')]);",
       ].join('\n'),
-      replace: { "'tcp://10.0.0.1:7201'": 'doors.a', "'tcp://10.0.0.2:7201'": 'doors.b' },
-      after: `export const told = await members[0].of(counters).query('total');
+      replace: { "'tcp://10.0.0.1:7201'": 'clientEndpoints.a', "'tcp://10.0.0.2:7201'": 'clientEndpoints.b' },
+      after: `export const observed = await members[0].of(counters).query('total');
 await Promise.all([shop, ...members].map((node) => node.stop()));
 await place.remove();`,
-      tells: 2,
+      expected: 2,
     },
     {
       before: [
@@ -107,9 +107,9 @@ await place.remove();`,
       ].join('\n'),
       after: `const roleCounts = () => node.members.list().map((member) => [member.node, member.roles.length]);
 for (const end = Date.now() + 60_000; Date.now() < end && roleCounts().join(' ') !== 'a,2 b,4 c,4 e,4'; ) ${PAUSE}
-export const told = roleCounts();
+export const observed = roleCounts();
 for (const each of nodes) await each.stop();`,
-      tells: Object.entries({ a: 2, b: 4, c: 4, e: 4 }),
+      expected: Object.entries({ a: 2, b: 4, c: 4, e: 4 }),
     },
     {
       before: [
@@ -119,21 +119,21 @@ for (const each of nodes) await each.stop();`,
         "const nodes = await Promise.all([...cluster.nodes.map((self) => start(self)), start('f', true)]);",
         'const [, node = nodes[0]] = nodes;',
       ].join('\n'),
-      after: `export const told = await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });
+      after: `export const observed = await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });
 for (const each of nodes) await each.stop();`,
-      tells: 2,
+      expected: 2,
     },
   ],
   'docs/change-a-deployment.md': [
     {
       before: "import { initialMembers, replicated } from '@synod/core';",
-      after: 'export const told = jobs.group.name;',
-      tells: 'jobs',
+      after: 'export const observed = jobs.group.name;',
+      expected: 'jobs',
     },
     {
       before: "import { replicated } from '@synod/core';\nimport { fastPaxos } from '@synod/fast-paxos';",
-      after: 'export const told = customers.commands;',
-      tells: ['claim', 'takeOver'],
+      after: 'export const observed = customers.commands;',
+      expected: ['claim', 'takeOver'],
     },
     {
       before: `import { colocated, MemoryNetwork, memoryStorage, memoryTransport, replicated, startNode } from '@synod/core';
@@ -151,13 +151,13 @@ const customers = replicated({
 });
 const parts = [memoryTransport(new MemoryNetwork()), memoryStorage(), tenants, customers];
 const node = await startNode({ self: 'a', cluster: colocated(['a']) }, ...parts);`,
-      after: 'export const told = await node.of(customers).all();\nawait node.stop();',
-      tells: { t1: 'ada', t2: 'eve' },
+      after: 'export const observed = await node.of(customers).all();\nawait node.stop();',
+      expected: { t1: 'ada', t2: 'eve' },
     },
     {
       before: `import { changedStorage } from '../../docs/changed-storage.js';\nconst { node, theOthers } = await changedStorage();`,
-      after: 'export const told = await theOthers();',
-      tells: [[2, 2, 2], 4],
+      after: 'export const observed = await theOthers();',
+      expected: [[2, 2, 2], 4],
     },
   ],
   'docs/monitoring.md': [
@@ -174,8 +174,8 @@ const node = await startNode({ self: 'a', cluster: colocated(['a']) }, ...parts)
         'console.log(event)': 'events.push(event.event)',
       },
       after:
-        "await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });\nawait node.stop();\nexport const told = events.includes('leading');",
-      tells: true,
+        "await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });\nawait node.stop();\nexport const observed = events.includes('leading');",
+      expected: true,
     },
   ],
   'packages/operator/README.md': [
@@ -187,8 +187,8 @@ const node = await startNode({ self: 'a', cluster: colocated(['a']) }, ...parts)
         'const [transport, storage] = [memoryTransport(new MemoryNetwork()), memoryStorage()];',
       ].join('\n'),
       replace: { "'127.0.0.1:7300'": "'127.0.0.1:0', listening: (url) => (at = url)", 'const node =': 'let at = "";\nconst node =' },
-      after: `const ready = await fetch(\`\${at}/livez\`);\nexport const told = await ready.text();\nawait node.stop();`,
-      tells: 'ok\n',
+      after: `const ready = await fetch(\`\${at}/livez\`);\nexport const observed = await ready.text();\nawait node.stop();`,
+      expected: 'ok\n',
     },
     {
       before: [
@@ -201,8 +201,8 @@ const node = await startNode({ self: 'a', cluster: colocated(['a']) }, ...parts)
       ].join('\n'),
       replace: { 'operator()': "operator({ listen: '127.0.0.1:0' })", "'./traces/a'": 'place.directory' },
       after:
-        'export const told = await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });\nawait node.stop();\nawait place.remove();',
-      tells: 2,
+        'export const observed = await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });\nawait node.stop();\nawait place.remove();',
+      expected: 2,
     },
   ],
   'packages/encryption/README.md': [
@@ -213,8 +213,8 @@ const node = await startNode({ self: 'a', cluster: colocated(['a']) }, ...parts)
         "'0.0.0.0:7101', peers": 'addresses.a, peers: addresses',
         "'./data/a'": 'place.directory',
       },
-      after: `export const told = await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });\n${STOP}`,
-      tells: 2,
+      after: `export const observed = await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });\n${STOP}`,
+      expected: 2,
     },
     {
       before: [
@@ -226,8 +226,8 @@ const node = await startNode({ self: 'a', cluster: colocated(['a']) }, ...parts)
         "const keys = { current: 'one', keys: { one: Buffer.alloc(32, 7) } };",
       ].join('\n'),
       replace: { "'shop.backup'": "place.directory + '/shop.backup'" },
-      after: `export const told = (await readData(copy, counters)).queryOf(counters)('total');\nawait node.stop();\nawait place.remove();`,
-      tells: 2,
+      after: `export const observed = (await readData(copy, counters)).queryOf(counters)('total');\nawait node.stop();\nawait place.remove();`,
+      expected: 2,
     },
   ],
 };

@@ -21,8 +21,8 @@ export const PACKAGES_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
     {
       before: "import { firstValueFrom } from 'rxjs';",
       replace: { 'decisions(network)': 'const decided = firstValueFrom(decisions(network));\ndecisions(network)' },
-      after: 'export const told = await decided;',
-      tells: { node: 'd', value: 'tea' },
+      after: 'export const observed = await decided;',
+      expected: { node: 'd', value: 'tea' },
     },
     {
       before: [
@@ -34,16 +34,16 @@ export const PACKAGES_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
         'agent.subscribe(network)': 'agent.pipe(takeUntil(end)).subscribe(network)',
         'console.log(command)': 'executed.next(command)',
       },
-      after: 'export const told = await firstValueFrom(executed.pipe(take(2), toArray()));\nend.next();',
-      tells: ['tea', 'coffee'],
+      after: 'export const observed = await firstValueFrom(executed.pipe(take(2), toArray()));\nend.next();',
+      expected: ['tea', 'coffee'],
     },
   ],
   'packages/storage-level/README.md': [
     {
       before: [CORE, ZMQ, TEST_PLACES, COUNTERS, OTHERS].join('\n'),
       replace: NODE_A,
-      after: `export const told = await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });\n${STOP}`,
-      tells: 2,
+      after: `export const observed = await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });\n${STOP}`,
+      expected: 2,
     },
   ],
   'packages/transport-nats/README.md': [
@@ -53,22 +53,22 @@ export const PACKAGES_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
         "['nats://10.0.0.1:4222', 'nats://10.0.0.2:4222', 'nats://10.0.0.3:4222'], creds": 'servers',
         "'./data/a'": 'place.directory',
       },
-      after: `export const told = await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });\n${STOP}`,
-      tells: 2,
+      after: `export const observed = await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });\n${STOP}`,
+      expected: 2,
     },
     {
       before: [CORE, FILE, NATS, "import { connect } from 'nats';", NATS_PLACES, COUNTERS, NATS_OTHERS].join('\n'),
       replace: { "'./data/a'": 'place.directory' },
-      after: `export const told = await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });\n${STOP}\nawait connection.close();`,
-      tells: 2,
+      after: `export const observed = await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });\n${STOP}\nawait connection.close();`,
+      expected: 2,
     },
   ],
   'packages/storage-file/README.md': [
     {
       before: [CORE, ZMQ, TEST_PLACES, COUNTERS, OTHERS].join('\n'),
       replace: NODE_A,
-      after: `export const told = await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });\n${STOP}`,
-      tells: 2,
+      after: `export const observed = await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });\n${STOP}`,
+      expected: 2,
     },
   ],
   'packages/transport-tcp/README.md': [
@@ -81,21 +81,21 @@ export const PACKAGES_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
         "'10.0.0.3:7101'": 'addresses.c',
         "'./data/a'": 'place.directory',
       },
-      after: `export const told = await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });\n${STOP}`,
-      tells: 2,
+      after: `export const observed = await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });\n${STOP}`,
+      expected: 2,
     },
     {
       before: [CORE, TEST_PLACES, TCP, COUNTERS, TCP_OTHERS].join('\n'),
       replace: { "'10.0.0.1:7101'": 'addresses.a', "'10.0.0.2:7101'": 'addresses.b', "'10.0.0.3:7101'": 'addresses.c' },
       after: `const node = await startNode({ self: 'a', cluster: colocated(['a', 'b', 'c']) }, tcpTransport({ listen: addresses.a, peers: addresses }), memoryStorage(), counters);
-export const told = await client.of(counters).submit({ add: 2 }, { deadline: 60_000 });
+export const observed = await client.of(counters).submit({ add: 2 }, { deadline: 60_000 });
 await client.stop();\n${STOP}`,
-      tells: 2,
+      expected: 2,
     },
     {
       before: 'const readFileSync = (name: string) => name;',
-      after: 'export const told = tls().ca;',
-      tells: 'ca.pem',
+      after: 'export const observed = tls().ca;',
+      expected: 'ca.pem',
     },
   ],
   'packages/transport-zmq/README.md': [
@@ -106,22 +106,22 @@ await client.stop();\n${STOP}`,
         "'tcp://10.0.0.1:7101'": 'peers.a',
         "'tcp://10.0.0.2:7101'": 'peers.b',
         "'tcp://10.0.0.3:7101'": 'peers.c',
-        "'tcp://0.0.0.0:7201'": 'place.doors.a',
+        "'tcp://0.0.0.0:7201'": 'place.clientEndpoints.a',
       },
-      after: `export const told = await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });\n${STOP}`,
-      tells: 2,
+      after: `export const observed = await node.of(counters).submit({ add: 2 }, { deadline: 60_000 });\n${STOP}`,
+      expected: 2,
     },
     {
       before: [CORE, ZMQ, TEST_PLACES, COUNTERS, OTHERS].join('\n'),
       replace: {
-        "'tcp://10.0.0.1:7201'": 'place.doors.a',
-        "'tcp://10.0.0.2:7201'": 'place.doors.b',
-        "'tcp://10.0.0.3:7201'": 'place.doors.c',
+        "'tcp://10.0.0.1:7201'": 'place.clientEndpoints.a',
+        "'tcp://10.0.0.2:7201'": 'place.clientEndpoints.b',
+        "'tcp://10.0.0.3:7201'": 'place.clientEndpoints.c',
       },
-      after: `const node = await startNode({ self: 'a', cluster: colocated(['a', 'b', 'c']) }, zmqTransport({ bind: peers.a, peers, clientBind: place.doors.a }), memoryStorage(), counters);
-export const told = await client.of(counters).submit({ add: 2 }, { deadline: 60_000 });
+      after: `const node = await startNode({ self: 'a', cluster: colocated(['a', 'b', 'c']) }, zmqTransport({ bind: peers.a, peers, clientBind: place.clientEndpoints.a }), memoryStorage(), counters);
+export const observed = await client.of(counters).submit({ add: 2 }, { deadline: 60_000 });
 await client.stop();\n${STOP}`,
-      tells: 2,
+      expected: 2,
     },
     {
       before: `import { colocated } from '@synod/core';
@@ -136,8 +136,8 @@ const { secretKey } = keys.a;`,
       },
       after: `const peers = { b: 'tcp://b:1', c: 'tcp://c:1' };
 const identity = { self: 'a', cluster: 'synod', topology: colocated(['a', 'b', 'c']) };
-export const told = new ZmqTransport(identity, { bind: 'tcp://*:7101', peers, clientBind: 'tcp://*:7201', curve }).capabilities.clients;`,
-      tells: true,
+export const observed = new ZmqTransport(identity, { bind: 'tcp://*:7101', peers, clientBind: 'tcp://*:7201', curve }).capabilities.clients;`,
+      expected: true,
     },
   ],
 };

@@ -6,10 +6,10 @@ export const REFERENCE_PROGRAMS: Readonly<Record<string, readonly Program[]>> = 
       before: "import { colocated, MemoryNetwork, memoryStorage, memoryTransport, startNode } from '@synod/core';",
       after: [
         "const node = await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), memoryStorage(), counters);",
-        'export const told = await node.of(counters).add(2);',
+        'export const observed = await node.of(counters).add(2);',
         'await node.stop();',
       ].join('\n'),
-      tells: 2,
+      expected: 2,
     },
   ],
 };

@@ -15,14 +15,14 @@ const ADAS_SEAT = { seat: '12A', who: 'ada' };
 /** Checks the columns of the tutorial's Drizzle table. */
 const schemaWith = (columns: readonly string[]): Program => ({
   before: "import { getTableColumns } from 'drizzle-orm';",
-  after: 'export const told = Object.keys(getTableColumns(seats));',
-  tells: columns,
+  after: 'export const observed = Object.keys(getTableColumns(seats));',
+  expected: columns,
 });
 
 const ORM_PROGRAM: Program = {
   before: SHOP_WITH_SEATS,
-  after: 'await node.stop();\nexport const told = all;',
-  tells: [ADAS_SEAT],
+  after: 'await node.stop();\nexport const observed = all;',
+  expected: [ADAS_SEAT],
 };
 
 export const SQLITE_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
@@ -33,17 +33,17 @@ export const SQLITE_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
         TEST_PLACES.replace('peers =', 'endpoints ='),
         ADDRESSES,
         'buildDriver();',
-        'export const told: unknown[] = [];',
+        'export const observed: unknown[] = [];',
       ].join('\n'),
       replace: {
         "{ a: '127.0.0.1:7111', b: '127.0.0.1:7112', c: '127.0.0.1:7113' }": '{ a: addresses.a }',
         'process.argv[2]': "'a'",
         "colocated(['a', 'b', 'c'])": "colocated(['a'])",
         'directory: `./data/': 'directory: place.directory + `/',
-        "console.log('12A belongs to', ": 'told.push(',
+        "console.log('12A belongs to', ": 'observed.push(',
       },
       after: 'await node.stop();\nawait place.remove();',
-      tells: ['a'],
+      expected: ['a'],
     },
     ORM_PROGRAM,
     ORM_PROGRAM,
@@ -70,8 +70,8 @@ export const SQLITE_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
         "'./data/a'": "place.directory + '/a'",
         'await restoreNode': 'const restored = await restoreNode',
       },
-      after: 'await place.remove();\nexport const told = [...restored.groups.keys()];',
-      tells: ['sqlite'],
+      after: 'await place.remove();\nexport const observed = [...restored.groups.keys()];',
+      expected: ['sqlite'],
     },
   ],
   'docs/tutorial-sqlite.md': [
@@ -92,8 +92,8 @@ export const SQLITE_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
         'console.log(': 'void (',
         'directory: `./data/': 'directory: place.directory + `/',
       },
-      after: "export const told = (await client.execute('SELECT 7')).values.flat();\nawait node.stop();\nawait place.remove();",
-      tells: [7],
+      after: "export const observed = (await client.execute('SELECT 7')).values.flat();\nawait node.stop();\nawait place.remove();",
+      expected: [7],
     },
     {
       before: [
@@ -124,13 +124,13 @@ export const SQLITE_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
         "await once(server, 'listening');",
         "const url = 'http://127.0.0.1:' + (server.address() as AddressInfo).port;",
         'const send = async (method: string, path: string) => (await fetch(url + path, { method })).json();',
-        "export const told = [await send('PUT', '/12A/ada'), await send('PUT', '/12A/ben'), await send('GET', '/')];",
+        "export const observed = [await send('PUT', '/12A/ada'), await send('PUT', '/12A/ben'), await send('GET', '/')];",
         'server.close();',
         'server.closeAllConnections();',
         'await node.stop();',
         'await place.remove();',
       ].join('\n'),
-      tells: [ADAS_SEAT, ADAS_SEAT, [ADAS_SEAT]],
+      expected: [ADAS_SEAT, ADAS_SEAT, [ADAS_SEAT]],
     },
     schemaWith(['seat', 'who', 'meal']),
   ],

@@ -26,11 +26,11 @@ const [b, c] = await Promise.all([start('b'), start('c')]);
 const send = async (method: string) => (await fetch('http://127.0.0.1:' + (server.address() as AddressInfo).port, { method })).text();
 await b.of(counters).add(1, { deadline: 60_000 });
 await counter.total(undefined, { deadline: 60_000 });
-export const told = [await send('POST'), await send('GET')].map((text) => text.replace(/leader: [abc]\\n$/, 'leader: any'));
+export const observed = [await send('POST'), await send('GET')].map((text) => text.replace(/leader: [abc]\\n$/, 'leader: any'));
 server.close();
 await Promise.all([node, b, c].map((one) => one.stop()));
 await place.remove();`,
-  tells: ['total: 2, leader: any', 'total: 2, leader: any'],
+  expected: ['total: 2, leader: any', 'total: 2, leader: any'],
 };
 
 const [DEPLOYMENT = '', NATS_TRANSPORT = ''] = filesOf('docs/tutorial-deployment.md');
@@ -44,7 +44,7 @@ const network = new MemoryNetwork();
 const transportFor = (_self: string) => memoryTransport(network);`;
 
 const DEPLOYMENT_TUTORIAL: readonly Program[] = [
-  { after: "export const told = cluster.playing('learner');", tells: ['a', 'b'] },
+  { after: "export const observed = cluster.playing('learner');", expected: ['a', 'b'] },
   // The last program runs a cluster over this transport.
   {},
   {
@@ -53,19 +53,19 @@ const DEPLOYMENT_TUTORIAL: readonly Program[] = [
       ...DEPLOYMENT_IMPORTS,
       'process.argv[2]': "'c'",
       'directory: `./data/': 'directory: place.directory + `/',
-      'console.log(': 'export const told = (',
+      'console.log(': 'export const observed = (',
       "process.once('SIGINT', () => node.stop().then(() => process.exit(0)));": 'await node.stop();',
     },
     after: 'await place.remove();',
-    tells: 'node c started: acceptor',
+    expected: 'node c started: acceptor',
   },
   {
     before: `import { memoryStorage } from '@synod/core';
 ${IN_MEMORY}
 const nodes = await Promise.all(cluster.nodes.map((self) => startNode({ self, cluster }, transportFor(self), memoryStorage(), counters)));`,
-    replace: { ...DEPLOYMENT_IMPORTS, "console.log('total:', ": 'export const told = (' },
+    replace: { ...DEPLOYMENT_IMPORTS, "console.log('total:', ": 'export const observed = (' },
     after: 'await Promise.all(nodes.map((node) => node.stop()));',
-    tells: 1,
+    expected: 1,
   },
   {
     before: `import { startNode } from '@synod/core';
@@ -77,7 +77,7 @@ ${DEPLOYMENT}
 ${NATS_TRANSPORT.replace('transportFor', 'overNats').replace("'nats://127.0.0.1:4222'", 'nats.url')}`,
     replace: {
       "{ a: 'tcp://127.0.0.1:7121', b: 'tcp://127.0.0.1:7122', c: 'tcp://127.0.0.1:7123' }": 'place.peers',
-      "{ a: 'tcp://127.0.0.1:7221', b: 'tcp://127.0.0.1:7222', c: 'tcp://127.0.0.1:7223' }": 'place.doors',
+      "{ a: 'tcp://127.0.0.1:7221', b: 'tcp://127.0.0.1:7222', c: 'tcp://127.0.0.1:7223' }": 'place.clientEndpoints',
     },
     after: `const add = async (transport: typeof overNats) => {
   const client = await startNode({ self: 'shop', cluster }, transport('shop'), counters);
@@ -86,15 +86,15 @@ ${NATS_TRANSPORT.replace('transportFor', 'overNats').replace("'nats://127.0.0.1:
 const start = (transport: typeof overNats) =>
   Promise.all(cluster.nodes.map((self) => startNode({ self, cluster }, transport(self), fileStorage({ directory: place.directory + '/' + self }), counters)));
 const before = await start(overNats);
-export const told = [await add(overNats)];
+export const observed = [await add(overNats)];
 await Promise.all(before.map((node) => node.stop()));
 const after = await start(transportFor);
-told.push(await add(transportFor));
+observed.push(await add(transportFor));
 await after[0]?.stop();
-told.push(await add(transportFor));
+observed.push(await add(transportFor));
 await Promise.all(after.slice(1).map((node) => node.stop()));
 await place.remove();`,
-    tells: [1, 2, 3],
+    expected: [1, 2, 3],
   },
 ];
 
@@ -105,21 +105,17 @@ const CONNECTION_IMPORT = "import { connection } from './connection.mjs';";
 const BULLMQ_TUTORIAL: readonly Program[] = [
   {},
   {
-    before: `import { onTestFinished } from 'vitest';
-import { Workshop } from '../../redis-store/support/program.js';
-const workshop = await Workshop.open();
-onTestFinished(() => workshop.close());
-const [redisPort, peerPort] = workshop.ports as [number, number];
-const config = workshop.write('one.json', { nodes: [{ id: 'a', address: 'tcp://127.0.0.1:' + peerPort, redis: '127.0.0.1:' + redisPort }] });
-await workshop.program('main.js', '--node', 'a', '--config', config).prints('serves: Redis');
+    before: `import { ProcessCluster } from '../../support/process-cluster.js';
+const store = await ProcessCluster.start({ ids: ['a'] });
+const redisPort = store.clientPort('a');
 ${CONNECTION.replace('[7001, 7002, 7003]', '[redisPort]')}
 ${PRODUCER.replace(CONNECTION_IMPORT, '').replace('<= 300', '<= 1').replace('sleep(200)', 'sleep(0)').replace('console.log(', 'String(')}
 const lines: string[] = [];`,
     replace: { [CONNECTION_IMPORT]: '', 'console.log(': 'void lines.push(' },
     after: `await new Promise((resolve) => worker.once('completed', resolve));
 await worker.close();
-export const told = [...lines, await workshop.cli(redisPort, 'ZCARD', 'bull:invoices:completed')];`,
-    tells: ['wrote the invoice for order 1', '(integer) 1'],
+export const observed = [...lines, await store.call('a', 'ZCARD', 'bull:invoices:completed')];`,
+    expected: ['wrote the invoice for order 1', 1],
   },
   { before: CONNECTION, replace: { [CONNECTION_IMPORT]: 'export const produce = async () => {' }, after: '};' },
 ];
@@ -140,10 +136,10 @@ export const TUTORIALS_PROGRAMS: Readonly<Record<string, readonly Program[]>> = 
         "'tcp://127.0.0.1:7113'": 'endpoints.c',
         'process.argv.slice(2)': "['a', 'zmq']",
         'directory: `./data/': 'directory: place.directory + `/',
-        "console.log('total:', ": 'export const told = (',
+        "console.log('total:', ": 'export const observed = (',
       },
       after: 'await Promise.all([node, ...(await Promise.all(others))].map((one) => one.stop()));\nawait place.remove();',
-      tells: 1,
+      expected: 1,
     },
   ],
   'docs/getting-started.md': [GETTING_STARTED],
@@ -158,9 +154,9 @@ export const TUTORIALS_PROGRAMS: Readonly<Record<string, readonly Program[]>> = 
       replace: { "'synod-home-site'": "'../../../examples/fast-paxos-plugin/dist/index.js'" },
       after: `const [cluster, network] = [colocated(['a', 'b', 'c']), new MemoryNetwork()];
 const nodes = await Promise.all(cluster.nodes.map((self) => startNode({ self, cluster }, memoryTransport(network), memoryStorage(), counters)));
-export const told = await nodes[0]?.of(counters).add(2, { deadline: 60_000 });
+export const observed = await nodes[0]?.of(counters).add(2, { deadline: 60_000 });
 await Promise.all(nodes.map((node) => node.stop()));`,
-      tells: 2,
+      expected: 2,
     },
   ],
   'examples/fast-paxos/README.md': [{ excerptOf: 'examples/fast-paxos/src/far-away.ts' }],

@@ -13,9 +13,9 @@ const evaluate = async (program: string, cwd: string): Promise<string> =>
 export const countImportedFiles = async (directory: string): Promise<number> => {
   const synod = join(directory, 'node_modules', 'synod');
   await evaluate(
-    `import { buildPackages } from '${new URL('scripts/distribution/packages.js', ROOT)}';
+    `import { bundlePackages } from '${new URL('scripts/distribution/packages.js', ROOT)}';
     import { stageSynod } from '${new URL('scripts/stage.js', ROOT)}';
-    stageSynod({ packages: await buildPackages(), to: ${JSON.stringify(synod)} });`,
+    stageSynod({ packages: await bundlePackages(), to: ${JSON.stringify(synod)} });`,
     fileURLToPath(ROOT),
   );
   symlinkSync(fileURLToPath(new URL('node_modules', ROOT)), join(synod, 'node_modules'));

@@ -3,7 +3,7 @@ import { decision } from '../../examples/agents/src/decision.js';
 import { duel } from '../../examples/agents/src/duel.js';
 import { lateLearner } from '../../examples/agents/src/late-learner.js';
 
-/** Without the times, and the spaces of the columns. */
+/** Returns the printed lines without their times and column padding. */
 const linesOf = (play: (write: (line: string) => void) => void): readonly string[] => {
   const lines: string[] = [];
   play((line) =>
@@ -30,7 +30,7 @@ test('a decision takes two phases', () => {
   ]);
 });
 
-test('in a duel nobody votes until one of the rivals leaves', () => {
+test('in a duel, no acceptor votes until one of the proposers stops', () => {
   const lines = linesOf(duel);
   const votes = lines.findIndex((line) => line.includes('accepted'));
   expect(lines.slice(0, votes).filter((line) => line.includes('prepare'))).toEqual([
@@ -43,6 +43,6 @@ test('in a duel nobody votes until one of the rivals leaves', () => {
   expect(lines.slice(votes)).toEqual(['a → p, b, c', 'b → p, a, c', 'c → p, a, b'].map((who) => `${who} accepted 4.p "tea"`));
 });
 
-test('a learner that comes late learns what was chosen', () => {
+test('a learner that starts late learns the chosen value', () => {
   expect(linesOf(lateLearner).at(-1)).toBe('l has learned "tea"');
 });

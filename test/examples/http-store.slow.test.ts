@@ -46,7 +46,7 @@ test('one of two conditional writes of the same version succeeds', async () => {
   expect(await ask(2, 'GET', 'seat')).toMatchObject({ text: winner });
 });
 
-test('a value that is too large is refused, and a method that the store does not know', async () => {
+test('an oversized value and an unknown method are refused', async () => {
   expect(await ask(0, 'PUT', 'large', 'x'.repeat(300_000))).toMatchObject({ status: 413 });
   expect(await ask(0, 'GET', 'large')).toMatchObject({ status: 404 });
   expect(await ask(0, 'POST', 'large', 'x')).toMatchObject({ status: 405 });
@@ -62,7 +62,7 @@ test('a request that is repeated with its id runs once and returns its first res
   expect(await ask(0, 'PUT', 'cart', 'x', { 'idempotency-key': 'two words' })).toMatchObject({ status: 400 });
 });
 
-test('a caller whose service dies in the middle asks another node with the same id, and the change happens once', async () => {
+test('a request whose node stops can be repeated at another node with the same id, and takes effect once', async () => {
   const orders = Array.from({ length: 20 }, (_, i) => ({ key: `order-${i}`, id: { 'idempotency-key': `request-${i}` } }));
   const asked = orders.map(({ key, id }) => ask(2, 'PUT', key, 'paid', id).catch(() => undefined));
   // Some have been answered by then, some were executed and not answered, and some have not arrived.

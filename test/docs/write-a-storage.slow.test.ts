@@ -10,12 +10,12 @@ import { counters } from '../support/counters.js';
 
 storageSuite({ describe, it }, oneFileStorages);
 
-test('a node keeps its state in one file from life to life', async () => {
+test('a node keeps its state in one file across restarts', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'synod-one-file-'));
-  for (let life = 1; life <= 3; life++) {
+  for (let run = 1; run <= 3; run++) {
     const cluster = colocated(['a']);
     const node = await startNode({ self: 'a', cluster }, memoryTransport(new MemoryNetwork()), oneFileStorage({ directory }), counters);
-    expect(await node.of(counters).submit({ add: 2 }, { deadline: 60_000 })).toBe(2 * life);
+    expect(await node.of(counters).submit({ add: 2 }, { deadline: 60_000 })).toBe(2 * run);
     await node.stop();
   }
   rmSync(directory, { recursive: true });

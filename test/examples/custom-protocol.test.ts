@@ -1,6 +1,3 @@
-import { execFile } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
 import {
   counts,
   createNode,
@@ -10,6 +7,7 @@ import {
   memoryStorage,
   memoryTransport,
   OverloadedError,
+  type Part,
   quorums,
   RefusedError,
   topology,
@@ -19,23 +17,22 @@ import type { Message } from '@synod/core/consensus';
 import { filter } from 'rxjs';
 import { expect, test } from 'vitest';
 import { type AtomicRegisterOptions, atomicRegister } from '../../examples/custom-protocol/src/index.js';
-import { Cluster, follow, type Part } from '../core/node/cluster.js';
+import { counters } from '../support/counters.js';
+import { follow } from '../support/follow.js';
+import { VirtualCluster } from '../support/virtual-cluster.js';
 
 const NODES = ['a', 'b', 'c'];
 
-/** Three nodes in virtual time, with a register beside the group of Multi-Paxos that each has. */
+/** Three nodes in virtual time, each with a register and a Multi-Paxos group. */
 const registers = ({ settings = {}, parts = [] }: { settings?: Partial<AtomicRegisterOptions>; parts?: readonly Part[] } = {}) => {
   const config = group('config', atomicRegister<string>(settings), ...parts);
-  const cluster = new Cluster();
-  const start = (self: string) => cluster.add(self, config);
-  for (const self of NODES) start(self);
-  cluster.run(2000);
-  return { cluster, config, start, of: (self: string) => cluster.node(self).of(config) };
+  const cluster = new VirtualCluster({ parts: [counters, config] }).startAll();
+  return { cluster, config, of: (self: string) => cluster.node(self).of(config) };
 };
 
-/** Acceptors that never hear of some messages. */
-const deaf = (hears: (message: Message) => boolean): Part =>
-  decorate('acceptor', (actor) => (mailbox$, context) => actor(mailbox$.pipe(filter(({ message }) => hears(message))), context));
+/** Makes the acceptors drop the messages for which `accepts` returns false. */
+const filterMessages = (accepts: (message: Message) => boolean): Part =>
+  decorate('acceptor', (actor) => (mailbox$, context) => actor(mailbox$.pipe(filter(({ message }) => accepts(message))), context));
 
 test('all nodes read a written value, and undefined before the first write', () => {
   const { cluster, of } = registers();
@@ -50,10 +47,10 @@ test('all nodes read a written value, and undefined before the first write', () 
   expect(read.map(({ value }) => value)).toEqual(['x', 'x', 'x']);
 });
 
-test('it runs beside Multi-Paxos, on the same nodes, transport and log', () => {
+test('the register runs beside Multi-Paxos, on the same nodes, transport and log', () => {
   const { cluster, of } = registers();
   const written = follow(of('b').write$('x'));
-  const added = follow(cluster.client('b').submit$({ add: 2 }));
+  const added = follow(cluster.node('b').of(counters).submit$({ add: 2 }));
   cluster.run(500);
   expect(written.completed).toBe(true);
   expect(added.value).toBe(2);
@@ -64,8 +61,7 @@ test('it runs beside Multi-Paxos, on the same nodes, transport and log', () => {
 
 test('a node outside the topology reads and writes', () => {
   const { cluster, config } = registers();
-  const outside = createNode({ self: 'x', cluster: cluster.topology }, cluster.time(9), memoryTransport(cluster.network), config);
-  follow(outside.start$());
+  const outside = cluster.start('x', { parts: [config] });
   const written = follow(outside.of(config).write$('x'));
   cluster.run(100);
   const read = follow(outside.of(config).read$());
@@ -74,20 +70,20 @@ test('a node outside the topology reads and writes', () => {
 });
 
 test('a written value survives a restart of all nodes', () => {
-  const { cluster, of, start } = registers();
+  const { cluster, of } = registers();
   follow(of('a').write$('x'));
   cluster.run(100);
-  for (const self of NODES) follow(cluster.node(self).stop$());
+  cluster.stop(...NODES);
   cluster.run(100);
-  for (const self of NODES) start(self);
+  for (const self of NODES) cluster.start(self);
   const read = follow(of('b').read$());
   cluster.run(2000);
   expect(read.value).toBe('x');
 });
 
-test('without a quorum, calls are refused when their time is up', () => {
+test('without a quorum, calls are refused at their deadline', () => {
   const { cluster, of } = registers();
-  for (const self of ['b', 'c']) follow(cluster.node(self).stop$());
+  cluster.stop('b', 'c');
   const calls = [follow(of('a').write$('x', { deadline: 300 })), follow(of('a').read$({ deadline: 300 }))];
   cluster.run(299);
   expect(calls.map(({ error }) => error)).toEqual([undefined, undefined]);
@@ -98,9 +94,9 @@ test('without a quorum, calls are refused when their time is up', () => {
   }
 });
 
-test('a write that some may hold is unknown; its retry writes it under the same tag, below what was written since', () => {
+test('a write that may have reached an acceptor has an unknown outcome, and its retry does not overwrite a later write', () => {
   let lost = true;
-  const { cluster, of } = registers({ parts: [deaf(({ kind }) => kind !== 'store' || !lost)] });
+  const { cluster, of } = registers({ parts: [filterMessages(({ kind }) => kind !== 'store' || !lost)] });
   const written = follow(of('a').write$('x', { deadline: 300 }));
   cluster.run(400);
   expect(written.error).toBeInstanceOf(UnknownOutcomeError);
@@ -121,17 +117,17 @@ test('a write that some may hold is unknown; its retry writes it under the same 
 
 test('a stopping node reports pending writes as unknown, and refuses later calls', () => {
   const { cluster, of } = registers();
-  for (const self of ['b', 'c']) follow(cluster.node(self).stop$());
+  cluster.stop('b', 'c');
   const [written, read] = [follow(of('a').write$('x')), follow(of('a').read$())];
   cluster.run(10);
   const client = of('a');
-  follow(cluster.node('a').stop$());
+  cluster.stop('a');
   expect(written.error).toBeInstanceOf(UnknownOutcomeError);
   expect(read.error).toMatchObject({ name: 'StoppedError' });
   expect(follow(client.write$('y')).error).toMatchObject({ name: 'StoppedError' });
 });
 
-test('a value that no frame carries, and a caller too many, are refused', () => {
+test('a value larger than a frame, and a call above the concurrency limit, are refused', () => {
   const { cluster, of } = registers({ settings: { callers: 1 } });
   expect(follow(of('a').write$('x'.repeat(100_000_000))).error).toMatchObject({ name: 'RefusedError', code: 'TOO_LARGE' });
   const calls = [follow(of('a').write$('x')), follow(of('a').write$('y'))];
@@ -140,20 +136,20 @@ test('a value that no frame carries, and a caller too many, are refused', () => 
   expect(calls.map(({ completed }) => completed)).toEqual([true, false]);
 });
 
-test('it takes other quorums than majorities', () => {
+test('the register supports quorums other than majorities', () => {
   const { cluster, of } = registers({ parts: [quorums(counts({ phase1: 1, phase2: 3 }))] });
   follow(of('a').write$('x'));
   cluster.run(100);
-  for (const self of ['b', 'c']) follow(cluster.node(self).stop$());
+  cluster.stop('b', 'c');
   const read = follow(of('a').read$());
   const refused = follow(of('a').write$('y', { deadline: 300 }));
   cluster.run(400);
-  // All hold it, but one alone cannot know that: it writes it back, in vain.
+  // All nodes have the value, but one node cannot know that, so the read waits for a write-back that cannot complete.
   expect(read.completed).toBe(false);
   expect(refused.error).toBeInstanceOf(UnknownOutcomeError);
 });
 
-test('two writes at once on one node have two tags', () => {
+test('two concurrent writes on one node get different tags', () => {
   const { cluster, of } = registers();
   for (const value of ['x', 'y']) follow(of('a').write$(value));
   cluster.run(100);
@@ -168,12 +164,4 @@ test('an invalid configuration is refused before anything starts', () => {
   const cluster = topology({ a: ['coordinator'] });
   const parts = [memoryTransport(new MemoryNetwork()), memoryStorage(), group('config', atomicRegister())];
   expect(() => createNode({ self: 'a', cluster }, ...parts)).toThrow('no node of the topology has the role acceptor');
-});
-
-test('its example passes under every fault, sees what it should, and catches each planted bug', async () => {
-  const program = fileURLToPath(new URL('../../examples/custom-protocol/dist/main.js', import.meta.url));
-  const { stdout } = await promisify(execFile)(process.execPath, [program]);
-  expect(stdout.match(/^seed \d+: passed/gm)).toHaveLength(10);
-  expect(stdout).toMatch(/^read written back: [1-9]\d* times\nwrite overtaken: [1-9]\d* times\n/m);
-  expect(stdout.match(/^\w+: TagOrder does not hold: /gm)).toHaveLength(2);
 });

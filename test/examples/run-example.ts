@@ -1,0 +1,25 @@
+import { fileURLToPath } from 'node:url';
+import { expect, onTestFinished } from 'vitest';
+import { Program } from '../support/program.js';
+
+/** Starts a built program of an example. `path` is the example's name, or a name and a file, such as `custom-actor/simulate.js`. */
+export const startExample = (path: string, ...args: readonly string[]): Program => {
+  const [name, ...file] = path.split('/');
+  const main = fileURLToPath(new URL(`../../examples/${name}/dist/${file.join('/') || 'main.js'}`, import.meta.url));
+  // With extra CA certificates, Node parses its whole trust store at each start. The examples connect only to loopback.
+  const program = new Program([process.execPath, main, ...args], { NODE_EXTRA_CA_CERTS: undefined, FORCE_COLOR: undefined });
+  // On SIGTERM, an example stops its child processes and removes their data.
+  onTestFinished(async () => void (await program.kill('SIGTERM')));
+  return program;
+};
+
+/** Runs an example, asserts that it exits with 0, and returns its stdout. */
+export const outputOf = async (path: string, ...args: readonly string[]): Promise<string> => {
+  const program = startExample(path, ...args);
+  let stdout = '';
+  program.child.stdout?.on('data', (text: string) => {
+    stdout += text;
+  });
+  expect(await program.code, program.output).toBe(0);
+  return stdout;
+};
