@@ -1,5 +1,7 @@
+import { register } from 'node:module';
 import { relative } from 'node:path';
 import { performance } from 'node:perf_hooks';
+import fc from 'fast-check';
 import { type RunnerTestCase, TestRunner } from 'vitest';
 import { append, Journal, readPlan } from '../simulator/src/guards/journal.js';
 import { MutantSwitches } from '../simulator/src/guards/switches.js';
@@ -32,6 +34,9 @@ export default class MutationRunner extends TestRunner {
 
   constructor(...args: ConstructorParameters<typeof TestRunner>) {
     super(...args);
+    if (!('mutantSwitches' in globalThis)) register('../simulator/dist/guards/loader.js', import.meta.url);
+    // A counterexample need not be shrunk.
+    fc.configureGlobal({ endOnFailure: true });
     Object.assign(globalThis, { mutantSwitches: this.#switches });
   }
 
@@ -49,12 +54,15 @@ export default class MutationRunner extends TestRunner {
 
   async runTask(test: RunnerTestCase): Promise<void> {
     const start = elapsedMs();
-    const run = Promise.resolve(TestRunner.getTestFn(test)());
+    const run = (async () => TestRunner.getTestFn(test)())();
     let timer: NodeJS.Timeout | undefined;
     const timeout = new Promise((_, reject) => {
       if (this.#timeoutMs !== undefined) timer = setTimeout(() => reject(new Error('the test does not terminate')), this.#timeoutMs);
     });
-    await Promise.race([run, timeout]).finally(() => clearTimeout(timer));
+    // Vitest would spend much longer on a diff and a stack trace of the real error than on the test.
+    await Promise.race([run, timeout])
+      .catch(() => Promise.reject(RUN_AGAIN[0]))
+      .finally(() => clearTimeout(timer));
     this.#lastRunMs = elapsedMs() - start;
   }
 

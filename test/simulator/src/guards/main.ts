@@ -22,7 +22,7 @@ const HELP = `npm run guards -- --in PATHS [options]
 
 Mutation testing: makes one small change to the sources at a time, and lists the changes (mutants) that no test detects.
 A mutant forces a condition, drops an argument of Math.min or Math.max, swaps < and <=, drops a + 1 or - 1, or removes a statement.
-Only code that runs in the test's own process is mutated.
+The packages must be built. Only code that runs in the test's own thread is mutated.
 
   --in PATHS          comma-separated source files or folders, such as packages/core/src/consensus/multi-paxos/acceptor
   --tests PATHS       comma-separated test files or folders, run in this order, so put the fastest first. Folders exclude *.e2e.test.ts
@@ -72,10 +72,20 @@ const testFolderOf = (source: string): string => {
   return folders.findLast((folder) => existsSync(join(ROOT, folder))) ?? join('test', name);
 };
 
-/** Runs Vitest. Resolves to false if it made no progress for `timeoutMs` and was killed. Rejects if a test file cannot be loaded. */
+/** Runs Vitest. Resolves to false if a mutant blocked it for `timeoutMs`. Rejects if a test file cannot be loaded. */
 const runVitest = (planFile: string, { tests, journal }: Plan, timeoutMs: number): Promise<boolean> =>
   new Promise((resolve, reject) => {
-    const args = ['node_modules/vitest/vitest.mjs', 'run', '--config', 'test/guards.config.ts', '--reporter', 'minimal', ...tests];
+    const args = [
+      'node_modules/vitest/vitest.mjs',
+      'run',
+      '--mode',
+      'built',
+      '--config',
+      'test/guards.config.ts',
+      '--reporter',
+      'minimal',
+      ...tests,
+    ];
     // One worker, because the runner tracks which mutants are still alive.
     const env = { ...process.env, SYNOD_MUTATION_PLAN: planFile, VITEST_MAX_WORKERS: '1', NO_COLOR: '1' };
     const child = spawn(process.execPath, args, { cwd: ROOT, stdio: ['ignore', 'ignore', 'pipe'], env, detached: true });
@@ -91,7 +101,8 @@ const runVitest = (planFile: string, { tests, journal }: Plan, timeoutMs: number
     });
     const startedAt = Date.now();
     const watchdog = setInterval(() => {
-      if (Date.now() - Math.max(startedAt, statSync(journal).mtimeMs) > timeoutMs) killProcessGroup();
+      const isStalled = Date.now() - Math.max(startedAt, statSync(journal).mtimeMs) > timeoutMs;
+      if (isStalled && 'trying' in (new Journal(journal).last ?? {})) killProcessGroup();
     }, 1000);
     child.on('error', reject);
     child.on('close', (_, signal) => {
