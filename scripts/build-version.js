@@ -1,6 +1,6 @@
 /**
- * What tells builds apart whose packages have the same version: `0.1.0+20261222T1430.ab12cd3` is of a commit from then (UTC), and of sources with that
- * digest. All who build the same sources get the same digest, with git or without.
+ * Identifies builds whose packages have the same version: `0.1.0+20261222T1430.ab12cd3` has the commit time (UTC) and a digest of the sources.
+ * The same sources give the same digest, with or without git.
  */
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -8,11 +8,11 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageNames, readPackage, root } from './packages.js';
 
-/** What `git archive` writes there, as for whoever installs from GitHub: seconds since 1970. Otherwise git knows. */
+/** Returns the commit time in seconds since 1970: from the file that `git archive` fills in, as in an install from GitHub, or else from git. */
 const committed = () => {
   const [, archived] = /^(\d+)\s*$/.exec(readFileSync(join(root, 'scripts/committed.txt'), 'utf8')) ?? [];
   if (archived !== undefined) return Number(archived);
-  // Within another repository, git would tell of that.
+  // Inside another repository, git would report that repository's commit.
   if (!existsSync(join(root, '.git'))) return undefined;
   try {
     const options = { cwd: root, encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] };

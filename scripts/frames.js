@@ -6,7 +6,7 @@ const LASTS = 10_000;
 /** ms of a frame at 60 frames a second. */
 const FRAME = 1000 / 60;
 
-/** Somebody proposes every two seconds of real time, so that there is always something on its way. */
+/** A client proposes every two seconds of real time, so that messages are always in flight. */
 const scene = {
   protocol: 'multi-paxos',
   nodes: 7,

@@ -13,7 +13,7 @@ const folder = join(root, 'packages/playground');
 /** What pages run. `NAME.css` is its style. */
 const PAGES = { page: 'src/page/main.tsx', regions: 'src/regions/main.tsx' };
 
-/** What workers run, by the name under which pages find it, besides the nodes of each protocol. It is loaded once somebody needs it. */
+/** The entry points of the workers by name, besides one worker for each protocol. Pages load them on demand. */
 const WORKERS = {
   program: 'src/welcome/worker.ts',
   traces: 'src/traces/worker.ts',

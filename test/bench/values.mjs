@@ -9,11 +9,11 @@ const load = (path) => import(pathToFileURL(resolve(process.argv[2] ?? '.', 'pac
 const core = await load('index.js');
 const { Replica } = await load('replication/replica.js');
 const { barrierEntry, emptyEntry, EntryType, NEWEST_FORMAT } = await load('replication/log/entry.js').catch(() =>
-  // Its place in earlier releases.
+  // Its path in earlier releases.
   load('replication/entry.js'),
 );
 
-/** Of the main thread: the garbage collector's own threads do not hold up a node. */
+/** Returns the CPU time of the main thread. The garbage collector's threads do not delay a node. */
 const cpuMicroseconds = () => Number.parseInt(readFileSync('/proc/thread-self/schedstat', 'utf8'), 10) / 1000;
 const report = (what, amount, unit) => console.log(`${what.padEnd(52)} ${amount.toFixed(2).padStart(10)} ${unit}`);
 const measure = (times, run) => {

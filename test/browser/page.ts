@@ -12,12 +12,14 @@ import { builtPlayground } from './site.js';
 const PATH = '/some/folder/';
 const TYPES: Readonly<Record<string, string>> = { '.html': 'text/html', '.js': 'text/javascript', '.css': 'text/css' };
 
+/** The headless shell comes first, because it opens a page in a fraction of the CPU time. */
+const BROWSERS = ['chromium-headless-shell', 'chromium', 'chromium-browser', 'google-chrome'];
+
 /** Returns the browser that `SYNOD_BROWSER` names, or one on PATH. */
-const findBrowser = (): string | undefined =>
-  process.env.SYNOD_BROWSER ?? ['chromium', 'chromium-browser', 'google-chrome'].map(findProgram).find((path) => path !== undefined);
+const findBrowser = (): string | undefined => process.env.SYNOD_BROWSER ?? BROWSERS.map(findProgram).find((path) => path !== undefined);
 
 const browserPath = (): string => {
-  if (findBrowser() === undefined) installServer('chromium');
+  if (findBrowser() === undefined) installServer('chromium-headless-shell');
   const path = findBrowser();
   if (path === undefined)
     throw new Error('No browser was found. Install Chromium, or set SYNOD_BROWSER to the path of a compatible browser.');

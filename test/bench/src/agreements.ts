@@ -1,7 +1,7 @@
 import type { ConsensusSettings } from '../../../packages/redis-store/dist/config.js';
 import { PROTOCOLS } from '../../../packages/redis-store/dist/protocol-name.js';
 
-/** By what the nodes of a bench agree: a protocol, or one whose leaders have leases. */
+/** The protocol of a benchmark's nodes, optionally with leader leases. */
 export const BENCH_PROTOCOLS = [...PROTOCOLS, 'multi-paxos-leases'] as const;
 export type BenchProtocol = (typeof BENCH_PROTOCOLS)[number];
 

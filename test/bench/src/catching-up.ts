@@ -4,14 +4,14 @@ import type { TrialStore } from '../../../packages/redis-store/dist/cluster/thro
 import { fill } from './filling.js';
 import { CLIENTS, rateOf, type WritingOptions, withWrittenStore } from './written-store.js';
 
-/** Of a value that the node misses. */
+/** The size of each value that the node misses. */
 const VALUE_BYTES = 4096;
-/** Seconds after which a node that has not caught up is given up. */
-const PATIENCE = 600;
-/** The part of `megabytes` that it had to begin with: what it is sent is not only what it misses. */
+/** The timeout for catching up, in seconds. */
+const TIMEOUT_SECONDS = 600;
+/** The fraction of `megabytes` that the node already has, because it may be sent more than it missed. */
 const HAD = 0.05;
 
-/** How long a node takes that was away while so many MB were written, and what 64 clients notice who go on writing. */
+/** Measures how long a node takes to catch up on `megabytes` of missed writes, and the effect on 64 clients that keep writing. */
 export const measureCatchingUp = (megabytes: number, options: WritingOptions): Promise<string> =>
   withWrittenStore(options, async ({ store, leader, other, port, write, writeDuring }) => {
     const { seconds, warmup } = options;
@@ -34,11 +34,11 @@ const catchUp = async (store: TrialStore, id: string, leader: string): Promise<v
   const began = performance.now();
   await store.start(id);
   const appliedOf = async (node: string): Promise<number | undefined> => (await fetchInfo(store.redisAddresses.get(node)!))?.applied;
-  while (performance.now() - began < 1000 * PATIENCE) {
+  while (performance.now() - began < 1000 * TIMEOUT_SECONDS) {
     const goal = await appliedOf(leader);
     const applied = await appliedOf(id);
     if (goal !== undefined && applied !== undefined && applied >= goal) return;
     await sleep(50);
   }
-  throw new Error(`node ${id} has not caught up within ${PATIENCE} s: ${store.lastOutput().join('; ')}`);
+  throw new Error(`node ${id} has not caught up within ${TIMEOUT_SECONDS} s: ${store.lastOutput().join('; ')}`);
 };

@@ -1,14 +1,14 @@
-/** So many clients at a time, each sending its next command when the last is answered. */
+/** A closed-loop load: each client sends its next command when the previous one is answered. */
 export interface Load {
   readonly clients: number;
   readonly seconds: number;
-  /** After so many it ends earlier; unlimited unless given. */
+  /** The run ends early after this many commands. Default: unlimited. */
   readonly commands?: number;
-  /** Of a value. */
+  /** The size of a value. */
   readonly bytes: number;
-  /** The part of commands that only read: 0 to 1. */
+  /** The fraction of commands that are reads, from 0 to 1. */
   readonly reads: number;
-  /** What all commands are of; a thousand keys in turn unless given. */
+  /** The key of all commands. Default: a thousand keys in turn. */
   readonly key?: string;
   /** The number of keys that are used in turn, if `key` is not given. */
   readonly keys?: number;
@@ -22,7 +22,7 @@ export interface Measured {
   readonly longestMs: number;
 }
 
-/** What is measured: one command, done when it is answered. */
+/** The system under test. Each call completes when its command is answered. */
 export interface Target {
   put(key: string): Promise<unknown>;
   get(key: string): Promise<unknown>;
@@ -34,7 +34,7 @@ const KEYS = 1_000;
 export const closedLoop = async (load: Load, targets: readonly Target[]): Promise<Measured> => {
   const times: number[] = [];
   let sent = 0;
-  // Every k-th command reads, spread evenly: no chance in a measurement.
+  // Every k-th command is a read, so that measurements involve no randomness.
   const reading = (n: number): boolean => Math.floor((n + 1) * load.reads) > Math.floor(n * load.reads);
   const start = performance.now();
   const end = start + load.seconds * 1000;

@@ -10,7 +10,7 @@ import type { BenchTransport } from './options.js';
 import { type Row, rowOf } from './report.js';
 import { WorkerProcess } from './worker-process.js';
 
-/** Over which parts a contender runs. */
+/** The transport and the storage of a contender. */
 export interface Parts {
   readonly transport: BenchTransport;
   readonly storage: StorageName;
@@ -22,18 +22,18 @@ export interface StoreParts extends Parts {
 }
 
 export interface Setting {
-  /** Its own. */
+  /** The contender's own data directory. */
   readonly directory: string;
-  /** Of a value. */
+  /** The size of a value. */
   readonly bytes: number;
 }
 
-/** What replicates and is measured: four processes, or one that is all four. */
+/** A replicated system under test: four processes, or one that runs all four roles. */
 export class Contender {
   private constructor(
     readonly name: string,
     readonly parts: Parts | StoreParts,
-    /** Also those that only help: the last is the one that drives. */
+    /** All its processes. The last one generates the load. */
     private readonly workers: readonly WorkerProcess[],
     private readonly nats?: NatsServer,
   ) {}
@@ -51,7 +51,7 @@ export class Contender {
     return new Contender('synod', parts, [...keepers, await WorkerProcess.start({ role: 'synod client', config, bytes })], nats);
   }
 
-  /** The yardstick of a deployment: in one process for `memory`, else over ZeroMQ; and with a log unless the storage is memory. */
+  /** Starts the baseline of a deployment: in one process for `memory` and otherwise over ZeroMQ, with a log unless the storage is memory. */
   static async bareLoop({ transport, storage }: Parts, { directory, bytes }: Setting): Promise<Contender> {
     mkdirSync(directory, { recursive: true });
     const bare: BareLoop = { bytes, ...(storage !== 'memory' && { directory }) };
@@ -74,7 +74,7 @@ export class Contender {
     await Promise.all([...this.workers, ...(this.nats === undefined ? [] : [this.nats])].map((each) => each.stop()));
   }
 
-  /** Of its own processes; a NATS server's is not counted. */
+  /** Returns the usage of the contender's own processes, without a NATS server's. */
   async #cpu(): Promise<number> {
     const usages = await Promise.all(this.workers.map((worker) => worker.usage()));
     return usages.reduce((sum, { cpuMicroseconds }) => sum + cpuMicroseconds, 0);

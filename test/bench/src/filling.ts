@@ -6,16 +6,16 @@ import type { BenchOptions } from './options.js';
 
 export type StoreOptions = Pick<BenchOptions, 'protocols' | 'transports' | 'storages' | 'directory' | 'bytes'>;
 
-/** A store by the first of each of these. */
+/** The options of a store, which uses the first entry of each list. */
 export const createStore = ({ protocols, transports, storages, directory }: StoreOptions): Promise<TrialStore> => {
   const transport = transports[0] as TransportName;
   return TrialStore.create({ ...agreementOf(protocols[0]!), transport, storage: storages[0]!, within: directory }, () => {});
 };
 
-/** Commands under way while a store is filled, and the keys and bytes that one of them writes, at most. */
+/** The commands in flight while a store is filled, and the max keys and bytes of one command. */
 const FILL = { commands: 10, keys: 500, bytes: 1_000_000 };
 
-/** Writes each of so many keys so many `times`. */
+/** Writes each of `keys` keys `times` times. */
 export const fill = async (port: number, keys: number, bytes: number, times = 1): Promise<void> => {
   const redis = oneShotClient({ host: '127.0.0.1', port });
   const value = 'x'.repeat(bytes);

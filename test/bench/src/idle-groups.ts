@@ -2,18 +2,18 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { freePorts } from '../../../packages/redis-store/dist/cluster/reserve-ports.js';
 import { WorkerProcess } from './worker-process.js';
 
-/** s until groups that were asked for something are quite at rest: their last epochs begin after half a minute. */
+/** The seconds until used groups have fully quiesced: their last epochs start after half a minute. */
 const SETTLES = 45;
-/** s of load before a command is measured, and while it is. */
+/** The seconds of load for the warm-up, and for the measurement. */
 const LOADED = 10;
-/** Heartbeats a second, for each group, below which the groups are at rest: one that is not has 20. */
+/** Groups have quiesced below this many heartbeats per second and group. An active group sends 20. */
 const AT_REST = 0.1;
 
-/** Callers at one of the nodes, who use all groups in turn. */
+/** The number of callers at one node. They use all groups in turn. */
 const CALLERS = 512;
 
 /**
- * What groups cost that nobody asks for anything, and then what a command costs: three nodes, each a process, over TCP and without disks.
+ * Measures the cost of idle groups, and then the cost of a command, on three node processes over TCP and without disks.
  */
 export const measureIdleGroups = async (groups: number, seconds: number): Promise<string> => {
   const nodes = await startNodes(groups);
@@ -33,7 +33,7 @@ export const measureIdleGroups = async (groups: number, seconds: number): Promis
   return `${groups} groups on three nodes: each had executed a command after ${costs[0]?.seconds.toFixed(1)} s, and ${rest}; idle they take ${share.toFixed(1)} % of a core, and ${Math.round(bytes / 1000)} kB for each group and node; led by ${costs.map(({ leads }) => leads).join(', ')}; with ${CALLERS} callers a command takes ${command.toFixed(0)} µs of CPU time`;
 };
 
-/** µs of CPU time that a command takes at all three nodes together, if callers use so many groups in turn. */
+/** Returns the CPU time of a command on all three nodes together, in µs, when callers use the groups in turn. */
 export const commandCost = async (groups: number, seconds: number): Promise<number> => {
   const nodes = await startNodes(groups);
   return costOf(nodes, seconds).finally(() => Promise.all(nodes.map((node) => node.stop())));
@@ -54,7 +54,7 @@ const costOf = async (nodes: readonly WorkerProcess[], seconds: number): Promise
 
 const cpuOf = (nodes: readonly WorkerProcess[]): Promise<number> => sumOf(nodes, async (node) => (await node.usage()).cpuMicroseconds);
 
-/** s after which the groups were at rest; undefined if they were not in time. */
+/** Returns the seconds until the groups quiesced, or undefined on timeout. */
 const restedAfter = async (nodes: readonly WorkerProcess[], groups: number, since: () => number): Promise<number | undefined> => {
   const heartbeats = (): Promise<number> => sumOf(nodes, (node) => node.heartbeats());
   for (let before = await heartbeats(); since() < SETTLES; ) {

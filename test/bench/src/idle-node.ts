@@ -18,8 +18,8 @@ import { tap } from 'rxjs';
 import type { Target } from './closed-loop.js';
 
 const IDS = ['a', 'b', 'c'] as const;
-/** On a busy machine. */
-const PATIENT = { deadline: 60_000 };
+/** Long enough for a busy machine. */
+const LONG_DEADLINE = { deadline: 60_000 };
 
 /** One of three nodes that have many groups. */
 export interface IdleNodeOptions {
@@ -29,20 +29,20 @@ export interface IdleNodeOptions {
 }
 
 export interface IdleNode {
-  /** Commands for one group after the other. */
+  /** Sends commands to the groups in turn. */
   readonly target: Target;
-  /** How many heartbeats the leaders on it were to send: those of groups at rest send one in a minute. */
+  /** Returns how many heartbeats its leaders have scheduled. A quiesced group sends one per minute. */
   heartbeats(): number;
   /** Collects all garbage first. */
   cost(): IdleCost;
 }
 
 export interface IdleCost {
-  /** s from when its start began until it ran and, at the first node, each group had executed a command. */
+  /** The seconds from the start until the node ran and, on the first node, every group had executed a command. */
   readonly seconds: number;
   /** How many groups it leads. */
   readonly leads: number;
-  /** What lives in its memory, in V8's heap and outside, besides the program. */
+  /** The live memory in V8's heap and outside it, without the program's code. */
   readonly bytes: number;
 }
 
@@ -72,7 +72,7 @@ export const startIdleNode = async ({ index, ports, groups }: IdleNodeOptions): 
   let next = 0;
   const client = () => all[next++ % all.length] as (typeof all)[number];
   return {
-    target: { put: () => client().submit(0, PATIENT), get: () => client().query(0, PATIENT) },
+    target: { put: () => client().submit(0, LONG_DEADLINE), get: () => client().query(0, LONG_DEADLINE) },
     heartbeats: () => heartbeats,
     cost: () => {
       const bytes = collect() - before;
@@ -81,7 +81,7 @@ export const startIdleNode = async ({ index, ports, groups }: IdleNodeOptions): 
   };
 };
 
-/** Collects all garbage, and tells how many bytes are left. */
+/** Collects all garbage, and returns the bytes that remain in use. */
 const collector = (): (() => number) => {
   setFlagsFromString('--expose-gc');
   const collect = runInNewContext('gc') as () => void;

@@ -22,13 +22,13 @@ import { measureSqlite } from './sqlite/measure.js';
 import { measureSqliteData } from './sqlite/measure-data.js';
 import { measureThreads } from './threads/measure.js';
 
-/** What is measured in turn with others. */
+/** A contender, which is measured in turn with the others. */
 interface Measurable {
   run(load: Load): Promise<Row>;
   stop(): Promise<void>;
 }
 
-/** Starts contenders one after the other, in directories of their own, and hands each to `add`; how they are compared. */
+/** Starts the contenders in sequence, each in its own directory, and passes each to `add`. Returns the function that compares them. */
 type Start = (add: (contender: Measurable) => void, directory: (name: string) => string) => Promise<Compare>;
 
 type Compare = (rounds: readonly Round[]) => readonly Comparison[];
@@ -41,7 +41,7 @@ const textOf = ({ transport, storage }: Parts): string => `${transport}-${storag
 const deploymentsOf = ({ protocols, transports, storages }: BenchOptions): readonly StoreParts[] =>
   protocols.flatMap((protocol) => transports.flatMap((transport) => storages.map((storage) => ({ protocol, transport, storage }))));
 
-/** Callers in one process, beside the bare loop. */
+/** Callers in one process, compared with the bare loop. */
 const callers =
   (options: BenchOptions): Start =>
   async (add, directory) => {
@@ -56,7 +56,7 @@ const callers =
     return (rounds) => compare(rounds, [...yardsticks, ...names.map(() => undefined)]);
   };
 
-/** Connections from a process of their own, beside what else is on this machine. */
+/** Connections from a separate process, compared with the installed rivals. */
 const connections =
   (options: BenchOptions): Start =>
   async (add, directory) => {

@@ -101,38 +101,38 @@ export const BENCH_TRANSPORTS = ['memory', ...TRANSPORTS] as const;
 export type BenchTransport = (typeof BENCH_TRANSPORTS)[number];
 
 export interface BenchOptions {
-  /** What stands out is measured, and nothing else. */
+  /** Runs only the overview. */
   readonly overview: boolean;
-  /** Defined if these count-based checks run, and nothing else. */
+  /** If set, runs only these count-based checks. */
   readonly counts: readonly CheckName[] | undefined;
   readonly clients: readonly number[];
-  /** Undefined if callers in a process are measured, and no connections. */
+  /** The numbers of connections. If unset, the benchmark uses callers within a process. */
   readonly connections: readonly number[] | undefined;
-  /** What connections are measured beside. */
+  /** The rivals for `connections`. */
   readonly against: readonly Rival[];
-  /** Defined if idle groups are measured, and nothing else. */
+  /** If set, measures only this many idle groups. */
   readonly groups: number | undefined;
-  /** Defined if a node of a store with so many keys is replaced, and nothing else measured. */
+  /** If set, measures only the replacement of a node in a store with this many keys. */
   readonly replace: number | undefined;
-  /** Defined if a node that was away while so many MB were written catches up, and nothing else is measured. */
+  /** If set, measures only a node that catches up on this many MB. */
   readonly catchUp: number | undefined;
-  /** Defined if stores of so many keys are measured, and nothing else. */
+  /** If set, measures only stores with these numbers of keys. */
   readonly keys: readonly number[] | undefined;
-  /** How often each of these is written. */
+  /** How often each of those keys is written. */
   readonly times: number;
-  /** ms. Defined if clients at nodes that are so far apart are measured, and nothing else. */
+  /** If set, measures only the latency between nodes that are this many ms apart. */
   readonly distance: number | undefined;
-  /** Defined if the work of each process is measured, and nothing else: the numbers of nodes that only take clients. */
+  /** If set, measures only the CPU time of each process, with these numbers of nodes that only serve clients. */
   readonly scale: readonly number[] | undefined;
-  /** Job queues are measured, and nothing else. */
+  /** Measures only job queues. */
   readonly queue: boolean;
-  /** A database at three nodes is measured, and nothing else. */
+  /** Measures only a SQLite database on three nodes. */
   readonly sqlite: boolean;
-  /** The same with so many MB in it. */
+  /** If set, measures only a SQLite database of this many MB. */
   readonly sqliteData: number | undefined;
-  /** Defined if a node with so many threads is measured, and nothing else. */
+  /** If set, measures only a node with this many threads. */
   readonly threads: number | undefined;
-  /** What the recorder costs is measured, and nothing else. */
+  /** Measures only the cost of the recorder. */
   readonly recorder: boolean;
   readonly seconds: number;
   readonly warmup: number;
@@ -190,8 +190,8 @@ type Texts = Readonly<
   readonly transport?: string;
 };
 
-/** A process has no more files than some ten thousands. */
-const MOST = { clients: 65_536, connections: 10_000, keys: 100_000_000, scale: 20 };
+/** Upper limits. That of connections follows from the limit on open files. */
+const MAX = { clients: 65_536, connections: 10_000, keys: 100_000_000, scale: 20 };
 
 /** Throws `UsageError`. */
 export const parseBenchOptions = (
@@ -202,8 +202,8 @@ export const parseBenchOptions = (
     text: string,
     allowed: readonly T[],
   ): readonly T[] => text.split(',').map((each) => choiceFrom(name, each, allowed));
-  const counts = (name: keyof typeof MOST, text: string): readonly number[] =>
-    text.split(',').map((count) => wholeNumberFrom(name, count, 1, MOST[name]));
+  const counts = (name: keyof typeof MAX, text: string): readonly number[] =>
+    text.split(',').map((count) => wholeNumberFrom(name, count, 1, MAX[name]));
   const ofProcesses =
     given.connections ?? given.replace ?? given['catch-up'] ?? given.keys ?? given.scale ?? (given.queue ? '' : undefined);
   const protocols = choices('protocol', given.protocol, BENCH_PROTOCOLS);

@@ -7,7 +7,7 @@ import { commandCost } from './idle-groups.js';
 import type { BenchOptions } from './options.js';
 import type { Row } from './report.js';
 
-/** Commands of a lone client after a start. */
+/** The number of commands that a single client sends right after the start. */
 const FIRST = 1_500;
 const NODES = 3;
 const MEGABYTE = 1_000_000;
@@ -17,18 +17,18 @@ const STORE: StoreParts = { protocol: 'multi-paxos', transport: 'tcp', storage: 
 
 type Options = Pick<BenchOptions, 'seconds' | 'warmup' | 'pairs' | 'directory'>;
 
-/** What stands out of all that can be measured, each in a few seconds: of the store, and of many groups. One line for each. */
-export const measureOverview = async (options: Options, tell: (line: string) => void): Promise<void> => {
+/** Prints one line for each headline figure of the store and of many groups. Each takes a few seconds. */
+export const measureOverview = async (options: Options, print: (line: string) => void): Promise<void> => {
   mkdirSync(resolve(options.directory), { recursive: true });
   const directory = mkdtempSync(join(resolve(options.directory), 'bench-'));
   try {
     const one: Load = { clients: 1, seconds: options.seconds, bytes: 64, reads: 0 };
-    tell(`one client, its first ${FIRST} writes after a start: ${await withStore(join(directory, 'cold'), 64, first(one))}`);
-    tell(`one client, once the nodes are warm: ${await besideBareLoop(directory, one, options)}`);
+    print(`one client, its first ${FIRST} writes after a start: ${await withStore(join(directory, 'cold'), 64, first(one))}`);
+    print(`one client, once the nodes are warm: ${await besideBareLoop(directory, one, options)}`);
     const large = { ...one, clients: 4, bytes: MEGABYTE };
-    tell(`4 clients, values of 1 MB: ${await withStore(join(directory, 'large'), MEGABYTE, warm(large, options))}`);
+    print(`4 clients, values of 1 MB: ${await withStore(join(directory, 'large'), MEGABYTE, warm(large, options))}`);
     const [few, many] = [await commandCost(GROUPS[0], options.seconds), await commandCost(GROUPS[1], options.seconds)];
-    tell(
+    print(
       `512 callers: ${few.toFixed(0)} µs of CPU time a command with ${GROUPS[0]} groups, ${many.toFixed(0)} µs with ${GROUPS[1]}, ${times(many, few)}`,
     );
   } finally {
@@ -60,7 +60,7 @@ const warm =
     return `${row.opsPerSecond.toFixed(0)} writes a second, ${costOf(row)}`;
   };
 
-/** In turn, since a machine's speed changes from minute to minute. */
+/** Alternates the measurements, since a machine's speed changes from minute to minute. */
 const besideBareLoop = async (directory: string, load: Load, { warmup, pairs }: Options): Promise<string> => {
   const parts = { ...STORE, transport: 'zmq' } as const;
   const contenders = [
@@ -73,11 +73,11 @@ const besideBareLoop = async (directory: string, load: Load, { warmup, pairs }: 
     while (rounds.length < pairs) rounds.push([await contenders[0].run(load), await contenders[1].run(load)]);
     const median = (key: 'p50ms' | 'p99ms', of: 0 | 1): number =>
       rounds.map((round) => round[of][key]).toSorted((a, b) => a - b)[rounds.length >> 1]!;
-    const told = (['p50ms', 'p99ms'] as const).map((key) => {
+    const figures = (['p50ms', 'p99ms'] as const).map((key) => {
       const [store, bare] = [median(key, 0), median(key, 1)];
       return `${key.slice(0, 3)} ${store.toFixed(2)} ms, ${times(store, bare)} the bare loop`;
     });
-    return told.join('; ');
+    return figures.join('; ');
   } finally {
     await Promise.all(contenders.map((each) => each.stop()));
   }

@@ -7,7 +7,7 @@ import type { DistantNode } from './distance/node.js';
 import type { IdleCost, IdleNodeOptions } from './idle-node.js';
 import type { SqliteNodeOptions, SqliteTask } from './sqlite/node.js';
 
-/** What a process of the bench is to be; its first message. */
+/** The role of a worker process, which is its first message. */
 export type Assignment =
   | { readonly role: 'synod node'; readonly config: KvConfig; readonly id: string }
   | { readonly role: 'synod client'; readonly config: KvConfig; readonly bytes: number }
@@ -18,7 +18,7 @@ export type Assignment =
       readonly directory: string;
       readonly bytes: number;
     }
-  /** Clients of what listens at this port. */
+  /** Clients of the server at this port. */
   | { readonly role: 'connections'; readonly language: Language; readonly port: number; readonly bytes: number }
   | { readonly role: 'idle node'; readonly options: IdleNodeOptions }
   /** A node and its client, away from the others. */
@@ -28,7 +28,7 @@ export type Assignment =
   | { readonly role: 'bare process'; readonly bare: BareLoop; readonly id: number }
   | { readonly role: 'bare loop in one process'; readonly bare: BareLoop };
 
-/** `heartbeats` and `idle cost`: to an idle node. Tasks: to one with SQLite. */
+/** `heartbeats` and `idle cost` are for an idle node, and tasks are for a node with SQLite. */
 export type Request = Assignment | { readonly run: Load } | SqliteTask | 'usage' | 'heartbeats' | 'idle cost';
 
 export type Response =
@@ -40,10 +40,10 @@ export type Response =
   | { readonly done: number }
   | { readonly failed: string };
 
-/** What a process has used since it began. */
+/** The resources that a process has used since its start. */
 export interface Usage {
   readonly cpuMicroseconds: number;
   readonly rssBytes: number;
-  /** The most that it has ever been. */
+  /** The peak value. */
   readonly peakBytes: number;
 }

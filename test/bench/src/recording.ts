@@ -14,14 +14,14 @@ import { mustLive, targetOf } from './synod.js';
 
 const IDS = ['a', 'b', 'c'] as const;
 const CLIENTS = 16;
-/** µs between two samples. */
+/** The sampling interval in µs. */
 const EVERY = 200;
 
 type Options = Pick<BenchOptions, 'protocols' | 'storages' | 'seconds' | 'warmup' | 'directory' | 'bytes'>;
 
 /**
- * The part of their processor time that nodes spend on what they trace and record. V8 samples what runs: two runs, one with the recorder and one
- * without, would have to be very long to show so little, and on a machine that does nothing else.
+ * Measures the share of CPU time that nodes spend on tracing and recording, with V8's sampling profiler. Comparing runs with and
+ * without the recorder would need very long runs on an idle machine to show so small a difference.
  */
 export const measureRecording = async (options: Options): Promise<string> => {
   const lines: string[] = [];
@@ -65,7 +65,7 @@ const measured = async (protocol: BenchProtocol, { storages, seconds, warmup, di
   }
 };
 
-/** Of the recorder, and of what traces only for it. */
+/** Returns true for frames of the recorder, and of the tracing that only it needs. */
 const isOfRecorder = ({ url, functionName }: Profiler.ProfileNode['callFrame']): boolean =>
   url.includes('/recorder/') || (url.includes('/actor/') && (functionName === 'rule' || functionName === 'trace'));
 

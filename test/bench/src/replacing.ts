@@ -1,7 +1,7 @@
 import { fill } from './filling.js';
 import { CLIENTS, rateOf, type WritingOptions, withWrittenStore } from './written-store.js';
 
-/** What clients notice while a node that has lost its disk is replaced. */
+/** Measures the effect on clients while a node that has lost its disk is replaced. */
 export const measureReplacing = (keys: number, options: WritingOptions): Promise<string> =>
   withWrittenStore(options, async ({ store, leader, other, port, write, writeDuring }) => {
     const { seconds, warmup, bytes } = options;

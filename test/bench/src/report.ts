@@ -3,21 +3,21 @@ import type { Load, Measured } from './closed-loop.js';
 /** One measurement. */
 export interface Row {
   readonly name: string;
-  /** Of a store; a bare loop has none. */
+  /** The protocol of a store. A bare loop has none. */
   readonly protocol?: string;
   readonly transport: string;
   readonly storage: string;
   readonly clients: number;
-  /** The part of commands that read. */
+  /** The fraction of commands that are reads. */
   readonly reads: number;
   readonly opsPerSecond: number;
   readonly p50ms: number;
   readonly p99ms: number;
-  /** Over all its processes, per command. */
+  /** The CPU time per command, summed over all its processes. */
   readonly cpuMicroseconds: number;
 }
 
-/** What a contender came to under a load. `cpu`: µs of processors that its processes took for all of it. */
+/** Returns a contender's result for a load. `cpu` is the total CPU time of its processes, in µs. */
 export const rowOf = (
   { name, parts }: { readonly name: string; readonly parts: Pick<Row, 'protocol' | 'transport' | 'storage'> },
   { clients, reads }: Pick<Load, 'clients' | 'reads'>,
@@ -33,12 +33,12 @@ export interface Comparison extends Row {
   readonly rounds: number;
   /** Set if the measurement began right after the start, without a warm-up. */
   readonly cold?: true;
-  /** To what it is measured by; none for that itself. */
+  /** The ratio to its baseline. A baseline has none. */
   readonly throughputRatio?: number;
   readonly p50Ratio?: number;
-  /** Its throughput to that of the first contender, if there are several deployments. */
+  /** The ratio of its throughput to that of the first contender, if there are several deployments. */
   readonly toFirst?: number;
-  /** The throughput of the first contender, a store, to its own. */
+  /** The ratio of the store's throughput to this contender's. */
   readonly storeRatio?: number;
 }
 
@@ -54,8 +54,8 @@ const medianRow = (rows: readonly Row[]): Row => {
 };
 
 /**
- * Ratios are taken within a round, since a machine's speed changes from minute to minute, and then their median. `yardsticks`: by
- * contender, which one it is measured by; undefined for that itself.
+ * Takes each ratio within a round, since a machine's speed changes from minute to minute, and then their median. `yardsticks` has the
+ * index of each contender's baseline, or undefined for a baseline.
  */
 export const compare = (rounds: readonly Round[], yardsticks: readonly (number | undefined)[]): readonly Comparison[] => {
   const several = yardsticks.filter((each) => each !== undefined).length > 1;
@@ -70,7 +70,7 @@ export const compare = (rounds: readonly Round[], yardsticks: readonly (number |
   });
 };
 
-/** Each contender beside the first, a store: how many times as much that one does. */
+/** Compares each contender with the first, which is the store. */
 export const compareWithStore = (rounds: readonly Round[]): readonly Comparison[] =>
   rounds[0]!.map((_, i) => ({
     ...medianRow(rounds.map((rows) => rows[i]!)),
@@ -79,12 +79,12 @@ export const compareWithStore = (rounds: readonly Round[]): readonly Comparison[
   }));
 
 const COLUMNS = ['clients', 'reads', 'name', 'protocol', 'over', 'ops/s', 'p50 ms', 'p99 ms', 'CPU µs/op'] as const;
-/** Those of words. */
+/** The columns that contain text. */
 const LEFT = [2, 3, 4];
 /** The rest depends on what is compared. */
 const RATIOS = { callers: ['throughput', 'p50', 'to first'], connections: ['synod to it'] } as const;
 
-/** What the columns mean that do not say it themselves. */
+/** The legend for the columns that need one. */
 const LEGENDS = {
   callers: 'reads: the part of commands that read. The last columns compare the store with the bare loop: ×0.70 is 0.70 times as much.',
   connections:

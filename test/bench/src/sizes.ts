@@ -6,7 +6,7 @@ import { WorkerProcess } from './worker-process.js';
 
 type Options = StoreOptions & Pick<BenchOptions, 'times'>;
 
-/** What so many keys cost: to fill a store with them, to who reads meanwhile, and to a node that starts again. */
+/** Measures a store with this many keys: its write rate, the read latency during the writes, and a node's recovery time. */
 export const measureSize = async (keys: number, options: Options): Promise<string> => {
   const { bytes, times } = options;
   const store = await createStore(options);

@@ -34,7 +34,7 @@ export const mustLive = ({ node }: Pick<StoreNode, 'node'>): void => {
 export const targetOf = async ({ client }: StoreNode, bytes: number): Promise<Target> => {
   const value = 'x'.repeat(bytes);
   const [set, get] = [STORE_COMMANDS.get('SET')!, STORE_COMMANDS.get('GET')!];
-  // The first command waits for a leader, on a busy machine for long.
+  // The first command waits for an election, which takes long on a busy machine.
   await client.submit([{ command: set, args: ['warm', value] }], { deadline: 30_000 });
   return {
     put: (key) => client.submit([{ command: set, args: [key, value] }]),

@@ -9,7 +9,7 @@ import type { SqliteTask } from './sqlite/node.js';
 
 const WORKER = fileURLToPath(new URL('./worker.js', import.meta.url));
 
-/** One process of the bench, seen from the process that conducts it. */
+/** The main process's handle on a worker process. */
 export class WorkerProcess {
   readonly #child: ChildProcess = fork(WORKER, {
     execArgv: [...process.execArgv, ...NODE_FLAGS],
@@ -37,21 +37,21 @@ export class WorkerProcess {
     throw new Error(`${this.role} answered ${JSON.stringify(response)} to a question`);
   }
 
-  /** Of an idle node. */
+  /** Only for an idle node. */
   async heartbeats(): Promise<number> {
     const response = await this.#ask('heartbeats');
     if (typeof response === 'object' && 'heartbeats' in response) return response.heartbeats;
     throw new Error(`${this.role} answered ${JSON.stringify(response)} to a question`);
   }
 
-  /** Of an idle node. */
+  /** Only for an idle node. */
   async idleCost(): Promise<IdleCost> {
     const response = await this.#ask('idle cost');
     if (typeof response === 'object' && 'idleCost' in response) return response.idleCost;
     throw new Error(`${this.role} answered ${JSON.stringify(response)} to a question`);
   }
 
-  /** By a node with SQLite. */
+  /** Only for a node with SQLite. */
   async do(task: SqliteTask): Promise<number> {
     const response = await this.#ask(task);
     if (typeof response === 'object' && 'done' in response) return response.done;

@@ -3,21 +3,21 @@ import type { IdleNode } from './idle-node.js';
 import type { Assignment, Request, Response } from './protocol.js';
 import type { SqliteNode } from './sqlite/node.js';
 
-/** A process of the bench: it is told its role, says `ready`, and then runs loads and tells what it has used. */
-const tell = (response: Response): void => {
+/** A worker process. It receives its role, replies `ready`, and then runs loads and reports its resource usage. */
+const reply = (response: Response): void => {
   process.send?.(response);
 };
 
-/** Of a server that does not answer its words say enough; of a mistake in this program, where it is. */
+/** Returns true for a programming error, whose stack is reported. For an unresponsive server, the message is enough. */
 const isMistake = (error: Error): boolean => [TypeError, ReferenceError, RangeError].some((kind) => error instanceof kind);
 
 const failed = (error: unknown): void =>
-  tell({ failed: error instanceof Error ? (isMistake(error) && error.stack) || error.message : String(error) });
+  reply({ failed: error instanceof Error ? (isMistake(error) && error.stack) || error.message : String(error) });
 
-/** ms that answers may take once the load has ended. */
-const PATIENCE = 60_000;
+/** The timeout for replies after the load has ended, in ms. */
+const REPLY_TIMEOUT_MS = 60_000;
 
-/** The target of each of so many clients. */
+/** Returns one target for each client. */
 let connect: ((clients: number) => Promise<readonly Target[]>) | undefined;
 
 let idleNode: IdleNode | undefined;
@@ -28,7 +28,7 @@ const share = (target: Target | undefined): void => {
   if (target !== undefined) connect = async (clients) => new Array<Target>(clients).fill(target);
 };
 
-/** Each role loads what it needs, and no more: how long a node takes to start is measured, too. */
+/** Each role imports only its own modules, because the startup time of a node is measured too. */
 const begin = async (assignment: Assignment): Promise<void> => {
   switch (assignment.role) {
     case 'synod node':
@@ -61,9 +61,9 @@ const begin = async (assignment: Assignment): Promise<void> => {
 
 const run = async (load: Load): Promise<void> => {
   if (connect === undefined) throw new Error('this process is no client');
-  const late = setTimeout(() => failed(new Error(`no answer within ${PATIENCE / 1000} s`)), load.seconds * 1000 + PATIENCE);
+  const late = setTimeout(() => failed(new Error(`no answer within ${REPLY_TIMEOUT_MS / 1000} s`)), load.seconds * 1000 + REPLY_TIMEOUT_MS);
   try {
-    tell({ measured: await closedLoop(load, await connect(load.clients)) });
+    reply({ measured: await closedLoop(load, await connect(load.clients)) });
   } finally {
     clearTimeout(late);
   }
@@ -72,17 +72,17 @@ const run = async (load: Load): Promise<void> => {
 process.on('message', (request: Request) => {
   if (request === 'usage') {
     const { user, system } = process.cpuUsage();
-    tell({
+    reply({
       usage: { cpuMicroseconds: user + system, rssBytes: process.memoryUsage.rss(), peakBytes: process.resourceUsage().maxRSS * 1024 },
     });
   } else if (request === 'heartbeats' || request === 'idle cost') {
     if (idleNode === undefined) failed(new Error('this process is no idle node'));
-    else tell(request === 'heartbeats' ? { heartbeats: idleNode.heartbeats() } : { idleCost: idleNode.cost() });
+    else reply(request === 'heartbeats' ? { heartbeats: idleNode.heartbeats() } : { idleCost: idleNode.cost() });
   } else if ('task' in request) {
     if (sqliteNode === undefined) failed(new Error('this process is no node with SQLite'));
-    else sqliteNode.do(request).then((done) => tell({ done }), failed);
+    else sqliteNode.do(request).then((done) => reply({ done }), failed);
   } else if ('run' in request) run(request.run).catch(failed);
-  else begin(request).then(() => tell('ready'), failed);
+  else begin(request).then(() => reply('ready'), failed);
 });
-// The bench is over, however it ended; what these processes hold is in a temporary directory.
+// The benchmark has ended. The data of these processes is in a temporary directory.
 process.on('disconnect', () => process.exit(0));

@@ -8,28 +8,28 @@ export const CLIENTS = 64;
 
 export type WritingOptions = StoreOptions & Pick<BenchOptions, 'seconds' | 'warmup'>;
 
-/** What clients noticed while something went on. */
+/** The clients' measurements during an operation. */
 export interface Noticed {
-  /** Seconds until it was over. */
+  /** The duration of the operation, in seconds. */
   readonly took: number;
   readonly writes: readonly Measured[];
   readonly longestMs: number;
 }
 
-/** A store to whose leader 64 clients write, so that one sees what they notice of what happens to another node. */
+/** A store whose leader has 64 writing clients, to measure how they are affected by an operation on another node. */
 export interface WrittenStore {
   readonly store: TrialStore;
   readonly leader: string;
   /** A node that does not lead. */
   readonly other: string;
-  /** Of the leader. */
+  /** The leader's client port. */
   readonly port: number;
   readonly write: (seconds: number) => Promise<Measured>;
   /** Clients write until `work` is done. */
   readonly writeDuring: (work: () => Promise<unknown>) => Promise<Noticed>;
 }
 
-/** Gives `measure` a store that runs, and ends it afterwards. */
+/** Starts a store, passes it to `measure`, and stops it. */
 export const withWrittenStore = async (options: WritingOptions, measure: (store: WrittenStore) => Promise<string>): Promise<string> => {
   const { bytes } = options;
   const store = await createStore(options);
@@ -61,7 +61,7 @@ export const withWrittenStore = async (options: WritingOptions, measure: (store:
   }
 };
 
-/** Operations a second. */
+/** Returns the operations per second. */
 export const rateOf = (...measured: readonly Measured[]): string => {
   const [operations, seconds] = [sum(measured.map(({ operations }) => operations)), sum(measured.map(({ seconds }) => seconds))];
   return (operations / seconds).toFixed(0);

@@ -48,7 +48,7 @@ test.each(LESSONS)('the lesson "$title" violates no invariant, and shows each ca
   expect(captions.slice(moments.length).map(({ text }) => text)).toEqual([]);
   // A lesson opens with a caption.
   expect(moments[0]).toBe(from);
-  // Of two captions at the same moment, the first would never be visible.
+  // If two captions had the same time, the first would never be visible.
   expect(new Set(moments).size).toBe(moments.length);
   expect(unlabelledMessages(lesson, recording, from, moments.at(-1) as number)).toEqual([]);
 });

@@ -25,6 +25,6 @@ export const bareClient = async (links: Links, bytes: number): Promise<Target> =
       gathered.push([lastId, key, value]);
     });
   await put('warm');
-  // It cannot read, and needs no reads to be the bound of a store that writes.
+  // The bare loop has no reads: it is a baseline only for writes.
   return { put, get: put };
 };

@@ -2,15 +2,15 @@ import { fdatasync, fsyncSync, openSync, writeSync } from 'node:fs';
 
 const SIZE = 64 << 20;
 
-/** What a process of the bare loop keeps. */
+/** The log of one process of the bare loop. */
 export interface Log {
   append(part: Buffer, durable: () => void): void;
 }
 
-/** Nothing, as durable as memory. */
+/** A log that stores nothing, as the baseline for memory storage. */
 export const noLog: Log = { append: (_, durable) => queueMicrotask(durable) };
 
-/** A preallocated file, written round and round; one fdatasync for everything that came in during the last. */
+/** A preallocated, circular file. One fdatasync covers everything that arrived during the previous one. */
 export class CommitLog implements Log {
   readonly #fd: number;
   #at = 0;

@@ -7,20 +7,20 @@ import { bareLeader } from './leader.js';
 import { localLinks, socketLinks } from './links.js';
 import { FOLLOWERS, LEADER } from './messages.js';
 
-/** The bare loop as it is measured: 0 leads, 1 and 2 follow, 3 is the client. */
+/** The configuration of the bare loop. Process 0 is the leader, 1 and 2 are followers, and 3 is the client. */
 export interface BareLoop {
-  /** Where each receives, by its number; none if they are one process. */
+  /** The endpoint of each process, by index. Unset if they all run in one process. */
   readonly endpoints?: readonly string[];
-  /** Where each has its log, if it keeps one. */
+  /** The directory of the logs, if there are any. */
   readonly directory?: string;
-  /** Of a value. */
+  /** The size of a value. */
   readonly bytes: number;
 }
 
 const logOf = ({ directory }: BareLoop, id: number): Log =>
   directory === undefined ? noLog : new CommitLog(join(directory, `bare-${id}`));
 
-/** One of its processes. The client is what can be measured. */
+/** Starts one process of the bare loop. Only the client has a target to measure. */
 export const bareProcess = async (bare: BareLoop, id: number): Promise<Target | undefined> => {
   const links = socketLinks(bare.endpoints ?? []);
   if (id === LEADER) return void (await bareLeader(links, logOf(bare, id)));
@@ -28,7 +28,7 @@ export const bareProcess = async (bare: BareLoop, id: number): Promise<Target | 
   return bareClient(links, bare.bytes);
 };
 
-/** All of it in this process. */
+/** Runs the whole bare loop in this process. */
 export const bareWhole = async (bare: BareLoop): Promise<Target> => {
   const links = localLinks();
   await bareLeader(links, logOf(bare, LEADER));

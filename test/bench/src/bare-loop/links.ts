@@ -6,15 +6,15 @@ const codec = new Packr({ useRecords: false });
 export const encode = (value: unknown): Buffer => codec.pack(value);
 export const decode = (bytes: Uint8Array): unknown => codec.unpack(bytes);
 
-/** How the processes of the bare loop, each with a number, reach each other. */
+/** The connections between the numbered processes of the bare loop. */
 export interface Links {
-  /** Calls `received` with every part that comes to this number. */
+  /** Calls `received` with every message for this process. */
   receive(to: number, received: (part: Buffer) => void): Promise<void>;
-  /** Sends to this number; what gathers while a send is under way leaves together. */
+  /** Sends to a process. Messages that queue up while a send is in flight leave together. */
   sender(to: number): (part: Buffer) => void;
 }
 
-/** Over ZeroMQ. `endpoints`: where each receives. */
+/** Links over ZeroMQ. `endpoints` has the address of each process. */
 export const socketLinks = (endpoints: readonly string[]): Links => ({
   async receive(to, received) {
     const socket = new Pull({ receiveHighWaterMark: 10_000 });

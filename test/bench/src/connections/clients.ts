@@ -4,7 +4,7 @@ import { EtcdConnection } from './etcd-connection.js';
 import { JetStreamConnection } from './jetstream-connection.js';
 import type { OpenConnection } from './open-connection.js';
 
-/** What the servers understand that are measured. */
+/** The wire protocols of the measured servers. */
 export type Language = 'redis' | 'etcd' | 'jetstream';
 
 const OPEN: Readonly<Record<Language, (port: number, value: string) => Promise<OpenConnection>>> = {
@@ -13,7 +13,7 @@ const OPEN: Readonly<Record<Language, (port: number, value: string) => Promise<O
   jetstream: JetStreamConnection.to,
 };
 
-/** So many connections to `port`, of which those of the last load are closed. */
+/** Returns a function that opens connections to `port`, after closing those of the previous load. */
 export const connections = (language: Language, port: number, bytes: number): ((count: number) => Promise<readonly Target[]>) => {
   let open: readonly OpenConnection[] = [];
   return async (count) => {

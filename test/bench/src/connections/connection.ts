@@ -5,8 +5,8 @@ import type { OpenConnection } from './open-connection.js';
 const bulk = (text: string): string => `$${text.length}\r\n${text}\r\n`;
 
 /**
- * A connection to a server that speaks Redis's protocol, with one command under way at a time. It does as little as can be, so that the
- * servers are measured, and not a client library.
+ * A connection that speaks the Redis protocol, with one command in flight at a time. It is minimal, so that the benchmark measures the
+ * servers and not a client library.
  */
 export class Connection implements OpenConnection {
   #reply = '';
@@ -18,7 +18,7 @@ export class Connection implements OpenConnection {
     private readonly value: string,
   ) {
     socket.setNoDelay().setEncoding('latin1');
-    socket.on('data', (text: string) => this.#hear(text));
+    socket.on('data', (text: string) => this.#onData(text));
     socket.on('error', (error) => this.#failed?.(error));
     socket.on('close', () => this.#failed?.(new Error('the server closed the connection')));
   }
@@ -52,12 +52,12 @@ export class Connection implements OpenConnection {
     });
   }
 
-  #hear(text: string): void {
+  #onData(text: string): void {
     this.#reply += text;
     const end = this.#reply.indexOf('\r\n');
     if (end < 0) return;
     const first = this.#reply.slice(1, end);
-    // A string follows, unless there is none.
+    // The string follows, unless it is null.
     if (this.#reply[0] === '$' && first !== '-1' && this.#reply.length < end + Number(first) + 4) return;
     const isError = this.#reply[0] === '-';
     this.#reply = '';

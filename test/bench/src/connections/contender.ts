@@ -13,7 +13,7 @@ import { startStore } from './store.js';
 
 type Words = Pick<Row, 'protocol' | 'transport' | 'storage'>;
 
-/** What answers clients, measured as they see it: over connections, from a process of their own, to the server that leads. */
+/** A server as its clients see it: a separate process measures it over connections to the leader. */
 export class ServedContender {
   private constructor(
     readonly name: string,
@@ -27,7 +27,7 @@ export class ServedContender {
     return ServedContender.#of('synod', parts, 'redis', await startStore(parts, directory), bytes);
   }
 
-  /** Others, which sync every write too, unless their `storage` says otherwise. Rejects with `NotInstalledError` if that is not on this machine. */
+  /** Starts a rival, which syncs every write unless its `storage` shows otherwise. Rejects with `NotInstalledError` if it is not installed. */
   static async rival(name: Rival, directory: string, bytes: number): Promise<ServedContender> {
     mkdirSync(directory, { recursive: true });
     if (name === 'etcd') return ServedContender.#of(name, { transport: 'grpc', storage: 'wal' }, name, await startEtcd(directory), bytes);
@@ -53,7 +53,7 @@ export class ServedContender {
     await Promise.all([this.clients, ...this.servers].map((each) => each.stop()));
   }
 
-  /** Of the servers, not of their clients. */
+  /** Returns the CPU time of the servers, without their clients. */
   async #cpu(): Promise<number> {
     const used = await Promise.all(this.servers.map((server) => server.cpu()));
     return used.reduce((sum, each) => sum + each, 0);

@@ -18,7 +18,7 @@ const framed = (...fields: readonly Buffer[]): Buffer => {
 };
 
 /**
- * A connection to a member of etcd, by gRPC, which is what its own clients speak. It does as little as can be, like that to Redis: the client
+ * A gRPC connection to a member of etcd, as its own clients use. It is minimal, like the Redis connection: the client
  * libraries for Node take more time than the servers, and have not been released for years.
  */
 export class EtcdConnection implements OpenConnection {
@@ -29,7 +29,7 @@ export class EtcdConnection implements OpenConnection {
     value: string,
   ) {
     this.#value = field(2, Buffer.from(value));
-    // A call that is under way fails of itself.
+    // A call in flight reports the error itself.
     session.on('error', () => {});
   }
 
@@ -63,11 +63,11 @@ export class EtcdConnection implements OpenConnection {
       });
       let status: unknown;
       let why: unknown;
-      const hear = (headers: IncomingHttpHeaders): void => {
+      const onHeaders = (headers: IncomingHttpHeaders): void => {
         status = headers['grpc-status'] ?? status;
         why = headers['grpc-message'] ?? why;
       };
-      stream.on('response', hear).on('trailers', hear).on('error', reject);
+      stream.on('response', onHeaders).on('trailers', onHeaders).on('error', reject);
       stream.on('end', () => (status === '0' ? resolve() : reject(new Error(`etcd answered ${method} with ${status}: ${why}`))));
       stream.resume().end(message);
     });

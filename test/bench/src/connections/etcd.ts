@@ -4,10 +4,10 @@ import type { Served } from './server.js';
 import { ServerProcess } from './server-process.js';
 import { until } from './until.js';
 
-/** ms without a leader's heartbeat until another is elected. On a busy machine the usual second passes, and commands fail after some more. */
-const PATIENCE = 10_000;
+/** The election timeout in ms. A busy machine exceeds the default of one second, and commands then fail. */
+const ELECTION_TIMEOUT_MS = 10_000;
 
-/** Three members of etcd, which sync every write unless they are told not to, and the port of the one that leads. */
+/** Starts three members of etcd, which sync every write by default. Returns them with the leader's port. */
 export const startEtcd = async (directory: string): Promise<Served> => {
   const ports = await freePorts(6);
   const members = ['a', 'b', 'c'].map((name, i) => ({
@@ -25,7 +25,7 @@ export const startEtcd = async (directory: string): Promise<Served> => {
       'listen-peer-urls': peer,
       'initial-advertise-peer-urls': peer,
       'initial-cluster': cluster,
-      'election-timeout': PATIENCE,
+      'election-timeout': ELECTION_TIMEOUT_MS,
     };
     const args = Object.entries(settings).map(([option, value]) => `--${option}=${value}`);
     return ServerProcess.start('etcd', args, /ready to serve client requests/, 'apt-get install etcd-server');

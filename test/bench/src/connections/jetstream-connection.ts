@@ -2,10 +2,10 @@ import { connect, type KV, type NatsConnection } from 'nats';
 import { BUCKET } from './jetstream.js';
 import type { OpenConnection } from './open-connection.js';
 
-/** ms that an answer may take on a busy machine. */
-const PATIENCE = 60_000;
+/** The reply timeout in ms, long enough for a busy machine. */
+const REPLY_TIMEOUT_MS = 60_000;
 
-/** A connection to a server of NATS, by its own client. */
+/** A connection to a NATS server through the official client. */
 export class JetStreamConnection implements OpenConnection {
   readonly #value: Uint8Array;
 
@@ -18,8 +18,10 @@ export class JetStreamConnection implements OpenConnection {
   }
 
   static async to(port: number, value: string): Promise<JetStreamConnection> {
-    const connection = await connect({ servers: `127.0.0.1:${port}`, timeout: PATIENCE });
-    const bucket = await connection.jetstream({ timeout: PATIENCE }).views.kv(BUCKET, { bindOnly: true, timeout: PATIENCE });
+    const connection = await connect({ servers: `127.0.0.1:${port}`, timeout: REPLY_TIMEOUT_MS });
+    const bucket = await connection
+      .jetstream({ timeout: REPLY_TIMEOUT_MS })
+      .views.kv(BUCKET, { bindOnly: true, timeout: REPLY_TIMEOUT_MS });
     return new JetStreamConnection(connection, bucket, value);
   }
 

@@ -11,10 +11,10 @@ import { until } from './until.js';
 export const BUCKET = 'bench';
 const NAMES = ['a', 'b', 'c'];
 
-/** So that each write is on disk before it is acknowledged. Older servers cannot do that, and do not start with it. */
+/** Syncs each write before it is acknowledged. Older servers refuse to start with this setting. */
 const SYNC = 'sync_interval: always';
 
-/** Three servers of NATS with a bucket of keys and values on all of them, and the port of the one that leads it. */
+/** Starts three NATS servers with a replicated key-value bucket. Returns them with the port of the bucket's leader. */
 export const startJetStream = async (directory: string): Promise<Served & { readonly syncs: boolean }> => {
   const ports = await freePorts(6);
   const routes = ports.slice(3).map((port) => `nats://127.0.0.1:${port}`);
@@ -46,7 +46,7 @@ const knowsSync = (directory: string): boolean => {
   return spawnSync(server, ['--config', file, '-t']).status === 0;
 };
 
-/** The server that leads it, once all have elected who places buckets. */
+/** Returns the bucket's leader, once the servers have elected their meta leader. */
 const createBucket = (connection: NatsConnection): Promise<string> =>
   until('JetStream had no bucket', async () => {
     await connection.jetstream().views.kv(BUCKET, { replicas: NAMES.length });

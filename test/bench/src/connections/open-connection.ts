@@ -1,6 +1,6 @@
 import type { Target } from '../closed-loop.js';
 
-/** A connection of the bench to what is measured. */
+/** A client connection to a measured server. */
 export interface OpenConnection extends Target {
   close(): void;
 }

@@ -2,7 +2,7 @@ import { freePorts } from '../../../../packages/redis-store/dist/cluster/reserve
 import type { Served } from './server.js';
 import { ServerProcess } from './server-process.js';
 
-/** Real Redis, which syncs every write before it answers: one process, replicated to nobody. */
+/** Starts one unreplicated Redis process, which syncs every write before it replies. */
 export const startRedis = async (directory: string): Promise<Served> => {
   const [port] = (await freePorts(1)) as [number];
   const settings = { port, bind: '127.0.0.1', dir: directory, save: '', appendonly: 'yes', appendfsync: 'always', maxclients: 20_000 };

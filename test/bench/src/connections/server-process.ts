@@ -5,19 +5,19 @@ import { createInterface } from 'node:readline';
 import { findProgram } from '../../../../packages/redis-store/dist/cluster/find-program.js';
 import { killOnExit } from '../../../../packages/redis-store/dist/cluster/kill-on-exit.js';
 
-/** ms that a server may take until it serves. */
-const PATIENCE = 60_000;
-/** Of the CPU time that Linux tells, µs: the same on every machine that Node runs on. */
-const TICK = 10_000;
+/** The startup timeout of a server, in ms. */
+const STARTUP_TIMEOUT_MS = 60_000;
+/** The length of a Linux clock tick in µs. It is the same on every platform that Node supports. */
+const TICK_MICROSECONDS = 10_000;
 
-/** What is measured beside the store is not on this machine. */
+/** A rival is not installed on this machine. */
 export class NotInstalledError extends Error {}
 
-/** A program that is no part of the store, as a child of this process. */
+/** A third-party server, as a child process. */
 export class ServerProcess {
   private constructor(private readonly child: ChildProcess) {}
 
-  /** Resolves when it has printed `ready`, or at once without that. Rejects with `NotInstalledError`, saying how to get it, if there is no such program. */
+  /** Resolves when the server has printed `ready`, or at once if that is unset. Rejects with `NotInstalledError` if the program is missing. */
   static async start(program: string, args: readonly string[], ready: RegExp | undefined, howToGet: string): Promise<ServerProcess> {
     const path = findProgram(program);
     if (path === undefined) throw new NotInstalledError(`there is no ${program} on this machine: ${howToGet}`);
@@ -27,7 +27,7 @@ export class ServerProcess {
     killOnExit(child);
     const server = new ServerProcess(child);
     if (ready === undefined) return server;
-    const late = setTimeout(() => child.kill('SIGKILL'), PATIENCE);
+    const late = setTimeout(() => child.kill('SIGKILL'), STARTUP_TIMEOUT_MS);
     try {
       await server.#prints(program, ready);
       return server;
@@ -36,13 +36,13 @@ export class ServerProcess {
     }
   }
 
-  /** µs that it has used since it began; not a number on systems that do not tell. */
+  /** Returns its CPU time in µs, or NaN on systems without /proc. */
   async cpu(): Promise<number> {
     const file = `/proc/${this.child.pid}/stat`;
     if (!existsSync(file)) return Number.NaN;
-    // Its name, which may hold blanks, ends with the last bracket.
+    // The program's name may contain spaces, and ends at the last parenthesis.
     const fields = readFileSync(file, 'utf8').split(') ').at(-1)!.split(' ');
-    return (Number(fields[11]) + Number(fields[12])) * TICK;
+    return (Number(fields[11]) + Number(fields[12])) * TICK_MICROSECONDS;
   }
 
   async stop(): Promise<void> {
@@ -59,7 +59,7 @@ export class ServerProcess {
           last = line;
           if (ready.test(line)) resolve();
         });
-      // Not at its exit: its last line may come after that.
+      // Output can still arrive after the `exit` event.
       this.child.once('close', () => reject(new Error(`${program} ended before it served: ${last}`)));
     });
   }

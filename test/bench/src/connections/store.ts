@@ -18,10 +18,10 @@ export interface StoreServer extends Server {
   readonly port: number;
 }
 
-/** What each node plays, by its id: all roles unless said. Each proposes besides, because only such nodes have a port for clients. */
+/** The roles of each node, by id (default: all). Every node is also a proposer, because only proposers have a client port. */
 export type Layout = Readonly<Record<string, readonly ('leader' | 'acceptor' | 'learner')[] | undefined>>;
 
-/** As `npm start` runs them. */
+/** The layout that `npm start` runs. */
 export const THREE_NODES: Layout = { a: undefined, b: undefined, c: undefined };
 
 export const startStore = async (
@@ -52,12 +52,12 @@ export const startStore = async (
   });
   const first = hasLeader(agreementOf(protocol).protocol) ? await leaderAt(redis[0]!) : 'a';
   const { port } = served.find(({ id }) => id === first)!;
-  // What a NATS server uses is not counted.
+  // The CPU time of a NATS server is not counted.
   const all = nats === undefined ? served : [...served, { cpu: async () => 0, stop: () => nats.stop() }];
   return { servers: all, port, nodes: served };
 };
 
-/** What a node of the store has used, as it tells itself. */
+/** Returns the CPU time that a node of the store reports. */
 const cpuAt = async (port: number): Promise<number> => {
   const redis = oneShotClient({ host: '127.0.0.1', port });
   try {

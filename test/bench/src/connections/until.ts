@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/** ms that servers may take to elect a leader. */
-const PATIENCE = 60_000;
+/** The timeout for a leader election, in ms. */
+const ELECTION_TIMEOUT_MS = 60_000;
 const PAUSE = 100;
 
-/** Asks until there is an answer. Rejects with `what` was missing, and why the last time, if that takes too long. */
+/** Polls until there is a result. On timeout, rejects with `what` and the last error. */
 export const until = async <T>(what: string, ask: () => Promise<T | undefined>): Promise<T> => {
-  const end = performance.now() + PATIENCE;
+  const end = performance.now() + ELECTION_TIMEOUT_MS;
   let why: unknown;
   while (performance.now() < end) {
     const answer = await ask().catch((error: unknown) => {
@@ -17,5 +17,5 @@ export const until = async <T>(what: string, ask: () => Promise<T | undefined>):
     await sleep(PAUSE);
   }
   const reason = why instanceof Error ? `: ${why.message}` : '';
-  throw new Error(`${what} after ${PATIENCE / 1000} s${reason}`, { cause: why });
+  throw new Error(`${what} after ${ELECTION_TIMEOUT_MS / 1000} s${reason}`, { cause: why });
 };

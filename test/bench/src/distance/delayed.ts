@@ -2,7 +2,7 @@ import { TRANSPORT, type Transport } from '@synod/core/transport';
 import { ContainerModule } from 'inversify';
 import type { Observable, ObservableInput } from 'rxjs';
 
-/** A transport whose frames leave so many ms later, in their order: as if the other nodes were that far away. */
+/** A transport that delays every frame and preserves their order, as if the other nodes were far away. */
 class DelayedTransport implements Transport {
   constructor(
     private readonly transport: Transport,
@@ -39,6 +39,6 @@ class DelayedTransport implements Transport {
   }
 }
 
-/** Puts the node of these parts so many ms away from the others. */
+/** Adds a one-way delay, in ms, to the transport of a node. */
 export const distant = (ms: number): ContainerModule =>
   new ContainerModule(({ onActivation }) => onActivation(TRANSPORT, (_context, transport) => new DelayedTransport(transport, ms)));

@@ -8,7 +8,7 @@ import { WorkerProcess } from '../worker-process.js';
 
 const NODES = ['a', 'b', 'c'];
 
-/** What the client at each node does, one command after the other. */
+/** The workloads of the client at each node, which sends one command at a time. */
 const LOADS = [
   { what: 'writes a key of its own', reads: 0, key: (node: string) => `of ${node}` },
   { what: 'reads it', reads: 1, key: (node: string) => `of ${node}` },
@@ -22,8 +22,8 @@ const line = ([protocol, what, ...rest]: readonly string[]): string =>
   [protocol!.padEnd(18), what!.padEnd(24), ...rest.map((cell) => cell.padEnd(24))].join(' ').trimEnd();
 
 /**
- * How long one client at each of three nodes waits that are `distance` ms apart, over TCP on this machine. The protocols are measured in turn;
- * the nodes of each are told from the quickest to the slowest.
+ * Measures the latency of one client at each of three nodes that are `distance` ms apart, over loopback TCP. The protocols run in turn,
+ * and the nodes of each are reported from the fastest to the slowest.
  */
 export const measureDistance = async (distance: number, options: Options): Promise<string> => {
   const directory = mkdtempSync(join(options.directory, 'distance-'));
@@ -37,8 +37,8 @@ export const measureDistance = async (distance: number, options: Options): Promi
           Promise.all(nodes.map((node, i) => node.run({ clients: 1, bytes: options.bytes, seconds, reads, key: key(NODES[i]!) })));
         await run(options.warmup);
         const measured = (await run(options.seconds)).toSorted((x, y) => x.p50ms - y.p50ms);
-        const told = (of: 'p50ms' | 'p99ms'): string => measured.map((each) => each[of].toFixed(1).padStart(6)).join(' ');
-        rows.push(line([protocol, what, told('p50ms'), told('p99ms')]));
+        const column = (of: 'p50ms' | 'p99ms'): string => measured.map((each) => each[of].toFixed(1).padStart(6)).join(' ');
+        rows.push(line([protocol, what, column('p50ms'), column('p99ms')]));
       }
     return [`three nodes, ${distance} ms from each to each, over TCP; of their clients the quickest first`, line(COLUMNS), ...rows].join(
       '\n',

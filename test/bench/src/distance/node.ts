@@ -12,7 +12,7 @@ export interface DistantNode {
   readonly self: string;
   /** Where each node listens, by its name. */
   readonly peers: Readonly<Record<string, string>>;
-  /** ms to each other node. */
+  /** The one-way delay to each other node, in ms. */
   readonly distance: number;
   readonly protocol: BenchProtocol;
   readonly storage: StorageName;

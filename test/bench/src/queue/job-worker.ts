@@ -1,7 +1,7 @@
 import { Queue, Worker } from 'bullmq';
 import type { Jobs, Worked } from './measure.js';
 
-/** Does the jobs of one run: in a process of its own, so that it takes nothing from the one that conducts the bench. */
+/** Processes the jobs of one run. It is a separate process, so that it does not slow down the benchmark's main process. */
 const { port, jobs, seconds, concurrency } = JSON.parse(process.argv[2]!) as Jobs;
 const connection = { host: '127.0.0.1', port, maxRetriesPerRequest: null };
 const name = `jobs-${process.pid}`;

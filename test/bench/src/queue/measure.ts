@@ -11,14 +11,14 @@ const WORKER = fileURLToPath(new URL('job-worker.js', import.meta.url));
 
 /** Jobs that one process does at the same time. */
 const CONCURRENCY = 50;
-/** More than anybody does in that time. */
+/** More jobs than any worker completes in that time. */
 const JOBS_PER_SECOND = 2_500;
 const MAX_WARMUP_SECONDS = 600;
 
 /** One run of a worker process. */
 export interface Jobs {
   readonly port: number;
-  /** In the queue when it begins. It ends with the last one, or after so many seconds. */
+  /** The jobs in the queue at the start. The run ends after the last job, or after its duration. */
   readonly jobs: number;
   readonly seconds: number;
   readonly concurrency: number;
@@ -40,7 +40,7 @@ const work = async (jobs: Jobs): Promise<number> => {
 
 const median = (values: readonly number[]): number => values.toSorted((one, other) => one - other)[values.length >> 1]!;
 
-/** How many jobs of BullMQ a worker process does in a second: with the store, and with one Redis that syncs each write, in turn. */
+/** Measures the BullMQ jobs per second of one worker process, alternating between the store and one Redis that syncs each write. */
 export const measureQueue = async (options: StoreOptions & Pick<BenchOptions, 'seconds' | 'warmup' | 'pairs'>): Promise<string> => {
   const { seconds, warmup, pairs } = options;
   mkdirSync(resolve(options.directory), { recursive: true });

@@ -5,11 +5,11 @@ import type { BenchOptions } from '../options.js';
 import { WorkerProcess } from '../worker-process.js';
 
 type Options = Pick<BenchOptions, 'protocols' | 'transports' | 'storages' | 'directory' | 'seconds' | 'warmup' | 'bytes'> & {
-  /** So many, over all nodes that take clients. */
+  /** The total over all nodes that serve clients. */
   readonly connections: number;
 };
 
-/** Where clients connect, and who does what else. */
+/** A layout of roles, and the nodes to which clients connect. */
 interface Place {
   readonly said: string;
   readonly layout: Layout;
@@ -19,7 +19,7 @@ interface Place {
 const AT_LEADER: Place = { said: 'at the leader', layout: THREE_NODES, isDoor: ({ port }, leader) => port === leader };
 const AT_OTHERS: Place = { said: 'at the two others', layout: THREE_NODES, isDoor: ({ port }, leader) => port !== leader };
 
-/** What the nodes do that take no clients. */
+/** The layouts of the nodes that serve no clients. */
 const BEHIND_DOORS: Readonly<Record<string, Layout>> = {
   '3 play all roles': THREE_NODES,
   '2 lead, 3 vote and keep a copy': {
@@ -29,7 +29,7 @@ const BEHIND_DOORS: Readonly<Record<string, Layout>> = {
   '2 lead, 3 vote': { a: ['leader'], b: ['leader'], c: ['acceptor'], d: ['acceptor'], e: ['acceptor'] },
 };
 
-/** Clients at so many nodes that do nothing else than take them and keep a copy. */
+/** Returns the layouts with this many nodes that only serve clients and keep a replica. */
 const atOwn = (doors: number): readonly Place[] =>
   Object.entries(BEHIND_DOORS).map(([said, others]) => ({
     said: `at ${doors} ${doors === 1 ? 'node' : 'nodes'} of their own, ${said}`,
@@ -50,15 +50,15 @@ interface Cost {
 }
 
 /**
- * What each process of a store has to do for a command. Where each has a machine of its own, the busiest of them bounds the throughput: all on
- * one machine, they share its cores, and more processes only make it slower.
+ * Measures the CPU time per command of each process of a store. With one machine per process, the busiest bounds the throughput. On
+ * one machine they share its cores, so more processes are only slower.
  */
-export const measureScale = async (doors: readonly number[], options: Options, tell: (line: string) => void): Promise<void> => {
-  tell(line(['', '', 'µs a command: leader', 'another voter', 'a door', 'bound, commands/s']));
+export const measureScale = async (doors: readonly number[], options: Options, print: (line: string) => void): Promise<void> => {
+  print(line(['', '', 'µs a command: leader', 'another voter', 'a door', 'bound, commands/s']));
   for (const place of [AT_LEADER, AT_OTHERS, ...doors.flatMap(atOwn)]) {
     for (const [command, { leader, voter, door }] of await measureAt(place, options)) {
       const bound = 1e6 / Math.max(...[leader, voter, door].filter((each) => !Number.isNaN(each)));
-      tell(line([`clients ${place.said}`, command, ...[leader, voter, door].map(figure), `${Math.round(bound)}`]));
+      print(line([`clients ${place.said}`, command, ...[leader, voter, door].map(figure), `${Math.round(bound)}`]));
     }
   }
 };

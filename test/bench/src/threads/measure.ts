@@ -6,15 +6,15 @@ import { fileURLToPath } from 'node:url';
 import type { BenchOptions } from '../options.js';
 
 const NODE = fileURLToPath(new URL('node.js', import.meta.url));
-/** µs for which a command keeps the state machine busy: next to none, and as much as a small transaction of SQLite. */
+/** The CPU time of a command in µs: almost none, and that of a small SQLite transaction. */
 const WORK = [0, 50] as const;
 /** Callers, enough to keep two processors busy. */
 const CLIENTS = 1024;
 
-/** What a node is to do. */
+/** The configuration of a measured node. */
 export interface Asked {
   readonly directory: string;
-  /** Threads; 0 for none besides that of the callers. */
+  /** The number of worker threads. With 0, the groups run on the callers' thread. */
   readonly count: number;
   readonly clients: number;
   readonly seconds: number;
@@ -38,7 +38,7 @@ const run = async (asked: Asked): Promise<Done> => {
   return done as Done;
 };
 
-/** One node with 64 groups and so many threads, beside the same without, in turn. */
+/** Measures one node with 64 groups, alternating between runs with and without worker threads. */
 export const measureThreads = async (count: number, { directory, seconds, warmup, pairs }: BenchOptions): Promise<string> => {
   mkdirSync(resolve(directory), { recursive: true });
   const lines: string[] = [];

@@ -4,7 +4,7 @@ import { threads } from '@synod/threads';
 import { orders } from './groups.js';
 import type { Asked, Done } from './measure.js';
 
-/** A node that is a cluster by itself, with all its callers: in a process of its own, which is measured. */
+/** The measured process: a cluster of one node, with all its callers. */
 const { directory, count, clients, seconds, warmup, micros } = JSON.parse(process.argv[2]!) as Asked;
 const inThreads = count === 0 ? [] : [threads(count, new URL('./groups.js', import.meta.url))];
 const node = await startNode(
