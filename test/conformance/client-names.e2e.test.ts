@@ -25,7 +25,7 @@ const started = async (self: string, ...parts: readonly Part[]) => {
   return { node, add: () => node.of(counter).add(1, LONG_DEADLINE) };
 };
 
-const ways: Readonly<Record<string, () => Promise<Transports>>> = {
+const setups: Readonly<Record<string, () => Promise<Transports>>> = {
   async memory() {
     const network = new MemoryNetwork();
     return { node: memoryTransport(network), client: () => memoryTransport(network) };
@@ -54,8 +54,8 @@ const ways: Readonly<Record<string, () => Promise<Transports>>> = {
   },
 };
 
-test.each(Object.keys(ways))('two clients of one name are both served, over %s', async (way) => {
-  const transports = await (ways[way] as (typeof ways)[string])();
+test.each(Object.keys(setups))('two clients with the same name are both served, over %s', async (name) => {
+  const transports = await (setups[name] as (typeof setups)[string])();
   const { add } = await started('a', transports.node, memoryStorage());
   await add();
   const clients = await Promise.all([1, 2].map(() => started('web', transports.client())));
@@ -70,7 +70,7 @@ test.each(Object.keys(ways))('two clients of one name are both served, over %s',
       return seen;
     }),
   );
-  // Each command was executed once, and told to its own caller.
+  // Each command was executed once, and its result went to its own caller.
   expect(totals.flat().sort((one, other) => one - other)).toEqual(Array.from({ length: 40 }, (_, i) => i + 2));
 });
 

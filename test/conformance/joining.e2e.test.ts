@@ -5,24 +5,22 @@ import { filter, firstValueFrom } from 'rxjs';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { cluster, counters } from '../support/counters.js';
 import { directory } from '../support/machine.js';
-import { type Joined, overNats, overTcp, overZeroMq, type Place } from './joining.js';
+import { LONG_DEADLINE } from '../support/single-node.js';
+import { type Address, overNats, overTcp, overZeroMq, type TransportSetup } from './joining.js';
 
-const transports: readonly (readonly [name: string, open: () => Promise<Joined>])[] = [
+const transports: readonly (readonly [name: string, open: () => Promise<TransportSetup>])[] = [
   ['TCP', overTcp],
   ['ZeroMQ', overZeroMq],
   ['NATS', overNats],
 ];
 
-/** Calls wait until the cluster serves, however busy the machine is. */
-const DEADLINE = { deadline: 60_000 };
+const INITIAL_NODES = ['a', 'b', 'c'];
 
-const FIRST = ['a', 'b', 'c'];
-
-/** Three nodes that know each other, on machines with a disk each, and what starts and stops others. */
-const machines = async (open: () => Promise<Joined>) => {
+/** Starts three nodes with file storage, and returns functions that start and stop nodes. */
+const startCluster = async (open: () => Promise<TransportSetup>) => {
   const transport = await open();
   const data = await directory();
-  const places = await transport.places(FIRST);
+  const addresses = await transport.addresses(INITIAL_NODES);
   const running = new Map<string, RunningNode>();
   onTestFinished(async () => void (await Promise.all([...running.values()].map((node) => node.stop()))));
   const start = async (options: NodeOptions | JoinOptions, over: ContainerModule, disk = options.self): Promise<RunningNode> => {
@@ -30,14 +28,14 @@ const machines = async (open: () => Promise<Joined>) => {
     running.set(options.self, node);
     return node;
   };
-  const member = (self: string, at = places): Promise<RunningNode> => start({ self, cluster }, transport.member(self, at));
-  const [a] = (await Promise.all(FIRST.map((self) => member(self)))) as [RunningNode];
-  expect(await a.of(counters).submit({ add: 1 }, DEADLINE)).toBe(1);
+  const member = (self: string, at = addresses): Promise<RunningNode> => start({ self, cluster }, transport.member(self, at));
+  const [a] = (await Promise.all(INITIAL_NODES.map((self) => member(self)))) as [RunningNode];
+  expect(await a.of(counters).submit({ add: 1 }, LONG_DEADLINE)).toBe(1);
   return {
     transport,
-    places,
+    addresses,
     member,
-    at: (self: string): Place => places[self] as Place,
+    at: (self: string): Address => addresses[self] as Address,
     node: (self: string): RunningNode => running.get(self) as RunningNode,
     join: (self: string, by: string, disk?: string) => start({ self, join: [by] }, transport.newcomer(), disk),
     stop: async (...selves: string[]): Promise<void> => {
@@ -52,59 +50,62 @@ const hasPeers = (node: RunningNode, ...names: readonly string[]) =>
 
 describe.each(transports)('over %s', (_, open) => {
   test('a node joins by one address, and the cluster continues without its initial nodes and stops connecting to them', async () => {
-    const { transport, at, node, join, stop } = await machines(open);
+    const { transport, at, node, join, stop } = await startCluster(open);
     const [d, e] = (await Promise.all(['d', 'e'].map((self) => join(self, at('b').node)))) as [RunningNode, RunningNode];
-    await d.of(counters).changeMembers({ add: ['d', 'e'] }, DEADLINE);
+    await d.of(counters).changeMembers({ add: ['d', 'e'] }, LONG_DEADLINE);
     await node('b')
       .of(counters)
-      .changeMembers({ remove: ['a', 'c'] }, DEADLINE);
+      .changeMembers({ remove: ['a', 'c'] }, LONG_DEADLINE);
     await stop('a', 'c');
-    expect(await d.of(counters).submit({ add: 2 }, DEADLINE)).toBe(3);
-    if (transport.tellsPeers) await hasPeers(e, 'b', 'd');
+    expect(await d.of(counters).submit({ add: 2 }, LONG_DEADLINE)).toBe(3);
+    if (transport.reportsPeers) await hasPeers(e, 'b', 'd');
 
-    // The address by which it joined leads nowhere now, and its own is another.
+    // Node d restarts on a new port, with a join address at which no node listens any more.
     await stop('d');
     const again = await join('d', at('a').node);
-    expect(await again.of(counters).submit({ add: 4 }, DEADLINE)).toBe(7);
-  });
-
-  test('a node that lost its disk and its machine is replaced by one of its name elsewhere', async ({ skip }) => {
-    const { transport, at, node, join, stop } = await machines(open);
-    if (!transport.answersStrangers) return skip();
-    await stop('b');
-    const b = await join('b', at('a').node, 'another disk');
-    await node('a').members.change({ replace: ['b'] }, DEADLINE);
-    await stop('c');
-    expect(await b.of(counters).submit({ add: 2 }, DEADLINE)).toBe(3);
+    expect(await again.of(counters).submit({ add: 4 }, LONG_DEADLINE)).toBe(7);
   });
 
   test('nodes that restart at new addresses are listed there, although the others are configured with the old ones', async () => {
-    const { transport, places, member, node, stop } = await machines(open);
-    for (const self of FIRST) {
+    const { transport, addresses, member, node, stop } = await startCluster(open);
+    for (const self of INITIAL_NODES) {
       await stop(self);
-      const moved = await transport.places([self]);
-      const again = await member(self, { ...places, ...moved });
-      expect(await again.of(counters).submit({ add: 1 }, DEADLINE)).toBeGreaterThan(1);
+      const moved = await transport.addresses([self]);
+      const again = await member(self, { ...addresses, ...moved });
+      expect(await again.of(counters).submit({ add: 1 }, LONG_DEADLINE)).toBeGreaterThan(1);
       const other = node(self === 'a' ? 'b' : 'a');
       // Gossip updates the member list independently of the connection status.
       await expect
         .poll(() => other.members.list().find((each) => each.node === self))
-        .toMatchObject({ at: expect.stringContaining((moved[self] as Place).node), answers: true });
+        .toMatchObject({ at: expect.stringContaining((moved[self] as Address).node), answers: true });
     }
   });
 
   test('a client joins by one address, and continues with members that it was not configured with', async () => {
-    const { transport, at, join, stop } = await machines(open);
+    const { transport, at, join, stop } = await startCluster(open);
     const shop = await startNode({ self: 'shop', join: [at('a').client] }, transport.client(), counters);
     onTestFinished(() => shop.stop());
-    expect(await shop.of(counters).submit({ add: 1 }, DEADLINE)).toBe(2);
-    expect(shop.members.list().map((each) => each.node)).toEqual(FIRST);
+    expect(await shop.of(counters).submit({ add: 1 }, LONG_DEADLINE)).toBe(2);
+    expect(shop.members.list().map((each) => each.node)).toEqual(INITIAL_NODES);
     const [d] = (await Promise.all(['d', 'e'].map((self) => join(self, at('b').node)))) as [RunningNode];
-    await d.of(counters).changeMembers({ add: ['d', 'e'] }, DEADLINE);
-    await d.of(counters).changeMembers({ remove: ['a', 'b'] }, DEADLINE);
-    await d.of(counters).changeMembers({ remove: ['c'] }, DEADLINE);
-    if (transport.tellsPeers) await hasPeers(shop, 'd', 'e');
+    await d.of(counters).changeMembers({ add: ['d', 'e'] }, LONG_DEADLINE);
+    await d.of(counters).changeMembers({ remove: ['a', 'b'] }, LONG_DEADLINE);
+    await d.of(counters).changeMembers({ remove: ['c'] }, LONG_DEADLINE);
+    if (transport.reportsPeers) await hasPeers(shop, 'd', 'e');
     await stop('a', 'b', 'c');
-    expect(await shop.of(counters).submit({ add: 2 }, DEADLINE)).toBe(4);
+    expect(await shop.of(counters).submit({ add: 2 }, LONG_DEADLINE)).toBe(4);
   });
 });
+
+// ZeroMQ replies only to the address that it knows for a name.
+test.each(transports.filter(([name]) => name !== 'ZeroMQ'))(
+  'over %s, a node that lost its machine is replaced by one with its name at a new address',
+  async (_, open) => {
+    const { at, node, join, stop } = await startCluster(open);
+    await stop('b');
+    const b = await join('b', at('a').node, 'another disk');
+    await node('a').members.change({ replace: ['b'] }, LONG_DEADLINE);
+    await stop('c');
+    expect(await b.of(counters).submit({ add: 2 }, LONG_DEADLINE)).toBe(3);
+  },
+);

@@ -3,7 +3,7 @@ import type { StorageUnderTest, TransportUnderTest } from '@synod/core/testing';
 import { asyncScheduler, type SchedulerAction, type SchedulerLike, Subscription } from 'rxjs';
 import { MemoryTransport } from '../../packages/core/src/transport/memory-transport.js';
 
-/** A process that stands still: what is due at once never comes. What is due later is the network's own. */
+/** The scheduler of a stalled node. Immediate work never runs; delayed work belongs to the network, and does. */
 const standstill: SchedulerLike = {
   now: () => 0,
   schedule<T>(work: (this: SchedulerAction<T>, state?: T) => void, delay = 0, state?: T): Subscription {

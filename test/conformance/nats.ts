@@ -3,16 +3,16 @@ import { colocated } from '@synod/core';
 import type { TransportSetting, TransportUnderTest } from '@synod/core/testing';
 import { NatsTransport } from '@synod/transport-nats';
 import { connect, headers } from 'nats';
-import { deaf } from '../transport-nats/stalled-subscriber.js';
+import { stalledSubscriber } from '../transport-nats/stalled-subscriber.js';
 import { runningNatsServer } from '../transport-nats/support.js';
 
 const MAX_FRAME_BYTES = 1024 * 1024;
-/** The server takes what is for a peer that does not, so what waits in a node waits for the server. A burst of the suite fills it. */
+/** A node queues frames only for the server, not for a slow peer. This limit is small enough for a burst of the suite to reach it. */
 const QUEUE_BYTES = 4 * MAX_FRAME_BYTES;
-/** ms. A server that stands still is given up after a second. */
-const HEARTBEAT = 200;
+/** A stalled server is dropped after five intervals. */
+const HEARTBEAT_MS = 200;
 
-/** Bytes that are no client's, to the server; until it has had enough, or all is sent. */
+/** Sends bytes that violate the NATS protocol, and resolves when the connection has closed. */
 const noise = (port: number, bytes: Uint8Array): Promise<void> =>
   new Promise((done) => {
     const socket = connectTo(port, '127.0.0.1');
@@ -21,15 +21,15 @@ const noise = (port: number, bytes: Uint8Array): Promise<void> =>
   });
 
 const create = async ({ cluster, nodes }: TransportSetting) => {
-  // Strangers may send more than a node takes.
+  // The server accepts larger messages than the nodes do.
   const server = await runningNatsServer(`max_payload: ${2 * MAX_FRAME_BYTES}`);
   const topology = colocated(nodes);
-  const options = { servers: server.url, maxFrameBytes: MAX_FRAME_BYTES, queueBytes: QUEUE_BYTES, heartbeat: HEARTBEAT };
+  const options = { servers: server.url, maxFrameBytes: MAX_FRAME_BYTES, queueBytes: QUEUE_BYTES, heartbeat: HEARTBEAT_MS };
   const subjectOf = (node: string) => `synod.${cluster}.${node}`;
   return {
     transport: (self: string, name = cluster) => new NatsTransport({ self, cluster: name, topology }, options),
     newcomer: (self: string) => new NatsTransport({ self, cluster, topology: colocated([self]) }, options),
-    stall: (node: string) => deaf(server, subjectOf(node)),
+    stall: (node: string) => stalledSubscriber(server, subjectOf(node)),
     intrude: async (node: string) => {
       for (const text of ['GET / HTTP/1.1\r\n\r\n', 'PUB\r\n', `CONNECT {}\r\nPUB ${subjectOf(node)} 1000\r\nhalf of it`])
         await noise(server.port, Buffer.from(text));

@@ -3,57 +3,58 @@ import { fastPaxos } from '@synod/fast-paxos';
 import { describe, expect, test } from 'vitest';
 import { DEPLOYMENTS, type Deployment } from '../../examples/topologies/src/deployments.js';
 import { counter } from '../support/counters.js';
-import { isDeep } from '../support/tier.js';
-import type { Place } from './joining.js';
-import { DEADLINE, EVERY_SWAP, machinesFor, TRANSPORTS } from './swapping.js';
+import { LONG_DEADLINE } from '../support/single-node.js';
+import { byTier } from '../support/tier.js';
+import type { Address } from './joining.js';
+import { EVERY_SWAP, machinesFor, TRANSPORTS } from './swapping.js';
 
 const ADD = { add: 1 };
 
 describe.each([
-  { protocol: 'Multi-Paxos', counters: group('counters', multiPaxos(), counter), skip: false },
-  { protocol: 'Fast Paxos', counters: group('counters', fastPaxos(), counter), skip: !isDeep },
-])('a cluster of $protocol that grew by join', ({ counters, skip }) => {
+  { protocol: 'Multi-Paxos', counters: group('counters', multiPaxos(), counter) },
+  { protocol: 'Fast Paxos', counters: group('counters', fastPaxos(), counter) },
+])('a cluster of $protocol that grew by join', ({ counters }) => {
   const cluster = colocated(['a']);
 
-  test.skipIf(skip)('serves at every node and at a client after each swap', async () => {
+  test('serves every node and a client after each change of transport', async () => {
     const { start, startClient, stopAll } = await machinesFor(counters);
     let total = 0;
-    for (const [round, name] of (isDeep ? EVERY_SWAP : EVERY_SWAP.slice(0, 4)).entries()) {
+    for (const [round, name] of byTier(EVERY_SWAP.slice(0, 4), EVERY_SWAP).entries()) {
       const transport = await TRANSPORTS[name]();
-      const places = await transport.places(['a']);
-      const founder = places.a as Place;
+      const addresses = await transport.addresses(['a']);
+      const founder = addresses.a as Address;
       const nodes: RunningNode[] = [];
       // In every second round the founder starts last.
       for (const self of round % 2 === 0 ? 'abc' : 'cba')
         nodes.push(
           await (self === 'a'
-            ? start({ self, cluster }, transport.member(self, places))
+            ? start({ self, cluster }, transport.member(self, addresses))
             : start({ self, join: [founder.node] }, transport.newcomer())),
         );
-      if (round === 0) for (const self of 'bc') await nodes[0]?.members.change({ add: [self], force: true }, DEADLINE);
+      if (round === 0) for (const self of 'bc') await nodes[0]?.members.change({ add: [self], force: true }, LONG_DEADLINE);
       nodes.push(await startClient({ self: 'shop', join: [founder.client] }, transport.client()));
-      for (const node of nodes) expect([name, await node.of(counters).submit(ADD, DEADLINE)]).toEqual([name, ++total]);
+      for (const node of nodes) expect([name, await node.of(counters).submit(ADD, LONG_DEADLINE)]).toEqual([name, ++total]);
       await stopAll();
     }
   });
 });
 
-test.runIf(isDeep)('a member that was added with "joins: true" keeps its configuration across swaps', async () => {
+test('a member that was added with "joins: true" keeps its configuration across changes of transport', async () => {
   const counters = group('counters', multiPaxos(), counter);
   const cluster = colocated(['a']);
   const { start, stopAll } = await machinesFor(counters);
   for (const [round, name] of EVERY_SWAP.slice(0, 3).entries()) {
     const transport = await TRANSPORTS[name]();
-    const places = await transport.places(['a', 'b']);
-    const a = await start({ self: 'a', cluster }, transport.member('a', { a: places.a as Place }));
-    const b = await start({ self: 'b', cluster, joins: true }, transport.member('b', places));
-    if (round === 0) await a.members.change({ add: ['b'], force: true }, DEADLINE);
-    expect(await b.of(counters).submit(ADD, DEADLINE)).toBe(round + 1);
+    const addresses = await transport.addresses(['a', 'b']);
+    const a = await start({ self: 'a', cluster }, transport.member('a', { a: addresses.a as Address }));
+    const b = await start({ self: 'b', cluster, joins: true }, transport.member('b', addresses));
+    if (round === 0) await a.members.change({ add: ['b'], force: true }, LONG_DEADLINE);
+    expect(await b.of(counters).submit(ADD, LONG_DEADLINE)).toBe(round + 1);
     await stopAll();
   }
 });
 
-describe('each deployment of examples/topologies keeps its data and serves after each swap', () => {
+describe('each deployment of examples/topologies keeps its data and serves after each change of transport', () => {
   const deployments = Object.entries(DEPLOYMENTS).map(([name, { roles, quorums: rule }]) => ({
     name,
     roles,
@@ -69,14 +70,14 @@ describe('each deployment of examples/topologies keeps its data and serves after
     const cluster = topology(roles);
     const { start, startClient, stopAll } = await machinesFor(counters);
     let total = 0;
-    for (const [round, name] of EVERY_SWAP.slice(0, isDeep ? 4 : 2).entries()) {
+    for (const [round, name] of EVERY_SWAP.slice(0, byTier(2, 4)).entries()) {
       const transport = await TRANSPORTS[name]();
-      const places = await transport.places(cluster.nodes);
+      const addresses = await transport.addresses(cluster.nodes);
       const order = round % 2 === 0 ? cluster.nodes : cluster.nodes.toReversed();
-      const nodes = await Promise.all(order.map((self) => start({ self, cluster }, transport.member(self, places))));
-      const client = await startClient({ self: 'shop', join: [(places[order[0] as string] as Place).client] }, transport.client());
+      const nodes = await Promise.all(order.map((self) => start({ self, cluster }, transport.member(self, addresses))));
+      const client = await startClient({ self: 'shop', join: [(addresses[order[0] as string] as Address).client] }, transport.client());
       for (const node of [client, ...nodes.filter(({ id }) => cluster.plays(id, 'proposer'))])
-        expect([name, await node.of(counters).submit(ADD, DEADLINE)]).toEqual([name, ++total]);
+        expect([name, await node.of(counters).submit(ADD, LONG_DEADLINE)]).toEqual([name, ++total]);
       await stopAll();
     }
   });

@@ -3,16 +3,13 @@ import { fileStorage } from '@synod/storage-file';
 import type { ContainerModule } from 'inversify';
 import { onTestFinished } from 'vitest';
 import { directory } from '../support/machine.js';
-import { type Joined, overNats, overTcp, overZeroMq } from './joining.js';
+import { overNats, overTcp, overZeroMq, type TransportSetup } from './joining.js';
 
-export const TRANSPORTS = { NATS: overNats, ZeroMQ: overZeroMq, TCP: overTcp } satisfies Record<string, () => Promise<Joined>>;
+export const TRANSPORTS = { NATS: overNats, ZeroMQ: overZeroMq, TCP: overTcp } satisfies Record<string, () => Promise<TransportSetup>>;
 export type TransportName = keyof typeof TRANSPORTS;
 
 /** Contains each of the nine swaps once. A swap to the same transport changes only the addresses, or the NATS server. */
 export const EVERY_SWAP: readonly TransportName[] = ['NATS', 'ZeroMQ', 'TCP', 'NATS', 'TCP', 'TCP', 'ZeroMQ', 'ZeroMQ', 'NATS', 'NATS'];
-
-/** Calls wait until the cluster serves, however busy the machine is. */
-export const DEADLINE = { deadline: 120_000 };
 
 /** Starts nodes that run `group` and keep their data from one start to the next. */
 export const machinesFor = async (group: ContainerModule) => {

@@ -9,11 +9,11 @@ import { freePorts } from '../support/machine.js';
 import { authority } from '../transport-nats/credentials.js';
 
 const HOST = '127.0.0.1';
-/** Who may join, listed or not. */
+/** Ids under which the suite starts joining nodes. */
 const NEWCOMERS = ['b', 'c', 'd', 'e'];
 const LIMITS = { maxFrameBytes: 1024 * 1024, queueBytes: 8 * 1024 * 1024 };
 
-/** What a stranger may say: no such protocol, and what breaks off or goes wrong at each point of the hello and of a frame. */
+/** Invalid input: other protocols, and hellos and frames that are wrong or truncated. */
 const intrusions = (node: string, other: string, cluster: string): Buffer[] => {
   const stranger = prefixed(writeHello({ node: 'stranger', kind: 'client' }, cluster));
   return [
@@ -31,17 +31,17 @@ const intrusions = (node: string, other: string, cluster: string): Buffer[] => {
   ];
 };
 
-const say = async (socket: Socket, bytes: Uint8Array): Promise<void> => {
+const sendAndClose = async (socket: Socket, bytes: Uint8Array): Promise<void> => {
   const closed = new Promise((done) => socket.on('error', () => {}).once('close', done));
   socket.end(bytes, () => socket.destroySoon());
   await closed;
 };
 
-/** Made once, which takes longer than a test does. */
+/** Certificates are cached, because issuing them takes longer than a test. */
 const issued = new Map<string, Promise<TcpTls>>();
 let trusted: ReturnType<typeof authority> | undefined;
 
-/** Certificates for whoever may come, and a stranger who came by one. */
+/** Returns a certificate of the trusted authority for each name. */
 const certificatesFor = async (names: readonly string[]): Promise<ReadonlyMap<string, TcpTls>> => {
   trusted ??= authority();
   const { issue, certificate: ca } = await trusted;
@@ -70,12 +70,12 @@ const create =
         new TcpTransport({ self, cluster, topology: colocated([self]) }, { listen: `${HOST}:0`, ...LIMITS, ...tlsOf(self) }),
       stall: async (node) => {
         const sockets = new Set<Socket>();
-        const stand = (socket: Socket): void => {
+        const stopReading = (socket: Socket): void => {
           sockets.add(socket.on('error', () => {}).pause());
           socket.write(prefixed(writeHello({ node, kind: 'node' }, cluster)));
         };
         const tls = certificates?.get(node);
-        const server = tls === undefined ? createServer(stand) : createSecureServer(tls, stand);
+        const server = tls === undefined ? createServer(stopReading) : createSecureServer(tls, stopReading);
         await once(server.listen(ports.get(node), HOST), 'listening');
         return async () => {
           const closed = once(server.close(), 'close');
@@ -87,8 +87,9 @@ const create =
         const port = ports.get(node) as number;
         const tls = certificates?.get('stranger');
         for (const bytes of intrusions(node, nodes.at(-1) as string, cluster)) {
-          await say(connect(port, HOST), bytes);
-          if (tls !== undefined) await say(connectSecurely({ port, host: HOST, ...tls, checkServerIdentity: () => undefined }), bytes);
+          await sendAndClose(connect(port, HOST), bytes);
+          if (tls !== undefined)
+            await sendAndClose(connectSecurely({ port, host: HOST, ...tls, checkServerIdentity: () => undefined }), bytes);
         }
       },
       close: async () => {},
@@ -96,7 +97,7 @@ const create =
   };
 
 export const tcpTransports: TransportUnderTest = {
-  name: 'TCP, for members that come and go',
+  name: 'TCP',
   capabilities: { clients: true, tellsPeers: true },
   reaches: true,
   strangers: true,

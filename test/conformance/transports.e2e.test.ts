@@ -7,7 +7,6 @@ import { natsTransports } from './nats.js';
 import { tcpTransports, tlsTransports } from './tcp.js';
 import { curveTransports, zmqTransports } from './zmq.js';
 
-/** The encrypted transports and the worked example run only in the long tests. */
 const transports: readonly TransportUnderTest[] = [
   memoryTransports,
   natsTransports,
@@ -24,42 +23,39 @@ for (const subject of transports) {
 
 const resources = (): string[] => process.getActiveResourcesInfo().sort();
 
-test.each(transports)(
-  'the transport $name ends its streams when it stops, and leaves no timer and no handle of Node behind',
-  async (subject) => {
-    const run = async (): Promise<void> => {
-      const network = await subject.create({ cluster: 'resources', nodes: ['a', 'b', 'c'], clients: [] });
-      const [a, b] = [network.transport('a'), network.transport('b')];
-      const received = firstValueFrom(b.inbound$);
-      const ended = Promise.all([a.inbound$, a.status$].map((stream: Observable<unknown>) => lastValueFrom(stream, { defaultValue: 0 })));
-      for (const transport of [a, b]) await firstValueFrom(from(transport.start()), { defaultValue: undefined });
-      const sending = setInterval(() => {
-        for (const node of ['b', 'c', 'nobody']) a.send(node, new Uint8Array(1_000));
-        a.send('b', new Uint8Array(a.capabilities.maxFrameBytes + 1));
-      }, 10);
-      await received;
-      clearInterval(sending);
-      const d = network.newcomer?.('d');
-      if (d !== undefined) {
-        await firstValueFrom(from(d.start()), { defaultValue: undefined });
-        expect(await firstValueFrom(from(d.whoIs?.(a.reachedAt as string) ?? []))).toBe('a');
-        a.reach?.('d', d.reachedAt as string);
-        a.send('d', new Uint8Array(1_000));
-        await firstValueFrom(from(d.stop()), { defaultValue: undefined });
-        a.forget?.('d');
-        b.forget?.('a');
-      }
-      for (const transport of [a, b]) await firstValueFrom(from(transport.stop()), { defaultValue: undefined });
-      await ended;
-      await network.close();
-    };
-    // The first run creates the resources that live as long as the process, such as a library's threads.
-    await run();
-    const before = resources();
-    await run();
-    // Polls without a timer, which would count as a resource.
-    const late = performance.now() + 20_000;
-    while (resources().length > before.length && performance.now() < late) await new Promise((done) => setImmediate(done));
-    if (resources().length > before.length) expect(resources()).toEqual(before);
-  },
-);
+test.each(transports)('the transport $name ends its streams when it stops, and leaks no timer or handle', async (subject) => {
+  const run = async (): Promise<void> => {
+    const network = await subject.create({ cluster: 'resources', nodes: ['a', 'b', 'c'], clients: [] });
+    const [a, b] = [network.transport('a'), network.transport('b')];
+    const received = firstValueFrom(b.inbound$);
+    const ended = Promise.all([a.inbound$, a.status$].map((stream: Observable<unknown>) => lastValueFrom(stream, { defaultValue: 0 })));
+    for (const transport of [a, b]) await firstValueFrom(from(transport.start()), { defaultValue: undefined });
+    const sending = setInterval(() => {
+      for (const node of ['b', 'c', 'nobody']) a.send(node, new Uint8Array(1_000));
+      a.send('b', new Uint8Array(a.capabilities.maxFrameBytes + 1));
+    }, 10);
+    await received;
+    clearInterval(sending);
+    const d = network.newcomer?.('d');
+    if (d !== undefined) {
+      await firstValueFrom(from(d.start()), { defaultValue: undefined });
+      expect(await firstValueFrom(from(d.whoIs?.(a.reachedAt as string) ?? []))).toBe('a');
+      a.reach?.('d', d.reachedAt as string);
+      a.send('d', new Uint8Array(1_000));
+      await firstValueFrom(from(d.stop()), { defaultValue: undefined });
+      a.forget?.('d');
+      b.forget?.('a');
+    }
+    for (const transport of [a, b]) await firstValueFrom(from(transport.stop()), { defaultValue: undefined });
+    await ended;
+    await network.close();
+  };
+  // The first run creates the resources that live as long as the process, such as a library's threads.
+  await run();
+  const before = resources();
+  await run();
+  // Polls without a timer, which would count as a resource.
+  const late = performance.now() + 20_000;
+  while (resources().length > before.length && performance.now() < late) await new Promise((done) => setImmediate(done));
+  if (resources().length > before.length) expect(resources()).toEqual(before);
+});

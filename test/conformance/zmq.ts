@@ -10,7 +10,7 @@ const MAX_FRAME_BYTES = 1024 * 1024;
 
 const portOf = (endpoint: string): number => Number(endpoint.split(':').at(-1));
 
-/** Bytes that are no ZeroMQ, to a port where ZeroMQ listens; until the other end has had enough, or all is sent. */
+/** Sends bytes that violate the ZeroMQ protocol, and resolves when the connection has closed. */
 const noise = (endpoint: string, bytes: Uint8Array): Promise<void> =>
   new Promise((done) => {
     const socket = connect(portOf(endpoint), '127.0.0.1');
@@ -18,7 +18,7 @@ const noise = (endpoint: string, bytes: Uint8Array): Promise<void> =>
     socket.end(bytes, () => socket.destroy());
   });
 
-/** Whole ZeroMQ messages that are no frames of a peer. */
+/** Sends valid ZeroMQ messages that are not valid frames. */
 const messages = async (socket: Push | Dealer, endpoint: string): Promise<void> => {
   socket.connect(endpoint);
   try {
@@ -30,12 +30,12 @@ const messages = async (socket: Push | Dealer, endpoint: string): Promise<void> 
   }
 };
 
-/** Whose keys all nodes have, also where the topology does not list them. */
+/** Ids under which the suite starts joining nodes. All nodes list their keys. */
 const NEWCOMERS = ['b', 'c', 'd', 'e'];
 
 type Keys = ReturnType<typeof newCurveKeys>;
 
-/** The keys of a deployment, and of a stranger at its doors who came by one that is listed. */
+/** Generates the keys of a deployment, including a listed key for the client that sends invalid input. */
 const keysOf = ({ nodes, clients }: TransportSetting) => {
   const known = [...new Set([...nodes, ...NEWCOMERS])];
   const keys = new Map<string, Keys>([...known, ...clients, 'stranger'].map((name) => [name, newCurveKeys()]));
@@ -47,7 +47,7 @@ const keysOf = ({ nodes, clients }: TransportSetting) => {
       nodes: ofNodes,
       ...(known.includes(self) && { clients: [...clients, 'stranger'].map(publicKey) }),
     }),
-    /** What sockets of ZeroMQ need to be, and to meet, a node. */
+    /** Options for raw sockets that play a node, or connect to one. */
     accepting: (node: string) => ({ curveServer: true, curveSecretKey: (keys.get(node) as Keys).secretKey }),
     connecting: (name: string, node: string) => ({
       curvePublicKey: publicKey(name),

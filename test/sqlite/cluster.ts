@@ -1,45 +1,56 @@
 import { join } from 'node:path';
-import { colocated, logger, MemoryNetwork, memoryTransport, type RunningNode, silentLogger, startNode } from '@synod/core';
-import type { SqlClient, Sqlite, SqliteDatabase } from '@synod/sqlite';
+import { colocated, MemoryNetwork, MemoryStorage, memoryTransport, type Node, type Part, type RunningNode, startNode } from '@synod/core';
+import type { SqlClient, SqliteDatabase } from '@synod/sqlite';
 import { fileStorage } from '@synod/storage-file';
+import { lastValueFrom } from 'rxjs';
 import { onTestFinished } from 'vitest';
 import { directory } from '../support/machine.js';
+import { LONG_DEADLINE } from '../support/single-node.js';
+import { VirtualCluster } from '../support/virtual-cluster.js';
 
-/** Nodes a, b and so on in one process, each with its database on disk and its own program, and what they told operators. */
-export const nodesWith = async (
-  ...programs: readonly (Sqlite<unknown> | SqliteDatabase)[]
-): Promise<{ readonly nodes: readonly RunningNode[]; readonly said: readonly string[] }> => {
-  const network = new MemoryNetwork();
-  const place = await directory();
-  const said: string[] = [];
-  const say = (message: string): void => void said.push(message);
-  const ids = programs.map((_, i) => 'abcde'[i] as string);
-  const nodes = await Promise.all(
-    programs.map((program, i) => {
-      const self = ids[i] as string;
-      const storage = fileStorage({ directory: join(place, self) });
-      return startNode(
-        { self, cluster: colocated(ids) },
-        memoryTransport(network),
-        storage,
-        program,
-        logger({ ...silentLogger, warn: say, error: say }),
-      );
-    }),
+type Three<T> = readonly [T, T, T];
+
+/** Options of a transaction in real time. Its lease lasts as long as its timeout, so a stalled machine does not abort it. */
+export const LONG_TRANSACTION = { ...LONG_DEADLINE, timeout: LONG_DEADLINE.deadline };
+
+const idsOf = (programs: readonly Part[]): string[] => [...'abcde'.slice(0, programs.length)];
+
+/**
+ * Starts nodes a, b and so on, one for each program, in virtual time that advances whenever the test awaits. The log is in memory. With
+ * `onDisk`, the databases are files, and the test must not await a sync, a repair or a read-only transaction, which take real time.
+ */
+export const startVirtual = async (programs: readonly Part[], { onDisk = false, mayFail = false } = {}): Promise<VirtualCluster> => {
+  const ids = idsOf(programs);
+  const cluster = new VirtualCluster({ topology: colocated(ids), parts: (id) => [programs[ids.indexOf(id)] as Part], mayFail });
+  if (onDisk) for (const id of ids) cluster.storages.set(id, Object.assign(new MemoryStorage(), { stateDirectory: await directory() }));
+  onTestFinished(
+    async () => void (await Promise.all(ids.map((id) => lastValueFrom(cluster.node(id).stop$(), { defaultValue: undefined })))),
   );
+  return cluster.startAll().autoAdvance();
+};
+
+/** Starts three nodes with this database in virtual time, and returns their clients too. */
+export const virtualClients = async (database: SqliteDatabase, options?: Parameters<typeof startVirtual>[1]) => {
+  const cluster = await startVirtual([database, database, database], options);
+  return { cluster, clients: clientsOf(database, [cluster.node('a'), cluster.node('b'), cluster.node('c')]) };
+};
+
+/** Starts three nodes with file storage in real time, for tests that await the disk, a worker thread or a third-party library. */
+export const startOnDisk = async (database: Part) => {
+  const [network, folder, cluster] = [new MemoryNetwork(), await directory(), colocated(['a', 'b', 'c'])];
+  const start = (self: string) =>
+    startNode({ self, cluster }, memoryTransport(network), fileStorage({ directory: join(folder, self) }), database);
+  const nodes: Three<RunningNode> = await Promise.all([start('a'), start('b'), start('c')]);
   onTestFinished(async () => void (await Promise.all(nodes.map((node) => node.stop()))));
-  return { nodes, said };
+  return nodes;
 };
 
-export type Three<T> = readonly [T, T, T];
+export const clientsOf = (database: SqliteDatabase, [a, b, c]: Three<Node>): Three<SqlClient> => [
+  a.of(database),
+  b.of(database),
+  c.of(database),
+];
 
-/** Three nodes with this database, and their clients. */
-export const clientsOf = async (
-  database: SqliteDatabase,
-): Promise<{ readonly nodes: Three<RunningNode>; readonly clients: Three<SqlClient> }> => {
-  const nodes = (await nodesWith(database, database, database)).nodes as Three<RunningNode>;
-  return { nodes, clients: [nodes[0].of(database), nodes[1].of(database), nodes[2].of(database)] };
-};
-
-/** Tests must pass on a machine that stalls for seconds. */
-export const LONG_DEADLINE = { deadline: 240_000, timeout: 240_000 } as const;
+/** Advances time until replicas have completed `count` repairs in total. */
+export const runUntilRepaired = (cluster: VirtualCluster, count = 1): void =>
+  void cluster.runUntil(() => cluster.log.filter((line) => line.includes('serves again')).length === count, 60_000);

@@ -1,4 +1,4 @@
-// One node of crashes.test.ts. Each `release` is a different program: it adds a column, and writes with different SQL.
+// One node of crashes.e2e.test.ts. Each `release` is a different program: it adds a column, and writes with different SQL.
 import { Module } from 'node:module';
 import { colocated, startNode } from '@synod/core';
 import { encrypted } from '@synod/encryption';
@@ -30,7 +30,7 @@ const db = node.of(shop);
 const column = `release_${release}`;
 const insert = `INSERT INTO orders (id, token, ${column}) VALUES (?, hex(randomblob(8)) || ?, ${release}) RETURNING token`;
 const count = 'UPDATE totals SET orders = orders + 1';
-const patient = { deadline: 240_000 };
+const options = { deadline: 240_000 };
 
 const calls = {
   migrate: () =>
@@ -39,16 +39,16 @@ const calls = {
       await tx.execute('CREATE TABLE IF NOT EXISTS totals AS SELECT 0 AS orders');
       const { rows } = await tx.execute('PRAGMA table_info(orders)');
       if (!rows.some(({ name }) => name === column)) await tx.execute(`ALTER TABLE orders ADD ${column} INTEGER`);
-    }, patient),
-  batch: async (id) => (await db.batch([{ sql: insert, args: [id, `${Math.random()}`] }, count], patient))[0].rows[0].token,
+    }, options),
+  batch: async (id) => (await db.batch([{ sql: insert, args: [id, `${Math.random()}`] }, count], options))[0].rows[0].token,
   transaction: (id) =>
     db.transaction(async (tx) => {
       const { orders } = (await tx.execute('SELECT orders FROM totals')).rows[0];
       await tx.execute('UPDATE totals SET orders = ?', [orders + 1]);
       return (await tx.execute(insert, [id, `${Date.now()}`])).rows[0].token;
-    }, patient),
+    }, options),
   contents: async () =>
-    (await db.batch(['SELECT id, token FROM orders', 'SELECT orders FROM totals'], patient)).map(({ values }) => values),
+    (await db.batch(['SELECT id, token FROM orders', 'SELECT orders FROM totals'], options)).map(({ values }) => values),
   driver: async () => (await import('../../packages/sqlite/dist/load-driver.js')).driverModule(),
 };
 

@@ -27,7 +27,7 @@ let calls = 0;
 beforeAll(() => {
   buildDriver();
   node24 = nodeWithSqlite();
-}, 600_000);
+});
 
 class NodeProcess {
   readonly #waiting = new Map<number, (reply: Reply) => void>();
@@ -73,7 +73,7 @@ test.each([
   ['plain', false],
   ['encrypted', true],
 ])('kill -9 under load and deploys that change the code and the driver lose no acknowledged transaction: %s', async (_, isEncrypted) => {
-  const [place, ports] = [await directory(), await freePorts(IDS.length)];
+  const [folder, ports] = [await directory(), await freePorts(IDS.length)];
   const peers = Object.fromEntries(IDS.map((id, i) => [id, `127.0.0.1:${ports[i]}`]));
   const running = new Map<Id, NodeProcess>();
   const kill = async (ids: readonly Id[]) => void (await Promise.all(ids.map((id) => running.get(id)?.kill())));
@@ -81,7 +81,7 @@ test.each([
 
   const deploy = async (self: Id, release: number): Promise<void> => {
     const driver = (release + IDS.indexOf(self)) % 2 === 0 ? 'better-sqlite3' : 'node:sqlite';
-    const options = JSON.stringify({ self, peers, directory: join(place, self), release, isEncrypted, driver });
+    const options = JSON.stringify({ self, peers, directory: join(folder, self), release, isEncrypted, driver });
     const child = fork(PROGRAM, [options], { execPath: driver === 'node:sqlite' ? node24 : process.execPath, execArgv: ['--no-warnings'] });
     const node = new NodeProcess(child);
     running.set(self, node);

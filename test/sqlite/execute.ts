@@ -1,10 +1,10 @@
 import type { Db } from '../../packages/sqlite/dist/call-types.js';
 import type { Database } from '../../packages/sqlite/dist/database.js';
 
-/** For a database whose SQL asks for neither. */
-export const moment = () => ({ time: 0, random: () => 0 });
+/** A constant time and RNG, for SQL that uses neither. */
+export const fixedEnvironment = () => ({ time: 0, random: () => 0 });
 
-/** Executes one call of a slot, and commits it. Throws what that throws. */
+/** Executes `run` as the call of a slot, and commits it. Rethrows its errors. */
 export const execute = (db: Database, slot: number, run: (tables: Db) => unknown): void => {
   db.call(
     slot,

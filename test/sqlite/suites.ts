@@ -18,12 +18,12 @@ const RULES: readonly [DatabaseDefinition] = [
     migrate: `
       CREATE TABLE seats (seat TEXT PRIMARY KEY, who TEXT NOT NULL, at TEXT NOT NULL DEFAULT CURRENT_TIMESTAMP, chance INTEGER NOT NULL DEFAULT (random()));
       CREATE TABLE log (id INTEGER PRIMARY KEY AUTOINCREMENT, what TEXT NOT NULL);
-      CREATE TRIGGER told AFTER INSERT ON seats BEGIN INSERT INTO log (what) VALUES (new.seat || strftime('%f')); END;`,
+      CREATE TRIGGER logged AFTER INSERT ON seats BEGIN INSERT INTO log (what) VALUES (new.seat || strftime('%f')); END;`,
     write: {
       book: (db, { seat, who }: { seat: string; who: string }) =>
         db.prepare('INSERT INTO seats (seat, who) VALUES (?, ?)').run(seat, who).changes,
       leave: (db, who: string) => db.prepare('DELETE FROM seats WHERE who = ?').run(who).changes,
-      // Otherwise it would tell of the call before, which a node that has started again did not execute.
+      // These counters must not reflect the previous call, which a restarted node has not executed.
       last: (db) => db.prepare('SELECT last_insert_rowid(), changes()').raw().get(),
       half: (db, seat: string) => {
         db.prepare('DELETE FROM seats').run();
@@ -46,22 +46,22 @@ const COMMANDS: readonly NamedCall[] = [
   ['leave', 'x'.repeat(9000)],
 ];
 
-/** Of a WAL: what tells it from the next one, and how long it is. */
+/** Returns the size of a WAL, and the salt that distinguishes it from the next WAL. */
 const walOf = (path: string): { readonly salt: string; readonly size: number } =>
   existsSync(path) && statSync(path).size > 0
     ? { salt: readFileSync(path).subarray(16, 24).toString('hex'), size: statSync(path).size }
     : { salt: '', size: 0 };
 
-/** A directory of a machine. A crash is a copy of its files: as they are, or without what was not synced of the WAL, and of a file that came from another node. */
+/** A machine's directory. A crash copies its files, and a power cut also truncates the unsynced parts of the WAL and of a received file. */
 class RealPlace implements Place {
   readonly #root = mkdtempSync(join(tmpdir(), 'synod-sqlite-'));
-  #life = 0;
+  #incarnation = 0;
   #machine: Machine | undefined;
-  /** By the name of a file, what is durable of its WAL. */
+  /** The durable part of each database file's WAL. */
   readonly #synced = new Map<string, ReturnType<typeof walOf>>();
 
   get #path(): string {
-    return join(this.#root, `${this.#life}`);
+    return join(this.#root, `${this.#incarnation}`);
   }
 
   open(): Machine {
@@ -90,7 +90,7 @@ class RealPlace implements Place {
 
   crash(how: 'kill' | 'power cut'): void {
     const before = this.#path;
-    this.#life++;
+    this.#incarnation++;
     if (existsSync(before)) cpSync(before, this.#path, { recursive: true });
     this.#machine?.onDisk?.close();
     rmSync(before, { recursive: true, force: true });
@@ -110,7 +110,7 @@ class RealPlace implements Place {
 
 const subject = { commands: COMMANDS as readonly (NamedCall | Entry)[], queries: [['all']] as readonly (NamedCall | null)[] };
 
-/** The rules of state machines for databases on disk and in memory, whichever driver there is. */
+/** Registers the state machine conformance suite for databases on disk and in memory, with the installed driver. */
 export const databaseSuites = (runner: TestRunner): void => {
   stateMachineSuite(runner, { ...subject, name: 'of a database on disk', create: () => new RealPlace() });
   stateMachineSuite(runner, {

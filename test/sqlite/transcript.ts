@@ -66,18 +66,18 @@ const ROWS: typeof CHANGES = [
   ['DELETE FROM t WHERE id = 20'],
 ];
 
-/** What calls are answered with a driver, line by line. */
+/** Runs a fixed series of calls with a driver, and returns one line for each result or error. */
 export const transcript = (open: typeof connect): readonly string[] => {
   const lines: string[] = [];
-  const say = (what: string, run: () => unknown): void => {
-    let came: unknown;
+  const record = (what: string, run: () => unknown): void => {
+    let result: unknown;
     try {
-      came = run();
+      result = run();
     } catch (error) {
       const { name, code, message } = error as Error & { readonly code?: string };
-      came = { name: code === undefined ? name : undefined, code, message };
+      result = { name: code === undefined ? name : undefined, code, message };
     }
-    lines.push(`${what}: ${JSON.stringify(came, (_, value) => (typeof value === 'bigint' ? `${value}n` : value))}`);
+    lines.push(`${what}: ${JSON.stringify(result, (_, value) => (typeof value === 'bigint' ? `${value}n` : value))}`);
   };
   const db = open(':memory:');
   db.exec('CREATE TABLE t (id INTEGER PRIMARY KEY, a UNIQUE NOT NULL, b CHECK (b > 0), c REFERENCES t (id)) ');
@@ -89,7 +89,7 @@ export const transcript = (open: typeof connect): readonly string[] => {
     throw new Error('mine');
   });
   const prepared = (sql: string): CachedStatement => new CachedStatement(prepareForCall(db, sql, true), sql);
-  const write = (what: string, run: (db: Db) => unknown): void => say(what, () => withAccess({ prepared, onWrite: () => {} }, run));
+  const write = (what: string, run: (db: Db) => unknown): void => record(what, () => withAccess({ prepared, onWrite: () => {} }, run));
   for (const [sql, ...values] of CHANGES) write(`run ${sql}`, (db) => [db.prepare(sql).readonly, db.prepare(sql).run(...values)]);
   write('run with bigints', (db) => db.prepare('INSERT INTO t (a) VALUES (13)').safeIntegers().run());
   for (const [sql, ...values] of ROWS)
@@ -98,26 +98,26 @@ export const transcript = (open: typeof connect): readonly string[] => {
       write(`${shape} kind ${sql}`, (db) => [shaped(db).readonly, shaped(db).reader]);
       write(`${shape} all ${sql}`, (db) => shaped(db).all(...values));
       write(`${shape} get ${sql}`, (db) => shaped(db).get(...values) ?? 'nothing');
-      say(`${shape} iterate ${sql}`, () => withAccess({ prepared }, (db) => [...shaped(db).iterate(...values)]));
+      record(`${shape} iterate ${sql}`, () => withAccess({ prepared }, (db) => [...shaped(db).iterate(...values)]));
     }
   db.exec('CREATE VIRTUAL TABLE boxes USING rtree(id, low, high); INSERT INTO boxes VALUES (1, 0, 1), (2, 0, 2)');
   db.exec('BEGIN; ALTER TABLE t ADD COLUMN tried; ROLLBACK');
-  say('a read of a virtual table after a trial', () => withAccess({ prepared }, (db) => db.prepare('SELECT * FROM boxes').all()));
+  record('a read of a virtual table after a trial', () => withAccess({ prepared }, (db) => db.prepare('SELECT * FROM boxes').all()));
   write('a write to it while it is read', (db) => db.prepare('UPDATE boxes SET high = (SELECT high FROM boxes WHERE id = 2)').run());
   const kept = db.prepare('SELECT * FROM t WHERE id = 1');
   for (const change of ['ADD COLUMN d DEFAULT 4', 'RENAME COLUMN d TO e', 'DROP COLUMN e'])
     for (const how of ['get', 'all', 'iterate'] as const)
-      say(`a statement from before ${change}: ${how}`, () => {
+      record(`a statement from before ${change}: ${how}`, () => {
         db.exec(`BEGIN; ALTER TABLE t ${change}`);
         const rows = how === 'iterate' ? [...kept.iterate()] : kept[how]();
         db.exec(how === 'iterate' ? 'COMMIT' : 'ROLLBACK');
         return [rows, kept.get()];
       });
-  say('pragmas', () => [db.pragma('user_version', { simple: true }), db.pragma('foreign_keys'), db.pragma('synchronous = OFF')]);
+  record('pragmas', () => [db.pragma('user_version', { simple: true }), db.pragma('foreign_keys'), db.pragma('synchronous = OFF')]);
   const copy = open(db.serialize());
-  say('a copy', () => copy.prepare('SELECT * FROM t ORDER BY id').all());
-  say('which grows', () => copy.prepare('INSERT INTO t (a) VALUES (zeroblob(100000))').run());
-  say('in a transaction', () => [db.inTransaction, db.exec('BEGIN') && undefined, db.inTransaction]);
+  record('a copy', () => copy.prepare('SELECT * FROM t ORDER BY id').all());
+  record('which grows', () => copy.prepare('INSERT INTO t (a) VALUES (zeroblob(100000))').run());
+  record('in a transaction', () => [db.inTransaction, db.exec('BEGIN') && undefined, db.inTransaction]);
   copy.close();
   db.close();
   return lines;

@@ -6,19 +6,19 @@ import { findNatsServer, HOW_TO_GET_NATS_SERVER } from '../../packages/redis-sto
 import { directory, freePorts } from './machine.js';
 import { WAIT_TIMEOUT_MS } from './probe.js';
 
-/** A server of the test's own, on a port of the loopback interface, killed at the test's end. */
+/** A NATS server on a loopback port, which is killed when the test ends. */
 export interface NatsServer {
   readonly url: string;
   readonly port: number;
-  /** Runs it again, at the same port and with the same configuration unless another is given. */
+  /** Starts or restarts the server on its port. The configuration defaults to the previous one. */
   start(configuration?: string): Promise<void>;
   kill(): Promise<void>;
-  /** It stands still, and keeps its connections. */
+  /** Suspends the process. Its connections stay open. */
   pause(): void;
   resume(): void;
 }
 
-/** Completes when the server takes connections. */
+/** Resolves once the server accepts connections. */
 const ready = (server: ChildProcess): Promise<void> =>
   new Promise((resolve, reject) => {
     let log = '';
@@ -36,8 +36,8 @@ const ready = (server: ChildProcess): Promise<void> =>
     });
   });
 
-/** At `port`, not running yet. */
-export const natsServerAt = async (port: number, configuration = ''): Promise<NatsServer> => {
+/** Prepares a server on `port` without starting it. */
+const natsServerAt = async (port: number, configuration = ''): Promise<NatsServer> => {
   const binary = findNatsServer();
   if (binary === undefined) throw new Error(`nats-server is not on this machine, and some tests need it: ${HOW_TO_GET_NATS_SERVER}`);
   const file = join(await directory(), 'nats.conf');
@@ -47,7 +47,7 @@ export const natsServerAt = async (port: number, configuration = ''): Promise<Na
     const server = running;
     running = undefined;
     if (server === undefined || server.exitCode !== null || server.signalCode !== null) return;
-    // Its pipe too, so that nothing of it is left.
+    // Wait for `close` rather than `exit`, so that the pipe is closed too.
     const closed = new Promise((done) => server.once('close', done));
     server.kill('SIGKILL');
     await closed;
@@ -68,7 +68,7 @@ export const natsServerAt = async (port: number, configuration = ''): Promise<Na
   };
 };
 
-/** Not running yet. */
+/** Prepares a server on a free port without starting it. */
 export const natsServer = async (configuration = ''): Promise<NatsServer> => {
   const [port] = (await freePorts(1)) as [number];
   return natsServerAt(port, configuration);
@@ -80,7 +80,7 @@ export const runningNatsServer = async (configuration = ''): Promise<NatsServer>
   return server;
 };
 
-/** Servers joined by routes, which know each other. */
+/** Starts `count` servers that form a NATS cluster. */
 export const runningNatsCluster = async (count: number): Promise<NatsServer[]> => {
   const ports = await freePorts(2 * count);
   const routes = ports.slice(count);

@@ -1,12 +1,12 @@
 import type { Transport, TransportStatus } from '@synod/core/transport';
 import { firstValueFrom, from, lastValueFrom, type Observable, ReplaySubject, take, timeout, toArray } from 'rxjs';
 import { defaultIfEmpty, filter, map } from 'rxjs/operators';
-import { onTestFinished } from 'vitest';
+import { onTestFinished, vi } from 'vitest';
 
-/** ms. No wait of a test is longer; far more than a busy machine needs. */
+/** The limit for any wait in a test. It is far longer than a busy machine needs. */
 export const WAIT_TIMEOUT_MS = 60_000;
 
-/** A transport whose frames and statuses are kept from the start, and which the test's end stops. */
+/** A transport that records its frames and statuses, and stops when the test ends. */
 export interface Probe<T extends Transport = Transport> {
   readonly transport: T;
   readonly frames$: Observable<Uint8Array>;
@@ -24,15 +24,15 @@ export const probing = <T extends Transport>(transport: T): Probe<T> => {
   return { transport, frames$, status$ };
 };
 
-/** The first frames, once there are `count`. */
+/** Resolves to the first `count` frames. */
 export const frames = (from: Probe, count = 1): Promise<Uint8Array[]> =>
   firstValueFrom(from.frames$.pipe(take(count), toArray(), timeout(WAIT_TIMEOUT_MS)));
 
 export const texts = async (from: Probe, count = 1): Promise<string[]> =>
   (await frames(from, count)).map((frame) => Buffer.from(frame).toString());
 
-/** The next frame that says `text`. */
-export const heard = (from: Probe, text: string): Promise<Uint8Array> =>
+/** Resolves to the first frame that equals `text`, even if it has already arrived. */
+export const received = (from: Probe, text: string): Promise<Uint8Array> =>
   firstValueFrom(
     from.frames$.pipe(
       filter((frame) => Buffer.from(frame).toString() === text),
@@ -46,8 +46,8 @@ type Status<S extends TransportStatus['status'], T = TransportStatus> = T extend
     : never
   : never;
 
-/** The first such status, also if it was before. */
-export const told = <S extends TransportStatus['status']>(
+/** Resolves to the first matching status, even if it has already been reported. */
+export const reported = <S extends TransportStatus['status']>(
   from: Probe,
   status: S,
   which: (status: Status<S>) => boolean = () => true,
@@ -61,10 +61,10 @@ export const told = <S extends TransportStatus['status']>(
     ),
   );
 
-export const connected = (from: Probe, node: string) => told(from, 'connected', (event) => event.node === node);
+export const connected = (from: Probe, node: string) => reported(from, 'connected', (event) => event.node === node);
 
-/** Sends again and again, a little apart, until `done`: what a protocol does. */
-export const insist = async <T>(send: () => void, done: Promise<T>): Promise<T> => {
+/** Calls `send` every 10 ms until `done` settles, because a transport may lose frames. */
+export const resendUntil = async <T>(send: () => void, done: Promise<T>): Promise<T> => {
   const timer = setInterval(send, 10);
   try {
     send();
@@ -76,21 +76,8 @@ export const insist = async <T>(send: () => void, done: Promise<T>): Promise<T> 
 
 export const bytes = (text: string): Uint8Array => Buffer.from(text);
 
-const TIMEOUT_TICKS = 20;
-
-/** Rejects if the promise takes longer than `ms`. Use it only where promptness is the behaviour under test. */
-export const within = async <T>(ms: number, what: Promise<T>): Promise<T> => {
-  let timer: ReturnType<typeof setTimeout> | undefined;
-  const late = new Promise<never>((_, fail) => {
-    // Count timer ticks instead of elapsed time, so that a stall of this process uses only one tick.
-    let ticks = 0;
-    timer = setInterval(() => {
-      if (++ticks === TIMEOUT_TICKS) fail(new Error(`took longer than ${ms} ms`));
-    }, ms / TIMEOUT_TICKS);
-  });
-  try {
-    return await Promise.race([what, late]);
-  } finally {
-    clearInterval(timer);
-  }
+/** Stops `setTimeout` until the test ends. An operation that still completes has not waited for a timeout. */
+export const freezeTimers = (): void => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  onTestFinished(() => void vi.useRealTimers());
 };

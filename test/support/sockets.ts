@@ -2,26 +2,26 @@ import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { onTestFinished } from 'vitest';
 import { freePorts } from './machine.js';
-import { type Probe, told } from './probe.js';
+import { type Probe, reported } from './probe.js';
 
 export const freeAddresses = async (count: number): Promise<string[]> => (await freePorts(count)).map((port) => `127.0.0.1:${port}`);
 
-/** Where the nodes of `NODES` listen, as `peers`. */
+/** Returns a `peers` option with free addresses for nodes a, b and c. */
 export const freePeers = async (): Promise<Record<'a' | 'b' | 'c', string>> => {
   const [a, b, c] = (await freeAddresses(3)) as [string, string, string];
   return { a, b, c };
 };
 
-/** A frame was dropped for this reason. */
+/** Resolves once a frame for `node` has been dropped for `reason`. */
 export const dropped = (from: Probe, node: string, reason: string) =>
-  told(from, 'dropped', (event) => event.node === node && event.reason === reason);
+  reported(from, 'dropped', (event) => event.node === node && event.reason === reason);
 
-export const refused = (from: Probe, reason: RegExp) => told(from, 'refused', (event) => reason.test(event.reason));
+export const refused = (from: Probe, reason: RegExp) => reported(from, 'refused', (event) => reason.test(event.reason));
 
 export const textOf = (frame: Uint8Array): string => Buffer.from(frame).toString();
 
-/** Lets the event loop have a turn. */
-export const turn = (): Promise<void> => new Promise((done) => setImmediate(done));
+/** Yields to the event loop. */
+export const nextTurn = (): Promise<void> => new Promise((done) => setImmediate(done));
 
 const lengthOf = (length: number): Buffer => {
   const bytes = Buffer.allocUnsafe(4);
@@ -29,10 +29,10 @@ const lengthOf = (length: number): Buffer => {
   return bytes;
 };
 
-/** What a transport writes while it has nothing to say. */
+/** The bytes that the TCP transport writes on an idle connection. */
 export const HEARTBEAT = lengthOf(0xffffffff);
 
-/** What a transport writes, by hand. */
+/** Encodes frames in the wire format of the TCP transport. */
 export const framed = (...frames: readonly (Uint8Array | string)[]): Buffer =>
   Buffer.concat(
     frames.flatMap((frame) => {
@@ -46,7 +46,7 @@ const parts = (address: string): { host: string; port: number } => {
   return { host, port: Number(port) };
 };
 
-/** A connection by hand. Resolves when it stands. */
+/** Opens a raw TCP connection, which closes when the test ends. */
 export const dial = async (address: string): Promise<Socket> => {
   const socket = connect(parts(address)).on('error', () => {});
   onTestFinished(() => void socket.destroy());
@@ -54,14 +54,14 @@ export const dial = async (address: string): Promise<Socket> => {
   return socket;
 };
 
-/** Resolves when the other end has closed it. */
+/** Resolves once the socket has closed. */
 export const closed = (socket: Socket): Promise<void> =>
   new Promise((done) => {
     socket.resume().once('close', () => done());
     if (socket.closed) done();
   });
 
-/** Listens by hand, and hands over each connection. */
+/** Starts a raw TCP server, which closes when the test ends. */
 export const listen = async (address: string, accept: (socket: Socket) => void): Promise<void> => {
   const sockets = new Set<Socket>();
   const server = createServer((socket) => {

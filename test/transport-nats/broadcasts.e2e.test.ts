@@ -4,7 +4,7 @@ import { type NatsOptions, natsTransport } from '@synod/transport-nats';
 import { connect } from 'nats';
 import { expect, onTestFinished, test } from 'vitest';
 import { LONG_DEADLINE } from '../support/single-node.js';
-import { bytes, heard, insist, NODES, type Probe, runningNatsServer, started, told } from './support.js';
+import { bytes, NODES, type Probe, received, reported, resendUntil, runningNatsServer, started } from './support.js';
 
 const ALL = 'synod.test.~all';
 const cluster = colocated(NODES);
@@ -21,8 +21,8 @@ const counters = (): Group<ReplicatedClient<number, number, string, number>> =>
     ),
   );
 
-/** How many messages have come to the subject of all nodes. */
-const counted = async (servers: string) => {
+/** Returns a function that counts the messages published on the broadcast subject so far. */
+const countBroadcasts = async (servers: string) => {
   const connection = await connect({ servers });
   onTestFinished(() => connection.close());
   let count = 0;
@@ -46,20 +46,20 @@ const startAll = async (
     }),
   );
 
-/** Every node adds 1, so often, one after the other; all at the same time. */
+/** Submits `times` sequential increments on each node, on all nodes concurrently. */
 const addAll = async (nodes: readonly RunningNode[], served: ReturnType<typeof counters>, times: number): Promise<void> => {
-  const addOften = async (node: RunningNode): Promise<void> => {
+  const addSequentially = async (node: RunningNode): Promise<void> => {
     for (let i = 0; i < times; i++) await node.of(served).submit(1, LONG_DEADLINE);
   };
-  await Promise.all(nodes.map(addOften));
+  await Promise.all(nodes.map(addSequentially));
 };
 
-test('the commands of all nodes go to one subject, and each happens once on every node', async () => {
+test('Speculative Paxos broadcasts commands on one subject, and every node applies each once', async () => {
   const { url } = await runningNatsServer();
-  const [served, count] = [counters(), await counted(url)];
+  const [served, count] = [counters(), await countBroadcasts(url)];
   const nodes = await startAll(served, () => ({ servers: url }));
   let added = 0;
-  // On a busy machine it may take a while until all have said in time that they hear the subject.
+  // Commands are broadcast only once all nodes have confirmed that they receive broadcasts.
   for (let published = 0; published < 30; added += 30) {
     const before = await count();
     await addAll(nodes, served, 10);
@@ -68,7 +68,7 @@ test('the commands of all nodes go to one subject, and each happens once on ever
   for (const node of nodes) expect(await node.of(served).query('total', LONG_DEADLINE)).toBe(added);
 });
 
-test('where one node may not subscribe to the subject, commands go through a node as before', async () => {
+test('Speculative Paxos still commits if one node may not subscribe to the broadcast subject', async () => {
   const allowed = '["synod.>", "_INBOX.>"]';
   const { url } = await runningNatsServer(`authorization { users: [
     { user: new, password: x, permissions: { publish: ${allowed}, subscribe: ${allowed} } }
@@ -80,9 +80,9 @@ test('where one node may not subscribe to the subject, commands go through a nod
   for (const node of nodes) expect(await node.of(served).query('total', LONG_DEADLINE)).toBe(150);
 });
 
-/** `from` says it to all, until this one has heard it. */
-const tell = (from: Probe, text: string, to: Probe): Promise<unknown> =>
-  insist(() => void from.transport.broadcast?.(bytes(text)), heard(to, text));
+/** Broadcasts `text` repeatedly until `to` has received it. */
+const broadcastTo = (from: Probe, text: string, to: Probe): Promise<unknown> =>
+  resendUntil(() => void from.transport.broadcast?.(bytes(text)), received(to, text));
 
 test('an application-supplied connection receives broadcasts, including its own', async () => {
   const { url } = await runningNatsServer();
@@ -90,21 +90,21 @@ test('an application-supplied connection receives broadcasts, including its own'
   onTestFinished(() => connection.close());
   const [a, b] = [await started('a', { connection }), await started('b', { servers: url })];
   for (const { transport } of [a, b]) transport.hearBroadcasts();
-  for (const from of [a, b]) for (const to of [a, b]) await tell(from, `${from === a} ${to === a}`, to);
+  for (const from of [a, b]) for (const to of [a, b]) await broadcastTo(from, `${from === a} ${to === a}`, to);
 });
 
 test('broadcasts stay within their cluster, and one over the limit is refused', async () => {
   const { url } = await runningNatsServer();
   const [a, b] = [await started('a', { servers: url, maxFrameBytes: 2000 }), await started('b', { servers: url }, { cluster: 'other' })];
   for (const { transport } of [a, b]) transport.hearBroadcasts();
-  const strange: Uint8Array[] = [];
-  b.frames$.subscribe((frame) => strange.push(frame));
-  await tell(a, 'of test', a);
-  await tell(b, 'of other', b);
-  expect(strange.map((frame) => Buffer.from(frame).toString())).not.toContain('of test');
+  const delivered: Uint8Array[] = [];
+  b.frames$.subscribe((frame) => delivered.push(frame));
+  await broadcastTo(a, 'of test', a);
+  await broadcastTo(b, 'of other', b);
+  expect(delivered.map((frame) => Buffer.from(frame).toString())).not.toContain('of test');
   const stranger = await connect({ servers: url });
   onTestFinished(() => stranger.close());
   stranger.publish(ALL, new Uint8Array(2001));
-  await told(a, 'refused', ({ reason }) => reason.includes('more than 2000 bytes'));
-  await tell(a, 'still there', a);
+  await reported(a, 'refused', ({ reason }) => reason.includes('more than 2000 bytes'));
+  await broadcastTo(a, 'still there', a);
 });

@@ -3,8 +3,8 @@ import { connect } from 'node:net';
 import { onTestFinished } from 'vitest';
 import type { NatsServer } from './support.js';
 
-/** A client that subscribes and reads no more. Resolves when it has subscribed, with what ends it; the test's end does too. */
-export const deaf = async ({ port }: Pick<NatsServer, 'port'>, subject: string): Promise<() => Promise<void>> => {
+/** Connects a client that subscribes and then stops reading. Resolves to a function that disconnects it, which also runs when the test ends. */
+export const stalledSubscriber = async ({ port }: Pick<NatsServer, 'port'>, subject: string): Promise<() => Promise<void>> => {
   const socket = connect({ host: '127.0.0.1', port });
   socket.on('error', () => {});
   const end = async (): Promise<void> => {

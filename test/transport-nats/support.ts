@@ -3,8 +3,8 @@ import { type NatsOptions, NatsTransport } from '@synod/transport-nats';
 import { type Probe as AnyProbe, probing } from '../support/probe.js';
 
 export { directory, freePorts, run } from '../support/machine.js';
-export { type NatsServer, natsServer, natsServerAt, runningNatsCluster, runningNatsServer } from '../support/nats-server.js';
-export { bytes, frames, heard, insist, texts, told, WAIT_TIMEOUT_MS, within } from '../support/probe.js';
+export { type NatsServer, natsServer, runningNatsCluster, runningNatsServer } from '../support/nats-server.js';
+export { bytes, frames, freezeTimers, received, reported, resendUntil, texts, WAIT_TIMEOUT_MS } from '../support/probe.js';
 
 export const NODES = ['a', 'b', 'c'];
 

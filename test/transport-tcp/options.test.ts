@@ -25,7 +25,7 @@ test.each<[string, object, Partial<NodeIdentity>, string | undefined]>([
   ['d', { listen: '10.0.0.4:7101' }, joinsAsNode, '10.0.0.4:7101'],
   ['d', { listen: '10.0.0.4:7101', peers }, { joins: true }, '10.0.0.4:7101'],
   ['shop', {}, joinsAsClient, undefined],
-])('%s may have %j, as %j, and is reached at %s', (self, options, identity, reachedAt) => {
+])('node %s accepts the options %j with the identity %j, and advertises %s', (self, options, identity, reachedAt) => {
   const transport = make(self, options, identity);
   expect(transport.capabilities).toEqual({ maxFrameBytes: 16 * 1024 * 1024, clients: true, tellsPeers: true });
   expect(transport.reachedAt).toBe(reachedAt);
@@ -50,22 +50,22 @@ test.each<[string, object, RegExp, Partial<NodeIdentity>?]>([
   ['d', { listen }, /a joining node must advertise its address\. Set host/, joinsAsNode],
   ['d', { listen: '10.0.0.4:7101', peers }, /peers names a, but with "join" a node gets the other addresses/, joinsAsNode],
   ['shop', { listen }, /has no storage, so it is a client, and needs no listen/, joinsAsClient],
-])('%s may not have %j: %s', (self, options, message, identity) => {
+])('node %s rejects the options %j: %s', (self, options, message, identity) => {
   expect(() => make(self, options, identity)).toThrow(
     expect.objectContaining({ name: 'ConfigurationError', message: expect.stringMatching(message) }),
   );
 });
 
-test('where a node listens may be called as with ZeroMQ', () => {
+test('bind is a synonym of listen', () => {
   expect(make('a', { bind: '10.0.0.1:7101', peers }).reachedAt).toBe(make('a', { listen: '10.0.0.1:7101', peers }).reachedAt);
   expect(() => make('a', { bind: listen, listen, peers })).toThrow(/listen and bind are two names of one option/);
 });
 
-test('a cluster whose name is too long for a hello is refused at once', () => {
+test('a cluster name that does not fit in the hello is rejected', () => {
   expect(() => make('a', { listen, peers }, { cluster: 'x'.repeat(2_000) })).toThrow(/the cluster name is too long \(2000 characters\)/);
 });
 
-test('a node says when its certificates run out: the first of a chain, and the last of several authorities', async () => {
+test('certificates() reports the earliest expiry in a chain, and the latest among several authorities', async () => {
   const day = (count: number): number => Date.parse(`2040-01-${10 + count}T00:00Z`);
   const pemUntil = async (count: number) =>
     generate([{ name: 'commonName', value: 'a' }], { keyType: 'ec', algorithm: 'sha256', notAfterDate: new Date(day(count)) });
@@ -86,7 +86,7 @@ test('a node says when its certificates run out: the first of a chain, and the l
   expect(make('a', { listen, peers }).certificates).toBeUndefined();
 });
 
-test('certificates may come from files that an editor has saved with a mark', async () => {
+test('PEM data may have a byte order mark or be UTF-16', async () => {
   const { cert, private: key } = await generate([{ name: 'commonName', value: 'a' }], { keyType: 'ec', algorithm: 'sha256' });
   const tls = { key: Buffer.from(`\ufeff${key}`, 'utf16le'), cert: Buffer.from(`\ufeff${cert}`), ca: `\ufeff${cert}` };
   expect(make('a', { listen, peers, tls }).certificates?.()).toHaveLength(2);

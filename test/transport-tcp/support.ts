@@ -3,15 +3,15 @@ import { type TcpOptions, TcpTransport } from '@synod/transport-tcp';
 import { type Probe as AnyProbe, probing } from '../support/probe.js';
 
 export { directory } from '../support/machine.js';
-export { bytes, connected, heard, insist, texts, told, within } from '../support/probe.js';
+export { bytes, connected, freezeTimers, received, reported, resendUntil, texts } from '../support/probe.js';
 export * from '../support/sockets.js';
 
 export const NODES = ['a', 'b', 'c'];
-/** A free port, which is known after the start. */
-export const ANYWHERE = '127.0.0.1:0';
+/** Lets the operating system choose a free port. */
+export const ANY_PORT = '127.0.0.1:0';
 
 export interface Probe extends AnyProbe<TcpTransport> {
-  /** What it logged from level `warn` up. */
+  /** The logged warnings and errors. */
   readonly log: string[];
 }
 
@@ -28,12 +28,12 @@ export const started = async (self: string, options: TcpOptions, nodes = NODES, 
   return made;
 };
 
-/** A node that was told of no other. */
-export const alone = (self: string, options: TcpOptions = {}, cluster = 'test'): Promise<Probe> =>
-  started(self, { listen: ANYWHERE, ...options }, [self], cluster);
+/** Starts a node that is configured with no peers. */
+export const standalone = (self: string, options: TcpOptions = {}, cluster = 'test'): Promise<Probe> =>
+  started(self, { listen: ANY_PORT, ...options }, [self], cluster);
 
-/** Where others reach it. */
-export const placeOf = ({ transport }: Probe): string => {
+/** Returns the address that a node advertises. */
+export const addressOf = ({ transport }: Probe): string => {
   const at = transport.reachedAt;
   if (at === undefined) throw new Error('no address');
   return at;

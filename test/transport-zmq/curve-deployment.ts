@@ -2,9 +2,9 @@ import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { newCurveKeys, type ZmqOptions, type ZmqServerCurve } from '@synod/transport-zmq';
 import { onTestFinished } from 'vitest';
 import { Dealer, Push, type SocketOptions } from 'zeromq';
-import { bytes, freeEndpoints, freePeers, heard, insist, type Probe } from './support.js';
+import { bytes, freeEndpoints, freePeers, type Probe, received, resendUntil } from './support.js';
 
-/** One key pair for everybody that appears here. */
+/** Key pairs of the nodes, the client, and a peer that is not listed. */
 export const keys = { a: newCurveKeys(), b: newCurveKeys(), c: newCurveKeys(), shop: newCurveKeys(), stranger: newCurveKeys() };
 
 export const nodes = { a: keys.a.publicKey, b: keys.b.publicKey, c: keys.c.publicKey };
@@ -19,43 +19,43 @@ export const endpoints = async () => {
 
 export type Endpoints = Awaited<ReturnType<typeof endpoints>>;
 
-export const ofA = ({ peers, door }: Endpoints, curve: Partial<ZmqServerCurve> = {}): ZmqOptions => ({
+export const optionsOfA = ({ peers, door }: Endpoints, curve: Partial<ZmqServerCurve> = {}): ZmqOptions => ({
   bind: peers.a,
   peers,
   door,
   curve: { secretKey: keys.a.secretKey, nodes, clients, ...curve },
 });
 
-export const ofB = ({ peers }: Endpoints, curve: Partial<ZmqServerCurve> = {}): ZmqOptions => ({
+export const optionsOfB = ({ peers }: Endpoints, curve: Partial<ZmqServerCurve> = {}): ZmqOptions => ({
   bind: peers.b,
   peers,
   curve: { secretKey: keys.b.secretKey, nodes, ...curve },
 });
 
-export const ofClient = ({ door }: Endpoints, secretKey = keys.shop.secretKey): ZmqOptions => ({
+export const optionsOfClient = ({ door }: Endpoints, secretKey = keys.shop.secretKey): ZmqOptions => ({
   doors: { a: door },
   curve: { secretKey, nodes },
 });
 
-export const talks = (client: Probe, server: Probe, text: string) =>
-  insist(() => client.transport.send('a', bytes(text)), heard(server, text));
+export const deliverToA = (client: Probe, server: Probe, text: string) =>
+  resendUntil(() => client.transport.send('a', bytes(text)), received(server, text));
 
-/** What a foreign socket needs to be a CURVE client of node a. */
+/** Returns the options with which a raw socket connects to node a over CURVE. */
 export const withKeys = ({ publicKey, secretKey }: typeof keys.a, server = keys.a.publicKey) => ({
   curvePublicKey: publicKey,
   curveSecretKey: secretKey,
   curveServerKey: server,
 });
 
-/** A foreign socket that sends what must not come in; ZeroMQ takes it once there is a connection. */
-export const intruder = (socket: Push | Dealer, endpoint: string): void => {
+/** Connects a raw socket, and queues a message that the node must not deliver. */
+const connectAndSend = (socket: Push | Dealer, endpoint: string): void => {
   socket.connect(endpoint);
   onTestFinished(() => socket.close());
   socket.send('let me in').catch(() => {});
 };
 
-/** What a client without a key says: greeting, READY, and once the other end is ready too, a message. */
-export const withoutKey = (endpoint: string, type: 'PUSH' | 'DEALER'): void => {
+/** Performs a ZMTP handshake with the NULL mechanism, and sends a message if the handshake succeeds. */
+export const connectWithoutCurve = (endpoint: string, type: 'PUSH' | 'DEALER'): void => {
   const socket = connect(Number(endpoint.split(':').at(-1)), '127.0.0.1').on('error', () => {});
   onTestFinished(() => void socket.destroy());
   const greeting = Buffer.alloc(64);
@@ -72,13 +72,13 @@ export const withoutKey = (endpoint: string, type: 'PUSH' | 'DEALER'): void => {
   socket.on('data', (answer) => answer.includes('READY') && socket.write(Buffer.concat([Buffer.from([0, text.length]), text])));
 };
 
-export const atBind = (at: Endpoints, options: SocketOptions<Push>): void =>
-  intruder(new Push({ linger: 0, immediate: true, ...options }), at.peers.a);
-export const atDoor = (at: Endpoints, options: SocketOptions<Dealer>): void =>
-  intruder(new Dealer({ linger: 0, immediate: true, routingId: 'shop', ...options }), at.door);
+export const connectAsNode = (at: Endpoints, options: SocketOptions<Push>): void =>
+  connectAndSend(new Push({ linger: 0, immediate: true, ...options }), at.peers.a);
+export const connectAsClient = (at: Endpoints, options: SocketOptions<Dealer>): void =>
+  connectAndSend(new Dealer({ linger: 0, immediate: true, routingId: 'shop', ...options }), at.door);
 
-/** A way to `endpoint` on which one bit can be changed, in the last byte of what comes next. */
-export const changing = async (endpoint: string) => {
+/** Starts a proxy to `endpoint`. Its `change` flips one bit in the next chunk in the given direction. */
+export const corruptingProxy = async (endpoint: string) => {
   const due = new Set<'requests' | 'answers'>();
   const pass = (what: 'requests' | 'answers', from: Socket, to: Socket) => {
     from.on('data', (data) => {

@@ -1,15 +1,15 @@
 import { colocated, type Logger, silentLogger } from '@synod/core';
 import { type ZmqOptions, ZmqTransport } from '@synod/transport-zmq';
 import { freePorts } from '../support/machine.js';
-import { type Probe as AnyProbe, probing, told } from '../support/probe.js';
+import { type Probe as AnyProbe, probing, reported } from '../support/probe.js';
 
 export { directory, run } from '../support/machine.js';
-export { bytes, connected, frames, heard, insist, texts, told, within } from '../support/probe.js';
+export { bytes, connected, frames, received, reported, resendUntil, texts } from '../support/probe.js';
 
 export const NODES = ['a', 'b', 'c'];
 
 export interface Probe extends AnyProbe<ZmqTransport> {
-  /** What it logged from level `warn` up. */
+  /** The logged warnings and errors. */
   readonly log: { readonly message: string; readonly details: object | undefined }[];
 }
 
@@ -28,16 +28,16 @@ export const started = async (self: string, options: ZmqOptions, nodes = NODES):
 
 export const freeEndpoints = async (count: number): Promise<string[]> => (await freePorts(count)).map((port) => `tcp://127.0.0.1:${port}`);
 
-/** Where the nodes of `NODES` bind, as `peers`. */
+/** Returns a `peers` option with free endpoints for nodes a, b and c. */
 export const freePeers = async (): Promise<Record<'a' | 'b' | 'c', string>> => {
   const [a, b, c] = (await freeEndpoints(3)) as [string, string, string];
   return { a, b, c };
 };
 
-/** Completes when `from` has told of `count` refusals for such a reason. */
+/** Resolves once `from` has reported `count` refusals with a matching reason. */
 export const refusals = async (from: Probe, reason: RegExp, count: number): Promise<void> => {
   let sum = 0;
-  await told(from, 'refused', (refused) => {
+  await reported(from, 'refused', (refused) => {
     if (reason.test(refused.reason)) sum += Number(/ \((\d+) times\)$/.exec(refused.reason)?.[1] ?? 1);
     return sum >= count;
   });

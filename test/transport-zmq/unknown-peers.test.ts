@@ -4,57 +4,57 @@ import { UnknownPeers } from '../../packages/transport-zmq/src/unknown-peers.js'
 
 const FRAME = new Uint8Array(1);
 
-/** Callers over connections that are nothing but noted. */
-const noting = () => {
+/** Returns `UnknownPeers` over stub connections, and the list of open ones. */
+const withStubs = () => {
   const open: string[] = [];
-  const callers = new UnknownPeers((node, endpoint) => {
+  const peers = new UnknownPeers((node, endpoint) => {
     const name = `${node} at ${endpoint}`;
     open.push(name);
     const connection = { outbox: { send: () => true }, beat: () => {}, close: () => open.splice(open.indexOf(name), 1) && [FRAME] };
     return connection as unknown as Connection;
   });
-  return { open, callers };
+  return { open, peers };
 };
 
-test('a caller is connected to when it is answered, and no more once nothing was sent for a while', () => {
-  const { open, callers } = noting();
-  expect(callers.send('d', FRAME)).toBeUndefined();
-  callers.register('d', 'here');
+test('the connection to an unknown peer opens with the first reply, and closes when it is idle', () => {
+  const { open, peers } = withStubs();
+  expect(peers.send('d', FRAME)).toBeUndefined();
+  peers.register('d', 'here');
   expect(open).toEqual([]);
-  expect(callers.send('d', FRAME)).toBe(true);
-  for (let i = 0; i < 10; i++) callers.beat();
-  callers.send('d', FRAME);
-  for (let i = 0; i < 12; i++) callers.beat();
+  expect(peers.send('d', FRAME)).toBe(true);
+  for (let i = 0; i < 10; i++) peers.beat();
+  peers.send('d', FRAME);
+  for (let i = 0; i < 12; i++) peers.beat();
   expect(open).toEqual(['d at here']);
-  callers.beat();
+  peers.beat();
   expect(open).toEqual([]);
-  expect(callers.send('d', FRAME)).toBe(true);
+  expect(peers.send('d', FRAME)).toBe(true);
   expect(open).toEqual(['d at here']);
 });
 
-test('a caller that comes from elsewhere is answered there', () => {
-  const { open, callers } = noting();
+test('replies go to the endpoint that an unknown peer announced last', () => {
+  const { open, peers } = withStubs();
   for (const endpoint of ['here', 'there']) {
-    callers.register('d', endpoint);
-    callers.send('d', FRAME);
-    callers.register('d', endpoint);
-    callers.send('d', FRAME);
+    peers.register('d', endpoint);
+    peers.send('d', FRAME);
+    peers.register('d', endpoint);
+    peers.send('d', FRAME);
   }
   expect(open).toEqual(['d at there']);
-  expect(callers.forget('d')).toEqual([FRAME]);
+  expect(peers.forget('d')).toEqual([FRAME]);
   expect(open).toEqual([]);
 });
 
-test('of many callers the least recently heard are forgotten, and no connection to them is left', () => {
-  const { open, callers } = noting();
+test('above 64 unknown peers, the least recently seen are evicted and their connections closed', () => {
+  const { open, peers } = withStubs();
   for (let i = 0; i < 100; i++) {
-    callers.register(`d${i}`, 'here');
-    callers.register('d0', 'here');
-    callers.send(`d${i}`, FRAME);
+    peers.register(`d${i}`, 'here');
+    peers.register('d0', 'here');
+    peers.send(`d${i}`, FRAME);
   }
   expect(open).toHaveLength(64);
   expect(open).toContain('d0 at here');
   expect(open).not.toContain('d1 at here');
-  callers.close();
+  peers.close();
   expect(open).toEqual([]);
 });

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { fromZ85, toZ85 } from '../../packages/transport-zmq/src/z85.js';
 
-test('Z85 is that of the specification', () => {
+test('Z85 matches the test vector of its specification, and rejects invalid input', () => {
   const bytes = Uint8Array.from([0x86, 0x4f, 0xd2, 0x6f, 0xb5, 0x59, 0xf7, 0x5b]);
   expect(toZ85(bytes)).toBe('HelloWorld');
   expect(fromZ85('HelloWorld')).toEqual(bytes);

@@ -5,10 +5,10 @@ const TO_ALL = 'delivers a broadcast to every subscribed node, including its sen
 const ONE_ORDER = 'delivers the broadcasts of all nodes to each of them in one order, most of the time';
 const AGAIN = 'receives broadcasts again once its broker is back';
 
-/** Of frames for all nodes at once. */
+/** Planted bugs in broadcasts. */
 export const broadcastBugs: readonly TransportBug[] = [
   [
-    'keeps its own broadcasts from itself',
+    'does not deliver a broadcast to its sender',
     (sound) => {
       const own = new Set<string>();
       return {
@@ -22,7 +22,7 @@ export const broadcastBugs: readonly TransportBug[] = [
     [TO_ALL, ONE_ORDER, AGAIN],
   ],
   [
-    'brings broadcasts to who has not asked for them',
+    'delivers broadcasts to nodes that have not subscribed',
     (sound) => ({
       start: () => {
         sound.hearBroadcasts?.();
@@ -32,17 +32,17 @@ export const broadcastBugs: readonly TransportBug[] = [
     [TO_ALL],
   ],
   [
-    'hands a node its own broadcasts at once, and so before those of others',
+    'delivers its own broadcasts ahead of earlier ones from other nodes',
     (sound, self, { inbound }) => {
-      let hears = false;
+      let isSubscribed = false;
       return {
         hearBroadcasts: () => {
-          hears = true;
+          isSubscribed = true;
           sound.hearBroadcasts?.();
         },
         broadcast: (frame) => {
           const taken = sound.broadcast?.(frame) === true;
-          if (taken && hears) inbound.get(self)?.at(-1)?.next(frame.slice());
+          if (taken && isSubscribed) inbound.get(self)?.at(-1)?.next(frame.slice());
           return taken;
         },
       };

@@ -6,31 +6,31 @@ import { memoryTransports } from '../memory.js';
 
 export const MAX_FRAME_BYTES = 1024 * 1024;
 
-/** What a faulty transport may know of the others. */
+/** The state of the network that a planted bug may use. */
 export interface Surroundings extends TransportSetting {
-  /** Nodes that stand still. */
+  /** Nodes that do not read their frames. */
   readonly stalled: Set<string>;
-  /** The frames that every life of a node is handed, oldest first. */
+  /** The inbound stream of each incarnation of a node, oldest first. */
   readonly inbound: Map<string, Subject<Uint8Array>[]>;
   readonly running: Map<string, Transport>;
   readonly memory: MemoryNetwork;
-  /** Whether what carries the frames is there, and does so. */
+  /** True while the broker is up and forwards frames. */
   readonly broker: BehaviorSubject<boolean>;
 }
 
-/** A transport that keeps the rules: the memory transport, with a limit that is quickly reached. A fault replaces parts of it. */
+/** Returns replacements for members of `sound`, a correct memory transport with a low frame size limit. */
 export type Fault = (sound: Transport, node: string, around: Surroundings) => Partial<Transport>;
 
 const limited = (memory: Transport, node: string, { inbound, running, broker }: Surroundings): Transport => {
-  const heard = new Subject<Uint8Array>();
+  const frames = new Subject<Uint8Array>();
   const status = new Subject<Parameters<Parameters<Transport['status$']['subscribe']>[0] & object>[0]>();
-  memory.inbound$.subscribe((frame) => heard.next(frame));
+  memory.inbound$.subscribe((frame) => frames.next(frame));
   memory.status$.subscribe((event) => status.next(event));
   const away = { status: 'unreachable', at: 'the broker', reason: 'it is away' } as const;
   broker.pipe(skip(1)).subscribe((there) => status.next(there ? { status: 'listening', at: 'the broker' } : away));
-  inbound.set(node, [...(inbound.get(node) ?? []), heard]);
+  inbound.set(node, [...(inbound.get(node) ?? []), frames]);
   const transport: Transport = {
-    inbound$: heard,
+    inbound$: frames,
     status$: status,
     capabilities: { maxFrameBytes: MAX_FRAME_BYTES, clients: true },
     start: () => {

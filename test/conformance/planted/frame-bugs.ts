@@ -2,25 +2,25 @@ import type { Transport } from '@synod/core/transport';
 import { filter, map } from 'rxjs';
 import type { Fault } from './faulty-network.js';
 
-/** A subarray whose bytes `change` changes. */
+/** Returns a copy of the frame, modified by `change`. */
 const changed = (frame: Uint8Array, change: (copy: Uint8Array) => void): Uint8Array => {
   const copy = frame.slice();
   change(copy);
   return copy;
 };
 
-/** A bug, and the cases of the conformance suite that find it out. */
+/** A planted bug, and the titles of the conformance cases that must detect it. */
 export type TransportBug = readonly [bug: string, fault: Fault, cases: readonly string[]];
 
-/** In what becomes of frames. */
+/** Planted bugs in the delivery of frames. */
 export const frameBugs: readonly TransportBug[] = [
   [
-    'says of itself what it is not',
+    'declares a capability that it lacks',
     ({ capabilities }) => ({ capabilities: { ...capabilities, tellsPeers: true } }),
     ['reports the capabilities that its subject declares, and a frame size limit'],
   ],
   [
-    'hands itself what it sends itself',
+    'delivers frames that a node sends to itself',
     (sound, self, { inbound, running }) => ({
       send: (node, frame) => {
         if (node === self && running.has(self)) inbound.get(self)?.at(-1)?.next(frame);
@@ -37,14 +37,14 @@ export const frameBugs: readonly TransportBug[] = [
     ['carries frames of one byte up to its limit, whole and unchanged'],
   ],
   [
-    'cuts the largest frames',
+    'truncates the largest frames',
     (sound) => ({
       send: (node, frame) => sound.send(node, frame.length === sound.capabilities.maxFrameBytes ? frame.subarray(1) : frame),
     }),
     ['carries frames of one byte up to its limit, whole and unchanged'],
   ],
   [
-    'takes a frame for text',
+    'decodes a frame as text',
     (sound) => ({
       send: (node, frame) =>
         sound.send(node, frame.every((byte) => byte === 255) && frame.length > 1 ? new TextEncoder().encode('\uFFFD') : frame),
@@ -57,7 +57,7 @@ export const frameBugs: readonly TransportBug[] = [
     ['drops a frame over its limit at once, reports that, and carries the next'],
   ],
   [
-    'tells of no frame that it drops',
+    'does not report dropped frames',
     (sound) => ({ status$: sound.status$.pipe(filter(({ status }) => status !== 'dropped')) }),
     [
       'drops a frame over its limit at once, reports that, and carries the next',
@@ -71,7 +71,7 @@ export const frameBugs: readonly TransportBug[] = [
       return {
         inbound$: sound.inbound$.pipe(
           map((frame) => {
-            // Others keep to themselves what they are handed only for a while.
+            // Only one case sends frames of this size, so the other cases still pass.
             if (frame.length !== 10_000) return frame;
             buffer.set(frame);
             return buffer.subarray(0, frame.length);
@@ -82,7 +82,7 @@ export const frameBugs: readonly TransportBug[] = [
     ['never changes or reuses a frame that it delivered'],
   ],
   [
-    'throws when it is sent something for an unknown node',
+    'throws in send for an unknown node',
     (sound, _, { nodes, clients }) => ({
       send: (node, frame) => {
         if (![...nodes, ...clients].includes(node)) throw new Error(`no node ${node}`);
@@ -100,7 +100,7 @@ export const frameBugs: readonly TransportBug[] = [
     ],
   ],
   [
-    'serves five nodes and no more',
+    'supports only five nodes',
     (sound, self, { nodes }) => ({ send: (node, frame) => nodes.indexOf(self) < 5 && sound.send(node, frame) }),
     ['connects many nodes in a full mesh'],
   ],

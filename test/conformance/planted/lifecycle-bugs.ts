@@ -4,14 +4,14 @@ import type { TransportBug } from './frame-bugs.js';
 
 const asked = new WeakMap<MemoryNetwork, Set<string>>();
 
-/** Which client has sent something to which node. */
+/** Returns the pairs of a client and a node that the client has sent a frame to. */
 const askedIn = (network: MemoryNetwork): Set<string> => {
   const found = asked.get(network) ?? new Set();
   asked.set(network, found);
   return found;
 };
 
-/** In starting and stopping, and towards peers, clients and brokers that come and go. */
+/** Planted bugs in start and stop, and in the handling of peers, clients and brokers that restart. */
 export const lifecycleBugs: readonly TransportBug[] = [
   [
     'throws in send after stop',
@@ -35,12 +35,12 @@ export const lifecycleBugs: readonly TransportBug[] = [
     ],
   ],
   [
-    'takes frames before it is started',
+    'accepts frames before it is started',
     (sound, self, { running }) => ({ send: (node, frame) => sound.send(node, frame) || !running.has(self) }),
     ['accepts no frame before start and after stop'],
   ],
   [
-    'fails when it is started twice, with any error',
+    'throws a generic error when it is started twice',
     (sound) => {
       let started = false;
       return {
@@ -54,7 +54,7 @@ export const lifecycleBugs: readonly TransportBug[] = [
     ['may be started twice: the second start changes nothing', 'may be stopped before it was started, and is never started again'],
   ],
   [
-    'never ends a second stop',
+    'hangs in a second stop',
     (sound) => {
       let stopped = false;
       return {
@@ -68,7 +68,7 @@ export const lifecycleBugs: readonly TransportBug[] = [
     ['may be stopped twice'],
   ],
   [
-    'is started again after its stop',
+    'can be started after stop',
     (sound) => {
       let stopped = false;
       return {
@@ -82,7 +82,7 @@ export const lifecycleBugs: readonly TransportBug[] = [
     ['may be stopped before it was started, and is never started again'],
   ],
   [
-    'goes on starting after its stop',
+    'completes a pending start after stop',
     (sound) => {
       let starting = false;
       return {
@@ -98,7 +98,7 @@ export const lifecycleBugs: readonly TransportBug[] = [
     ['releases its address if it is stopped while it starts'],
   ],
   [
-    'takes the place of a node that is up',
+    'displaces a running node with the same name',
     (sound, self, { memory }) => ({
       start: () => {
         if (memory.find(self) !== sound.unwrap()) memory.leave(self);
@@ -108,7 +108,7 @@ export const lifecycleBugs: readonly TransportBug[] = [
     ['refuses a second node of the same name while the first is up, and the first keeps working'],
   ],
   [
-    'refuses a second node with any error',
+    'refuses a duplicate node with a generic error',
     (sound) => ({
       start: () => {
         try {
@@ -121,7 +121,7 @@ export const lifecycleBugs: readonly TransportBug[] = [
     ['refuses a second node of the same name while the first is up, and the first keeps working'],
   ],
   [
-    'waits with its stop for peers that are absent',
+    'hangs in stop while frames are queued for absent peers',
     (sound, _, { running, stalled }) => {
       let waiting = 0;
       return {
@@ -135,7 +135,7 @@ export const lifecycleBugs: readonly TransportBug[] = [
     ['stops at once while frames wait for peers that are absent'],
   ],
   [
-    'never ends a stop under load',
+    'hangs in stop under load',
     (sound) => {
       let sent = 0;
       return {
@@ -149,7 +149,7 @@ export const lifecycleBugs: readonly TransportBug[] = [
     ['stops under load, and nothing arrives afterwards'],
   ],
   [
-    'gives up a peer that was absent first',
+    'never retries a peer that was absent at first',
     (sound, self, { nodes, running }) => {
       const given = new Set<string>();
       return {
@@ -162,7 +162,7 @@ export const lifecycleBugs: readonly TransportBug[] = [
     ['starts while its peers are absent, and reaches them once they start'],
   ],
   [
-    'hands frames to earlier lives too',
+    'also delivers frames to earlier incarnations',
     (sound, self, { inbound }) => {
       const earlier = inbound.get(self)?.at(-2);
       sound.inbound$.subscribe((frame) => earlier?.next(frame));
@@ -171,7 +171,7 @@ export const lifecycleBugs: readonly TransportBug[] = [
     ['accepts no frame before start and after stop', 'reaches every new incarnation of a peer'],
   ],
   [
-    'lets a peer that takes nothing hold up the others',
+    'lets a stalled peer block other peers',
     (sound, _, { stalled }) => {
       let blocked = false;
       return {
@@ -185,12 +185,12 @@ export const lifecycleBugs: readonly TransportBug[] = [
     ['keeps a bounded queue for a peer that reads nothing, and delays no other peer'],
   ],
   [
-    'keeps everything for a peer that takes nothing',
+    'queues without limit for a stalled peer',
     (sound, _, { stalled }) => ({ send: (node, frame) => stalled.has(node) || sound.send(node, frame) }),
     ['keeps a bounded queue for a peer that reads nothing, and delays no other peer'],
   ],
   [
-    'answers all clients at once',
+    'sends each reply to all clients',
     (sound, _, { clients }) => ({
       send: (node, frame) =>
         clients.includes(node) ? clients.map((client) => sound.send(client, frame)).includes(true) : sound.send(node, frame),
@@ -198,7 +198,7 @@ export const lifecycleBugs: readonly TransportBug[] = [
     ['accepts a client without a port, and delivers replies to it'],
   ],
   [
-    'knows a client by what it was asked alone',
+    'reaches a client only after a frame from it',
     (sound, self, { clients, memory }) => ({
       send: (node, frame) => {
         if (clients.includes(self)) askedIn(memory).add(`${self} ${node}`);
@@ -208,7 +208,7 @@ export const lifecycleBugs: readonly TransportBug[] = [
     ['delivers replies to a client from a node that it has not contacted'],
   ],
   [
-    'never finds its broker again',
+    'never reconnects to its broker',
     (sound, _, { broker }) => {
       let lost = false;
       broker.pipe(skip(1)).subscribe(() => {
@@ -224,7 +224,7 @@ export const lifecycleBugs: readonly TransportBug[] = [
     ],
   ],
   [
-    'says nothing of a broker that is lost',
+    'does not report the loss of its broker',
     (sound, _, { broker }) => {
       let there = broker.value;
       broker.subscribe((value) => queueMicrotask(() => (there = value)));
@@ -233,7 +233,7 @@ export const lifecycleBugs: readonly TransportBug[] = [
     ['reports that its broker has exited, and resumes once it is back', 'reports that its broker hangs, and resumes once the broker does'],
   ],
   [
-    'does not start without its broker',
+    'fails to start while its broker is down',
     (sound, _, { broker }) => ({
       start: () => {
         if (!broker.value) throw new SynodError('CONNECT_FAILED', 'the broker is not there');
@@ -243,7 +243,7 @@ export const lifecycleBugs: readonly TransportBug[] = [
     ['delays its start while its broker is absent, and reports that'],
   ],
   [
-    'waits for its broker to stop',
+    'hangs in stop while its broker is down',
     (sound, _, { broker }) => ({ stop: () => (broker.value ? sound.stop() : NEVER) }),
     ['stops while its broker hangs'],
   ],

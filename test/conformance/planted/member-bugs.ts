@@ -2,10 +2,10 @@ import type { Transport } from '@synod/core/transport';
 import { catchError, EMPTY, from, NEVER, throwError } from 'rxjs';
 import type { TransportBug } from './frame-bugs.js';
 
-/** Of members that come, go and move. */
+/** Planted bugs in the handling of members that join, leave and move. */
 export const memberBugs: readonly TransportBug[] = [
   [
-    'takes any text for an address',
+    'accepts any string as an address',
     (sound) => ({
       reach: (node, at) => {
         try {
@@ -16,7 +16,7 @@ export const memberBugs: readonly TransportBug[] = [
     ['reports its address, and refuses invalid addresses'],
   ],
   [
-    'answers only those that it was told of',
+    'replies only to known nodes',
     (sound, _, { nodes, clients }) => {
       const known = new Set([...nodes, ...clients]);
       return {
@@ -34,7 +34,7 @@ export const memberBugs: readonly TransportBug[] = [
     ],
   ],
   [
-    'loses the addresses that it was told before its start',
+    'loses addresses that are set before start',
     (sound, self, { running }) => ({
       reach: (node, at) => {
         sound.reach?.(node, running.has(self) ? at : 'nowhere');
@@ -43,7 +43,7 @@ export const memberBugs: readonly TransportBug[] = [
     ['accepts addresses before it starts'],
   ],
   [
-    'says of every address who was at the first',
+    'repeats the result of its first identity probe',
     (sound) => {
       let first: ReturnType<NonNullable<Transport['whoIs']>> | undefined;
       return {
@@ -56,7 +56,7 @@ export const memberBugs: readonly TransportBug[] = [
     ['identifies the node at an address, or reports why there is no response'],
   ],
   [
-    'waits for ever for somebody at an address',
+    'never times out an identity probe',
     (sound) => ({
       whoIs: (at) =>
         from(sound.whoIs?.(at) ?? EMPTY).pipe(catchError((error) => (error.code === 'NOBODY_ANSWERS' ? NEVER : throwError(() => error)))),
@@ -64,46 +64,46 @@ export const memberBugs: readonly TransportBug[] = [
     ['identifies the node at an address, or reports why there is no response'],
   ],
   [
-    'stays with the first address of a node',
+    'ignores the new address of a node',
     (sound) => {
-      const told = new Set<string>();
+      const seen = new Set<string>();
       return {
         forget: (node) => {
           sound.forget?.(node);
-          told.clear();
+          seen.clear();
         },
         reach: (node, at) => {
-          if (!told.has(node)) sound.reach?.(node, at);
-          told.add(node);
+          if (!seen.has(node)) sound.reach?.(node, at);
+          seen.add(node);
         },
       };
     },
     ['reaches nodes that have moved, several at once, with frames in flight'],
   ],
   [
-    'forgets a node that it is told of twice',
+    'loses an address that is set twice',
     (sound) => {
-      const told = new Set<string>();
+      const seen = new Set<string>();
       return {
         forget: (node) => {
           sound.forget?.(node);
-          told.clear();
+          seen.clear();
         },
         reach: (node, at) => {
-          sound.reach?.(node, told.has(node + at) ? 'nowhere' : at);
-          told.add(node + at);
+          sound.reach?.(node, seen.has(node + at) ? 'nowhere' : at);
+          seen.add(node + at);
         },
       };
     },
     ['answers an unknown node', 'changes nothing when it is given the same address again'],
   ],
   [
-    'goes on sending to a node that it forgot',
+    'still sends to a node after forget',
     () => ({ forget: () => {} }),
     ['sends nothing to a node that it forgot, and reports no status for it'],
   ],
   [
-    'keeps what waits for a node that it forgot',
+    'keeps the queue of a node after forget',
     (sound, _, { running }) => {
       const waiting: [node: string, frame: Uint8Array][] = [];
       return {
@@ -117,7 +117,7 @@ export const memberBugs: readonly TransportBug[] = [
     ['keeps nothing for a node that it forgot, and answers it when it reconnects'],
   ],
   [
-    'never answers again whom it forgot',
+    'never replies to a node again after forget',
     (sound) => {
       const forgotten = new Set<string>();
       return {

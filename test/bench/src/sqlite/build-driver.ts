@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { copyFileSync, existsSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdirSync, rmSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { cachedDirectory } from '../cache.js';
@@ -9,38 +9,26 @@ const ADDON = 'better_sqlite3.node';
 /** Interval in ms at which a process retries the lock while another one builds. */
 const LOCK_POLL_MS = 500;
 
-/** Compiles better-sqlite3 with optimizations, which takes minutes. */
-export const buildDriver = (): void => install(true);
-
-/** Compiles better-sqlite3 without optimizations unless a build is installed. That is several times faster, and enough for quick tests. */
-export const buildQuickDriver = (): void => install(false);
-
 /**
- * Installs the native addon, because dependencies are installed without their scripts. Builds are cached per machine. Concurrent test files
+ * Compiles better-sqlite3, because dependencies are installed without their scripts. Builds are cached per machine. Concurrent test files
  * wait for a lock, because each compilation first deletes the build folder.
  */
-const install = (isOptimized: boolean): void => {
+export const buildDriver = (): void => {
   const require = createRequire(import.meta.url);
   const folder = dirname(require.resolve('better-sqlite3/package.json'));
   const { version } = require('better-sqlite3/package.json') as { readonly version: string };
   const addon = join(folder, 'build/Release', ADDON);
-  const unoptimizedMarker = join(folder, 'unoptimized');
   const lock = join(folder, 'being-built');
   while (!tryLock(lock));
   try {
-    if (existsSync(join(folder, 'prebuilds')) || (existsSync(addon) && !(isOptimized && existsSync(unoptimizedMarker)))) return;
-    if (!isOptimized) writeFileSync(unoptimizedMarker, '');
-    const cached = cachedDirectory(`better-sqlite3-${version}${isOptimized ? '' : '-unoptimized'}`, (directory) => {
-      const env = isOptimized ? process.env : { ...process.env, CFLAGS: '-O0', CXXFLAGS: '-O0' };
-      const { status, stderr } = spawnSync('npm', ['run', 'install'], { cwd: folder, env, encoding: 'utf8', timeout: BUILD_TIMEOUT_MS });
+    if (existsSync(join(folder, 'prebuilds')) || existsSync(addon)) return;
+    const cached = cachedDirectory(`better-sqlite3-${version}`, (directory) => {
+      const { status, stderr } = spawnSync('npm', ['run', 'install'], { cwd: folder, encoding: 'utf8', timeout: BUILD_TIMEOUT_MS });
       if (status !== 0) throw new Error(`better-sqlite3 could not be built:\n${stderr.slice(-2000)}`);
       copyFileSync(addon, join(directory, ADDON));
     });
     mkdirSync(dirname(addon), { recursive: true });
-    // Unlink first, because overwriting a loaded addon would crash its process.
-    rmSync(addon, { force: true });
     copyFileSync(join(cached, ADDON), addon);
-    if (isOptimized) rmSync(unoptimizedMarker, { force: true });
   } finally {
     rmSync(lock, { recursive: true, force: true });
   }

@@ -5,7 +5,7 @@ import type { Load } from '../closed-loop.js';
 import { ServerProcess } from '../connections/server-process.js';
 
 /**
- * Writes a second of three nodes of dqlite, by its own benchmark, whose callers are in the process that leads. Writes that fail,
+ * Measures the writes per second of three dqlite nodes with dqlite's own benchmark, whose callers run in the leader. Writes that fail,
  * as most do with many callers, do not count. Rejects with `NotInstalledError`.
  */
 export const dqliteRate = async (place: string, { clients, seconds, bytes }: Load): Promise<number> => {

@@ -12,7 +12,7 @@ const rateOf = (...measured: readonly Measured[]): string => {
   return (sum(({ operations }) => operations) / sum(({ seconds }) => seconds)).toFixed(0);
 };
 
-/** What a database of so many MB costs its nodes: a start, memory, pauses, and the transfer to a node that has lost its disk. */
+/** Measures the cost of a database of the given size: startup time, memory, pauses, and the transfer to a node that has lost its disk. */
 export const measureSqliteData = async (megabytes: number, { seconds, warmup, bytes, directory }: Options): Promise<string> => {
   buildDriver();
   const nodes = await SqliteNodes.start(directory, bytes, 'named');

@@ -11,22 +11,22 @@ export type Api = 'statements' | 'named';
 export interface SqliteNodeOptions {
   readonly api: Api;
   readonly self: string;
-  /** Where each node listens, by its name. */
+  /** The address of each node, by id. */
   readonly peers: Readonly<Record<string, string>>;
   readonly directory: string;
-  /** Of a row. */
+  /** The size of a row. */
   readonly bytes: number;
 }
 
-/** What a node is asked besides loads. Each answers with a number. */
+/** Requests to a node other than load runs. Each returns a number. */
 export type SqliteTask =
   /** Returns the row count afterwards. Requires the `named` API. */
   | { readonly task: 'fill'; readonly megabytes: number }
-  /** Answers once the node that lost its disk has everything again. */
+  /** Returns once the node that lost its disk has caught up. */
   | { readonly task: 'replace'; readonly node: string }
-  /** Answers 1 at the node that leads, and 0 at others. */
+  /** Returns 1 on the leader, and 0 on other nodes. */
   | { readonly task: 'leads' }
-  /** ms for which the node held up its event loop at most, since this was asked last. */
+  /** Returns the longest event loop pause in ms since the previous such request. */
   | { readonly task: 'pause' };
 
 export interface SqliteNode {

@@ -46,7 +46,7 @@ export class SqliteNodes {
     return this.#running.get(node)!;
   }
 
-  /** Resolves once it runs. */
+  /** Resolves once the node is running. */
   async begin(self: NodeName): Promise<WorkerProcess> {
     const options = { self, peers: this.peers, directory: join(this.directory, self), bytes: this.bytes, api: this.api };
     const process = await WorkerProcess.start({ role: 'sqlite node', options });
@@ -58,7 +58,7 @@ export class SqliteNodes {
     await this.of(node).stop();
   }
 
-  /** Its disk is gone, too. */
+  /** Also deletes the data of the node. */
   async lose(node: NodeName): Promise<void> {
     await this.kill(node);
     rmSync(join(this.directory, node), { recursive: true });

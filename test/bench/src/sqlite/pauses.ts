@@ -1,9 +1,9 @@
 import { openSync, readSync } from 'node:fs';
 
-/** ms between two looks at the clock. */
-const RESOLUTION = 2;
+/** The sampling interval. */
+const RESOLUTION_MS = 2;
 
-/** ms for which this thread has waited for a processor so far: only Linux tells. */
+/** Returns a function that reads how many ms this thread has waited for a CPU. It returns 0 except on Linux. */
 const waitedFor = (): (() => number) => {
   if (process.platform !== 'linux') return () => 0;
   const file = openSync('/proc/thread-self/schedstat', 'r');
@@ -11,7 +11,7 @@ const waitedFor = (): (() => number) => {
   return () => Number(text.toString('latin1', 0, readSync(file, text, 0, text.length, 0)).split(' ')[1]) / 1e6;
 };
 
-/** How long the event loop stands still by what this process does: on a busy machine it also waits for a processor, which does not count. */
+/** Measures the event loop pauses that this process causes, excluding the time that it waits for a CPU. */
 export class Pauses {
   readonly #waited = waitedFor();
   #longest = 0;
@@ -20,12 +20,12 @@ export class Pauses {
     let [at, waited] = [performance.now(), this.#waited()];
     setInterval(() => {
       const [now, nowWaited] = [performance.now(), this.#waited()];
-      this.#longest = Math.max(this.#longest, now - at - RESOLUTION - (nowWaited - waited));
+      this.#longest = Math.max(this.#longest, now - at - RESOLUTION_MS - (nowWaited - waited));
       [at, waited] = [now, nowWaited];
-    }, RESOLUTION).unref();
+    }, RESOLUTION_MS).unref();
   }
 
-  /** ms, since this was asked last. */
+  /** Returns the longest pause in ms since the previous call. */
   takeLongest(): number {
     const longest = this.#longest;
     this.#longest = 0;

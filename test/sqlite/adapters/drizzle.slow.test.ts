@@ -1,0 +1,74 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { drizzleClient, type SqlClient, sqliteDatabase } from '@synod/sqlite';
+import { eq, sql } from 'drizzle-orm';
+import { drizzle } from 'drizzle-orm/libsql';
+import { migrate } from 'drizzle-orm/libsql/migrator';
+import { alias, blob, integer, sqliteTable, text } from 'drizzle-orm/sqlite-core';
+import { beforeAll, expect, test } from 'vitest';
+import { directory } from '../../support/machine.js';
+import { virtualClients } from '../cluster.js';
+import { buildDriver } from '../driver.js';
+
+beforeAll(buildDriver);
+
+const shop = sqliteDatabase();
+
+const users = sqliteTable('users', {
+  id: integer().primaryKey(),
+  name: text().notNull(),
+  token: text().$defaultFn(() => crypto.randomUUID()),
+  avatar: blob({ mode: 'buffer' }),
+});
+
+const MIGRATIONS = [
+  ['CREATE TABLE users (id integer PRIMARY KEY, name text);', 'CREATE TABLE posts (user REFERENCES users ON DELETE CASCADE);'],
+  ["INSERT INTO users (name) VALUES ('ada');", 'INSERT INTO posts VALUES (1);'],
+  [
+    'PRAGMA foreign_keys=OFF;',
+    'CREATE TABLE `__new_users` (id integer PRIMARY KEY, name text NOT NULL, token text, avatar blob);',
+    'INSERT INTO `__new_users` (id, name) SELECT id, name FROM `users`;',
+    'DROP TABLE `users`;',
+    'ALTER TABLE `__new_users` RENAME TO `users`;',
+    'PRAGMA foreign_keys=ON;',
+  ],
+];
+
+test('Drizzle migrates once from three nodes, and runs queries, batches and nested transactions', async () => {
+  const migrationsFolder = await directory();
+  mkdirSync(join(migrationsFolder, 'meta'));
+  const entries = MIGRATIONS.map((statements, idx) => {
+    writeFileSync(join(migrationsFolder, `${idx}.sql`), statements.join('--> statement-breakpoint\n'));
+    return { idx, when: 1_700_000_000_000 + idx, tag: `${idx}`, breakpoints: true };
+  });
+  writeFileSync(join(migrationsFolder, 'meta/_journal.json'), JSON.stringify({ entries }));
+  const { clients } = await virtualClients(shop);
+  const ormOf = (db: SqlClient) => drizzle(drizzleClient(db), { schema: { users } });
+  await Promise.all(clients.map((db) => migrate(ormOf(db), { migrationsFolder })));
+  const [a, b] = [ormOf(clients[0]), ormOf(clients[1])];
+  expect(await b.all(sql`SELECT name FROM users JOIN posts ON id = user`)).toEqual([{ name: 'ada' }]);
+
+  const [ben] = await a.transaction(async (tx) => {
+    const inner = tx.transaction(async (nested) => {
+      await nested.delete(users);
+      nested.rollback();
+    });
+    await expect(inner).rejects.toThrow('Rollback');
+    return tx
+      .insert(users)
+      .values({ name: 'ben', avatar: Buffer.of(1) })
+      .returning();
+  });
+  expect(await b.query.users.findFirst({ where: eq(users.id, 2) })).toEqual(ben);
+  const other = alias(users, 'other');
+  const [updated, pairs] = await b.batch([
+    b.update(users).set({ token: 'x' }),
+    b.select({ one: users.name, two: other.name }).from(users).innerJoin(other, sql`${other.id} > ${users.id}`),
+  ]);
+  expect([updated.rowsAffected, pairs]).toEqual([2, [{ one: 'ada', two: 'ben' }]]);
+
+  const names = clients[2].transaction((tx) => drizzle(drizzleClient(tx)).select({ name: users.name }).from(users), {
+    readOnly: true,
+  });
+  expect(await names).toEqual([{ name: 'ada' }, { name: 'ben' }]);
+});

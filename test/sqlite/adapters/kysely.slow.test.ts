@@ -1,0 +1,46 @@
+import { kyselyDialect, type SqlClient, sqliteDatabase } from '@synod/sqlite';
+import * as kysely from 'kysely';
+import { Migrator } from 'kysely/migration';
+import { beforeAll, expect, test } from 'vitest';
+import { virtualClients } from '../cluster.js';
+import { buildDriver } from '../driver.js';
+
+beforeAll(buildDriver);
+
+const shop = sqliteDatabase();
+
+interface Tables {
+  readonly users: { readonly id: kysely.Generated<number>; readonly name: string };
+}
+
+test('Kysely migrates once from three nodes, introspects, and runs transactions with savepoints', async () => {
+  const { clients } = await virtualClients(shop);
+  const up = async (db: kysely.Kysely<Tables>): Promise<void> => {
+    await db.schema
+      .createTable('users')
+      .addColumn('id', 'integer', (id) => id.primaryKey())
+      .addColumn('name', 'text')
+      .execute();
+    await db.insertInto('users').values({ name: 'ada' }).execute();
+  };
+  const provider = { getMigrations: async () => ({ first: { up } }) };
+  const ormOf = (db: SqlClient, foreignKeys = true) => new kysely.Kysely<Tables>({ dialect: kyselyDialect(kysely, db, { foreignKeys }) });
+  const outcomes = await Promise.all(clients.map((db) => new Migrator({ db: ormOf(db, false), provider }).migrateToLatest()));
+  expect(outcomes.map(({ error, results }) => error ?? results?.length).sort()).toEqual([0, 0, 1]);
+
+  const [a, b] = [ormOf(clients[0]), ormOf(clients[1])];
+  expect((await b.introspection.getTables()).map(({ name }) => name)).toEqual(['users']);
+  const tx = await a.startTransaction().execute();
+  expect((await tx.insertInto('users').values({ name: 'ben' }).executeTakeFirstOrThrow()).insertId).toBe(2n);
+  const marked = await tx.savepoint('before').execute();
+  await marked.deleteFrom('users').execute();
+  await marked.rollbackToSavepoint('before').execute();
+  await tx.commit().execute();
+  const failing = a.transaction().execute(async (inner) => {
+    await inner.deleteFrom('users').execute();
+    throw new Error('mine');
+  });
+  await expect(failing).rejects.toThrow('mine');
+  const read = b.transaction().setAccessMode('read only');
+  expect(await read.execute((inner) => inner.selectFrom('users').select('name').execute())).toEqual([{ name: 'ada' }, { name: 'ben' }]);
+});

@@ -1,0 +1,223 @@
+import { execFileSync } from 'node:child_process';
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import type { Database } from '../../packages/sqlite/dist/database.js';
+import { DirectoryStore } from '../../packages/sqlite/dist/directory-store.js';
+import { connect, driverModule } from '../../packages/sqlite/dist/load-driver.js';
+import { SqliteMachine } from '../../packages/sqlite/dist/state-machine.js';
+import { directory } from '../support/machine.js';
+import { buildDriver } from './driver.js';
+import { execute, fixedEnvironment } from './execute.js';
+
+beforeAll(buildDriver);
+
+const OPEN_ARGUMENTS = ['CREATE TABLE items (slot INTEGER)', fixedEnvironment] as const;
+
+/** A program that opens and closes the database. SQLite deletes the WAL if it sees no other connection. */
+const TOOL = `const loaded = require(process.argv[1]); const db = new (loaded.DatabaseSync ?? loaded)(process.argv[2]); db.exec('SELECT * FROM items'); db.close()`;
+
+const write = (db: Database, slot: number): void => execute(db, slot, (tables) => tables.prepare('INSERT INTO items VALUES (?)').run(slot));
+
+const open = (store: DirectoryStore, pieces: Iterable<Uint8Array>): Database => {
+  const incoming = store.receiveSnapshot();
+  for (const piece of pieces) incoming.add(piece);
+  return incoming.open(...OPEN_ARGUMENTS);
+};
+
+/** Returns the files of a stopped node: slots 0 to 7 are in its database, and its checkpoint covers slot 0. */
+const stoppedNode = async () => {
+  const path = await directory();
+  const store = new DirectoryStore(path);
+  const db = store.create(...OPEN_ARGUMENTS);
+  write(db, 0);
+  const checkpoint = store.onDisk.checkpoint(db);
+  await store.onDisk.sync();
+  for (let slot = 1; slot < 8; slot++) write(db, slot);
+  db.close();
+  return { path, file: join(path, '1.sqlite'), checkpoint };
+};
+
+test('a database that temporarily cannot be opened does not count as lost', async () => {
+  const { path, file, checkpoint } = await stoppedNode();
+  renameSync(file, join(path, 'aside'));
+  mkdirSync(file);
+  expect(() => open(new DirectoryStore(path), [checkpoint])).toThrow(expect.objectContaining({ code: 'STATE_NOT_KEPT' }));
+});
+
+test('a corrupt database is kept until a checkpoint refers to its replacement', async () => {
+  const { path, file, checkpoint } = await stoppedNode();
+  writeFileSync(file, 'x'.repeat(8192));
+  const store = new DirectoryStore(path);
+  expect(() => open(store, [checkpoint])).toThrow(expect.objectContaining({ code: 'STATE_LOST' }));
+  const db = store.create(...OPEN_ARGUMENTS);
+  onTestFinished(() => db.close());
+  store.onDisk.checkpoint(db);
+  await store.onDisk.sync();
+  expect(existsSync(file)).toBe(true);
+  store.onDisk.saved(db);
+  expect(readdirSync(path).filter((name) => name.endsWith('.sqlite'))).toEqual(['2.sqlite']);
+});
+
+test('a new database does not reuse the name of a missing one, so that the missing file can be restored', async () => {
+  const { path, file, checkpoint } = await stoppedNode();
+  renameSync(file, join(path, 'aside'));
+  const store = new DirectoryStore(path);
+  expect(() => open(store, [checkpoint])).toThrow(expect.objectContaining({ code: 'STATE_LOST' }));
+  store.create(...OPEN_ARGUMENTS).close();
+  expect(existsSync(file)).toBe(false);
+  renameSync(join(path, 'aside'), file);
+  const db = open(new DirectoryStore(path), [checkpoint]);
+  onTestFinished(() => db.close());
+  expect(db.progress.next).toBe(8);
+});
+
+test('a database that is unknown to the log is moved aside with a warning, and an unused one is deleted', async () => {
+  const { path } = await stoppedNode();
+  const logged: string[] = [];
+  for (let run = 0; run < 2; run++) new DirectoryStore(path, (message) => logged.push(message)).create(...OPEN_ARGUMENTS).close();
+  const [, aside = ''] = readdirSync(path).toSorted();
+  expect(readdirSync(path).toSorted()).toEqual(['1.sqlite', aside]);
+  expect(logged).toEqual([expect.stringContaining(`moved to ${join(path, aside)}`)]);
+  const kept = connect(join(path, aside, '1.sqlite'), { readonly: true });
+  onTestFinished(() => void kept.close());
+  expect(kept.prepare('SELECT count(*) FROM items').pluck().get()).toBe(8);
+});
+
+test('a copy from before a migration counts as older, even if no call followed the migration', async () => {
+  const { path, file, checkpoint } = await stoppedNode();
+  const copy = readFileSync(file);
+  const store = new DirectoryStore(path);
+  const db = open(store, [checkpoint]);
+  db.migrate('ALTER TABLE items ADD paid', 2, db.progress.next);
+  const later = store.onDisk.checkpoint(db);
+  await store.onDisk.sync();
+  db.close();
+  writeFileSync(file, copy);
+  expect(() => open(new DirectoryStore(path), [later])).toThrow(/older copy than the log: it has version 1/);
+});
+
+test('later commits delete the stored results of slots before a checkpoint, and keep the others', async () => {
+  const path = await directory();
+  const store = new DirectoryStore(path);
+  const db = store.create(...OPEN_ARGUMENTS);
+  onTestFinished(() => db.close());
+  for (let slot = 0; slot < 40; slot++) write(db, slot);
+  store.onDisk.checkpoint(db);
+  await store.onDisk.sync();
+  store.onDisk.saved(db);
+  for (let slot = 40; slot < 60; slot++) write(db, slot);
+  const reader = connect(join(path, '1.sqlite'), { readonly: true });
+  onTestFinished(() => void reader.close());
+  expect(reader.prepare('SELECT min(first), count(*) FROM _synod_results').raw().get()).toEqual([40, 20]);
+});
+
+test('a checkpoint becomes durable although its database is closed before the sync', async () => {
+  const store = new DirectoryStore(await directory());
+  const db = store.create(...OPEN_ARGUMENTS);
+  write(db, 0);
+  store.onDisk.checkpoint(db);
+  db.close();
+  await expect(store.onDisk.sync()).resolves.toBeUndefined();
+});
+
+test('each snapshot transfer includes the current replay progress', async () => {
+  const { path, checkpoint } = await stoppedNode();
+  const store = new DirectoryStore(path);
+  const db = open(store, [checkpoint]);
+  onTestFinished(() => db.close());
+  const received = async (): Promise<unknown> => {
+    const copy = open(new DirectoryStore(await directory()), store.pagesOf(db));
+    const [reached, digest] = [copy.progress.reached, copy.digest];
+    copy.close();
+    return { reached, digest };
+  };
+  expect(await received()).toEqual({ reached: 1, digest: '' });
+  for (let slot = 1; slot < 8; slot++) db.progress.replayedResult(slot);
+  expect(await received()).toEqual({ reached: 8, digest: db.digest });
+});
+
+test('unread pages are released when the node stops, and are not mistaken for a complete database', async () => {
+  const path = await directory();
+  const store = new DirectoryStore(path);
+  const db = store.create(...OPEN_ARGUMENTS);
+  const pages = store.pagesOf(db);
+  store.onDisk.close();
+  db.close();
+  // The last connection removes the WAL.
+  expect(readdirSync(path)).toEqual(['1.sqlite']);
+  expect(() => [...pages]).toThrow(/closed before all of it was read/);
+});
+
+test('closing a previous incarnation late does not release the locks of the next one in the same process', async () => {
+  const path = await directory();
+  const file = join(path, '1.sqlite');
+  const first = new DirectoryStore(path);
+  const before = first.create(...OPEN_ARGUMENTS);
+  const checkpoint = first.onDisk.checkpoint(before);
+  await first.onDisk.sync();
+  const db = open(new DirectoryStore(path), [checkpoint]);
+  onTestFinished(() => db.close());
+  write(db, 0);
+  before.close();
+  execFileSync(process.execPath, ['-e', TOOL, driverModule(), file]);
+  expect(existsSync(`${file}-wal`)).toBe(true);
+});
+
+test('a database whose schema fails is left closed', async () => {
+  const path = await directory();
+  expect(() => new DirectoryStore(path).create('CREATE TABLE', fixedEnvironment)).toThrow(/schema/);
+  // SQLite removes the WAL with the last connection.
+  expect(readdirSync(path)).toEqual(['1.sqlite']);
+});
+
+test('a database that is too new for the program is left closed', async () => {
+  const { path, checkpoint } = await stoppedNode();
+  const db = open(new DirectoryStore(path), [checkpoint]);
+  db.migrate('ALTER TABLE items ADD COLUMN price', 2, db.progress.next);
+  db.close();
+  const machine = new SqliteMachine([{ version: 1, migrate: OPEN_ARGUMENTS[0], write: {}, read: {} }], new DirectoryStore(path), () => {});
+  expect(() => machine.restore([checkpoint])).toThrow(expect.objectContaining({ code: 'OLDER_PROGRAM' }));
+  expect(readdirSync(path)).toEqual(['1.sqlite']);
+});
+
+test.runIf(process.platform === 'linux')('a copy made in this process does not let a tool delete the WAL', async () => {
+  const path = await directory();
+  const file = join(path, '1.sqlite');
+  const db = new DirectoryStore(path).create(...OPEN_ARGUMENTS);
+  onTestFinished(() => db.close());
+  write(db, 0);
+  for (const suffix of ['', '-wal', '-shm']) readFileSync(file + suffix);
+  execFileSync(process.execPath, ['-e', TOOL, driverModule(), file]);
+  expect(existsSync(`${file}-wal`)).toBe(true);
+  write(db, 1);
+});
+
+test('a deleted WAL is noticed before the log is truncated, and at the next commit', async () => {
+  const path = await directory();
+  const store = new DirectoryStore(path);
+  const db = store.create(...OPEN_ARGUMENTS);
+  onTestFinished(() => db.close());
+  write(db, 0);
+  rmSync(join(path, '1.sqlite-wal'));
+  expect(() => store.onDisk.checkpoint(db)).toThrow('was deleted while in use');
+  expect(() => write(db, 1)).toThrow('was deleted while in use');
+});
+
+test('an old database file beside a newer WAL counts as lost, and the matching file does not', async () => {
+  const { path, file, checkpoint } = await stoppedNode();
+  const yesterday = readFileSync(file);
+  const second = open(new DirectoryStore(path), [checkpoint]);
+  write(second, 300);
+  second.close();
+  const third = open(new DirectoryStore(path), [checkpoint]);
+  onTestFinished(() => third.close());
+  write(third, 301);
+  const [crashed, restored] = [await directory(), await directory()];
+  for (const copy of [crashed, restored]) cpSync(path, copy, { recursive: true });
+  writeFileSync(join(restored, '1.sqlite'), yesterday);
+  expect(() => open(new DirectoryStore(restored), [checkpoint])).toThrow('is an older copy than its WAL');
+  const db = open(new DirectoryStore(crashed), [checkpoint]);
+  onTestFinished(() => db.close());
+  expect(db.progress.next).toBe(302);
+});

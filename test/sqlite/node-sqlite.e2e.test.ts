@@ -1,0 +1,71 @@
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
+import { beforeAll, expect, test } from 'vitest';
+import { connect } from '../../packages/sqlite/dist/load-driver.js';
+import { nodeSqlite } from '../../packages/sqlite/dist/node-sqlite.js';
+import { checksumsOfAllWrites } from './checksummed-writes.js';
+import { buildDriver, nodeWithSqlite } from './driver.js';
+import { databaseSuites } from './suites.js';
+import { transcript } from './transcript.js';
+
+const run = promisify(execFile);
+const urlOf = (path: string): string => JSON.stringify(new URL(path, import.meta.url).href);
+const hasBuiltInDriver = nodeSqlite() !== undefined;
+/** The path of a Node whose `node:sqlite` is a complete driver. */
+let node = process.execPath;
+
+beforeAll(buildDriver);
+
+beforeAll(() => {
+  node = nodeWithSqlite();
+});
+
+/** Runs a program as if `better-sqlite3` were not installed, and returns the JSON that it prints. */
+const runWithoutAddon = async (text: string, by = node): Promise<unknown> => {
+  const program = `
+    const { Module } = await import('node:module');
+    const find = Module._resolveFilename;
+    Module._resolveFilename = (name, ...more) => {
+      if (name === 'better-sqlite3') throw new Error('not installed');
+      return find(name, ...more);
+    };
+    const { connect } = await import(${urlOf('../../packages/sqlite/dist/load-driver.js')});
+    ${text}`;
+  const { stdout } = await run(by, ['--no-warnings', '--input-type=module', '-e', program], { maxBuffer: 2 ** 26 });
+  return JSON.parse(stdout);
+};
+
+test('node:sqlite returns the same results and errors as better-sqlite3', async () => {
+  const there = await runWithoutAddon(`
+    const { transcript } = await import(${urlOf('transcript.ts')});
+    console.log(JSON.stringify(transcript(connect)));`);
+  expect(there).toEqual(transcript(connect));
+});
+
+test('both drivers compute the same checksums', async () => {
+  const there = await runWithoutAddon(`
+    const { checksumsOfAllWrites } = await import(${urlOf('checksummed-writes.ts')});
+    console.log(JSON.stringify(checksumsOfAllWrites(9, 'ANALYZE')));`);
+  expect(there).toEqual(checksumsOfAllWrites(9, 'ANALYZE'));
+});
+
+test('databases on node:sqlite pass the state machine conformance suite', async () => {
+  const rules: string[] = [];
+  databaseSuites({ describe: (_, body) => body(), it: (name) => void rules.push(name) });
+  const kept = await runWithoutAddon(`
+    const { databaseSuites } = await import(${urlOf('suites.ts')});
+    const rules = [];
+    databaseSuites({ describe: (_, body) => body(), it: (name, body) => rules.push([name, body]) });
+    const kept = [];
+    for (const [name, body] of rules) kept.push(await body().then(() => name, (error) => error.stack));
+    console.log(JSON.stringify(kept));`);
+  expect(kept).toEqual(rules);
+});
+
+test.skipIf(hasBuiltInDriver)('without any driver, the error names the package to install', async () => {
+  const error = await runWithoutAddon(
+    `try { connect(':memory:'); } catch ({ code, message }) { console.log(JSON.stringify([code, message])); }`,
+    process.execPath,
+  );
+  expect(error).toEqual(['MISSING_PACKAGE', expect.stringMatching(/Node 24\.16 or later.*npm install better-sqlite3/)]);
+});

@@ -1,0 +1,85 @@
+import { readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { colocated, MemoryNetwork, memoryTransport, startNode } from '@synod/core';
+import { sqlite } from '@synod/sqlite';
+import { fileStorage } from '@synod/storage-file';
+import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import { directory } from '../support/machine.js';
+import { LONG_DEADLINE } from '../support/single-node.js';
+import { buildDriver } from './driver.js';
+
+beforeAll(buildDriver);
+
+const items = sqlite({
+  schema: 'CREATE TABLE items (name TEXT)',
+  write: { add: (db, name: string) => db.prepare('INSERT INTO items VALUES (?)').run(name).changes },
+  read: { count: (db) => db.prepare<[], number>('SELECT count(*) FROM items').pluck().get() },
+  settings: { snapshot: { slots: 8, bytes: 1000 }, tail: 1 },
+});
+
+const startIn = (directory: string) =>
+  startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), fileStorage({ directory }), items);
+
+test('status() after stop does not change the database', async () => {
+  const folder = await directory();
+  const first = await startIn(folder);
+  await first.of(items).add('pen', LONG_DEADLINE);
+  await first.stop();
+  expect(first.status().groups.sqlite?.version).toBe(1);
+  const second = await startIn(folder);
+  onTestFinished(() => second.stop());
+  expect(await second.of(items).count(undefined, LONG_DEADLINE)).toBe(1);
+});
+
+test('a start that fails on a corrupt checkpoint keeps the database, which is complete once the checkpoint is restored', async () => {
+  const folder = await directory();
+  const first = await startIn(folder);
+  for (let i = 0; i < 50; i++) await first.of(items).add('pen', LONG_DEADLINE);
+  await first.stop();
+
+  const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) => basename(name).startsWith('checkpoint-'));
+  // A checkpoint that had just begun when the node stopped leaves an empty file.
+  const intact = files
+    .map((name) => [join(folder, name), readFileSync(join(folder, name))] as const)
+    .filter(([, bytes]) => bytes.length > 0);
+  for (const [path, bytes] of intact) writeFileSync(path, Buffer.from(bytes).fill(0xaa, bytes.length - 4));
+  await expect(startIn(folder)).rejects.toThrow(/checkpoint-\d+ is damaged/);
+
+  for (const [path, bytes] of intact) writeFileSync(path, bytes);
+  const second = await startIn(folder);
+  onTestFinished(() => second.stop());
+  expect(await second.of(items).count(undefined, LONG_DEADLINE)).toBe(50);
+});
+
+test('nodes that have all lost their database report it in their status, and recover once one file is restored', async () => {
+  const [folder, ids] = [await directory(), ['a', 'b', 'c']];
+  const startAll = async () => {
+    const network = new MemoryNetwork();
+    const start = (self: string) =>
+      startNode({ self, cluster: colocated(ids) }, memoryTransport(network), fileStorage({ directory: join(folder, self) }), items);
+    const nodes = await Promise.all(ids.map(start));
+    const stop = async () => void (await Promise.all(nodes.map((node) => node.stop())));
+    onTestFinished(stop);
+    const counts = () => Promise.all(nodes.map((node) => node.of(items).count(undefined, LONG_DEADLINE)));
+    return { nodes, stop, counts, catchingUp: () => nodes.map((node) => node.status().groups.sqlite?.catchingUp) };
+  };
+  const fileOf = (id: string) => join(folder, id, 'state/sqlite/1.sqlite');
+
+  const first = await startAll();
+  // Write until the log is truncated, so that the database cannot be rebuilt from it.
+  let count = 0;
+  const isTruncated = () => first.nodes.every((node) => Number(node.status().groups.sqlite?.truncatedBelow) > 50);
+  for (; !isTruncated(); count++) await first.nodes[0]?.of(items).add('pen', LONG_DEADLINE);
+  await first.stop();
+  for (const id of ids) renameSync(fileOf(id), join(folder, `${id}.aside`));
+
+  const second = await startAll();
+  expect(second.catchingUp()).toEqual(ids.map((id) => expect.stringContaining(`${fileOf(id)} is missing`)));
+  await expect(second.nodes[0]?.of(items).count(undefined, { deadline: 2000 })).rejects.toMatchObject({ code: 'UNAVAILABLE' });
+  await second.stop();
+  renameSync(join(folder, 'b.aside'), fileOf('b'));
+
+  const third = await startAll();
+  expect(await third.counts()).toEqual([count, count, count]);
+  await expect.poll(third.catchingUp).toEqual([undefined, undefined, undefined]);
+});

@@ -1,0 +1,40 @@
+import { expect, test } from 'vitest';
+import { planOf } from '../../../packages/sqlite/dist/statements/classify-statement.js';
+
+test.each([
+  ["/* first */ SELECT 'delete'", { kind: 'read' }],
+  ["WITH t AS (SELECT replace(:update, 'a', 'b')) SELECT * FROM t", { kind: 'read' }],
+  ['EXPLAIN QUERY PLAN DELETE FROM items', { kind: 'read' }],
+  ['PRAGMA main.table_info("items");', { kind: 'read' }],
+  ['PRAGMA user_version', { kind: 'read' }],
+  ['PRAGMA user_version = 3', { kind: 'write' }],
+  ['PRAGMA foreign_keys=OFF;', { kind: 'keys off' }],
+  ["PRAGMA foreign_keys = 'on'", { kind: 'nothing' }],
+  ['PRAGMA defer_foreign_keys(1)', { kind: 'defer keys', isOn: true }],
+  ['-- only a comment', { kind: 'nothing' }],
+  ['vacuum;', { kind: 'vacuum' }],
+  ['savepoint sp0', { kind: 'savepoint', name: 'sp0' }],
+  ['ROLLBACK TRANSACTION TO SAVEPOINT "A b"', { kind: 'rollback to', name: 'a b' }],
+  ['RELEASE sp0', { kind: 'release', name: 'sp0' }],
+])('%s is planned as %o', (sql, plan) => {
+  expect(planOf(sql)).toEqual(plan);
+});
+
+test.each([
+  'BEGIN',
+  '; COMMIT',
+  'ROLLBACK',
+  'ROLLBACK TRANSACTION x',
+  "ATTACH 'x' AS y",
+  "VACUUM INTO 'copy'",
+  'PRAGMA recursive_triggers = ON',
+  'PRAGMA journal_mode = DELETE',
+  'EXPLAIN PRAGMA foreign_keys = OFF',
+  'SELECT * FROM pragma_optimize',
+  'DELETE FROM "_synod"',
+  'CREATE TEMP TABLE t (id)',
+  'INSERT OR ROLLBACK INTO items VALUES (1)',
+  "SELECT '\ud800'",
+])('%j is refused', (sql) => {
+  expect(() => planOf(sql)).toThrow(expect.objectContaining({ code: 'SQLITE_MISUSE' }));
+});

@@ -1,0 +1,128 @@
+import { join } from 'node:path';
+import { type ImportProgress, sqliteDatabase } from '@synod/sqlite';
+import { beforeAll, beforeEach, expect, test } from 'vitest';
+import { connect } from '../../../packages/sqlite/dist/load-driver.js';
+import { importFile } from '../../../packages/sqlite/src/statements/import-file.js';
+import { type ImportClient, importTargetOf } from '../../../packages/sqlite/src/statements/import-target.js';
+import { directory } from '../../support/machine.js';
+import { startVirtual, virtualClients } from '../cluster.js';
+import { buildDriver } from '../driver.js';
+
+beforeAll(buildDriver);
+
+const shop = sqliteDatabase();
+
+let folder = '';
+let fileCount = 0;
+
+// Create the directory first, because virtual time would keep running while a test awaits the disk.
+beforeEach(async () => {
+  folder = await directory();
+});
+
+const fileWith = (sql: string): string => {
+  const path = join(folder, `${fileCount++}.sqlite`);
+  const file = connect(path);
+  file.exec(`PRAGMA foreign_keys = OFF; ${sql}`);
+  file.close();
+  return path;
+};
+
+test('a file is imported with its rowids, types, counters and triggers, and only once', async () => {
+  const path = fileWith(`
+    CREATE TABLE orders (user REFERENCES users, note, twice AS (user * 2));
+    CREATE TABLE users (id INTEGER PRIMARY KEY AUTOINCREMENT, name TEXT UNIQUE);
+    CREATE TABLE tags (name TEXT PRIMARY KEY, weight) WITHOUT ROWID;
+    CREATE TABLE hidden (_rowid_);
+    INSERT INTO hidden (rowid, _rowid_) VALUES (7, 'column');
+    CREATE INDEX by_user ON orders (user);
+    WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 2300) INSERT INTO users SELECT i, printf('%0500d', i) FROM n;
+    DELETE FROM users WHERE id = 2300;
+    INSERT INTO orders (rowid, user, note) VALUES (5, 1, 9007199254740993), (9, 2, x''), (10, 2, 1.0);
+    INSERT INTO tags VALUES ('größe', NULL);
+    CREATE VIEW heavy AS SELECT * FROM tags WHERE weight > 0;
+    CREATE TRIGGER tagged AFTER INSERT ON users BEGIN INSERT INTO tags VALUES (new.name, 1); END;
+    PRAGMA user_version = 4`);
+  const [a, b] = (await virtualClients(shop, { onDisk: true })).clients;
+  const progress: ImportProgress[] = [];
+  await a.importFile(path, { onProgress: (step) => progress.push(step) });
+  expect(progress.length).toBeGreaterThan(4);
+  expect(progress.at(-1)).toEqual({ table: 'hidden', rows: 2304, totalRows: 2304 });
+  await expect(b.importFile(path)).rejects.toThrow('only an empty database');
+  expect((await b.execute("INSERT INTO users (name) VALUES ('ada')")).lastInsertRowid).toBe(2301);
+  const results = await b.batch(['SELECT rowid, twice, quote(note) FROM orders', 'SELECT name FROM heavy', 'PRAGMA user_version']);
+  expect(results.map(({ values }) => values.flat())).toEqual([[5, 2, '9007199254740993', 9, 4, "X''", 10, 4, '1.0'], ['ada'], [4]]);
+  expect((await b.execute('SELECT rowid, * FROM hidden')).values).toEqual([[7, 'column']]);
+  await expect(b.execute('INSERT INTO orders (user) VALUES (9999)')).rejects.toMatchObject({ code: 'SQLITE_CONSTRAINT_FOREIGNKEY' });
+});
+
+test('a file that cannot be imported whole is refused before anything is written', async () => {
+  const db = (await startVirtual([shop])).node('a').of(shop);
+  const refusals = {
+    'violate a foreign key': 'CREATE TABLE t (id PRIMARY KEY, parent REFERENCES t); INSERT INTO t VALUES (1, 2)',
+    'is a virtual table': "CREATE VIRTUAL TABLE t USING fts5(words, content = '')",
+    'not valid UTF-8': "CREATE TABLE t AS SELECT CAST(x'636166e9' AS TEXT) AS latin1",
+    'a row of t has': 'CREATE TABLE t AS SELECT zeroblob(2000000) AS large',
+    'u has text that is not valid': "CREATE TABLE u AS SELECT CAST(x'6100e9' AS TEXT) AS after_nul",
+    'reserves for the full-text table t': 'CREATE TABLE t_content (body); CREATE VIRTUAL TABLE t USING fts5(body, content = t_content)',
+    'are reserved': 'CREATE TABLE _synod_notes (body)',
+    'write ABORT': 'CREATE TABLE t (id UNIQUE ON CONFLICT ROLLBACK)',
+  };
+  for (const [message, sql] of Object.entries(refusals)) await expect(db.importFile(fileWith(sql))).rejects.toThrow(message);
+  await expect(db.importFile(join(folder, 'missing'))).rejects.toMatchObject({ code: 'SQLITE_CANTOPEN' });
+  expect((await db.execute('PRAGMA table_info(t)')).rows).toEqual([]);
+});
+
+test('full-text tables are imported with their options', async () => {
+  const path = fileWith(`
+    CREATE TABLE notes (id INTEGER PRIMARY KEY, body);
+    INSERT INTO notes VALUES (6, 'a fox that is not indexed');
+    CREATE VIRTUAL TABLE external USING fts5(body, content = notes, content_rowid = id);
+    CREATE TRIGGER indexed AFTER INSERT ON notes BEGIN INSERT INTO external (rowid, body) VALUES (new.id, new.body); END;
+    CREATE VIRTUAL TABLE own USING fts5(title, body);
+    INSERT INTO notes VALUES (7, 'red fox');
+    INSERT INTO own (rowid, title, body) VALUES (3, 'fox', 'den');
+    INSERT INTO own (own, rank) VALUES ('rank', 'bm25(10.0, 1.0)'), ('automerge', 8)`);
+  const [a, b] = (await virtualClients(shop, { onDisk: true })).clients;
+  await a.importFile(path);
+  await b.execute('DELETE FROM notes WHERE id = 6');
+  await b.execute("INSERT INTO notes VALUES (8, 'grey fox')");
+  await b.execute("INSERT INTO external (external, rank) VALUES ('integrity-check', 1)");
+  const results = await b.batch([
+    "SELECT rowid FROM external('fox') ORDER BY rowid",
+    "SELECT rowid, body FROM own('fox')",
+    "SELECT v FROM own_config WHERE k <> 'version' ORDER BY k",
+  ]);
+  expect(results.map(({ values }) => values.flat())).toEqual([
+    [7, 8],
+    [3, 'den'],
+    [8, 'bm25(10.0, 1.0)'],
+  ]);
+});
+
+test('an unfinished import refuses other writes, and a later import replaces it', async () => {
+  const tableOf = (name: string, rows: number) =>
+    fileWith(`CREATE TABLE ${name} AS WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < ${rows}) SELECT i FROM n`);
+  const [a, b] = (await virtualClients(shop, { onDisk: true })).clients;
+  const target = importTargetOf(a as unknown as ImportClient, 1_000_000);
+  let requests = 0;
+  const send: typeof target.send = async (request) => {
+    if (++requests === 3) {
+      for (const sql of ['INSERT INTO t VALUES (0)', 'UPDATE t SET i = 0', 'DELETE FROM t'])
+        await expect(b.execute(sql)).rejects.toThrow('an import has not finished');
+      const interrupted = b.importFile(tableOf('t', 1), { onProgress: () => expect.unreachable('interrupted') });
+      await expect(interrupted).rejects.toThrow('interrupted');
+    }
+    await target.send(request);
+  };
+  await expect(importFile(tableOf('t', 1500), { ...target, send })).rejects.toMatchObject({ code: 'SQLITE_ABORT' });
+
+  // A table of the application is not dropped, even under the name of an imported one, and neither is anything else while it exists.
+  await b.batch(['ALTER TABLE t RENAME TO imported', 'CREATE TABLE t (mine)']);
+  await expect(b.importFile(tableOf('u', 2))).rejects.toThrow('this one has t.');
+  expect((await b.execute('SELECT count(*) FROM imported')).values).toEqual([[1]]);
+  await b.execute('DROP TABLE t');
+  await b.importFile(tableOf('u', 2));
+  expect((await a.execute("SELECT name FROM sqlite_schema WHERE name NOT GLOB '[_]*'")).values).toEqual([['u']]);
+  expect((await a.execute('DELETE FROM u')).rowsAffected).toBe(2);
+});

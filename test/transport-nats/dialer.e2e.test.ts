@@ -1,0 +1,206 @@
+import { once } from 'node:events';
+import { writeFile } from 'node:fs/promises';
+import { type AddressInfo, connect } from 'node:net';
+import { join } from 'node:path';
+import { createServer } from 'node:tls';
+import { nkeys, usernamePasswordAuthenticator } from 'nats';
+import { filter, firstValueFrom } from 'rxjs';
+import { expect, onTestFinished, test } from 'vitest';
+import { authority, EXPIRED, THIS_ADDRESS, THIS_NAME } from './credentials.js';
+import { operator, tlsConfiguration } from './server-configuration.js';
+import { bytes, directory, natsServer, probe, received, reported, resendUntil, runningNatsServer, started } from './support.js';
+
+/** Checks that two nodes with these options connect and exchange a frame. */
+const expectAccepted = async (options: Parameters<typeof started>[1]) => {
+  const a = await started('a', options);
+  const b = await started('b', options);
+  a.transport.send('b', bytes('let in'));
+  await received(b, 'let in');
+  for (const { transport } of [a, b]) await transport.stop();
+};
+
+const startWith = (options: Parameters<typeof started>[1]) => probe('a', options).transport.start();
+
+const BAD_CREDENTIALS = { code: 'NOT_AUTHORIZED', message: expect.stringMatching(/rejected this user: .*Check the credentials/) };
+
+test('authenticates with a user and a password', async () => {
+  const { url: servers } = await runningNatsServer('authorization { user: synod, password: secret }');
+  await expectAccepted({ servers, user: 'synod', pass: 'secret' });
+  await expectAccepted({ servers, authenticator: usernamePasswordAuthenticator('synod', 'secret') });
+  await expect(startWith({ servers })).rejects.toMatchObject(BAD_CREDENTIALS);
+  await expect(startWith({ servers, user: 'synod', pass: 'wrong' })).rejects.toMatchObject(BAD_CREDENTIALS);
+});
+
+test('authenticates with a token', async () => {
+  const { url: servers } = await runningNatsServer('authorization { token: secret }');
+  await expectAccepted({ servers, token: 'secret' });
+  await expect(startWith({ servers, token: 'wrong' })).rejects.toMatchObject(BAD_CREDENTIALS);
+});
+
+test('authenticates with an nkey', async () => {
+  const key = nkeys.createUser();
+  const seed = (of: typeof key) => new TextDecoder().decode(of.getSeed());
+  const { url: servers } = await runningNatsServer(`authorization { users: [{ nkey: ${key.getPublicKey()} }] }`);
+  await expectAccepted({ servers, nkey: seed(key) });
+  await expect(startWith({ servers, nkey: seed(nkeys.createUser()) })).rejects.toMatchObject(BAD_CREDENTIALS);
+});
+
+test('authenticates with the credentials of an operator’s account', async () => {
+  const { configuration, creds } = await operator();
+  const { url: servers } = await runningNatsServer(configuration);
+  await expectAccepted({ servers, creds });
+  await expect(startWith({ servers, creds: (await operator()).creds })).rejects.toMatchObject(BAD_CREDENTIALS);
+});
+
+test('tls.ca is enough to connect over TLS', async () => {
+  const trusted = await authority();
+  const { port } = await runningNatsServer(await tlsConfiguration(trusted));
+  const tls = { ca: trusted.certificate };
+  await expectAccepted({ servers: `tls://127.0.0.1:${port}`, tls });
+  await expectAccepted({ servers: `nats://localhost:${port}`, tls });
+});
+
+test('tls: null selects plain text on a server where TLS is optional', async () => {
+  const { url: servers } = await runningNatsServer(`${await tlsConfiguration(await authority())}\nallow_non_tls: true`);
+  await expectAccepted({ servers, tls: null });
+  await expect(startWith({ servers })).rejects.toMatchObject({
+    code: 'TLS_FAILED',
+    message: expect.stringContaining('null selects plain text'),
+  });
+});
+
+test.each([
+  ['address', THIS_ADDRESS, '127.0.0.1', 'localhost'],
+  ['host name', THIS_NAME, 'localhost', '127.0.0.1'],
+] as const)('the server certificate must match the configured %s', async (_, certified, known, other) => {
+  const trusted = await authority();
+  const { port } = await runningNatsServer(await tlsConfiguration(trusted, undefined, [certified]));
+  const tls = { ca: trusted.certificate };
+  await expectAccepted({ servers: `tls://${known}:${port}`, tls });
+  await expect(startWith({ servers: `tls://${other}:${port}`, tls })).rejects.toMatchObject({ code: 'TLS_FAILED' });
+});
+
+test('tls.caFile is read when connecting, and a missing file fails the start', async () => {
+  const trusted = await authority();
+  const { port } = await runningNatsServer(await tlsConfiguration(trusted));
+  const caFile = join(await directory(), 'ca.pem');
+  const options = { servers: `tls://127.0.0.1:${port}`, tls: { caFile } };
+  await expect(startWith(options)).rejects.toMatchObject({ code: 'TLS_FAILED', message: expect.stringContaining(`tls.caFile: ENOENT`) });
+  await writeFile(caFile, trusted.certificate);
+  await expectAccepted(options);
+});
+
+test('a server certificate from an unknown authority is an immediate error', async () => {
+  const { port } = await runningNatsServer(await tlsConfiguration(await authority()));
+  const failure = { code: 'TLS_FAILED', message: expect.stringMatching(/127\.0\.0\.1:\d+: .*certificate.*Check the option tls/) };
+  await expect(startWith({ servers: `tls://127.0.0.1:${port}` })).rejects.toMatchObject(failure);
+  await expect(startWith({ servers: `tls://127.0.0.1:${port}`, tls: { ca: (await authority()).certificate } })).rejects.toMatchObject(
+    failure,
+  );
+});
+
+test('a server without TLS fails the start if the URL or the tls option requires TLS', async () => {
+  const { port } = await runningNatsServer();
+  const [plain, secure] = [`nats://127.0.0.1:${port}`, `tls://127.0.0.1:${port}`];
+  for (const options of [{ servers: secure }, { servers: plain, tls: {} }, { servers: [secure, plain] }, { servers: [plain, secure] }])
+    await expect(startWith(options)).rejects.toMatchObject({ code: 'TLS_FAILED' });
+});
+
+test('authenticates with a client certificate', async () => {
+  const trusted = await authority();
+  const { port } = await runningNatsServer(await tlsConfiguration(trusted, trusted));
+  const servers = `tls://127.0.0.1:${port}`;
+  const { certificate: cert, key } = await trusted.issue('node', 'client');
+  await expectAccepted({ servers, tls: { ca: trusted.certificate, cert, key } });
+  await expect(startWith({ servers, tls: { ca: trusted.certificate } })).rejects.toMatchObject({ code: 'TLS_FAILED' });
+});
+
+test('a user without permission for the subjects fails the start with an error that names them', async () => {
+  const { url: servers } = await runningNatsServer(`authorization { users: [
+    { user: reader, password: x, permissions: { publish: ["synod.test.>"], subscribe: ["synod.test.*.here.*"] } },
+    { user: writer, password: x, permissions: { publish: ["other.>"], subscribe: ["synod.test.>"] } },
+    { user: enough, password: x, permissions: { publish: ["synod.test.>"], subscribe: ["synod.test.>"] } },
+  ] }`);
+  for (const user of ['reader', 'writer'])
+    await expect(startWith({ servers, user, pass: 'x' })).rejects.toMatchObject({
+      code: 'NOT_AUTHORIZED',
+      message: expect.stringMatching(/synod\.test\.a.*Allow it to publish and subscribe to synod\.test\.>/),
+    });
+  await expectAccepted({ servers, user: 'enough', pass: 'x' });
+});
+
+test('a publish that the server denies is reported', async () => {
+  const { url: servers } = await runningNatsServer(`authorization { users: [
+    { user: half, password: x, permissions: { publish: ["synod.test.a.>"], subscribe: ["synod.test.>"] } },
+  ] }`);
+  const a = await started('a', { servers, user: 'half', pass: 'x' });
+  a.transport.send('b', bytes('not allowed'));
+  expect((await reported(a, 'refused')).reason).toMatch(/^by the server: .*synod\.test\.b/);
+});
+
+test('a running node keeps retrying when its credentials are rejected', async () => {
+  const server = await natsServer('authorization { token: one }');
+  await server.start();
+  const a = await started('a', { servers: server.url, token: 'one' });
+  await server.kill();
+  await server.start('authorization { token: two }');
+  expect((await reported(a, 'unreachable', ({ reason }) => reason.includes('Authorization'))).at).toContain(`${server.port}`);
+  await server.kill();
+  await server.start('authorization { token: one }');
+  const b = await started('b', { servers: server.url, token: 'one' });
+  await resendUntil(() => a.transport.send('b', bytes('in again')), received(b, 'in again'));
+});
+
+test('an expired server certificate fails the start', async () => {
+  const trusted = await authority();
+  const { port } = await runningNatsServer(await tlsConfiguration(trusted, undefined, undefined, EXPIRED));
+  await expect(startWith({ servers: `tls://127.0.0.1:${port}`, tls: { ca: trusted.certificate } })).rejects.toMatchObject({
+    code: 'TLS_FAILED',
+    message: expect.stringContaining('expired'),
+  });
+});
+
+test('authenticates with a client certificate and key from files', async () => {
+  const [trusted, folder] = [await authority(), await directory()];
+  const { port } = await runningNatsServer(await tlsConfiguration(trusted, trusted));
+  const { certificate, key } = await trusted.issue('node', 'client');
+  const [certFile, keyFile] = [join(folder, 'node.pem'), join(folder, 'node.key')];
+  await Promise.all([writeFile(certFile, certificate), writeFile(keyFile, key)]);
+  await expectAccepted({ servers: `tls://127.0.0.1:${port}`, tls: { ca: trusted.certificate, certFile, keyFile } });
+});
+
+test('a running node does not reconnect without TLS, or to a server with an untrusted certificate', async () => {
+  const trusted = await authority();
+  const server = await runningNatsServer(await tlsConfiguration(trusted));
+  const a = await started('a', { servers: server.url, tls: { ca: trusted.certificate } });
+  for (const [configuration, reason] of [
+    ['', /tls/],
+    [await tlsConfiguration(await authority('another')), /certificate/],
+  ] as const) {
+    await server.kill();
+    const next = firstValueFrom(
+      a.transport.status$.pipe(
+        filter((event) => event.status === 'listening' || (event.status === 'unreachable' && reason.test(event.reason))),
+      ),
+    );
+    await server.start(configuration);
+    expect(await next).toMatchObject({ status: 'unreachable' });
+  }
+});
+
+test('tls.handshakeFirst connects through a proxy that sends nothing before the TLS handshake', async () => {
+  const trusted = await authority();
+  const { port } = await runningNatsServer();
+  const { certificate: cert, key } = await trusted.issue('proxy', 'server');
+  const proxy = createServer({ cert, key }, (near) => {
+    const far = connect(port, '127.0.0.1');
+    // The client expects a server that is reached over TLS to announce it.
+    far.on('data', (data) => near.write(data.toString('latin1').replace(/^INFO \{/, 'INFO {"tls_required":true,'), 'latin1'));
+    near.pipe(far);
+    for (const socket of [near, far]) socket.on('error', () => {}).on('close', () => (socket === near ? far : near).destroy());
+  });
+  onTestFinished(() => void proxy.close());
+  await once(proxy.listen(0, '127.0.0.1'), 'listening');
+  const servers = `tls://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
+  await expectAccepted({ servers, tls: { ca: trusted.certificate, handshakeFirst: true } });
+});

@@ -1,0 +1,163 @@
+import { filter, firstValueFrom } from 'rxjs';
+import { expect, onTestFinished, test } from 'vitest';
+import { Dealer } from 'zeromq';
+import { bytes, connected, frames, freeEndpoints, freePeers, type Probe, received, reported, resendUntil, started } from './support.js';
+
+/** Starts a node with a client endpoint, which echoes every frame to the client `shop`. */
+const echoing = async () => {
+  const [door] = (await freeEndpoints(1)) as [string];
+  const peers = await freePeers();
+  const a = await started('a', { bind: peers.a, peers, door });
+  a.transport.inbound$.subscribe((frame) => {
+    a.transport.send('shop', bytes(`echo of ${Buffer.from(frame).toString()}`));
+  });
+  return { a, door };
+};
+
+const client = (door: string, self = 'shop'): Promise<Probe> => started(self, { doors: { a: door } });
+
+const roundTrip = (from: Probe, text: string) =>
+  resendUntil(() => from.transport.send('a', bytes(text)), received(from, `echo of ${text}`));
+
+/** Connects a raw socket to the client endpoint. */
+const rawClient = (door: string, routingId: string | null): Dealer => {
+  const dealer = new Dealer({ linger: 0, ...(routingId !== null && { routingId }) });
+  dealer.connect(door);
+  onTestFinished(() => dealer.close());
+  return dealer;
+};
+
+test('a reply returns over the connection that the client opened', async () => {
+  const { door } = await echoing();
+  const shop = await client(door);
+  expect(shop.transport.send('a', bytes('hello'))).toBe(true);
+  await received(shop, 'echo of hello');
+});
+
+test('a large reply arrives unchanged', async () => {
+  const { a, door } = await echoing();
+  const shop = await client(door);
+  await roundTrip(shop, 'hello');
+  const large = Uint8Array.from({ length: 1_000_000 }, (_, i) => (i * 7) % 256);
+  a.transport.send('shop', Uint8Array.from(large));
+  const got = await firstValueFrom(shop.frames$.pipe(filter(({ length }) => length === large.length)));
+  expect(Buffer.compare(got, large)).toBe(0);
+});
+
+test('a single frame that is sent before the node starts is delivered and answered', async () => {
+  const [door] = (await freeEndpoints(1)) as [string];
+  const shop = await client(door);
+  expect(shop.transport.send('a', bytes('hello'))).toBe(true);
+  const peers = await freePeers();
+  const a = await started('a', { bind: peers.a, peers, door });
+  await received(a, 'hello');
+  a.transport.send('shop', bytes('hello to you'));
+  await received(shop, 'hello to you');
+});
+
+test('a frame for a client that never connected is dropped', async () => {
+  const { a } = await echoing();
+  expect(a.transport.send('shop', bytes('hello'))).toBe(false);
+  expect(await reported(a, 'dropped')).toMatchObject({ node: 'shop', reason: 'unknown node' });
+});
+
+test('a client cannot send to a node whose client endpoint it does not know', async () => {
+  const { door } = await echoing();
+  const shop = await client(door);
+  expect(shop.transport.send('b', bytes('hello'))).toBe(false);
+  expect(shop.transport.send('shop', bytes('hello'))).toBe(false);
+});
+
+test('a client that restarts under its name gets its replies', async () => {
+  const { door } = await echoing();
+  const first = await client(door);
+  await roundTrip(first, 'first run');
+  await first.transport.stop();
+  const second = await client(door);
+  await roundTrip(second, 'second run');
+});
+
+test('a new connection of a client replaces its older one that is still open', async () => {
+  const { door } = await echoing();
+  const first = await client(door);
+  await roundTrip(first, 'first run');
+  const second = await client(door);
+  await roundTrip(second, 'second run');
+});
+
+test('a disconnected client is forgotten, and frames for it are counted as dropped', async () => {
+  const { a, door } = await echoing();
+  const shop = await client(door);
+  await roundTrip(shop, 'hello');
+  await shop.transport.stop();
+  const dropped = reported(a, 'dropped', ({ reason }) => reason === 'client gone');
+  await resendUntil(() => a.transport.send('shop', bytes('are you there?')), dropped);
+  expect(await dropped).toMatchObject({ node: 'shop' });
+  expect(a.transport.send('shop', bytes('are you there?'))).toBe(false);
+});
+
+test('a client that does not read does not block other clients', async () => {
+  const [door] = (await freeEndpoints(1)) as [string];
+  const peers = await freePeers();
+  const a = await started('a', { bind: peers.a, peers, door });
+  const deaf = rawClient(door, 'deaf');
+  await deaf.send('hello');
+  await received(a, 'hello');
+  const shop = await client(door);
+  shop.transport.send('a', bytes('from the shop'));
+  await received(a, 'from the shop');
+  for (let i = 0; i < 5_000; i++) {
+    a.transport.send('deaf', Buffer.alloc(16 * 1024));
+    if (i % 100 === 0) await new Promise((done) => setImmediate(done));
+  }
+  expect(await reported(a, 'dropped')).toMatchObject({ node: 'deaf', reason: 'queue full' });
+  a.transport.send('shop', bytes('past the deaf one'));
+  await received(shop, 'past the deaf one');
+});
+
+test('clients with a node’s name or an invalid name, and multipart messages, are refused', async () => {
+  const { a, door } = await echoing();
+  await rawClient(door, 'b').send('I am b');
+  await rawClient(door, null).send('no name');
+  await rawClient(door, 'not a name').send('invalid name');
+  await rawClient(door, 'parted').send(['two', 'parts']);
+  const shop = await client(door);
+  await roundTrip(shop, 'hello');
+  const impostor = await reported(a, 'refused', ({ reason }) => reason.includes('listed node b'));
+  expect(impostor.reason).toContain('at the door');
+  let others = 0;
+  await reported(a, 'refused', ({ reason }) => {
+    if (reason.includes('not a client frame')) others += Number(/\((\d+) times\)/.exec(reason)?.[1] ?? 1);
+    return others === 3;
+  });
+  expect(await frames(a, 1)).toEqual([Buffer.from('hello')]);
+});
+
+test('a server tracks a bounded number of clients, and evicts the least recently seen first', async () => {
+  const [door] = (await freeEndpoints(1)) as [string];
+  const peers = await freePeers();
+  const a = await started('a', { bind: peers.a, peers, door, maxClients: 2 });
+  for (const name of ['one', 'two', 'three']) {
+    const dealer = rawClient(door, name);
+    await dealer.send(`I am ${name}`);
+    await received(a, `I am ${name}`);
+  }
+  expect(['one', 'two', 'three'].map((name) => a.transport.send(name, bytes('hello')))).toEqual([false, true, true]);
+});
+
+test('a client uses the reachable nodes while others are down', async () => {
+  const { door } = await echoing();
+  const [shut] = (await freeEndpoints(1)) as [string];
+  const shop = await started('shop', { doors: { a: door, b: shut } });
+  for (let i = 0; i < 100; i++) shop.transport.send('b', bytes('anyone?'));
+  await roundTrip(shop, 'hello');
+  await connected(shop, 'a');
+});
+
+test('a client cannot use the name of the node that it connects to', async () => {
+  const { a, door } = await echoing();
+  await rawClient(door, 'a').send('I am a');
+  expect((await reported(a, 'refused')).reason).toContain('listed node a');
+  await a.transport.stop();
+  expect(await frames(a)).toEqual([]);
+});

@@ -1,0 +1,31 @@
+import { type Logger, silentLogger } from '@synod/core';
+import { DropCounter } from '@synod/core/transport';
+import { expect, test } from 'vitest';
+import { Refusals } from '../../packages/transport-zmq/src/refusal-log.js';
+
+const made = () => {
+  const reported: unknown[] = [];
+  const lines: string[] = [];
+  const warn: Logger['warn'] = (message) => lines.push(message);
+  const tally = new DropCounter((status) => reported.push(status));
+  return { refusals: new Refusals(tally, { ...silentLogger, warn }), tally, reported, lines };
+};
+
+test('a refusal is counted each time, and logged once for each reason and key', () => {
+  const { refusals, tally, reported, lines } = made();
+  for (let i = 0; i < 10; i++) for (const key of ['one', 'two']) refusals.record('at door: a key', key);
+  tally.close();
+  expect(reported).toEqual([{ status: 'refused', reason: 'at door: a key (20 times)', repeated: { reason: 'at door: a key', count: 20 } }]);
+  expect(lines).toEqual(Array(2).fill('transport-zmq: refused at door: a key'));
+});
+
+test('refusals are only counted after 1,000 distinct keys have been logged', () => {
+  const { refusals, tally, reported, lines } = made();
+  for (let i = 0; i < 5_000; i++) refusals.record('at door: a key', `${i}`);
+  tally.close();
+  expect(reported).toEqual([
+    { status: 'refused', reason: 'at door: a key (5000 times)', repeated: { reason: 'at door: a key', count: 5000 } },
+  ]);
+  expect(lines).toHaveLength(1_001);
+  expect(lines.at(-1)).toContain('only counted');
+});
