@@ -67,7 +67,7 @@ export const echo = actor<{ kind: 'ping' }, { kind: 'pong' }>({
   behavior: (mailbox$) => mailbox$.pipe(map(({ from }) => ({ effect: 'send' as const, to: from, message: { kind: 'pong' as const } }))),
 });
 
-/** What the parts of a node have observed since its last start. */
+/** The output that the parts of a node have recorded since its last start. */
 export class Observed {
   readonly log: string[] = [];
   readonly metrics = new Set<string>();

@@ -18,7 +18,7 @@ test('the rows cover every pair of values that can run', () => {
   expect([...possible].filter((pair) => !covered.has(pair))).toEqual([]);
 });
 
-test.each(titled(ROWS))('%s', { timeout: 600_000 }, async (_, row) => {
+test.each(titled(ROWS))('the whole node API works with %s', async (_, row) => {
   const cluster = await clusterOf(row);
   await cluster.startAll();
   for (const [name, step] of Object.entries(SUITE))

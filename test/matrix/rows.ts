@@ -22,13 +22,10 @@ const row = (...[protocol, storage, state, threads, encryption, groups, nodes]: 
 });
 type Values = [Row['protocol'], Row['storage'], Row['state'], Row['threads'], Row['encryption'], Row['groups'], Row['nodes']];
 
-/** The rows of `npm test`. */
-export const QUICK_ROWS: readonly Row[] = [row('epaxos', 'memory', 'memory', false, true, 'one', 3)];
-
 /** Every pair of values that can run at all occurs in one of these rows. */
 export const ROWS: readonly Row[] = [
   row('multiPaxos', 'file', 'disk', true, false, 'one', 3),
-  ...QUICK_ROWS,
+  row('epaxos', 'memory', 'memory', false, true, 'one', 3),
   row('multiPaxos', 'level', 'memory', false, true, 'several', 5),
   row('multiPaxos', 'memory', 'disk', true, true, 'several', 3),
   row('fastPaxos', 'file', 'memory', true, true, 'several', 3),

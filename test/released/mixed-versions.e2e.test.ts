@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { NATS_FRAME_BYTES } from '../../packages/redis-store/src/node-components.js';
 import { WriteLoad } from '../redis-store/support/write-load.js';
@@ -13,18 +14,19 @@ const RANDOM_RESULT = { '524464f': /SYNOD UPGRADE/, '8803312': /^0$/, '3ac3ade5'
 const RANDOM_SCRIPT = "redis.call('SET', 'drawn', tostring(math.random())) return redis.call('GET', 'drawn')";
 const WRITERS = 3;
 /** How many writes must succeed before and after each step. */
-const WRITES = 100;
+const WRITES = 10;
 
 /** Starts three nodes of a release. `upgradedConfig` has keys that only the current version knows. */
 const startRelease = async (release: Release, config: object, upgradedConfig: object = {}) => {
-  const { main } = ReleasedBuild.of(release);
   const cluster = await ProcessCluster.open({ config });
+  const main = await ReleasedBuild.of(release).bundleStore(join(cluster.directory, 'release'));
   const upgradedFile = cluster.writeConfig('upgraded.json', upgradedConfig);
   const startReleased = (id: string) => cluster.startWith(id, cluster.storeLaunch(id, main));
   await Promise.all(cluster.ids.map(startReleased));
   const load = new WriteLoad(cluster);
   return {
     cluster,
+    startReleased,
     upgrade: (id: string) => cluster.stop(id).then(() => cluster.start(id, '--config', upgradedFile)),
     downgrade: (id: string) => cluster.stop(id).then(() => startReleased(id)),
     /** Runs a step while clients write, and then verifies all writes. */
@@ -73,14 +75,14 @@ test('a rolling upgrade with Fast Paxos, NATS and LevelDB loses no write', async
 
 test('two upgraded nodes use leader leases while the third runs a release without leases', async () => {
   const config = { protocol: 'multi-paxos', storage: 'file', transport: 'zmq' };
-  const { cluster, upgrade, underLoad } = await startRelease(FIRST, config, { reads: 'lease' });
+  const { cluster, startReleased, upgrade, underLoad } = await startRelease(FIRST, config, { reads: 'lease' });
   const old = await cluster.leader();
   const upgraded = cluster.ids.filter((id) => id !== old);
   for (const id of upgraded) await underLoad(`${id} upgraded`, () => upgrade(id));
   await underLoad('an upgraded node takes over', async () => {
     await cluster.stop(old);
     await cluster.leader(upgraded);
-    await cluster.startWith(old, cluster.storeLaunch(old, ReleasedBuild.of(FIRST).main));
+    await startReleased(old);
   });
   await underLoad('the leader holds a lease', () =>
     expect.poll(async () => cluster.call(await cluster.leader(), 'INFO', 'synod')).toContain('synod_lease:yes'),

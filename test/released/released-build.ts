@@ -1,31 +1,39 @@
 import { execFileSync, spawnSync } from 'node:child_process';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { cachedDirectory } from '../bench/src/cache.js';
+import { bundlePrograms } from '../support/bundle.js';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
+const PROJECTS = ['examples/kv', 'examples/lock-service'];
 
 /** The programs of an earlier commit, built once per machine. */
 export class ReleasedBuild {
   private constructor(private readonly directory: string) {}
 
-  /** Extracts the commit from this repository's history, installs its dependencies and builds `project`, by default the store. */
-  static of(commit: string, project = 'examples/kv'): ReleasedBuild {
-    const directory = cachedDirectory(`release-${commit}-${project.replaceAll('/', '-')}`, (cwd) => {
+  /** Extracts the commit from this repository's history, and builds its store and its lock service. */
+  static of(commit: string): ReleasedBuild {
+    const directory = cachedDirectory(`release-${commit}`, (cwd) => {
       if (spawnSync('git', ['cat-file', '-e', `${commit}^{commit}`], { cwd: ROOT }).status !== 0)
         throw new Error(`Commit ${commit} is not in the history of ${ROOT}. In a shallow clone, run git fetch --unshallow.`);
       const archive = join(cwd, 'archive.tar');
       execFileSync('git', ['archive', '--output', archive, commit], { cwd: ROOT });
       execFileSync('tar', ['-xf', archive], { cwd });
-      execFileSync('npm', ['run', '--silent', 'setup'], { cwd, stdio: 'pipe' });
-      execFileSync(process.execPath, ['node_modules/typescript/bin/tsc', '-b', project], { cwd });
+      const projects = PROJECTS.filter((project) => existsSync(join(cwd, project)));
+      const filters = projects.map((project) => `--filter={${project}}...`);
+      execFileSync('npm', ['run', '--silent', 'setup', '--', '--ignore-scripts', '--filter=.', ...filters], { cwd, stdio: 'pipe' });
+      execFileSync(process.execPath, ['node_modules/typescript/bin/tsc', '-b', '--noCheck', ...projects], { cwd });
     });
     return new ReleasedBuild(directory);
   }
 
-  /** The program that runs one node of the store. */
-  get main(): string {
-    return join(this.directory, 'examples/kv/dist/main.js');
+  /** Bundles the program that runs one node of the store into `directory`, and resolves with its path. */
+  async bundleStore(directory: string): Promise<string> {
+    const candidates = ['packages/redis-store', 'examples/kv'].map((project) => join(this.directory, project, 'dist/main.js'));
+    await bundlePrograms({ main: candidates.find((path) => existsSync(path))! }, directory);
+    writeFileSync(join(directory, 'package.json'), '{ "type": "module" }');
+    return join(directory, 'main.js');
   }
 
   /** Resolves a path relative to the root of the build. */

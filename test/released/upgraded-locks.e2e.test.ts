@@ -12,7 +12,7 @@ const LONG = { timeout: 240_000, interval: 50 };
 const today = (path: string): URL => new URL(`../../${path}`, import.meta.url);
 
 test('a cluster that keeps locks is upgraded node by node while workers of both versions use them, and then they stand in line', async () => {
-  const released = ReleasedBuild.of('3ac3ade5', 'examples/lock-service');
+  const released = ReleasedBuild.of('3ac3ade5');
   const { peers, doors } = await freePlaces(NODES);
   const data = await directory();
   const children = new Map<string, Child>();

@@ -6,8 +6,10 @@ import type { ListenAddress } from '../../../packages/redis-store/src/server/lis
 import type { ProcessCluster } from '../../support/process-cluster.js';
 
 const CONVERGENCE_TIMEOUT_MS = 60_000;
+/** Without a delay, the writers would take all the CPU that starting nodes need. */
+const THINK_TIME_MS = 100;
 
-/** Clients that write to the store of a `ProcessCluster` without pause, and record which writes were acknowledged. */
+/** Clients that write to the store of a `ProcessCluster` continuously, and record which writes were acknowledged. */
 export class WriteLoad {
   readonly #journal = new Journal();
   /** Shared with the writers, which see each change. */
@@ -29,7 +31,7 @@ export class WriteLoad {
   }
 
   start(writers: number): void {
-    this.#writers = Array.from({ length: writers }, (_, i) => new DemoWriter(`w${this.#writerCount++}`, this.#addresses, this.#journal, i));
+    this.#writers = Array.from({ length: writers }, (_, i) => new DemoWriter(`w${this.#writerCount++}`, this.#addresses, this.#journal, i, THINK_TIME_MS));
   }
 
   /** Resolves once `count` more writes are acknowledged, at least one of which was sent after this call. */

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Redis } from 'ioredis';
 import { oneShotClient } from '../cluster/redis-info-client.js';
 import type { ListenAddress } from '../server/listen-address.js';
@@ -21,6 +22,8 @@ export class DemoWriter {
     private readonly addresses: readonly ListenAddress[],
     private readonly journal: Journal,
     private nextAddress: number,
+    /** Delay in ms between writes. */
+    private readonly thinkTimeMs = 0,
   ) {
     this.done = this.#run();
   }
@@ -36,13 +39,16 @@ export class DemoWriter {
       const redis = oneShotClient(this.addresses[this.nextAddress++ % this.addresses.length]!);
       try {
         await redis.connect();
-        while (!this.#stopped && (await this.#write(redis, `${this.name}:${written}`))) written++;
+        while (!this.#stopped && (await this.#write(redis, `${this.name}:${written}`))) {
+          written++;
+          if (this.thinkTimeMs > 0) await sleep(this.thinkTimeMs);
+        }
       } catch {
         // This node is unreachable, so try the next one.
       } finally {
         redis.disconnect();
       }
-      await new Promise((resolve) => setTimeout(resolve, RETRY_DELAY_MS));
+      await sleep(RETRY_DELAY_MS);
     }
   }
 

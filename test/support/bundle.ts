@@ -1,0 +1,24 @@
+import { createRequire } from 'node:module';
+import { pathToFileURL } from 'node:url';
+import { type Plugin, rolldown } from 'rolldown';
+
+/** Packages with native addons, which they find relative to their own files. */
+const NATIVE = ['classic-level', 'fs-native-extensions', 'zeromq'];
+
+/** Makes a bundled module resolve packages from its original location. */
+const originalLocations: Plugin = {
+  name: 'original-locations',
+  transform: (code, id) => code.replaceAll('createRequire(import.meta.url)', `createRequire('${pathToFileURL(id).href}')`),
+  resolveId: (id, importer) =>
+    importer !== undefined && NATIVE.includes(id)
+      ? { id: pathToFileURL(createRequire(importer).resolve(id)).href, external: true }
+      : undefined,
+};
+
+/** Bundles built programs into `directory`. `programs` maps the name of each bundle, without `.js`, to the path of its entry module. */
+export const bundlePrograms = async (programs: Readonly<Record<string, string>>, directory: string): Promise<void> => {
+  const bundle = await rolldown({ input: programs, platform: 'node', plugins: [originalLocations], logLevel: 'warn' });
+  // A program that starts another looks for it one folder up.
+  await bundle.write({ dir: directory, chunkFileNames: 'chunks/[name].js' });
+  await bundle.close();
+};
