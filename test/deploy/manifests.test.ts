@@ -29,17 +29,17 @@ const ofKind = <K extends KubernetesObject['kind']>(kind: K) =>
 const [{ metadata, spec }] = ofKind('StatefulSet') as [StatefulSet];
 const pod = spec.template.spec.containers[0];
 
-test('the image runs the store as an ordinary user, and has the ports and the volume that its variables name', () => {
+test('the image runs the store as a non-root user, and declares the ports and the volume that its variables name', () => {
   const { variables, ports, user, volume, command } = image();
   expect(user).toMatch(/^[1-9]\d*:[1-9]\d*$/);
   expect(variables).toMatchObject({ SYNOD_DATA: volume, SYNOD_REDIS: `0.0.0.0:${ports[0]}`, SYNOD_OPERATOR: `0.0.0.0:${ports[2]}` });
-  // The same as the nodes of npm start have.
+  // The flags that npm start gives its nodes.
   const flags = readFileSync(join(ROOT, 'packages/redis-store/src/cluster/node-flags.ts'), 'utf8');
   for (const words of [command, unit().get('ExecStart')!.at(-1)!.split(' ')])
     for (const flag of words.filter((word) => word.startsWith('--'))) expect(flags).toContain(`'${flag}'`);
 });
 
-test('with Compose each node is found where the others look for it, and has a disk and ports of its own', () => {
+test('with Compose each node has the address that its peers use, and its own volume and ports', () => {
   const { ports: exposed, variables, volume } = image();
   const own = nodes.map(([host, { environment, ports, volumes: mounted }]) => {
     const { SYNOD_NODE: id = '', SYNOD_ANNOUNCE: announced, ...common } = environment!;
@@ -56,7 +56,7 @@ test('with Compose each node is found where the others look for it, and has a di
   expect(new Set(all).size).toBe(all.length);
 });
 
-test('Compose builds the image of the nodes once, since builds of one at the same time fail, and looks for it in no registry', () => {
+test('Compose builds the node image once, because concurrent builds fail, and never pulls it', () => {
   const all = Object.values(services);
   const [builder, ...more] = all.filter(({ build }) => build !== undefined);
   expect(more).toEqual([]);
@@ -66,7 +66,7 @@ test('Compose builds the image of the nodes once, since builds of one at the sam
   for (const user of users) expect(user.pull_policy).toBe(user === builder ? undefined : 'never');
 });
 
-test('Prometheus asks every node of Compose, and Grafana asks Prometheus; all files that they are given are there', () => {
+test('with Compose, Prometheus scrapes every node, Grafana queries Prometheus, and all mounted files exist', () => {
   const [operators] = image().ports.slice(2);
   const { scrape_configs, rule_files } = prometheus();
   expect(scrape_configs[0].static_configs[0].targets).toEqual(nodes.map(([host]) => `${host}:${operators}`));
@@ -83,7 +83,7 @@ test('Prometheus asks every node of Compose, and Grafana asks Prometheus; all fi
   expect(places).toContain(services.grafana!.environment!.GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH);
 });
 
-test('with Kubernetes every service, budget and policy is for the pods of the store, and names ports that they have', () => {
+test("with Kubernetes every service, budget and policy selects the store's pods, and names ports that they have", () => {
   const labels = spec.template.metadata.labels;
   const ports = pod.ports.map(({ name }) => name);
   expect(pod.ports.map(({ containerPort }) => containerPort)).toEqual(image().ports);
@@ -99,7 +99,7 @@ test('with Kubernetes every service, budget and policy is for the pods of the st
   for (const { httpGet } of [pod.livenessProbe, pod.readinessProbe]) expect(httpGet.port).toBe('operator');
 });
 
-test('with Kubernetes pods have names before they are ready, and each keeps its data where the image wants them', () => {
+test('with Kubernetes pods have DNS names before they are ready, and mount their data where the image expects it', () => {
   const headless = ofKind('Service').find((service: Service) => service.metadata.name === spec.serviceName)!;
   expect(headless.spec).toMatchObject({ clusterIP: 'None', publishNotReadyAddresses: true });
   expect(pod.volumeMounts).toEqual([{ name: spec.volumeClaimTemplates[0]!.metadata.name, mountPath: image().volume }]);
@@ -112,13 +112,13 @@ test('with Kubernetes pods have names before they are ready, and each keeps its 
     address: `tcp://${idOf(i)}.${spec.serviceName}:${peers}`,
   }));
   expect(configOf(0).nodes.map(({ id, address }) => ({ id, address }))).toEqual(first);
-  // What is added later joins those.
+  // Pods that are added later join these.
   const later = configOf(spec.replicas);
   expect(later.join).toEqual(first.map(({ address }) => address));
   expect(later.nodes[0]!.address).toBe(`tcp://${idOf(spec.replicas)}.${spec.serviceName}:${peers}`);
 });
 
-test('with systemd a node may write where its data are, and is started with what the file for all machines says', () => {
+test('with systemd a node may write to its data directory, and reads the shared environment file', () => {
   const service = unit();
   const own = Object.fromEntries(service.get('Environment')!.flatMap((line) => line.split(' ').map((each) => each.split('='))));
   expect(own).toMatchObject({ SYNOD_NODE: '%i', SYNOD_DATA: `/var/lib/${service.get('StateDirectory')}` });
@@ -127,7 +127,7 @@ test('with systemd a node may write where its data are, and is started with what
   expect(config.nodes[1]).toMatchObject({ redis: { host: '127.0.0.1' }, operator: { host: '127.0.0.1' } });
 });
 
-test('backups are made each night by the image and the user of the nodes, where they may write, and get no callers', () => {
+test('nightly backups use the image and the user of the nodes, have a writable folder, and receive no traffic', () => {
   const { metadata: own, spec: job } = backupJob().spec.jobTemplate.spec.template;
   const [backup] = job.containers;
   expect([backup.image, backup.volumeMounts[0]?.mountPath]).toEqual([pod.image, backup.command[2]]);

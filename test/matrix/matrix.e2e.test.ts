@@ -1,8 +1,11 @@
-import { expect, onTestFinished, test } from 'vitest';
+import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import { buildDriver } from '../bench/src/sqlite/build-driver.js';
 import { directory } from '../support/machine.js';
 import { Cluster } from './cluster.js';
 import { ALL_COMBINATIONS, pairsOf, ROWS, type Row, refusalOf, titleOf } from './rows.js';
 import { SUITE } from './suite.js';
+
+beforeAll(buildDriver);
 
 const clusterOf = async (row: Row): Promise<Cluster> => {
   const cluster = new Cluster(row, await directory());

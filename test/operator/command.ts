@@ -11,28 +11,28 @@ export interface Ended {
   readonly errors: string;
 }
 
-/** Runs the command in this process: sooner, where it does not matter. */
-export const called = (...args: readonly string[]): Promise<Ended> => answered(args);
+/** Runs the `synod` command in this process. */
+export const called = (...args: readonly string[]): Promise<Ended> => runInteractively(args);
 
-/** The same where somebody sits at the terminal. `saw` is told each line as it is printed. */
-export const answered = async (
+/** Runs the command in this process as on a terminal. `confirm` answers its questions, and `onLine` receives each printed line. */
+export const runInteractively = async (
   args: readonly string[],
   confirm?: (question: string) => Promise<void>,
-  saw: (line: string) => void = () => {},
+  onLine: (line: string) => void = () => {},
 ): Promise<Ended> => {
   let [out, errors] = ['', ''];
-  const say = (line: string): void => {
+  const print = (line: string): void => {
     out += `${line}\n`;
-    saw(line);
+    onLine(line);
   };
-  const exit = await run(args, {}, { print: say, printError: (line) => void (errors += `${line}\n`), ...(confirm && { confirm }) });
+  const exit = await run(args, {}, { print, printError: (line) => void (errors += `${line}\n`), ...(confirm && { confirm }) });
   return { exit, out, errors };
 };
 
-/** Runs the command as operators do. `saw` is told all that it has printed so far, and may interrupt it; so does `until`, once it resolves. */
+/** Runs the command in its own process. `onOutput` receives the output so far, and may interrupt it. It is also interrupted when `until` resolves. */
 export const synod = (
   args: readonly string[],
-  saw: (out: string, interrupt: () => void) => void = () => {},
+  onOutput: (out: string, interrupt: () => void) => void = () => {},
   until: Promise<unknown> = new Promise(() => {}),
 ): Promise<Ended> =>
   new Promise((resolve) => {
@@ -46,7 +46,7 @@ export const synod = (
     void until.then(interrupt);
     child.stdout.setEncoding('utf8').on('data', (text: string) => {
       out += text;
-      saw(out, interrupt);
+      onOutput(out, interrupt);
     });
     child.stderr.setEncoding('utf8').on('data', (text: string) => {
       errors += text;

@@ -25,36 +25,36 @@ export const counter = state({
 
 const NODES = ['a', 'b', 'c'];
 
-/** What the nodes run on, unless it is the usual. */
+/** Replaces the default components of the nodes. */
 export interface Surroundings {
   readonly transport?: (self: string) => ContainerModule;
   readonly storage?: (self: string) => MemoryStorage;
-  /** What runs beside each, besides its port. */
+  /** Further parts of each node. */
   readonly besides?: (self: string) => readonly ContainerModule[];
-  /** Where each answers operators; any free port unless said. */
+  /** The admin address of each node. Default: any free port. */
   readonly places?: Readonly<Record<string, string>>;
 }
 
-/** Three nodes in this process, each with a port for operators. */
+/** Three nodes in this process, each with an admin server. */
 export const threeNodes = async (options: OperatorOptions = {}, { transport, storage, besides, places }: Surroundings = {}) => {
   const network = new MemoryNetwork();
   const counters = group('counters', multiPaxos(), counter);
   const urls = new Map<string, string>();
   const nodes = new Map<string, RunningNode>();
-  /** A node that is none of the three joins them. */
-  const start = async (self: string, kept = storage?.(self) ?? new MemoryStorage()): Promise<void> => {
-    const door = operator({
+  /** Starts a node. A node other than a, b and c joins the cluster. */
+  const start = async (self: string, disk = storage?.(self) ?? new MemoryStorage()): Promise<void> => {
+    const adminServer = operator({
       listen: places?.[self] ?? '127.0.0.1:0',
       listening: (url) => void urls.set(self, url),
       ...options,
       ...(places && { nodes: places }),
     });
-    const carrier = transport?.(self) ?? memoryTransport(network);
+    const transportPart = transport?.(self) ?? memoryTransport(network);
     nodes.set(
       self,
       await startNode(
         { self, cluster: colocated(NODES), joins: !NODES.includes(self) },
-        ...[carrier, memoryStorage(kept), counters, door],
+        ...[transportPart, memoryStorage(disk), counters, adminServer],
         ...(besides?.(self) ?? []),
       ),
     );
@@ -65,7 +65,7 @@ export const threeNodes = async (options: OperatorOptions = {}, { transport, sto
   await node('a').of(counters).submit(1, { deadline: 60_000 });
   const url = (id: string): string => urls.get(id) as string;
   const leader = (): string => node('a').status().groups.counters?.leader as string;
-  /** As `--at` wants them. */
+  /** Formats admin addresses for `--at`. */
   const at = (...ids: readonly string[]): string => (ids.length > 0 ? ids : NODES).map((id) => url(id).replace('http://', '')).join(',');
   return { counters, node, url, leader, at, start };
 };

@@ -8,11 +8,12 @@ import { tcpTransport } from '@synod/transport-tcp';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { ReleasedBuild } from '../released/released-build.js';
 import { freePorts } from '../support/machine.js';
+import { WAIT_TIMEOUT_MS } from '../support/probe.js';
 
 const NODES = ['a', 'b', 'c'] as const;
 type Name = (typeof NODES)[number];
 
-/** What a program is made of, in the version of today or in a released one. */
+/** The packages of the current version or of a release. */
 interface Parts {
   readonly core: typeof today;
   readonly tcpTransport: typeof tcpTransport;
@@ -21,7 +22,7 @@ interface Parts {
 
 const released = ReleasedBuild.of('3ac3ade5');
 
-test('groups are added and retired while nodes of the version before are replaced one by one, under load', async () => {
+test('groups are added and retired during rolling upgrades that start from a release', async () => {
   const [core, tcp, file] = await Promise.all(
     ['core', 'transport-tcp', 'storage-file'].map((name) => import(released.url(`packages/${name}/dist/index.js`).href)),
   );
@@ -38,7 +39,8 @@ test('groups are added and retired while nodes of the version before are replace
     const transport = tcpTransport({ listen: peers[self], peers });
     const storage = fileStorage({ directory: join(directory, self) });
     const node = await core.startNode({ self, cluster: core.colocated(NODES) }, transport, storage, ...groups.values());
-    const add = (name: string): Promise<number> => node.of(groups.get(name) as ReturnType<typeof counter>).add(1, { deadline: 20_000 });
+    const add = (name: string): Promise<number> =>
+      node.of(groups.get(name) as ReturnType<typeof counter>).add(1, { deadline: WAIT_TIMEOUT_MS });
     return { node, add };
   };
   const nodes = new Map<Name, Awaited<ReturnType<typeof start>>>();
@@ -52,11 +54,11 @@ test('groups are added and retired while nodes of the version before are replace
   };
   const on = (self: Name) => nodes.get(self) as Awaited<ReturnType<typeof start>>;
   let added = 0;
-  /** As whoever rolls out a program does: replaces a node, waits until it is ready, and goes on. */
+  /** Replaces the nodes one by one, and waits until each is ready. */
   const rollOut = async (...names: readonly string[]): Promise<void> => {
     for (const self of NODES) {
       await replace(now, self, ...names);
-      await vi.waitFor(() => expect(whyNotReady(on(self).node.status())).toBeUndefined(), 20_000);
+      await vi.waitFor(() => expect(whyNotReady(on(self).node.status())).toBeUndefined(), WAIT_TIMEOUT_MS);
       for (const any of NODES) expect(await on(any).add('counters')).toBe(++added);
     }
   };

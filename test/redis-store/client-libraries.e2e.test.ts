@@ -1,56 +1,24 @@
 import { execFile } from 'node:child_process';
-import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { RedisServer } from '../../packages/redis-store/src/server/redis-server.js';
-import { backendOf, LocalClient } from './support/local-client.js';
+import { addClientLibraries } from './support/client-libraries.js';
+import { LocalClient } from './support/local-client.js';
+import { startServer } from './support/server.js';
 
-/** Libraries as people use them, each in a program of its own. They come from the npm registry. */
-const PACKAGES = [
-  ...[
-    'redis4@npm:redis@4',
-    'redis5@npm:redis@5',
-    'redis6@npm:redis@6',
-    'ioredis5@npm:ioredis@5',
-    'ioredis@6',
-    'cache-manager@7',
-    'keyv@5',
-    '@keyv/redis@5',
-  ],
-  ...[
-    'connect-redis@9',
-    'express@5',
-    'express-session@1',
-    'redlock@5.0.0-beta.2',
-    'rate-limiter-flexible@11',
-    'bullmq@6',
-    'bull@4',
-    'bee-queue@2',
-  ],
-];
-
-const run = promisify(execFile);
 const directory = mkdtempSync(join(tmpdir(), 'synod-libraries-'));
-const server = new RedisServer(backendOf(new LocalClient()));
-let url: string;
 
-beforeAll(async () => {
-  cpSync(fileURLToPath(new URL('client-libraries', import.meta.url)), directory, { recursive: true });
-  await run('npm', ['init', '--yes'], { cwd: directory });
-  await run('npm', ['install', '--no-audit', '--no-fund', ...PACKAGES], { cwd: directory });
-  url = `redis://127.0.0.1:${await server.listen({ host: '127.0.0.1', port: 0 })}`;
-}, 600_000);
+beforeAll(() => addClientLibraries(directory));
+afterAll(() => rmSync(directory, { recursive: true }));
 
-afterAll(async () => {
-  await server.close();
-  rmSync(directory, { recursive: true });
-});
+/** Runs a program, and parses its output as JSON. */
+const run = async (...args: readonly string[]): Promise<unknown> =>
+  JSON.parse((await promisify(execFile)(process.execPath, args, { cwd: directory, timeout: 120_000 })).stdout);
 
 const NODE_REDIS = ['OK', 2, ['2', null], ['OK', '2'], 1, { f: 'v' }, 3, []];
-/** Of a pipeline and of a transaction: errors, and replies. */
+/** The error and the reply of each command in a pipeline and in a transaction. */
 const [PIPELINE, TRANSACTION] = [2, 3].map((n) => [
   [null, n],
   [null, `${n}`],
@@ -61,7 +29,7 @@ test.each<[program: string, args: readonly string[], printed: unknown]>([
   ['node-redis', ['redis4', '{}'], NODE_REDIS],
   ['node-redis', ['redis5', '{}'], NODE_REDIS],
   ['node-redis', ['redis5', '{"RESP":3}'], NODE_REDIS],
-  ['node-redis', ['redis6', '{}'], NODE_REDIS],
+  ['node-redis', ['redis', '{}'], NODE_REDIS],
   ['ioredis', ['ioredis5'], IOREDIS],
   ['ioredis', ['ioredis'], IOREDIS],
   ['cache-manager', [], [10, true, 'gone', true, 'gone']],
@@ -69,7 +37,70 @@ test.each<[program: string, args: readonly string[], printed: unknown]>([
   ['locks-and-limits', [], ['taken', 'free again', 0, 'turned away']],
   ['bullmq', [], [2, 4, 6, 8, 4, 0]],
   ['bull', [], [2, 4, 6]],
-])('%s %j gets what it would get from Redis', async (program, args, printed) => {
-  const { stdout } = await run(process.execPath, [`${program}.mjs`, url, ...args], { cwd: directory, timeout: 60_000 });
-  expect(JSON.parse(stdout)).toEqual(printed);
+])('%s %j gets the same replies as from Redis', async (program, args, printed) => {
+  expect(await run(`${program}.mjs`, `redis://127.0.0.1:${await startServer()}`, ...args)).toEqual(printed);
+});
+
+/** Runs the body of a function that has clients of two nodes, and resolves with its result. */
+const outcome = async (program: string): Promise<unknown> => {
+  const store = new LocalClient();
+  const ports = [await startServer({}, store), await startServer({}, store)];
+  writeFileSync(
+    join(directory, 'program.mjs'),
+    `import { Redis } from 'ioredis';
+    import { createClient } from 'redis';
+    const [one, other] = [${ports}].map((port) => new Redis({ port }));
+    const client = await createClient({ url: 'redis://127.0.0.1:${ports[0]}' }).connect();
+    const outcome = await (async () => { ${program} })();
+    console.log(JSON.stringify(outcome));
+    process.exit();`,
+  );
+  return run('program.mjs');
+};
+
+test('a script command defined with ioredis runs on every node', async () => {
+  const program = `
+    for (const each of [one, other]) each.defineCommand('more', { numberOfKeys: 1, lua: "return redis.call('INCRBY', KEYS[1], ARGV[1])" });
+    return [await one.more('k', 2), await other.more('k', 3), await one.more('k', 1)];`;
+  expect(await outcome(program)).toEqual([2, 5, 6]);
+});
+
+test('redlock 4 grants a lock to one client, which can extend and release it', async () => {
+  const program = `
+    const { default: Redlock } = await import('redlock4');
+    const [mine, theirs] = [one, other].map((each) => new Redlock([each], { retryCount: 0 }));
+    const lock = await mine.lock('lock', 600_000);
+    const second = await theirs.lock('lock', 600_000).then(() => 'taken twice', () => 'refused');
+    await (await lock.extend(600_000)).unlock();
+    await theirs.lock(['lock', 'another'], 600_000);
+    return [second, await one.exists('lock', 'another')];`;
+  expect(await outcome(program)).toEqual(['refused', 2]);
+});
+
+test('rate-limiter-flexible and rate-limit-redis count across nodes', async () => {
+  const program = `
+    const { RateLimiterRedis } = await import('rate-limiter-flexible');
+    const limiters = [one, other, one].map((storeClient) => new RateLimiterRedis({ storeClient, points: 2, duration: 60 }));
+    const left = [];
+    for (const limiter of limiters) left.push(await limiter.consume('user').then((result) => result.remainingPoints, () => 'refused'));
+    const { RedisStore } = await import('rate-limit-redis');
+    const store = new RedisStore({ sendCommand: (...words) => client.sendCommand(words) });
+    store.init({ windowMs: 60_000 });
+    const hits = [await store.increment('user'), await store.increment('user')].map(({ totalHits }) => totalHits);
+    return [left, hits];`;
+  expect(await outcome(program)).toEqual([
+    [1, 0, 'refused'],
+    [1, 2],
+  ]);
+});
+
+test('connect-redis stores, lists and destroys sessions', async () => {
+  const program = `
+    const { RedisStore } = await import('connect-redis');
+    const store = new RedisStore({ client });
+    await store.set('id', { cookie: {}, user: 7 });
+    const [session, ids] = [await store.get('id'), await store.ids()];
+    await store.destroy('id');
+    return [session.user, ids, await store.length()];`;
+  expect(await outcome(program)).toEqual([7, ['id'], 0]);
 });

@@ -40,7 +40,7 @@ const problemsOf = (input: unknown): string[] => {
   return [];
 };
 
-test('a node that joins agrees by the protocol of the store, and talks over its transport, if it is told which', async () => {
+test('a joining node uses the protocol and the transport that it is given', async () => {
   const joining = { node: 'd', join: 'ipc:///tmp/a', address: 'tcp://127.0.0.1:9', data: '/nowhere', cluster: 'demo', transport: 'tcp' };
   expect(await joiningConfig(joining)).toMatchObject({ protocol: 'multi-paxos', transport: 'tcp' });
   expect((await joiningConfig({ ...joining, protocol: 'fast-paxos' })).protocol).toBe('fast-paxos');
@@ -51,7 +51,7 @@ test('a node that joins agrees by the protocol of the store, and talks over its 
 });
 
 describe('a configuration', () => {
-  test('is read with its places taken apart, and data below the directory of the file', () => {
+  test('has its addresses parsed, and its data directory resolved relative to the file', () => {
     const config = parseConfig(
       file({ nodes: [node('a', 1, { client: 'ipc:///tmp/a', roles: ['learner', 'leader', 'acceptor', 'proposer'] })] }),
       'kv.json',
@@ -76,7 +76,7 @@ describe('a configuration', () => {
     });
   });
 
-  test('is over TCP unless it says otherwise: that over ZeroMQ without a place of its own for client nodes', () => {
+  test('uses TCP by default, which has no separate endpoint for client nodes', () => {
     expect(parseConfig(file({ transport: undefined }), 'kv.json', '/somewhere')).toMatchObject({
       transport: 'tcp',
       nodes: [{ address: 'tcp://127.0.0.1:1' }, { address: 'tcp://127.0.0.1:2' }],
@@ -100,7 +100,7 @@ describe('a configuration', () => {
     });
   });
 
-  test('of parts chosen for npm start is written where main.js can read it; data do not depend on the transport, and do on the protocol', async () => {
+  test('for the options of npm start is written to a file, with a data directory that depends on the protocol but not on the transport', async () => {
     const directory = mkdtempSync(join(tmpdir(), 'synod-chosen-'));
     onTestFinished(() => rmSync(directory, { recursive: true }));
     const ports = async (first = '7001') => portsFrom(Number(first));
@@ -112,7 +112,7 @@ describe('a configuration', () => {
       ...{ protocol: 'multi-paxos', transport: 'nats', servers: servers.split(','), storage: 'file', data: directory },
       nodes: [{ redis: { port: 7001 } }, {}, {}],
     });
-    // Only its places are others: the data are those of the built-in one.
+    // Only the ports differ from the built-in configuration, not the data directory.
     expect(await chosen({ port: '9001' })).toMatchObject({
       ...{ protocol: 'multi-paxos', storage: 'file', data: directory },
       nodes: [{ redis: { port: 9001 }, address: 'tcp://127.0.0.1:9101' }, {}, {}],
@@ -123,7 +123,7 @@ describe('a configuration', () => {
     expect(await chosen(both)).toMatchObject({ ...both, data: join(directory, 'fast-paxos', 'level') });
   });
 
-  test('a port of operators that somebody has does not change those of callers', async () => {
+  test('an admin port that is in use does not change the Redis ports', async () => {
     const directory = mkdtempSync(join(tmpdir(), 'synod-chosen-'));
     onTestFinished(() => rmSync(directory, { recursive: true }));
     const others = { ...portsFrom(7001), operators: [1, 2, 3] };
@@ -137,7 +137,7 @@ describe('a configuration', () => {
     onTestFinished(() => void server.close());
     const found = await vi.waitFor(
       async () => {
-        // Below those that the system gives to connections.
+        // Below the ephemeral ports.
         const first = randomInt(10_000, 30_000);
         await once(server.listen(first + 301, '127.0.0.1'), 'listening').catch(() => {});
         const ports = await findPorts(String(first)).finally(() => server.close());
@@ -150,14 +150,14 @@ describe('a configuration', () => {
     expect(found.ports.operators).not.toEqual(usual.operators);
   });
 
-  test('an IPv6 place keeps its colons', () => {
+  test('an IPv6 address keeps its colons', () => {
     expect(parseConfig(file({ nodes: [node('a', 1, { redis: '[::1]:7001' })] }), 'kv.json', '/').nodes[0]?.redis).toEqual({
       host: '::1',
       port: 7001,
     });
   });
 
-  test('the built-in one is three nodes that clients can reach', () => {
+  test('has three nodes with Redis ports by default', () => {
     expect(defaultConfig('/nowhere').nodes.map(({ id, redis, address }) => [id, redis?.port, address])).toEqual([
       ['a', 7001, 'tcp://127.0.0.1:7101'],
       ['b', 7002, 'tcp://127.0.0.1:7102'],
@@ -178,12 +178,12 @@ describe('a configuration', () => {
     ],
     ['an unknown way to read', file({ reads: 'quickly' }), 'kv.json: reads: found "quickly"; expected "index", "lease" or "quorum"'],
     [
-      'reads by quorum where others than the leader decide',
+      'quorum reads under Fast Paxos',
       file({ protocol: 'fast-paxos', reads: 'quorum' }),
       'kv.json: reads: found "quorum" with the protocol "fast-paxos"; expected "index", because in that protocol other nodes decide without the leader',
     ],
     [
-      'leases where others than the leader decide',
+      'leases under Fast Paxos',
       file({ protocol: 'fast-paxos', reads: 'lease' }),
       'kv.json: reads: found "lease" with the protocol "fast-paxos"; expected "index", because in that protocol other nodes decide without the leader',
     ],
@@ -227,7 +227,7 @@ describe('a configuration', () => {
       'kv.json: nodes[0].address: found "tcp://127.0.0.1:70000"; expected an endpoint, "tcp://HOST:PORT" or "ipc://PATH", with a port of at most 65535',
     ],
     [
-      'an address where the others cannot find the node',
+      'an address that peers cannot connect to',
       file({ nodes: [node('a', 1), node('b', 2, { address: 'tcp://0.0.0.0:7102' })] }),
       'kv.json: nodes[1].address: found "tcp://0.0.0.0:7102", which the other nodes cannot connect to; expected a reachable address and port',
     ],
@@ -262,15 +262,15 @@ describe('a configuration', () => {
       'kv.json: nodes[1].client: found "127.0.0.1:101", which nodes[0].redis also has; expected a unique value',
     ],
     [
-      'Redis clients where nobody proposes for them',
+      'a Redis port on a node without a proposer',
       file({ nodes: [node('a', 1), node('b', 2, { roles: ['acceptor'] })] }),
       'kv.json: nodes[1].redis: found, but roles has no "proposer"; only a proposer can have "redis"',
     ],
-  ])('with %s is refused, naming the key, what was found and what is allowed', (_, input, problem) => {
+  ])('with %s is refused with the key, the value and the allowed values', (_, input, problem) => {
     expect(problemsOf(input)).toEqual([problem]);
   });
 
-  test('with several problems tells of all of them', () => {
+  test('with several problems reports all of them', () => {
     expect(problemsOf(file({ cluster: 1, data: '', nodes: [{}] }))).toHaveLength(4);
   });
 
@@ -282,7 +282,7 @@ describe('a configuration', () => {
       'kv.json: requirepass: unknown key; did you mean "redis": { "requirepass": … } beside "nodes"? expected an object',
     ],
     ['lines in a key', { 'a\nnode b leads': 1 }, 'kv.json: a\\nnode b leads: unknown key; expected an object'],
-  ])('with %s is told in one line which key it is', (_, changes, problem) => {
+  ])('with %s is refused in one line that names the key', (_, changes, problem) => {
     expect(problemsOf(file(changes))).toEqual([expect.stringMatching(`^${problem.replaceAll('\\', '\\\\').replace('?', '\\?')}`)]);
   });
 });

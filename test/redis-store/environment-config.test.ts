@@ -24,13 +24,13 @@ const fileWith = (text: string): string => {
   return file;
 };
 
-/** What a node goes by that finds its deployment there. */
+/** Returns the configuration that a node derives from these variables. */
 const configIn = (variables: Readonly<Record<string, string>>, id: string, directory?: string): KvConfig => {
   const config = environmentConfig(variables, id, directory);
   return withSecuritySettings(config, config.nodes.find((node) => node.id === id)!, variables, directory);
 };
 
-test('the environment describes a deployment as a file does, if it names peers', () => {
+test('with SYNOD_PEERS, the environment describes a deployment as a file does', () => {
   expect(isInEnvironment({ SYNOD_NODE: 'a', SYNOD_PEERS: '' })).toBe(false);
   expect(isInEnvironment({ SYNOD_PEERS: PEERS })).toBe(true);
   const variables = {
@@ -67,7 +67,7 @@ test('the environment describes a deployment as a file does, if it names peers',
   });
 });
 
-test('a node listens at its own address unless that is a name, or it is told where', () => {
+test('a node listens on its own address, unless that is a host name or a listen address is set', () => {
   const listenOf = (id: string, more = {}) =>
     environmentConfig({ SYNOD_PEERS: PEERS, ...more }, id).nodes.find((node) => node.id === id)?.listen;
   expect(listenOf('c')).toBe('tcp://10.0.0.3:7101');
@@ -93,11 +93,11 @@ test.each<[variables: Record<string, string>, problem: string]>([
   [{ SYNOD_ADDRESS: 'd:1', SYNOD_REDIS: '7001' }, 'SYNOD_REDIS: found "7001"; expected "HOST:PORT", such as "127.0.0.1:7001"'],
   [{ SYNOD_ADDRESS: 'd:1', SYNOD_TLS_KEY: 'k', SYNOD_TLS_CA: 'c' }, 'SYNOD_TLS_CERT: found nothing; expected the path of a PEM file'],
   [{ SYNOD_ADDRESS: 'd:1', SYNOD_REDIS_PASSWORD_FILE: '/nowhere' }, 'SYNOD_REDIS_PASSWORD_FILE: found "/nowhere", which cannot be read'],
-])('what cannot be used is told by the name of its variable: %j', (variables, problem) => {
+])('an invalid value is reported with the name of its variable: %j', (variables, problem) => {
   expect(() => configIn({ SYNOD_PEERS: PEERS, ...variables }, 'd')).toThrow(problem);
 });
 
-describe('a guard that the environment asks for', () => {
+describe('a security setting from the environment', () => {
   const redis = '127.0.0.1:7001';
   const described = (more: object = {}): KvConfig =>
     parseConfig(
@@ -108,7 +108,7 @@ describe('a guard that the environment asks for', () => {
   const guarded = (variables: Readonly<Record<string, string>>, config = described()): KvConfig =>
     withSecuritySettings(config, config.nodes[0]!, variables, '/somewhere');
 
-  test('is there with a file, too', () => {
+  test('also applies to a configuration file', () => {
     expect(guarded({ SYNOD_REDIS_PASSWORD: 'secret' }, described({ redis: { timeout: 5 } })).redis).toEqual({
       requirepass: 'secret',
       timeout: 5,
@@ -130,12 +130,12 @@ describe('a guard that the environment asks for', () => {
     [{ SYNOD_REDIS_PASSWORD: 'x' }, { redis: { requirepass: 'y' } }, 'conflicts with another password in kv.json (redis)'],
     [{ SYNOD_REDIS_PASSWORD: 'x' }, { redis: { users: { default: 'y' } } }, 'conflicts with another password in kv.json (redis)'],
     [{ SYNOD_TLS_KEY: 'k', SYNOD_TLS_CERT: 'c', SYNOD_TLS_CA: 'a' }, { transport: 'zmq' }, 'SYNOD_TLS_KEY: found with the transport "zmq"'],
-  ])('and cannot be there ends the start: %j with %j', (variables, more, problem) => {
+  ])('that cannot be applied fails the start: %j with %j', (variables, more, problem) => {
     expect(() => guarded(variables, described(more))).toThrow(problem);
   });
 });
 
-test('a token that cannot be used is refused without being told', () => {
+test('an invalid token is refused without being printed', () => {
   const operator = { host: '127.0.0.1', port: 0 };
   expect(() => new OperatorPort({ id: 'a', operator }, { SYNOD_TOKEN: 'short' })).toThrow(
     /^SYNOD_TOKEN: found a token that cannot be used; expected at least 8 visible ASCII characters/,
@@ -143,7 +143,7 @@ test('a token that cannot be used is refused without being told', () => {
   expect(new OperatorPort({ id: 'a' }, { SYNOD_TOKEN: 'short' }).parts).toEqual([]);
 });
 
-test('operators find the other nodes where the configuration says, or in containers, which are alike, at the same port', () => {
+test('the admin addresses of other nodes come from the configuration or, in containers, use the same port', () => {
   const placesFor = (SYNOD_OPERATOR: string) => {
     const config = environmentConfig({ SYNOD_PEERS: PEERS, SYNOD_OPERATOR }, 'b');
     return operatorAddresses(config, config.nodes[1]!);
@@ -158,7 +158,7 @@ test('operators find the other nodes where the configuration says, or in contain
   expect(operatorAddresses({ nodes, file: 'kv.json' }, nodes[0]!)).toEqual({ a: '10.0.0.1:7300', b: '[::1]:7301' });
 });
 
-test('a node that joined asks whether the others want a password, until one says so or all that are there do not', async () => {
+test('a joining node polls its peers until one requires a password, or all connected ones require none', async () => {
   const joins: KvConfig = { ...environmentConfig({ SYNOD_PEERS: PEERS, SYNOD_ADDRESS: 'd:1' }, 'd') };
   const guarded = { ...joins, redis: { requirepass: 'x' } };
   const answers = [
@@ -181,6 +181,8 @@ test('a node that joined asks whether the others want a password, until one says
     };
     return node as unknown as Parameters<typeof onlyPeersRequirePassword>[1];
   };
+  expect(remarkOf({ ...joins, redis: { users: { shop: 'x' } } })).toBe(remarkOf(guarded));
+  expect(remarkOf(joins)).toBe('');
   expect(await onlyPeersRequirePassword(joins, asking(answers, ['a', 'b']))).toBe(true);
   expect(await onlyPeersRequirePassword(joins, asking(answers.slice(0, 2), ['a']))).toBe(false);
   expect(await onlyPeersRequirePassword(guarded, asking(answers.slice(2), ['a', 'b']))).toBe(false);

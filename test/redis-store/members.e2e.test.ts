@@ -1,40 +1,25 @@
-import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
-import { freePorts } from '../../packages/redis-store/src/cluster/reserve-ports.js';
-import { type Program, Workshop } from './support/program.js';
+import { expect, test } from 'vitest';
+import { ProcessCluster } from '../support/process-cluster.js';
+import { programCalled } from '../support/program.js';
 import { RawClient } from './support/raw-client.js';
 
-let workshop: Workshop;
+test('members.js replaces a node that lost its data, removes and adds nodes, and changes roles, while the store serves', async () => {
+  const cluster = await ProcessCluster.start();
+  const members = (...words: string[]) => cluster.program('members.js', ...words, '-p', String(cluster.clientPort('a'))).ending();
+  await cluster.leader();
+  expect(await cluster.call('a', 'SET', 'kept', 'yes')).toBe('OK');
 
-beforeEach(async () => {
-  workshop = await Workshop.open();
-});
+  await cluster.destroy('b');
+  await (await cluster.start('b')).prints('may not vote');
+  const [code, output] = await members('replace', 'b');
+  expect([code, output]).toEqual([0, expect.stringContaining('done: b is a member with its current data')]);
 
-afterEach(() => workshop.close());
-
-const start = (node: string): Program => workshop.program('main.js', '--config', workshop.configFile, '--node', node);
-
-test('a node that lost its disk is taken in again by one command, and another leaves, while the store serves', async () => {
-  const nodes = new Map(['a', 'b', 'c'].map((id) => [id, start(id)]));
-  const [a, b] = workshop.ports as [number, number];
-  await nodes.get('a')?.prints(/node a (leads|follows)/);
-  const members = (...words: string[]) => workshop.program('members.js', ...words, '-p', String(a)).ending();
-  expect(await workshop.cli(a, 'SET', 'kept', 'yes')).toBe('OK');
-
-  nodes.get('b')?.child.kill('SIGKILL');
-  await nodes.get('b')?.code;
-  rmSync(join(workshop.directory, 'data', 'b'), { recursive: true });
-  const again = start('b');
-  await again.prints('may not vote');
-  const [code, told] = await members('replace', 'b');
-  expect([code, told]).toEqual([0, expect.stringContaining('done: b is a member with its current data')]);
-
-  // The other two were a majority without b. Now b and a are, without c.
+  // After this, every quorum needs the new data of b.
   expect(await members('remove', 'c')).toEqual([0, expect.stringContaining('done: c can be shut down')]);
-  nodes.get('c')?.child.kill('SIGKILL');
-  expect(await workshop.cli(b, 'GET', 'kept')).toBe('yes');
-  expect(await workshop.cli(b, 'INCR', 'count')).toBe('(integer) 1');
+  await cluster.kill('c');
+  expect(await cluster.call('b', 'GET', 'kept')).toBe('yes');
+  expect(await cluster.call('b', 'INCR', 'count')).toBe(1);
   // A node's list of members is updated after the change has completed.
   await expect.poll(() => members()).toEqual([0, expect.stringMatching(/^a at [\d.:]+\nb at [\d.:]+\n$/)]);
   expect(await members('remove', 'c')).toEqual([0, expect.stringMatching(/^c is not a member; the members are a, b\ndone: c /)]);
@@ -48,54 +33,43 @@ test('a node that lost its disk is taken in again by one command, and another le
   expect(await members('dismiss', 'a')).toEqual([2, expect.stringContaining('Use add, replace, remove')]);
 });
 
-test('a node that joins a store with a password, and was given none, lets no Redis clients in', async () => {
-  const [redis, joined, , peer, other] = workshop.ports as [number, number, number, number, number];
-  const nodes = [{ id: 'a', address: `tcp://127.0.0.1:${peer}`, redis: `127.0.0.1:${redis}` }];
-  const file = workshop.write('one.json', { nodes, redis: { users: { shop: 'secret' } } });
-  await workshop.program('main.js', '--config', file, '--node', 'a').prints('node a leads');
-  const d = workshop.program(
-    'main.js',
-    ...['--node', 'd', '--cluster', 'test', '--join', `tcp://127.0.0.1:${peer}`, '--data', join(workshop.directory, 'joined')],
-    ...['--address', `tcp://127.0.0.1:${other}`, '--redis', `127.0.0.1:${joined}`],
-  );
+/** The arguments with which node d joins through a, without a configuration file. */
+const joinArguments = (cluster: ProcessCluster, address: string): readonly string[] => [
+  ...['--node', 'd', '--cluster', 'test', '--join', cluster.peerUrl('a'), '--data', join(cluster.directory, 'joined')],
+  ...['--address', address, '--redis', `127.0.0.1:${cluster.clientPort('d')}`],
+];
+
+test('a node without a password that joins a store with one does not open its Redis port', async () => {
+  const cluster = await ProcessCluster.start({ ids: ['a'], config: { redis: { users: { shop: 'secret' } } } });
+  await cluster.node('a').prints('node a leads');
+  const d = cluster.program('main.js', ...joinArguments(cluster, cluster.peerUrl('d')));
   await d.prints('node d lets no Redis clients in: the other members require a password from Redis clients, but this node has none');
   await d.prints('node d serves: peers on');
-  await expect(RawClient.to(joined)).rejects.toThrow('ECONNREFUSED');
+  await expect(RawClient.to(cluster.clientPort('d'))).rejects.toThrow('ECONNREFUSED');
 });
 
 test.each([
   ['multi-paxos', 'tcp'],
   ['fast-paxos', 'zmq'],
-])(
-  'by %s over %s: a machine that knows one address joins, moves to another port, and serves when all the others have gone',
-  async (protocol, transport) => {
-    workshop.write('kv.json', { ...JSON.parse(readFileSync(workshop.configFile, 'utf8')), protocol, transport });
-    const nodes = new Map(['a', 'b', 'c'].map((id) => [id, start(id)]));
-    const [a, , , peerOfA] = workshop.ports as [number, number, number, number];
-    await nodes.get('a')?.prints(/node a (leads|follows)/);
-    expect(await workshop.cli(a, 'SET', 'kept', 'yes')).toBe('OK');
-    const [redis, first, second] = (await freePorts(3)) as [number, number, number];
-    const directory = join(workshop.directory, 'joined');
-    const joins = (port: number): Program =>
-      workshop.program(
-        'main.js',
-        ...['--node', 'd', '--cluster', 'test', '--join', `tcp://127.0.0.1:${peerOfA}`, '--data', directory],
-        ...['--address', `tcp://127.0.0.1:${port}`, '--redis', `127.0.0.1:${redis}`, '--protocol', protocol],
-      );
-    const d = joins(first);
-    await d.prints('Redis on');
-    const members = (...words: string[]) => workshop.program('members.js', '-p', String(redis), ...words).ending();
-    expect(await members('add', 'd')).toEqual([0, expect.stringContaining('done: d is a member')]);
+])('with %s over %s, a node joins through one address, moves to another port, and outlives all founders', async (protocol, transport) => {
+  const cluster = await ProcessCluster.start({ config: { protocol, transport } });
+  await cluster.leader();
+  expect(await cluster.call('a', 'SET', 'kept', 'yes')).toBe('OK');
+  const startD = (address: string) =>
+    cluster.startWith('d', {
+      command: programCalled('main.js', ...joinArguments(cluster, address), '--protocol', protocol),
+      ready: 'Redis on',
+    });
+  const members = (...words: string[]) => cluster.program('members.js', '-p', String(cluster.clientPort('d')), ...words).ending();
+  await startD(cluster.peerUrl('d'));
+  expect(await members('add', 'd')).toEqual([0, expect.stringContaining('done: d is a member')]);
 
-    d.child.kill('SIGTERM');
-    await d.code;
-    const moved = joins(second);
-    await moved.prints('Redis on');
-    for (const id of ['a', 'b', 'c']) {
-      expect(await members('remove', id)).toEqual([0, expect.stringContaining(`done: ${id} can be shut down`)]);
-      nodes.get(id)?.child.kill('SIGKILL');
-    }
-    expect(await workshop.cli(redis, 'GET', 'kept')).toBe('yes');
-    expect(await workshop.cli(redis, 'INCR', 'count')).toBe('(integer) 1');
-  },
-);
+  await cluster.stop('d');
+  await startD(cluster.peerUrl('e'));
+  for (const id of cluster.ids) {
+    expect(await members('remove', id)).toEqual([0, expect.stringContaining(`done: ${id} can be shut down`)]);
+    await cluster.kill(id);
+  }
+  expect(await cluster.call('d', 'GET', 'kept')).toBe('yes');
+  expect(await cluster.call('d', 'INCR', 'count')).toBe(1);
+});

@@ -17,14 +17,14 @@ import { fileStorage } from '@synod/storage-file';
 import { levelStorage } from '@synod/storage-level';
 
 export const STORAGES = {
-  // Segments are written whole: small ones keep the data small.
+  // Segments are preallocated, so small ones keep the archives small.
   file: (directory: string) => fileStorage({ directory, segmentBytes: 65_536 }),
   level: (directory: string) => levelStorage({ directory }),
 };
 export type StorageName = keyof typeof STORAGES;
 
 const IDS = ['a', 'b', 'c'] as const;
-/** So that the data hold snapshots, and logs that were truncated. */
+/** Small limits, so that the data contains snapshots and truncated logs. */
 const LOG = { snapshot: { slots: 25 }, tail: 10 };
 
 const counter = () =>
@@ -39,7 +39,7 @@ const counter = () =>
 
 const store = () => stateMachine(() => new KeyValueMachine());
 
-/** What each node has: a group of every protocol, and the store by both that replicate it. */
+/** The groups of each node: one for every protocol, and the store with both log protocols. */
 const groupsOf = () => ({
   log: group('log', multiPaxos(LOG), counter()),
   fastLog: group('fast-log', fastPaxos(LOG), counter()),
@@ -50,7 +50,7 @@ const groupsOf = () => ({
   register: group('register', register<number>()),
 });
 
-/** A busy machine takes its time. */
+/** Only a call that hangs reaches this deadline. */
 const LONG_DEADLINE = { deadline: 60_000 };
 
 const call = (name: string, ...args: readonly string[]): Call => ({ command: STORE_COMMANDS.get(name)!, args });
@@ -75,14 +75,14 @@ export class Deployment {
     return new Deployment(await Promise.all([start('a'), start('b'), start('c')]), groups);
   }
 
-  /** Changes all that there is; `life` makes the changes of one life of the deployment others than those of the next. */
-  async write(life: number): Promise<void> {
+  /** Writes to every group. `incarnation` makes the writes of each run of the deployment distinct. */
+  async write(incarnation: number): Promise<void> {
     const [a, b, c] = this.nodes;
     for (let i = 0; i < 40; i++) {
       await a.of(this.groups.log).submit({ add: i }, LONG_DEADLINE);
       await b.of(this.groups.fastLog).submit({ add: 2 * i }, LONG_DEADLINE);
       await c.of(this.groups.register).change(`k${i % 4}`, (value) => (value ?? 0) + i, undefined, LONG_DEADLINE);
-      const calls = [call('SET', `key:${life}:${i}`, `value ${i} ü`), call('INCRBY', `count:${i % 5}`, `${i}`)];
+      const calls = [call('SET', `key:${incarnation}:${i}`, `value ${i} ü`), call('INCRBY', `count:${i % 5}`, `${i}`)];
       const far = [call('SET', `far:${i}`, 'hello', 'PXAT', '4102444800000'), call('APPEND', 'text', `${i},`)];
       for (const stored of [this.groups.store, this.groups.fastStore])
         await a.of(stored).submit([...calls, { transaction: far }], LONG_DEADLINE);
@@ -91,7 +91,7 @@ export class Deployment {
     await b.of(this.groups.fastDecree).propose('beta', LONG_DEADLINE);
   }
 
-  /** All that it holds. */
+  /** Reads the contents of every group. */
   async read(): Promise<object> {
     const [a, b, c] = this.nodes;
     const contentOf = async (stored: typeof this.groups.store | typeof this.groups.fastStore): Promise<object> => {

@@ -7,7 +7,7 @@ import { expect, test } from 'vitest';
 import { anyCommand, anyKinds } from '../support/random-programs.js';
 import { type Build, base64, driverOf, type History, logOf, observe, type Recording, restored } from './value-histories.js';
 
-// Writes values-RELEASE.json.gz for values.test.ts; see README.md. It loads no current code, which would configure MessagePack globally.
+// Writes values-RELEASE.json.gz for values.slow.test.ts; see README.md. It loads no current code, which would configure MessagePack globally.
 
 const { RECORD_VALUES_OF: release, RELEASE_CHECKOUT: checkout = '.' } = process.env;
 
@@ -28,7 +28,7 @@ const anyHistory = (format: number): fc.Arbitrary<History> => {
   });
 };
 
-test.runIf(release !== undefined)('records what a release makes of random programs', async () => {
+test.runIf(release !== undefined)('records the results of random programs in a release', async () => {
   const modules = await Promise.all(['index.js', 'replication/replica.js', 'replication/batch.js', 'replication/entry.js'].map(load));
   const build: Build & { readonly NEWEST_FORMAT?: number } = Object.assign({}, ...modules);
   const format = build.NEWEST_FORMAT ?? 1;

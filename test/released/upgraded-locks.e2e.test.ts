@@ -11,7 +11,7 @@ const LONG = { timeout: 240_000, interval: 50 };
 
 const today = (path: string): URL => new URL(`../../${path}`, import.meta.url);
 
-test('a cluster that keeps locks is upgraded node by node while workers of both versions use them, and then they stand in line', async () => {
+test('locks stay exclusive during a rolling upgrade while workers of both versions use them, and are granted to all workers afterwards', async () => {
   const released = ReleasedBuild.of('3ac3ade5');
   const { peers, doors } = await freePlaces(NODES);
   const data = await directory();
@@ -58,7 +58,7 @@ test('a cluster that keeps locks is upgraded node by node while workers of both 
       expect(outcome.held).toBe(true);
     }
   };
-  const goesOn = async (workers: readonly string[], count: number): Promise<void> => {
+  const progress = async (workers: readonly string[], count: number): Promise<void> => {
     const before = new Map(turns);
     const more = (self: string): number => (turns.get(self) ?? 0) - (before.get(self) ?? 0);
     await vi.waitFor(() => expect(Math.min(...workers.map(more))).toBeGreaterThanOrEqual(count), LONG);
@@ -69,7 +69,7 @@ test('a cluster that keeps locks is upgraded node by node while workers of both 
   const newWorker = today(`${PROGRAMS}/worker.js`);
   await Promise.all(NODES.map((self) => node(self, oldNode)));
   const working = [work('old', released.url(`${PROGRAMS}/worker.js`)), work('new', newWorker)];
-  await goesOn(['old', 'new'], 1);
+  await progress(['old', 'new'], 1);
   const [first, second, third] = NODES as [string, string, string];
   for (const [self, program] of [
     [first, newNode],
@@ -78,12 +78,12 @@ test('a cluster that keeps locks is upgraded node by node while workers of both 
     [second, newNode],
   ] as const) {
     await node(self, program);
-    await goesOn(['new'], 1);
+    await progress(['new'], 1);
   }
   working.push(work('another', newWorker), work('third', newWorker));
   await node(third, newNode);
-  await goesOn(['new', 'another', 'third'], 20);
+  await progress(['new', 'another', 'third'], 20);
   isOver = true;
   await Promise.all(working);
   expect(tokens).toEqual([...new Set(tokens)].sort((a, b) => a - b));
-}, 600_000);
+});

@@ -15,14 +15,14 @@ export interface History {
   readonly snapshotAt: number;
 }
 
-/** What callers saw. */
+/** The results that callers observed. */
 export interface Observed {
-  /** Of each slot: the commands that threw, and the results in base64. */
+  /** For each slot: the commands that threw, and the results in base64. */
   readonly results: readonly string[];
   readonly value: string;
 }
 
-/** What a release made of a history. */
+/** The results of a history in one release. */
 export interface Recording {
   readonly history: History;
   readonly format: number;

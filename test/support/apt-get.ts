@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isExecutable } from '../../packages/redis-store/src/cluster/find-program.js';
 
-/** Several processes of a test run may need the same, and `apt-get update` does not wait for another one. */
+/** Serializes the processes of a test run, because `apt-get update` fails if another one is running. */
 const LOCK = join(tmpdir(), 'synod-tests-apt-get.lock');
 const INSTALL = 'apt-get -q update && apt-get -q -o DPkg::Lock::Timeout=120 install --yes --no-install-recommends "$0"';
 
-/** Gets a server that tests start, where that takes no question: as root, on Debian or Ubuntu. Elsewhere the tests that need it say so. */
+/** Installs a package if that needs no prompt: as root, on Debian or Ubuntu. Elsewhere the tests that need it fail. */
 export const installServer = (name: string): void => {
   if (process.getuid?.() !== 0 || !isExecutable('/usr/bin/apt-get')) return;
   process.stderr.write(`installing ${name}, which tests need: apt-get install ${name}\n`);

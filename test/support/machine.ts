@@ -11,12 +11,12 @@ import { WAIT_TIMEOUT_MS } from './probe.js';
 
 export { freePorts } from '../../packages/redis-store/src/cluster/reserve-ports.js';
 
-/** Resolves once nobody listens at the port: a library may close its sockets a little after it said so. */
+/** Resolves once the port is free. A library may close its sockets shortly after it reports that it has. */
 export const portFree = async (port: number): Promise<void> => {
   while (!(await isFree(port)));
 };
 
-/** A directory that the test's end removes. */
+/** Creates a directory that is removed when the test ends. */
 export const directory = async (): Promise<string> => {
   const path = await mkdtemp(join(tmpdir(), 'synod-test-'));
   onTestFinished(() => rm(path, { recursive: true, force: true }));
@@ -25,12 +25,12 @@ export const directory = async (): Promise<string> => {
 
 export interface Program {
   readonly process: ChildProcess;
-  /** Completes when it prints the line. */
+  /** Resolves when the program has printed the line. */
   said(line: string): Promise<void>;
   readonly exited: Promise<number | null>;
 }
 
-/** Runs a program in a process of its own, killed at the test's end. It sees what users install: the built packages. */
+/** Runs source code against the built packages, in a process that is killed when the test ends. */
 export const run = (program: string, ...flags: readonly string[]): Program => {
   const child = spawn(process.execPath, [...flags, '--input-type=module', '--eval', program], {
     cwd: fileURLToPath(new URL('..', import.meta.url)),

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { findProgram } from '../../packages/redis-store/src/cluster/find-program.js';
 
 /**
- * Calls `use` with the checker that comes with Prometheus: that of the machine, or else one from the package of Debian or Ubuntu, which is
- * fetched and not installed, since it would start a server.
+ * Calls `use` with the path of `promtool`. If the machine has none, extracts it from the Debian or Ubuntu package, whose installation would
+ * start a server.
  */
 export const withPromtool = <T>(use: (promtool: string) => T): T => {
   const installed = findProgram('promtool');

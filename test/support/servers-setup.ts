@@ -1,9 +1,9 @@
 import { findProgram } from '../../packages/redis-store/src/cluster/find-program.js';
 import { installServer } from './apt-get.js';
 
-/** Before all tests, once. */
+/** Global setup: installs the servers that tests start. */
 export const setup = (): void => {
   if (findProgram('redis-server') === undefined) installServer('redis-server');
-  // The bench does without it; but then nobody would see whether it can measure it.
+  // The benchmark runs without etcd, but its etcd client would then be untested.
   if (findProgram('etcd') === undefined) installServer('etcd-server');
 };

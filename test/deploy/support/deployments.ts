@@ -11,7 +11,7 @@ import {
   type Variables,
 } from './files.js';
 
-/** A process, as the files have it started. */
+/** A process, as the deployment files start it. */
 export interface Started {
   /** The name of its machine. */
   readonly host: string;
@@ -19,13 +19,13 @@ export interface Started {
   readonly command: readonly string[];
   readonly redis: number;
   readonly ready: { readonly port: number; readonly path: string };
-  /** What asks on its machine whether it is well. */
+  /** The health-check commands, which run on its machine. */
   readonly healthchecks?: readonly (readonly string[])[];
-  /** What is run there before it is told to stop. */
+  /** The command that runs on its machine before SIGTERM. */
   readonly beforeStop?: readonly string[];
 }
 
-/** What makes a backup each night, and where it lies. */
+/** The nightly backup job, and its target folder. */
 export interface NightlyBackup extends Pick<Started, 'host' | 'variables' | 'command'> {
   readonly folder: string;
 }
@@ -33,7 +33,7 @@ export interface NightlyBackup extends Pick<Started, 'host' | 'variables' | 'com
 export interface Deployment {
   readonly name: string;
   readonly backup?: NightlyBackup;
-  /** Where the program lies, and where data are. */
+  /** The directories of the program and of the data. */
   readonly program: string;
   readonly data: string;
   readonly nodes: readonly Started[];
@@ -57,7 +57,7 @@ const withCompose = ({ variables, directory, command, volume, healthcheck: ofIma
     })),
 });
 
-/** Those that Kubernetes knows the values of; a secret that is not there leaves its variable out. */
+/** Resolves the variables of a container as Kubernetes does. A variable whose secret is missing is omitted. */
 export const variablesIn = ({ env }: Pick<Container, 'env'>, pod: string, secrets: Variables = {}): Variables => {
   const found: Record<string, string> = {};
   for (const { name, value, valueFrom } of env) {
@@ -69,7 +69,7 @@ export const variablesIn = ({ env }: Pick<Container, 'env'>, pod: string, secret
   return found;
 };
 
-/** `synod backup FOLDER …`, wherever the program lies. */
+/** Parses a `synod backup FOLDER …` command. */
 const backupBy = (command: readonly string[], host: string, variables: Variables): NightlyBackup => ({
   host,
   variables,
@@ -77,7 +77,7 @@ const backupBy = (command: readonly string[], host: string, variables: Variables
   folder: command[command.indexOf('backup') + 1]!,
 });
 
-/** Who asks from another pod needs it. */
+/** Requests from other pods need the token. */
 const SECRETS = { 'operator-token': 'known-to-the-nodes' };
 
 const withKubernetes = ({ variables, directory, command, volume }: Image): Deployment => {
@@ -102,7 +102,7 @@ const withKubernetes = ({ variables, directory, command, volume }: Image): Deplo
   };
 };
 
-/** Of the first node. */
+/** Returns the host of the first node. */
 const hostOf = (peers: string): string => /=([^:]+):/.exec(peers)![1]!;
 
 const withSystemd = (): Deployment => {

@@ -7,7 +7,7 @@ const textOf = (name: string): string => readFileSync(`${FOLDER}${name}`, 'utf8'
 
 export type Variables = Readonly<Record<string, string>>;
 
-/** What a container of the image has and does, unless it is told otherwise. */
+/** The defaults of a container of the image. */
 export interface Image {
   readonly variables: Variables;
   readonly directory: string;
@@ -127,7 +127,7 @@ export type KubernetesObject = StatefulSet | Service | Budget | Policy;
 export const kubernetes = (): readonly KubernetesObject[] =>
   parseAllDocuments(textOf('kubernetes.yaml')).map((document) => document.toJS() as KubernetesObject);
 
-/** What Kubernetes does each night. */
+/** The nightly Kubernetes job. */
 export interface CronJob {
   readonly kind: 'CronJob';
   readonly spec: {
@@ -149,7 +149,7 @@ export const backupJob = (): CronJob =>
     .map((document) => document.toJS() as CronJob)
     .find(({ kind }) => kind === 'CronJob')!;
 
-/** Lines of `NAME=VALUE`, and what stands behind each name. */
+/** Parses `NAME=VALUE` lines into the values of each name. */
 const settings = (text: string): ReadonlyMap<string, readonly string[]> => {
   const found = new Map<string, readonly string[]>();
   for (const [, name = '', value = ''] of text.matchAll(/^(\w+)=(.*)$/gm)) found.set(name, [...(found.get(name) ?? []), value]);

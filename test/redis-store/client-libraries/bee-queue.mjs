@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import Queue from 'bee-queue';
 
-/** So many jobs, ms apart; each is told once it is acknowledged, and in the end how many were done. */
+/** Adds `count` jobs, `pace` ms apart. Prints each acknowledgment, and finally the number of jobs that ran. */
 const [url, count, pace] = process.argv.slice(2);
 const queue = new Queue('jobs', { redis: { url, retry_strategy: () => 100 }, stallInterval: 3_000 });
 queue.on('error', () => {});
-/** Until the store has answered. */
+/** Repeats a call until it succeeds. */
 const insist = async (call) => {
   while (
     !(await call().then(
@@ -15,11 +15,11 @@ const insist = async (call) => {
   )
     await sleep(100);
 };
-// A worker whose first check fails never begins.
+// A worker whose first check fails never starts.
 await insist(() => queue.checkStalledJobs());
 const done = new Set();
 queue.process(5, async ({ id }) => void done.add(id));
-// So often that a node dies during a check. Given a callback, bee-queue would leave that error unhandled, which ends the process.
+// Checks are so frequent that a node dies during a check. Given a callback, bee-queue would leave that error unhandled, which ends the process.
 queue.checkStalledJobs(20).catch(() => {});
 
 for (let n = 1; n <= Number(count); n++) {
@@ -29,5 +29,5 @@ for (let n = 1; n <= Number(count); n++) {
   await sleep(Number(pace));
 }
 while (done.size < Number(count)) await sleep(50);
-console.log(JSON.stringify(done.size));
+console.log(`done ${done.size}`);
 process.exit();

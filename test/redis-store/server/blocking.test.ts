@@ -2,12 +2,12 @@ import { expect, test, vi } from 'vitest';
 import { WAIT_TIMEOUT_MS } from '../../support/probe.js';
 import { LocalClient } from '../support/local-client.js';
 import { RawClient } from '../support/raw-client.js';
-import { openDoor } from '../support/server.js';
+import { startServer } from '../support/server.js';
 
-/** A door, its store, and a client that sends lines to it. */
+/** A server, its store, and a client that sends inline commands. */
 const opened = async (): Promise<{ store: LocalClient; port: number; client: RawClient }> => {
   const store = new LocalClient();
-  const port = await openDoor({}, store);
+  const port = await startServer({}, store);
   return { store, port, client: await RawClient.to(port) };
 };
 
@@ -50,7 +50,7 @@ test('a blocked command is submitted right after a write to its key, and not aga
   await client.expect('*2\r\n$1\r\nl\r\n$1\r\na\r\n');
 });
 
-test('each item goes to one client, to the first first', async () => {
+test('each item goes to one client, in the order in which they blocked', async () => {
   const { store, port, client } = await opened();
   const second = await RawClient.to(port);
   client.send('BZPOPMIN z 0\r\n');
@@ -64,7 +64,7 @@ test('each item goes to one client, to the first first', async () => {
   await second.expect('*3\r\n$1\r\nz\r\n$1\r\nb\r\n$1\r\n2\r\n');
 });
 
-test('nothing is taken for a client that is gone', async () => {
+test('no item is popped for a client that has disconnected', async () => {
   const { store, port, client } = await opened();
   client.send('BRPOPLPUSH l m 0\r\n');
   await waits(store);
@@ -75,7 +75,7 @@ test('nothing is taken for a client that is gone', async () => {
   await other.expect(':1\r\n:1\r\n');
 });
 
-test('time runs out, and within MULTI there is none', async () => {
+test('a blocking command times out, and does not block within MULTI', async () => {
   const { client } = await opened();
   client.send(
     'BLPOP l 0.01\r\nXREAD BLOCK 10 STREAMS x $\r\nMULTI\r\nBLPOP l 0\r\nEXEC\r\nBLPOP l x\r\nBLPOP l -1\r\nBLPOP l 0x7fffffffffffffff\r\n',
@@ -105,7 +105,7 @@ test('CLIENT UNBLOCK ends the wait of another client', async () => {
   await other.expect(':1\r\n:0\r\n');
 });
 
-test('a client goes on waiting if something else has come to its key', async () => {
+test('a client stays blocked if its key gets a value of another type', async () => {
   const { store, port, client } = await opened();
   client.send('BLPOP l 0\r\n');
   await waits(store);
@@ -123,7 +123,7 @@ test('a client goes on waiting if something else has come to its key', async () 
   await client.expect('*1\r\n*2\r\n$1\r\nx\r\n*1\r\n*2\r\n$3\r\n1-1\r\n*2\r\n$1\r\na\r\n$1\r\n1\r\n');
 });
 
-test('a command with wrong words does not wait', async () => {
+test('a command with invalid arguments does not block', async () => {
   const { client } = await opened();
   client.send('BZMPOP 0 0 z MIN\r\nBZMPOP 0 1 z MID\r\nBLMPOP 0 1 l LEFT COUNT 0\r\nBLMOVE l m UP DOWN 0\r\n');
   await client.expect(

@@ -2,12 +2,12 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { ClientMemoryLimit } from '../../../packages/redis-store/src/server/client-memory-limit.js';
 import { LIMITS, UNAUTHENTICATED_LIMITS } from '../../../packages/redis-store/src/server/limits.js';
 import { bulk, RawClient } from '../support/raw-client.js';
-import { openDoor } from '../support/server.js';
+import { startServer } from '../support/server.js';
 
 const GUARDED = { users: { default: 'secret' } };
 const MISSING = '-NOAUTH Authentication required.\r\n';
 
-/** A command of which the last byte is missing. */
+/** Returns a command without its last byte. */
 const unfinished = (bytes: number): string => bulk('SET', 'k', 'x'.repeat(bytes)).slice(0, -3);
 
 test.each([
@@ -15,13 +15,13 @@ test.each([
   [`*${UNAUTHENTICATED_LIMITS.words + 1}\r\n`, 'invalid multibulk length (at most 16 words)'],
   ['x'.repeat(UNAUTHENTICATED_LIMITS.inlineBytes + 1), 'too big inline request'],
 ])('an unauthenticated client may not send a large command: %.20j', async (large, told) => {
-  const stranger = await RawClient.to(await openDoor(GUARDED));
+  const stranger = await RawClient.to(await startServer(GUARDED));
   stranger.send(`PING\r\n${large}`);
   expect(await stranger.rest()).toBe(`${MISSING}-ERR Protocol error: ${told}\r\n`);
 });
 
 test('a large command is accepted right after AUTH, and refused after RESET', async () => {
-  const client = await RawClient.to(await openDoor(GUARDED));
+  const client = await RawClient.to(await startServer(GUARDED));
   const large = 'x'.repeat(1 << 20);
   client.send(`PING\r\n${bulk('AUTH', 'secret')}${bulk('SET', 'k', large)}${bulk('STRLEN', 'k')}`);
   await client.expect(`${MISSING}+OK\r\n+OK\r\n:${large.length}\r\n`);
@@ -31,8 +31,8 @@ test('a large command is accepted right after AUTH, and refused after RESET', as
   expect(await client.rest()).toContain('-ERR Protocol error: invalid bulk length');
 });
 
-test('a client without a password that reads no replies is let go', async () => {
-  const stranger = await RawClient.to(await openDoor(GUARDED));
+test('an unauthenticated client that reads no replies is disconnected', async () => {
+  const stranger = await RawClient.to(await startServer(GUARDED));
   stranger.socket.pause();
   const closed = new Promise((resolve) => stranger.socket.once('error', resolve).once('close', resolve));
   const more = (error?: Error | null): void => {
@@ -46,7 +46,7 @@ test('a new client evicts an unauthenticated one at the connection limit', async
   const start = Date.now();
   const now = vi.spyOn(Date, 'now').mockReturnValue(start);
   onTestFinished(() => void now.mockRestore());
-  const port = await openDoor({ ...GUARDED, maxclients: 2 });
+  const port = await startServer({ ...GUARDED, maxclients: 2 });
   const silent = [await RawClient.to(port), await RawClient.to(port)];
   for (const client of silent) client.send('PING\r\n');
   for (const client of silent) await client.expect(MISSING);
@@ -58,8 +58,8 @@ test('a new client evicts an unauthenticated one at the connection limit', async
   expect(await silent[0]!.rest()).toBe('');
 });
 
-test('clients that hold more together than the node can are turned away, those first that hold most', async () => {
-  const port = await openDoor({ heldBytes: 4 << 20 });
+test('clients that together exceed the memory limit are disconnected, the largest first', async () => {
+  const port = await startServer({ heldBytes: 4 << 20 });
   const small = await RawClient.to(port);
   small.send(unfinished(100_000));
   const large = await Promise.all(Array.from({ length: 4 }, () => RawClient.to(port)));
@@ -72,7 +72,7 @@ test('clients that hold more together than the node can are turned away, those f
   await small.pass('evicted_clients:');
 });
 
-test('while many replies are not read, clients have to read theirs before more of their commands are run', () => {
+test('while many replies are unread, a client must read its own before more of its commands run', () => {
   let unsent = 10 << 20;
   const evict = vi.fn();
   const members = Array.from({ length: 3 }, () => ({ bufferedBytes: () => ({ received: 0, unsent }), evict }));

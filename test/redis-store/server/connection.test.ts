@@ -4,9 +4,9 @@ import { expect, test } from 'vitest';
 import { ClientStats } from '../../../packages/redis-store/src/server/client-stats.js';
 import { LocalClient } from '../support/local-client.js';
 import { RawClient } from '../support/raw-client.js';
-import { openDoor } from '../support/server.js';
+import { startServer } from '../support/server.js';
 
-/** Sends lines as if typed by hand, and checks what comes back, to the byte. */
+/** Sends inline commands, and compares each reply byte for byte. */
 const converse = async (port: number, ...turns: readonly (readonly [line: string, reply: string])[]): Promise<RawClient> => {
   const client = await RawClient.to(port);
   for (const [line, reply] of turns) {
@@ -20,9 +20,9 @@ const greeting = (protocol: 2 | 3, id: number): string =>
   `${protocol === 3 ? '%7' : '*14'}\r\n$6\r\nserver\r\n$5\r\nredis\r\n$7\r\nversion\r\n$5\r\n7.2.0\r\n$5\r\nproto\r\n:${protocol}\r\n$2\r\nid\r\n:${id}\r\n` +
   '$4\r\nmode\r\n$10\r\nstandalone\r\n$4\r\nrole\r\n$6\r\nmaster\r\n$7\r\nmodules\r\n*0';
 
-test('HELLO 3 goes on in RESP3, whose nulls, maps, sets and texts have types of their own, and HELLO 2 back', async () => {
+test('HELLO 3 switches to RESP3, with its null, map, set and verbatim types, and HELLO 2 switches back', async () => {
   await converse(
-    await openDoor(),
+    await startServer(),
     ['GET none', '$-1'],
     ['HELLO', greeting(2, 1)],
     ['HELLO 3 SETNAME me', greeting(3, 1)],
@@ -48,7 +48,7 @@ test('HELLO 3 goes on in RESP3, whose nulls, maps, sets and texts have types of 
 });
 
 test('SELECT, HELLO and MULTI apply to the commands pipelined after them', async () => {
-  const client = await RawClient.to(await openDoor());
+  const client = await RawClient.to(await startServer());
   client.send('SET k zero\r\nSELECT 1\r\nGET k\r\nSET k one\r\nHELLO 3\r\nGET none\r\nSELECT 0\r\nGET k\r\n');
   await client.expect(`+OK\r\n+OK\r\n$-1\r\n+OK\r\n${greeting(3, 1)}\r\n_\r\n+OK\r\n$4\r\nzero\r\n`);
   client.send('MULTI\r\nSELECT 1\r\nGET k\r\nSELECT 99\r\nDISCARD\r\nGET k\r\n');
@@ -59,7 +59,7 @@ test('SELECT, HELLO and MULTI apply to the commands pipelined after them', async
 });
 
 test('two applications in two databases do not see each other, and INFO counts the keys of each', async () => {
-  const port = await openDoor();
+  const port = await startServer();
   const [zero, one] = [new Redis({ port }), new Redis({ port, db: 1 })];
   await Promise.all([zero.set('session', 'of app 0'), one.set('session', 'of app 1')]);
   expect(await Promise.all([zero.get('session'), one.get('session')])).toEqual(['of app 0', 'of app 1']);
@@ -72,7 +72,7 @@ test('two applications in two databases do not see each other, and INFO counts t
 
 test('INFO reports keyspace hits and misses, expired keys and processed commands', async () => {
   const store = new LocalClient();
-  const redis = new Redis({ port: await openDoor({}, store) });
+  const redis = new Redis({ port: await startServer({}, store) });
   const stats = async (): Promise<Readonly<Record<string, number>>> =>
     Object.fromEntries(Array.from((await redis.info('stats')).matchAll(/^(\w+):(\d+)\r$/gm), ([, name, count]) => [name!, Number(count)]));
   const before = await stats();
@@ -85,7 +85,7 @@ test('INFO reports keyspace hits and misses, expired keys and processed commands
   expect(after.total_commands_processed! - before.total_commands_processed!).toBe(7);
   await redis.config('RESETSTAT');
   expect(await stats()).toMatchObject({ keyspace_hits: 0, keyspace_misses: 0, expired_keys: 0, total_commands_processed: 1 });
-  // What was counted goes on when a node gets the state of another.
+  // The counters continue after the node restores a snapshot.
   store.replica.machine.restore([...store.replica.machine.snapshot()]);
   await redis.get('a');
   expect(await stats()).toMatchObject({ keyspace_hits: 1, keyspace_misses: 0, expired_keys: 0 });
@@ -99,8 +99,8 @@ test('operations per second are those of the last whole second', () => {
   expect([rate(6_999), rate(7_000), rate(8_000), rate(60_000)]).toEqual([3, 1, 0, 0]);
 });
 
-test('with passwords nobody does anything before AUTH, by itself or with HELLO', async () => {
-  const port = await openDoor({ users: { default: 'secret', café: 'naïve' } });
+test('with passwords, a client must authenticate with AUTH or HELLO, and RESET undoes that', async () => {
+  const port = await startServer({ users: { default: 'secret', café: 'naïve' } });
   const wrong = '-WRONGPASS invalid username-password pair or user is disabled.';
   const missing = '-NOAUTH Authentication required.';
   await converse(
@@ -127,9 +127,9 @@ test('with passwords nobody does anything before AUTH, by itself or with HELLO',
   redis.disconnect();
 });
 
-test('without passwords the default user comes in with any, and a password alone is an error that clients know', async () => {
+test('without passwords, the default user is accepted with any password, and AUTH without a user is an error', async () => {
   await converse(
-    await openDoor(),
+    await startServer(),
     ['AUTH default x', '+OK'],
     [
       'AUTH x',
@@ -140,9 +140,9 @@ test('without passwords the default user comes in with any, and a password alone
   );
 });
 
-test('quotes typed by hand are quotes, and one that is not closed ends the connection', async () => {
+test('inline commands support quotes, and an unbalanced quote closes the connection', async () => {
   const client = await converse(
-    await openDoor(),
+    await startServer(),
     ['SET greeting "hello world\\n\\x41\\""', '+OK'],
     ['GET greeting', '$14\r\nhello world\nA"'],
     [`ECHO 'it\\'s "so"'`, '$9\r\nit\'s "so"'],
@@ -150,14 +150,14 @@ test('quotes typed by hand are quotes, and one that is not closed ends the conne
   );
   client.send('PING\r\nSET k "open\r\n');
   expect(await client.rest()).toBe('+PONG\r\n-ERR Protocol error: unbalanced quotes in request\r\n');
-  const joined = await RawClient.to(await openDoor());
+  const joined = await RawClient.to(await startServer());
   joined.send('SET k "a"b\r\n');
   expect(await joined.rest()).toBe('-ERR Protocol error: unbalanced quotes in request\r\n');
 });
 
-test('a page that makes a browser post to the port is disconnected before its body counts', async () => {
+test('an HTTP request is disconnected before its body can run as commands', async () => {
   const store = new LocalClient();
-  const port = await openDoor({}, store);
+  const port = await startServer({}, store);
   for (const page of ['POST / HTTP/1.1\r\nHost: x\r\n\r\nSET k v\r\n', 'GET / HTTP/1.1\r\nHost: x\r\n\r\nSET k v\r\n']) {
     const browser = await RawClient.to(port);
     browser.send(page);
@@ -167,7 +167,7 @@ test('a page that makes a browser post to the port is disconnected before its bo
 });
 
 test('CLIENT lists and kills connections', async () => {
-  const port = await openDoor();
+  const port = await startServer();
   const self = await converse(
     port,
     ['CLIENT SETNAME self', '+OK'],
@@ -190,8 +190,8 @@ test('CLIENT lists and kills connections', async () => {
   expect(await self.rest()).toBe(':1\r\n');
 });
 
-test('a client that does not close its end after QUIT does not keep its place', async () => {
-  const port = await openDoor({ maxclients: 2 });
+test('a client that does not close its end after QUIT does not keep its connection slot', async () => {
+  const port = await startServer({ maxclients: 2 });
   const quitter = await RawClient.to(port);
   quitter.socket.allowHalfOpen = true;
   quitter.send('QUIT\r\n');
@@ -205,14 +205,14 @@ test('a client that does not close its end after QUIT does not keep its place', 
 });
 
 test('a client that is idle for longer than the timeout is disconnected', async () => {
-  const port = await openDoor({ timeout: 0.05 });
+  const port = await startServer({ timeout: 0.05 });
   const silent = await RawClient.to(port);
   expect(await silent.rest()).toBe('');
 });
 
-test('COMMAND GETKEYS finds the keys of any command, those of a script behind their number', async () => {
+test('COMMAND GETKEYS finds the keys of any command, including those that follow a key count', async () => {
   await converse(
-    await openDoor(),
+    await startServer(),
     ['COMMAND GETKEYS MSET a 1 b 2', '*2\r\n$1\r\na\r\n$1\r\nb'],
     ['COMMAND GETKEYS EVAL "return 1" 1 a b', '*1\r\n$1\r\na'],
     ['COMMAND GETKEYS LMPOP 2 a b LEFT', '*2\r\n$1\r\na\r\n$1\r\nb'],
@@ -233,7 +233,7 @@ test('SYNOD UPGRADE answers TIMEOUT unless it is known to have had no effect', a
   let asked = 0;
   store.upgrade = () => Promise.reject(answers[asked++]);
   await converse(
-    await openDoor({}, store),
+    await startServer({}, store),
     ['SYNOD UPGRADE', '-TIMEOUT ask again'],
     ['SYNOD UPGRADE', '-TIMEOUT the node stopped'],
     ['SYNOD UPGRADE', '-UNAVAILABLE b is old, or gone: SYNOD REMOVE b c'],
@@ -245,7 +245,7 @@ test('a read whose reply is too large fails alone, and the rest of its pipeline 
   store.before = (sent) => {
     if (sent.includes('HSCAN')) throw new QueryError('the answer is larger than resultBytes');
   };
-  const client = await converse(await openDoor({}, store), ['SET k 1', '+OK']);
+  const client = await converse(await startServer({}, store), ['SET k 1', '+OK']);
   client.send('GET k\r\nHSCAN h 0\r\nGET k\r\nPING\r\nINCR k\r\n');
   await client.expect('$1\r\n1\r\n-ERR the answer is larger than resultBytes\r\n$1\r\n1\r\n+PONG\r\n:2\r\n');
 });

@@ -1,7 +1,7 @@
 import { test } from 'vitest';
 import { transcript } from '../support/transcript.js';
 
-test('bits are set, counted, found and combined, from the highest of the first byte on', () => {
+test('bit commands set, count, find and combine bits, starting at the highest bit of the first byte', () => {
   transcript(`
     SETBIT b 1 1 -> 0
     SETBIT b 9 1 -> 0
@@ -46,7 +46,7 @@ test('bits are set, counted, found and combined, from the highest of the first b
   `);
 });
 
-test('the longest text that two values have in common is told with its places', () => {
+test('LCS returns the longest common subsequence and its positions', () => {
   transcript(`
     SET a ohmytext -> OK
     SET c mynewtext -> OK
@@ -61,7 +61,7 @@ test('the longest text that two values have in common is told with its places', 
   `);
 });
 
-test('items are sorted by themselves or by what other keys hold, and kept as a list', () => {
+test('SORT orders items by value or by other keys, and can store the result as a list', () => {
   transcript(`
     SET a text -> OK
     RPUSH l 3 1 10 2 -> 4

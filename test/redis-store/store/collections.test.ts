@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { Replica } from '../support/store.js';
 
-/** Of each type one, so large that it is no longer held as a small one. */
+/** One key of each type, too large for the compact representation. */
 const filled = (): Replica => {
   const replica = new Replica();
   for (let i = 0; i < 300; i++) {
@@ -17,7 +17,7 @@ const filled = (): Replica => {
 
 const TYPES = ['list', 'set', 'zset', 'stream'];
 
-test('a snapshot holds all types, and shows nothing of what comes later', () => {
+test('a snapshot contains all types, and no later write', () => {
   const replica = filled();
   const digest = replica.digest;
   const pieces = replica.machine.snapshot();
@@ -34,11 +34,11 @@ test('a snapshot holds all types, and shows nothing of what comes later', () => 
   expect([copy.run('LLEN', 'list'), copy.run('SCARD', 'set'), copy.run('ZSCORE', 'zset', 'member 7'), copy.run('TTL', 'set')]).toEqual([
     ...[300, 300, '1', 100],
   ]);
-  // Its last entry is deleted, and no id comes again.
+  // The last entry of the stream is deleted, and its id is not reused.
   expect(copy.run('XADD', 'stream', '300-1', 'name', 'value')).toMatch('equal or smaller');
 });
 
-test('a copy of a key goes its own way', () => {
+test('a copy of a key is independent of the original', () => {
   const replica = filled();
   for (const key of TYPES) replica.run('COPY', key, `${key} too`);
   const before = replica.run('LRANGE', 'list too', 0, -1);
@@ -47,7 +47,7 @@ test('a copy of a key goes its own way', () => {
   expect([replica.run('LRANGE', 'list too', 0, -1), replica.run('ZCARD', 'zset too')]).toEqual([before, 300]);
 });
 
-test('a script that fails for its length takes back what it has done to them', () => {
+test('a script that exceeds its step limit rolls back its changes to collections', () => {
   const replica = filled();
   const digest = replica.digest;
   const script =
@@ -56,7 +56,7 @@ test('a script that fails for its length takes back what it has done to them', (
   expect(replica.digest).toBe(digest);
 });
 
-test('SSCAN and ZSCAN go through all, page by page', () => {
+test('SSCAN and ZSCAN return all members, page by page', () => {
   const replica = filled();
   for (const [command, key, step] of [['SSCAN', 'set', 1] as const, ['ZSCAN', 'zset', 2] as const]) {
     const found: string[] = [];
@@ -70,7 +70,7 @@ test('SSCAN and ZSCAN go through all, page by page', () => {
   }
 });
 
-test('scripts pack and unpack what cmsgpack does', () => {
+test('scripts pack and unpack values with cmsgpack', () => {
   const replica = new Replica();
   const same = "local t = cmsgpack.unpack(cmsgpack.pack({1, -1, 300, -70000, 2^40, 1.5, 'text', true, {a = {2}}})) return cjson.encode(t)";
   expect(replica.run('EVAL', same, 0)).toBe('[1,-1,300,-70000,1099511627776,1.5,"text",true,{"a":[2]}]');

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { call, plain, Replica } from '../support/store.js';
 import { transcript } from '../support/transcript.js';
 
-describe('strings answer what Redis answers', () => {
+describe('string commands reply as in Redis', () => {
   test('SET and GET, with every option', () => {
     transcript(`
       GET k -> nil
@@ -55,7 +55,7 @@ describe('strings answer what Redis answers', () => {
       STRLEN k -> 10`);
   });
 
-  test('INCR and its kin count with 64 bits and refuse what is no integer', () => {
+  test('INCR, DECR and their variants use 64 bits, and refuse non-integers', () => {
     transcript(`
       INCR n -> 1
       INCRBY n 41 -> 42
@@ -110,7 +110,7 @@ describe('strings answer what Redis answers', () => {
       GETEX k EX x -> nil`);
   });
 
-  test('a lock is taken by SET NX and given back by its owner alone, by DELEX or SET with IFEQ', () => {
+  test('SET NX acquires a lock, and DELEX or SET with IFEQ releases it only for its owner', () => {
     transcript(`
       SET lock me NX PX 10000 -> OK
       DELEX lock IFEQ you -> 0
@@ -158,7 +158,7 @@ describe('strings answer what Redis answers', () => {
       INCRBYFLOAT n -inf -> (error) ERR increment would produce NaN or Infinity`);
   });
 
-  test('RENAME, RENAMENX and COPY take the deadline along', () => {
+  test('RENAME, RENAMENX and COPY preserve the expiry time', () => {
     transcript(`
       RENAME a b -> (error) ERR no such key
       SET a 1 EX 100 -> OK
@@ -197,7 +197,7 @@ describe('strings answer what Redis answers', () => {
     expect(replica.run('APPEND', 'k', 'x')).toMatch(/^\(error\) ERR string exceeds maximum allowed size/);
   });
 
-  test('a batch stops behind replies that are too large, having done nothing of the rest; a transaction goes on without them', () => {
+  test('a batch stops after oversized replies and skips the rest; a transaction continues without those replies', () => {
     const replica = new Replica();
     const large = 'x'.repeat(3 << 20);
     for (const key of ['a', 'b', 'c']) replica.run('SET', key, large);
@@ -213,7 +213,7 @@ describe('strings answer what Redis answers', () => {
     expect(replica.ask('EXISTS', 'c', 'd')).toBe(2);
   });
 
-  test('keys and values are bytes: every one of the 256 comes back', () => {
+  test('keys and values preserve all 256 byte values', () => {
     const bytes = String.fromCharCode(...Array.from({ length: 256 }, (_, i) => i));
     const replica = new Replica();
     replica.run('SET', bytes, bytes + bytes);
@@ -239,7 +239,7 @@ describe('KEYS, SCAN and FLUSHALL', () => {
       DBSIZE -> 0`);
   });
 
-  test('FLUSHALL forgets deadlines and brings the digest back to that of an empty store', () => {
+  test('FLUSHALL clears expiry times, and resets the digest to that of an empty store', () => {
     const replica = new Replica();
     const empty = replica.digest;
     replica.run('SET', 'k', 'v', 'EX', 10);
@@ -261,7 +261,7 @@ test('a transaction has one reply, and its reads see its writes', () => {
   ]);
 });
 
-test('a query that would write is refused, and bytes that are no command do not decode', () => {
+test('a query that would write is refused, and invalid bytes do not decode as a command', () => {
   const replica = new Replica();
   expect(() => replica.ask('SET', 'a', '1')).toThrow('SET is no query');
   const { command } = replica.machine.codecs;

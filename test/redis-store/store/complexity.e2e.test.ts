@@ -59,7 +59,7 @@ const stores = [storeOf(SMALL), storeOf(LARGE)];
 
 interface Work {
   readonly blocks: number;
-  /** What a script would pay. */
+  /** The steps that a script would be charged. */
   readonly steps: number;
 }
 

@@ -12,7 +12,7 @@ const copyOf = (replica: Replica): Replica => {
   return copy;
 };
 
-test('each database has its own keys, and DBSIZE, KEYSPACE, SCAN and FLUSHDB are about the selected one', () => {
+test('each database has its own keys, and DBSIZE, KEYSPACE, SCAN and FLUSHDB apply to the selected one', () => {
   const replica = new Replica();
   run(replica, on(0, 'SET', 'k', 'zero'), on(1, 'SET', 'k', 'one', 'PX', 50), on(15, 'SET', 'l', 'last'));
   expect(run(replica, on(0, 'GET', 'k'), on(1, 'GET', 'k'), on(2, 'GET', 'k'), on(15, 'SCAN', 0))).toEqual([
@@ -27,7 +27,7 @@ test('each database has its own keys, and DBSIZE, KEYSPACE, SCAN and FLUSHDB are
   expect(run(replica, on(3, 'FLUSHALL'), on(15, 'DBSIZE'))).toEqual(['OK', 0]);
 });
 
-test('SWAPDB swaps what two databases hold, and MOVE takes a key with its expiry to where there is none of its name', () => {
+test('SWAPDB swaps two databases, and MOVE moves a key with its expiry time unless the target has that key', () => {
   const replica = new Replica();
   run(replica, on(0, 'SET', 'a', '0', 'PX', 70), on(1, 'SET', 'b', '1'), on(1, 'SET', 'c', '1'), on(0, 'SET', 'c', '0'));
   expect(run(replica, on(0, 'MOVE', 'a', 1), on(0, 'MOVE', 'c', 1), on(0, 'MOVE', 'none', 1), on(1, 'PTTL', 'a'))).toEqual([1, 0, 0, 70]);
@@ -39,7 +39,7 @@ test('SWAPDB swaps what two databases hold, and MOVE takes a key with its expiry
   ]);
 });
 
-test('a snapshot holds all databases, and the digest tells in which one a key is', () => {
+test('a snapshot contains all databases, and the digest depends on the database of a key', () => {
   const replica = new Replica();
   run(replica, on(0, 'SET', 'k', 'v'), on(7, 'SET', 'k', 'v', 'PX', 9));
   const copy = copyOf(replica);
@@ -48,7 +48,7 @@ test('a snapshot holds all databases, and the digest tells in which one a key is
   expect(copy.digest).not.toBe(replica.digest);
 });
 
-/** What nodes that know database 0 and the first 23 commands write, and all that they read. */
+/** The first format, which has only database 0 and the first 23 commands. */
 const OLD = {
   requests: [
     call('SET', 'k', 'v'),
@@ -61,7 +61,7 @@ const OLD = {
   digest: 'd2d65e7dbaf10fca',
 };
 
-test('what nodes of the first format know is written and read in it, byte for byte', () => {
+test('requests that old nodes support are encoded and decoded in the first format, byte for byte', () => {
   const { machine } = new Replica();
   const { command } = machine.codecs;
   expect(Buffer.from(command.encode(OLD.requests)).toString('hex')).toBe(OLD.command);
@@ -72,7 +72,7 @@ test('what nodes of the first format know is written and read in it, byte for by
   expect(copy.digest).toBe(OLD.digest);
 });
 
-test('only what is new takes the second format: another database, or a command that nodes of the first know by no number', () => {
+test('only another database or a newer command needs the second format', () => {
   const { command } = new Replica().machine.codecs;
   const formatOf = (...requests: Requests): number => command.encode(requests)[0]!;
   for (const each of STORE_COMMANDS.values()) {
@@ -82,7 +82,7 @@ test('only what is new takes the second format: another database, or a command t
   }
 });
 
-test('a command that has learnt something since takes the first format wherever nodes of it do the same, and then only', () => {
+test('an extended command uses the first format exactly when old nodes would execute it identically', () => {
   const { command } = new Replica().machine.codecs;
   const logged = (name: string, ...args: readonly (string | number)[]): string => {
     const [format, , op] = command.encode([call(name, ...args)]);

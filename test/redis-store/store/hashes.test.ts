@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { randomSample } from '../../../packages/redis-store/src/store/random-sample.js';
 import { RawClient } from '../support/raw-client.js';
-import { openDoor } from '../support/server.js';
+import { startServer } from '../support/server.js';
 import { Replica } from '../support/store.js';
 
 const copyOf = (replica: Replica): Replica => {
@@ -12,7 +12,7 @@ const copyOf = (replica: Replica): Replica => {
   return copy;
 };
 
-test('fields are set, read, counted and deleted; a hash goes with its last field', () => {
+test('fields are set, read, counted and deleted; deleting the last field deletes the hash', () => {
   const replica = new Replica();
   const run = (line: string): unknown => replica.run(...(line.split(' ') as [string, ...string[]]));
   expect(['HSET h a 1 b 2', 'HSET h a 3 c 4', 'HSETNX h a 5', 'HSETNX h d 6', 'HMSET h b 7'].map(run)).toEqual([2, 1, 0, 1, 'OK']);
@@ -38,7 +38,7 @@ test('fields are set, read, counted and deleted; a hash goes with its last field
   );
 });
 
-test('a command for another type is refused and changes nothing; SET and DEL take any', () => {
+test('a command for another type is refused and changes nothing; SET and DEL accept any type', () => {
   const replica = new Replica();
   replica.run('HSET', 'h', 'f', 'v');
   replica.run('SET', 's', 'v');
@@ -78,7 +78,7 @@ test('HSCAN pages through a large hash and finds each field once; HRANDFIELD pic
   expect(replica.ask('HRANDFIELD', 'h', -600)).toHaveLength(600);
 });
 
-test('drawing from a list takes what the list without the drawn ones has there', () => {
+test('sampling without replacement picks the same items as removing them from a list', () => {
   fc.assert(
     fc.property(fc.array(fc.nat(), { maxLength: 40 }), (numbers) => {
       const left = numbers.map((_, i) => i);
@@ -98,7 +98,7 @@ const write: fc.Arbitrary<readonly [string, ...string[]]> = fc.oneof(
 const writes = fc.array(write, { maxLength: 300 });
 const many = Array.from({ length: 66 }, (_, i) => [`f${i}`, 'x']).flat();
 
-test('a snapshot of hashes keeps what they were, and its copy goes on in the same order as the original', () => {
+test('a snapshot preserves hashes, and the restored replica keeps the same field order', () => {
   fc.assert(
     fc.property(writes, writes, (before, after) => {
       const replica = new Replica();
@@ -119,7 +119,7 @@ test('a snapshot of hashes keeps what they were, and its copy goes on in the sam
   );
 });
 
-test('a script that is undone leaves hashes as they were', () => {
+test('a script that is rolled back leaves hashes unchanged', () => {
   const replica = new Replica();
   replica.run('HSET', 'h', 'a', 1);
   replica.run('HSET', 'big', ...many);
@@ -131,8 +131,8 @@ test('a script that is undone leaves hashes as they were', () => {
   expect(copyOf(replica).digest).toBe(digest);
 });
 
-test('HGETALL answers a map to clients of RESP3, within MULTI too', async () => {
-  const client = await RawClient.to(await openDoor());
+test('HGETALL returns a map to RESP3 clients, also within MULTI', async () => {
+  const client = await RawClient.to(await startServer());
   client.send('HSET h a 1\r\nHGETALL h\r\n');
   await client.expect(':1\r\n*2\r\n$1\r\na\r\n$1\r\n1\r\n');
   client.send('HELLO 3\r\nSET end x\r\n');
@@ -141,7 +141,7 @@ test('HGETALL answers a map to clients of RESP3, within MULTI too', async () => 
   await client.expect('%1\r\n$1\r\na\r\n$1\r\n1\r\n+OK\r\n+QUEUED\r\n+QUEUED\r\n*2\r\n%1\r\n$1\r\na\r\n$1\r\n1\r\n-WRONGTYPE');
 });
 
-test('the names of a large hash are answered if they fit a reply, and all replicas do the same where the log asks for them', () => {
+test('the fields of a large hash are returned if they fit in a reply, with the same outcome on all replicas', () => {
   const replica = new Replica();
   const value = 'x'.repeat(1 << 20);
   for (const name of 'abcde') replica.run('HSET', 'h', name, value);

@@ -12,7 +12,7 @@ interface Entry extends Item {
 const entry = (key: string, hash: number, value = ''): Entry => ({ key, hash, value });
 
 describe('the trie', () => {
-  test('holds keys of equal and of nearly equal hashes apart', () => {
+  test('distinguishes keys with equal and nearly equal hashes', () => {
     fc.assert(
       fc.property(
         fc.array(fc.tuple(fc.string({ maxLength: 2 }), fc.constantFrom(0, 1, 2, 3, -1, 1 << 31)), { maxLength: 200 }),
@@ -120,7 +120,7 @@ describe('a snapshot', () => {
     }
   });
 
-  test('that is cut short or not ours is refused and changes nothing', () => {
+  test('that is truncated or has another format is refused, and changes nothing', () => {
     const replica = new Replica();
     replica.run('SET', 'k', 'v');
     const pieces = Buffer.concat([...replica.machine.snapshot()]);

@@ -14,7 +14,7 @@ export interface ClusterNode {
   readonly port: number;
 }
 
-/** Three nodes of the store in this process, each with a Redis port on loopback. They stop when the test ends. */
+/** Three nodes of the store in this process, each with a Redis port on loopback, so they run in real time. They stop when the test ends. */
 export class Cluster {
   readonly ids = ['a', 'b', 'c'];
   /** Nodes that exchange no frames with the others. */

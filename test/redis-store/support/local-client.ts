@@ -5,10 +5,10 @@ import type { Reply } from '../../../packages/redis-store/src/store/reply.js';
 import type { Requests } from '../../../packages/redis-store/src/store/request-types.js';
 import { Replica } from './store.js';
 
-/** What went to the store, as names: `write SET SET`, `read GET`. */
+/** A call to the store, as command names: `write SET SET`, `read GET`. */
 export type Sent = string;
 
-/** A group of one replica that answers in the next microtask, and lets a test hold back or fail what it is sent. */
+/** A group of one replica that answers in the next microtask, and lets a test delay or fail each call. */
 export class LocalClient implements StoreClient {
   readonly replica = new Replica();
   readonly sent: Sent[] = [];

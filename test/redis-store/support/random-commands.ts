@@ -1,4 +1,4 @@
-/** Numbers from 0 up to `below`, the same for the same seed. */
+/** A seeded generator of integers from 0 up to `below`. */
 export type Random = (below: number) => number;
 
 export const setupCommands = (seed: number): Random => {
@@ -11,7 +11,7 @@ export const setupCommands = (seed: number): Random => {
   };
 };
 
-/** What may stand at a place of a command. Each command below is words that name one of these, or stand for themselves. */
+/** The values of each placeholder. Each word of a command below is a placeholder or a literal. */
 const WORDS: Readonly<Record<string, readonly string[]>> = {
   key: ['a', 'b', 'c', 'd'],
   value: [
@@ -28,16 +28,16 @@ const WORDS: Readonly<Record<string, readonly string[]>> = {
   ],
   field: ['f', 'g', 'h', '1'],
   integer: ['0', '1', '-1', '5', '-3', '100', '9223372036854775807', 'x', '', '1.5'],
-  // For a key of their own: Redis rounds binary fractions beside large numbers, where the store counts exact decimals.
+  // These use a separate key: Redis rounds binary fractions next to large numbers, whereas the store uses exact decimals.
   float: ['0.1', '-2.5', '3', '2e0', 'x', '', '.5'],
   text: ['x', ''],
   // Far enough that nothing expires while the test runs.
   seconds: ['1000', '5000', '0', '-1', 'x', '9223372036854775807'],
   unix: ['99999999999', '1', '-1', 'x', '9223372036854775807'],
-  // Redis counts a key that was dead when it was set until somebody looks.
+  // Redis counts a key that was set with a past expiry time until it is accessed.
   future: ['99999999999', 'x', '0'],
   pattern: ['*', 'a*', '[ab]', '?', 'zz'],
-  // Bits of syntax, in and out of place.
+  // Keywords, which may be misplaced.
   option: ['NX', 'XX', 'GET', 'KEEPTTL', 'EX', 'PX', '1000000', 'PERSIST', 'REPLACE', 'nonsense'],
   compare: ['NX', 'XX', 'GT', 'LT', 'nonsense'],
   member: ['a', 'b', 'c', 'd', 'e', '', '1', '22', '\xff'],

@@ -1,6 +1,6 @@
 import { connect, type Socket } from 'node:net';
 
-/** A connection that says exactly what it is told, byte for byte. */
+/** A client that sends and compares raw bytes. */
 export class RawClient {
   #received = '';
   #changed = (): void => {};
@@ -13,6 +13,7 @@ export class RawClient {
       this.#changed();
     });
     this.closed = new Promise((resolve) => socket.on('close', () => resolve()));
+    void this.closed.then(() => this.#changed());
   }
 
   static async to(port: number): Promise<RawClient> {
@@ -25,14 +26,14 @@ export class RawClient {
     this.socket.write(text, 'latin1');
   }
 
-  /** Resolves once exactly `expected` has come, and takes it; rejects as soon as something else has. */
+  /** Consumes exactly `expected`. Rejects as soon as other bytes arrive, or the connection closes. */
   async expect(expected: string): Promise<void> {
     for (;;) {
       if (this.#received.startsWith(expected)) {
         this.#received = this.#received.slice(expected.length);
         return;
       }
-      if (!expected.startsWith(this.#received))
+      if (!expected.startsWith(this.#received) || this.socket.closed)
         throw new Error(`expected ${JSON.stringify(expected)}, got ${JSON.stringify(this.#received)}`);
       await new Promise<void>((resolve) => {
         this.#changed = resolve;
@@ -40,7 +41,7 @@ export class RawClient {
     }
   }
 
-  /** Resolves once `expected` has come, whatever came before it, and takes all of that. */
+  /** Consumes all input up to and including `expected`. */
   async pass(expected: string): Promise<void> {
     for (let at = -1; at < 0; ) {
       at = this.#received.indexOf(expected);
@@ -52,13 +53,13 @@ export class RawClient {
     }
   }
 
-  /** Everything up to the end of the connection. */
+  /** Resolves with the unconsumed input when the connection closes. */
   async rest(): Promise<string> {
     await this.closed;
     return this.#received;
   }
 }
 
-/** A command as clients send it. */
+/** Encodes a command in RESP. */
 export const bulk = (...words: readonly string[]): string =>
   `*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`;

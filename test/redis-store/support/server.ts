@@ -4,8 +4,8 @@ import { RedisServer } from '../../../packages/redis-store/src/server/redis-serv
 import { DEFAULT_SETTINGS, type ServerSettings } from '../../../packages/redis-store/src/server/settings.js';
 import { backendOf, LocalClient } from './local-client.js';
 
-/** A door of its own in front of a store, until the test is over; resolves with its port. */
-export const openDoor = async (
+/** Starts a Redis server in front of a store until the test ends, and resolves with its port. */
+export const startServer = async (
   settings: Partial<ServerSettings> = {},
   store = new LocalClient(),
   backend: Partial<Backend> = {},

@@ -10,20 +10,20 @@ export const call = (name: string, ...args: readonly (string | number)[]): Call 
   return { command, args: args.map(String) };
 };
 
-/** A reply as a test likes to read it: errors as `(error) …`, statuses as they are. */
+/** Converts a reply to plain values: errors become `(error) …`, and statuses strings. */
 export const plain = (reply: Reply): unknown => {
   if (reply instanceof Failure) return `(error) ${reply.error}`;
   if (reply instanceof Status) return reply.status;
   return Array.isArray(reply) ? reply.map(plain) : reply;
 };
 
-/** One replica, its log driven by hand. Every command goes through the codecs, as it would on a node. */
+/** One replica without a log. Every command goes through the codecs, as it would on a node. */
 export class Replica {
   readonly audience = new LocalListeners();
   readonly machine = new KeyValueMachine(this.audience);
   time = 1_000_000;
 
-  /** `index`: the log's slot that comes next. */
+  /** `index` is the next slot of the log. */
   constructor(public index = 0) {}
 
   run(name: string, ...args: readonly (string | number)[]): unknown {
@@ -42,7 +42,7 @@ export class Replica {
     return plain(answer.decode(answer.encode(this.machine.query(asked)))[0]!);
   }
 
-  /** As the core does when time has come for something. */
+  /** Advances log time, as the core does when a deadline is due. */
   tick(time: number): void {
     this.time = time;
     this.machine.advance(time);
@@ -52,7 +52,7 @@ export class Replica {
     return this.ask('DEBUG', 'DIGEST');
   }
 
-  /** The first digest while many keys are due is not the last: sweeps until nothing is due. */
+  /** Removes all expired keys. One tick removes only a limited number. */
   settle(): void {
     while ((this.machine.deadline() ?? Number.POSITIVE_INFINITY) <= this.time) this.machine.advance(this.time);
   }

@@ -1,0 +1,118 @@
+import { createContext, Script } from 'node:vm';
+import fc from 'fast-check';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { STORE_COMMANDS } from '../../../packages/redis-store/src/store/commands.js';
+import { byTier, FIRST_SEED } from '../../support/tier.js';
+import { commandsLike, SETUP, TEMPLATES, WITHOUT_NUMBERS } from '../support/number-commands.js';
+import { ReferenceRedis } from '../support/reference-redis.js';
+import { Replica } from '../support/store.js';
+
+type Words = readonly string[];
+
+const ROUNDS = byTier(20, 200);
+
+let redis: ReferenceRedis;
+beforeAll(async () => {
+  redis = await ReferenceRedis.start();
+});
+afterAll(() => redis.stop());
+
+const [watchdog, context] = [new Script('work()'), createContext()];
+
+/** An endless loop fails the test instead of blocking the process. */
+const terminating = (work: () => unknown): unknown => watchdog.runInContext(Object.assign(context, { work }), { timeout: 60_000 });
+
+const isError = (reply: unknown): reply is string => typeof reply === 'string' && reply.startsWith('(error)');
+
+/** Limits that the README lists. Redis would build a reply or a value of up to many gigabytes. */
+const STORE_LIMIT = /at most 100000|string exceeds maximum allowed size/;
+
+/** Commands for which Redis is no reference. They still must terminate. */
+const hasNoReference = ([name, ...args]: Words): boolean =>
+  // Cursors are opaque.
+  (/SCAN$/.test(name!) && args[name === 'SCAN' ? 0 : 1] !== '0') ||
+  // Exact decimals instead of long doubles: see the README.
+  (/INCRBYFLOAT$/.test(name!) && !/^-?\d{0,9}(\.\d*)?$/.test(args.at(-1)!)) ||
+  // Redis truncates this index to 32 bits.
+  (name === 'LSET' && Math.abs(Number(args[1])) >= 2 ** 31) ||
+  // Redis fails to allocate a buffer for so many ids.
+  (name === 'XAUTOCLAIM' && Number(args.at(-1)) > 2 ** 24) ||
+  (redis.isOlder && isChangedIn72(name!, args));
+
+const isChangedIn72 = (name: string, args: Words): boolean =>
+  (/^B[LRZ]/.test(name) && args.some((word) => Math.abs(Number(word.replace(/inf$/, 'Infinity'))) >= 2 ** 53)) ||
+  (name === 'XSETID' && args.length > 2) ||
+  (name === 'LPOS' && args.includes(String(-(2n ** 63n))));
+
+/** Redis 7.0 writes scores with 17 digits, and Redis keeps the sign of a zero only in large sets. */
+const comparableScores = (reply: unknown): unknown => {
+  if (Array.isArray(reply)) return reply.map(comparableScores);
+  if (reply === '-0') return comparableScores('0');
+  return redis.isOlder && typeof reply === 'string' && /^-?\d/.test(reply) ? Number(reply) : reply;
+};
+
+/** Removes what may differ: random picks, the order of sets, clocks, and Redis's memory layout. */
+const comparable = ([name, ...args]: Words, reply: unknown): unknown => {
+  if (isError(reply)) return redis.isOlder ? reply.split(' ', 2).join(' ') : reply;
+  if (/^(SPOP|[SZ]RANDMEMBER|HRANDFIELD)$/.test(name!)) return Array.isArray(reply) ? reply.length : reply;
+  if (/^(.?SCAN|MEMORY)$/.test(name!) || (name === 'XINFO' && args[0] === 'STREAM')) return typeof reply;
+  if (name === 'XINFO')
+    return (reply as unknown[][]).map((facts) =>
+      facts
+        .slice(0, 10)
+        .with(3, 'consumers')
+        .slice(0, redis.isOlder ? 8 : 10),
+    );
+  if (name === 'XPENDING') return (reply as unknown[][]).map((pending) => pending.with(2, 'idle'));
+  if (name === 'PEXPIRETIME') return Number(reply) < 0 ? reply : 'deadline';
+  if (/INCRBYFLOAT$/.test(name!)) return Number(reply).toPrecision(12);
+  return /^B?Z/.test(name!) ? comparableScores(reply) : reply;
+};
+
+const READ_ALL: readonly Words[] = `MGET s b t; STRLEN n; PEXPIRETIME s; DBSIZE; HLEN h; LRANGE l 0 -1; SCARD set; ZRANGE z 0 -1 WITHSCORES
+  XRANGE x - +; XPENDING x g - + 9; XINFO GROUPS x; STRLEN new; LRANGE new 0 -1; ZRANGE new 0 -1 WITHSCORES`
+  .split(/\s*[;\n]\s*/)
+  .map((line) => line.split(' '));
+
+/** A key that expires within seconds may be gone on one side and not yet on the other. */
+const expiresSoon = ([name, ...args]: Words): boolean =>
+  (/^(P?EXPIRE|P?SETEX|GETEX)$/.test(name!) || (name === 'SET' && args.length > 2)) &&
+  args.some((word) => Number(word) > 0 && Number(word) < 60_000);
+
+const compare = async (commands: readonly Words[]): Promise<void> => {
+  const replica = new Replica();
+  replica.time = Date.now();
+  const run = (words: Words): unknown => replica.run(words[0]!, ...words.slice(1));
+  SETUP.forEach(run);
+  await Promise.all([['FLUSHALL'], ...SETUP].map((words) => redis.send(...words)));
+  const history = JSON.stringify(commands);
+  for (const words of commands) {
+    const ours = terminating(() => run(words));
+    if (hasNoReference(words)) return;
+    if (isError(ours) && STORE_LIMIT.test(ours)) continue;
+    expect(comparable(words, ours), history).toEqual(comparable(words, await redis.sendWithoutBlocking(...words)));
+    if (expiresSoon(words) || words[0] === 'SPOP') return;
+  }
+  const restored = new Replica();
+  restored.machine.restore([...replica.machine.snapshot()]);
+  expect(restored.digest, history).toBe(replica.digest);
+  const real = await Promise.all(READ_ALL.map((words) => redis.send(...words)));
+  const ours = READ_ALL.map((words) => comparable(words, restored.run(words[0]!, ...words.slice(1))));
+  expect(ours, history).toEqual(READ_ALL.map((words, i) => comparable(words, real[i])));
+};
+
+test('the templates cover the whole command table', () => {
+  const covered = new Set([...TEMPLATES.map((template) => template.split(' ')[0]), ...WITHOUT_NUMBERS]);
+  // The other commands of publish/subscribe take no numbers either.
+  const missing = [...STORE_COMMANDS.values()].filter(({ name, group }) => !covered.has(name) && group !== 'pubsub');
+  expect(missing.map(({ name }) => name)).toEqual([]);
+});
+
+test.each(TEMPLATES)('%s terminates with the reply and the effect that Redis has', async (template) => {
+  // The first command has the same key, so that the second also meets extreme values in the state.
+  const key = template.split(' ').find((word) => /^(s|n|h|l|z|x)(\||$)/.test(word));
+  const related = TEMPLATES.filter((other) => other === template || other.split(' ').includes(key?.[0] ?? ''));
+  const first = fc.oneof(...related.map(commandsLike));
+  const pairs = fc.sample(fc.tuple(first, commandsLike(template)), { seed: FIRST_SEED + TEMPLATES.indexOf(template), numRuns: ROUNDS });
+  for (const [i, pair] of pairs.entries()) await compare(pair.slice(i % 2));
+});
