@@ -5,7 +5,7 @@ import { threeNodes } from '../operator/nodes.js';
 import { ProcessCluster } from '../support/process-cluster.js';
 import { built } from '../support/program.js';
 import { startBrowser, visit } from './page.js';
-import { expectToFit, SIZES } from './sizes.js';
+import { expectToFitEverySize, PHONE } from './sizes.js';
 
 let browser: Browser;
 beforeAll(async () => {
@@ -103,11 +103,11 @@ test.each([
   await expect.poll(() => showing('this browser already shows it in five other tabs')).toBe(2);
 });
 
-test.each(SIZES)('on %s the user rewinds to a healthy state, and returns to the present', async (_, viewport) => {
+test('the user rewinds to a healthy state and returns to the present, and the page fits every screen', async () => {
   const { url, node: of, leader } = await threeNodes();
   const served = ['a', 'b', 'c'].find((id) => id !== leader()) as string;
   const other = ['a', 'b', 'c'].find((id) => id !== leader() && id !== served) as string;
-  const { page, problems } = await open(url(served), { viewport });
+  const { page, problems } = await open(url(served), { viewport: PHONE });
   await page.getByText('The cluster is healthy').waitFor();
   await of(other).stop();
   await node(page, other, /✗ no response/).waitFor();
@@ -120,6 +120,6 @@ test.each(SIZES)('on %s the user rewinds to a healthy state, and returns to the 
   const between = [served, other].sort().join(' and ');
   await page.getByRole('button', { name: `link between ${between}` }).press('Enter');
   await page.getByRole('region', { name: `between ${between}` }).waitFor();
-  await expectToFit(page);
+  await expectToFitEverySize(page);
   expect(problems).toEqual([]);
 });

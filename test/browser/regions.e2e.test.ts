@@ -1,17 +1,20 @@
 import { expect, test } from 'vitest';
 import { playground } from './page.js';
-import { expectToFit, SIZES } from './sizes.js';
+import { expectToFit, resize, SIZES } from './sizes.js';
 
 const open = playground();
 
-test.each(SIZES)('on %s the example is compared at once, and one sentence summarizes the result', async (_, viewport) => {
-  const { page, problems } = await open('regions.html', { viewport });
+test('the example is compared at once, and one sentence that is in view on every screen summarizes the result', async () => {
+  const { page, problems } = await open('regions.html');
   const result = page.getByText(/is fastest: a write takes \d+ ms on average/);
   await result.waitFor();
-  const { y, height } = (await result.boundingBox()) ?? { y: -1, height: 0 };
-  expect(y >= 0 && y + height <= viewport.height).toBe(true);
   await expect.poll(() => page.getByRole('list', { name: 'average write latency' }).getByRole('listitem').count()).toBe(5);
-  await expectToFit(page);
+  for (const [screen, viewport] of SIZES) {
+    await resize(page, viewport);
+    const { y, height } = (await result.boundingBox()) ?? { y: -1, height: 0 };
+    expect(y >= 0 && y + height <= viewport.height, screen).toBe(true);
+    await expectToFit(page);
+  }
   expect(problems).toEqual([]);
 });
 
