@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { closeSync, existsSync, fsyncSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { dataDirectoryOf, type KvConfig, type NodeConfig } from './config.js';
@@ -34,8 +34,15 @@ const writeMarker = (data: string, node: string, transport: BrokerlessTransport)
   try {
     mkdirSync(data, { recursive: true });
     writeFileSync(markerPath(data, node), `${transport}\n`, { flush: true });
+    // Sync the marker's name too, or a power failure could keep the node's new data directory and lose the marker.
+    const directory = openSync(data, 'r');
+    try {
+      fsyncSync(directory);
+    } finally {
+      closeSync(directory);
+    }
   } catch {
-    // Ignore the error, because the node's storage reports an unwritable disk itself.
+    // Ignore the error, because the node's storage reports an unwritable disk itself, and Windows cannot sync a directory.
   }
 };
 

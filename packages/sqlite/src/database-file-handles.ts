@@ -8,7 +8,7 @@ import type { IncomingFile } from './incoming-file.js';
 /** Promisified callback functions, because file handles from `node:fs/promises` cannot sync under Yarn Plug'n'Play. */
 const [openAsync, closeAsync, fsyncAsync, fdatasyncAsync] = [promisify(open), promisify(close), promisify(fsync), promisify(fdatasync)];
 
-const syncDirectory = async (path: string): Promise<void> => {
+export const syncDirectory = async (path: string): Promise<void> => {
   const file = await openAsync(path, 'r');
   try {
     await fsyncAsync(file);

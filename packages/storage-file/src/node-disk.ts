@@ -11,19 +11,35 @@ import { InodeGuard } from './inode-guard.js';
 import { NodeFile, PRIVATE_DIRECTORY_MODE, withPathInError } from './node-file.js';
 import { blockBytes } from './statfs-block-size.js';
 
-/** Opens a directory for syncing. Returns undefined on Windows, which cannot open directories and makes their entries durable by itself. */
+/** Opens a directory for syncing. Returns undefined on Windows, which cannot open directories; see `renameFile`. */
 const openDirectory = async (directory: string): Promise<FileHandle | undefined> =>
   process.platform === 'win32' ? undefined : open(directory, 'r');
 
 /** Syncs by file descriptor, because `handle.sync()` is not implemented under Yarn Plug'n'Play. */
-const sync = async (handle: FileHandle, directory: string): Promise<void> =>
+const sync = async (handle: FileHandle, path: string): Promise<void> =>
   promisify(fs.fsync)(handle.fd).catch((error: Error) => {
-    throw withPathInError(error, directory);
+    throw withPathInError(error, path);
   });
 
 const syncDirectory = async (directory: string): Promise<void> => {
   const handle = await openDirectory(directory);
   if (handle) await sync(handle, directory).finally(() => handle.close());
+};
+
+/**
+ * Renames a file. Windows cannot sync the directory afterwards, so there the file is synced under its new name, which commits the file
+ * system's journal. Otherwise the manifest could reach the disk before the name that it refers to.
+ */
+const renameFile = async (from: string, to: string): Promise<void> => {
+  if (process.platform !== 'win32') return rename(from, to);
+  // Open the file first, so that the caller can retry if the process is out of file descriptors.
+  const handle = await open(from, 'r+');
+  try {
+    await rename(from, to);
+    await sync(handle, to);
+  } finally {
+    await handle.close();
+  }
 };
 
 /**
@@ -145,8 +161,8 @@ export class NodeDisk implements Disk {
     return this.#guarded(async () => {
       const path = this.#path(to);
       const guard = this.#fileGuards.get(from);
-      if (guard === undefined) return rename(this.#path(from), path);
-      await guard.trackRename(path, () => rename(this.#path(from), path));
+      if (guard === undefined) return renameFile(this.#path(from), path);
+      await guard.trackRename(path, () => renameFile(this.#path(from), path));
       this.#fileGuards.delete(from);
       this.#fileGuards.set(to, guard);
     });

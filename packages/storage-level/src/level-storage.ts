@@ -151,10 +151,13 @@ export class LevelStorage implements Storage {
     const { directory, writeBufferBytes: writeBufferSize, logger } = this.#options;
     const lockedDirectory = await LockedDirectory.acquire(directory);
     try {
+      await lockedDirectory.discardUnfinishedDatabase();
       const db = databaseIn(directory, { writeBufferSize });
       await db.open();
       try {
         await lockedDirectory.lockManifest();
+        // LevelDB has just replaced `CURRENT` without syncing the directory. The new name must be durable before any data is written.
+        await lastValueFrom(lockedDirectory.disk.syncDirectory());
         const { generation, isOldFormat } = await identify(db, identity, directory);
         const segmentBytes = COMPACTION_HEADROOM_BYTES + 2 * writeBufferSize;
         const budget = new DiskSpaceBudget(

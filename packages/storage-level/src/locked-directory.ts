@@ -1,4 +1,4 @@
-import { readdir, readFile } from 'node:fs/promises';
+import { readdir, readFile, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { errorFrom } from '@synod/core';
 import { NodeDisk, type NodeFile } from '@synod/storage-file';
@@ -15,6 +15,9 @@ export const LOCK = 'owner.lock';
 
 /** Matches the file names that `@synod/storage-file` uses. */
 const FILE_STORAGE_NAMES = /^(IDENTITY|(segment|checkpoint)-\d+)$/;
+
+/** The contents of `CURRENT` while LevelDB creates a database. Its first `open` replaces this manifest before it completes. */
+const INITIAL_CURRENT = 'MANIFEST-000001\n';
 
 const isLog = (name: string): boolean => name.endsWith('.log');
 const isTable = (name: string): boolean => /\.(ldb|sst)$/.test(name);
@@ -42,6 +45,21 @@ export class LockedDirectory {
       await locked.release();
       throw error;
     }
+  }
+
+  /**
+   * Makes LevelDB start over if a crash interrupted its creation of the database. LevelDB does not sync its first manifest, so after a
+   * power failure it would reject that manifest as corrupt. Nothing is removed if any file may hold data.
+   */
+  async discardUnfinishedDatabase(): Promise<void> {
+    const pathOf = (name: string): string => join(this.disk.directory, name);
+    if ((await readFile(pathOf('CURRENT'), 'latin1').catch(() => '')) !== INITIAL_CURRENT) return;
+    const names = await readdir(this.disk.directory);
+    if (names.some(isTable) || names.includes('CONTENTS')) return;
+    const logs = names.filter(isLog);
+    for (const name of logs) if ((await stat(pathOf(name))).size > 0) return;
+    // Remove the logs first, because a log without `CURRENT` is refused.
+    for (const name of [...logs, 'CURRENT']) await rm(pathOf(name));
   }
 
   /** Locks LevelDB's current manifest. LevelDB starts a new manifest each time it is opened, and never in between. */

@@ -1,7 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import { closeSync, existsSync, fsyncSync, openSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { backupPieces } from '@synod/core';
 import { TransactionError } from '../call-types.js';
+import { syncDirectory } from '../database-file-handles.js';
 import { connect, sqliteVersion } from '../load-driver.js';
 import { sqliteError } from '../result-codes.js';
 import { quoteIdentifier } from '../sql-text.js';
@@ -49,12 +51,18 @@ export const exportFile = (backup: AsyncIterable<Uint8Array>, path: string, opti
       fsyncSync(file);
       refuseExisting(path);
       renameSync(partialPath, path);
+      await syncDirectory(dirname(path)).catch(ignoreUnsupportedSync);
       return exported;
     } finally {
       closeSync(file);
       rmSync(partialPath, { force: true });
     }
   });
+
+/** Ignores the errors of Windows and of file systems that cannot sync a directory, since nothing more can be done there. */
+const ignoreUnsupportedSync = (error: NodeJS.ErrnoException): void => {
+  if (!['EINVAL', 'ENOTSUP', 'EISDIR', 'EPERM', 'EACCES'].includes(String(error.code))) throw error;
+};
 
 const fileError = (name: 'CANTOPEN' | 'CORRUPT', message: string): Error => new TransactionError(`SQLITE_${name}`, message);
 
