@@ -1,0 +1,38 @@
+import type { Workload } from '../workload.js';
+import { backupWorkload, exportWorkload } from './backups.js';
+import {
+  encryptedStorageWorkload,
+  fileStorageWorkload,
+  killedStorageWorkload,
+  largeCheckpointWorkload,
+  unlockedDiskWorkload,
+} from './file-storage.js';
+import { levelStorageWorkload } from './level-storage.js';
+import { clusterWorkload, encryptedFiles, files, levelDb, listInMemory, listInSqlite, listOnDisk } from './nodes.js';
+import { sqliteSnapshotWorkload, sqliteStoreWorkload, walReaderWorkload, walResetWorkload } from './sqlite-store.js';
+import { transportMarkerWorkload } from './transport-marker.js';
+
+const workloads = {
+  'the file storage': fileStorageWorkload,
+  'the file storage after killed processes': killedStorageWorkload,
+  'the file storage with a large checkpoint': largeCheckpointWorkload,
+  'the encrypted file storage': encryptedStorageWorkload,
+  'a disk without its lock': unlockedDiskWorkload,
+  'the LevelDB storage': levelStorageWorkload,
+  'an SQLite database': sqliteStoreWorkload,
+  'an SQLite database that a snapshot replaces': sqliteSnapshotWorkload,
+  'an SQLite database whose WAL is reset': walResetWorkload,
+  'an SQLite database with a slow reader': walReaderWorkload,
+  'an exported SQLite file': exportWorkload,
+  'a folder of backups': backupWorkload,
+  'the transport marker of the store': transportMarkerWorkload,
+  'a node on files': clusterWorkload(['a'], files, listInMemory),
+  'a node on encrypted files': clusterWorkload(['a'], encryptedFiles, listInMemory),
+  'a node on LevelDB': clusterWorkload(['a'], levelDb, listInMemory),
+  'a node with SQLite': clusterWorkload(['a'], files, listInSqlite),
+  'a node whose state machine has a directory': clusterWorkload(['a'], files, listOnDisk),
+  'three nodes on files': clusterWorkload(['a', 'b', 'c'], files, listInMemory),
+};
+
+export type WorkloadName = keyof typeof workloads;
+export const WORKLOADS: Readonly<Record<WorkloadName, Workload>> = workloads;
