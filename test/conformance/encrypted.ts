@@ -2,14 +2,14 @@ import { randomBytes } from 'node:crypto';
 import type { StoragePlace, StorageUnderTest } from '@synod/core/testing';
 import { EncryptedStorage } from '@synod/encryption';
 
-/** The keys change each time that a storage is opened, as they may in years. */
+/** The current key changes each time that a storage is opened. */
 const keys = { old: randomBytes(32), present: randomBytes(32) };
 let opened = 0;
-const turning = () => ({ current: opened % 2 === 0 ? 'old' : 'present', keys });
+const rotatingKeys = () => ({ current: opened % 2 === 0 ? 'old' : 'present', keys });
 
 const wrapped = (place: StoragePlace, isDurable: boolean): StoragePlace => {
-  const create = (): EncryptedStorage => new EncryptedStorage(place.storage(), turning);
-  // If the data do not outlive the object, it is always the same.
+  const create = (): EncryptedStorage => new EncryptedStorage(place.storage(), rotatingKeys);
+  // A storage that is not durable keeps its data in the object, so that object is reused.
   const only = isDurable ? undefined : create();
   return {
     storage() {
@@ -24,7 +24,7 @@ const wrapped = (place: StoragePlace, isDurable: boolean): StoragePlace => {
   };
 };
 
-/** The same storages, encrypted. */
+/** Wraps each storage in an `EncryptedStorage`. */
 export const encryptedStorages = (storages: StorageUnderTest): StorageUnderTest => ({
   ...storages,
   name: `${storages.name}, encrypted`,

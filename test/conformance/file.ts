@@ -22,26 +22,26 @@ import { bytesIn } from '../support/directory-size.js';
 
 const WRITING = ['create', 'rename', 'remove', 'syncDirectory', 'write', 'sync', 'writeDurably', 'truncate'];
 
-/** Lets operations of a disk through, holds them up, or fails them. */
+/** Forwards, pauses or fails the operations of a disk. */
 class Gate {
   readonly #open$ = new BehaviorSubject(true);
   readonly #inFlight$ = new BehaviorSubject(0);
   failing = false;
 
-  /** `target`, whose methods that return something to wait for go through this gate. */
+  /** Returns a proxy of `target` whose asynchronous methods go through this gate. */
   guard<T extends Disk | DiskFile>(target: T): T {
     return new Proxy(target, {
       get: (_, name) => {
         const value: unknown = Reflect.get(target, name);
         if (typeof value !== 'function') return value;
-        // What is answered at once cannot wait.
+        // A synchronous method cannot be paused.
         if (name === 'readNow') return value.bind(target);
         return (...given: unknown[]) => this.#pass(given[1] === 'create' ? 'create' : String(name), () => value.apply(target, given));
       },
     });
   }
 
-  /** Does `work` while no operation is under way. */
+  /** Runs `work` while no operation is in flight. */
   async quiet<T>(work: () => Promise<T>): Promise<T> {
     this.#open$.next(false);
     await firstValueFrom(this.#inFlight$.pipe(filter((count) => count === 0)));
@@ -70,7 +70,7 @@ class Gate {
   }
 }
 
-/** A directory of its own. What a crash leaves there is what a process that is killed between two operations of its disk leaves. */
+/** A temporary directory. A crash leaves the files as a process that is killed between two disk operations would. */
 class Directory implements StoragePlace {
   readonly #gate = new Gate();
 
@@ -86,7 +86,7 @@ class Directory implements StoragePlace {
 
   async crashes(): Promise<readonly StoragePlace[]> {
     const copy = await Directory.make();
-    // What was begun and given up may still be under way below.
+    // An abandoned operation may still be running in the thread pool.
     await this.#gate.quiet(async () => copyDirectory(this.path, copy.path));
     return [copy];
   }

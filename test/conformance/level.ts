@@ -9,7 +9,7 @@ import { defer, type ObservableInput, tap } from 'rxjs';
 import { copyDirectory } from '../support/copy-directory.js';
 import { bytesIn } from '../support/directory-size.js';
 
-/** Directories whose databases take no write any more. */
+/** The directories in which every write fails. */
 const broken = new Set<string>();
 
 for (const operation of ['_batch', '_put', '_clear'] as const) {
@@ -21,13 +21,10 @@ for (const operation of ['_batch', '_put', '_clear'] as const) {
   };
 }
 
-/**
- * A directory of its own. A crash leaves it as it is, or with LevelDB's newest log cut: what is in there beyond its length when
- * something was last acknowledged may be lost.
- */
+/** A temporary directory. A crash leaves it intact, or truncates the newest log of LevelDB somewhere after its last acknowledged write. */
 class Directory implements StoragePlace {
   readonly path = join(mkdtempSync(join(tmpdir(), 'synod-conformance-')), 'a');
-  /** By log: its length when something was last acknowledged while it was the newest. */
+  /** The length of each log at its last acknowledged write. */
   readonly #acknowledged = new Map<string, number>();
 
   storage(): Storage {
@@ -45,7 +42,7 @@ class Directory implements StoragePlace {
   async crashes(): Promise<readonly StoragePlace[]> {
     const whole = new Directory();
     if (!existsSync(this.path)) return [whole];
-    // Nothing is acknowledged in the midst of this: it is done at once.
+    // The copy is synchronous, so nothing is acknowledged during it.
     copyDirectory(this.path, whole.path);
     const log = newestLog(whole.path);
     if (log === undefined) return [whole];
@@ -87,12 +84,12 @@ class Directory implements StoragePlace {
         this.#acknowledged.set(log, found.size);
         return;
       }
-      // LevelDB's own thread has begun the next log and removed this one.
+      // The background thread of LevelDB has started the next log and removed this one.
     }
   }
 }
 
-/** LevelDB numbers its files. */
+/** Returns the log with the highest file number. */
 const newestLog = (directory: string): string | undefined =>
   readdirSync(directory)
     .filter((name) => name.endsWith('.log'))

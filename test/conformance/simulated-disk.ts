@@ -15,17 +15,14 @@ const instant: DiskLatency = { read: NONE, write: NONE, sync: NONE, name: NONE }
 
 const WRITING: readonly DiskOperation[] = ['create', 'rename', 'remove', 'syncDirectory', 'write', 'sync', 'writeDurably', 'truncate'];
 
-/** Power cuts that are tried at every moment, besides one kill. */
+/** The number of power failures that are tried at each crash point, in addition to one kill. */
 const POWER_CUTS = 3;
 
-/**
- * A simulated disk in virtual time of its own. Every ms one event happens, so that the suite sees every moment between two; what a
- * crash left is a disk that is done within the call.
- */
+/** A simulated disk with its own virtual time. It performs one event per real millisecond, so that the suite can crash between any two. */
 class SimulatedPlace implements StoragePlace {
   readonly #scheduler = new VirtualScheduler();
   readonly #clock: ReturnType<typeof setInterval>;
-  #mend = (): void => {};
+  #removeFault = (): void => {};
 
   constructor(
     readonly disk: SimulatedDisk,
@@ -35,8 +32,8 @@ class SimulatedPlace implements StoragePlace {
   }
 
   storage(): FileStorage {
-    const life = this.#scheduler.child();
-    return new FileStorage(this.disk.mount(life), { segmentBytes: 4_096, markDelay: 5, scheduler: life });
+    const scheduler = this.#scheduler.child();
+    return new FileStorage(this.disk.mount(scheduler), { segmentBytes: 4_096, markDelay: 5, scheduler });
   }
 
   async crashes(): Promise<readonly StoragePlace[]> {
@@ -54,11 +51,11 @@ class SimulatedPlace implements StoragePlace {
   }
 
   fail(): void {
-    this.#mend = this.disk.impair((operation) => (WRITING.includes(operation) ? new Error('EIO: the disk is broken') : undefined));
+    this.#removeFault = this.disk.impair((operation) => (WRITING.includes(operation) ? new Error('EIO: the disk is broken') : undefined));
   }
 
   mend(): void {
-    this.#mend();
+    this.#removeFault();
   }
 
   async close(): Promise<void> {

@@ -4,7 +4,7 @@ import { describe, expect, it, test } from 'vitest';
 import { deferredMachine } from '../../packages/core/src/replication/lazily-opened-machine.js';
 import { type Bug, MachineDisk, MachineOnDisk } from '../simulator/src/machine-on-disk.js';
 
-/** Each command adds an item, and is told how many there were. */
+/** Each command adds an item, and returns its index. */
 class List implements StateMachine<string, number, 'all', readonly string[]> {
   #items: string[] = [];
 

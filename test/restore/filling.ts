@@ -1,4 +1,4 @@
-/** Stores list after list, in a heap that is soon full of them, until it is refused. */
+/** A program that stores arrays until its small heap is nearly full and a command is refused. */
 export const FILLING = `
 import { colocated, group, MemoryNetwork, memoryStorage, memoryTransport, multiPaxos, startNode, stateMachine } from '@synod/core';
 const lists = [];
@@ -14,12 +14,12 @@ const client = node.of(list);
 const options = { deadline: 60_000 };
 const add = () => client.submit(50_000, options);
 try {
-  // As from sockets: with turns of the event loop between.
+  // Yield to the event loop between commands, as a network client would.
   for (;;) await add().then(() => new Promise(setImmediate));
 } catch (error) {
   console.log(error.code);
 }
-console.log((await client.query('length', options)) > 50 ? 'reads go on' : 'it was refused too early');
+console.log((await client.query('length', options)) > 50 ? 'reads continue' : 'it was refused too early');
 await client.submit(0, options);
 while (await add().then(() => false, () => true)) await client.query('length', options);
 console.log('there is room again');

@@ -1,14 +1,14 @@
 import type { Disk, DiskFile } from '@synod/core/storage';
 import { defer, NEVER, Observable, of, throwError } from 'rxjs';
 
-/** Bytes that one read finds memory for. Nothing here is as long: whoever asks for more believed a damaged length. */
-const MOST_READ = 64 << 20;
+/** No file in these tests is this large, so a longer read means that the storage trusted a corrupt length. */
+const MAX_READ_BYTES = 64 << 20;
 
-/** Decides, for one thing that was not synced, whether it survives the crash. */
+/** Decides whether one unsynced change survives a crash. */
 export type Survives = () => boolean;
 
 class Inode {
-  /** What a crash leaves for sure. */
+  /** The contents that survive any crash. */
   durable = new Uint8Array(0);
   current = new Uint8Array(0);
   /** Sectors that were written since the last sync. */
@@ -31,7 +31,7 @@ class Inode {
     this.dirty.clear();
   }
 
-  /** Of `length` bytes from `position`, and no others: as little as any platform does. */
+  /** Syncs only the sectors of this range, which is the weakest guarantee of any platform. */
   syncRange(position: number, length: number, sector: number): void {
     const grown = new Uint8Array(this.current.length);
     grown.set(this.durable);
@@ -61,8 +61,8 @@ const failed = (code: string, operation: string): Error => Object.assign(new Err
 type NameChange = (names: Map<string, Inode>) => void;
 
 /**
- * A disk in memory that keeps what was synced apart from what was not. It can stop at any operation, as a power cut does, or fail;
- * then `afterCrash` is the disk that a restarted machine finds. Its operations complete synchronously unless they are held.
+ * An in-memory disk that separates synced from unsynced data. Any operation can fail, or be interrupted by a power failure. Operations
+ * complete synchronously unless they are held.
  */
 export class MemoryDisk implements Disk {
   names = new Map<string, Inode>();
@@ -72,9 +72,9 @@ export class MemoryDisk implements Disk {
   #held: (() => void)[] | undefined;
 
   operations = 0;
-  /** The operation, counted from 1, in the midst of which the power goes. */
+  /** The operation, counted from 1, during which the power fails. */
   crashAt = Number.POSITIVE_INFINITY;
-  /** Operations that fail, by name, as `writeDurably segment-0000000001`; with the code that is returned, or with EIO. */
+  /** Selects the operations that fail, such as `writeDurably segment-0000000001`. Returns an error code, or true for EIO. */
   fails: (operation: string) => boolean | string = () => false;
   readonly history: string[] = [];
 
@@ -84,7 +84,7 @@ export class MemoryDisk implements Disk {
     return this.operations >= this.crashAt;
   }
 
-  /** What is found after a power cut. */
+  /** Returns the disk after a power failure. */
   afterCrash(survives: Survives): MemoryDisk {
     const disk = new MemoryDisk(this.sector);
     const images = new Map<Inode, Inode>();
@@ -98,7 +98,7 @@ export class MemoryDisk implements Disk {
     return disk;
   }
 
-  /** What is found after the process died and the machine did not. */
+  /** Returns the disk after the process was killed, with its page cache intact. */
   afterKill(): MemoryDisk {
     const disk = new MemoryDisk(this.sector);
     disk.names = this.names;
@@ -113,7 +113,7 @@ export class MemoryDisk implements Disk {
     return inode.current;
   }
 
-  /** Puts `bytes` there, as if they had always been. */
+  /** Creates or replaces a file durably. */
   put(name: string, bytes: Uint8Array): void {
     const inode = new Inode();
     inode.current = bytes.slice();
@@ -136,17 +136,17 @@ export class MemoryDisk implements Disk {
     return this.#held?.length ?? 0;
   }
 
-  /** Lets the oldest held operation happen. */
+  /** Performs the oldest held operation. */
   release(): void {
     this.#held?.shift()?.();
   }
 
-  /** Lets the youngest held operation happen before the others. */
+  /** Moves the newest held operation to the front. */
   swap(): void {
     this.#held?.unshift(this.#held.pop() as () => void);
   }
 
-  /** Lets all of them happen, and those that follow. */
+  /** Performs all held operations, and stops holding new ones. */
   releaseAll(): void {
     const held = this.#held ?? [];
     this.#held = undefined;
@@ -215,7 +215,7 @@ export class MemoryDisk implements Disk {
         return inode.current.length;
       },
       read: (position, length) =>
-        length > MOST_READ
+        length > MAX_READ_BYTES
           ? throwError(() => failed('ENOMEM', `read ${name}`))
           : this.#do(`read ${name}`, () => inode.current.slice(position, position + length)),
       write: (position, bytes) => this.#do(`write ${name}`, () => inode.write(position, bytes, this.sector)),
@@ -240,7 +240,7 @@ export class MemoryDisk implements Disk {
     return this.#do(operation, () => {}, sync);
   }
 
-  /** `effect` may be found after a crash in the midst of the operation; `sync` only happens if it completes. */
+  /** `effect` may survive a crash during the operation. `sync` runs only if the operation completes. */
   #do<T>(operation: string, effect: () => T, sync: () => void = () => {}): Observable<T> {
     return defer(() => {
       if (this.crashed) return NEVER;

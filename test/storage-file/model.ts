@@ -1,7 +1,7 @@
 import type { Recovered } from '@synod/core/storage';
 import { expect } from 'vitest';
 
-/** Knows what was handed over to a storage, and what was acknowledged. */
+/** A reference model of the writes that a storage received and acknowledged. */
 export class Model {
   readonly appended: { readonly role: string; readonly content: string }[] = [];
   acknowledged = 0;
@@ -23,7 +23,7 @@ export class Model {
       expect([...(found?.records ?? [])].map((bytes) => Buffer.from(bytes).toString())).toEqual(expected);
       made.splice(0, made.length, ...(made[used] ? [{ ...made[used], acknowledged: true }] : []));
     }
-    // What was found is there for good.
+    // Recovered records count as acknowledged from now on.
     this.appended.length = position;
     this.acknowledged = position;
   }

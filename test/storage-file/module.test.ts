@@ -11,7 +11,7 @@ import { expect, test } from 'vitest';
 import { MemoryDisk } from './memory-disk.js';
 import { IDENTITY, now, segment } from './support.js';
 
-// The tests depend on no container of their own; this is the one that the package uses.
+// The tests have no dependency on Inversify, so they use the copy of the package.
 const { Container } = createRequire(new URL('../../packages/storage-file/package.json', import.meta.url))('inversify') as {
   Container: new () => {
     load(part: unknown): void;
@@ -20,7 +20,7 @@ const { Container } = createRequire(new URL('../../packages/storage-file/package
   };
 };
 
-test('fileStorage binds one storage over a directory, as a part of a deployment', async () => {
+test('fileStorage binds one storage, which creates its files in the directory', async () => {
   const parent = mkdtempSync(join(tmpdir(), 'synod-'));
   const directory = join(parent, 'a');
   const container = new Container();

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 
-/** Packages with a native part: an error in a new release of one ends the process of whoever installs ours. */
+/** Packages with a native addon. A faulty release of one could crash the process of a user. */
 const NATIVE = ['fs-native-extensions', 'classic-level'];
 
-test.each(['storage-file', 'storage-level'])('%s names one exact version of what has a native part', (name) => {
+test.each(['storage-file', 'storage-level'])('%s pins the versions of its native addons', (name) => {
   const { dependencies } = JSON.parse(readFileSync(new URL(`../../packages/${name}/package.json`, import.meta.url), 'utf8')) as {
     dependencies: Record<string, string>;
   };

@@ -8,7 +8,7 @@ export { checkpointOf, contents, IDENTITY, pieces, record } from '../support/sto
 
 export const SEGMENT_BYTES = 1024;
 
-/** What `IDENTITY` holds in data of another format. */
+/** Returns the contents of `IDENTITY` for a storage format. */
 export const identityOfFormat = (format: number): Uint8Array => {
   const lines = `synod storage, format ${format}\n{"cluster":"shop","node":"a","generation":"first"}\n`;
   return utf8.encode(`${lines}crc32 ${crc32(utf8.encode(lines)).toString(16).padStart(8, '0')}\n`);
@@ -18,14 +18,14 @@ export const segment = (number: number): string => `segment-${String(number).pad
 
 const utf8 = new TextEncoder();
 
-/** What became of something that was subscribed to. */
+/** The current state of a subscription. */
 export interface Outcome<T> {
   value?: T;
   state: 'running' | 'done' | 'failed';
   error?: Error & { code?: string };
 }
 
-/** Subscribes, and tells what became of it so far. */
+/** Subscribes, and returns an outcome that is updated as the source emits. */
 export const follow = <T>(input: ObservableInput<T>): Outcome<T> => {
   const outcome: Outcome<T> = { state: 'running' };
   from(input).subscribe({
@@ -43,7 +43,7 @@ export const follow = <T>(input: ObservableInput<T>): Outcome<T> => {
   return outcome;
 };
 
-/** The result of something that completes at once. */
+/** Returns the result of a source that completes synchronously. */
 export const now = <T>(input: ObservableInput<T>): T => {
   const { state, value, error } = follow(input);
   if (state === 'failed') throw error;
@@ -51,14 +51,14 @@ export const now = <T>(input: ObservableInput<T>): T => {
   return value as T;
 };
 
-/** The error of something that fails at once. */
+/** Returns the error of a source that fails synchronously. */
 export const failure = (input: ObservableInput<unknown>): Error & { code?: string } => {
   const { state, error } = follow(input);
   if (state !== 'failed' || !error) throw new Error(`it did not fail, it is ${state}`);
   return error;
 };
 
-/** A storage in virtual time, and what it logged. */
+/** Returns a storage in virtual time, with its log messages. */
 export const storageOn = (disk: Disk, options: FileStorageOptions = {}) => {
   const scheduler = new VirtualTimeScheduler();
   const warnings: { message: string; details: Record<string, unknown> }[] = [];
@@ -77,13 +77,13 @@ export const storageOn = (disk: Disk, options: FileStorageOptions = {}) => {
     errors,
     open: (identity = IDENTITY): Recovered => now(storage.open(identity)),
     append: (...contents: string[]): void => void now(storage.append(contents.map((content) => record(content)))),
-    /** Lets virtual time pass until nothing is planned. */
+    /** Advances virtual time until no timer is pending. */
     idle: (): void => scheduler.flush(),
   };
 };
 
-/** A small repeatable source of chance. */
-export const chance = (seed: number): (() => number) => {
+/** Returns a xorshift generator of numbers from 0 to 1. */
+export const seededRandom = (seed: number): (() => number) => {
   let state = (seed * 2654435761 + 1) >>> 0;
   return () => {
     state ^= state << 13;

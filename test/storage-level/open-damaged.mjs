@@ -1,4 +1,4 @@
-// Started by damage.long.test.ts: opens copies of a database with one wrong byte each, and tells what became of them.
+// Opens copies of a database with one corrupt byte each, and sends each outcome to the parent process.
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { LevelStorage } from '../../packages/storage-level/dist/index.js';

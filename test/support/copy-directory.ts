@@ -12,8 +12,8 @@ const listing = (directory: string): string =>
     .join();
 
 /**
- * Copies the data of a storage as they are at one moment, though a thread may be at work on them: again, until nothing moved
- * meanwhile. Without `LOCK`: to close a descriptor of LevelDB's file of that name would give up this process's lock.
+ * Copies a directory consistently while another thread may change it, by repeating the copy until nothing changed during it. Skips
+ * `LOCK`, because closing a descriptor of that file would release the lock of LevelDB.
  */
 export const copyDirectory = (from: string, to: string): void => {
   for (;;) {
@@ -22,7 +22,7 @@ export const copyDirectory = (from: string, to: string): void => {
       cpSync(from, to, { recursive: true, filter: (path) => basename(path) !== 'LOCK' });
       if (listing(from) === before) return;
     } catch (error) {
-      // A file was removed in the midst of it.
+      // A file was removed during the copy.
       if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
     }
     rmSync(to, { recursive: true, force: true });

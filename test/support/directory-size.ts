@@ -3,7 +3,7 @@ import { join } from 'node:path';
 
 /** The bytes of all files in a directory. */
 export const bytesIn = async (directory: string): Promise<number> => {
-  // A file that goes meanwhile takes no space.
+  // A file that is removed in the meantime takes no space.
   const sizeOf = (name: string): Promise<number> =>
     stat(join(directory, name)).then(
       ({ size }) => size,

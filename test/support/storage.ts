@@ -13,7 +13,7 @@ export const append = (storage: Storage, ...contents: string[]): Promise<unknown
 
 export const pieces = (...texts: string[]): Uint8Array[] => texts.map((text) => Buffer.from(text));
 
-/** What a role gets back, as text. */
+/** Returns the recovered records of a role as strings. */
 export const contents = (recovered: Recovered, role = ACCEPTOR): string[] =>
   [...(recovered.roles.get(role)?.records ?? [])].map((bytes) => Buffer.from(bytes).toString());
 

@@ -7,27 +7,27 @@ export interface Checkpoint {
   readonly pieces: readonly Uint8Array[];
 }
 
-/** What is durable. Never changed, only replaced. */
+/** The durable data. It is immutable, and is replaced as a whole. */
 export interface Data {
   readonly identity: StorageIdentity | undefined;
-  /** All records ever, by position; what a checkpoint covers is skipped by readers. */
+  /** All records by position. Readers skip the records that a checkpoint covers. */
   readonly log: readonly LogRecord[];
   readonly checkpoints: ReadonlyMap<string, Checkpoint>;
 }
 
 const EMPTY: Data = { identity: undefined, log: [], checkpoints: new Map() };
 
-/** The next turn of the event loop, in which a crash may come. */
+/** Waits for the next turn of the event loop, during which a crash may happen. */
 const moment = (): Promise<void> => new Promise((done) => setTimeout(done, 0));
 
 export const sizeOf = ({ pieces }: Checkpoint): number => pieces.reduce((sum, { length }) => sum + length, 0);
 
 const covered = ({ checkpoints }: Data, role: string): number => checkpoints.get(role)?.covers ?? 0;
 
-/** A durable storage in memory, in the fewest words: data are replaced as a whole, and a crash leaves the older or the newer. */
+/** A minimal durable storage in memory. A crash leaves either the old or the new data. */
 export class ReferencePlace implements StoragePlace {
   data: Data;
-  /** What a crash may leave instead, of an operation that is under way. */
+  /** The other states that a crash may leave while an operation is in flight. */
   readonly underWay = new Set<() => readonly Data[]>();
   locked = false;
   failing = false;
@@ -64,7 +64,7 @@ export class ReferencePlace implements StoragePlace {
 
   async close(): Promise<void> {}
 
-  /** Does `work` while a crash may leave `parts` too. */
+  /** Runs `work`, during which a crash may also leave one of `parts`. */
   async while<T>(parts: () => readonly Data[], work: () => Promise<T>): Promise<T> {
     this.underWay.add(parts);
     try {
@@ -146,7 +146,7 @@ export class ReferenceStorage implements Storage {
     if (this.place.failing) throw new StorageError('STORAGE_FAILED', 'the disk is broken');
   }
 
-  /** What of a batch a crash may leave. */
+  /** Returns the parts of a batch that a crash may leave. */
   protected parts(records: readonly LogRecord[]): readonly LogRecord[][] {
     return [records.slice(0, Math.ceil(records.length / 2)), [...records]];
   }
@@ -175,7 +175,7 @@ export class ReferenceStorage implements Storage {
     return { ...data, log: [...data.log, ...records] };
   }
 
-  /** What closing waits for. The first error is that of every later call. */
+  /** Runs work that `close` waits for. After the first error, every call fails with it. */
   protected busy(work: () => Promise<void>): Promise<void> {
     const doing = work().catch((error: Error) => {
       this.failed(error);

@@ -1,17 +1,17 @@
 import type { LogRecord, Recovered, StorageIdentity } from '@synod/core/storage';
 import { type Data, type ReferencePlace, ReferenceStorage } from './reference-storage.js';
 
-/** Bugs, each with the cases of the conformance suite that find it out. */
+/** Planted bugs, each with the conformance cases that detect it. */
 export const storageBugs: readonly [bug: string, Storage: new (place: ReferencePlace) => ReferenceStorage, cases: readonly string[]][] = [
   [
-    'says of itself what it is not',
+    'misreports its capabilities',
     class extends ReferenceStorage {
       override readonly capabilities = { durable: false };
     },
     ['reports the capabilities that its subject declares'],
   ],
   [
-    'takes itself for new as long as it is empty',
+    'takes a new generation while it is empty',
     class extends ReferenceStorage {
       override async open(identity: StorageIdentity): Promise<Recovered> {
         const recovered = await super.open(identity);
@@ -21,7 +21,7 @@ export const storageBugs: readonly [bug: string, Storage: new (place: ReferenceP
     ['keeps the generation that it was given first', 'can be opened again when a crash interrupted its opening, first or later'],
   ],
   [
-    'forgets what was appended last when it is closed',
+    'loses an append that is in flight at close',
     class extends ReferenceStorage {
       #writing = false;
       #forgets = false;
@@ -40,7 +40,7 @@ export const storageBugs: readonly [bug: string, Storage: new (place: ReferenceP
     ['keeps acknowledged records when it is closed during an append'],
   ],
   [
-    'mixes up roles whose names differ in case alone',
+    'confuses roles whose names differ only in case',
     class extends ReferenceStorage {
       override append(records: readonly LogRecord[]): Promise<void> {
         return super.append(records.map(({ role, bytes }) => ({ role: role.toLowerCase(), bytes })));
@@ -49,7 +49,7 @@ export const storageBugs: readonly [bug: string, Storage: new (place: ReferenceP
     ['keeps roles separate, regardless of their names'],
   ],
   [
-    'turns the order of two records round',
+    'reorders records',
     class extends ReferenceStorage {
       override append(records: readonly LogRecord[]): Promise<void> {
         return super.append(records.length === 5 ? records.toReversed() : records);
@@ -58,7 +58,7 @@ export const storageBugs: readonly [bug: string, Storage: new (place: ReferenceP
     ['recovers the records of every role in append order'],
   ],
   [
-    'loses count of its positions',
+    'reports a wrong position',
     class extends ReferenceStorage {
       protected override recovered(data: Data, identity: StorageIdentity): Recovered {
         const recovered = super.recovered(data, identity);
@@ -80,7 +80,7 @@ export const storageBugs: readonly [bug: string, Storage: new (place: ReferenceP
     ['accepts an empty batch, which has no position'],
   ],
   [
-    'loses the last byte of a record of 64 KiB',
+    'loses a byte of a 64 KiB record',
     class extends ReferenceStorage {
       override append(records: readonly LogRecord[]): Promise<void> {
         return super.append(records.map(({ role, bytes }) => ({ role, bytes: bytes.length === 65_536 ? bytes.subarray(1) : bytes })));
@@ -89,7 +89,7 @@ export const storageBugs: readonly [bug: string, Storage: new (place: ReferenceP
     ['keeps records of one byte up to 1 MiB unchanged, regardless of their contents'],
   ],
   [
-    'loses what does not fit into a batch',
+    'truncates a large batch',
     class extends ReferenceStorage {
       override append(records: readonly LogRecord[]): Promise<void> {
         return super.append(records.slice(0, 499));
@@ -107,7 +107,7 @@ export const storageBugs: readonly [bug: string, Storage: new (place: ReferenceP
     ['replaces the records that a checkpoint covers, and no others'],
   ],
   [
-    'joins the pieces of a checkpoint',
+    'joins the chunks of a checkpoint',
     class extends ReferenceStorage {
       protected override async pull(state: Iterable<Uint8Array>): Promise<readonly Uint8Array[]> {
         const pieces = await super.pull(state);
@@ -117,7 +117,7 @@ export const storageBugs: readonly [bug: string, Storage: new (place: ReferenceP
     ['returns a checkpoint in the chunks in which it was written'],
   ],
   [
-    'takes a checkpoint of no pieces for none',
+    'ignores a checkpoint without chunks',
     class extends ReferenceStorage {
       protected override async replace(...[role, checkpoint]: Parameters<ReferenceStorage['replace']>): Promise<void> {
         if (checkpoint.pieces.length > 0) await super.replace(role, checkpoint);
@@ -126,7 +126,7 @@ export const storageBugs: readonly [bug: string, Storage: new (place: ReferenceP
     ['accepts a checkpoint without chunks'],
   ],
   [
-    'lets a checkpoint take what was appended beside it',
+    'lets a checkpoint cover concurrent appends',
     class extends ReferenceStorage {
       override async checkpoint(role: string, covers: number, state: Iterable<Uint8Array>): Promise<void> {
         const before = this.place.data.log.length;
@@ -138,7 +138,7 @@ export const storageBugs: readonly [bug: string, Storage: new (place: ReferenceP
     ['appends while a checkpoint is being written, and writes checkpoints of two roles concurrently'],
   ],
   [
-    'goes on after a checkpoint whose state could not be had',
+    'continues after the state of a checkpoint threw',
     class extends ReferenceStorage {
       protected override failed(error: Error): void {
         if (error.message !== 'no state') super.failed(error);
@@ -147,7 +147,7 @@ export const storageBugs: readonly [bug: string, Storage: new (place: ReferenceP
     ['keeps the older checkpoint when reading the state of the next fails, and acknowledges nothing more'],
   ],
   [
-    'takes records before it is open',
+    'accepts records before it is open',
     class extends ReferenceStorage {
       #opened = false;
       override open(identity: StorageIdentity): Promise<Recovered> {
@@ -186,7 +186,7 @@ export const storageBugs: readonly [bug: string, Storage: new (place: ReferenceP
     ['refuses to open the data of another node or cluster, and leaves it unchanged'],
   ],
   [
-    'goes on after an error of append, once the disk works again',
+    'continues after a failed append once the disk works again',
     class extends ReferenceStorage {
       protected override async write(records: readonly LogRecord[]): Promise<void> {
         const { failing } = this.place;
@@ -217,7 +217,7 @@ export const storageBugs: readonly [bug: string, Storage: new (place: ReferenceP
     ['acknowledges nothing more after a write that failed, though the disk works again'],
   ],
   [
-    'acknowledges before it is durable',
+    'acknowledges a write before it is durable',
     class extends ReferenceStorage {
       #written: Promise<void> = Promise.resolve();
       protected override async write(records: readonly LogRecord[]): Promise<void> {
@@ -239,7 +239,7 @@ export const storageBugs: readonly [bug: string, Storage: new (place: ReferenceP
     ],
   ],
   [
-    'may find the back of a batch that was cut',
+    'recovers the end of a torn batch without its start',
     class extends ReferenceStorage {
       protected override parts(records: readonly LogRecord[]): readonly LogRecord[][] {
         return records.length > 2 ? [records.slice(1)] : super.parts(records);
@@ -248,7 +248,7 @@ export const storageBugs: readonly [bug: string, Storage: new (place: ReferenceP
     ['recovers all, a prefix or none of a batch that a crash interrupted'],
   ],
   [
-    'gives the older checkpoint up before the newer is durable',
+    'deletes the old checkpoint before the new one is durable',
     class extends ReferenceStorage {
       protected override async replace(...[role, checkpoint]: Parameters<ReferenceStorage['replace']>): Promise<void> {
         const { data } = this.place;
@@ -261,7 +261,7 @@ export const storageBugs: readonly [bug: string, Storage: new (place: ReferenceP
     ['recovers the older checkpoint, and the records above it, when a crash interrupts the next'],
   ],
   [
-    'refuses what an interrupted first opening left',
+    'refuses the files that an interrupted first open left',
     class extends ReferenceStorage {
       protected override create(identity: StorageIdentity): Promise<StorageIdentity> {
         const half = { ...this.place.data, identity: { ...identity, node: '' } };

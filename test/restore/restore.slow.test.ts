@@ -1,0 +1,251 @@
+import { cpSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import {
+  decorate,
+  group,
+  MemoryNetwork,
+  memoryTransport,
+  multiPaxos,
+  type ProtocolPart,
+  type ReplicatesStateMachine,
+  type Restored,
+  type RunningNode,
+  readData,
+  restoreNode,
+  startNode,
+} from '@synod/core';
+import type { DataCopy } from '@synod/core/storage';
+import { fastPaxos } from '@synod/fast-paxos';
+import { fileCopy, fileStorage } from '@synod/storage-file';
+import { levelCopy, levelStorage } from '@synod/storage-level';
+import { filter, firstValueFrom } from 'rxjs';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { cluster, counter } from '../support/counters.js';
+import { directory } from '../support/machine.js';
+
+const NODES = ['a', 'b', 'c'] as const;
+
+interface Kind {
+  readonly storage: (place: { readonly directory: string }) => ReturnType<typeof fileStorage>;
+  readonly copy: (place: { readonly directory: string }) => DataCopy;
+}
+const file: Kind = { storage: (place) => fileStorage({ ...place, segmentBytes: 1 << 16 }), copy: fileCopy };
+const level: Kind = { storage: levelStorage, copy: levelCopy };
+
+/** Snapshots are frequent, so a copy has some commands only as votes, and others only in its snapshot. */
+const LOG = { snapshot: { slots: 8 }, tail: 2 };
+
+/** The nodes of one cluster, each with its own data directory on a real disk. */
+class Machines {
+  readonly #network = new MemoryNetwork();
+  readonly running = new Map<string, RunningNode>();
+
+  constructor(
+    readonly name: string,
+    readonly place: string,
+    private readonly kind: Kind,
+    readonly counters = countersBy(multiPaxos(LOG)),
+  ) {
+    onTestFinished(async () => {
+      for (const node of this.running.values()) await node.stop();
+    });
+  }
+
+  async start(...nodes: readonly string[]): Promise<void> {
+    await Promise.all(nodes.map((node) => this.startWith(node)));
+  }
+
+  async startWith(self: string, ...parts: readonly ReturnType<typeof decorate>[]): Promise<void> {
+    const storage = this.kind.storage({ directory: join(this.place, self) });
+    const options = { self, cluster, name: this.name };
+    this.running.set(self, await startNode(options, memoryTransport(this.#network), storage, this.counters, ...parts));
+  }
+
+  async stop(...nodes: readonly string[]): Promise<void> {
+    for (const node of nodes) await this.running.get(node)?.stop();
+    for (const node of nodes) this.running.delete(node);
+  }
+
+  async add(node: string, times: number): Promise<void> {
+    for (let i = 0; i < times; i++) await this.client(node).submit({ add: 1 }, { deadline: 30_000 });
+  }
+
+  total(node: string): Promise<number> {
+    return this.client(node).query('total', { deadline: 30_000 });
+  }
+
+  client(node: string) {
+    return (this.running.get(node) as RunningNode).of(this.counters);
+  }
+}
+
+const countersBy = (protocol: ProtocolPart<ReplicatesStateMachine>) => group('counters', protocol, counter);
+
+/** An acceptor that joins the cluster but receives no ballots. */
+const neverVotes = decorate('acceptor', (actor) => (mailbox$, context) => {
+  const ignored = ['prepare', 'accept', 'heartbeat', 'probe', 'any', 'fastPropose'];
+  return actor(mailbox$.pipe(filter(({ message }) => !ignored.includes(message.kind))), context);
+});
+
+/** Stops, copies and restarts each node in turn, while the others keep serving. */
+const copiedOneByOne = async (machines: Machines): Promise<string[]> => {
+  await machines.start(...NODES);
+  await machines.add('a', 20);
+  const copies: string[] = [];
+  for (const [i, node] of NODES.entries()) {
+    await machines.stop(node);
+    const copy = join(machines.place, `copy-${node}`);
+    cpSync(join(machines.place, node), copy, { recursive: true });
+    copies.push(copy);
+    await machines.start(node);
+    await machines.add(NODES[(i + 1) % 3] as string, 3);
+  }
+  await machines.stop(...NODES);
+  return copies;
+};
+
+/** Lists the attributes that any change to the files of a directory would alter. */
+const stateOf = (place: string): string[] =>
+  readdirSync(place).map((name) => {
+    const { size, mtimeNs, ino } = statSync(join(place, name), { bigint: true });
+    return `${name} ${ino} ${size} ${mtimeNs}`;
+  });
+
+describe.each([
+  ['files, with Multi-Paxos', file, multiPaxos(LOG)],
+  ['LevelDB, with Fast Paxos', level, fastPaxos(LOG)],
+])('copies of all nodes, taken at different times, in %s', (_, kind, protocol) => {
+  test('restore the first node of a new cluster, from which empty nodes catch up', async () => {
+    const place = await directory();
+    const old = new Machines('shop', join(place, 'old'), kind, countersBy(protocol));
+    const copies = await copiedOneByOne(old);
+    const before = copies.map(stateOf);
+    const next = new Machines('shop-2', join(place, 'new'), kind, old.counters);
+    const restored = await restoreNode(
+      { self: 'a', name: next.name, cluster },
+      copies.map((copy) => kind.copy({ directory: copy })),
+      kind.storage({ directory: join(next.place, 'a') }),
+      old.counters,
+    );
+    expect(copies.map(stateOf)).toEqual(before);
+    expect(restored).toMatchObject({ cluster: 'shop', nodes: [...NODES] });
+    expect(restored.groups.get('counters')).toMatchObject({ isQuorum: true, missing: 0 });
+
+    // The two empty nodes form the quorum, and must not start again at the first slot.
+    await Promise.all([next.start('b', 'c'), next.startWith('a', neverVotes)]);
+    const total = await next.total('c');
+    expect(total).toBeGreaterThanOrEqual(20);
+    expect(total).toBeLessThanOrEqual(29);
+    await next.add('b', 1);
+    expect(await next.total('b')).toBe(total + 1);
+    await next.stop('a');
+    expect(await next.total('c')).toBe(total + 1);
+  });
+});
+
+describe('the data of one node', () => {
+  test('can be read up to its last vote without starting the node, and is not modified', async () => {
+    const place = await directory();
+    const old = new Machines('shop', place, file);
+    await old.start(...NODES);
+    await old.add('a', 20);
+    await expect(readData(fileCopy({ directory: join(place, 'a') }), old.counters)).rejects.toMatchObject({ code: 'STORAGE_LOCKED' });
+    const applied = (node: string): unknown => old.running.get(node)?.status().groups.counters?.applied;
+    await firstValueFrom((old.running.get('c') as RunningNode).status$.pipe(filter(() => applied('c') === applied('a'))));
+    await old.stop(...NODES);
+    const before = stateOf(join(place, 'c'));
+    const data = await readData(fileCopy({ directory: join(place, 'c') }), old.counters);
+    expect(data).toMatchObject({ cluster: 'shop', nodes: ['c'] });
+    expect(data.extractOf(old.counters)).toMatchObject({ missing: 0, leftOut: 0 });
+    expect(data.queryOf(old.counters)('total')).toBe(20);
+    expect(stateOf(join(place, 'c'))).toEqual(before);
+  });
+});
+
+test('commands that a node missed are on its disk soon after it restarts, as are later commands', async () => {
+  const shop = new Machines('shop', await directory(), file, countersBy(multiPaxos()));
+  await shop.start(...NODES);
+  await shop.add('a', 5);
+  await shop.stop('c');
+  await shop.add('a', 5);
+  const log = (node: string): Record<string, unknown> => shop.running.get(node)?.status().groups.counters ?? {};
+  const missed = Number(log('a').applied);
+  await shop.start('c');
+  await firstValueFrom((shop.running.get('c') as RunningNode).status$.pipe(filter(() => Number(log('c').snapshot) >= missed)));
+  await shop.add('c', 5);
+  await shop.stop(...NODES);
+  const data = await readData(fileCopy({ directory: join(shop.place, 'c') }), shop.counters);
+  expect(data.extractOf(shop.counters)).toMatchObject({ missing: 0, leftOut: 0 });
+  expect(data.queryOf(shop.counters)('total')).toBe(15);
+});
+
+describe('a restore', () => {
+  test('refuses invalid sources and targets with the reason, and leaves the target usable for a retry', async () => {
+    const place = await directory();
+    const counters = countersBy(multiPaxos(LOG));
+    const [shop, bank] = [
+      new Machines('shop', join(place, 'shop'), file, counters),
+      new Machines('bank', join(place, 'bank'), file, counters),
+    ];
+    for (const machines of [shop, bank]) {
+      await machines.start(...NODES);
+      await machines.add('a', 3);
+      await machines.stop(...NODES);
+    }
+    const copies = NODES.map((node) => fileCopy({ directory: join(shop.place, node) }));
+    const target = join(place, 'target');
+    const restore = (from: readonly DataCopy[], name = 'shop-2', into = target, given = counters) =>
+      restoreNode({ self: 'a', name, cluster }, from, fileStorage({ directory: into }), given);
+
+    await expect(restore(copies, 'shop')).rejects.toMatchObject({ code: 'SAME_CLUSTER' });
+    await expect(restore([...copies, fileCopy({ directory: join(bank.place, 'a') })])).rejects.toMatchObject({ code: 'FOREIGN_STORAGE' });
+    await expect(restore([fileCopy({ directory: place })])).rejects.toMatchObject({ code: 'NO_DATA' });
+    await expect(restore(copies, 'shop-2', target, group('others', multiPaxos(), counter))).rejects.toMatchObject({
+      code: 'UNKNOWN_GROUP',
+    });
+    await expect(restore(copies, 'shop-2', target, countersBy(fastPaxos(LOG)))).rejects.toMatchObject({ code: 'CHANGED_ACCEPTORS' });
+    await expect(restore(copies, 'shop-2', join(shop.place, 'a'))).rejects.toMatchObject({ code: 'FOREIGN_STORAGE' });
+    const confirm = ({ groups }: Restored): boolean => groups.get('counters')?.isQuorum === false;
+    const options = { self: 'a', name: 'shop-2', cluster, confirm };
+    await expect(restoreNode(options, copies, fileStorage({ directory: target }), counters)).rejects.toMatchObject({
+      code: 'NOT_CONFIRMED',
+    });
+    await restore(copies);
+    await expect(restore(copies)).rejects.toMatchObject({ code: 'NOT_EMPTY' });
+  });
+
+  test('does not count nodes that had lost their data towards a quorum', async () => {
+    const place = await directory();
+    const machines = new Machines('shop', place, file);
+    await machines.start(...NODES);
+    await machines.add('a', 3);
+    await machines.stop(...NODES);
+    for (const lost of ['b', 'c']) rmSync(join(place, lost), { recursive: true });
+    await machines.start(...NODES);
+    await machines.stop(...NODES);
+    const copies = NODES.map((node) => fileCopy({ directory: join(place, node) }));
+    const target = file.storage({ directory: join(place, 'restored') });
+    const { groups } = await restoreNode({ self: 'a', name: 'shop-2', cluster }, copies, target, machines.counters);
+    expect(groups.get('counters')).toMatchObject({ isQuorum: false });
+  });
+
+  test('that was interrupted leaves data that a node refuses, and can be repeated', async () => {
+    const place = await directory();
+    const shop = new Machines('shop', join(place, 'shop'), file);
+    await shop.start(...NODES);
+    await shop.add('a', 3);
+    await shop.stop(...NODES);
+    const copies = NODES.map((node) => fileCopy({ directory: join(shop.place, node) }));
+    const next = new Machines('shop-2', join(place, 'new'), file, shop.counters);
+    const restore = (tell: (progress: object) => void) =>
+      restoreNode({ self: 'a', name: next.name, cluster, tell }, copies, fileStorage({ directory: join(next.place, 'a') }), shop.counters);
+    const interrupt = (progress: object): void => {
+      if ('writing' in progress && progress.writing === 'counters/acceptor') throw new Error('the power failed');
+    };
+    await expect(restore(interrupt)).rejects.toThrow('the power failed');
+    await expect(next.start('a')).rejects.toMatchObject({ code: 'HALF_RESTORED' });
+    await restore(() => {});
+    await next.start(...NODES);
+    expect(await next.total('b')).toBe(3);
+  });
+});

@@ -1,0 +1,86 @@
+import { expect, test } from 'vitest';
+import { MemoryDisk } from '../memory-disk.js';
+import { checkpointOf, contents, failure, follow, IDENTITY, now, pieces, record, storageOn } from '../support.js';
+
+const file = (number: number): string => `checkpoint-${String(number).padStart(10, '0')}`;
+const checkpointsIn = (disk: MemoryDisk): string[] => [...disk.names.keys()].filter((name) => name.startsWith('checkpoint')).sort();
+
+/** Returns a storage with one segment per record, and one checkpoint for each of its roles. */
+const withCheckpoints = () => {
+  const disk = new MemoryDisk();
+  const { storage, open } = storageOn(disk);
+  open();
+  for (const role of ['a', 'b', 'b', 'b']) now(storage.append([record('x'.repeat(800), role)]));
+  for (const role of ['a', 'b']) now(storage.checkpoint(role, 0, pieces(`old ${role}`, 'tail')));
+  return { disk, storage };
+};
+
+test.each([
+  ['only the previous checkpoint', 'b', 1],
+  ['the first segment', 'a', 1],
+  ['segments in the middle', 'b', 3],
+])('after a checkpoint has deleted %s, either copy of the manifest is enough for recovery', (_, role, covers) => {
+  const { disk, storage } = withCheckpoints();
+  now(storage.checkpoint(role, covers, pieces('new')));
+  for (const offset of [0, disk.contents('CONTENTS').length / 2]) {
+    const after = disk.afterCrash(() => true);
+    after.contents('CONTENTS')[offset] = 0;
+    expect(checkpointOf(storageOn(after).open(), role)).toEqual(['new']);
+  }
+});
+
+test('after recovery has deleted an obsolete checkpoint, either copy of the manifest is enough for the next recovery', () => {
+  for (let operations = 1, isComplete = false; !isComplete; operations++) {
+    const { disk, storage } = withCheckpoints();
+    disk.crashAt = disk.operations + operations;
+    isComplete = follow(storage.checkpoint('b', 1, pieces('new'))).state === 'done';
+    const restarted = disk.afterCrash(() => true);
+    const expected = checkpointOf(storageOn(restarted).open(), 'b');
+    expect(checkpointsIn(restarted)).toHaveLength(2);
+    for (const offset of [0, restarted.contents('CONTENTS').length / 2]) {
+      const after = restarted.afterCrash(() => true);
+      after.contents('CONTENTS')[offset] = 0;
+      expect(checkpointOf(storageOn(after).open(), 'b'), `crash at operation ${operations}`).toEqual(expected);
+    }
+  }
+});
+
+test('a complete checkpoint that the manifest does not list is ignored and deleted', () => {
+  const { disk, storage } = withCheckpoints();
+  disk.fails = (operation) => operation === 'writeDurably CONTENTS';
+  failure(storage.checkpoint('b', 4, pieces('new')));
+  const after = disk.afterCrash(() => true);
+  const recovered = storageOn(after).open();
+  expect([checkpointOf(recovered, 'b'), contents(recovered, 'b').length]).toEqual([['old b', 'tail'], 3]);
+  expect(checkpointsIn(after)).toEqual([file(1), file(2)]);
+});
+
+test('after a restart, a checkpoint gets a new file and replaces only the previous one of its role', () => {
+  const after = withCheckpoints().disk.afterCrash(() => true);
+  const { storage, open } = storageOn(after);
+  open();
+  now(storage.checkpoint('a', 0, pieces('new')));
+  expect(checkpointsIn(after)).toEqual([file(2), file(3)]);
+});
+
+test.each<[string, (disk: MemoryDisk) => void]>([
+  ['the file of another checkpoint in its place', (disk) => disk.put(file(2), disk.contents(file(1)))],
+  ['no file', (disk) => disk.delete(file(2))],
+  ['no footer', (disk) => disk.put(file(2), disk.contents(file(2)).slice(0, -16))],
+  [
+    'no last chunk',
+    (disk) =>
+      disk.put(
+        file(2),
+        disk.contents(file(2)).filter((_, at, { length }) => at < length - 28 || at >= length - 16),
+      ),
+  ],
+  ['a trailing byte', (disk) => disk.put(file(2), Uint8Array.of(...disk.contents(file(2)), 0))],
+])('a listed checkpoint with %s is refused', (_, corrupt) => {
+  const after = withCheckpoints().disk.afterCrash(() => true);
+  corrupt(after);
+  expect(failure(storageOn(after).storage.open(IDENTITY))).toMatchObject({
+    code: 'DAMAGED_CHECKPOINT',
+    message: expect.stringContaining(file(2)),
+  });
+});
