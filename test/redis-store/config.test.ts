@@ -167,7 +167,7 @@ describe('a configuration', () => {
 
   test.each<[string, unknown, string]>([
     [
-      'no object',
+      'a value that is not an object',
       [],
       'kv.json: the file: found []; expected an object with cluster, data, nodes, and optionally transport, tls, protocol, reads, storage, redis',
     ],
@@ -176,7 +176,7 @@ describe('a configuration', () => {
       file({ protocol: 'raft' }),
       'kv.json: protocol: found "raft"; expected "multi-paxos", "fast-paxos" or "epaxos"',
     ],
-    ['an unknown way to read', file({ reads: 'quickly' }), 'kv.json: reads: found "quickly"; expected "index", "lease" or "quorum"'],
+    ['an unknown read mode', file({ reads: 'quickly' }), 'kv.json: reads: found "quickly"; expected "index", "lease" or "quorum"'],
     [
       'quorum reads under Fast Paxos',
       file({ protocol: 'fast-paxos', reads: 'quorum' }),
@@ -188,19 +188,19 @@ describe('a configuration', () => {
       'kv.json: reads: found "lease" with the protocol "fast-paxos"; expected "index", because in that protocol other nodes decide without the leader',
     ],
     [
-      'reads of a leader where there is none',
+      'a read mode under EPaxos',
       file({ protocol: 'epaxos', reads: 'index' }),
       'kv.json: reads: found with the protocol "epaxos", which has no leader to read from; remove "reads"',
     ],
     [
-      'roles where all are equal',
+      'roles under EPaxos',
       file({ protocol: 'epaxos', nodes: [node('a', 1), node('b', 2, { roles: ['proposer', 'learner'] })] }),
       'kv.json: nodes[1].roles: found with the protocol "epaxos", whose nodes all have every role; remove "roles"',
     ],
     ['an unknown transport', file({ transport: 'udp' }), 'kv.json: transport: found "udp"; expected "zmq", "tcp" or "nats"'],
     ['NATS without servers', nats({ servers: undefined }), 'kv.json: servers: found nothing; expected a list of NATS servers'],
     [
-      'a server that is none',
+      'an invalid NATS server',
       nats({ servers: ['http://localhost'] }),
       'kv.json: servers[0]: found "http://localhost"; expected a NATS server, "nats://HOST:PORT", "tls://HOST:PORT" or "HOST:PORT"',
     ],
@@ -222,7 +222,7 @@ describe('a configuration', () => {
       'kv.json: nodes[1].address: found "127.0.0.1:7101"; expected an endpoint, "tcp://HOST:PORT" or "ipc://PATH"',
     ],
     [
-      'a port that there is not',
+      'a port out of range',
       file({ nodes: [node('a', 1, { address: 'tcp://127.0.0.1:70000' })] }),
       'kv.json: nodes[0].address: found "tcp://127.0.0.1:70000"; expected an endpoint, "tcp://HOST:PORT" or "ipc://PATH", with a port of at most 65535',
     ],
@@ -232,12 +232,12 @@ describe('a configuration', () => {
       'kv.json: nodes[1].address: found "tcp://0.0.0.0:7102", which the other nodes cannot connect to; expected a reachable address and port',
     ],
     [
-      'nobody who votes or learns',
+      'neither acceptor nor learner',
       file({ nodes: [node('a', 1, { roles: ['leader', 'proposer'] })] }),
       'kv.json: nodes: found none with the role acceptor, none with learner; expected at least one for each of leader, acceptor, learner',
     ],
     [
-      'a number for a place',
+      'a number as an address',
       file({ nodes: [node('a', 1, { redis: 7001 })] }),
       'kv.json: nodes[0].redis: found 7001; expected "HOST:PORT", such as "127.0.0.1:7001"',
     ],
@@ -275,13 +275,13 @@ describe('a configuration', () => {
   });
 
   test.each<[string, object, string]>([
-    ['another case', { Cluster: 'x' }, 'kv.json: Cluster: unknown key; did you mean cluster? expected an object with cluster'],
+    ['a key in the wrong case', { Cluster: 'x' }, 'kv.json: Cluster: unknown key; did you mean cluster? expected an object with cluster'],
     [
       'a password that is not within "redis"',
       { requirepass: 'secret' },
       'kv.json: requirepass: unknown key; did you mean "redis": { "requirepass": … } beside "nodes"? expected an object',
     ],
-    ['lines in a key', { 'a\nnode b leads': 1 }, 'kv.json: a\\nnode b leads: unknown key; expected an object'],
+    ['a line break in a key', { 'a\nnode b leads': 1 }, 'kv.json: a\\nnode b leads: unknown key; expected an object'],
   ])('with %s is refused in one line that names the key', (_, changes, problem) => {
     expect(problemsOf(file(changes))).toEqual([expect.stringMatching(`^${problem.replaceAll('\\', '\\\\').replace('?', '\\?')}`)]);
   });

@@ -169,14 +169,14 @@ test('a joining node polls its peers until one requires a password, or all conne
       ['b', remarkOf(guarded)],
     ]),
   ];
-  const asking = (said: readonly ReadonlyMap<string, string>[], connected: readonly string[]) => {
+  const asking = (remarks: readonly ReadonlyMap<string, string>[], connected: readonly string[]) => {
     let asked = 0;
     const peers = Object.fromEntries(connected.map((id) => [id, 'connected']));
     const list = () => ['a', 'b', 'd'].map((id) => ({ node: id, roles: [], answers: true }));
     const node = {
       id: 'd',
       members: { list },
-      remarks: () => said[Math.min(asked++, said.length - 1)]!,
+      remarks: () => remarks[Math.min(asked++, remarks.length - 1)]!,
       status: () => ({ state: 'running', peers }),
     };
     return node as unknown as Parameters<typeof onlyPeersRequirePassword>[1];

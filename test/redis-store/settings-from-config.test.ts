@@ -17,7 +17,7 @@ import { startServer } from './support/server.js';
 
 /** Returns the server settings for the `redis` key of a configuration, with `files` in its directory. */
 const settingsFrom = (redis: object, files: Readonly<Record<string, string>> = {}): ServerSettings => {
-  const directory = mkdtempSync(join(tmpdir(), 'synod-door-'));
+  const directory = mkdtempSync(join(tmpdir(), 'synod-settings-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, name), text);
   const nodes = [{ id: 'a', address: 'tcp://127.0.0.1:7101', redis: '127.0.0.1:7001' }];

@@ -96,9 +96,9 @@ test('INFO reports the same leader on all nodes', async () => {
 
 test('INFO reports that a node may vote once the cluster has formed', async () => {
   for (const client of clients) {
-    let told = await client.info('synod');
+    let info = await client.info('synod');
     // A follower may receive the last acceptor's confirmation after the first command.
-    while (!told.includes('synod_may_vote:yes')) told = await client.info('synod');
-    expect(told).toContain('synod_may_vote:yes\r\nsynod_may_not_vote_because:\r\n');
+    while (!info.includes('synod_may_vote:yes')) info = await client.info('synod');
+    expect(info).toContain('synod_may_vote:yes\r\nsynod_may_not_vote_because:\r\n');
   }
 });

@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, writeFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { cachedDirectory } from '../bench/src/cache.js';
@@ -32,7 +32,6 @@ export class ReleasedBuild {
   async bundleStore(directory: string): Promise<string> {
     const candidates = ['packages/redis-store', 'examples/kv'].map((project) => join(this.directory, project, 'dist/main.js'));
     await bundlePrograms({ main: candidates.find((path) => existsSync(path))! }, directory);
-    writeFileSync(join(directory, 'package.json'), '{ "type": "module" }');
     return join(directory, 'main.js');
   }
 

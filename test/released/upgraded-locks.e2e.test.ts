@@ -1,7 +1,11 @@
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { NodeSettings } from '../../examples/lock-service/src/node.js';
 import type { Order, WorkerSettings, WorkerWords } from '../../examples/lock-service/src/worker.js';
 import { Child, freePlaces } from '../../examples/processes/src/index.js';
+import { bundlePrograms } from '../support/bundle.js';
 import { directory } from '../support/machine.js';
 import { ReleasedBuild } from './released-build.js';
 
@@ -9,7 +13,15 @@ const NODES = ['a', 'b', 'c'];
 const PROGRAMS = 'examples/lock-service/dist';
 const LONG = { timeout: 240_000, interval: 50 };
 
-const today = (path: string): URL => new URL(`../../${path}`, import.meta.url);
+/** How long a worker holds the lock, during which no other may get it. */
+const HOLD_MS = 100;
+
+/** Bundles the node and the worker of the repository at `root` into `target`, and returns their URLs. */
+const bundleLockService = async (root: URL, target: string) => {
+  const entry = (name: string): string => fileURLToPath(new URL(`${PROGRAMS}/${name}.js`, root));
+  await bundlePrograms({ node: entry('node'), worker: entry('worker') }, target);
+  return { node: pathToFileURL(join(target, 'node.js')), worker: pathToFileURL(join(target, 'worker.js')) };
+};
 
 test('locks stay exclusive during a rolling upgrade while workers of both versions use them, and are granted to all workers afterwards', async () => {
   const released = ReleasedBuild.of('3ac3ade5');
@@ -50,6 +62,7 @@ test('locks stay exclusive during a rolling upgrade while workers of both versio
       tokens.push(grant.token);
       expect(++inside).toBe(1);
       turns.set(name, (turns.get(name) ?? 0) + 1);
+      await sleep(HOLD_MS);
       const gone = worker.hears('released');
       inside--;
       order('release');
@@ -64,11 +77,10 @@ test('locks stay exclusive during a rolling upgrade while workers of both versio
     await vi.waitFor(() => expect(Math.min(...workers.map(more))).toBeGreaterThanOrEqual(count), LONG);
   };
 
-  const oldNode = released.url(`${PROGRAMS}/node.js`);
-  const newNode = today(`${PROGRAMS}/node.js`);
-  const newWorker = today(`${PROGRAMS}/worker.js`);
+  const { node: oldNode, worker: oldWorker } = await bundleLockService(released.url('/'), join(data, 'released'));
+  const { node: newNode, worker: newWorker } = await bundleLockService(new URL('../../', import.meta.url), join(data, 'current'));
   await Promise.all(NODES.map((self) => node(self, oldNode)));
-  const working = [work('old', released.url(`${PROGRAMS}/worker.js`)), work('new', newWorker)];
+  const working = [work('old', oldWorker), work('new', newWorker)];
   await progress(['old', 'new'], 1);
   const [first, second, third] = NODES as [string, string, string];
   for (const [self, program] of [

@@ -1,4 +1,6 @@
+import { writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
+import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type Plugin, rolldown } from 'rolldown';
 
@@ -21,4 +23,5 @@ export const bundlePrograms = async (programs: Readonly<Record<string, string>>,
   // A program that starts another looks for it one folder up.
   await bundle.write({ dir: directory, chunkFileNames: 'chunks/[name].js' });
   await bundle.close();
+  writeFileSync(join(directory, 'package.json'), '{ "type": "module" }');
 };

@@ -25,10 +25,10 @@ const refusing = async (): Promise<string> => {
 };
 
 const called = async (env: NodeJS.ProcessEnv, ...args: readonly string[]): Promise<readonly string[]> => {
-  const said: string[] = [];
-  const say = (line: string): void => void said.push(line);
-  await run(args, env, { print: say, printError: say });
-  return said;
+  const lines: string[] = [];
+  const collect = (line: string): void => void lines.push(line);
+  await run(args, env, { print: collect, printError: collect });
+  return lines;
 };
 
 test('the command sends the token from a UTF-16 file, and prints an error response on one line', async () => {

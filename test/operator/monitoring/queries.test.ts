@@ -63,15 +63,15 @@ test.each(questions)('$title uses only metrics and labels that nodes export: $ex
   const kept = matches(/\bby \(([^)]*)\)/g, plain).flatMap(words);
   expect(known).toEqual(expect.arrayContaining([...kept, ...matches(/\bon \(([^)]*)\)/g, plain).flatMap(words)]));
   // An aggregation has only the labels that it groups by.
-  const told = texts.flatMap((text) => [...matches(/\$labels\.(\w+)/g, text), ...matches(/\{\{(\w+)\}\}/g, text)]);
+  const usedLabels = texts.flatMap((text) => [...matches(/\$labels\.(\w+)/g, text), ...matches(/\{\{(\w+)\}\}/g, text)]);
   const isSummedUp = /^\s*(min|max|sum|count|histogram_quantile)\b/.test(plain);
-  expect(isSummedUp ? kept : known).toEqual(expect.arrayContaining([...told]));
+  expect(isSummedUp ? kept : known).toEqual(expect.arrayContaining([...usedLabels]));
 });
 
 test('every alert has a severity, a summary and a remedy', () => {
-  for (const { alert, labels: said, annotations } of rules) {
+  for (const { alert, labels: alertLabels, annotations } of rules) {
     expect(alert).toMatch(/^Synod[A-Z]\w+$/);
-    expect(said.severity).toMatch(/^(critical|warning)$/);
+    expect(alertLabels.severity).toMatch(/^(critical|warning)$/);
     expect(Object.keys(annotations)).toEqual(['summary', 'description']);
   }
   expect(new Set(rules.map(({ alert }) => alert)).size).toBe(rules.length);

@@ -100,9 +100,9 @@ describe('a malformed request', () => {
     [`*2\r\n$3\r\nGET\r\n$${LIMITS.commandBytes - 2}\r\n`, length],
     ['GET "k\r\n', 'unbalanced quotes in request'],
     ['x'.repeat(LIMITS.inlineBytes + 1), 'too big inline request'],
-  ])('is refused after the preceding commands, wherever the input is split: %j', (nonsense, told) => {
+  ])('is refused after the preceding commands, wherever the input is split: %j', (nonsense, message) => {
     const text = bulk('GET', 'k') + nonsense;
-    expect(read(text)).toEqual([['GET', 'k'], told]);
-    for (const pieces of text.length < 200 ? cuts(text) : []) expect(read(...pieces)).toEqual([['GET', 'k'], told]);
+    expect(read(text)).toEqual([['GET', 'k'], message]);
+    for (const pieces of text.length < 200 ? cuts(text) : []) expect(read(...pieces)).toEqual([['GET', 'k'], message]);
   });
 });

@@ -5,7 +5,7 @@ import { WATCH_TTL_MS } from '../../../packages/redis-store/src/store/limits.js'
 import type { Call, Requests } from '../../../packages/redis-store/src/store/request-types.js';
 import { TimestampedMachine } from '../../../packages/redis-store/src/store/timestamped-machine.js';
 import { CHECK_KEYS, WATCH_KEYS } from '../../../packages/redis-store/src/store/watch-commands.js';
-import { byTier } from '../../support/tier.js';
+import { byTier, FIRST_SEED } from '../../support/tier.js';
 import { call, plain } from '../support/store.js';
 
 /** One log entry: several requests, with the time of one node's clock. */
@@ -138,6 +138,6 @@ test('commands without a common key commute, for any clock skew and across snaps
         expect(digestOf(replica)).toBe(digestOf(machine));
       },
     ),
-    { numRuns: byTier(300, 10_000) },
+    { seed: FIRST_SEED, numRuns: byTier(300, 10_000) },
   );
 });

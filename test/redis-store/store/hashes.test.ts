@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { randomSample } from '../../../packages/redis-store/src/store/random-sample.js';
+import { byTier, FIRST_SEED } from '../../support/tier.js';
 import { RawClient } from '../support/raw-client.js';
 import { startServer } from '../support/server.js';
 import { Replica } from '../support/store.js';
@@ -86,6 +87,7 @@ test('sampling without replacement picks the same items as removing them from a 
       const drawn = randomSample({ size: left.length, at: (rank) => rank }, left.length, { nextRandom: () => randoms.shift()! });
       expect(drawn).toEqual(numbers.map((number) => left.splice(number % left.length, 1)[0]));
     }),
+    { seed: FIRST_SEED },
   );
 });
 
@@ -115,7 +117,7 @@ test('a snapshot preserves hashes, and the restored replica keeps the same field
       for (const words of after) copy.run(...words);
       expect([copy.digest, all(copy)]).toEqual([replica.digest, all(replica)]);
     }),
-    { numRuns: 100 },
+    { seed: FIRST_SEED, numRuns: byTier(100, 400) },
   );
 });
 

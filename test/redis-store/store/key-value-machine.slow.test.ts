@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { byTier, FIRST_SEED } from '../../support/tier.js';
 import { Replica, scanAll } from '../support/store.js';
 
 /** The model of the store: a plain Map of values with deadlines. */
@@ -186,7 +187,7 @@ test('the store behaves like a plain Map with deadlines', () => {
       const next = Math.min(...[...model.entries.values()].map(({ at }) => at ?? Number.POSITIVE_INFINITY).filter((at) => at > model.time));
       expect(replica.machine.deadline() ?? Number.POSITIVE_INFINITY).toBe(next);
     }),
-    { numRuns: 500 },
+    { seed: FIRST_SEED, numRuns: byTier(500, 2000) },
   );
 });
 
@@ -212,7 +213,7 @@ test('a snapshot restores the same state despite concurrent writes, and the copy
       expect(copy.digest).toBe(original.digest);
       expect(copy.machine.deadline()).toBe(original.machine.deadline());
     }),
-    { numRuns: 300 },
+    { seed: FIRST_SEED, numRuns: byTier(300, 1200) },
   );
 });
 
@@ -231,6 +232,6 @@ test('the digest depends on the contents, not on their history', () => {
       }
       expect(rebuilt.digest).toBe(replica.digest);
     }),
-    { numRuns: 300 },
+    { seed: FIRST_SEED, numRuns: byTier(300, 1200) },
   );
 });

@@ -80,11 +80,11 @@ test('a snapshot keeps the watches of a client whose clock is behind', () => {
 
 describe('the conflict keys of requests', () => {
   test.each<[string, Requests, readonly string[] | undefined]>([
-    ['the keys that they name', [call('MSET', 'a', 1, 'b', 2), call('GET', 'a'), call('RENAME', 'c', 'd')], ['a', 'b', 'c', 'd']],
-    ['those of a transaction, and those that it finds unchanged', [{ transaction: [{ command: CHECK_KEYS, args: ['w', '1'] }] }], ['w']],
-    ['no key with words alone', [call('OBJECT', 'HELP')], []],
-    ['any key with a script', [call('GET', 'a'), call('EVAL', 'return 1', 1, 'a')], undefined],
-    ['any key with what goes through all', [{ transaction: [call('GET', 'a'), call('DBSIZE')] }], undefined],
+    ['are the keys that they name', [call('MSET', 'a', 1, 'b', 2), call('GET', 'a'), call('RENAME', 'c', 'd')], ['a', 'b', 'c', 'd']],
+    ['include the keys and the watches of a transaction', [{ transaction: [{ command: CHECK_KEYS, args: ['w', '1'] }] }], ['w']],
+    ['are empty for a command without keys', [call('OBJECT', 'HELP')], []],
+    ['are all keys for a script', [call('GET', 'a'), call('EVAL', 'return 1', 1, 'a')], undefined],
+    ['are all keys for a command on the whole database', [{ transaction: [call('GET', 'a'), call('DBSIZE')] }], undefined],
     ['any key with WATCH, which forgets what others have watched', [{ command: WATCH_KEYS, args: ['a'] }], undefined],
   ])('%s', (_, requests, keys) => expect(keysTouched(requests)).toEqual(keys));
 });

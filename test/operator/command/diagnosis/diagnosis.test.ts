@@ -70,37 +70,37 @@ test.each<[string, readonly StatusResult[], string]>([
     'Node a refuses messages from other nodes: a frame of another cluster.',
   ],
   [
-    'a certificate that runs out',
+    'an expiring certificate',
     [answer('a', { certificates: [{ name: 'tls.cert', from: 0, until: 1, warning: 'node a has a certificate, tls.cert, that ran out' }] })],
     'Node a has a certificate, tls.cert, that ran out.',
   ],
   [
-    'a node that lacks few entries, and much of the state',
+    'a node that lacks few entries but many bytes',
     [
       answer('a'),
       answer('b', { groups: { counters: { ...counters, applied: 5, catchingUp: 'it is fetching the state of a, and has 3 MB of it' } } }),
     ],
     'Node b is catching up in group counters: it is fetching the state of a, and has 3 MB of it.',
   ],
-  ['little room', [answer('a', { freeBytes: 80e6 })], 'Free space is low on the disk of a (80 MB left).'],
-  ['no room', [answer('a', { freeBytes: 0 })], 'The disk of a is full. Once the space reserved for its log is used up, a stops voting'],
+  ['low disk space', [answer('a', { freeBytes: 80e6 })], 'Free space is low on the disk of a (80 MB left).'],
+  ['a full disk', [answer('a', { freeBytes: 0 })], 'The disk of a is full. Once the space reserved for its log is used up, a stops voting'],
   [
     'a clock that is days off',
     [answer('a'), answer('b'), answer('c', {}, 3 * 86_400_000)],
     'The clock of c is 3 days ahead of the other clocks',
   ],
   [
-    'a node that is late with its work',
+    'event-loop lag',
     [answer('b', { lately: { seconds: 60, syncs: NO_TIMES, lag: { count: 200, mean: 450 }, leaderChanges: 0 } })],
     'Node b has an average event-loop lag of 450 ms',
   ],
   [
-    'restless elections',
+    'frequent elections',
     [answer('b', { lately: { seconds: 60, syncs: NO_TIMES, lag: NO_TIMES, leaderChanges: 9 } })],
     'The leader has changed 9 times within 60 s',
   ],
   [
-    'a node that is far behind, as the leader was told',
+    'a node that the leader reports as far behind',
     [answer('a', { groups: { counters: { ...counters, chosen: 50_000, applied: 50_000, executed: { a: 50_000, b: 20_000 } } } })],
     'Node b is 30,000 entries behind in group counters',
   ],
@@ -173,8 +173,8 @@ test('refused messages are reported once', () => {
 });
 
 test('a node that restarted on an empty disk is not given as the reason why others need their former data', () => {
-  const anew = 'node c does not know to which cluster it belongs, since it is new, or because of lost data, and waits';
-  const obstacle = `no node leads; not connected to b (nobody answers at b:7101); this node refuses frames: ${anew}`;
+  const refusal = 'node c does not know to which cluster it belongs, since it is new, or because of lost data, and waits';
+  const obstacle = `no node leads; not connected to b (nobody answers at b:7101); this node refuses frames: ${refusal}`;
   const [finding] = foundIn(
     answer('a', { groups: { counters: { roles: ['acceptor'], obstacle, members: NODES } }, peers: { b: 'disconnected', c: 'connected' } }),
     silence('b', NOTHING_LISTENS),

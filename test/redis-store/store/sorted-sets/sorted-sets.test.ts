@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { byTier, FIRST_SEED } from '../../../support/tier.js';
 import { Replica } from '../../support/store.js';
 
 const run = (replica: Replica, line: string): unknown => replica.run(...(line.split(' ') as [string, ...string[]]));
@@ -53,6 +54,6 @@ test('a large sorted set behaves like a sorted array, also in frozen views', () 
       copy.machine.restore(pieces);
       expect(copy.run('ZRANGE', 'z', 0, -1)).toEqual(expected);
     }),
-    { numRuns: 20 },
+    { seed: FIRST_SEED, numRuns: byTier(20, 80) },
   );
 });

@@ -144,7 +144,7 @@ test('a blocked consumer gets an error when its stream is deleted', async () => 
   const gone = "-NOGROUP No such key 's' or consumer group 'g' in XREADGROUP with GROUP option\r\n";
   const WRONG = '-WRONGTYPE Operation against a key holding the wrong kind of value\r\n';
   let count = 0;
-  for (const [line, told] of [
+  for (const [line, reply] of [
     ['DEL s', gone],
     ['FLUSHALL', gone],
     ['SET s 1', WRONG],
@@ -158,7 +158,7 @@ test('a blocked consumer gets an error when its stream is deleted', async () => 
       WAIT_TIMEOUT_MS,
     );
     writer.send(`${line}\r\n`);
-    await consumer.expect(told);
+    await consumer.expect(reply);
     count = store.sent.filter((sent) => sent === 'write XREADGROUP').length;
   }
 });

@@ -38,7 +38,7 @@ test('an explicit time whose sequence numbers are exhausted is refused, and an a
 test.each([
   ['a reader', ['XREAD']],
   ['a consumer of new entries', ['XREADGROUP', 'GROUP', 'g', 'ann']],
-  ['a consumer of those that it has', ['XREADGROUP', 'GROUP', 'g', 'ann']],
+  ['a consumer of its pending entries', ['XREADGROUP', 'GROUP', 'g', 'ann']],
 ])('%s that lags by more than one reply receives all entries, in several replies', (who, [command, ...words]) => {
   const replica = new Replica();
   for (const key of ['x', 'y']) for (let id = 1; id <= 5; id++) replica.run('XADD', key, `${id}-0`, 'result', 'r'.repeat(1 << 20));
@@ -48,8 +48,8 @@ test.each([
   const parts: string[] = [];
   const next = () => {
     const ids = who.includes('new') ? ['>', '>'] : Object.values(last);
-    const told = replica.run(command!, ...words, 'STREAMS', 'x', 'y', ...ids) as [key: string, entries: [id: string][]][] | null;
-    return told?.filter(([, entries]) => entries.length > 0) ?? [];
+    const reply = replica.run(command!, ...words, 'STREAMS', 'x', 'y', ...ids) as [key: string, entries: [id: string][]][] | null;
+    return reply?.filter(([, entries]) => entries.length > 0) ?? [];
   };
   for (let found = next(); found.length > 0; found = next()) {
     for (const [key, entries] of found) last[key] = entries.at(-1)![0];

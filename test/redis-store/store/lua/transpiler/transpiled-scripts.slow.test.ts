@@ -3,7 +3,7 @@ import { inspect } from 'node:util';
 import fc from 'fast-check';
 import { afterAll, expect, test, vi } from 'vitest';
 import { TranspiledScripts } from '../../../../../packages/redis-store/src/store/lua/transpiler/transpiled-scripts.js';
-import { byTier } from '../../../../support/tier.js';
+import { byTier, FIRST_SEED } from '../../../../support/tier.js';
 import { Replica } from '../../../support/store.js';
 
 const quick = vi.spyOn(TranspiledScripts.prototype, 'run');
@@ -106,21 +106,18 @@ const MEGABYTE = "local s = 'x' for i = 1, 20 do s = s .. s end local t = {} for
 const TOO_LARGE: readonly (readonly [name: string, script: string])[] = [
   ['a long sum', `local a = 1 return a${' + a'.repeat(3000)}`],
   ['sums within sums', `local a = 1 return ${'('.repeat(40)}a${`${' + a'.repeat(100)})`.repeat(40)}`],
-  ['a long way through tables', `local a = {} a.a = a return #a${'.a'.repeat(5000)}`],
+  ['a long chain of table lookups', `local a = {} a.a = a return #a${'.a'.repeat(5000)}`],
   ['many branches', `if false then ${'elseif false then '.repeat(5000)}end`],
   ['loops that never close', 'repeat '.repeat(15_000)],
   ['many locals', `${'do local a, b, c, d, e, f, g, h end '.repeat(30_000)}return 1`],
   ['pcall of pcall, and so on', `${SEVEN_THOUSAND} return (pcall(unpack(t)))`],
-  [
-    'many values that are handed on',
-    `${SEVEN_THOUSAND} local function f(n, ...) return n == 0 or f(n - 1, ...) end return f(90, unpack(t))`,
-  ],
-  ['a text of gigabytes', `${MEGABYTE} return #table.concat(t)`],
+  ['many forwarded values', `${SEVEN_THOUSAND} local function f(n, ...) return n == 0 or f(n - 1, ...) end return f(90, unpack(t))`],
+  ['a string of gigabytes', `${MEGABYTE} return #table.concat(t)`],
   ['JSON of gigabytes', `${MEGABYTE} return #cjson.encode(t)`],
   ['MessagePack of gigabytes', `${MEGABYTE} return #cmsgpack.pack(t)`],
   ['a command of gigabytes', `${MEGABYTE} return redis.call('RPUSH', 'list', unpack(t))`],
-  ['more room after a range that ends before it begins', "unpack({}, 1e15, 0) local s = 'x' for i = 1, 31 do s = s .. s end return #s"],
-  ['the first of many fields, again and again', "local t = {} for i = 1, 20000 do t['k' .. i] = i end for i = 1, 500 do next(t) end"],
+  ['a large unpack after an empty range', "unpack({}, 1e15, 0) local s = 'x' for i = 1, 31 do s = s .. s end return #s"],
+  ['a repeated read of the first of many fields', "local t = {} for i = 1, 20000 do t['k' .. i] = i end for i = 1, 500 do next(t) end"],
 ];
 
 test.each(TOO_LARGE)('%s falls back to the interpreter, whose limits are the same on every machine', (_, script) => {
@@ -219,7 +216,7 @@ test('random scripts have the same replies and effects, transpiled or interprete
       if (isQuick) quickly++;
       expect(one).toEqual(other);
     }),
-    { numRuns: byTier(400, 1600) },
+    { seed: FIRST_SEED, numRuns: byTier(400, 1600) },
   );
   // The share varies more in a small sample.
   expect(quickly).toBeGreaterThan(all / byTier(3, 3));

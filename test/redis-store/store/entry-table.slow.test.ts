@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import type { Entry } from '../../../packages/redis-store/src/store/entry.js';
 import { Entries, type FrozenEntries } from '../../../packages/redis-store/src/store/entry-table.js';
 import { StringArena } from '../../../packages/redis-store/src/store/string-arena.js';
-import { byTier } from '../../support/tier.js';
+import { byTier, FIRST_SEED } from '../../support/tier.js';
 
 const entry = (key: string, hash: number, value: string, deadline?: number): Entry => ({
   key,
@@ -14,15 +14,15 @@ const entry = (key: string, hash: number, value: string, deadline?: number): Ent
   deadline,
 });
 
-const told = (key: string, value: unknown, deadline: number | undefined): string => `${key}=${value} until ${deadline}`;
+const describeEntry = (key: string, value: unknown, deadline: number | undefined): string => `${key}=${value} until ${deadline}`;
 
 /** The contents of a frozen view. */
 const texts = ({ packed, others }: FrozenEntries): string[] => [
   ...Array.from(packed, ({ bytes, from, keyLength, valueLength, deadline }) => {
     const text = bytes.toString('latin1', from, from + keyLength + valueLength);
-    return told(text.slice(0, keyLength), text.slice(keyLength), deadline < 0 ? undefined : deadline);
+    return describeEntry(text.slice(0, keyLength), text.slice(keyLength), deadline < 0 ? undefined : deadline);
   }),
-  ...Array.from(others, ({ key, value, deadline }) => told(key, value, deadline)),
+  ...Array.from(others, ({ key, value, deadline }) => describeEntry(key, value, deadline)),
 ];
 
 /** The total size of the non-empty blocks. */
@@ -75,7 +75,7 @@ describe('the entries of a database', () => {
           if (put === undefined) model.delete(key);
           else model.set(key, put);
         }
-        const held = (): string[] => Array.from(model.values(), (each) => told(each.key, each.value, each.deadline)).sort();
+        const held = (): string[] => Array.from(model.values(), (each) => describeEntry(each.key, each.value, each.deadline)).sort();
         if (freezes) views.push({ view: entries.freeze(), held: held() });
       }
       expect(entries.size).toBe(model.size);
@@ -95,6 +95,7 @@ describe('the entries of a database', () => {
       expect(entries.nextToExpire).toBeUndefined();
     };
     fc.assert(fc.property(fc.constantFrom(...HASHES), fc.array(step, { maxLength: 40 }), fc.integer({ min: 1, max: 50 }), check), {
+      seed: FIRST_SEED,
       numRuns: byTier(30, 120),
     });
   });

@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { Fingerprint } from '../../../packages/redis-store/src/store/fingerprint.js';
 import { GlobMatcher } from '../../../packages/redis-store/src/store/glob.js';
 import { type Item, Trie } from '../../../packages/redis-store/src/store/trie.js';
+import { FIRST_SEED } from '../../support/tier.js';
 import { call, Replica, scanAll } from '../support/store.js';
 
 interface Entry extends Item {
@@ -30,6 +31,7 @@ describe('the trie', () => {
           expect(trie.size).toBe(0);
         },
       ),
+      { seed: FIRST_SEED },
     );
   });
 

@@ -41,11 +41,11 @@ describe('the server', () => {
     ['*1\r\n$-1\r\n', 'invalid bulk length'],
     [`*2\r\n$3\r\nGET\r\n$${LIMITS.commandBytes}\r\n`, 'invalid bulk length'],
     ['x'.repeat(LIMITS.inlineBytes + 1), 'too big inline request'],
-  ])('reports a protocol error after the earlier replies, and closes: %j', async (nonsense, told) => {
+  ])('reports a protocol error after the earlier replies, and closes: %j', async (nonsense, message) => {
     const client = await RawClient.to(port);
     client.send(`PING\r\n${nonsense}`);
     const rest = await client.rest();
-    expect(rest).toContain(`+PONG\r\n-ERR Protocol error: ${told}`);
+    expect(rest).toContain(`+PONG\r\n-ERR Protocol error: ${message}`);
   });
 
   test('stops reading from a client whose commands are queued, and resumes when they are done', async () => {
