@@ -15,7 +15,7 @@ import { skipSpecification } from '../../../packages/core/src/specification/mult
 
 const PACKAGES = fileURLToPath(new URL('../../../packages/', import.meta.url));
 
-/** The sources in a folder, or one file. */
+/** Reads one source file, or all source files in a folder. */
 const sourcesIn = (path: string): readonly string[] => {
   const at = join(PACKAGES, path);
   if (statSync(at).isFile()) return [readFileSync(at, 'utf8')];
@@ -25,18 +25,18 @@ const sourcesIn = (path: string): readonly string[] => {
 
 type Rule = readonly [action: string, rule: string];
 
-interface Home {
+interface Implementation {
   readonly rules: readonly Rule[];
   /** Folders and files below `packages`. */
   readonly in: readonly string[];
-  /** Actions, or single rules, that nobody here keeps. */
-  readonly but?: readonly string[];
+  /** Actions, or single rules, that this code does not enforce. */
+  readonly except?: readonly string[];
 }
 
 const MULTI_PAXOS = 'core/src/consensus/multi-paxos';
 const CALLS = 'core/src/consensus/calls';
 
-const HOMES: Readonly<Record<string, Home>> = {
+const IMPLEMENTATIONS: Readonly<Record<string, Implementation>> = {
   'Multi-Paxos, its snapshots, late commands and log time': {
     rules: [
       ...rulesOf(multiPaxosSpecification(() => ({ members: [], isPhase1: () => true, isPhase2: () => true }))),
@@ -44,44 +44,47 @@ const HOMES: Readonly<Record<string, Home>> = {
       ...rulesOf(lateCommandsSpecification({ deadline: 0, election: 0 })),
       ...rulesOf(logTimeSpecification({ clocks: {}, quorum: 0, tick: 0, most: 0 })),
     ],
-    // What puts a log together from copies keeps the rule of `restore`.
+    // Disaster recovery enforces the rule of `restore`.
     in: [
       ...['acceptor', 'leader', 'learner', 'proposer', 'members', 'reads', 'snapshots', 'time', 'disaster-recovery.ts'].map(
         (name) => `${MULTI_PAXOS}/${name}`,
       ),
       'core/src/consensus/log-clock.ts',
     ],
-    but: [
-      // Replicas execute by the same rules, whatever protocol has chosen the log; and how many disks are lost is assumed.
+    except: [
+      // Execution is shared by all protocols, and the number of lost disks is an assumption.
       ...['execute', 'restart'],
-      // So is what becomes of machines, and how soon a leader is replaced.
+      // Machine failures and the time to replace a leader are assumptions too.
       ...['fail', 'goOn', 'pass: a leader that is up gets done what it has proposed', 'pass: a silent leader is replaced in time'],
     ],
   },
   'skipping a batch': { rules: rulesOf(skipSpecification([])), in: [`${MULTI_PAXOS}/quarantine`] },
-  'work that registers do for other nodes': {
+  'forwarded register requests': {
     rules: rulesOf(lateWorkSpecification(0)),
     in: [`${CALLS}/remote-deadline.ts`, 'core/src/consensus/register/proposer'],
   },
-  'work that Egalitarian Paxos does for other nodes': {
+  'forwarded Egalitarian Paxos requests': {
     rules: rulesOf(lateWorkSpecification(0)),
     in: [`${CALLS}/remote-deadline.ts`, 'epaxos/src/leader/forwarded-command-handler.ts'],
   },
-  'what callers are told': {
+  'call outcomes': {
     rules: rulesOf(outcomeSpecification),
     in: [...['batched-calls', 'call-client', 'unknown-outcome'].map((name) => `${CALLS}/${name}.ts`), 'core/src/replication'],
-    // That says what a step is.
-    but: ['execute: it was sent'],
+    // This rule only defines a step.
+    except: ['execute: it was sent'],
   },
 };
 
-test.each(Object.entries(HOMES))('the code names each rule of %s where it keeps it, and no other', (_, { rules, in: places, but = [] }) => {
-  const actions = [...new Set(rules.map(([action]) => action))].join('|');
-  const named = places
-    .flatMap(sourcesIn)
-    .flatMap((text) => [...text.matchAll(new RegExp(`// Spec rule "((?:${actions}): .*)"$`, 'gm'))].map(([, rule]) => rule));
-  const kept = rules
-    .filter(([action, rule]) => !but.includes(action) && !but.includes(`${action}: ${rule}`))
-    .map((rule) => rule.join(': '));
-  expect([...new Set(named)].sort()).toEqual([...new Set(kept)].sort());
-});
+test.each(Object.entries(IMPLEMENTATIONS))(
+  'the comments in the code cite exactly the specification rules of %s',
+  (_, { rules, in: paths, except = [] }) => {
+    const actions = [...new Set(rules.map(([action]) => action))].join('|');
+    const named = paths
+      .flatMap(sourcesIn)
+      .flatMap((text) => [...text.matchAll(new RegExp(`// Spec rule "((?:${actions}): .*)"$`, 'gm'))].map(([, rule]) => rule));
+    const enforced = rules
+      .filter(([action, rule]) => !except.includes(action) && !except.includes(`${action}: ${rule}`))
+      .map((rule) => rule.join(': '));
+    expect([...new Set(named)].sort()).toEqual([...new Set(enforced)].sort());
+  },
+);

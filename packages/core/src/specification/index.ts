@@ -60,6 +60,7 @@ export {
 } from './multi-paxos/specification.js';
 export { type RegisterWorld, registerWorld } from './register/models.js';
 export { registerSpecification } from './register/specification.js';
+export { renameKeys } from './rename-keys.js';
 export {
   type Action,
   brokenRule,

@@ -1,5 +1,5 @@
-import { brokenRule, missing, type Specification, type StepOf } from './specification.js';
-import { copyOf, fingerprint } from './state-copy-and-hash.js';
+import { missing, type Specification, type StepOf } from './specification.js';
+import { cacheFingerprints, copyOf, fingerprint } from './state-copy-and-hash.js';
 
 /** A bounded model for a specification: the finite set of steps to try. */
 export interface BoundedModel<State, Steps extends object> {
@@ -13,7 +13,10 @@ export interface BoundedModel<State, Steps extends object> {
    * partial-order reduction eliminates most states.
    */
   readonly atOnce?: readonly (keyof Steps & string)[];
-  /** Symmetry reduction: maps all states that differ only in names to one representative. */
+  /**
+   * Symmetry reduction: maps all states that differ only in names to one representative. If it also changes which steps are enabled, the
+   * steps reported for a violation may be incomplete; search again without it to get them all.
+   */
   readonly representative?: (state: State) => State;
 }
 
@@ -47,14 +50,22 @@ export interface Bounds {
   readonly now?: () => number;
 }
 
-/** A state, linked to its predecessor on a shortest path from the initial state. */
+/** The fingerprint of a state, linked to that of its predecessor on a shortest path from the initial state. */
+interface Path {
+  readonly hash: number;
+  readonly before?: Path;
+}
+
+/** A state whose successors are not explored yet. Only these states are kept in memory. */
 interface SearchNode<State> {
   readonly state: State;
-  readonly before?: SearchNode<State>;
+  readonly path: Path;
 }
 
 /** The number of states between two checks of the clock. */
 const STATES_PER_CLOCK_CHECK = 1000;
+/** Bounds the memory of a cache in `explore`. */
+const MAX_REDUCED_FINGERPRINTS = 2 ** 20;
 
 /**
  * Model checker: tries every interleaving of the steps that a specification allows. The search is breadth-first, so it finds a shortest
@@ -73,32 +84,40 @@ export const explore = <State, Steps extends object>(
   const dangers: Found<Steps>[] = [];
   const first = representative(begin());
   const seen = new Set([fingerprint(first)]);
+  /** Fingerprints of successors that `representative` has changed. It is costly, and most successors are reached more than once. */
+  const reduced = new Set<number>();
   const until = now() + time;
-  let level: SearchNode<State>[] = [{ state: first }];
+  let level: SearchNode<State>[] = [{ state: first, path: { hash: fingerprint(first) } }];
   while (level.length > 0) {
     const next: SearchNode<State>[] = [];
     for (const [i, before] of level.entries()) {
       for (const [what, isReached] of unreachedDangers)
         if (isReached(before.state)) {
           unreachedDangers.delete(what);
-          dangers.push({ what, steps: stepsTo(before, begin(), steps, representative) });
+          dangers.push({ what, steps: stepsTo(before.path, specification, steps, representative) });
         }
-      for (const { state: reached } of steps(before.state)) {
+      cacheFingerprints(before.state);
+      for (const step of steps(before.state)) {
+        const reached = successor(specification, before.state, step);
+        const reachedHash = fingerprint(reached);
+        if (reduced.has(reachedHash) || seen.has(reachedHash)) continue;
         const state = representative(reached);
-        const hash = fingerprint(state);
+        const hash = boundedModel.representative === undefined ? reachedHash : fingerprint(state);
+        if (hash !== reachedHash) reduced.add(reachedHash);
         if (seen.has(hash)) continue;
         seen.add(hash);
-        const one = { state, before };
+        const path = { hash, before: before.path };
         const broken = missing(invariants, state);
         if (broken !== undefined)
           return {
             states: seen.size,
             exhaustive: false,
-            violation: { what: broken, steps: stepsTo(one, begin(), steps, representative) },
+            violation: { what: broken, steps: stepsTo(path, specification, steps, representative) },
             dangers,
           };
-        next.push(one);
+        next.push({ state, path });
       }
+      if (reduced.size > MAX_REDUCED_FINGERPRINTS) reduced.clear();
       if (seen.size > maxStates || (i % STATES_PER_CLOCK_CHECK === 0 && now() > until))
         return { states: seen.size, exhaustive: false, dangers };
     }
@@ -124,13 +143,14 @@ export const randomWalk = <State, Steps extends object>(
     let at = specification.begin();
     const taken: StepOf<Steps>[] = [];
     for (let length = 0; length < MAX_WALK_STEPS; length++) {
-      const transitions = [...steps(at)];
-      if (transitions.length === 0) break;
+      const enabled = steps(at);
+      if (enabled.length === 0) break;
       // Pick the action first, or actions with many possible steps would dominate.
-      const actions = [...new Set(transitions.map(({ by }) => by.action))];
+      const actions = [...new Set(enabled.map(({ action }) => action))];
       const action = actions[below(actions.length)];
-      const candidates = transitions.filter(({ by }) => by.action === action);
-      const { state, by } = candidates[below(candidates.length)] as (typeof candidates)[number];
+      const candidates = enabled.filter((one) => one.action === action);
+      const by = candidates[below(candidates.length)] as StepOf<Steps>;
+      const state = successor(specification, at, by);
       at = state;
       taken.push(by);
       states++;
@@ -141,14 +161,9 @@ export const randomWalk = <State, Steps extends object>(
   return { states, exhaustive: false, dangers: [] };
 };
 
-interface Transition<State, Steps extends object> {
-  readonly by: StepOf<Steps>;
-  readonly state: State;
-}
-
 /**
- * Returns a function that yields the successors of a state. If the model marks an enabled step to be taken before all others (`atOnce`),
- * only the first such step is yielded.
+ * Returns a function that lists the steps that are enabled in a state. If the model marks an enabled step to be taken before all others
+ * (`atOnce`), only the first such step is listed.
  */
 const stepsOf = <State, Steps extends object>(
   { actions }: Specification<State, Steps>,
@@ -156,16 +171,28 @@ const stepsOf = <State, Steps extends object>(
 ) => {
   const names = (Object.keys(actions) as (keyof Steps & string)[]).filter((name) => tries[name] !== undefined);
   const ordered = [...atOnce, ...names.filter((name) => !atOnce.includes(name))];
-  return function* (state: State): Iterable<Transition<State, Steps>> {
-    for (const name of ordered)
-      for (const step of tries[name]?.(state) ?? []) {
-        if (brokenRule(actions[name], state, step) !== undefined) continue;
-        const next = copyOf(state);
-        actions[name].does(next, step);
-        yield { by: { action: name, step } as unknown as StepOf<Steps>, state: next };
-        if (atOnce.includes(name)) return;
+  const rules = ordered.map((action) => ({ action, when: Object.values(actions[action].when) }));
+  return (state: State): readonly StepOf<Steps>[] => {
+    const enabled: StepOf<Steps>[] = [];
+    for (const { action, when } of rules)
+      for (const step of tries[action]?.(state) ?? []) {
+        if (!when.every((allows) => allows(state, step))) continue;
+        enabled.push({ action, step } as unknown as StepOf<Steps>);
+        if (atOnce.includes(action)) return enabled;
       }
+    return enabled;
   };
+};
+
+/** Returns the state after a step, and leaves `state` unchanged. */
+const successor = <State, Steps extends object>(
+  { actions }: Specification<State, Steps>,
+  state: State,
+  { action, step }: StepOf<Steps>,
+): State => {
+  const next = copyOf(state);
+  actions[action].does(next, step);
+  return next;
 };
 
 /**
@@ -173,20 +200,21 @@ const stepsOf = <State, Steps extends object>(
  * renames the nodes in each stored state, so they need not form one consistent history.
  */
 const stepsTo = <State, Steps extends object>(
-  last: SearchNode<State>,
-  first: State,
-  next: (state: State) => Iterable<Transition<State, Steps>>,
+  last: Path,
+  specification: Specification<State, Steps>,
+  enabled: (state: State) => readonly StepOf<Steps>[],
   representative: (state: State) => State,
 ): readonly StepOf<Steps>[] => {
   const hashes: number[] = [];
-  for (let at = last; at.before !== undefined; at = at.before) hashes.unshift(fingerprint(at.state));
+  for (let at = last; at.before !== undefined; at = at.before) hashes.unshift(at.hash);
   const steps: StepOf<Steps>[] = [];
-  let state = first;
+  let state = specification.begin();
   for (const hash of hashes)
-    for (const transition of next(state)) {
-      if (fingerprint(representative(transition.state)) !== hash) continue;
-      steps.push(transition.by);
-      state = transition.state;
+    for (const step of enabled(state)) {
+      const next = successor(specification, state, step);
+      if (fingerprint(representative(next)) !== hash) continue;
+      steps.push(step);
+      state = next;
       break;
     }
   return steps;

@@ -7,68 +7,115 @@ export const copyOf = <Data>(data: Data): Data => {
   return copy as Data;
 };
 
-/**
- * Cache of the fingerprints of frozen objects, since most of a state is shared with its predecessor. V8 has only about a million identity
- * hashes, and a map with more entries, including garbage, is hundreds of times slower. The cache is therefore replaced before it grows that
- * large.
- */
-let cache = new WeakMap<object, number>();
-let previousCache = cache;
-let count = 0;
-const MAX_CACHED_FINGERPRINTS = 2 ** 18;
+/** A 64-bit hash as two 32-bit integers, which V8 handles without allocating. */
+interface Hash {
+  readonly high: number;
+  readonly low: number;
+}
 
-const cacheFingerprint = (data: object, hash: number): void => {
-  if (++count > MAX_CACHED_FINGERPRINTS) {
-    previousCache = cache;
-    cache = new WeakMap();
-    count = 0;
-  }
-  cache.set(data, hash);
-};
+/** The result of the last call of `hash` or `mix`. */
+let high = 0;
+let low = 0;
+
+/** Hashes of strings, and of the frozen objects of the states passed to `cacheFingerprints`. */
+const stringHashes = new Map<string, Hash>();
+const objectHashes = new Map<object, Hash>();
+const MAX_CACHED_OBJECTS = 2 ** 13;
 
 /**
- * Returns a 52-bit hash of the data that ignores field order and undefined fields. Among a million states, the probability of any collision
- * is one in ten thousand.
+ * Returns a 53-bit hash of the data that ignores field order and undefined fields. Among a million states, the probability of any collision
+ * is below one in ten thousand.
  */
 export const fingerprint = (data: unknown): number => {
-  if (typeof data !== 'object' || data === null) return mix(typeof data === 'string' ? stringFingerprint(data) : Number(data ?? 7), 11);
-  if (!Object.isFrozen(data)) return objectFingerprint(data);
-  let hash = cache.get(data);
-  if (hash === undefined) cacheFingerprint(data, (hash = previousCache.get(data) ?? objectFingerprint(data)));
-  return hash;
+  hash(data, false);
+  return (high >>> 11) * 2 ** 32 + (low >>> 0);
 };
 
-const UINT32_RANGE = 2 ** 32;
+/**
+ * Caches the hashes of the frozen objects in a state, which its successors share. `fingerprint` caches nothing by itself: most successors
+ * are duplicates, and hashing their new objects costs less than caching them.
+ */
+export const cacheFingerprints = (state: unknown): void => {
+  if (objectHashes.size > MAX_CACHED_OBJECTS) objectHashes.clear();
+  hash(state, true);
+};
 
-const objectFingerprint = (data: object): number => {
-  if (Array.isArray(data)) return data.reduce<number>((hash, each) => mix(hash, fingerprint(each)), 3);
-  // Combine the fields' hashes by adding them, so that the object's hash does not depend on the order of its fields.
-  let [high, low] = [0, 5];
-  for (const name in data) {
-    const value = (data as Record<string, unknown>)[name];
-    if (value === undefined) continue;
-    const hash = mix(stringFingerprint(name), fingerprint(value));
-    high += Math.floor(hash / UINT32_RANGE);
-    low += hash % UINT32_RANGE;
+/** Distinguishes values of different types, such as `0`, `false` and `[]`. */
+const TAG = { absent: 1, boolean: 2, integer: 3, float: 4, string: 5, array: 6, record: 7 } as const;
+
+const float = new Float64Array(1);
+const floatBits = new Int32Array(float.buffer);
+
+const hash = (data: unknown, shouldCache: boolean): void => {
+  if (typeof data === 'object' && data !== null) hashObject(data, shouldCache);
+  else if (typeof data === 'string') ({ high, low } = stringHash(data));
+  else if (typeof data === 'boolean') mix(TAG.boolean, 0, 0, data ? 1 : 0);
+  else if (data === undefined || data === null) mix(TAG.absent, 0, 0, data === null ? 1 : 0);
+  else if (typeof data === 'number' && (data | 0) === data) mix(TAG.integer, 0, 0, data);
+  else {
+    float[0] = Number(data);
+    mix(TAG.float, 0, 0, floatBits[0] as number);
+    mix(high, low, 0, floatBits[1] as number);
   }
-  return mix((high & 0xfffff) * UINT32_RANGE + (low >>> 0), 13);
 };
 
-const mix = (one: number, other: number): number => {
-  let low = Math.imul((one % UINT32_RANGE) ^ 0x9e3779b1, 0x85ebca6b) ^ (other % UINT32_RANGE);
-  let high = Math.imul((one / UINT32_RANGE) ^ (low >>> 15), 0xc2b2ae35) ^ (other / UINT32_RANGE);
-  low = Math.imul(low ^ (high >>> 13) ^ (low >>> 16), 0x27d4eb2f);
-  high = Math.imul(high ^ (low >>> 11), 0x165667b1);
-  return ((high ^ (high >>> 15)) & 0xfffff) * UINT32_RANGE + ((low ^ (low >>> 14)) >>> 0);
+const hashObject = (data: object, shouldCache: boolean): void => {
+  const cached = objectHashes.get(data);
+  if (cached !== undefined) {
+    ({ high, low } = cached);
+    return;
+  }
+  if (Array.isArray(data)) hashArray(data, shouldCache);
+  else hashRecord(data as Record<string, unknown>, shouldCache);
+  if (shouldCache && Object.isFrozen(data)) objectHashes.set(data, { high, low });
 };
 
-const stringFingerprints = new Map<string, number>();
+const hashArray = (items: readonly unknown[], shouldCache: boolean): void => {
+  mix(TAG.array, 0, 0, items.length);
+  for (let i = 0; i < items.length; i++) {
+    const highSoFar = high;
+    const lowSoFar = low;
+    hash(items[i], shouldCache);
+    mix(highSoFar, lowSoFar, high, low);
+  }
+};
 
-const stringFingerprint = (text: string): number => {
-  let hash = stringFingerprints.get(text);
-  if (hash !== undefined) return hash;
-  hash = text.length;
-  for (let i = 0; i < text.length; i++) hash = mix(hash, text.charCodeAt(i));
-  stringFingerprints.set(text, hash);
-  return hash;
+/** Adds up the hashes of the fields, so that their order does not matter. */
+const hashRecord = (record: Record<string, unknown>, shouldCache: boolean): void => {
+  let highSum: number = TAG.record;
+  let lowSum = 0;
+  for (const name in record) {
+    const value = record[name];
+    if (value === undefined) continue;
+    const key = stringHash(name);
+    hash(value, shouldCache);
+    mix(key.high, key.low, high, low);
+    highSum = (highSum + high) | 0;
+    lowSum = (lowSum + low) | 0;
+  }
+  mix(highSum, lowSum, 0, 0);
+};
+
+const stringHash = (text: string): Hash => {
+  let cached = stringHashes.get(text);
+  if (cached !== undefined) return cached;
+  mix(TAG.string, 0, 0, text.length);
+  for (let i = 0; i < text.length; i++) mix(high, low, 0, text.charCodeAt(i));
+  stringHashes.set(text, (cached = { high, low }));
+  return cached;
+};
+
+/** Combines two 64-bit values, in order. It is a Feistel network, so with either value fixed, no two values of the other collide. */
+const mix = (oneHigh: number, oneLow: number, otherHigh: number, otherLow: number): void => {
+  const left = oneHigh ^ scramble(oneLow ^ 0x9e3779b1);
+  const right = oneLow ^ scramble(left) ^ otherLow;
+  high = left ^ otherHigh ^ scramble(right);
+  low = right ^ scramble(high);
+};
+
+/** The 32-bit finalizer of MurmurHash3. */
+const scramble = (bits: number): number => {
+  const once = Math.imul(bits ^ (bits >>> 16), 0x85ebca6b);
+  const twice = Math.imul(once ^ (once >>> 13), 0xc2b2ae35);
+  return twice ^ (twice >>> 16);
 };

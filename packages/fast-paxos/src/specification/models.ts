@@ -41,11 +41,11 @@ export const fastDecreeWorld = ({ acceptors, ballots, values, steps = 1 }: FastD
       ...(promise && { promise }),
       ...(lead && { lead }),
       open: (state) => currentBallots(state).map((ballot) => ({ ballot, from: SLOT })),
-      propose: (state) => currentBallots(state).flatMap((ballot) => proposals.map((proposal) => ({ ...proposal, ballot }))),
+      propose: (state) => currentBallots(state).flatMap((ballot) => proposals.map(({ slot, value }) => ({ ballot, slot, value }))),
       vote: (state) =>
         currentBallots(state).flatMap((ballot) =>
           Array.from({ length: steps + 1 }, (_, before) => (before === 0 ? ballot : { ...ballot, step: -before })).flatMap((at) =>
-            votes.map((vote) => ({ ...vote, ballot: at })),
+            votes.map(({ at: voter, slot, value }) => ({ at: voter, ballot: at, slot, value })),
           ),
         ),
     },

@@ -1,7 +1,7 @@
-import { type BoundedModel, fingerprint } from '@synod/core/specification';
+import { type BoundedModel, fingerprint, renameKeys, subsetsOf } from '@synod/core/specification';
 import type { Order } from '../acceptor/log-merge.js';
 import { quorumSizes } from '../quorums-and-leader-rotation.js';
-import { append, commandsOf, hasPrefix, type Log, prefixOf } from './log.js';
+import { append, hasPrefix, type Log, prefixOf } from './log.js';
 import type { Replica, ReplicaReport, State, Steps, View } from './specification.js';
 
 /** The parameters of a bounded model of Speculative Paxos. */
@@ -18,6 +18,13 @@ export interface SpeculativePaxosWorld {
   readonly ending?: readonly string[];
 }
 
+/** Ways to count a reply towards a quorum for a log. Only the first is correct; the rules of `choose` must reject the others. */
+const REPLY_MATCHERS: readonly ((reply: ReplicaReport, wanted: ReplicaReport) => boolean)[] = [
+  (reply, { view, log }) => reply.log === log && reply.view === view,
+  (reply, { log }) => reply.log === log,
+  (reply, { view, log }) => reply.log.length === log.length && reply.log.last === log.last && reply.view === view,
+];
+
 /** Creates a bounded model of Speculative Paxos. */
 export const speculativePaxosWorld = ({
   members,
@@ -30,9 +37,10 @@ export const speculativePaxosWorld = ({
   const { majority } = quorumSizes(members.length);
   const groups = subsetsOf(members).filter(({ length }) => length >= majority - 1);
   const later = views.map((order, i) => ({ view: i + 1, order }));
-  const missing = (log: Log): readonly string[] => commands.filter((command) => !commandsOf(log).includes(command));
+  const promises = later.flatMap(({ view }) => (promising?.[view] ?? members).map((at) => ({ at, view })));
+  const missing = (log: Log): readonly string[] => commands.filter((command) => !contains(log, command));
   const withAll = (log: Log, more: readonly string[]): Log =>
-    more.reduce((longer, command) => (commandsOf(longer).includes(command) ? longer : append(longer, command)), log);
+    more.reduce((longer, command) => (contains(longer, command) ? longer : append(longer, command)), log);
 
   return {
     atOnce: ['choose'],
@@ -61,51 +69,54 @@ export const speculativePaxosWorld = ({
                 .map((command) => ({ view, command }));
         }),
 
-      choose: ({ answers, chosen }) =>
-        Object.entries(answers).flatMap(([name, replies]) => {
-          const view = Number(name);
-          const logs = new Set(Object.values(replies).flatMap((each) => each.flatMap(prefixesOf)));
-          const all = Object.entries(answers).flatMap(([other, of]) =>
-            Object.entries(of).flatMap(([at, each]) => each.flatMap(prefixesOf).map((log) => ({ at, log, view: Number(other) }))),
-          );
-          return [...logs]
-            .filter((log) => !chosen.some((one) => hasPrefix(one, log)))
-            .flatMap((log) => {
-              const like: readonly ((one: ReplicaReport) => boolean)[] = [
-                (one) => one.log === log && one.view === view,
-                (one) => one.log === log,
-                (one) => one.log.length === log.length && one.log.last === log.last && one.view === view,
-              ];
-              return like.map((isLike) => ({
-                ...{ view, log },
-                by: Object.fromEntries(all.filter(isLike).map((one) => [one.at, { view: one.view, log: one.log }])),
-              }));
-            });
-        }),
+      choose: ({ answers, chosen }) => {
+        const unchosen: ReplicaReport[] = [];
+        const replies: { readonly at: string; readonly report: ReplicaReport }[] = [];
+        for (const [name, byReplica] of Object.entries(answers))
+          for (const at in byReplica)
+            for (const longest of byReplica[at] ?? [])
+              for (const log of prefixesOf(longest)) {
+                const report = { view: Number(name), log };
+                replies.push({ at, report });
+                const isListed = unchosen.some((one) => one.log === log && one.view === report.view);
+                if (!isListed && !chosen.some((one) => hasPrefix(one, log))) unchosen.push(report);
+              }
+        const steps: Steps['choose'][] = [];
+        for (const wanted of unchosen)
+          for (const matches of REPLY_MATCHERS) {
+            const by: Record<string, ReplicaReport> = {};
+            for (const { at, report } of replies) if (matches(report, wanted)) by[at] = report;
+            steps.push({ view: wanted.view, log: wanted.log, by });
+          }
+        return steps;
+      },
 
-      learn: ({ replicas, chosen }) =>
-        members.flatMap((at) => {
-          const { known } = replicas[at] as Replica;
-          return chosen
-            .flatMap(prefixesOf)
-            .filter((log) => log.length > known.length)
-            .map((log) => ({ at, log }));
-        }),
+      learn: ({ replicas, chosen }) => {
+        const logs = chosen.flatMap(prefixesOf);
+        return members.flatMap((at) =>
+          logs.filter((log) => log.length > (replicas[at] as Replica).known.length).map((log) => ({ at, log })),
+        );
+      },
 
-      promise: () => later.flatMap(({ view }) => (promising?.[view] ?? members).map((at) => ({ at, view }))),
+      promise: () => promises,
 
-      begin: (state) =>
-        later.flatMap(({ view, order }) =>
-          groups.flatMap((by) => {
-            const reports = by.flatMap((at) => state.reports[view]?.[at] ?? []);
-            if (reports.length < by.length || reports.length === 0) return [];
+      begin: (state) => {
+        const steps: Steps['begin'][] = [];
+        for (const { view, order } of later)
+          for (const by of groups) {
+            const promised = state.reports[view] ?? {};
+            if (by.length === 0 || !by.every((at) => at in promised)) continue;
+            const reports = by.map((at) => promised[at] as ReplicaReport);
             const newest = state.views[Math.max(...reports.map((report) => report.view))] as View;
-            const known = commands.filter((command) => reports.some(({ log }) => commandsOf(log).includes(command)));
-            const bases = new Set([newest.beginning, ...reports.flatMap(({ log }) => prefixesOf(log))]);
-            const logs = new Set([...bases].flatMap((base) => [base, withAll(base, known), withAll(base, known.toReversed())]));
-            return [...logs].map((log) => ({ view, order, by, log }));
-          }),
-        ),
+            const known = commands.filter((command) => reports.some(({ log }) => contains(log, command)));
+            const logs = new Set<Log>();
+            const tryFrom = (base: Log) => logs.add(base).add(withAll(base, known)).add(withAll(base, known.toReversed()));
+            tryFrom(newest.beginning);
+            for (const { log } of reports) for (const prefix of prefixesOf(log)) tryFrom(prefix);
+            for (const log of logs) steps.push({ view, order, by, log });
+          }
+        return steps;
+      },
 
       enter: ({ views: begun, answers }) =>
         later.flatMap(({ view }) => {
@@ -132,22 +143,32 @@ export const speculativePaxosWorld = ({
 
 /** Symmetry reduction: returns the state with the replicas renamed into a canonical order, based on their histories. */
 const sorted = (state: State, members: readonly string[]): State => {
-  const done = members.map((at) => {
-    const replies = [state.reports, state.answers].flatMap((of) =>
-      Object.entries(of).map(([view, by]) => `${view} ${fingerprint(by[at])}`),
-    );
-    return { at, print: `${fingerprint(state.replicas[at])} ${replies}` };
+  const records = [state.replicas, ...Object.values(state.reports), ...Object.values(state.answers)];
+  const ordered = members.toSorted((one, other) => {
+    let order = 0;
+    for (const record of records) if (record[one] !== record[other]) order ||= fingerprint(record[one]) - fingerprint(record[other]);
+    return order;
   });
-  done.sort(({ print: one }, { print: other }) => (one < other ? -1 : one > other ? 1 : 0));
-  if (done.every(({ at }, i) => at === members[i])) return state;
-  const renamed = <Of>(by: Readonly<Record<string, Of>>): Readonly<Record<string, Of>> =>
-    Object.freeze(Object.fromEntries(done.flatMap(({ at }, i) => (at in by ? [[members[i], by[at] as Of]] : []))));
-  const each = <Of>(of: Record<number, Readonly<Record<string, Of>>>): Record<number, Readonly<Record<string, Of>>> =>
-    Object.fromEntries(Object.entries(of).map(([view, by]) => [view, renamed(by)]));
-  return { ...state, replicas: { ...renamed(state.replicas) }, reports: each(state.reports), answers: each(state.answers) };
+  if (ordered.every((at, i) => at === members[i])) return state;
+  const renamedInViews = <Of>(byView: Record<number, Readonly<Record<string, Of>>>): typeof byView => {
+    const result: typeof byView = {};
+    for (const view in byView) result[view] = Object.freeze(renameKeys(byView[view] ?? {}, ordered, members));
+    return result;
+  };
+  return {
+    ...state,
+    replicas: renameKeys(state.replicas, ordered, members),
+    reports: renamedInViews(state.reports),
+    answers: renamedInViews(state.answers),
+  };
 };
 
-const prefixesOf = (log: Log): readonly Log[] => (log.before === undefined ? [log] : [...prefixesOf(log.before), log]);
+const contains = ({ last, before }: Log, command: string): boolean =>
+  before !== undefined && (last === command || contains(before, command));
 
-const subsetsOf = (all: readonly string[]): readonly (readonly string[])[] =>
-  Array.from({ length: 1 << all.length }, (_, set) => all.filter((_one, i) => (set >> i) & 1));
+/** Returns all prefixes of a log, from the empty log to the log itself. */
+const prefixesOf = (log: Log): Log[] => {
+  const prefixes = log.before === undefined ? [] : prefixesOf(log.before);
+  prefixes.push(log);
+  return prefixes;
+};

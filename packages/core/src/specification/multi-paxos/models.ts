@@ -1,18 +1,8 @@
-import { type Ballot, ballotName, eraOf, higherBallot, NO_BALLOT, sameBallot } from '../../consensus/ballot.js';
+import { type Ballot, ballotName, compareBallots, eraOf, higherBallot, NO_BALLOT, sameBallot } from '../../consensus/ballot.js';
 import type { BoundedModel } from '../model-checker.js';
-import { fingerprint } from '../state-copy-and-hash.js';
+import { renameKeys } from '../rename-keys.js';
 import { subsetsOf } from '../subsets.js';
-import {
-  type Acceptor,
-  acceptorOf,
-  hasEffect,
-  type Leader,
-  leaderOf,
-  type Proposal,
-  type State,
-  type Steps,
-  type Value,
-} from './specification.js';
+import { acceptorOf, hasEffect, type Leader, leaderOf, type Proposal, type State, type Steps, type Value } from './specification.js';
 
 /** Parameters of the bounded model of Multi-Paxos. */
 export interface MultiPaxosWorld {
@@ -39,10 +29,15 @@ export const multiPaxosWorld = ({
   const lastEra = Math.max(...ballots.map(eraOf));
   const ballotsOf = (state: State) => leading(state).map(({ ballot }) => ({ ballot }));
   const atEach = (state: State) => leading(state).flatMap(({ ballot }) => acceptors.map((at) => ({ at, ballot })));
-  const proposedAt = (state: State, ballot: Ballot): readonly (Proposal & { readonly slot: number })[] =>
-    Object.entries(state.slots).flatMap(([slot, proposals]) =>
-      proposals.filter((one) => sameBallot(one.ballot, ballot)).map((one) => ({ ...one, slot: Number(slot) })),
-    );
+  const proposedAt = ({ slots }: State, ballot: Ballot): readonly (Proposal & { readonly slot: number })[] => {
+    const proposed: (Proposal & { readonly slot: number })[] = [];
+    for (const slot of Object.keys(slots).map(Number))
+      for (const { ballot: at, value, by, isChosen } of slots[slot] ?? [])
+        if (sameBallot(at, ballot)) proposed.push({ ballot: at, value, by, isChosen, slot });
+    return proposed;
+  };
+  const groups = subsetsOf(acceptors);
+  const promises = ballots.flatMap((ballot) => acceptors.map((at) => ({ at, ballot })));
 
   return {
     atOnce: ['execute'],
@@ -60,23 +55,25 @@ export const multiPaxosWorld = ({
       },
 
       promise: (state) =>
-        decidedBallots(state).flatMap((ballot) =>
-          acceptors.filter((at) => state.promises[ballotName(ballot)]?.[at] === undefined).map((at) => ({ at, ballot })),
-        ),
+        promises.filter(({ at, ballot }) => eraOf(ballot) <= state.era && state.promises[ballotName(ballot)]?.[at] === undefined),
 
-      lead: (state) =>
-        decidedBallots(state)
-          .filter((ballot) => leaderOf(state, ballot) === undefined)
-          .flatMap((ballot) =>
-            subsetsOf(acceptors).flatMap((by) => {
-              const floor = eraOf(ballot) === state.settled.era ? state.settled.floor : 0;
-              const from = Math.max(floor, ...by.map((at) => state.promises[ballotName(ballot)]?.[at] ?? 0));
-              // If the membership can change, also try starting phase 1 at the first unexecuted slot, because it then matters whether the
-              // leader's own learner has executed the earlier slots.
-              const firsts = lastEra === 0 ? [0, from] : [0, from, Math.max(from, state.executed)];
-              return [...new Set(firsts)].map((slot) => ({ ballot, by, from: slot }));
-            }),
-          ),
+      lead: (state) => {
+        const steps: Steps['lead'][] = [];
+        for (const ballot of decidedBallots(state)) {
+          if (leaderOf(state, ballot) !== undefined) continue;
+          const floor = eraOf(ballot) === state.settled.era ? state.settled.floor : 0;
+          const promised = state.promises[ballotName(ballot)];
+          for (const by of groups) {
+            const from = by.reduce((highest, at) => Math.max(highest, promised?.[at] ?? 0), floor);
+            steps.push({ ballot, by, from: 0 });
+            if (from > 0) steps.push({ ballot, by, from });
+            // If the membership can change, also try starting phase 1 at the first unexecuted slot, because it then matters whether the
+            // leader's own learner has executed the earlier slots.
+            if (lastEra > 0 && state.executed > from) steps.push({ ballot, by, from: state.executed });
+          }
+        }
+        return steps;
+      },
 
       propose: (state) =>
         decidedBallots(state).flatMap((ballot) => {
@@ -107,26 +104,29 @@ export const multiPaxosWorld = ({
             );
         }),
 
-      vote: (state) =>
-        decidedBallots(state).flatMap((ballot) => {
+      vote: (state) => {
+        const steps: Steps['vote'][] = [];
+        for (const ballot of decidedBallots(state)) {
           const proposals = proposedAt(state, ballot);
-          return acceptors.flatMap((at) =>
-            proposals.filter(({ by }) => !by.includes(at)).map(({ slot, value }) => ({ at, ballot, slot, value })),
-          );
-        }),
+          for (const at of acceptors)
+            for (const { slot, value, by } of proposals) if (!by.includes(at)) steps.push({ at, ballot, slot, value });
+        }
+        return steps;
+      },
 
       ...(features.includes('reads') && { read: ballotsOf }),
       ...(features.includes('quorum reads') && {
-        readByQuorum: (state: State) =>
-          subsetsOf(acceptors).flatMap((by) =>
-            Array.from({ length: slots + 1 }, (_, next) => {
-              // A quorum read names the latest leader whose first new entry (barrier) is executed below slot `next`. If the log is not
-              // executed that far yet, any leader is possible, so assume the highest ballot.
-              const leader = next > state.executed ? ballots.at(-1) : barrierBelow(state, next);
-              // Try every membership configuration (era) so far, because the reader may not know the latest one.
-              return Array.from({ length: state.era + 1 }, (_, era) => ({ by, next, era, leader }));
-            }).flat(),
-          ),
+        readByQuorum: (state: State) => {
+          const steps: Steps['readByQuorum'][] = [];
+          for (let next = 0; next <= slots; next++) {
+            // A quorum read names the latest leader whose first new entry (barrier) is executed below slot `next`. If the log is not
+            // executed that far yet, any leader is possible, so assume the highest ballot.
+            const leader = next > state.executed ? ballots.at(-1) : barrierBelow(state, next);
+            // Try every membership configuration (era) so far, because the reader may not know the latest one.
+            for (let era = 0; era <= state.era; era++) for (const by of groups) steps.push({ by, next, era, leader });
+          }
+          return steps;
+        },
       }),
       ...(features.includes('forgetting') && {
         forget: (state: State) => atEach(state).map(({ at, ballot }) => ({ at, ballot, below: acceptorOf(state, at).forgotten + 1 })),
@@ -142,7 +142,7 @@ export const multiPaxosWorld = ({
         endLease: (state: State) => acceptors.filter((at) => acceptorOf(state, at).lease !== undefined).map((at) => ({ at })),
         readByLease: ballotsOf,
       }),
-      ...(features.includes('copies') && { restore: () => subsetsOf(acceptors).map((by) => ({ by })) }),
+      ...(features.includes('copies') && { restore: () => groups.map((by) => ({ by })) }),
     },
     ...(lastEra === 0 && { representative: (state: State) => sorted(state, acceptors) }),
   };
@@ -158,27 +158,33 @@ const barrierBelow = ({ slots }: State, next: number): Ballot =>
 
 /** Symmetry reduction: returns the state with the interchangeable acceptors renamed so that they are sorted by their history. */
 const sorted = (state: State, acceptors: readonly string[]): State => {
-  const all = Object.values(state.slots).flat();
-  const promises = Object.values(state.promises);
-  const ordered = acceptors.map((at) => {
-    const marks = [...promises.map((by) => by[at] ?? '-'), ...all.map(({ by }) => (by.includes(at) ? 1 : 0))];
-    return { at, print: `${fingerprint(acceptorOf(state, at))} ${marks}` };
-  });
-  ordered.sort(({ print: one }, { print: other }) => (one < other ? -1 : one > other ? 1 : 0));
-  if (ordered.every(({ at }, i) => at === acceptors[i])) return state;
-  const names = new Map(ordered.map(({ at }, i) => [at, acceptors[i] as string]));
-  const renamed = (at: string): string => names.get(at) as string;
-  const of: Record<string, Acceptor> = {};
-  for (const at in state.acceptors) of[renamed(at)] = acceptorOf(state, at);
-  const slots: Record<number, readonly Proposal[]> = {};
-  for (const slot in state.slots)
-    slots[slot] = Object.freeze(
-      (state.slots[slot] as readonly Proposal[]).map((one) => Object.freeze({ ...one, by: Object.freeze(one.by.map(renamed).sort()) })),
-    );
-  const promised: Record<string, Readonly<Record<string, number>>> = {};
-  for (const ballot in state.promises)
-    promised[ballot] = Object.freeze(
-      Object.fromEntries(Object.entries(state.promises[ballot] ?? {}).map(([at, below]) => [renamed(at), below])),
-    );
-  return { ...state, acceptors: of, promises: promised, slots };
+  const ordered = acceptors.toSorted((one, other) => compareHistories(state, other, one));
+  if (ordered.every((at, i) => at === acceptors[i])) return state;
+  const renamedVoters = (proposal: Proposal): Proposal => {
+    const { ballot, value, by: before, isChosen } = proposal;
+    const by = acceptors.filter((_, i) => before.includes(ordered[i] as string)).sort();
+    return by.every((at, i) => at === before[i]) ? proposal : Object.freeze({ ballot, value, by, isChosen });
+  };
+  const slots: State['slots'] = {};
+  for (const slot in state.slots) slots[slot] = Object.freeze((state.slots[slot] as readonly Proposal[]).map(renamedVoters));
+  const promises: State['promises'] = {};
+  for (const ballot in state.promises) promises[ballot] = Object.freeze(renameKeys(state.promises[ballot] ?? {}, ordered, acceptors));
+  return { ...state, acceptors: renameKeys(state.acceptors, ordered, acceptors), promises, slots };
+};
+
+/** Orders two acceptors by everything that the state records about them, except their names. */
+const compareHistories = (state: State, one: string, other: string): number => {
+  const first = acceptorOf(state, one);
+  const second = acceptorOf(state, other);
+  let order =
+    compareBallots(first.promised, second.promised) ||
+    first.forgotten - second.forgotten ||
+    compareBallots(first.lease ?? NO_BALLOT, second.lease ?? NO_BALLOT);
+  if (order !== 0) return order;
+  for (const ballot of Object.keys(state.promises).sort())
+    order ||= (state.promises[ballot]?.[one] ?? -1) - (state.promises[ballot]?.[other] ?? -1);
+  if (order !== 0) return order;
+  for (const proposals of Object.values(state.slots))
+    for (const { by } of proposals) order ||= Number(by.includes(one)) - Number(by.includes(other));
+  return order;
 };

@@ -191,9 +191,14 @@ export const put = (
   const is = (one: Proposal): boolean => sameStep(one.ballot, ballot) && one.value.id === value.id;
   const all = slots[slot] ?? [];
   const proposal = all.find(is) ?? { ballot, value, by: [], isChosen: false };
-  const changed = freeze({ ...proposal, ...change(proposal) });
-  slots[slot] = freeze([...all.filter((one) => !is(one)), changed].sort((one, other) => compareSteps(one.ballot, other.ballot)));
+  const others = all.filter((one) => !is(one));
+  others.push(freeze(Object.assign({}, proposal, change(proposal))));
+  slots[slot] = freeze(others.sort(compareProposals));
 };
+
+/** Orders proposals by step, then by value, so that a state does not depend on the order in which the votes of one step were cast. */
+const compareProposals = (one: Proposal, other: Proposal): number =>
+  compareSteps(one.ballot, other.ballot) || (one.value.id < other.value.id ? -1 : 1);
 
 /** Returns the value of the highest vote below `ballot` that its phase-1 quorum reported for `slot` (P2c of Paxos Made Simple). */
 const found = ({ slots, promises }: State, { ballot, by }: Steps['lead'], slot: number): Value | undefined => {

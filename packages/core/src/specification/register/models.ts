@@ -1,8 +1,9 @@
 import { type Ballot, ballotName, compareBallots } from '../../consensus/ballot.js';
 import { configPhaseOf } from '../../consensus/membership/reconfiguration-phase-numbering.js';
 import type { BoundedModel } from '../model-checker.js';
+import { renameKeys } from '../rename-keys.js';
 import { fingerprint } from '../state-copy-and-hash.js';
-import { acceptorOf, EMPTY_VALUE, phase1Value, type Round, roundOf, type State, type Steps, type Value } from './specification.js';
+import { acceptorOf, EMPTY_VALUE, phase1Value, roundOf, type State, type Steps, type Value } from './specification.js';
 
 /** Bounds of a finite model of one register, for model checking. */
 export interface RegisterWorld {
@@ -20,7 +21,7 @@ export interface RegisterWorld {
 export const registerWorld = ({ acceptors, ballots, with: features = [] }: RegisterWorld): BoundedModel<State, Steps> => {
   const proposers = [...new Set(ballots.map(({ node }) => node))];
   const last = Math.max(...ballots.map(({ round }) => configPhaseOf(round)));
-  const atEach = <Step>(steps: readonly Step[]) => acceptors.flatMap((at) => steps.map((step) => ({ ...step, at })));
+  const promises = acceptors.flatMap((at) => ballots.map((ballot) => ({ at, ballot })));
   const nextOf = (ballot: Ballot): Ballot | undefined =>
     ballots.find(
       (other) =>
@@ -32,9 +33,7 @@ export const registerWorld = ({ acceptors, ballots, with: features = [] }: Regis
   return {
     tries: {
       promise: (state) =>
-        atEach(ballots.filter(({ round }) => configPhaseOf(round) <= state.term).map((ballot) => ({ ballot }))).filter(
-          ({ at, ballot }) => roundOf(state, ballot).promises[at] === undefined,
-        ),
+        promises.filter(({ at, ballot }) => configPhaseOf(ballot.round) <= state.term && roundOf(state, ballot).promises[at] === undefined),
 
       // Use all promises so far. Smaller quorums are covered by the runs in which the proposal precedes the other promises.
       propose: (state) =>
@@ -57,17 +56,21 @@ export const registerWorld = ({ acceptors, ballots, with: features = [] }: Regis
             }));
         }),
 
-      vote: (state) =>
-        atEach(ballots.map((ballot) => roundOf(state, ballot))).flatMap(({ at, ballot, value, votes }) =>
-          value === undefined || votes.includes(at) ? [] : [{ at, ballot, value }],
-        ),
+      vote: (state) => {
+        const steps: Steps['vote'][] = [];
+        for (const { at, ballot } of promises) {
+          const { value, votes } = roundOf(state, ballot);
+          if (value !== undefined && !votes.includes(at)) steps.push({ at, ballot, value });
+        }
+        return steps;
+      },
 
       ...(features.includes('deletion') && {
         forget: (state: State) => tombstones(state).flatMap(({ round }) => proposers.map((node) => ({ at: node, upTo: { round, node } }))),
-        erase: (state: State) => atEach(tombstones(state).map((ballot) => ({ ballot, forgotten: state.forgotten }))),
+        erase: (state: State) => tombstones(state).flatMap((ballot) => acceptors.map((at) => ({ at, ballot, forgotten: state.forgotten }))),
       }),
 
-      end: (state) => (state.term > 0 ? atEach([{ term: state.term }]).filter(({ at, term }) => acceptorOf(state, at).term < term) : []),
+      end: (state) => acceptors.filter((at) => acceptorOf(state, at).term < state.term).map((at) => ({ at, term: state.term })),
       begin: ({ term }) => (term < last ? [{ term: term + 1 }] : []),
     },
     ...(last === 0 && { representative: (state: State) => renamed(state, acceptors) }),
@@ -77,21 +80,20 @@ export const registerWorld = ({ acceptors, ballots, with: features = [] }: Regis
 /** Symmetry reduction: returns the state with its acceptors renamed into a canonical order by history, since they are interchangeable. */
 const renamed = (state: State, acceptors: readonly string[]): State => {
   const rounds = Object.values(state.rounds).sort((one, other) => compareBallots(one.ballot, other.ballot));
-  const print = (at: string): number =>
-    fingerprint([acceptorOf(state, at), ...rounds.flatMap(({ promises, votes }) => [promises[at], votes.includes(at)])]);
-  const ordered = acceptors.map((at) => ({ at, print: print(at) })).sort((one, other) => one.print - other.print);
-  if (ordered.every(({ at }, i) => at === acceptors[i])) return state;
-  const names = new Map(ordered.map(({ at }, i) => [at, acceptors[i] as string]));
-  const rename = <Of>(record: Readonly<Record<string, Of>>): Record<string, Of> =>
-    Object.fromEntries(Object.entries(record).map(([at, of]) => [names.get(at) as string, of]));
-  const inRound = (round: Round): Round => ({
-    ...round,
-    promises: Object.freeze(rename(round.promises)),
-    votes: Object.freeze(round.votes.map((at) => names.get(at) as string).sort()),
+  const compareData = (one: unknown, other: unknown): number => (one === other ? 0 : fingerprint(one) - fingerprint(other));
+  const ordered = acceptors.toSorted((one, other) => {
+    let order = compareData(acceptorOf(state, one), acceptorOf(state, other));
+    for (const { promises, votes } of rounds)
+      order ||= compareData(promises[one], promises[other]) || Number(votes.includes(one)) - Number(votes.includes(other));
+    return order;
   });
-  return {
-    ...state,
-    acceptors: rename(state.acceptors),
-    rounds: Object.fromEntries(rounds.map((round) => [ballotName(round.ballot), Object.freeze(inRound(round))])),
-  };
+  if (ordered.every((at, i) => at === acceptors[i])) return state;
+  const renamedRounds: State['rounds'] = {};
+  for (const round of rounds)
+    renamedRounds[ballotName(round.ballot)] = Object.freeze({
+      ...round,
+      promises: Object.freeze(renameKeys(round.promises, ordered, acceptors)),
+      votes: Object.freeze(acceptors.filter((_, i) => round.votes.includes(ordered[i] as string)).sort()),
+    });
+  return { ...state, acceptors: renameKeys(state.acceptors, ordered, acceptors), rounds: renamedRounds };
 };

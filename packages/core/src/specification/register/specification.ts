@@ -102,11 +102,13 @@ const { freeze } = Object;
 
 export const EMPTY_VALUE: Value = freeze({ id: 'nothing', isEmpty: true });
 const NO_VOTE: Vote = freeze({ ballot: NO_BALLOT, value: EMPTY_VALUE });
+const NO_PROMISES = freeze({});
+const NO_VOTERS = freeze([]);
 const INITIAL_ACCEPTOR: Acceptor = freeze({ promised: NO_BALLOT, voted: NO_VOTE, forgotten: freeze({}), term: 0, had: NO_VOTE });
 
 export const acceptorOf = ({ acceptors }: State, at: string): Acceptor => acceptors[at] ?? INITIAL_ACCEPTOR;
 export const roundOf = ({ rounds }: State, ballot: Ballot): Round =>
-  rounds[ballotName(ballot)] ?? { ballot, promises: freeze({}), votes: freeze([]) };
+  rounds[ballotName(ballot)] ?? { ballot, promises: NO_PROMISES, votes: NO_VOTERS };
 
 const compareVotes = (one: Vote, other: Vote): number => compareBallots(one.ballot, other.ballot);
 const isAbove = (ballot: Ballot, other = NO_BALLOT): boolean => compareBallots(ballot, other) > 0;

@@ -12,13 +12,13 @@ interface Steps {
   readonly release: { readonly at: string };
 }
 
-/** A lock that one may hold at a time. */
+/** A mutex. */
 const lock: Specification<Lock, Steps> = {
   name: 'lock',
   begin: () => ({ holder: undefined, inside: { a: false, b: false } }),
   actions: {
     take: {
-      when: { 'nobody holds it': ({ holder }) => holder === undefined },
+      when: { 'it is free': ({ holder }) => holder === undefined },
       does: (state, { at }) => {
         state.holder = at;
         state.inside[at] = true;
@@ -37,18 +37,18 @@ const lock: Specification<Lock, Steps> = {
 };
 
 const each = () => ['a', 'b'].map((at) => ({ at }));
-const world: BoundedModel<Lock, Steps> = { tries: { take: each, release: each } };
+const model: BoundedModel<Lock, Steps> = { tries: { take: each, release: each } };
 
-test('an exploration reaches every state, and a shortest way to each danger', () => {
-  expect(explore(lock, world)).toEqual({
+test('explore() visits every state, and finds a shortest path to each danger', () => {
+  expect(explore(lock, model)).toEqual({
     states: 3,
     exhaustive: true,
     dangers: [{ what: 'b is inside', steps: [{ action: 'take', step: { at: 'b' } }] }],
   });
 });
 
-test('without a rule that is needed, it finds a shortest way to what must not be', () => {
-  const { violation, exhaustive } = explore(without(lock, 'take', 'nobody holds it'), world);
+test('explore() finds a shortest counterexample if a necessary rule is removed', () => {
+  const { violation, exhaustive } = explore(without(lock, 'take', 'it is free'), model);
   expect(exhaustive).toBe(false);
   expect(violation).toEqual({
     what: 'one at a time',
@@ -59,35 +59,38 @@ test('without a rule that is needed, it finds a shortest way to what must not be
   });
   expect(() => without(lock, 'take', 'no such rule')).toThrow('lock: take has no rule "no such rule"');
   expect(rulesOf(lock)).toEqual([
-    ['take', 'nobody holds it'],
+    ['take', 'it is free'],
     ['release', 'it holds it'],
   ]);
 });
 
-test('states that differ in names alone count once, and the steps that are told are still those of one history', () => {
-  const alike: BoundedModel<Lock, Steps> = {
-    ...world,
+test('symmetric states count once, and a counterexample still uses the names consistently', () => {
+  const symmetric: BoundedModel<Lock, Steps> = {
+    ...model,
     representative: (state) => (state.holder === 'b' ? { holder: 'a', inside: { a: true, b: state.inside.a === true } } : state),
   };
-  const { violation } = explore(without(lock, 'take', 'nobody holds it'), alike);
+  expect(explore(lock, symmetric).states).toBe(2);
+  const { violation } = explore(without(lock, 'take', 'it is free'), symmetric);
   expect(new Set(violation?.steps.map(({ step }) => step.at))).toEqual(new Set(['a', 'b']));
 });
 
-test('an exploration ends at its bounds, and says that it is not exhaustive', () => {
-  expect(explore(lock, world, { states: 2 }).exhaustive).toBe(false);
+test('explore() stops at its bounds, and reports that it was not exhaustive', () => {
+  expect(explore(lock, model, { states: 2 }).exhaustive).toBe(false);
+  let nowMs = 0;
+  expect(explore(lock, model, { time: 1, now: () => (nowMs += 2) }).exhaustive).toBe(false);
 });
 
-test('histories at random find it too, and the same numbers make the same history', () => {
+test('randomWalk() finds a violation, and repeats its walk for the same seed', () => {
   const walk = () => {
     const random = new SeededRandom(1);
-    return randomWalk(without(lock, 'take', 'nobody holds it'), world, (bound) => random.below(bound), { states: 1000 });
+    return randomWalk(without(lock, 'take', 'it is free'), model, (bound) => random.below(bound), { states: 1000 });
   };
   expect(walk().violation?.what).toBe('one at a time');
   expect(walk()).toEqual(walk());
 });
 
-test('a follower tells the first step that is not allowed, with the rule that it breaks', () => {
-  const follower = new TraceValidator(lock);
-  expect(follower.take('take', { at: 'a' })).toBeUndefined();
-  expect(follower.take('take', { at: 'b' })).toBe('the rule "nobody holds it" of lock is broken: take at=b');
+test('TraceValidator reports a forbidden step with the rule that it breaks', () => {
+  const validator = new TraceValidator(lock);
+  expect(validator.take('take', { at: 'a' })).toBeUndefined();
+  expect(validator.take('take', { at: 'b' })).toBe('the rule "it is free" of lock is broken: take at=b');
 });

@@ -1,27 +1,25 @@
-import { explore, lateCommandsSpecification, lateCommandsWorld, rulesOf, without } from '@synod/core/specification';
+import { lateCommandsSpecification, lateCommandsWorld, rulesOf, without } from '@synod/core/specification';
 import { expect, test } from 'vitest';
+import { expectSafe, expectViolation, unreduced } from '../assertions.js';
 
-const WORLDS = {
+const MODELS = {
   failures: { deadline: 1, election: 2, ballots: 3, slots: 2, with: ['failures'] },
   questions: { deadline: 1, election: 1, ballots: 3, slots: 4, with: ['questions'] },
   'questions and failures': { deadline: 1, election: 1, ballots: 2, slots: 2, with: ['questions', 'failures'] },
-  'more of both': { deadline: 1, election: 1, ballots: 3, slots: 3, with: ['questions', 'failures'] },
+  'three ballots with questions and failures': { deadline: 1, election: 1, ballots: 3, slots: 3, with: ['questions', 'failures'] },
 } as const;
 
-test.each(Object.entries(WORLDS))(
-  'a command that was given up happens within two elections, or never, in any interleaving of a small world with %s',
-  { timeout: 600_000 },
-  (_, world) => {
-    expect(explore(lateCommandsSpecification(world), lateCommandsWorld(world))).toEqual({
-      states: expect.any(Number),
-      exhaustive: true,
-      dangers: [],
-    });
-  },
-);
+test.each<[keyof typeof MODELS, number]>([
+  ['failures', 11_596],
+  ['questions', 20_637],
+  ['questions and failures', 8936],
+  ['three ballots with questions and failures', 98_677],
+])('an abandoned command takes effect within two elections or never (model: %s)', (name, states) => {
+  expectSafe(lateCommandsSpecification(MODELS[name]), lateCommandsWorld(MODELS[name]), states);
+});
 
-/** Where it is found that a rule is missing. */
-const MISSED: readonly (readonly [action: string, rule: string, world: keyof typeof WORLDS])[] = [
+/** Each rule, with a model in which removing it causes a violation. */
+const NECESSARY_RULES: readonly (readonly [action: string, rule: string, world: keyof typeof MODELS])[] = [
   ['pass', 'a leader that is up gets done what it has proposed', 'failures'],
   ['pass', 'a silent leader is replaced in time', 'failures'],
   ['fail', 'what a new leader has found is chosen before that fails, too', 'failures'],
@@ -40,14 +38,15 @@ const MISSED: readonly (readonly [action: string, rule: string, world: keyof typ
   ['conclude', 'it has sent the commands to no higher ballot than the answer tells', 'questions'],
 ];
 
-test.each(MISSED)('without the rule of %s that %s, it does not (%s)', (action, rule, name) => {
-  const world = WORLDS[name];
+test.each(NECESSARY_RULES)('removing the rule "%s: %s" violates an invariant (model: %s)', (action, rule, name) => {
+  const world = MODELS[name];
   const specification = without(lateCommandsSpecification(world), action as 'send', rule);
-  expect(explore(specification, lateCommandsWorld(world)).violation).toBeDefined();
+  // The model's reduction relies on the rules, so it could produce a spurious counterexample without one of them.
+  expectViolation(specification, unreduced(lateCommandsWorld(world)));
 });
 
-test('every rule is one of these, or says what a step is', () => {
-  const missed = new Set(MISSED.map(([action, rule]) => `${action}: ${rule}`));
-  const rules = rulesOf(lateCommandsSpecification(WORLDS.failures)).map((rule) => rule.join(': '));
-  expect(rules.filter((rule) => !missed.has(rule))).toEqual(['lead: it finds what was voted for']);
+test('every other rule only defines a step', () => {
+  const tested = new Set(NECESSARY_RULES.map(([action, rule]) => `${action}: ${rule}`));
+  const rules = rulesOf(lateCommandsSpecification(MODELS.failures)).map((rule) => rule.join(': '));
+  expect(rules.filter((rule) => !tested.has(rule))).toEqual(['lead: it finds what was voted for']);
 });

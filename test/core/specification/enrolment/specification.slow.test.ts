@@ -1,0 +1,14 @@
+import { formationSpecification, formationWorld, rulesOf, without } from '@synod/core/specification';
+import { test } from 'vitest';
+import { expectSafe, expectViolation } from '../assertions.js';
+
+const names = ['a', 'b', 'c'];
+const formation = formationSpecification(names);
+
+test('no two data directories vote under one name, with three acceptors that each lose their disk up to three times', () => {
+  expectSafe(formation, formationWorld(names, 3), 0);
+});
+
+test.each(rulesOf(formation))('removing the rule "%s: %s" violates an invariant', (action, rule) => {
+  expectViolation(without(formation, action, rule), formationWorld(names, 1));
+});

@@ -1,0 +1,42 @@
+import { type LogTimeWorld, logTimeSpecification, logTimeWorld, rulesOf, without } from '@synod/core/specification';
+import { test } from 'vitest';
+import { expectSafe, expectViolation, unreduced } from '../assertions.js';
+
+const SKEW = 2;
+const world = (skewOfC: number, fault?: LogTimeWorld['fault']): LogTimeWorld => ({
+  ...{ clocks: { a: 0, b: 0, c: skewOfC }, quorum: 2, tick: 2, most: 1, fault },
+});
+
+const jumpsBack = world(0, { at: 'c', is: 'jumps', by: -SKEW });
+const pauses = world(0, { at: 'c', is: 'stands still', by: SKEW });
+
+const lateAmongFive: LogTimeWorld = { clocks: { a: 0, b: 0, c: 0, d: 0, e: 0 }, quorum: 3, tick: 2, most: 1, late: true, crashing: [] };
+
+const lateAndUnchosen: LogTimeWorld = { ...world(0), late: true, unchosen: true, crashing: [] };
+
+test.each<[string, LogTimeWorld, number]>([
+  ['correct clocks', world(0), 49],
+  ['a clock that jumps back', jumpsBack, 8541],
+  ['a clock that jumps ahead', world(0, { at: 'c', is: 'jumps', by: SKEW }), 7419],
+  ['a clock that pauses', pauses, 7154],
+  ['a clock that is ahead', world(SKEW), 6067],
+  ['a clock that is behind', world(-SKEW), 7063],
+  ['a delayed entry', { ...world(0), late: true }, 2490],
+  ['a delayed entry and an unchosen one', lateAndUnchosen, 966],
+  ['five acceptors and a delayed entry', lateAmongFive, 1313],
+])('log time never expires a lease early (model: %s)', (_, model, states) => {
+  expectSafe(logTimeSpecification(model), logTimeWorld(model), states);
+});
+
+/** The rules that `jumpsBack` does not need, each with a model that does. */
+const MODEL_BY_RULE: readonly (readonly [excerpt: string, world: LogTimeWorld])[] = [
+  ['new entries', pauses],
+  ['voter of the last entry', lateAmongFive],
+  ['superseded entries', lateAndUnchosen],
+];
+
+test.each(rulesOf(logTimeSpecification(jumpsBack)))('removing the rule "%s: %s" violates an invariant', (action, rule) => {
+  const one = MODEL_BY_RULE.find(([excerpt]) => rule.includes(excerpt))?.[1] ?? jumpsBack;
+  // The model's reduction allows extra steps, so it could produce a spurious counterexample.
+  expectViolation(without(logTimeSpecification(one), action, rule), unreduced(logTimeWorld(one)));
+});

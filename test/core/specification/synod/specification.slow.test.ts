@@ -1,0 +1,58 @@
+import {
+  changingSynodSpecification,
+  changingSynodWorld,
+  rulesOf,
+  synodSpecification,
+  synodWorld,
+  without,
+} from '@synod/core/specification';
+import { test } from 'vitest';
+import { baseRoundOfPhase } from '../../../../packages/core/src/consensus/membership/reconfiguration-phase-numbering.js';
+import { expectExactSymmetry, expectSafe, expectSameVerdictWithoutSymmetry, expectViolation } from '../assertions.js';
+
+const isMajority = ({ size }: ReadonlySet<string>): boolean => size >= 2;
+const synod = synodSpecification({ isPhase1: isMajority, isPhase2: isMajority });
+
+/** A model with three acceptors, two values, and one ballot for each of these proposers. */
+const modelOf = (...nodes: readonly string[]) =>
+  synodWorld({ acceptors: ['a1', 'a2', 'a3'], ballots: nodes.map((node) => Object.freeze({ round: 1, node })), values: ['x', 'y'] });
+const twoBallots = modelOf('A', 'B');
+
+test('the Synod violates no invariant with three acceptors and three ballots', () => {
+  expectSafe(synod, modelOf('A', 'B', 'C'), 78_300);
+});
+
+test.each(rulesOf(synod))('removing the rule "%s: %s" violates an invariant', (action, rule) => {
+  expectViolation(without(synod, action, rule), twoBallots);
+  expectSameVerdictWithoutSymmetry(without(synod, action, rule), twoBallots);
+});
+
+test('symmetry reduction merges exactly the states that differ in the names of acceptors', () => {
+  expectExactSymmetry(synod, twoBallots, ['a1', 'a2', 'a3']);
+});
+
+const quorumOf = (members: readonly string[], phase1: number, phase2: number) => {
+  const counted = (acceptors: ReadonlySet<string>): number => members.filter((at) => acceptors.has(at)).length;
+  return {
+    isPhase1: (acceptors: ReadonlySet<string>) => counted(acceptors) >= phase1,
+    isPhase2: (acceptors: ReadonlySet<string>) => counted(acceptors) >= phase2,
+  };
+};
+
+/** Acceptor b replaces acceptor a. */
+const replacement = changingSynodSpecification((era) => quorumOf([['a'], ['b']][era] as string[], 1, 1));
+/** A model with one ballot in each of these terms (phases of a membership change). */
+const replacementModel = (...terms: readonly number[]) =>
+  changingSynodWorld({
+    acceptors: ['a', 'b'],
+    ballots: terms.map((term, i) => Object.freeze({ round: baseRoundOfPhase(term) + i + 1, node: `proposer ${i}` })),
+    values: ['x', 'y'],
+  });
+
+test('the Synod violates no invariant while an acceptor is replaced', () => {
+  expectSafe(replacement, replacementModel(0, 1, 1, 2), 81_128);
+});
+
+test.each(rulesOf(replacement))('removing the rule "%s: %s" violates an invariant while an acceptor is replaced', (action, rule) => {
+  expectViolation(without(replacement, action, rule), replacementModel(0, 1, 2));
+});
