@@ -2,39 +2,37 @@ import type { Random } from '@synod/core';
 import { SeededRandom } from '@synod/core/simulation';
 import { Schedule } from './schedule.js';
 
-/** What happens on the way. */
+/** The parameters of a random walk. */
 export interface Walk {
-  /** As a schedule has them. */
+  /** The node names, separated by commas. */
   readonly nodes: string;
   readonly commands: number;
-  /** Each touches one of so many keys. If there are several, nodes also tell each other on the way what they have saved, and so forget it. */
+  /** The number of distinct keys. With several keys, nodes also exchange progress reports, and so truncate their logs. */
   readonly keys?: number;
-  /** So many things happen, one at a time. */
+  /** The number of random events. */
   readonly steps: number;
   /** Instances that a node executes between two snapshots. */
   readonly snapshot?: number;
-  /** Whether it is also asked how many commands were executed. */
+  /** True if callers also read the number of executed commands. */
   readonly reads?: boolean;
-  /** One node may lose its disk; from then on others lead its commands. */
+  /** True if one node may lose its disk, after which it forwards its commands. */
   readonly losesData?: boolean;
 }
 
-/** ms */
-const PATIENCE = 20;
+const RECOVERY_TIMEOUT_MS = 20;
 
 /**
- * The roles of Egalitarian Paxos on a random way: messages are delivered in any order, twice or never, nodes see to each other's commands,
- * die and begin again. Then they are left in peace. Throws if an invariant is violated, or if they do not all come to the same state, with
- * each command in it once at most, and none before one that was executed where it was submitted when the other began; or if somebody reads
- * less than was known when he began.
+ * Runs a random schedule of Egalitarian Paxos. Messages are reordered, duplicated and lost, and nodes restart and recover each other's
+ * instances. Then the faults stop. Throws if an invariant is violated, the nodes diverge, a command is executed twice, or the history is
+ * not linearizable.
  */
-export const wander = (
+export const runRandomWalk = (
   seed: number,
   { nodes, commands, keys = 1, steps, snapshot = 1000, losesData = false, reads = false }: Walk,
 ): void => {
   const random = new SeededRandom(seed);
-  // Who has no patience sees to others' commands while their fast path is still open.
-  const s = new Schedule(nodes, { snapshot, patience: PATIENCE, retry: 100 * PATIENCE });
+  // The short timeout makes nodes recover instances whose fast path is still open.
+  const s = new Schedule(nodes, { snapshot, patience: RECOVERY_TIMEOUT_MS, retry: 100 * RECOVERY_TIMEOUT_MS });
   const members = nodes.split(',');
   const submitted = new Map<string, { readonly node: string; readonly before: readonly string[] }>();
   const answered = (): readonly string[] =>
@@ -47,7 +45,7 @@ export const wander = (
     submitted.set(command, { node, before: of(key, answered()) });
     s.submit(node, command, undefined, key);
   };
-  /** What somebody was told last, or has seen executed. */
+  /** The highest count that a read has returned. */
   let known = 0;
   const read = (): void => {
     const least = Math.max(known, answered().length);
@@ -56,27 +54,27 @@ export const wander = (
       known = Math.max(known, count);
     });
   };
-  /** Nothing reaches or leaves it for a while. */
-  let away: string | undefined;
+  /** The node that is currently cut off. */
+  let isolated: string | undefined;
   const deliver = (): void => {
-    const arriving = s.wire.filter(({ from, to }) => from.node === to.node || (from.node !== away && to.node !== away));
-    const said = arriving[random.below(arriving.length)];
-    if (said === undefined) return submit();
-    if (!random.chance(100)) s.take((one) => one === said);
-    if (!random.chance(100)) s.hand(said);
+    const arriving = s.wire.filter(({ from, to }) => from.node === to.node || (from.node !== isolated && to.node !== isolated));
+    const envelope = arriving[random.below(arriving.length)];
+    if (envelope === undefined) return submit();
+    if (!random.chance(100)) s.take((one) => one === envelope);
+    if (!random.chance(100)) s.deliverEnvelope(envelope);
   };
   submit();
   submit();
   for (let step = 0; step < steps; step++) {
-    const what = random.below(100);
+    const roll = random.below(100);
     if (keys > 1 && random.chance(100)) s.fire(random.pick(members), 'tell', 'acceptor');
-    if (what < 80) deliver();
-    else if (what < 84) (reads && random.chance(600) ? read : submit)();
-    else if (what < 88) away = random.chance(300) ? undefined : random.pick(members);
-    else if (what < 94) s.see(random.pick(members), 40 * PATIENCE);
-    else if (what < 98) resend(s, random, members);
+    if (roll < 80) deliver();
+    else if (roll < 84) (reads && random.chance(600) ? read : submit)();
+    else if (roll < 88) isolated = random.chance(300) ? undefined : random.pick(members);
+    else if (roll < 94) s.expireRecoveryTimer(random.pick(members), 40 * RECOVERY_TIMEOUT_MS);
+    else if (roll < 98) resend(s, random, members);
     else if (losesData && random.chance(300)) {
-      // One of them: the others must be a majority.
+      // Only one node may lose its data, because the others must be a majority.
       losesData = false;
       s.restart(random.pick(members), 'lost');
     } else s.restart(random.pick(members));
@@ -103,6 +101,6 @@ const keyOf = (command: string): string => command.slice(command.indexOf(' ') + 
 const of = (key: string, commands: readonly string[]): readonly string[] => commands.filter((command) => keyOf(command) === key);
 
 const resend = (s: Schedule, random: Random & SeededRandom, members: readonly string[]): void => {
-  s.now += random.below(200 * PATIENCE);
+  s.now += random.below(200 * RECOVERY_TIMEOUT_MS);
   s.fire(random.pick(members), 'resend', 'leader');
 };

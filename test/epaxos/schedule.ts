@@ -9,31 +9,31 @@ import { Learner } from '../../packages/epaxos/src/learner/learner.js';
 import type { AcceptorMessage } from '../../packages/epaxos/src/messages.js';
 import { type EPaxosOptions, type EPaxosSettings, withDefaults } from '../../packages/epaxos/src/options.js';
 import { type Placement, placementOf } from '../../packages/epaxos/src/placement.js';
-import { ScriptedRoles, utf8 } from '../core/synod/scripted-roles.js';
-import { watched } from '../core/synod/watched.js';
+import { invariantHooks } from '../core/consensus/synod/invariant-hooks.js';
+import { ScriptedRoles, utf8 } from '../core/consensus/synod/scripted-roles.js';
 
 type Event<Name extends EPaxosEvent['event']> = Extract<EPaxosEvent, { readonly event: Name }>;
 
 const codec = { encode: (value: unknown) => utf8.encode(String(value)), decode: utf8.decode };
 const codecs = { command: codec, result: codec, query: codec, answer: codec };
 
-/** The roles of Egalitarian Paxos under a script; the invariants watch all of it. */
+/** The roles of Egalitarian Paxos under a script, with invariants. */
 export class Schedule extends ScriptedRoles {
   /** By node, the commands that it has executed, in order. */
   readonly executed: ReadonlyMap<string, readonly string[]>;
-  /** What was found out by those who saw to an instance of another. */
+  /** The values that recoveries have picked. */
   readonly picks: readonly Event<'pick'>[];
-  /** The largest number of commands that depended on each other. */
-  readonly #circles: readonly number[];
+  /** The size of the dependency cycle of each executed command. */
+  readonly #cycles: readonly number[];
 
   constructor(nodes: string, settings: EPaxosSettings = {}) {
     const members = nodes.split(',');
     const placement = placementOf({ playing: () => members });
     const executed = new Map(members.map((node): [string, string[]] => [node, []]));
     const picks: Event<'pick'>[] = [];
-    const circles: number[] = [];
-    // An acceptor that begins again tells its learner at once what is decided: so that must have begun.
-    const watch = watched(epaxosInvariants, 'learner');
+    const cycles: number[] = [];
+    // A restarted acceptor sends its decisions to its learner immediately, so the learner must start first.
+    const watch = invariantHooks(epaxosInvariants, 'learner');
     const options = withDefaults(settings);
     super({
       ...watch,
@@ -42,53 +42,53 @@ export class Schedule extends ScriptedRoles {
       traced: (node, event) => {
         const known = event as unknown as EPaxosEvent;
         if (known.event === 'pick') picks.push(known);
-        if (known.event === 'execute') circles.push(known.circle);
+        if (known.event === 'execute') cycles.push(known.circle);
         watch.traced(node, event);
       },
     });
     this.executed = executed;
     this.picks = picks;
-    this.#circles = circles;
+    this.#cycles = cycles;
   }
 
-  get largestCircle(): number {
-    return Math.max(...this.#circles);
+  get largestCycle(): number {
+    return Math.max(...this.#cycles);
   }
 
-  /**
-   * The client of this node wants this executed, and its leader has an instance for it: others are asked what it interferes with. `told` hears
-   * what came of it. `key`: commands with the same one interfere.
-   */
-  submit(node: string, command: string, told: (outcome: string) => void = () => {}, key = ''): this {
-    return this.#call(node, 'command', command, ({ outcome }) => told(outcome), key);
+  /** Submits a command at a node, which sends its PreAccept messages. Commands with the same `key` interfere. */
+  submit(node: string, command: string, onResult: (outcome: string) => void = () => {}, key = ''): this {
+    return this.#call(node, 'command', command, ({ outcome }) => onResult(outcome), key);
   }
 
-  /** The client of this node asks how many commands were executed, and `told` hears that. */
-  read(node: string, told: (count: number) => void, keys: TouchedKeys = ''): this {
+  /** Reads the number of executed commands at a node. */
+  read(node: string, onResult: (count: number) => void, keys: TouchedKeys = ''): this {
     const settle = ({ outcome, value }: CallOutcome): void => {
-      if (outcome === 'done') told(Number(utf8.decode(value)));
+      if (outcome === 'done') onResult(Number(utf8.decode(value)));
     };
     return this.#call(node, 'query', '', settle, keys);
   }
 
   #call(node: string, type: 'command' | 'query', text: string, settle: (answer: CallOutcome) => void, key: TouchedKeys = ''): this {
-    // So it need not wait for the one before.
+    // Skip the linger time of the previous batch.
     this.now += MAX_LINGER_MS;
     const [payload, deadline] = [utf8.encode(text), this.now + 1e9];
-    this.say(node, 'leader', { kind: 'submit', call: { type, details: classesOf(key), payload, deadline, settle, stopped: () => {} } });
+    this.sendFromClient(node, 'leader', {
+      kind: 'submit',
+      call: { type, details: classesOf(key), payload, deadline, settle, stopped: () => {} },
+    });
     this.deliver('flush', node, node);
     return this;
   }
 
-  /** This node has waited for long enough, so many ms, and sees to what is not decided. */
-  see(node: string, wait = 1e6): this {
-    // The first time it only begins to wait.
+  /** Lets `wait` ms pass at a node, so that it recovers the undecided instances. */
+  expireRecoveryTimer(node: string, wait = 1e6): this {
+    // The first check only starts the timeouts.
     this.fire(node, 'watch', 'acceptor');
     this.now += wait;
     return this.fire(node, 'watch', 'acceptor');
   }
 
-  /** Asks these, who answer. */
+  /** Delivers a request to these acceptors, and their replies to the leader. */
   ask(kind: 'preAccept' | 'prepare' | 'accept', from: string, to: string): this {
     this.deliver(kind, from, to, 'acceptor');
     this.deliver({ preAccept: 'preAccepted', prepare: 'promised', accept: 'accepted' }[kind], to, from, 'leader');
@@ -106,7 +106,7 @@ const make = (
   if (role === 'acceptor') return admitted<AcceptorMessage>(new Acceptor(context, effects, placement, options));
   if (role === 'leader') return new Leader(context, effects, placement, options);
   const done = executed.get(context.self.node) as string[];
-  // A life begins with nothing.
+  // The state machine is empty after a restart.
   done.length = 0;
   const machine = {
     apply: (command: unknown) => done.push(String(command)),

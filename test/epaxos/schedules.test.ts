@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { Schedule } from './schedule.js';
 
-/** What all nodes have executed, which must be the same. */
+/** Expects that all nodes have executed the same commands, and returns them. */
 const everywhere = (s: Schedule): readonly string[] => {
   const [first = [], ...others] = s.executed.values();
   for (const other of others) expect(other).toEqual(first);
@@ -9,7 +9,7 @@ const everywhere = (s: Schedule): readonly string[] => {
 };
 
 describe('the fast path', () => {
-  test('commits after one round trip, once all but one know the command and nothing that interferes', () => {
+  test('commits after one round trip if all nodes but one report no conflict', () => {
     const s = new Schedule('A,B,C,D,E').submit('A', 'x');
     s.ask('preAccept', 'A', 'B,C');
     expect(s.executed.get('A')).toEqual([]);
@@ -19,7 +19,7 @@ describe('the fast path', () => {
     expect(everywhere(s)).toEqual(['x']);
   });
 
-  test('is left where somebody knows of another command, whatever others answer later', () => {
+  test('is abandoned once a reply reports a conflict, regardless of later replies', () => {
     const s = new Schedule('A,B,C,D,E').submit('A', 'x').submit('E', 'y');
     s.ask('preAccept', 'A', 'B,E');
     expect(s.executed.get('A')).toEqual([]);
@@ -30,21 +30,21 @@ describe('the fast path', () => {
   });
 });
 
-test('S7.1: of two accepted proposals the one of the later vote is proposed, however many promises came since', () => {
+test('S7.1: recovery picks the accepted value with the highest vote ballot, regardless of later promises', () => {
   const s = new Schedule('A,B,C').submit('A', 'x').submit('B', 'y');
   const [x, alone, afterY] = [0, [0, 0, 0], [0, 1, 0]];
   s.deliver('preAccept', 'A', 'C', 'acceptor');
-  // C accepts that x waits for nothing: it has not heard of y, and nobody else hears of that.
-  s.lose().see('C');
+  // C, which does not know y, accepts x without dependencies. No other node receives that.
+  s.lose().expireRecoveryTimer('C');
   s.deliver('prepare', 'C', 'B', 'acceptor');
   s.ask('prepare', 'C', 'A').ask('preAccept', 'C', 'A').lose();
-  // A and B accept that it waits for y, which is chosen so, and nobody hears of that.
-  s.see('B').ask('prepare', 'B', 'A').ask('preAccept', 'B', 'A');
+  // A and B accept that x depends on y. That is chosen, but no node learns it.
+  s.expireRecoveryTimer('B').ask('prepare', 'B', 'A').ask('preAccept', 'B', 'A');
   s.deliver('accept', 'B', 'A', 'acceptor');
   s.lose();
-  // C and A promise twice before anything is proposed again: C starts again each time, or it would go on with what it had begun.
-  s.restart('C').deliverAll().see('C').deliver('prepare', 'C', 'A', 'acceptor');
-  s.lose().restart('C').deliverAll().see('C').ask('prepare', 'C', 'A');
+  // C and A promise twice before the next proposal. C restarts each time, or it would resume its earlier recovery.
+  s.restart('C').deliverAll().expireRecoveryTimer('C').deliver('prepare', 'C', 'A', 'acceptor');
+  s.lose().restart('C').deliverAll().expireRecoveryTimer('C').ask('prepare', 'C', 'A');
   const picks = s.picks.filter(({ instance }) => instance === x);
   expect(picks).toMatchObject([
     { rule: 'begun', dependencies: alone },
@@ -55,7 +55,7 @@ test('S7.1: of two accepted proposals the one of the later vote is proposed, how
   expect(everywhere(s).toSorted()).toEqual(['x', 'y']);
 });
 
-test('S7.2: of two commands that begin at once, one depends on the other, and all execute them in one order', () => {
+test('S7.2: of two concurrent commands, one depends on the other, and all nodes execute them in the same order', () => {
   const s = new Schedule('A,B,C,D,E').submit('A', 'x').submit('E', 'y');
   s.deliver('preAccept', 'A', 'B,C');
   s.deliver('preAccept', 'E', 'D');
@@ -63,7 +63,7 @@ test('S7.2: of two commands that begin at once, one depends on the other, and al
   expect(everywhere(s).toSorted()).toEqual(['x', 'y']);
 });
 
-describe('an owner that committed on the fast path, and died before anybody heard of it', () => {
+describe('a fast-path commit whose owner crashed before announcing it', () => {
   const committed = (): Schedule => {
     const s = new Schedule('A,B,C,D,E').submit('E', 'y').submit('A', 'x');
     s.ask('preAccept', 'A', 'B,C,D');
@@ -72,8 +72,8 @@ describe('an owner that committed on the fast path, and died before anybody hear
     return s.lose();
   };
 
-  test('S7.3: is followed by three, of whom one had something to add', () => {
-    const s = committed().see('C');
+  test('S7.3: is recovered from three replies, although one of them added a dependency', () => {
+    const s = committed().expireRecoveryTimer('C');
     s.ask('prepare', 'C', 'D,E');
     expect(s.picks).toMatchObject([{ instance: 0, rule: 'fast', dependencies: [0, 0, 0, 0, 0] }]);
     s.ask('accept', 'C', 'D,E');
@@ -82,8 +82,8 @@ describe('an owner that committed on the fast path, and died before anybody hear
     expect(everywhere(s)).toEqual(['x', 'y']);
   });
 
-  test('S7.4: says so when it is back, and is asked', () => {
-    const s = committed().restart('A').runFor(0).lose().see('C');
+  test('S7.4: is reported by the restarted owner in reply to a Prepare', () => {
+    const s = committed().restart('A').runFor(0).lose().expireRecoveryTimer('C');
     s.deliver('prepare', 'C', 'A', 'acceptor');
     s.deliver('commit', 'A', 'C');
     expect(s.executed.get('C')).toEqual(['x']);
@@ -92,20 +92,20 @@ describe('an owner that committed on the fast path, and died before anybody hear
 });
 
 describe('S7.5', () => {
-  test('three commands that wait for each other are executed in the same order everywhere', () => {
+  test('three commands in a dependency cycle are executed in the same order everywhere', () => {
     const s = new Schedule('A,B,C').submit('A', 'x').submit('B', 'y').submit('C', 'z');
     s.ask('preAccept', 'A', 'B').ask('preAccept', 'B', 'C').ask('preAccept', 'C', 'A');
     s.deliverAll();
     expect(everywhere(s).toSorted()).toEqual(['x', 'y', 'z']);
-    expect(s.largestCircle).toBe(3);
+    expect(s.largestCycle).toBe(3);
   });
 
-  test('a command that was decided as a no-op is refused when it comes late, and is executed once, in another instance', () => {
+  test('a late PreAccept for an instance that became a no-op is refused, and its command is executed once in another instance', () => {
     const s = new Schedule('A,B,C').submit('A', 'x');
     const late = s.take(({ message }) => message.kind === 'preAccept');
-    // Only by what the next one depends on does B know that there was one before.
+    // B learns of the first instance only from the dependencies of the second.
     s.submit('A', 'y').deliver('preAccept', 'A', 'B', 'acceptor');
-    s.lose().see('B');
+    s.lose().expireRecoveryTimer('B');
     s.take(({ to }) => to.node === 'A');
     s.ask('prepare', 'B', 'C');
     expect(s.picks).toMatchObject([{ instance: 0, rule: 'nothing' }, { instance: 3 }]);

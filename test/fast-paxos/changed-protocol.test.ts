@@ -1,19 +1,9 @@
-import {
-  colocated,
-  group,
-  MemoryNetwork,
-  MemoryStorage,
-  memoryStorage,
-  memoryTransport,
-  multiPaxos,
-  quorums,
-  startNode,
-  state,
-  synod,
-} from '@synod/core';
+import { colocated, group, multiPaxos, quorums, state, synod } from '@synod/core';
 import { fastMajority, fastPaxos, fastSynod } from '@synod/fast-paxos';
 import { expect, test } from 'vitest';
-import { LONG_DEADLINE } from '../support/single-node.js';
+import { VirtualCluster } from '../support/virtual-cluster.js';
+
+const singleNode = (): VirtualCluster => new VirtualCluster({ topology: colocated(['a']) }).autoAdvance();
 
 const adder = state({ initial: { n: 0 }, apply: (value) => ++value.n, query: (value) => value.n });
 
@@ -29,17 +19,11 @@ test.each<[before: Deployment, after: Deployment]>([
   ['Multi-Paxos with the quorums of Fast Paxos', 'Fast Paxos'],
   ['Fast Paxos', 'Multi-Paxos'],
   ['Fast Paxos', 'Multi-Paxos with the quorums of Fast Paxos'],
-])('a node that has voted under %s refuses to go on under %s, and its data are as they were', async (before, after) => {
-  const storage = new MemoryStorage();
-  const start = (deployment: Deployment) =>
-    startNode(
-      { self: 'a', cluster: colocated(['a']) },
-      memoryTransport(new MemoryNetwork()),
-      memoryStorage(storage),
-      DEPLOYMENTS[deployment],
-    );
+])('a node that has voted under %s refuses to start under %s, and leaves its data intact', async (before, after) => {
+  const cluster = singleNode();
+  const start = (deployment: Deployment) => cluster.startAsync('a', { parts: [DEPLOYMENTS[deployment]] });
   const first = await start(before);
-  await first.of(DEPLOYMENTS[before]).submit({}, LONG_DEADLINE);
+  await first.of(DEPLOYMENTS[before]).submit({});
   await first.stop();
   await expect(start(after)).rejects.toMatchObject({
     name: 'ConfigurationError',
@@ -49,21 +33,20 @@ test.each<[before: Deployment, after: Deployment]>([
     ),
   });
   const again = await start(before);
-  expect(await again.of(DEPLOYMENTS[before]).query({}, LONG_DEADLINE)).toBe(1);
+  expect(await again.of(DEPLOYMENTS[before]).query({})).toBe(1);
   await again.stop();
 });
 
-test('a node that has voted by single-decree Fast Paxos refuses to go on by the Synod with the same quorums', async () => {
-  const storage = new MemoryStorage();
+test('a node that has voted under single-decree Fast Paxos refuses to start under the Synod, even with the same quorums', async () => {
+  const cluster = singleNode();
   const quick = group('decree', fastSynod<string>());
   const slow = group('decree', synod<string>(), quorums(fastMajority));
-  const start = (decree: typeof quick) =>
-    startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), memoryStorage(storage), decree);
+  const start = (decree: typeof quick) => cluster.startAsync('a', { parts: [decree] });
   const first = await start(quick);
-  await first.of(quick).propose('one', LONG_DEADLINE);
+  await first.of(quick).propose('one');
   await first.stop();
   await expect(start(slow)).rejects.toMatchObject({ code: 'CHANGED_ACCEPTORS' });
   const again = await start(quick);
-  expect(await again.of(quick).learn(LONG_DEADLINE)).toBe('one');
+  expect(await again.of(quick).learn()).toBe('one');
   await again.stop();
 });

@@ -7,7 +7,7 @@ import type { Command } from '../../packages/speculative-paxos/src/command.js';
 import type { AcceptorMessage } from '../../packages/speculative-paxos/src/messages.js';
 import { type SpeculativePaxosSettings, withDefaults } from '../../packages/speculative-paxos/src/options.js';
 import { placementOf } from '../../packages/speculative-paxos/src/quorums-and-leader-rotation.js';
-import { ScriptedRoles, utf8 } from '../core/synod/scripted-roles.js';
+import { ScriptedRoles, utf8 } from '../core/consensus/synod/scripted-roles.js';
 
 const codec = { encode: (value: unknown) => utf8.encode(String(value)), decode: utf8.decode };
 export const codecs = { command: codec, result: codec, query: codec, answer: codec };
@@ -28,7 +28,7 @@ export const commandsOf = (names: string): readonly Command[] =>
 
 export const hashOf = (log: string): number => hashesFrom(EMPTY_LOG_HASH, commandsOf(log)).at(-1) as number;
 
-/** Of an acceptor that has executed these commands. */
+/** Returns the log of an acceptor that has executed these commands. */
 export const logOf = (names: string, settings: SpeculativePaxosSettings = {}, perform: (effect: Effect) => void = () => {}): Log => {
   const log = new Log(
     { recovered: { records: [] }, tracing: false, gauges: {}, logger: silentLogger },
@@ -42,7 +42,7 @@ export const logOf = (names: string, settings: SpeculativePaxosSettings = {}, pe
   return log;
 };
 
-/** What an acceptor hands to others that knows all of this log to be chosen. */
+/** Returns the snapshot of an acceptor that knows all these commands to be chosen. */
 export const stateAfter = (names: string): readonly Uint8Array[] => {
   const log = logOf(names);
   log.learn(names.length);
@@ -62,33 +62,47 @@ export class Acceptors extends ScriptedRoles {
   }
 
   /** The network delivers these commands to the node. */
-  executes(node: string, names: string): this {
-    for (const command of commandsOf(names)) this.say(node, 'acceptor', { kind: 'deliver', command });
+  execute(node: string, names: string): this {
+    for (const command of commandsOf(names)) this.sendFromClient(node, 'acceptor', { kind: 'deliver', command });
     return this;
   }
 
-  /** The node takes over the state after these commands. That is durable only after `flow`. */
-  takesOver(node: string, log: string): this {
+  /** Sends the node a snapshot taken after these commands. It becomes durable only with `deliverAll`. */
+  installSnapshot(node: string, log: string): this {
     const pieces = [...stateAfter(log), new Uint8Array(0)];
     for (const [part, bytes] of pieces.entries())
-      this.says('A', node, 'acceptor', { kind: 'part', snapshot: 1, part, bytes, ends: part === pieces.length - 1 ? 'snapshot' : 'piece' });
+      this.sendBetween('A', node, 'acceptor', {
+        kind: 'part',
+        snapshot: 1,
+        part,
+        bytes,
+        ends: part === pieces.length - 1 ? 'snapshot' : 'piece',
+      });
     return this;
   }
 
-  /** What an acceptor says to other nodes when another one says this to it. */
-  answers<Said extends Message>(from: string, node: string, message: Said): readonly Message[] {
-    this.lose().says(from, node, 'acceptor', message);
-    return this.take(({ from, to }) => from.node === node && to.node !== node).map((said) => said.message);
+  /** Sends a message to an acceptor, and returns the messages that it sends to other nodes. */
+  answers<Sent extends Message>(from: string, node: string, message: Sent): readonly Message[] {
+    this.lose().sendBetween(from, node, 'acceptor', message);
+    return this.take(({ from, to }) => from.node === node && to.node !== node).map((envelope) => envelope.message);
   }
 
-  /** The leader of a later view tells the node how much is chosen. */
-  hearsThatAllIsChosen(node: string, log: string, view: number): this {
-    return this.say(node, 'acceptor', { kind: 'sync', view, length: log.length, chosen: log.length, hash: hashOf(log) });
+  /** Notifies the node, as the leader of `view`, that this whole log is chosen. */
+  receiveChosen(node: string, log: string, view: number): this {
+    return this.sendFromClient(node, 'acceptor', { kind: 'sync', view, length: log.length, chosen: log.length, hash: hashOf(log) });
   }
 
-  /** The node is told, perhaps late, what a view began with. */
-  hearsOfBeginning(node: string, log: string, view: number): this {
+  /** Sends the node the initial log of a view, which may be outdated. */
+  receiveViewStart(node: string, log: string, view: number): this {
     const commands = commandsOf(log);
-    return this.say(node, 'acceptor', { kind: 'enter', view, order: 'leader', began: 1, first: 0, before: EMPTY_LOG_HASH, commands });
+    return this.sendFromClient(node, 'acceptor', {
+      kind: 'enter',
+      view,
+      order: 'leader',
+      began: 1,
+      first: 0,
+      before: EMPTY_LOG_HASH,
+      commands,
+    });
   }
 }

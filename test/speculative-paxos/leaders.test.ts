@@ -7,19 +7,19 @@ import { placementOf } from '../../packages/speculative-paxos/src/quorums-and-le
 import { Acceptors, commandsOf, hashOf, logOf } from './acceptors.js';
 
 describe('a leader', () => {
-  test('goes on when it is told what it knows', () => {
-    const nodes = new Acceptors('ABC').executes('A', 'x').hearsThatAllIsChosen('A', 'x', 0).lose();
-    nodes.says('B', 'A', 'acceptor', { kind: 'facts', first: 0, before: EMPTY_LOG_HASH, commands: commandsOf('x') }).lose();
+  test('keeps leading when it receives chosen commands that it already knows', () => {
+    const nodes = new Acceptors('ABC').execute('A', 'x').receiveChosen('A', 'x', 0).lose();
+    nodes.sendBetween('B', 'A', 'acceptor', { kind: 'facts', first: 0, before: EMPTY_LOG_HASH, commands: commandsOf('x') }).lose();
     expect(nodes.fire('A', 'tell', 'acceptor').onWire()).toEqual(['A→B.acceptor sync', 'A→C.acceptor sync']);
   });
 
-  test('stands for the next view when a command has waited for too long', () => {
-    const nodes = new Acceptors('ABC', [], { patience: 400 }).executes('A', 'x');
-    const stands = [300, 401].map((ms) => {
+  test('campaigns for the next view when a command has waited too long', () => {
+    const nodes = new Acceptors('ABC', [], { patience: 400 }).execute('A', 'x');
+    const campaigns = [300, 401].map((ms) => {
       nodes.now += ms;
       return nodes.lose().fire('A', 'tell', 'acceptor').onWire().includes('A→B.acceptor begin');
     });
-    expect(stands).toEqual([false, true]);
+    expect(campaigns).toEqual([false, true]);
   });
 
   const leads = (names: string, began: number): ProgressTracker => {
@@ -28,43 +28,43 @@ describe('a leader', () => {
     return new ProgressTracker(placementOf({ playing: () => [...names] }), log, 'A', 0);
   };
 
-  test('takes for chosen what a majority has of that with which the view began, though the network orders what follows', () => {
+  test('needs only a majority to choose the initial log of a network-ordered view', () => {
     const leadership = leads('ABC', 1);
     leadership.recordReply('B', 2, hashOf('xy'), 0);
     leadership.recordReply('C', 2, hashOf('xz'), 0);
     expect(leadership.chosen).toBe(1);
   });
 
-  test('sends commands again to who lacks them: not to who has them, or has executed others', () => {
+  test('resends commands only to lagging nodes, not to nodes that are current or have diverged', () => {
     const leadership = leads('ABCDE', 0);
-    const heard = (node: string, log: string): void => leadership.recordReply(node, log.length, hashOf(log), 0);
-    heard('B', 'x');
-    heard('C', 'xy');
-    heard('D', 'x');
-    heard('D', 'xz');
+    const reply = (node: string, log: string): void => leadership.recordReply(node, log.length, hashOf(log), 0);
+    reply('B', 'x');
+    reply('C', 'xy');
+    reply('D', 'x');
+    reply('D', 'xz');
     expect([[...leadership.laggingNodes()], [...leadership.laggingNodes()]]).toEqual([[], ['B']]);
   });
 
-  test('does not take a late answer, of slots that it knows no more, for one of another log', () => {
+  test('does not treat a reply about slots that it does not have as a divergence', () => {
     const leadership = leads('ABCDE', 0);
     leadership.recordReply('B', 7, hashOf('x'), 0);
     expect(leadership.respondentCount).toBe(1);
   });
 
-  test('leaves the lead to others if it has lost its data', () => {
+  test('stops leading if it has lost its data', () => {
     const wire = new Acceptors('ABC').restart('A', 'lost').lose().fire('A', 'tell', 'acceptor').onWire();
     expect(wire.filter((line) => line.endsWith('sync'))).toEqual([]);
   });
 
-  test('that is alone does not trace what is chosen before it is durable', () => {
+  test('of a single-node group does not trace a command as chosen before it is durable', () => {
     const events: TraceEvent['event'][] = [];
-    expect(new Acceptors('A', events).executes('A', 'x').runFor(100).gauges('A', 'acceptor').chosen).toBe(1);
+    expect(new Acceptors('A', events).execute('A', 'x').runFor(100).gauges('A', 'acceptor').chosen).toBe(1);
     expect(events).not.toContain('choose');
   });
 });
 
-describe('an acceptor that wants to lead', () => {
-  test('begins the view without those who do not answer, and asks only them again', () => {
+describe('a candidate', () => {
+  test('resends its request only to silent nodes, and starts the view without them', () => {
     const nodes = new Acceptors('ABCDE').lose().fire('B', 'watch', 'acceptor');
     nodes.deliver('begin', 'B', 'C');
     nodes.deliver('reported', 'C', 'B');
@@ -76,19 +76,19 @@ describe('an acceptor that wants to lead', () => {
     expect(nodes.fire('B', 'tell', 'acceptor').gauges('B', 'acceptor')).toMatchObject({ view: 1, order: 'leader' });
   });
 
-  test('stands above the highest view that another has promised, in whatever order they say so', () => {
+  test('campaigns above the highest view that another node has promised, in any order of replies', () => {
     const nodes = new Acceptors('ABC').lose();
-    for (const promised of [8, 5]) nodes.says('A', 'B', 'acceptor', { kind: 'outdated', promised });
+    for (const promised of [8, 5]) nodes.sendBetween('A', 'B', 'acceptor', { kind: 'outdated', promised });
     nodes.fire('B', 'watch', 'acceptor');
     expect(nodes.wire.map(({ message }) => message)).toMatchObject([{ view: 10 }, { view: 10 }]);
   });
 
-  test('may not, if it has lost its data', () => {
+  test('does not campaign if it has lost its data', () => {
     const nodes = new Acceptors('ABC').restart('C', 'lost').lose().fire('C', 'watch', 'acceptor');
     expect(nodes.onWire()).toEqual(['C→C.acceptor enrol']);
   });
 
-  test('says who is silent once it has tried for long and they had time to answer, until a view goes on', () => {
+  test('reports the silent nodes after a long campaign in which they had time to reply, until it enters a view', () => {
     const nodes = new Acceptors('ABC', [], { patience: 400, sync: 50 }).lose();
     const silence = (ms: number, ...timers: readonly string[]): unknown => {
       nodes.now += ms;
@@ -96,21 +96,21 @@ describe('an acceptor that wants to lead', () => {
       return nodes.gauges('B', 'acceptor').silence;
     };
     expect([silence(0, 'watch'), silence(300, 'tell'), silence(400, 'watch', 'tell')]).toEqual([undefined, undefined, undefined]);
-    // It stands for another view, and they may answer to that.
-    nodes.says('A', 'B', 'acceptor', { kind: 'outdated', promised: 5 });
+    // B campaigns for another view, so the others get more time to reply.
+    nodes.sendBetween('A', 'B', 'acceptor', { kind: 'outdated', promised: 5 });
     expect(silence(200, 'watch', 'tell')).toBeUndefined();
     expect(silence(100, 'tell')).toContain('no vote can come from A, C');
-    nodes.hearsOfBeginning('B', 'x', 9);
+    nodes.receiveViewStart('B', 'x', 9);
     expect(silence(50, 'tell')).toBeUndefined();
   });
 
-  test('orders itself after a view in which the network failed soon, and takes longer for soon each time, up to a limit', () => {
+  test('picks leader ordering after a short-lived network-ordered view, and doubles that threshold up to a limit', () => {
     const nodes = new Acceptors('ABC', [], { calm: 1000 });
     let view = 0;
     const after = (order: Order, ms: number): unknown => {
       view += 3;
       for (const node of 'ABC')
-        nodes.says('A', node, 'acceptor', { kind: 'enter', view, order, began: 0, first: 0, before: EMPTY_LOG_HASH, commands: [] });
+        nodes.sendBetween('A', node, 'acceptor', { kind: 'enter', view, order, began: 0, first: 0, before: EMPTY_LOG_HASH, commands: [] });
       nodes.now += ms;
       nodes.lose().fire('C', 'watch', 'acceptor').deliver('begin', 'C', '*');
       nodes.deliver('reported', '*', 'C');

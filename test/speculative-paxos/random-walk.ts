@@ -6,21 +6,21 @@ import type { AcceptorMessage } from '../../packages/speculative-paxos/src/messa
 import { withDefaults } from '../../packages/speculative-paxos/src/options.js';
 import { Proposer } from '../../packages/speculative-paxos/src/proposer/proposer.js';
 import { placementOf } from '../../packages/speculative-paxos/src/quorums-and-leader-rotation.js';
-import { ScriptedRoles, utf8 } from '../core/synod/scripted-roles.js';
-import { watched } from '../core/synod/watched.js';
+import { invariantHooks } from '../core/consensus/synod/invariant-hooks.js';
+import { ScriptedRoles, utf8 } from '../core/consensus/synod/scripted-roles.js';
 import { codecs } from './acceptors.js';
 
-/** What happens on the way. */
+/** The parameters of a random walk. */
 export interface Walk {
   readonly nodes: string;
   readonly commands: number;
-  /** So many things happen, one at a time. */
+  /** The number of random events. */
   readonly steps: number;
   /** Chosen commands that acceptors keep for others. */
   readonly tail: number;
 }
 
-/** A list that tells each command its place. */
+/** A list whose commands return their index. */
 class List {
   #all: string[] = [];
   apply(command: unknown): number {
@@ -42,10 +42,10 @@ class List {
 }
 
 /**
- * The roles of Speculative Paxos on a random way: messages come in any order, twice or never, timers fire early, and nodes die and begin again. Then
- * they are left in peace. Throws if an invariant is violated, or if they do not all come to the same list, with every command where its caller was told.
+ * Runs a random schedule of Speculative Paxos. Messages are reordered, duplicated and lost, timers fire early, and nodes restart. Then the
+ * faults stop. Throws if an invariant is violated, the lists diverge, or a command is not at the index that its caller received.
  */
-export const wander = (seed: number, { nodes, commands, steps, tail }: Walk): void => {
+export const runRandomWalk = (seed: number, { nodes, commands, steps, tail }: Walk): void => {
   const random = new SeededRandom(seed);
   const members = [...nodes];
   const placement = placementOf({ playing: () => members });
@@ -58,36 +58,36 @@ export const wander = (seed: number, { nodes, commands, steps, tail }: Walk): vo
     return admitted<AcceptorMessage>(new Acceptor(context, effects, placement, options, list, codecs));
   };
   const s = new ScriptedRoles({
-    ...watched(speculativePaxosInvariants, 'acceptor'),
+    ...invariantHooks(speculativePaxosInvariants, 'acceptor'),
     roles: Object.fromEntries(members.map((node) => [node, ['acceptor', 'proposer']])),
     make,
   });
-  const told = new Map<string, number>();
+  const indexes = new Map<string, number>();
   let submitted = 0;
   const submit = (node: string): void => {
     const command = `c${submitted++}`;
-    const settle = ({ outcome, value }: CallOutcome) => outcome === 'done' && told.set(command, Number(utf8.decode(value)));
+    const settle = ({ outcome, value }: CallOutcome) => outcome === 'done' && indexes.set(command, Number(utf8.decode(value)));
     const call = { type: 'command', details: undefined, payload: utf8.encode(command), deadline: 1e9, settle, stopped: () => {} };
-    s.say(node, 'proposer', { kind: 'submit', call });
+    s.sendFromClient(node, 'proposer', { kind: 'submit', call });
   };
   const submitSome = (): void => {
     if (submitted < commands) submit(random.pick(members));
   };
-  /** Nothing reaches or leaves it for a while. */
-  let away: string | undefined;
+  /** The node that is currently cut off. */
+  let isolated: string | undefined;
   const deliver = (): void => {
-    const arriving = s.wire.filter(({ from, to }) => from.node === to.node || (from.node !== away && to.node !== away));
-    const said = arriving[random.below(Math.min(arriving.length, 12))];
-    if (said === undefined) return submitSome();
-    if (!random.chance(100)) s.take((one) => one === said);
-    if (said.from.node === said.to.node || !random.chance(100)) s.hand(said);
+    const arriving = s.wire.filter(({ from, to }) => from.node === to.node || (from.node !== isolated && to.node !== isolated));
+    const envelope = arriving[random.below(Math.min(arriving.length, 12))];
+    if (envelope === undefined) return submitSome();
+    if (!random.chance(100)) s.take((one) => one === envelope);
+    if (envelope.from.node === envelope.to.node || !random.chance(100)) s.deliverEnvelope(envelope);
   };
   for (let step = 0; step < steps; step++) {
-    const what = random.below(100);
-    if (what < 75) deliver();
-    else if (what < 82) submitSome();
-    else if (what < 86) away = random.chance(300) ? undefined : random.pick(members);
-    else if (what < 98) {
+    const roll = random.below(100);
+    if (roll < 75) deliver();
+    else if (roll < 82) submitSome();
+    else if (roll < 86) isolated = random.chance(300) ? undefined : random.pick(members);
+    else if (roll < 98) {
       s.now += random.below(120);
       s.fire(random.pick(members), random.chance(800) ? 'tell' : 'watch', 'acceptor');
     } else {
@@ -101,11 +101,11 @@ export const wander = (seed: number, { nodes, commands, steps, tail }: Walk): vo
   const end = s.now + 60_000;
   const texts = (): Set<string> => new Set([...lists.values()].map(({ text }) => text));
   do s.runFor(500);
-  while ((texts().size > 1 || !last.every((command) => told.has(command))) && s.now < end);
+  while ((texts().size > 1 || !last.every((command) => indexes.has(command))) && s.now < end);
   const [text = '', other] = texts();
   if (other !== undefined) throw new Error(`EventualProgress: one has ${text}, another ${other}`);
   const list = text.split(',');
   if (new Set(list).size < list.length) throw new Error(`ExactlyOnce: ${text}`);
-  for (const [command, place] of told) if (list[place] !== command) throw new Error(`${command} was told place ${place}: ${text}`);
-  for (const command of last) if (!told.has(command)) throw new Error(`EventualProgress: nobody answers ${command}`);
+  for (const [command, index] of indexes) if (list[index] !== command) throw new Error(`${command} returned index ${index}: ${text}`);
+  for (const command of last) if (!indexes.has(command)) throw new Error(`EventualProgress: no reply to ${command}`);
 };

@@ -5,7 +5,7 @@ import { expectSafe, expectViolation, sampleViolation } from '../../core/specifi
 import { byTier, FIRST_SEED } from '../../support/tier.js';
 
 test('any two of three members can catch up with each other after any truncation', () => {
-  expectSafe(forgettingSpecification(3), forgettingWorld(3, 2), 0);
+  expectSafe(forgettingSpecification(3), forgettingWorld(3, 2), 25_903);
 });
 
 test.each([

@@ -5,8 +5,8 @@ import { expectSafe, sampleViolation } from '../../core/specification/assertions
 import { byTier, FIRST_SEED } from '../../support/tier.js';
 
 test.each<[string, EgalitarianPaxosWorld['recoveries'], number]>([
-  ['two concurrent commands', { 0: 0, 1: 0 }, 0],
-  ['one command that is recovered', { 0: 1 }, 0],
+  ['two concurrent commands', { 0: 0, 1: 0 }, 7443],
+  ['one command that is recovered', { 0: 1 }, 2965],
 ])('Egalitarian Paxos with three members violates no invariant (model: %s)', (_, recoveries, states) => {
   expectSafe(egalitarianPaxosSpecification(3), egalitarianPaxosWorld({ members: 3, recoveries }), states);
 });

@@ -44,11 +44,11 @@ const MODELS = {
 } as const;
 
 test.each<[keyof typeof MODELS, number]>([
-  ['one fast step', 0],
-  ['two fast steps', 0],
-  ['four acceptors and three ballots', 0],
-  ['reads', 0],
-  ['reads at another leader', 0],
+  ['one fast step', 1370],
+  ['two fast steps', 6908],
+  ['four acceptors and three ballots', 14_878],
+  ['reads', 5854],
+  ['reads at another leader', 5869],
 ])('Fast Paxos violates no invariant (model: %s)', (name, states) => {
   const [specification, model] = MODELS[name];
   expectSafe(specification, model, states);

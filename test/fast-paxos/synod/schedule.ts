@@ -1,5 +1,4 @@
 import { type ActorContext, admitted, type ChooseEvent, type Effects, type Role } from '@synod/core/consensus';
-import type { Observer } from '@synod/core/simulation';
 import { Call, owningBallots } from '@synod/core/synod';
 import { fastSynodInvariants } from '@synod/fast-paxos/simulation';
 import { Acceptor } from '../../../packages/fast-paxos/src/synod/acceptor.js';
@@ -9,18 +8,17 @@ import type { AcceptorMessage, CoordinatorMessage } from '../../../packages/fast
 import { type Recovery, withDefaults } from '../../../packages/fast-paxos/src/synod/options.js';
 import { type Placement, placementOf } from '../../../packages/fast-paxos/src/synod/placement.js';
 import { Proposer } from '../../../packages/fast-paxos/src/synod/proposer.js';
-import { ScriptedRoles, utf8 } from '../../core/synod/scripted-roles.js';
+import { observersOf } from '../../core/consensus/observers-of.js';
+import { ScriptedRoles, utf8 } from '../../core/consensus/synod/scripted-roles.js';
 
 const ACCEPTORS = ['a1', 'a2', 'a3', 'a4', 'a5'];
 const COORDINATORS = ['A', 'B'];
-/** Each with a learner, which acceptors tell of their votes. */
+/** Each proposer has a learner, which receives the acceptors' votes. */
 const PROPOSERS = ['P', 'Q', 'R'];
 
-/**
- * The roles of Fast Paxos under a script, with five acceptors; its invariants watch all of it. When it begins, A has opened ballot 1.A.
- */
+/** The roles of single-decree Fast Paxos under a script, with five acceptors and invariants. Initially, A has opened ballot 1.A. */
 export class Schedule extends ScriptedRoles {
-  /** Where what was taken for chosen was chosen, by who took it. */
+  /** For each node, the ballot at which it saw a value chosen. */
   readonly chosenAt = new Map<string, ChooseEvent['ballot']>();
 
   constructor({ recovery = 'coordinated' }: { readonly recovery?: Recovery } = {}) {
@@ -28,12 +26,7 @@ export class Schedule extends ScriptedRoles {
       role === 'acceptor' ? ACCEPTORS : role === 'coordinator' ? COORDINATORS : PROPOSERS;
     const placement = placementOf({ playing });
     const options = withDefaults({ recovery });
-    const report = (what: string): never => {
-      throw new Error(what);
-    };
-    const observers: readonly Observer[] = fastSynodInvariants({ topology: { playing }, uncoordinated: options.uncoordinated }).map(
-      ({ name, watch }) => watch((what) => report(`${name}: ${what}`)),
-    );
+    const observers = observersOf(fastSynodInvariants({ topology: { playing }, uncoordinated: options.uncoordinated }));
     const chosenAt = new Map<string, ChooseEvent['ballot']>();
     super({
       roles: {
@@ -44,33 +37,29 @@ export class Schedule extends ScriptedRoles {
       make: (role, context, effects) => make(role, placement, options, context, effects),
       traced: (node, event) => {
         if (event.event === 'choose') chosenAt.set(node, (event as ChooseEvent).ballot);
-        for (const observer of observers) if (observer.traces?.includes(event.event)) observer.traced?.(node, event);
+        observers.traced(node, event);
       },
-      received: (said) => {
-        for (const observer of observers) if (observer.hears?.includes(said.message.kind)) observer.received?.(said);
-      },
-      recovered: (address, found) => {
-        for (const observer of observers) observer.recovered?.(address, found);
-      },
+      received: (envelope) => observers.received(envelope),
+      recovered: (address, found) => observers.recovered(address, found),
     });
     this.chosenAt = chosenAt;
   }
 
-  /** The client of this node wants this decided, and its proposer says so. */
+  /** Submits a value at a node, whose proposer sends it to the acceptors. */
   propose(node: string, value: string): this {
     const call = new Call(utf8.encode(value), this.now, this.now + 60_000, { resolve: () => {}, reject: () => {} });
-    return this.say(node, 'proposer', { kind: 'propose', call });
+    return this.sendFromClient(node, 'proposer', { kind: 'propose', call });
   }
 
-  /** These acceptors vote for what this proposer wants; what it said to others is lost. */
+  /** Delivers a proposer's proposal to these acceptors, and loses it for the others. */
   votes(proposer: string, acceptors: string): this {
     this.deliver('proposal', proposer, acceptors);
     this.take(({ from, message }) => message.kind === 'proposal' && from.node === proposer);
     return this;
   }
 
-  /** What this coordinator is told of votes at its ballot. */
-  told2b(coordinator: string, acceptors: string): this {
+  /** Delivers the votes of these acceptors to a coordinator. */
+  deliverVotes(coordinator: string, acceptors: string): this {
     this.deliver('accepted', acceptors, coordinator, 'coordinator');
     return this;
   }

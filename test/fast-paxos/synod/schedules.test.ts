@@ -1,95 +1,95 @@
 import type { Accept } from '@synod/core/synod';
 import { describe, expect, test } from 'vitest';
-import { utf8 } from '../../core/synod/scripted-roles.js';
+import { utf8 } from '../../core/consensus/synod/scripted-roles.js';
 import { Schedule } from './schedule.js';
 
 const FAST = { round: 1, node: 'A', step: -1 };
 const CLASSIC = { round: 1, node: 'A' };
 
-describe('single-decree Fast Paxos, of five acceptors', () => {
-  test('decides what the one proposer proposes in two message delays, by a fast quorum', () => {
+describe('single-decree Fast Paxos with five acceptors', () => {
+  test('decides the value of a single proposer in two message delays, with a fast quorum', () => {
     const s = new Schedule();
     expect(s.gauges('A', 'coordinator').phase).toBe('open');
     s.propose('P', 'x');
     s.deliver('proposal', 'P', 'a1,a2,a3,a5');
     s.deliver('accepted', 'a1,a2,a3', 'P');
-    expect(s.told).toEqual(new Map());
+    expect(s.decided).toEqual(new Map());
     s.deliver('accepted', 'a5', 'P');
-    expect(s.told.get('P')).toBe('x');
+    expect(s.decided.get('P')).toBe('x');
     expect(s.chosenAt.get('P')).toEqual(FAST);
     s.deliverAll();
     expect(s.gauges('A', 'coordinator').phase).toBe('decided');
   });
 
-  test('S6.1: x is chosen by four of five; a coordinator that hears of two votes for it and one for y must pick x', () => {
+  test('S6.1: four have chosen x, so a coordinator that sees two votes for x and one for y must pick x', () => {
     const s = new Schedule();
     s.propose('P', 'x').votes('P', 'a1,a2,a4,a5');
     s.propose('Q', 'y').votes('Q', 'a3');
-    s.told2b('A', 'a1,a2,a3').lose();
+    s.deliverVotes('A', 'a1,a2,a3').lose();
     s.fire('A', 'recover', 'coordinator');
     s.deliver('accept', 'A', 'a1,a2,a3');
     s.deliver('accepted', 'a1,a2,a3', 'P');
-    expect(s.told.get('P')).toBe('x');
+    expect(s.decided.get('P')).toBe('x');
     expect(s.chosenAt.get('P')).toEqual(CLASSIC);
   });
 
-  test('S6.1: another coordinator that hears the same in phase 1 must pick x too', () => {
+  test('S6.1: another coordinator that sees the same votes in phase 1 must pick x too', () => {
     const s = new Schedule();
     s.propose('P', 'x').votes('P', 'a1,a2,a4,a5');
     s.propose('Q', 'y').votes('Q', 'a3');
     s.lose();
-    s.say('B', 'coordinator', { kind: 'request', origin: 'Q', proposes: true, value: new TextEncoder().encode('y') });
+    s.sendFromClient('B', 'coordinator', { kind: 'request', origin: 'Q', proposes: true, value: new TextEncoder().encode('y') });
     s.deliver('prepare', 'B', 'a1,a2,a3');
     s.answersTo('B', 'coordinator');
     s.deliver('accept', 'B', 'a1,a2,a3');
     s.deliver('accepted', 'a1,a2,a3', 'Q');
-    expect(s.told.get('Q')).toBe('x');
+    expect(s.decided.get('Q')).toBe('x');
     expect(s.chosenAt.get('Q')).toEqual({ round: 2, node: 'B' });
   });
 
-  test('S6.2: three for x and two for y; of a3, a4 and a5 the coordinator learns that y may be chosen, and picks it', () => {
+  test('S6.2: with three votes for x and two for y, a coordinator that sees only a3, a4 and a5 must pick y', () => {
     const s = new Schedule();
     s.propose('P', 'x').votes('P', 'a1,a2,a3');
     s.propose('Q', 'y').votes('Q', 'a4,a5');
-    s.told2b('A', 'a3,a4,a5').lose();
+    s.deliverVotes('A', 'a3,a4,a5').lose();
     s.fire('A', 'recover', 'coordinator');
     s.deliver('accept', 'A', 'a1,a2,a3');
     s.deliver('accepted', 'a1,a2,a3', 'P');
-    expect(s.told.get('P')).toBe('y');
+    expect(s.decided.get('P')).toBe('y');
   });
 
-  test('S6.2: of all five it learns of the collision at once, that nothing is chosen, and picks what most voted for', () => {
+  test('S6.2: a coordinator that sees all five votes detects the collision immediately, and picks the most frequent value', () => {
     const s = new Schedule();
     s.propose('P', 'x').votes('P', 'a1,a2,a3');
     s.propose('Q', 'y').votes('Q', 'a4,a5');
-    s.told2b('A', 'a1,a2,a3,a4');
+    s.deliverVotes('A', 'a1,a2,a3,a4');
     expect(s.gauges('A', 'coordinator').phase).toBe('open');
-    s.told2b('A', 'a5');
+    s.deliverVotes('A', 'a5');
     expect(s.gauges('A', 'coordinator').phase).toBe('proposing');
     s.deliver('accept', 'A', 'a3,a4,a5');
     s.deliver('accepted', 'a3,a4,a5', 'P');
-    expect(s.told.get('P')).toBe('x');
+    expect(s.decided.get('P')).toBe('x');
     expect(s.chosenAt.get('P')).toEqual(CLASSIC);
   });
 
-  test('S6.4: acceptors that hear of all votes each pick x, and x is chosen at the next fast step without a coordinator', () => {
+  test('S6.4: acceptors that see all votes each pick x, which is chosen at the next fast step without a coordinator', () => {
     const s = new Schedule({ recovery: { uncoordinated: 1 } });
     s.propose('P', 'x').votes('P', 'a1,a2,a3');
     s.propose('Q', 'y').votes('Q', 'a4,a5');
     for (const from of ['a1', 'a2', 'a3', 'a4', 'a5']) s.deliver('accepted', from, 'a1,a2,a3,a4,a5');
     for (const node of ['a1', 'a2', 'a3', 'a4', 'a5']) expect(s.gauges(node, 'acceptor').voted).toBe('1.A-1');
     s.deliver('accepted', 'a1,a2,a3,a5', 'Q');
-    expect(s.told.get('Q')).toBe('x');
+    expect(s.decided.get('Q')).toBe('x');
     expect(s.chosenAt.get('Q')).toEqual(FAST);
     s.deliverAll();
-    expect([...s.told.values()]).toEqual(['x', 'x', 'x']);
+    expect([...s.decided.values()]).toEqual(['x', 'x', 'x']);
   });
 
-  test('acceptors that hear of different votes pick differently, and after the last attempt the coordinator decides', () => {
+  test('acceptors that see different votes pick different values, and the coordinator decides after the last attempt', () => {
     const s = new Schedule({ recovery: { uncoordinated: 1 } });
     s.propose('P', 'x').votes('P', 'a2,a3,a4');
     s.propose('Q', 'y').votes('Q', 'a1,a5');
-    // To a1 and a2, the votes of a1 and a5 for y and of a2 and a3 for x: as many of each. To the rest, all.
+    // a1 and a2 see a tie: y from a1 and a5, and x from a2 and a3. The other acceptors see all votes.
     for (const from of ['a1', 'a2', 'a3', 'a5']) s.deliver('accepted', from, 'a1,a2,a3,a4,a5', 'acceptor');
     for (const node of ['a1', 'a2']) s.fire(node, 'gather', 'acceptor');
     s.deliver('accepted', 'a4', 'a3,a5', 'acceptor');
@@ -98,25 +98,25 @@ describe('single-decree Fast Paxos, of five acceptors', () => {
     const vote = (value: string) => expect.objectContaining({ ballot: FAST, value: new TextEncoder().encode(value) });
     expect(Object.fromEntries(second)).toMatchObject({ a1: vote('y'), a2: vote('y'), a3: vote('x'), a5: vote('x') });
     s.runFor(10_000);
-    const decided = s.told.get('P');
+    const decided = s.decided.get('P');
     expect(['x', 'y']).toContain(decided);
-    expect(s.told.get('Q')).toBe(decided);
+    expect(s.decided.get('Q')).toBe(decided);
   });
 });
 
 describe('an acceptor', () => {
-  test('votes once at a step, across a crash, and tells who proposes later for what', () => {
+  test('votes once per step across a restart, and reports its vote to a later proposer', () => {
     const s = new Schedule();
     s.propose('P', 'x').votes('P', 'a1').lose();
     s.restart('a1').deliverAll();
     s.fire('A', 'retry', 'coordinator').deliver('any', 'A', 'a1');
     s.propose('Q', 'y').deliver('proposal', 'Q', 'a1');
     expect(s.gauges('a1', 'acceptor')).toMatchObject({ promised: '1.A', voted: '1.A-1' });
-    const [told] = s.take(({ from, to }) => from.node === 'a1' && to.node === 'Q');
-    expect(told?.message).toMatchObject({ kind: 'accepted', ballot: FAST, value: new TextEncoder().encode('x') });
+    const [reply] = s.take(({ from, to }) => from.node === 'a1' && to.node === 'Q');
+    expect(reply?.message).toMatchObject({ kind: 'accepted', ballot: FAST, value: new TextEncoder().encode('x') });
   });
 
-  test('does not vote after a restart until it is told again that the step is open; then, for what was proposed meanwhile', () => {
+  test('defers its vote after a restart until the step is announced as open again', () => {
     const s = new Schedule();
     s.restart('a1').deliverAll();
     s.propose('P', 'x').deliver('proposal', 'P', 'a1');
@@ -125,9 +125,9 @@ describe('an acceptor', () => {
     expect(s.gauges('a1', 'acceptor').voted).toBe('1.A-1');
   });
 
-  test('that promised a higher ballot refuses to open a lower one, and votes for nothing there', () => {
+  test('that promised a higher ballot refuses to open a lower one, and does not vote in it', () => {
     const s = new Schedule();
-    s.say('B', 'coordinator', { kind: 'request', origin: 'Q', proposes: false, value: new Uint8Array(0) });
+    s.sendFromClient('B', 'coordinator', { kind: 'request', origin: 'Q', proposes: false, value: new Uint8Array(0) });
     s.deliver('prepare', 'B', 'a1');
     s.propose('P', 'x').deliver('proposal', 'P', 'a1');
     expect(s.gauges('a1', 'acceptor')).toMatchObject({ promised: '2.B', voted: '⊥' });
@@ -140,7 +140,7 @@ describe('an acceptor', () => {
     [
       'that promised a higher ballot',
       (s) => {
-        s.say('B', 'coordinator', { kind: 'request', origin: 'Q', proposes: false, value: new Uint8Array(0) }).deliver(
+        s.sendFromClient('B', 'coordinator', { kind: 'request', origin: 'Q', proposes: false, value: new Uint8Array(0) }).deliver(
           'prepare',
           'B',
           'a5',
@@ -149,7 +149,7 @@ describe('an acceptor', () => {
       },
     ],
     ['that has lost its data', (s) => s.restart('a5', 'lost').take(({ from, to }) => from.node === 'a5' || to.node === 'a5')],
-  ])('%s settles no collision by itself', (_, before) => {
+  ])('%s does no uncoordinated recovery', (_, before) => {
     const s = new Schedule({ recovery: { uncoordinated: 1 } });
     before(s);
     s.propose('P', 'x').votes('P', 'a1,a2');
@@ -160,44 +160,44 @@ describe('an acceptor', () => {
   });
 });
 
-/** Somebody asks a coordinator for a decision, and has a value to propose. */
+/** Creates a request for a decision, with a value to propose. */
 const asks = (origin: string, value: string) => ({ kind: 'request', origin, proposes: true, value: utf8.encode(value) });
 
-test('after a collision at the last fast step, acceptors leave the next one to their coordinator', () => {
+test('after a collision at the last fast step, acceptors leave the recovery to the coordinator', () => {
   const s = new Schedule();
   s.propose('P', 'x').votes('P', 'a1,a2').propose('Q', 'y').votes('Q', 'a3,a4');
-  for (const { from, message } of s.take(({ to }) => to.node === 'A')) s.says(from.node, 'a5', 'acceptor', message);
+  for (const { from, message } of s.take(({ to }) => to.node === 'A')) s.sendBetween(from.node, 'a5', 'acceptor', message);
   expect(() => s.fire('a5', 'gather', 'acceptor')).toThrow('a5 has no timer gather');
 });
 
 describe('a coordinator', () => {
-  test('that proposes one of two values after a collision does not turn to the other when a late vote and a request come for it', () => {
+  test('keeps the value that it picked after a collision, despite a late vote and a request for the other', () => {
     const s = new Schedule();
     s.propose('P', 'x').votes('P', 'a1,a2').propose('Q', 'y').deliver('proposal', 'Q', 'a3,a4');
-    s.told2b('A', 'a1,a2,a3,a4').deliver('proposal', 'Q', 'a5');
-    s.told2b('A', 'a5').say('A', 'coordinator', asks('Q', 'y'));
+    s.deliverVotes('A', 'a1,a2,a3,a4').deliver('proposal', 'Q', 'a5');
+    s.deliverVotes('A', 'a5').sendFromClient('A', 'coordinator', asks('Q', 'y'));
     const proposed = s.take(({ message }) => message.kind === 'accept').map(({ message }) => utf8.decode((message as Accept).value));
     expect(proposed).toEqual(['x', 'x', 'x', 'x', 'x']);
   });
 
-  test('that was preempted waits its turn, whatever votes and requests come, and a second refusal does not stop its next ballot', () => {
+  test('that was preempted waits for its backoff despite votes and requests, and ignores a second nack for the old ballot', () => {
     const s = new Schedule();
     s.propose('P', 'x').votes('P', 'a1,a2').propose('Q', 'y').votes('Q', 'a3,a4');
-    s.told2b('A', 'a1').say('B', 'coordinator', asks('Q', 'y')).deliver('prepare', 'B', 'a5');
+    s.deliverVotes('A', 'a1').sendFromClient('B', 'coordinator', asks('Q', 'y')).deliver('prepare', 'B', 'a5');
     s.fire('A', 'retry', 'coordinator').deliver('any', 'A', 'a5');
     s.fire('A', 'retry', 'coordinator').deliver('any', 'A', 'a5');
     const [first, second] = s.take(({ message }) => message.kind === 'nack');
-    s.hand(first!).take(({ from }) => from.node === 'A');
-    s.say('A', 'coordinator', asks('P', 'x')).fire('A', 'recover', 'coordinator').told2b('A', 'a2,a3,a4');
+    s.deliverEnvelope(first!).take(({ from }) => from.node === 'A');
+    s.sendFromClient('A', 'coordinator', asks('P', 'x')).fire('A', 'recover', 'coordinator').deliverVotes('A', 'a2,a3,a4');
     expect([s.gauges('A', 'coordinator').phase, s.take(({ from }) => from.node === 'A')]).toEqual(['preempted', []]);
-    s.fire('A', 'backOff', 'coordinator').hand(second!);
+    s.fire('A', 'backOff', 'coordinator').deliverEnvelope(second!);
     expect(s.gauges('A', 'coordinator')).toMatchObject({ phase: 'preparing', ballot: '3.A' });
   });
 
-  test('proposes what was voted for at the highest ballot, though the acceptors that tell of a lower one are more, and come later', () => {
+  test('proposes the value of the highest ballot, although more acceptors report a lower one later', () => {
     const s = new Schedule();
-    s.propose('P', 'x').votes('P', 'a2,a3').told2b('A', 'a2').propose('Q', 'y').lose();
-    s.say('B', 'coordinator', asks('Q', 'y')).deliver('prepare', 'B', 'a1,a4,a5');
+    s.propose('P', 'x').votes('P', 'a2,a3').deliverVotes('A', 'a2').propose('Q', 'y').lose();
+    s.sendFromClient('B', 'coordinator', asks('Q', 'y')).deliver('prepare', 'B', 'a1,a4,a5');
     s.answersTo('B', 'coordinator');
     s.deliver('accept', 'B', 'a1,a4,a5');
     s.lose().fire('A', 'retry', 'coordinator').deliver('any', 'A', 'a1');
@@ -209,76 +209,76 @@ describe('a coordinator', () => {
     }
     s.deliver('accept', 'A', 'a1,a2,a3');
     s.deliver('accepted', 'a1,a2,a3', 'P');
-    expect(s.told.get('P')).toBe('y');
+    expect(s.decided.get('P')).toBe('y');
   });
 
-  test('waits no longer when more acceptors refuse the same ballot', () => {
+  test('does not extend its backoff when more acceptors reject the same ballot', () => {
     const s = new Schedule();
-    s.propose('P', 'x').votes('P', 'a1').told2b('A', 'a1').lose();
-    s.say('B', 'coordinator', asks('P', 'x')).deliver('prepare', 'B', 'a1,a2,a3,a4,a5');
+    s.propose('P', 'x').votes('P', 'a1').deliverVotes('A', 'a1').lose();
+    s.sendFromClient('B', 'coordinator', asks('P', 'x')).deliver('prepare', 'B', 'a1,a2,a3,a4,a5');
     s.fire('A', 'retry', 'coordinator').deliver('any', 'A', 'a1,a2,a3,a4,a5');
     s.take(({ from }) => from.node === 'B');
     const refused = s.take(({ message }) => message.kind === 'nack');
-    for (const nack of refused) s.hand(nack);
+    for (const nack of refused) s.deliverEnvelope(nack);
     s.lose().runFor(100);
     expect([refused.length, s.gauges('A', 'coordinator').ballot]).toEqual([5, '3.A']);
   });
 
-  test('counts no promise that answers another phase 1 of its ballot, as one of an old machine under its name', () => {
+  test.each([{ nonce: 0 }, { ballot: { round: 1, node: 'A' } }])('ignores a promise from another phase 1: %j', (other) => {
     const s = new Schedule();
-    s.propose('Q', 'y').lose().say('B', 'coordinator', asks('Q', 'y')).deliver('prepare', 'B', 'a1,a2,a3');
+    s.propose('Q', 'y').lose().sendFromClient('B', 'coordinator', asks('Q', 'y')).deliver('prepare', 'B', 'a1,a2,a3');
     const promises = s.take(({ message }) => message.kind === 'promise');
-    for (const { from, message } of promises) s.says(from.node, 'B', 'coordinator', { ...message, nonce: 0 });
+    for (const { from, message } of promises) s.sendBetween(from.node, 'B', 'coordinator', { ...message, ...other });
     expect(s.gauges('B', 'coordinator').phase).toBe('preparing');
-    for (const promise of promises) s.hand(promise);
+    for (const promise of promises) s.deliverEnvelope(promise);
     expect(s.gauges('B', 'coordinator').phase).toBe('proposing');
   });
 
-  test('that has lost its data takes no ballot, whoever asks', () => {
+  test('that has lost its data starts no ballot', () => {
     const s = new Schedule();
-    s.restart('A', 'lost').deliverAll().say('A', 'coordinator', asks('P', 'x'));
+    s.restart('A', 'lost').deliverAll().sendFromClient('A', 'coordinator', asks('P', 'x'));
     expect([s.gauges('A', 'coordinator').phase, s.onWire()]).toEqual(['idle', []]);
   });
 
-  test('that is asked when it has just started takes one ballot, though more acceptors say then what they have promised', () => {
+  test('that receives a request during startup starts only one ballot, although more survey replies arrive', () => {
     const s = new Schedule();
-    s.propose('P', 'x').lose().restart('A').say('A', 'coordinator', asks('P', 'x')).deliverAll();
-    expect([s.gauges('A', 'coordinator').ballot, s.told.get('P')]).toEqual(['2.A', 'x']);
+    s.propose('P', 'x').lose().restart('A').sendFromClient('A', 'coordinator', asks('P', 'x')).deliverAll();
+    expect([s.gauges('A', 'coordinator').ballot, s.decided.get('P')]).toEqual(['2.A', 'x']);
   });
 
-  test('whose fast step is not answered by a fast quorum has what was voted for chosen by a classic one', () => {
+  test('without a fast quorum of votes gets the voted value chosen by a classic quorum', () => {
     const s = new Schedule();
     s.propose('P', 'x').votes('P', 'a1,a2,a3');
-    s.told2b('A', 'a1,a2,a3').lose();
+    s.deliverVotes('A', 'a1,a2,a3').lose();
     s.fire('A', 'recover', 'coordinator');
     s.deliver('accept', 'A', 'a1,a2,a3');
     s.deliver('accepted', 'a1,a2,a3', 'P');
-    expect([s.told.get('P'), s.chosenAt.get('P')]).toEqual(['x', CLASSIC]);
+    expect([s.decided.get('P'), s.chosenAt.get('P')]).toEqual(['x', CLASSIC]);
   });
 
-  test('does not take for a promise that an acceptor voted for nothing: of two votes it begins another ballot', () => {
+  test('with only two votes starts a new ballot, because a missing vote is not a promise', () => {
     const s = new Schedule();
     s.propose('P', 'x').votes('P', 'a1,a2');
-    s.told2b('A', 'a1,a2').lose();
+    s.deliverVotes('A', 'a1,a2').lose();
     s.fire('A', 'recover', 'coordinator');
     expect(s.gauges('A', 'coordinator')).toMatchObject({ phase: 'preparing', ballot: '2.A' });
     s.deliver('prepare', 'A', 'a1,a3,a4');
     s.answersTo('A', 'coordinator');
     s.deliver('accept', 'A', 'a1,a3,a4');
     s.deliver('accepted', 'a1,a3,a4', 'P');
-    expect(s.told.get('P')).toBe('x');
+    expect(s.decided.get('P')).toBe('x');
   });
 
-  test('that is asked to propose, and finds nothing, proposes by itself', () => {
+  test('proposes the requested value if phase 1 finds no vote', () => {
     const s = new Schedule();
     s.restart('A').deliverAll();
     s.propose('P', 'x').lose();
     s.fire('P', 'look');
     s.runFor(5000);
-    expect(s.told.get('P')).toBe('x');
+    expect(s.decided.get('P')).toBe('x');
   });
 
-  test('that restarts opens another ballot where nobody voted, and lets be what somebody voted for until somebody asks', () => {
+  test('that restarts opens a new ballot if there is no vote, and otherwise waits for a request', () => {
     const s = new Schedule();
     s.restart('A').runFor(1000);
     expect(s.gauges('A', 'coordinator')).toMatchObject({ phase: 'open', ballot: '2.A' });
@@ -286,13 +286,13 @@ describe('a coordinator', () => {
     s.restart('A').runFor(100);
     expect(s.gauges('A', 'coordinator')).toMatchObject({ phase: 'idle' });
     s.runFor(5000);
-    expect(s.told.get('P')).toBe('x');
+    expect(s.decided.get('P')).toBe('x');
   });
 
-  test('two of them that preempt each other decide nothing, and with back-off one decides', () => {
+  test('that duels with another decides nothing, until backoff lets one of them win', () => {
     const s = new Schedule();
     const asks = (node: string, origin: string, value: string) =>
-      s.say(node, 'coordinator', { kind: 'request', origin, proposes: true, value: new TextEncoder().encode(value) });
+      s.sendFromClient(node, 'coordinator', { kind: 'request', origin, proposes: true, value: new TextEncoder().encode(value) });
     s.propose('P', 'x').propose('Q', 'y').lose();
     let [one, other] = ['A', 'B'];
     asks(one, 'P', 'x').deliver('prepare', one, 'a1,a2,a3');
@@ -308,71 +308,71 @@ describe('a coordinator', () => {
     }
     expect(s.chosenAt.size).toBe(0);
     s.runFor(20_000);
-    expect(['x', 'y']).toContain(s.told.get('P'));
-    expect(s.told.get('Q')).toBe(s.told.get('P'));
+    expect(['x', 'y']).toContain(s.decided.get('P'));
+    expect(s.decided.get('Q')).toBe(s.decided.get('P'));
   });
 });
 
 describe('a learner', () => {
-  test('has a coordinator finish what votes alone do not tell, for whoever watches, and for nobody else', () => {
+  test('asks a coordinator to finish an undecided vote only if a client is watching', () => {
     const s = new Schedule();
     s.propose('P', 'x').votes('P', 'a1').lose();
     s.restart('P').restart('A').runFor(60_000);
-    expect(s.told).toEqual(new Map());
-    s.say('Q', 'proposer', { kind: 'watch' } as never).runFor(60_000);
-    expect(s.told.get('Q')).toBe('x');
+    expect(s.decided).toEqual(new Map());
+    s.sendFromClient('Q', 'proposer', { kind: 'watch' } as never).runFor(60_000);
+    expect(s.decided.get('Q')).toBe('x');
   });
 
-  test('has no coordinator close its fast step while nobody has voted, however long somebody watches', () => {
+  test('does not make the coordinator close an open step without votes, however long a client watches', () => {
     const s = new Schedule();
-    s.say('Q', 'proposer', { kind: 'watch' }).runFor(60_000);
+    s.sendFromClient('Q', 'proposer', { kind: 'watch' }).runFor(60_000);
     expect(s.gauges('A', 'coordinator')).toMatchObject({ phase: 'open', ballot: '1.A' });
   });
 
-  test('does not take three votes at a fast step for a decision, nor four at two steps', () => {
+  test('does not treat three fast votes, or four votes at two steps, as a decision', () => {
     const s = new Schedule();
     s.propose('P', 'x').votes('P', 'a1,a2,a3');
     s.deliver('accepted', 'a1,a2,a3', 'Q');
-    s.told2b('A', 'a1,a2,a3').lose();
+    s.deliverVotes('A', 'a1,a2,a3').lose();
     s.fire('A', 'recover', 'coordinator');
     s.deliver('accept', 'A', 'a4');
     s.deliver('accepted', 'a4', 'Q');
-    expect(s.told).toEqual(new Map());
+    expect(s.decided).toEqual(new Map());
   });
 });
 
-test('a coordinator counts promises and votes at its present ballot alone', () => {
+test('a coordinator counts only the promises and votes of its current ballot', () => {
   const s = new Schedule();
   const late = (kind: string) => s.take(({ from, message }) => from.node === 'a5' && message.kind === kind)[0]!;
   const request = { kind: 'request', origin: 'Q', proposes: true, value: new TextEncoder().encode('y') };
-  const hears = (node: string, kind: string, acceptors: string): void => {
+  const exchange = (node: string, kind: string, acceptors: string): void => {
     s.deliver(kind, node, acceptors);
     s.answersTo(node, 'coordinator');
   };
-  s.propose('Q', 'y').lose().say('B', 'coordinator', request).deliver('prepare', 'B', 'a1,a2,a5');
+  s.propose('Q', 'y').lose().sendFromClient('B', 'coordinator', request).deliver('prepare', 'B', 'a1,a2,a5');
   const promise = late('promise');
   s.answersTo('B', 'coordinator');
   s.fire('B', 'retry', 'coordinator').deliver('prepare', 'B', 'a3');
   s.answersTo('B', 'coordinator');
   s.deliver('accept', 'B', 'a5');
   const vote = late('accepted');
-  // A comes between its two ballots.
-  s.lose().say('A', 'coordinator', request);
-  hears('A', 'prepare', 'a1');
+  // A preempts the first ballot of B.
+  s.lose().sendFromClient('A', 'coordinator', request);
+  exchange('A', 'prepare', 'a1');
   s.lose().fire('A', 'backOff', 'coordinator').deliver('prepare', 'A', 'a1,a2,a3');
   s.lose().fire('B', 'retry', 'coordinator');
-  hears('B', 'accept', 'a1');
+  exchange('B', 'accept', 'a1');
   s.lose().fire('B', 'backOff', 'coordinator');
 
   const proposes = (): boolean => s.wire.some(({ message }) => message.kind === 'accept');
-  hears('B', 'prepare', 'a1,a2');
-  s.hand(promise);
+  exchange('B', 'prepare', 'a1,a2');
+  s.deliverEnvelope(promise);
   expect(proposes()).toBe(false);
-  hears('B', 'prepare', 'a3');
+  exchange('B', 'prepare', 'a3');
   expect(proposes()).toBe(true);
-  hears('B', 'accept', 'a1,a2');
-  s.hand(vote);
+  exchange('B', 'accept', 'a1,a2');
+  s.deliverEnvelope(vote);
   expect(s.gauges('B', 'coordinator').phase).toBe('proposing');
-  hears('B', 'accept', 'a3');
+  exchange('B', 'accept', 'a3');
   expect(s.gauges('B', 'coordinator').phase).toBe('decided');
 });

@@ -1,79 +1,75 @@
-import { colocated, group, register, topology, UnknownOutcomeError } from '@synod/core';
+import { group, register, topology, UnknownOutcomeError } from '@synod/core';
 import { type ActorContext, AddressBook, Effects, type Message } from '@synod/core/consensus';
+import { calm, quickDisk } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
 import { Call } from '../../../../packages/core/src/consensus/register/client/call-types.js';
 import { Caller } from '../../../../packages/core/src/consensus/register/client/request-router.js';
 import type { Reply, Request } from '../../../../packages/core/src/consensus/register/messages.js';
 import { DELETE } from '../../../../packages/core/src/consensus/register/named-changes.js';
 import { placementOf } from '../../../../packages/core/src/consensus/register/placement.js';
-import { calmWorld } from '../../../support/calm-world.js';
-import { follow } from '../../node/cluster.js';
-import { Bench } from './harness.js';
+import { follow } from '../../../support/follow.js';
+import { VirtualCluster } from '../../../support/virtual-cluster.js';
+import { ScriptedRegisters } from './scripted-registers.js';
 
-test('a change whose outcome is unknown does not happen any more once somebody has read the key without it', () => {
-  const cluster = colocated(['a', 'b', 'c']);
+test('a change with an unknown outcome never takes effect after a read has missed it', () => {
   const counts = group('counts', register<number>({ changes: { add: (state, by: number) => (state ?? 0) + by } }));
-  const world = calmWorld(cluster, counts, {
-    // x is a client of the cluster: it has no proposer.
-    nodes: [...cluster.nodes, 'x'],
-  });
-  const at = (node: string) => world.host(node).node!.of(counts);
+  // x is a client of the cluster: it has no proposer.
+  const cluster = new VirtualCluster({ parts: [counts], network: calm, disk: quickDisk }).startAll(['a', 'b', 'c', 'x']);
+  const at = (node: string) => cluster.node(node).of(counts);
   const read = (): number | undefined => {
     const answer = follow(at('b').read$('k'));
-    world.runFor(500);
+    cluster.run(500);
     return answer.value?.value;
   };
-  world.boot();
-  world.runFor(2000);
   follow(at('x').call$('k', 'add', 1));
-  world.runFor(500);
+  cluster.run(500);
 
-  // What x says takes longer than it waits.
-  for (const node of cluster.nodes) world.network.narrow(['x', node], 0, 'held');
+  // Hold the requests of x until after their deadline.
+  for (const node of cluster.topology.nodes) cluster.network.narrow(['x', node], 0, 'held');
   const late = follow(at('x').call$('k', 'add', 10, { deadline: 1000 }));
-  world.runFor(1500);
+  cluster.run(1500);
   expect(late.error).toBeInstanceOf(UnknownOutcomeError);
   expect(read()).toBe(1);
 
-  world.network.heal();
-  world.runFor(2000);
+  cluster.network.heal();
+  cluster.run(2000);
   expect(read()).toBe(1);
 });
 
-test('nor does one that has waited for promises until then, at a node that was suspended', () => {
-  const bench = new Bench();
-  const told = bench.ask('P1', () => 'late', undefined, 1000);
-  bench.deliver('P1→*', 'prepare');
-  bench.now += 1000;
-  bench.deliver('*→P1', 'promise');
-  expect(bench.wire.lines('P1→*')).toEqual([]);
-  expect(told.settlement).toMatchObject({ status: 'refused' });
+test('a change that expires while its proposer waits for promises is never proposed', () => {
+  const script = new ScriptedRegisters();
+  const result = script.ask('P1', () => 'late', undefined, 1000);
+  script.deliver('P1→*', 'prepare');
+  script.now += 1000;
+  script.deliver('*→P1', 'promise');
+  expect(script.wire.lines('P1→*')).toEqual([]);
+  expect(result.settlement).toMatchObject({ status: 'refused' });
 });
 
-test('a proposer begins no request after its last moment, and begins it if its caller then names a later one', () => {
-  const bench = new Bench();
-  bench.now = 3000;
+test('a proposer does not start an expired request, but starts it if the caller extends the deadline', () => {
+  const script = new ScriptedRegisters();
+  script.now = 3000;
   const answersTo = (life: number, until?: number): readonly Message[] => {
     const request = { caller: 1, id: 1, floor: 1, patience: 5000, key: 'k', change: DELETE, query: '', argument: new Uint8Array() };
-    bench.tell('P1', { kind: 'request', life, until, ...request }, 'x');
-    return bench.wire.take('P1→x').map(({ message }) => message);
+    script.send('P1', { kind: 'request', life, until, ...request }, 'x');
+    return script.wire.take('P1→x').map(({ message }) => message);
   };
   const notRun = [{ kind: 'clockIs', clock: 3000 }, { status: 'other life' }];
   const first = answersTo(0);
   expect(first).toMatchObject(notRun);
   const { life } = first[1] as Reply;
   expect(answersTo(life, 3000)).toMatchObject(notRun);
-  expect(bench.wire.lines()).toEqual([]);
+  expect(script.wire.lines()).toEqual([]);
   expect(answersTo(life, 3001)).toEqual([]);
-  expect(bench.wire.lines('P1→a1')).toEqual(['P1→a1 prepare']);
+  expect(script.wire.lines('P1→a1')).toEqual(['P1→a1 prepare']);
 });
 
 describe('a caller without a proposer', () => {
   const book = new AddressBook();
   const addressOf = (node: string, role: string) => book.of(node, 'g', role);
-  const LIFE = 7;
+  const INCARNATION = 7;
 
-  /** It calls the proposer of another node, which tells its clock, or is of an older version. */
+  /** Creates a caller that uses a remote proposer. The test plays the proposer, which reports its clock unless it runs an older version. */
   const calling = () => {
     const sent: Request[] = [];
     const at = { now: 0 };
@@ -103,8 +99,8 @@ describe('a caller without a proposer', () => {
         caller.lookTimer();
         return last();
       },
-      /** The last request was not run. */
-      otherLife: (life = LIFE, clock?: number): Request => {
+      /** Rejects the last request as meant for another incarnation of the proposer, and returns the next request. */
+      rejectAsStale: (life = INCARNATION, clock?: number): Request => {
         if (clock !== undefined) caller.clockIs({ kind: 'clockIs', life, clock }, from);
         const { caller: number, id } = last();
         caller.reply({ kind: 'reply', caller: number, id, life, status: 'other life', result: new Uint8Array() }, from);
@@ -113,44 +109,44 @@ describe('a caller without a proposer', () => {
     };
   };
 
-  test('names the last moment by the clock of the proposer, once it has heard of that', () => {
-    const { call, otherLife } = calling();
+  test("sends its deadline in the proposer's clock once it has read that clock", () => {
+    const { call, rejectAsStale } = calling();
     expect(call(1000)).toMatchObject({ life: 0, until: undefined });
-    expect(otherLife(LIFE, 50_000)).toMatchObject({ life: LIFE, until: 50_900 });
+    expect(rejectAsStale(INCARNATION, 50_000)).toMatchObject({ life: INCARNATION, until: 50_900 });
   });
 
-  test('asks for the clock again when it may have drifted, and when there is no answer', () => {
-    const { at, call, look, otherLife } = calling();
+  test('reads the clock again after possible drift, and after a timeout', () => {
+    const { at, call, look, rejectAsStale } = calling();
     call(1000);
-    otherLife(LIFE, 50_000);
-    expect(call(500)).toMatchObject({ life: LIFE, until: 50_450 });
+    rejectAsStale(INCARNATION, 50_000);
+    expect(call(500)).toMatchObject({ life: INCARNATION, until: 50_450 });
     at.now += 600;
     expect(call(500)).toMatchObject({ life: 0, until: undefined });
-    expect(otherLife(LIFE, 50_600)).toMatchObject({ life: LIFE, until: 51_050 });
+    expect(rejectAsStale(INCARNATION, 50_600)).toMatchObject({ life: INCARNATION, until: 51_050 });
     at.now += 200;
     expect(look()).toMatchObject({ life: 0, until: undefined });
   });
 
-  test('sends nothing again for a call whose deadline has passed', () => {
-    const { at, sent, call, otherLife } = calling();
+  test('does not resend an expired call', () => {
+    const { at, sent, call, rejectAsStale } = calling();
     call(1000);
-    otherLife(LIFE, 50_000);
+    rejectAsStale(INCARNATION, 50_000);
     at.now += 1000;
-    otherLife(LIFE, 51_000);
+    rejectAsStale(INCARNATION, 51_000);
     expect(sent).toHaveLength(2);
   });
 
-  test('says to a proposer of an older version how long it waits, also if that has told its clock in an earlier life', () => {
-    const { at, call, look, otherLife } = calling();
+  test('sends a relative timeout to an older proposer, even if a previous incarnation reported its clock', () => {
+    const { at, call, look, rejectAsStale } = calling();
     call(1000);
-    expect(otherLife()).toMatchObject({ life: LIFE, patience: 1000, until: undefined });
+    expect(rejectAsStale()).toMatchObject({ life: INCARNATION, patience: 1000, until: undefined });
     at.now += 1000;
     look();
     call(1000);
-    otherLife(LIFE, 50_000);
+    rejectAsStale(INCARNATION, 50_000);
     at.now += 200;
     look();
-    otherLife(LIFE + 1);
-    expect(call(1000)).toMatchObject({ life: LIFE + 1, patience: 1000, until: undefined });
+    rejectAsStale(INCARNATION + 1);
+    expect(call(1000)).toMatchObject({ life: INCARNATION + 1, patience: 1000, until: undefined });
   });
 });

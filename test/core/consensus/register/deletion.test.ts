@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import type { Prepare, Settlement } from '../../../../packages/core/src/consensus/register/messages.js';
-import { follow } from '../../node/cluster.js';
-import { Bench } from './harness.js';
-import { type Count, plus, Registers } from './registers.js';
+import { follow } from '../../../support/follow.js';
+import { type Count, plus, type Registers, startRegisters } from './registers.js';
+import { ScriptedRegisters } from './scripted-registers.js';
 
 const set = (value: number) => () => value;
 const done = (value: unknown) => ({ status: 'done', value: expect.objectContaining({ value }) });
 
-const kept = (registers: Registers): unknown[] => [...registers.nodes.keys()].map((self) => registers.status(self).keys);
+const kept = (registers: Registers): unknown[] => registers.topology.nodes.map((self) => registers.status(self).keys);
 
 const deleted = (registers: Registers, key: string): void => {
   const asked = follow(registers.client('a').delete$(key));
@@ -17,8 +17,8 @@ const deleted = (registers: Registers, key: string): void => {
 };
 
 describe('a deleted key', () => {
-  test('holds nothing, and after a while nothing of it is left', () => {
-    const registers = Registers.of();
+  test('reads as empty, and is eventually erased from all acceptors', () => {
+    const registers = startRegisters();
     follow(registers.client('a').change$('x', plus(1)));
     registers.run(500);
     deleted(registers, 'x');
@@ -30,8 +30,8 @@ describe('a deleted key', () => {
     expect(read.value).toEqual({ value: undefined, version: 0 });
   });
 
-  test('that is written again has versions above all that it had: compare-and-set is not fooled', () => {
-    const registers = Registers.of();
+  test('gets higher versions when it is written again, so a stale compare-and-set fails', () => {
+    const registers = startRegisters();
     const before = follow(registers.client('b').change$('x', plus(1)));
     registers.run(500);
     deleted(registers, 'x');
@@ -45,8 +45,8 @@ describe('a deleted key', () => {
     expect(compared.error).toMatchObject({ code: 'REJECTED' });
   });
 
-  test('that is written again at once stays', () => {
-    const registers = Registers.of();
+  test('keeps a value that is written immediately after the deletion', () => {
+    const registers = startRegisters();
     follow(registers.client('a').change$('x', plus(1)));
     registers.run(500);
     const [removed, written] = [follow(registers.client('a').delete$('x')), follow(registers.client('a').change$('x', plus(5)))];
@@ -59,8 +59,8 @@ describe('a deleted key', () => {
     expect(registers.status('a')).toMatchObject({ deleting: 0 });
   });
 
-  test('is cleared away when the node that was away is back, and the one that began restarts', () => {
-    const registers = Registers.of();
+  test('is erased once a stopped node returns, even if the deleting node restarts', () => {
+    const registers = startRegisters();
     follow(registers.client('a').change$('x', plus(1)));
     registers.run(500);
     registers.stop('c');
@@ -68,15 +68,15 @@ describe('a deleted key', () => {
     registers.run(5000);
     expect(registers.status('a')).toMatchObject({ keys: 1, deleting: 1 });
     registers.stop('a');
-    registers.add('a');
-    registers.add('c');
+    registers.start('a');
+    registers.start('c');
     registers.run(15_000);
     expect(registers.status('a')).toMatchObject({ keys: 0, deleting: 0 });
     expect(kept(registers)).toEqual([0, 0, 0]);
   });
 
-  test('does not hold up other keys, nor is it held up by them', () => {
-    const registers = Registers.of();
+  test('is erased while other keys are being changed', () => {
+    const registers = startRegisters();
     for (const key of ['x', 'y', 'z']) follow(registers.client('a').change$(key, plus(1)));
     registers.run(500);
     for (const key of ['x', 'y']) deleted(registers, key);
@@ -92,110 +92,110 @@ describe('a deleted key', () => {
 });
 
 describe('S3.3: a lost delete', () => {
-  /** 42 is voted for by all, and the tombstone by a2 and a3 alone. */
-  const prepared = (): Bench => {
-    const bench = new Bench();
-    bench.ask('P1', set(42));
-    bench.finish('P1');
-    bench.delete('P1');
-    bench.finish('P1', 'a2', 'a3').lose('*→*');
-    return bench;
+  /** All acceptors have voted for 42, but only a2 and a3 for the tombstone. */
+  const prepared = (): ScriptedRegisters => {
+    const script = new ScriptedRegisters();
+    script.ask('P1', set(42));
+    script.finish('P1');
+    script.delete('P1');
+    script.finish('P1', 'a2', 'a3').lose('*→*');
+    return script;
   };
 
-  test('erased too early, the deleted value comes back', () => {
-    const bench = prepared();
-    // What no proposer does: the ages are not asked for, and a1 has not voted for the tombstone.
+  test('the deleted value reappears if the tombstone is erased too early', () => {
+    const script = prepared();
+    // Break the protocol: erase without the proposers' ages, and before a1 has voted for the tombstone.
     const ballot = { round: 2, node: 'P1' };
-    for (const node of ['a2', 'a3']) bench.tell(node, { kind: 'erase', key: 'k', ballot, ages: [] }, 'P1');
-    bench.lose('*→*').startProposer('P3');
-    const read = bench.read('P3');
-    bench.finish('P3', 'a1', 'a2');
+    for (const node of ['a2', 'a3']) script.send(node, { kind: 'erase', key: 'k', ballot, ages: [] }, 'P1');
+    script.lose('*→*').startProposer('P3');
+    const read = script.read('P3');
+    script.finish('P3', 'a1', 'a2');
     expect(read.settlement).toEqual(done(42));
   });
 
-  test('an acceptor that has promised more than the tombstone is not erased', () => {
-    const bench = prepared();
-    bench.startProposer('P2');
-    bench.read('P2');
-    bench.deliver('P2→a2', 'prepare').lose('*→*');
-    for (const node of ['a2', 'a3']) bench.tell(node, { kind: 'erase', key: 'k', ballot: { round: 2, node: 'P1' }, ages: [] }, 'P1');
-    expect(bench.wire.take('*→P1', ['erased']).map(({ from, message }) => [from.node, message])).toMatchObject([
+  test('an acceptor does not erase a key for which it has promised a ballot above the tombstone', () => {
+    const script = prepared();
+    script.startProposer('P2');
+    script.read('P2');
+    script.deliver('P2→a2', 'prepare').lose('*→*');
+    for (const node of ['a2', 'a3']) script.send(node, { kind: 'erase', key: 'k', ballot: { round: 2, node: 'P1' }, ages: [] }, 'P1');
+    expect(script.wire.take('*→P1', ['erased']).map(({ from, message }) => [from.node, message])).toMatchObject([
       ['a2', { gone: false }],
       ['a3', { gone: true }],
     ]);
   });
 
-  test('what a proposer sent before it was made to forget is not taken any more', () => {
-    const bench = prepared();
-    bench.startProposer('P2');
-    const changed = bench.ask('P2', set(43));
-    const [late] = bench.wire.take('P2→a1', ['prepare']);
+  test('an acceptor rejects a message that a proposer sent before it had to forget a key', () => {
+    const script = prepared();
+    script.startProposer('P2');
+    const changed = script.ask('P2', set(43));
+    const [late] = script.wire.take('P2→a1', ['prepare']);
     for (const node of ['a1', 'a2', 'a3'])
-      bench.tell(node, { kind: 'erase', key: 'other', ballot: { round: 9, node: 'P1' }, ages: [{ node: 'P2', age: 1 }] }, 'P1');
-    bench.lose('*→*').tell('a1', late?.message as object, 'P2');
-    expect(bench.wire.lines('a1→P2')).toEqual(['a1→P2 outdated']);
-    // It grows as old as it should be, and goes on at another ballot.
-    bench.deliver('a1→P2').finish('P2');
+      script.send(node, { kind: 'erase', key: 'other', ballot: { round: 9, node: 'P1' }, ages: [{ node: 'P2', age: 1 }] }, 'P1');
+    script.lose('*→*').send('a1', late?.message as object, 'P2');
+    expect(script.wire.lines('a1→P2')).toEqual(['a1→P2 outdated']);
+    // P2 adopts the required age, and retries at another ballot.
+    script.deliver('a1→P2').finish('P2');
     expect(changed.settlement).toEqual(done(43));
   });
 
-  test('a proposer that is made to forget tells no change that it proposed from one that was never made', () => {
-    const bench = prepared();
-    bench.startProposer('P2');
-    const [proposed, waiting] = [bench.ask('P2', set(43)), bench.ask('P2', set(44))];
-    bench.deliver('P2→a2,a3', 'prepare').deliver('*→P2').lose('P2→*');
-    bench.tell('P2', { kind: 'forget', key: 'k', ballot: { round: 2, node: 'P1' } }, 'P1');
+  test('a proposer that must forget a key reports an unknown outcome only for the change that it has proposed', () => {
+    const script = prepared();
+    script.startProposer('P2');
+    const [proposed, waiting] = [script.ask('P2', set(43)), script.ask('P2', set(44))];
+    script.deliver('P2→a2,a3', 'prepare').deliver('*→P2').lose('P2→*');
+    script.send('P2', { kind: 'forget', key: 'k', ballot: { round: 2, node: 'P1' } }, 'P1');
     expect(proposed.settlement).toMatchObject({ status: 'unknown' });
     expect(waiting.settlement).toBeUndefined();
-    expect(bench.wire.take('P2→P1').map(({ message }) => message)).toMatchObject([{ kind: 'forgotten', age: 1 }]);
-    bench.finish('P2');
+    expect(script.wire.take('P2→P1').map(({ message }) => message)).toMatchObject([{ kind: 'forgotten', age: 1 }]);
+    script.finish('P2');
     expect(waiting.settlement).toEqual(done(44));
   });
 
-  test.each(['before', 'after'])('who asks again %s a deletion is not told that the change was never made', (when) => {
-    const bench = prepared();
-    bench.startProposer('P2');
-    const first = bench.ask('P2', set(43));
-    bench.deliver('P2→a2,a3', 'prepare').deliver('*→P2').lose('P2→*');
-    bench.now += 5000;
-    bench.fire('P2', 'look');
+  test.each(['before', 'after'])('a retry %s a deletion reports an unknown outcome, not a refusal', (when) => {
+    const script = prepared();
+    script.startProposer('P2');
+    const first = script.ask('P2', set(43));
+    script.deliver('P2→a2,a3', 'prepare').deliver('*→P2').lose('P2→*');
+    script.now += 5000;
+    script.fire('P2', 'look');
     const { operation } = first.settlement as Extract<Settlement, { readonly status: 'unknown' }>;
     expect(operation).toBeDefined();
     const forget = { kind: 'forget', key: 'k', ballot: { round: 2, node: 'P1' } };
-    if (when === 'after') bench.tell('P2', forget, 'P1');
-    else bench.read('P2');
-    const again = bench.ask('P2', set(43), operation);
-    if (when === 'before') bench.tell('P2', forget, 'P1');
+    if (when === 'after') script.send('P2', forget, 'P1');
+    else script.read('P2');
+    const again = script.ask('P2', set(43), operation);
+    if (when === 'before') script.send('P2', forget, 'P1');
     expect(again.settlement).toMatchObject({ status: 'unknown', reason: expect.stringContaining('deleted meanwhile') });
   });
 
-  test('a proposer that forgot takes rounds above the tombstone only, and after a restart too', () => {
-    const bench = new Bench();
-    bench.tell('P2', { kind: 'forget', key: 'k', ballot: { round: 5000, node: 'P1' } }, 'P1').lose('*→*');
-    bench.startProposer('P2');
-    bench.read('P2');
-    const [{ age, ballot }] = bench.wire.take('P2→a1', ['prepare']).map(({ message }) => message) as [Prepare];
+  test('a proposer that has forgotten a key uses only rounds above the tombstone, even after a restart', () => {
+    const script = new ScriptedRegisters();
+    script.send('P2', { kind: 'forget', key: 'k', ballot: { round: 5000, node: 'P1' } }, 'P1').lose('*→*');
+    script.startProposer('P2');
+    script.read('P2');
+    const [{ age, ballot }] = script.wire.take('P2→a1', ['prepare']).map(({ message }) => message) as [Prepare];
     expect(age).toBe(1);
     expect(ballot.round).toBeGreaterThan(5000);
   });
 
-  test('what a proposer sent before its disk was replaced by an old copy does not bring a deleted key back', () => {
-    const bench = new Bench();
-    bench.ask('P1', set(42));
-    bench.finish('P1');
-    const putBack = bench.copy('P2');
-    // The deletion of another key stops here: no acceptor hears how old P2 is.
-    bench.tell('P2', { kind: 'forget', key: 'other', ballot: { round: 1, node: 'P3' } }, 'P3').lose('*→*');
-    bench.ask('P2', set(43));
-    bench.deliver('P2→*', 'prepare').deliver('*→P2', 'promise');
-    const late = bench.wire.take('P2→*', ['accept']);
+  test('a delayed message from a proposer whose disk was rolled back does not restore a deleted key', () => {
+    const script = new ScriptedRegisters();
+    script.ask('P1', set(42));
+    script.finish('P1');
+    const putBack = script.copy('P2');
+    // The deletion of another key stops here, so no acceptor learns the age of P2.
+    script.send('P2', { kind: 'forget', key: 'other', ballot: { round: 1, node: 'P3' } }, 'P3').lose('*→*');
+    script.ask('P2', set(43));
+    script.deliver('P2→*', 'prepare').deliver('*→P2', 'promise');
+    const late = script.wire.take('P2→*', ['accept']);
     putBack();
-    bench.remove('P1');
-    for (let tries = 0; tries < 5; tries++) bench.finish('P1').fire('P1', 'deletion');
-    expect([late.length, bench.gauges('P1').deleting, bench.gauges('a1').keys]).toEqual([3, 0, 0]);
-    for (const { to, message } of late) bench.tell(to.node, message, 'P2');
-    const read = bench.read('P3');
-    bench.finish('P3');
+    script.remove('P1');
+    for (let tries = 0; tries < 5; tries++) script.finish('P1').fire('P1', 'deletion');
+    expect([late.length, script.gauges('P1').deleting, script.gauges('a1').keys]).toEqual([3, 0, 0]);
+    for (const { to, message } of late) script.send(to.node, message, 'P2');
+    const read = script.read('P3');
+    script.finish('P3');
     expect(read.settlement).toEqual(done(undefined));
   });
 });

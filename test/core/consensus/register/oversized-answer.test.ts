@@ -1,26 +1,22 @@
-import { colocated, group, register, UnknownOutcomeError } from '@synod/core';
+import { group, register, UnknownOutcomeError } from '@synod/core';
+import { calm, quickDisk } from '@synod/core/simulation';
 import { expect, test } from 'vitest';
-import { calmWorld } from '../../../support/calm-world.js';
-import { follow } from '../../node/cluster.js';
+import { follow } from '../../../support/follow.js';
+import { VirtualCluster } from '../../../support/virtual-cluster.js';
 
-test('whoever asked through another node for an answer that no message can carry is not told that nothing happened', () => {
-  const cluster = colocated(['a', 'b', 'c']);
+test('a remote caller gets an unknown outcome, not a refusal, if the result cannot be encoded', () => {
   const counts = group(
     'counts',
     register<number>({ changes: { add: (state, by: number) => (state ?? 0) + by }, queries: { huge: () => 2n ** 80n } }),
   );
-  const world = calmWorld(cluster, counts, {
-    // x is a client of the cluster: it has no proposer.
-    nodes: [...cluster.nodes, 'x'],
-  });
-  const at = (node: string) => world.host(node).node!.of(counts);
-  world.boot();
-  world.runFor(2000);
-  const told = follow(at('x').call$('k', 'add', 1, { query: 'huge' }));
-  world.runFor(6000);
+  // x is a client of the cluster: it has no proposer.
+  const cluster = new VirtualCluster({ parts: [counts], network: calm, disk: quickDisk }).startAll(['a', 'b', 'c', 'x']);
+  const at = (node: string) => cluster.node(node).of(counts);
+  const result = follow(at('x').call$('k', 'add', 1, { query: 'huge' }));
+  cluster.run(6000);
   const read = follow(at('b').read$('k'));
-  world.runFor(1000);
+  cluster.run(1000);
   expect(read.value?.value).toBe(1);
-  expect(told.error).toBeInstanceOf(UnknownOutcomeError);
-  expect(cluster.nodes.map((node) => world.host(node).node!.status().state)).toEqual(['running', 'running', 'running']);
+  expect(result.error).toBeInstanceOf(UnknownOutcomeError);
+  expect(cluster.topology.nodes.map((node) => cluster.node(node).status().state)).toEqual(['running', 'running', 'running']);
 });

@@ -36,7 +36,7 @@ const state: fc.Arbitrary<RegisterState> = fc
       .reduce((made: RegisterState, { version, value }) => versions.changed(made, value, version), NO_STATE),
   );
 
-test('a state is the same after it travelled', () => {
+test('a state survives encoding and decoding', () => {
   fc.assert(
     fc.property(state, (made) => {
       expect(decodeState(encodeState(made))).toEqual(made);
@@ -44,7 +44,7 @@ test('a state is the same after it travelled', () => {
   );
 });
 
-test('bytes that are no state are refused, or are one', () => {
+test('decoding arbitrary bytes either succeeds or throws MalformedError', () => {
   fc.assert(
     fc.property(bytes, (some) => {
       try {
@@ -56,7 +56,7 @@ test('bytes that are no state are refused, or are one', () => {
   );
 });
 
-test('versions are in the order of their ballots', () => {
+test('versions are ordered like their ballots', () => {
   fc.assert(
     fc.property(ballot, ballot, (one, other) => {
       const order = one.round - other.round || (one.node < other.node ? -1 : one.node > other.node ? 1 : 0);
@@ -65,7 +65,7 @@ test('versions are in the order of their ballots', () => {
   );
 });
 
-test('a state remembers the last changes of each proposer, and no more', () => {
+test('a state records a bounded number of recent changes per proposer, in order', () => {
   fc.assert(
     fc.property(state, ({ applied }) => {
       for (let i = 0; i < PROPOSERS.length; i++)
@@ -79,7 +79,7 @@ describe('an operation', () => {
   /** The attempts of `a`: each is either found by the next attempt or lost, and other proposers change the value in between. */
   const attempts = fc.array(fc.record({ found: fc.boolean(), others: fc.integer({ min: 0, max: 12 }) }), { minLength: 1, maxLength: 8 });
 
-  test('changes the value at most once, whichever of its attempts are found', () => {
+  test('changes the value at most once, whichever of its attempts survive', () => {
     fc.assert(
       fc.property(attempts, (rounds) => {
         const codec = msgpack<unknown>();
@@ -89,7 +89,7 @@ describe('an operation', () => {
         let at = 0;
         for (const { found, others } of rounds) {
           const decision = own.decide(there, versions.at({ round: ++at, node: 'a' }), versions);
-          if (decision === undefined) throw new Error('it must be told: no other change of this proposer came between');
+          if (decision === undefined) throw new Error('the outcome must be known: this proposer made no other change in between');
           if (found) there = decision.state;
           for (let i = 0; i < others; i++) {
             const other = new Operation({ change: (value) => [...((value ?? []) as string[]), 'other'], query: () => 0 }, codec);
@@ -104,7 +104,7 @@ describe('an operation', () => {
   });
 });
 
-describe('rounds', () => {
+describe('phase tallies', () => {
   const members = ['a', 'b', 'c', 'd', 'e'];
   const quorum = counts({ phase1: 4, phase2: 2 })(members);
   const order = fc.shuffledSubarray(members, { minLength: 5 });
@@ -121,13 +121,13 @@ describe('rounds', () => {
     );
   });
 
-  test('a repeated answer counts once', () => {
+  test('a duplicate reply counts once', () => {
     const tally = new Phase2(quorum, { round: 2, node: 'a' });
     for (let i = 0; i < 3; i++) tally.accepted('a', { next: { round: 2, node: 'a' } });
     expect(tally.chosen).toBe(false);
   });
 
-  test('the next ballot is prepared by a quorum of both phases that has promised it, and by nothing less', () => {
+  test('the next ballot counts as prepared exactly if a phase-1 quorum has promised it', () => {
     fc.assert(
       fc.property(order, fc.integer({ min: 0, max: 5 }), (nodes, promising) => {
         const next = { round: 2, node: 'a' };
@@ -161,9 +161,11 @@ test('an acceptor recovers its persisted records in write order', () => {
   );
 });
 
-test('only the very tombstone is erased', () => {
+test('a key is erased only if both its promise and its vote are at the ballot of the tombstone', () => {
+  // Few ballots, so that they are often equal.
+  const few = fc.record({ round: fc.constantFrom(1, 2), node: fc.constant('a') });
   fc.assert(
-    fc.property(ballot, ballot, ballot, (promised, accepted, tombstone) => {
+    fc.property(few, few, few, (promised, accepted, tombstone) => {
       const state = recoverAcceptor({ records: [] });
       storeRegister(state, 'k', { promised, accepted, state: new Uint8Array() });
       const same = versions.at(promised) === versions.at(tombstone) && versions.at(accepted) === versions.at(tombstone);

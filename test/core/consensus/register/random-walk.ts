@@ -1,81 +1,84 @@
 import { SeededRandom } from '@synod/core/simulation';
-import { Bench, type Told } from './harness.js';
+import { type CallResult, ScriptedRegisters } from './scripted-registers.js';
 
-/** What happens on the way. */
+/** The parameters of a random walk. */
 export interface Walk {
-  /** So many things happen, one at a time. */
+  /** The number of random events. */
   readonly steps: number;
   readonly cachedKeys: number;
 }
 
 const PROPOSERS = ['P1', 'P2', 'P3'];
 const ACCEPTORS = ['a1', 'a2', 'a3'];
-/** Of what lies on the wire, one of so many of the oldest comes next. */
-const NEAR = 8;
+/** The next message to arrive is one of this many oldest ones. */
+const REORDERING_WINDOW = 8;
 
 interface Asked {
-  readonly told: Told;
-  /** The highest count that anybody was told before. */
+  readonly result: CallResult;
+  /** The highest count that any caller had received when this call started. */
   readonly after: number;
-  heard: boolean;
+  isChecked: boolean;
 }
 
 /**
- * The roles of registers on a random way, with one key that proposers count up: messages come in any order, twice or never, and nodes die and begin
- * again. Then they are left in peace. Throws if somebody is told less than was known when he asked, if two are told the same, or if the count is not
- * one that all of this can have led to.
+ * Runs a random schedule in which proposers increment one key. Messages are reordered, duplicated and lost, and nodes restart. Then the
+ * faults stop. Throws if a result is stale or duplicated, if a call never settles, or if the count exceeds the number of calls.
  */
-export const wander = (seed: number, { steps, cachedKeys }: Walk): void => {
+export const runRandomWalk = (seed: number, { steps, cachedKeys }: Walk): void => {
   const random = new SeededRandom(seed);
-  const bench = new Bench({ cachedKeys });
+  const script = new ScriptedRegisters({ cachedKeys });
   const asked: Asked[] = [];
   let known = 0;
   const counts = new Set<number>();
   const ask = (node: string): Asked => {
-    const one = { told: bench.ask(node, (count: number | undefined) => (count ?? 0) + 1, undefined, 60_000), after: known, heard: false };
+    const one = {
+      result: script.ask(node, (count: number | undefined) => (count ?? 0) + 1, undefined, 60_000),
+      after: known,
+      isChecked: false,
+    };
     asked.push(one);
     return one;
   };
-  const hear = (): void => {
+  const checkResults = (): void => {
     for (const one of asked) {
-      const { settlement } = one.told;
-      if (one.heard || settlement === undefined) continue;
-      one.heard = true;
+      const { settlement } = one.result;
+      if (one.isChecked || settlement === undefined) continue;
+      one.isChecked = true;
       if (settlement.status !== 'done') continue;
       const count = (settlement.value as { readonly value: number }).value;
-      if (count <= one.after) throw new Error(`Linearizable: ${count} told, after ${one.after} was known`);
-      if (counts.has(count)) throw new Error(`ExactlyOnce: ${count} told twice`);
+      if (count <= one.after) throw new Error(`Linearizable: ${count} returned, after ${one.after} was known`);
+      if (counts.has(count)) throw new Error(`ExactlyOnce: ${count} returned twice`);
       counts.add(count);
       known = Math.max(known, count);
     }
   };
-  const stray = (): void => {
-    const all = bench.wire.take('*→*');
-    const [one] = all.splice(random.below(Math.min(NEAR, all.length)), 1);
+  const deliverOne = (): void => {
+    const all = script.wire.take('*→*');
+    const [one] = all.splice(random.below(Math.min(REORDERING_WINDOW, all.length)), 1);
     if (one !== undefined && !random.chance(70)) {
-      bench.wire.push(one);
-      bench.deliver('*→*');
+      script.wire.push(one);
+      script.deliver('*→*');
     }
-    if (one !== undefined && random.chance(70)) bench.wire.push(one);
-    for (const envelope of all) bench.wire.push(envelope);
+    if (one !== undefined && random.chance(70)) script.wire.push(one);
+    for (const envelope of all) script.wire.push(envelope);
   };
   for (let step = 0; step < steps; step++) {
-    const what = random.below(1000);
-    if (what < 800) stray();
-    else if (what < 880) ask(random.pick(PROPOSERS));
-    else if (what < 980) {
-      bench.now += random.below(250);
-      bench.fire(random.pick(PROPOSERS), random.chance(700) ? 'again k' : 'look');
-    } else if (what < 990) bench.startProposer(random.pick(PROPOSERS));
-    else bench.startAcceptor(random.pick(ACCEPTORS));
-    hear();
+    const roll = random.below(1000);
+    if (roll < 800) deliverOne();
+    else if (roll < 880) ask(random.pick(PROPOSERS));
+    else if (roll < 980) {
+      script.now += random.below(250);
+      script.fire(random.pick(PROPOSERS), random.chance(700) ? 'again k' : 'look');
+    } else if (roll < 990) script.startProposer(random.pick(PROPOSERS));
+    else script.startAcceptor(random.pick(ACCEPTORS));
+    checkResults();
   }
   const last = PROPOSERS.map(ask);
-  for (let tries = 0; tries < 200 && last.some(({ heard }) => !heard); tries++) {
-    bench.now += 100;
-    for (const node of PROPOSERS) bench.fire(node, 'again k').fire(node, 'look').deliverAll(node);
-    hear();
+  for (let tries = 0; tries < 200 && last.some(({ isChecked }) => !isChecked); tries++) {
+    script.now += 100;
+    for (const node of PROPOSERS) script.fire(node, 'again k').fire(node, 'look').deliverAll(node);
+    checkResults();
   }
-  if (last.some(({ heard }) => !heard)) throw new Error('EventualProgress: not all are answered');
+  if (last.some(({ isChecked }) => !isChecked)) throw new Error('EventualProgress: not all are answered');
   if (known > asked.length) throw new Error(`ExactlyOnce: ${known} counted, ${asked.length} asked`);
 };

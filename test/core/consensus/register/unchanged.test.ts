@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { follow } from '../../node/cluster.js';
-import { type Count, Registers } from './registers.js';
+import { follow } from '../../../support/follow.js';
+import { type Count, type Registers, startRegisters } from './registers.js';
 
-/** Its bytes have other keys first than those of the object that is read from them. */
+/** Returns a value whose encoding changes when it is decoded and encoded again, because objects order integer keys first. */
 const outOfOrder = (): Count =>
   new Map([
     ['b', 1],
@@ -11,10 +11,10 @@ const outOfOrder = (): Count =>
 
 test.each([
   ['a read', (registers: Registers) => registers.client('b').read$('k')],
-  ['who throws a switch that was thrown', (registers: Registers) => registers.client('b').setOnce$('k', { n: 7 })],
-  ['a change that returns what it was given', (registers: Registers) => registers.client('b').change$('k', (state) => state)],
-])('%s leaves the version as it is, so who wrote last can still compare and set', (_, ask) => {
-  const registers = Registers.of();
+  ['setOnce() on a key with a value', (registers: Registers) => registers.client('b').setOnce$('k', { n: 7 })],
+  ['a change that returns its argument', (registers: Registers) => registers.client('b').change$('k', (state) => state)],
+])('%s keeps the version, so the last writer can still compare and set', (_, ask) => {
+  const registers = startRegisters();
   const client = registers.client('a');
   const wrote = follow(client.change$('k', outOfOrder));
   registers.run(500);

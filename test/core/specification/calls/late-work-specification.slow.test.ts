@@ -7,7 +7,7 @@ const specification = lateWorkSpecification(deadline);
 const model = lateWorkWorld({ deadline, lives: 3 });
 
 test('a node never starts a forwarded request after its caller has timed out', () => {
-  expectSafe(specification, model, 0);
+  expectSafe(specification, model, 3030);
 });
 
 test.each(rulesOf(specification))('removing the rule "%s: %s" violates an invariant', (action, rule) => {

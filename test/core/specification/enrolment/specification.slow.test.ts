@@ -6,7 +6,7 @@ const names = ['a', 'b', 'c'];
 const formation = formationSpecification(names);
 
 test('no two data directories vote under one name, with three acceptors that each lose their disk up to three times', () => {
-  expectSafe(formation, formationWorld(names, 3), 0);
+  expectSafe(formation, formationWorld(names, 3), 422_921);
 });
 
 test.each(rulesOf(formation))('removing the rule "%s: %s" violates an invariant', (action, rule) => {

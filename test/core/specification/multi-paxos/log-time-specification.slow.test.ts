@@ -1,6 +1,6 @@
-import { type LogTimeWorld, logTimeSpecification, logTimeWorld, rulesOf, without } from '@synod/core/specification';
-import { test } from 'vitest';
-import { expectSafe, expectViolation, unreduced } from '../assertions.js';
+import { explore, type LogTimeWorld, logTimeSpecification, logTimeWorld, rulesOf, without } from '@synod/core/specification';
+import { expect, test } from 'vitest';
+import { expectSafe } from '../assertions.js';
 
 const SKEW = 2;
 const world = (skewOfC: number, fault?: LogTimeWorld['fault']): LogTimeWorld => ({
@@ -37,6 +37,6 @@ const MODEL_BY_RULE: readonly (readonly [excerpt: string, world: LogTimeWorld])[
 
 test.each(rulesOf(logTimeSpecification(jumpsBack)))('removing the rule "%s: %s" violates an invariant', (action, rule) => {
   const one = MODEL_BY_RULE.find(([excerpt]) => rule.includes(excerpt))?.[1] ?? jumpsBack;
-  // The model's reduction allows extra steps, so it could produce a spurious counterexample.
-  expectViolation(without(logTimeSpecification(one), action, rule), unreduced(logTimeWorld(one)));
+  // The counterexample cannot be replayed, because the model's reduction changes which steps are tried.
+  expect(explore(without(logTimeSpecification(one), action, rule), logTimeWorld(one)).violation).toBeDefined();
 });

@@ -17,7 +17,7 @@ import { type OutcomeState, type OutcomeSteps, outcomeSpecification, type Told, 
 import type { Observable } from 'rxjs';
 import { expect, test } from 'vitest';
 import { byTier } from '../../../../support/tier.js';
-import { utf8 } from '../../../synod/scripted-roles.js';
+import { utf8 } from '../../synod/scripted-roles.js';
 
 const codec = { encode: (value: unknown) => utf8.encode(String(value)), decode: utf8.decode };
 const codecs = { command: codec, result: codec, query: codec, answer: codec };

@@ -1,0 +1,120 @@
+import { colocated, type Group, group, multiPaxos, type ReplicatedClient, state, type Topology, topology } from '@synod/core';
+import { always, calm, quickDisk } from '@synod/core/simulation';
+import { fastPaxos } from '@synod/fast-paxos';
+import { describe, expect, test } from 'vitest';
+import { VirtualCluster } from '../support/virtual-cluster.js';
+
+const ONE_WAY_MS = 5;
+const CALLS = 40;
+/** The disk takes no time, so that only message delays count. */
+const disk = { ...quickDisk, sync: always(0) };
+
+type Adder = Group<ReplicatedClient<number, number>>;
+
+const PROTOCOLS = { 'multi-paxos': multiPaxos, 'fast-paxos': fastPaxos };
+
+/** Starts a cluster, and runs it until its leader is established. */
+const start = (protocol: keyof typeof PROTOCOLS, placed: Topology, from?: string, oneWay = ONE_WAY_MS) => {
+  const sum = { total: 0 };
+  const adder = group(
+    'adder',
+    PROTOCOLS[protocol](),
+    state({ initial: sum, apply: (sum, add: number) => (sum.total += add), query: ({ total }) => total }),
+  ) as Adder;
+  const nodes = from === undefined || placed.nodes.includes(from) ? placed.nodes : [...placed.nodes, from];
+  const cluster = new VirtualCluster({ topology: placed, parts: [adder], network: { ...calm, delay: always(oneWay) }, disk }).startAll(
+    nodes,
+  );
+  const activeLeader = () => cluster.running.find((id) => cluster.node(id).status().groups.adder?.phase === 'active');
+  cluster.runUntil(() => activeLeader() !== undefined).run(2000);
+  return { cluster, adder, leader: activeLeader() };
+};
+
+type Started = ReturnType<typeof start>;
+
+/**
+ * Submits `CALLS` commands in sequence, and collects their latencies in ms. An extra first command, which opens the session, is not
+ * counted.
+ */
+const submitSequentially = ({ cluster, adder }: Started, node: string): readonly number[] => {
+  const client = cluster.node(node).of(adder);
+  const took: number[] = [];
+  const call = (left: number): void => {
+    if (left === 0) return;
+    const begun = cluster.scheduler.now();
+    client.submit$(1).subscribe({
+      next: () => {
+        if (left <= CALLS) took.push(cluster.scheduler.now() - begun);
+        call(left - 1);
+      },
+      error: (error) => {
+        throw error;
+      },
+    });
+  };
+  call(CALLS + 1);
+  return took;
+};
+
+const latencies = (protocol: keyof typeof PROTOCOLS, placed: Topology, from?: string): readonly number[] => {
+  const started = start(protocol, placed, from);
+  const node = from ?? (placed.nodes.find((one) => one !== started.leader && placed.playing('proposer').includes(one)) as string);
+  const took = submitSequentially(started, node);
+  started.cluster.run(60 * CALLS);
+  expect(took).toHaveLength(CALLS);
+  return took;
+};
+
+const median = (of: readonly number[]): number => of.toSorted((a, b) => a - b)[Math.floor(of.length / 2)] as number;
+
+describe(`with ${ONE_WAY_MS} ms from node to node, a command from a follower`, () => {
+  const clusters = [
+    ['three nodes', colocated(['a', 'b', 'c'])],
+    ['five nodes', colocated(['a', 'b', 'c', 'd', 'e'])],
+  ] as const;
+  test.each(clusters)('takes four message delays in Multi-Paxos and two in Fast Paxos, on %s', (_, placed) => {
+    const classic = median(latencies('multi-paxos', placed));
+    const fast = median(latencies('fast-paxos', placed));
+    expect(Math.round(classic / ONE_WAY_MS)).toBe(4);
+    expect(Math.round(fast / ONE_WAY_MS)).toBe(2);
+    expect(fast / classic).toBeLessThanOrEqual(0.55);
+  });
+
+  test('takes three in Fast Paxos from outside the group, because a learner must report the outcome', () => {
+    const placed = colocated(['a', 'b', 'c']);
+    expect(Math.round(median(latencies('fast-paxos', placed, 'outside')) / ONE_WAY_MS)).toBe(3);
+  });
+
+  test('takes two where acceptors, leaders and learners are on different nodes, and a learner is at the proposer', () => {
+    const placed = topology({
+      a: ['acceptor'],
+      b: ['acceptor'],
+      c: ['acceptor'],
+      l: ['leader', 'learner'],
+      p: ['proposer', 'learner'],
+    });
+    expect(Math.round(median(latencies('fast-paxos', placed, 'p')) / ONE_WAY_MS)).toBe(2);
+  });
+
+  test('waits for no timer when two nodes repeatedly propose at the same moment, even if that closes the ballot', () => {
+    const started = start('fast-paxos', colocated(['a', 'b', 'c']));
+    const [one, other] = ['a', 'b', 'c'].filter((node) => node !== started.leader).map((node) => submitSequentially(started, node));
+    started.cluster.run(60 * CALLS);
+    expect([one, other]).toEqual([expect.objectContaining({ length: CALLS }), expect.objectContaining({ length: CALLS })]);
+    // Propose, vote, Accept, Accepted and the commit index, plus a preceding slot of the other proposer.
+    expect(Math.round(Math.max(...(one as number[]), ...(other as number[])) / ONE_WAY_MS)).toBeLessThanOrEqual(7);
+  });
+});
+
+test.each(['multi-paxos', 'fast-paxos'] as const)(
+  'a responsive leader is not bypassed when replies take longer than the initial timeout: %s',
+  (protocol) => {
+    const started = start(protocol, colocated(['a', 'b', 'c']), undefined, 100);
+    const events: string[] = [];
+    for (const id of started.cluster.running) started.cluster.node(id).events$.subscribe(({ event }) => events.push(event));
+    const calls = ['a', 'b', 'c'].map((node) => submitSequentially(started, node));
+    started.cluster.run(10_000);
+    for (const took of calls) expect(took.length).toBeGreaterThan(10);
+    expect(events).not.toContain('served through another');
+  },
+);
