@@ -53,7 +53,7 @@ export const DEVELOP_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
     printing(RUNNING, [2, 2], 'await node.stop();'),
     {
       before: `${RUNNING}\nconst counter = node.of(counters);`,
-      after: 'export const observed = [await add(2)];\nawait node.stop();\ntold.push(await add(2));',
+      after: 'export const observed = [await add(2)];\nawait node.stop();\nobserved.push(await add(2));',
       expected: ['the total is 2', expect.stringMatching(/^the command did not run: node a is not running/)],
     },
     printing(
