@@ -3,6 +3,9 @@ import type { Effects } from '../../../actor/effect.js';
 import type { Changes, ChangeTold, MembersAre, MembersWish, MultiPaxosMessage } from '../messages.js';
 import type { LeaderHint } from '../proposer/leader-hint.js';
 
+/** Time in ms without a response after which the request goes to another node. A leader responds to every resend. */
+const RESPONSE_TIMEOUT_MS = 3000;
+
 /**
  * A pending membership change at the proposer that received the operator's request. Resends the request to the current leader until the
  * change is done or refused.
@@ -10,6 +13,7 @@ import type { LeaderHint } from '../proposer/leader-hint.js';
 export class PendingMemberChange {
   #request: { readonly id: number; readonly changes: Changes; readonly deadline: number } | undefined;
   #resendAt = 0;
+  #suspectAt = 0;
   #reason = 'no leader has answered';
 
   /** `options.retry` is the interval in ms at which the membership change request is resent to the leader. */
@@ -33,6 +37,7 @@ export class PendingMemberChange {
   begin({ kind: _, deadline, ...changes }: MembersWish): void {
     this.#request = { id: this.context.random.uint32(), changes, deadline };
     this.#resendAt = 0;
+    this.#suspectAt = this.context.now() + RESPONSE_TIMEOUT_MS;
     this.tick(this.context.now());
   }
 
@@ -41,6 +46,7 @@ export class PendingMemberChange {
    */
   answered({ id, status, reason }: MembersAre): void {
     if (id !== this.#request?.id) return;
+    this.#suspectAt = this.context.now() + RESPONSE_TIMEOUT_MS;
     if (status !== 'waiting') return this.#end(status, reason);
     if (reason === this.#reason) return;
     this.#reason = reason;
@@ -54,6 +60,11 @@ export class PendingMemberChange {
     if (now >= deadline) return this.#end('late', this.#reason);
     if (now < this.#resendAt) return;
     this.#resendAt = now + this.options.retry;
+    // A node that is not a member has no other way to learn that the leader has crashed or was removed.
+    if (now >= this.#suspectAt) {
+      this.leaderHint.suspectLeader();
+      this.#suspectAt = now + RESPONSE_TIMEOUT_MS;
+    }
     const { node } = this.context.self;
     this.effects.send(this.context.address('leader', this.leaderHint.leader), {
       kind: 'changeMembers',
