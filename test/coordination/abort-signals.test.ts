@@ -4,53 +4,54 @@ import { silentLogger } from '@synod/core';
 import { beforeEach, expect, test, vi } from 'vitest';
 import { anySignal, whenAborted } from '../../packages/coordination/src/abort-signals.js';
 import { LockTableV2 } from '../../packages/coordination/src/lock-table-v2.js';
-import { FakeGroup, fakeClocks } from './fake-group.js';
+import { FakeGroup } from './fake-group.js';
+import { fakeClocks } from './fake-timers.js';
 
 beforeEach(fakeClocks);
 
-const pass = (ms: number) => vi.advanceTimersByTimeAsync(ms);
+const advance = (ms: number) => vi.advanceTimersByTimeAsync(ms);
 const listeners = ({ signal }: AbortController): number => getEventListeners(signal, 'abort').length;
 
-test('many locks that share a signal have one listener on it, and none once they are held or given up', async () => {
+test('lock calls that share a signal add one listener to it, and remove it once they are granted or aborted', async () => {
   const group = new FakeGroup(new LockTableV2());
   const coordinator = new Coordinator(new LockClient(group.client(), 'a'), silentLogger);
   const [shared, end] = [new AbortController(), new AbortController()];
   const work = () => new Promise<void>((resolve) => end.signal.addEventListener('abort', () => resolve(), { once: true }));
   const holding = coordinator.lock('x', work);
-  await pass(10);
+  await advance(10);
   const waiting = Array.from({ length: 30 }, () => coordinator.lock('x', () => 'mine', { signal: shared.signal }));
   const settled = Promise.allSettled(waiting);
-  await pass(2_000);
+  await advance(2_000);
   expect(listeners(shared)).toBe(1);
   shared.abort(new Error('the request is over'));
-  await pass(10);
+  await advance(10);
   expect(new Set((await settled).map((each) => each.status === 'rejected' && each.reason.message))).toEqual(
     new Set(['the request is over']),
   );
   expect(listeners(shared)).toBe(0);
   end.abort();
-  await pass(10);
+  await advance(10);
   await holding;
   const long = new AbortController();
   const held = coordinator.lock('y', () => listeners(long), { signal: long.signal });
-  await pass(10);
-  // From then on the signal has no say: it ends the wait.
+  await advance(10);
+  // The signal only cancels the wait, so its listener is gone once the work starts.
   expect(await held).toBe(0);
 });
 
-test('whoever takes back his wish is not told, and others are', () => {
+test('a removed abort callback is not called, and the others are', () => {
   const controller = new AbortController();
-  const told: string[] = [];
-  const free = whenAborted(controller.signal, () => told.push('first'));
-  whenAborted(controller.signal, () => told.push('second'));
+  const called: string[] = [];
+  const free = whenAborted(controller.signal, () => called.push('first'));
+  whenAborted(controller.signal, () => called.push('second'));
   free();
   free();
   controller.abort();
-  whenAborted(controller.signal, () => told.push('late'));
-  expect(told).toEqual(['second', 'late']);
+  whenAborted(controller.signal, () => called.push('late'));
+  expect(called).toEqual(['second', 'late']);
 });
 
-test('the first of some signals to abort gives its reason', () => {
+test('anySignal aborts with the reason of the first signal that aborts', () => {
   const [a, b] = [new AbortController(), new AbortController()];
   const first = anySignal(a.signal, undefined, b.signal);
   b.abort('b');

@@ -2,10 +2,10 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type Expiry, ExpiryQueue } from '../../packages/coordination/src/expiry-queue.js';
 
-test('the first end is the earliest of those that there are, however often they were set anew', () => {
+test('the first expiry is the earliest one, however often entries are replaced or deleted', () => {
   const step = fc.record({ number: fc.integer({ min: 1, max: 8 }), until: fc.integer({ min: 0, max: 50 }), isOver: fc.boolean() });
   fc.assert(
-    // Long enough for most of the queue to be what was set anew.
+    // Long enough that most of the queue consists of replaced entries.
     fc.property(fc.array(step, { minLength: 300, maxLength: 400 }), (steps) => {
       const ends = new ExpiryQueue();
       const model = new Map<number, Expiry>();

@@ -1,40 +1,34 @@
 import type { Held, QueueCommand, QueueResult } from '@synod/coordination';
 import type { LogClient, StateMachine } from '@synod/core';
-import { onTestFinished, vi } from 'vitest';
+import { sleep } from './fake-timers.js';
 
 type Table = StateMachine<QueueCommand, QueueResult, string, Held | null>;
 type Changes = ReturnType<LogClient<QueueCommand, QueueResult, string, Held | null>['changes']>;
 type Change = { readonly command: QueueCommand; readonly result: QueueResult; readonly time: number };
 
-/** ms that messages take. */
-export interface Ways {
-  /** To the log. */
+/** Message delays in ms. */
+export interface Delays {
+  /** From the client to the log. */
   readonly there?: number;
-  /** Of an answer, back from it. */
+  /** From the log back to the client. */
   readonly back?: number;
-  /** Of what others did. */
+  /** From the log to the change feed. */
   readonly changes?: number;
 }
 
-/** Clocks that go on when the test says so, and which nothing else moves. */
-export const fakeClocks = (): void => {
-  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance', 'Date'] });
-  onTestFinished(() => void vi.useRealTimers());
-};
-
-/** A group that keeps locks, as its clients see it, on fake clocks. */
+/** A fake group with a lock table, as its clients see it. It runs on fake timers. */
 export class FakeGroup {
   readonly submitted: QueueCommand[] = [];
   readonly #followers = new Set<(change: Change) => void>();
 
   constructor(public table: Table) {}
 
-  client({ there = 1, back = 1, changes = 1 }: Ways = {}): LogClient<QueueCommand, QueueResult, string, Held | null> {
+  client({ there = 1, back = 1, changes = 1 }: Delays = {}): LogClient<QueueCommand, QueueResult, string, Held | null> {
     const client: Partial<LogClient<QueueCommand, QueueResult, string, Held | null>> = {
       submit: async (command) => {
-        await after(there);
+        await sleep(there);
         const result = this.#execute(command);
-        await after(back);
+        await sleep(back);
         return result;
       },
       query: async (lock) => {
@@ -46,7 +40,7 @@ export class FakeGroup {
     return client as LogClient<QueueCommand, QueueResult, string, Held | null>;
   }
 
-  /** Who has the lock now. */
+  /** Returns the current holder of a lock. */
   holder(lock: string): string | undefined {
     this.#tick();
     return this.table.query(lock)?.holder;
@@ -60,27 +54,27 @@ export class FakeGroup {
     return result;
   }
 
-  /** The log has one whenever a lease ends. */
+  /** Simulates the tick that the log appends when a lease ends. */
   #tick(): void {
     const deadline = this.table.deadline?.();
     if (deadline !== undefined && deadline <= Date.now()) this.table.advance?.(Date.now());
   }
 
   #changes(ms: number): Changes {
-    const told: Change[] = [];
+    const queue: Change[] = [];
     let wake = (): void => {};
     let isOver = false;
     const follower = (change: Change): void => {
       setTimeout(() => {
-        told.push(change);
+        queue.push(change);
         wake();
       }, ms);
     };
     this.#followers.add(follower);
     const changes = {
       next: async () => {
-        while (told.length === 0 && !isOver) await new Promise<void>((resolve) => (wake = resolve));
-        return isOver ? { done: true, value: undefined } : { done: false, value: told.shift() };
+        while (queue.length === 0 && !isOver) await new Promise<void>((resolve) => (wake = resolve));
+        return isOver ? { done: true, value: undefined } : { done: false, value: queue.shift() };
       },
       return: async () => {
         isOver = true;
@@ -93,10 +87,8 @@ export class FakeGroup {
     return changes as unknown as Changes;
   }
 
-  /** Those who follow what it executes. */
+  /** The number of open change feeds. */
   get followers(): number {
     return this.#followers.size;
   }
 }
-
-const after = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));

@@ -7,21 +7,21 @@ import { tap } from 'rxjs';
 type Locks = ReplicatedClient<LockCommand, LockResult, string, Held | null>;
 export type LockMachine = StateMachine<LockCommand, LockResult, string, Held | null>;
 
-/** What is known of a grant from what replicas executed: when it began, and when it ended at the latest. By log time. */
+/** A grant as the replicas executed it: its start and its latest possible end, in log time. */
 interface Tenure {
   readonly lock: string;
   readonly holder: string;
   readonly from: number;
   until: number;
-  /** The slot that said so last. */
+  /** The last slot that changed `until`. */
   slot: number;
 }
 
-/** Remembers every grant of a history, whichever replica made it, and says what must not be. It shares no code with the table. */
-class Register {
+/** Records the grants of all replicas, and reports conflicts between them. It shares no code with the lock table. */
+class GrantChecker {
   readonly #tenures = new Map<number, Tenure>();
   readonly #last = new Map<string, number>();
-  /** By job, the newest run that is done. */
+  /** The newest completed run of each job. */
   readonly #done = new Map<string, number>();
   #highest = 0;
   report: Report = () => {};
@@ -32,14 +32,14 @@ class Register {
       return;
     }
     const tenure = this.#tenures.get(command.token);
-    // Another replica may have been further.
+    // Another replica may already have executed later slots.
     if (tenure === undefined || result.is === 'lost' || index < tenure.slot) return;
     tenure.slot = index;
     tenure.until = command.do === 'renew' ? time + command.lease : time;
     if (command.do === 'release' && command.run !== undefined) this.#done.set(command.lock, command.run);
   }
 
-  /** It is the turn of somebody who waited in line. */
+  /** Records a grant to a caller from the wait queue. */
   next(lock: string, { holder, token, until }: Held, { time, index }: At): void {
     this.#granted(token, { do: 'acquire', lock, holder, lease: until - time }, time, index);
   }
@@ -63,13 +63,13 @@ class Register {
   }
 }
 
-/** What holders are told: no token twice, and a higher one to whoever asked after another had been told of its own. */
+/** Callers never receive a token twice, and a request that starts after a grant was acknowledged gets a higher token. */
 const tokensGrow: Invariant = {
   name: 'TokensGrow',
   watch: (report) => {
-    const told = new Map<number, Operation>();
+    const acknowledged = new Map<number, Operation>();
     let highest = 0;
-    /** By operation, the highest token that anybody had been told of when it began. */
+    /** For each operation, the highest token that had been acknowledged when it started. */
     const floors = new Map<string, number>();
     return {
       invoked: ({ id }) => void floors.set(id, highest),
@@ -77,25 +77,25 @@ const tokensGrow: Invariant = {
         const result = operation.result as LockResult | undefined;
         if (result?.is !== 'granted') return;
         const { token } = result;
-        const other = told.get(token);
-        if (other !== undefined) report(`token ${token} was told to ${other.id} and to ${operation.id}`);
+        const other = acknowledged.get(token);
+        if (other !== undefined) report(`token ${token} was granted to ${other.id} and to ${operation.id}`);
         const floor = floors.get(operation.id) ?? 0;
-        if (token <= floor) report(`${operation.id} was told token ${token}, after token ${floor} had been told`);
-        told.set(token, operation);
+        if (token <= floor) report(`${operation.id} was granted token ${token}, after token ${floor} was acknowledged`);
+        acknowledged.set(token, operation);
         highest = Math.max(highest, token);
       },
     };
   },
 };
 
-/** By the time of day, ms before every simulation begins: runs of jobs from then are due, and not yet too old. */
+/** A wall-clock time one day before every simulation starts. Job runs from then are due, and not yet too old. */
 export const A_DAY_BEFORE = 1_704_067_200_000 - 86_400_000;
 
 /**
- * Three locks; who renews or releases comes with a token that somebody was granted, be it long over. `inLine`: most who ask for a lock wait for it, and
- * some of them leave again.
+ * Uses three locks. Renewals and releases carry a token that was granted earlier, and may have expired. With `hasQueues`, most requests
+ * wait in the queue, and some leave it again.
  */
-const workload = (inLine: boolean): Workload<Locks> => {
+const workload = (hasQueues: boolean): Workload<Locks> => {
   const places: { lock: string; place: number }[] = [];
   const granted: { lock: string; token: number; run?: number }[] = [];
   let runs = 0;
@@ -103,17 +103,17 @@ const workload = (inLine: boolean): Workload<Locks> => {
     next: (random, holder) => {
       const lease = 50 + random.below(500);
       const grant = granted.at(-1 - random.below(6));
-      // A job that is due: a new run, or one of the last, which others may have done.
+      // A job that is due: a new run, or a recent one that another caller may have completed.
       if (random.chance(200)) {
         const run = A_DAY_BEFORE + (random.chance(500) ? ++runs : runs - random.below(3));
-        return { op: 'acquire', arg: { lock: 'job', holder, lease, run, ...(inLine && { place: lease }) } };
+        return { op: 'acquire', arg: { lock: 'job', holder, lease, run, ...(hasQueues && { place: lease }) } };
       }
-      const place = inLine ? places.at(-1 - random.below(6)) : undefined;
+      const place = hasQueues ? places.at(-1 - random.below(6)) : undefined;
       if (place !== undefined && random.chance(200))
         return random.chance(300) ? { op: 'leave', arg: place } : { op: 'stay', arg: { places: [[place.lock, [place.place]]] } };
       const [op, arg]: readonly [string, object] =
         grant === undefined || random.chance(600)
-          ? ['acquire', { lock: `lock-${random.below(3)}`, holder, lease, ...(inLine && random.chance(800) && { place: lease }) }]
+          ? ['acquire', { lock: `lock-${random.below(3)}`, holder, lease, ...(hasQueues && random.chance(800) && { place: lease }) }]
           : random.chance(500)
             ? ['renew', { ...grant, lease }]
             : ['release', grant];
@@ -133,16 +133,16 @@ const workload = (inLine: boolean): Workload<Locks> => {
 };
 
 const topology = colocated(['a', 'b', 'c']);
-/** So that snapshots are taken, and sent, within seconds. */
+/** With these settings, snapshots are taken and sent within seconds. */
 const settings = { election: { least: 150, most: 1500 }, snapshot: { slots: 20, bytes: 4096 }, tail: 5 };
 
-/** The locks in a history of their own; `machine` unless it is the table itself. `inLine`: the machine keeps lines. */
-export const lockSubject = (machine: () => LockMachine = () => new LockTable(), inLine = false): Subject<Locks> => {
-  const register = new Register();
+/** Creates the subject of one simulation. Set `hasQueues` if `machine` has wait queues. */
+export const lockSubject = (machine: () => LockMachine = () => new LockTable(), hasQueues = false): Subject<Locks> => {
+  const checker = new GrantChecker();
   const oneHolder: Invariant = {
     name: 'OneHolder',
     watch: (report) => {
-      register.report = report;
+      checker.report = report;
       return {};
     },
   };
@@ -150,9 +150,9 @@ export const lockSubject = (machine: () => LockMachine = () => new LockTable(), 
     const table = machine();
     const apply: LockMachine['apply'] = (command, at) => {
       const result = table.apply(command, at);
-      register.executed(command, at, result);
+      checker.executed(command, at, result);
       const held = 'next' in result ? table.query(command.lock) : null;
-      if (held !== null) register.next(command.lock, held, at);
+      if (held !== null) checker.next(command.lock, held, at);
       return result;
     };
     return {
@@ -169,7 +169,7 @@ export const lockSubject = (machine: () => LockMachine = () => new LockTable(), 
     topology,
     group: () => group('locks', multiPaxos(settings), stateMachine(recorded)),
     storage: ({ disk }) => logStorage({ disk, segmentBytes: 65_536 }),
-    workload: workload(inLine),
+    workload: workload(hasQueues),
     invariants: [oneHolder, tokensGrow, ...multiPaxosInvariants({ topology, settings })],
   };
 };

@@ -4,7 +4,7 @@ import type { At, StateMachine, StateOnDisk } from '@synod/core';
 
 interface Contents {
   total: number;
-  /** By slot, for commands that are replayed after a restart. Tests send one command at a time, so a slot has one. */
+  /** The result of each slot, for commands that are replayed after a restart. Tests send one command at a time, so a slot has one result. */
   results: Record<number, number>;
 }
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 
 /*
- * Random initial values and commands, as JSON, and their interpreter. `test/released/values.more.test.ts` replays recordings of this interpreter
+ * Random initial values and commands, as JSON, and their interpreter. `test/released` replays recordings of this interpreter
  * on earlier releases, so add to its lists only at the end, and change nothing that exists. It must not import Synod.
  */
 
@@ -17,13 +17,13 @@ export interface Step {
 
 export interface Command {
   readonly steps: readonly Step[];
-  /** After its steps. */
+  /** True if the command throws after its steps. */
   readonly throws: boolean;
 }
 
 type Fields = Record<string, unknown>;
 
-/** `Map`, and `entries()`. */
+/** The methods that `Map` and `entries()` share. */
 interface Keyed extends Iterable<readonly [unknown, unknown]> {
   readonly size: number;
   get(key: unknown): unknown;
@@ -47,7 +47,10 @@ const entriesOf = (value: object): (readonly [unknown, unknown])[] => {
   return isKeyed(value) ? [...value] : Object.entries(value);
 };
 
-/** A text that tells apart all that a program can, except classes. With `'contents'`, an object in two places equals two objects. */
+/**
+ * Returns a string that distinguishes everything that a program can, except classes. With `'contents'`, an object in two places equals
+ * two objects.
+ */
 export const dump = (root: unknown, what: 'identities' | 'contents' = 'identities'): string => {
   const numbers = new Map<object, number>();
   const textOf = (value: unknown): string => {
@@ -65,7 +68,7 @@ export const dump = (root: unknown, what: 'identities' | 'contents' = 'identitie
   return textOf(root);
 };
 
-/** The program's constant is a dead end: changing it would be a fault of the program. */
+/** Paths do not lead into the constant, because changing it would be a bug in the program. */
 const walk = (root: object, path: readonly number[]): object =>
   path.reduce<object>((at, step) => {
     const inner = isLeaf(at) ? [] : entriesOf(at).flatMap(([, part]) => (isObject(part) && part !== CONSTANT ? [part] : []));
@@ -162,7 +165,7 @@ const actionsOn = (at: object, { key: keyIndex, n }: Step, made: () => unknown, 
   ];
 };
 
-/** Executes a command, and returns a text of what its steps observed. */
+/** Executes a command, and returns what its steps observed as a string. */
 export const execute = (root: object, { steps, throws }: Command): string => {
   const observed = steps.map((step) => {
     // `entries()` cannot contain itself.

@@ -5,7 +5,7 @@ import type { Replica } from '../../packages/core/src/replication/replica.js';
 
 /* Drives a replica of this or of an earlier release, so it imports only types of Synod. */
 
-/** The modules of a release that this needs. */
+/** The exports of a release that the driver needs. */
 export interface Release {
   readonly Replica: typeof Replica;
   msgpack(): Codec<unknown>;
@@ -47,7 +47,7 @@ export class LogBuilder {
   }
 }
 
-/** A replica of what `state` returned. */
+/** A replica of the state machine in a part that `state` returned. */
 export class ReplicaDriver {
   readonly machine: StateMachine;
   readonly replica: Replica;

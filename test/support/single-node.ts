@@ -1,5 +1,4 @@
 import {
-  backupCopy,
   colocated,
   type Group,
   type LogClient,
@@ -7,7 +6,6 @@ import {
   MemoryNetwork,
   memoryTransport,
   multiPaxos,
-  type NamedGroups,
   type Node,
   type Part,
   type RunningNode,
@@ -22,7 +20,10 @@ export const LONG_DEADLINE = { deadline: 60_000 };
 /** Multi-Paxos that elects a leader quickly. */
 export const quickPaxos = () => multiPaxos({ election: { least: 150, most: 500 } });
 
-/** Starts a cluster of one node, which stops at the end of the test. `parts` must include a storage. */
+/**
+ * Starts a cluster of one node in real time, for tests of real disks or threads. It stops at the end of the test. `parts` must include a
+ * storage. Other tests use `startSingleNode`, which runs in virtual time.
+ */
 export const startAlone = async (...parts: readonly Part[]): Promise<RunningNode> => {
   const node = await startNode(ALONE, memoryTransport(new MemoryNetwork()), logger(silentLogger), ...parts);
   onTestFinished(() => node.stop().catch(() => {}));
@@ -40,9 +41,4 @@ export const upgradeToVersion2 = (node: Node, group: Group<Pick<LogClient, 'upgr
     )
     .toBe(2);
 
-/** A backup of a node, in memory. */
-export const backupOf = async (node: Node, ...groups: NamedGroups) => {
-  const chunks: Uint8Array[] = [];
-  for await (const chunk of node.backup(...groups)) chunks.push(chunk.slice());
-  return backupCopy('backup', () => chunks);
-};
+export { backupOf } from './backup.js';

@@ -49,6 +49,7 @@ export interface VirtualClusterOptions {
   readonly topology?: Topology;
   /** The groups and other parts of each node. A transport, storage, logger, clock or scheduler among them replaces the cluster's own. */
   readonly parts?: readonly Part[] | ((id: string) => readonly Part[]);
+  /** Default: 1. A cluster that continues on the data of another needs another seed, or its nodes repeat their session ids. */
   readonly seed?: number;
   /** Sends frames through the simulator's network. The default is the memory transport, which has no delay and supports `join`. */
   readonly network?: NetworkConditions;
@@ -114,10 +115,16 @@ export class VirtualCluster {
     return this.run(FIRST_ELECTION_MS);
   }
 
-  /** Starts a node on the data that it had, by default with its previous options. Throws if the startup fails at once. */
-  start(id: string, options?: StartOptions): Node {
+  /** Creates a node on the data that it had, by default with its previous options. The caller starts it, and handles its failure. */
+  create(id: string, options?: StartOptions): Node {
     const node = createNode(...this.#argumentsOf(id, options));
     this.#nodes.set(id, node);
+    return node;
+  }
+
+  /** Creates a node and starts it. Throws if the startup fails at once. */
+  start(id: string, options?: StartOptions): Node {
+    const node = this.create(id, options);
     const { error } = follow(node.start$());
     if (error !== undefined) throw error;
     node.failure$.subscribe((failure) => this.failures.push(failure));
@@ -232,7 +239,8 @@ export class VirtualCluster {
   /** Advances time exactly until `call$` ends. Returns its error, or else its last value. */
   outcome(call$: Observable<unknown>): unknown {
     const call = follow(call$);
-    for (const end = this.scheduler.now() + TIMEOUT_MS; !call.completed && call.error === undefined; ) this.#step(end);
+    const end = this.scheduler.now() + TIMEOUT_MS;
+    while (!call.completed && call.error === undefined) this.#step(end);
     return call.error ?? call.value;
   }
 
@@ -246,14 +254,20 @@ export class VirtualCluster {
     return promise;
   }
 
-  /** Advances time whenever the current test awaits something, so that it can await calls without `settle`. The same limits apply. */
+  /** Advances time whenever the current test awaits something, so that it needs no `settle`. Nodes must not wait for real I/O. */
   autoAdvance(): this {
-    const { promise: finished, resolve: finish } = deferred();
-    const advancing = this.settle(finished);
+    let isFinished = false;
+    const advance = async (): Promise<void> => {
+      for (await nextEventLoopTurn(); !isFinished; await nextEventLoopTurn()) {
+        this.scheduler.step();
+        this.#throwFailure();
+      }
+    };
+    const advancing = advance();
     // After an error, stopping the nodes rejects the calls that the test awaits. The hook then reports the cause.
     advancing.catch(() => this.crash(...this.#nodes.keys()));
     onTestFinished(() => {
-      finish();
+      isFinished = true;
       return advancing;
     });
     return this;
@@ -264,9 +278,16 @@ export class VirtualCluster {
     return new Promise((resolve) => this.scheduler.schedule(() => resolve(), ms));
   }
 
+  /** Resolves once `isReached` returns true, checking every 10 ms. Rejects on timeout. Needs `settle` or `autoAdvance`. */
+  async until(isReached: () => boolean): Promise<void> {
+    for (const end = this.scheduler.now() + TIMEOUT_MS; !isReached(); await this.sleep(10))
+      if (this.scheduler.now() >= end) throw new Error(`still false after ${TIMEOUT_MS} virtual ms: ${isReached}`);
+  }
+
   #step(endMs: number): void {
     if (this.scheduler.now() > endMs) throw new Error(`still waiting after ${TIMEOUT_MS} virtual ms`);
-    this.scheduler.step();
+    // Time also passes without events, so that a call that never ends reaches the timeout.
+    if (!this.scheduler.step()) this.run(10);
     this.#throwFailure();
   }
 
@@ -319,15 +340,16 @@ export class VirtualCluster {
   }
 }
 
+/** The number of calls to `startSingleNode` in the current test. It gives each node its own seed. */
+let singleNodes = 0;
+
+/** Starts a cluster of one node, a, whose time advances while the test awaits. The node may fail. */
+export const startSingleNode = (...parts: readonly Part[]): Promise<RunningNode> => {
+  onTestFinished(() => void (singleNodes = 0));
+  return new VirtualCluster({ topology: colocated(['a']), parts, seed: ++singleNodes, mayFail: true }).autoAdvance().startAsync('a');
+};
+
 const getOrCreate = <T>(map: Map<string, T>, key: string, create: () => T): T => {
   if (!map.has(key)) map.set(key, create());
   return map.get(key) as T;
-};
-
-const deferred = () => {
-  let resolve = (): void => {};
-  const promise = new Promise<void>((resolvePromise) => {
-    resolve = resolvePromise;
-  });
-  return { promise, resolve };
 };

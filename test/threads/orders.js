@@ -21,5 +21,5 @@ export const notes = replicated({
   reads: { all: (value) => value.all },
 });
 
-/** The module may have more than groups. */
+/** A module may also export values that are not groups. */
 export const CUSTOMERS = ['ada', 'bob', 'eve', 'joe', 'kim', 'lea', 'max', 'pat'];

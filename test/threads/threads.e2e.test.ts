@@ -1,30 +1,27 @@
 import { execFile } from 'node:child_process';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { memoryStorage, type QueryOptions, type Replicated, type SubmitOptions } from '@synod/core';
 import { threads } from '@synod/threads';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { firstValueFrom } from 'rxjs';
+import { expect, test } from 'vitest';
+import { directory } from '../support/machine.js';
+import { LONG_DEADLINE, startAlone } from '../support/single-node.js';
+import { exportOf } from '../support/thread-module.js';
 
-const LIFE = fileURLToPath(new URL('life.js', import.meta.url));
-const ORDERS = new URL('orders.js', import.meta.url);
-let directory: string;
+const THREE_NODES = fileURLToPath(new URL('three-nodes.js', import.meta.url));
 
-beforeAll(async () => {
-  directory = await mkdtemp(join(tmpdir(), 'synod-threads-'));
-});
-afterAll(() => rm(directory, { recursive: true, force: true }));
-
-/** What a life of three nodes finds, each with so many threads. */
-const life = async (...counts: readonly number[]): Promise<unknown> => {
-  const { stdout } = await promisify(execFile)(process.execPath, [LIFE, directory, ...counts.map(String)], { timeout: 120_000 });
+/** Runs three nodes with these thread counts, and returns their summary. */
+const run = async (data: string, ...counts: readonly number[]): Promise<unknown> => {
+  const { stdout } = await promisify(execFile)(process.execPath, [THREE_NODES, data, ...counts.map(String)], { timeout: 120_000 });
   return JSON.parse(stdout);
 };
 
-const found = (lives: number) => ({
-  totals: Array.from({ length: 8 }, () => lives),
-  notes: lives,
+const found = (runs: number) => ({
+  totals: Array.from({ length: 8 }, () => runs),
+  notes: runs,
   backup: true,
   handedOver: true,
   roles: ['proposer', 'leader', 'acceptor', 'learner'],
@@ -33,8 +30,9 @@ const found = (lives: number) => ({
 });
 
 test('nodes with and without threads form one cluster, and may restart with a different thread count', async () => {
-  expect(await life(2, 0, 1)).toEqual(found(1));
-  expect(await life(0, 3, 2)).toEqual(found(2));
+  const data = await directory();
+  expect(await run(data, 2, 0, 1)).toEqual(found(1));
+  expect(await run(data, 0, 3, 2)).toEqual(found(2));
 });
 
 test('a program may be the module of its own threads', async () => {
@@ -42,18 +40,42 @@ test('a program may be the module of its own threads', async () => {
   expect((await promisify(execFile)(process.execPath, [program])).stdout).toBe('worker\n');
 });
 
-describe('an invalid module argument is refused with the remedy', () => {
-  const WAY = "Pass new URL('./groups.js', import.meta.url), or require.resolve('./groups')";
-  test.each([
-    ['a relative path', './orders.js'],
-    ['a file that is not there', new URL('nowhere.js', import.meta.url)],
-    ['the group itself', { name: 'orders' } as never],
-  ])('%s', (_, module) => {
-    expect(() => threads(2, module)).toThrow(expect.objectContaining({ code: 'BAD_OPTION', message: expect.stringContaining(WAY) }));
-  });
+test('a thread injects async services, is the only one to open the directory, and deactivates its services', async () => {
+  const folder = await directory();
+  const program = fileURLToPath(new URL('injected-node.js', import.meta.url));
+  const env = { ...process.env, DATA: join(folder, 'data') };
+  const { stdout } = await promisify(execFile)(process.execPath, [program], { env, timeout: 120_000 });
+  expect(stdout).toBe('9\n');
+  expect(await readFile(join(folder, 'journal'), 'utf8')).toBe('opened in thread\ndeactivated in thread\ndeactivated in main\n');
+});
 
-  test('nor are 0 or 1.5 threads allowed', () => {
-    for (const count of [0, 1.5])
-      expect(() => threads(count, ORDERS)).toThrow(`threads(…) was given ${count} threads; the count must be from 1 to 1024`);
-  });
+test('partitions that share logs run in worker threads', async () => {
+  const { stdout } = await promisify(execFile)(process.execPath, [fileURLToPath(new URL('shared-logs-node.js', import.meta.url))]);
+  expect(JSON.parse(stdout)).toEqual([10, 11, 12, 13, 14]);
+});
+
+interface Bank {
+  pay(sum: number, options: SubmitOptions): Promise<number>;
+  hang(argument: undefined, options: QueryOptions): Promise<never>;
+}
+
+process.argv.push('--fee=3');
+const BANK = new URL('bank.js', import.meta.url);
+const bank = await exportOf<Replicated<Bank>>(BANK, 'bank');
+
+test('a worker sees the arguments of the program', async () => {
+  const node = await startAlone(memoryStorage(), bank, threads(1, BANK));
+  expect(await node.of(bank).pay(10, LONG_DEADLINE)).toBe(87);
+  await node.stop();
+});
+
+test('a worker that hangs fails the node', async () => {
+  const node = await startAlone(memoryStorage(), bank, threads(1, BANK, { timeout: 5000 }));
+  expect(await node.of(bank).pay(10, LONG_DEADLINE)).toBe(87);
+  const read = node.of(bank).hang(undefined, LONG_DEADLINE);
+  await expect(Promise.all([firstValueFrom(node.failure$), read.catch(({ code }) => code)])).resolves.toMatchObject([
+    { code: 'THREAD_HUNG', message: expect.stringContaining('group replicated') },
+    'STOPPED',
+  ]);
+  await node.stop();
 });

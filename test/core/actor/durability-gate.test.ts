@@ -3,21 +3,21 @@ import { Subject } from 'rxjs';
 import { describe, expect, test } from 'vitest';
 import { piecesOf } from '../../../packages/core/src/actor/byte-chunks.js';
 import { DurabilityGate, type JournalRecord, PendingWrites } from '../../../packages/core/src/actor/durability-gate.js';
-import { Bench, bytes, handling, say } from './harness.js';
+import { Bench, bytes, handling, textMessage } from './harness.js';
 
 /** An actor that persists on `p…`, sends to the other node on `s…`, and does both, in that order, on `b…`. */
 const scribe = (bench: Bench, role: string) =>
-  bench.add(role, (said, effects) => {
-    if (said[0] !== 's') effects.persist(bytes(said));
-    if (said[0] !== 'p') effects.send(bench.address('other', 'there'), say(`${role}.${said}`));
+  bench.add(role, (body, effects) => {
+    if (body[0] !== 's') effects.persist(bytes(body));
+    if (body[0] !== 'p') effects.send(bench.address('other', 'there'), textMessage(`${role}.${body}`));
   });
 
-describe('the gate', () => {
-  test('holds a send until what was persisted before it is durable', () => {
+describe('the durability gate', () => {
+  test('holds a send until the records persisted before it are durable', () => {
     const bench = new Bench();
     const one = scribe(bench, 'one');
     bench.start();
-    bench.tell(one, 'b1');
+    bench.deliver(one, 'b1');
     bench.run();
     expect(bench.log).toEqual(['one < b1', 'append one:b1']);
     bench.journal.durable();
@@ -25,11 +25,11 @@ describe('the gate', () => {
     expect(bench.log.slice(2)).toEqual(['durable', 'frame one.b1']);
   });
 
-  test('lets a send go first that came before the record in the same turn', () => {
+  test('does not hold a send for a record that is persisted later in the same turn', () => {
     const bench = new Bench();
     const one = scribe(bench, 'one');
     bench.start();
-    bench.tell(one, 's1', 'p2');
+    bench.deliver(one, 's1', 'p2');
     bench.run();
     expect(bench.log).toEqual(['one < s1', 'one < p2', 'frame one.s1', 'append one:p2']);
   });
@@ -38,9 +38,9 @@ describe('the gate', () => {
     const bench = new Bench();
     const one = scribe(bench, 'one');
     bench.start();
-    bench.tell(one, 'p1');
+    bench.deliver(one, 'p1');
     bench.run();
-    bench.tell(one, 's2');
+    bench.deliver(one, 's2');
     bench.run();
     expect(bench.log).toEqual(['one < p1', 'append one:p1', 'one < s2']);
     bench.journal.durable();
@@ -48,7 +48,7 @@ describe('the gate', () => {
     expect(bench.log.at(-1)).toBe('frame one.s2');
   });
 
-  test('hands on a record in pieces as pieces, and as one array to who wants that, also of a copy', () => {
+  test('passes a chunked record to the journal as chunks, and also as one array that survives copying', () => {
     const appended: JournalRecord[] = [];
     const append = (records: readonly JournalRecord[]): readonly [] => {
       appended.push(...records);
@@ -75,8 +75,8 @@ describe('the gate', () => {
     const one = scribe(bench, 'one');
     const two = scribe(bench, 'two');
     bench.start();
-    bench.tell(one, 'b1');
-    bench.tell(two, 's2');
+    bench.deliver(one, 'b1');
+    bench.deliver(two, 's2');
     bench.run();
     expect(bench.log).toEqual(['one < b1', 'two < s2', 'frame two.s2', 'append one:b1']);
   });
@@ -84,12 +84,12 @@ describe('the gate', () => {
   test('holds a send to another actor of the same node as well', () => {
     const bench = new Bench();
     const reader = bench.add('reader', () => {});
-    const writer = bench.add('writer', (said, effects) => {
-      effects.persist(bytes(said));
-      effects.send(reader, say(said));
+    const writer = bench.add('writer', (body, effects) => {
+      effects.persist(bytes(body));
+      effects.send(reader, textMessage(body));
     });
     bench.start();
-    bench.tell(writer, 'x');
+    bench.deliver(writer, 'x');
     bench.run();
     expect(bench.log).toEqual(['writer < x', 'append writer:x']);
     bench.journal.durable();
@@ -99,13 +99,13 @@ describe('the gate', () => {
 
   test('never holds a message of an actor to itself', () => {
     const bench = new Bench();
-    const one = bench.add('one', (said, effects) => {
-      if (said !== 'go') return;
+    const one = bench.add('one', (body, effects) => {
+      if (body !== 'go') return;
       effects.persist(bytes('r'));
-      effects.send(one, say('to myself'));
+      effects.send(one, textMessage('to myself'));
     });
     bench.start();
-    bench.tell(one, 'go');
+    bench.deliver(one, 'go');
     bench.run();
     expect(bench.log).toEqual(['one < go', 'one < to myself', 'append one:r']);
   });
@@ -114,8 +114,8 @@ describe('the gate', () => {
     const bench = new Bench();
     const one = scribe(bench, 'one');
     bench.start();
-    for (const said of ['b1', 'b2', 's3']) {
-      bench.tell(one, said);
+    for (const body of ['b1', 'b2', 's3']) {
+      bench.deliver(one, body);
       bench.run();
     }
     expect(bench.journal.appends).toEqual([['one:b1']]);
@@ -130,12 +130,12 @@ describe('the gate', () => {
 });
 
 describe('group commit', () => {
-  test('makes one append of what all actors persisted in a turn', () => {
+  test('writes the records of all actors in one turn with one append', () => {
     const bench = new Bench();
     const [one, two] = [scribe(bench, 'one'), scribe(bench, 'two')];
     bench.start();
-    bench.tell(one, 'p1', 'p2');
-    bench.tell(two, 'p3');
+    bench.deliver(one, 'p1', 'p2');
+    bench.deliver(two, 'p3');
     bench.run();
     expect(bench.journal.appends).toEqual([['one:p1', 'one:p2', 'two:p3']]);
   });
@@ -144,8 +144,8 @@ describe('group commit', () => {
     const bench = new Bench();
     const one = scribe(bench, 'one');
     bench.start();
-    for (const said of ['p1', 'p2', 'p3', 'p4']) {
-      bench.tell(one, said);
+    for (const body of ['p1', 'p2', 'p3', 'p4']) {
+      bench.deliver(one, body);
       bench.run();
     }
     expect(bench.journal.appends).toEqual([['one:p1']]);
@@ -156,34 +156,34 @@ describe('group commit', () => {
     expect(bench.system.unsynced).toBe(3);
   });
 
-  test('releases within the turn what an append that completes at once has made durable', () => {
+  test('releases sends within the turn if the append completes synchronously', () => {
     const bench = new Bench();
     bench.journal.mode = 'synchronous';
     const one = scribe(bench, 'one');
     bench.start();
-    bench.tell(one, 'b1', 'b2');
+    bench.deliver(one, 'b1', 'b2');
     bench.run();
     expect(bench.log).toEqual(['one < b1', 'one < b2', 'append one:b1 one:b2', 'frame one.b1 one.b2']);
   });
 
-  test('loops, and does not recurse, over appends that complete at once', () => {
+  test('does not grow the stack over appends that complete synchronously', () => {
     const bench = new Bench();
     bench.journal.mode = 'synchronous';
     let left = 20_000;
-    const two = bench.add('two', (_, effects) => effects.send(bench.address('one'), say('again')));
+    const two = bench.add('two', (_, effects) => effects.send(bench.address('one'), textMessage('again')));
     const one = bench.add('one', (_, effects) => {
       if (left-- === 0) return;
       effects.persist(bytes('x'));
-      effects.send(two, say('x'));
+      effects.send(two, textMessage('x'));
     });
     bench.start();
-    bench.tell(one, 'go');
+    bench.deliver(one, 'go');
     bench.scheduler.runUntil(100);
     expect(bench.failures).toEqual([]);
     expect(bench.journal.appends).toHaveLength(20_000);
   });
 
-  test('has a bound: while the disk takes nothing, an actor that waits for it gets no more from other nodes', () => {
+  test('refuses remote messages for an actor once too many of its bytes wait for the disk', () => {
     const bench = new Bench();
     const megabyte = new Uint8Array(1 << 20);
     const one = bench.addActor(
@@ -195,7 +195,7 @@ describe('group commit', () => {
     bench.journal.append = () => disk;
     bench.start();
     const take = (to: Address, from = bench.address('outside', 'there')) => {
-      const isTaken = bench.system.deliver({ from, to, message: say('x') });
+      const isTaken = bench.system.deliver({ from, to, message: textMessage('x') });
       bench.run();
       return isTaken;
     };
@@ -209,15 +209,15 @@ describe('group commit', () => {
 });
 
 describe('a checkpoint', () => {
-  test('is written only after what its actor persisted before is durable, and is then told to the actor', () => {
+  test('is written only after the earlier records of its actor are durable, and then notifies the actor', () => {
     const bench = new Bench(100);
-    const one = bench.add('one', (said, effects) => {
-      if (said === 'done') return;
+    const one = bench.add('one', (body, effects) => {
+      if (body === 'done') return;
       effects.persist(bytes('r1'));
-      effects.checkpoint([bytes('whole '), bytes('state')], say('done'));
+      effects.checkpoint([bytes('whole '), bytes('state')], textMessage('done'));
     });
     bench.start();
-    bench.tell(one, 'go');
+    bench.deliver(one, 'go');
     bench.run();
     expect(bench.log).toEqual(['one < go', 'append one:r1']);
     bench.journal.durable();
@@ -229,14 +229,14 @@ describe('a checkpoint', () => {
     expect(bench.log.at(-1)).toBe('one < done');
   });
 
-  test('of a state that lies elsewhere is written only after that is durable', () => {
+  test('of externally stored state is written only after that state is durable', () => {
     const bench = new Bench();
     const elsewhere = new Subject<never>();
-    const one = bench.add('one', (said, effects) => {
-      if (said === 'go') effects.checkpoint([bytes('where it is')], say('done'), () => elsewhere);
+    const one = bench.add('one', (body, effects) => {
+      if (body === 'go') effects.checkpoint([bytes('where it is')], textMessage('done'), () => elsewhere);
     });
     bench.start();
-    bench.tell(one, 'go');
+    bench.deliver(one, 'go');
     bench.run();
     expect(bench.log).toEqual(['one < go']);
     elsewhere.complete();
@@ -247,82 +247,82 @@ describe('a checkpoint', () => {
 
   test('does not hold sends', () => {
     const bench = new Bench();
-    const one = bench.add('one', (said, effects) => {
-      if (said !== 'go') return;
-      effects.checkpoint([bytes('s')], say('done'));
-      effects.send(bench.address('other', 'there'), say('at once'));
+    const one = bench.add('one', (body, effects) => {
+      if (body !== 'go') return;
+      effects.checkpoint([bytes('s')], textMessage('done'));
+      effects.send(bench.address('other', 'there'), textMessage('at once'));
     });
     bench.start();
-    bench.tell(one, 'go');
+    bench.deliver(one, 'go');
     bench.run();
     expect(bench.log).toEqual(['one < go', 'checkpoint one', 'frame at once']);
   });
 
-  test('does not cover what its actor persisted after it', () => {
+  test('does not cover records that its actor persists after it', () => {
     const bench = new Bench();
     const one = bench.add('one', (_, effects) => {
       effects.persist(bytes('before'));
-      effects.checkpoint([bytes('s')], say('done'));
+      effects.checkpoint([bytes('s')], textMessage('done'));
       effects.persist(bytes('after'));
     });
     bench.start();
-    bench.tell(one, 'go');
+    bench.deliver(one, 'go');
     bench.run();
     bench.journal.durable();
     bench.run();
     expect(bench.journal.checkpoints.map(({ covers }) => covers)).toEqual([1]);
   });
 
-  test('never covers a record that is not durable, whoever persisted it', () => {
+  test('never covers a record of any actor that is not durable', () => {
     const bench = new Bench(10);
     const [one, two] = ['one', 'two'].map((role) =>
-      bench.add(role, (said, effects) => {
-        if (said === 'p') effects.persist(bytes('r'));
-        if (said === 'c') effects.checkpoint([bytes('s')], say('done'));
+      bench.add(role, (body, effects) => {
+        if (body === 'p') effects.persist(bytes('r'));
+        if (body === 'c') effects.checkpoint([bytes('s')], textMessage('done'));
       }),
     ) as [ReturnType<Bench['add']>, ReturnType<Bench['add']>];
     bench.start();
-    bench.tell(one, 'p');
+    bench.deliver(one, 'p');
     bench.run();
     bench.journal.durable();
     bench.run();
-    // Only position 10 is durable; what the other persists now may be lost, and its positions be used again.
-    bench.tell(two, 'p', 'p', 'p');
-    bench.tell(one, 'c');
+    // Only position 10 is durable. The records that the other actor persists now may be lost, and their positions reused.
+    bench.deliver(two, 'p', 'p', 'p');
+    bench.deliver(one, 'c');
     bench.run();
     expect(bench.journal.checkpoints).toEqual([{ role: 'group/one', covers: 11, state: 's' }]);
   });
 
-  test('of an actor that persisted nothing in this life covers what was recovered', () => {
+  test('covers the recovered records if its actor has persisted nothing since the start', () => {
     const bench = new Bench(7);
-    const one = bench.add('one', (said, effects) => {
-      if (said === 'go') effects.checkpoint([bytes('s')], say('done'));
+    const one = bench.add('one', (body, effects) => {
+      if (body === 'go') effects.checkpoint([bytes('s')], textMessage('done'));
     });
     bench.start();
-    bench.tell(one, 'go');
+    bench.deliver(one, 'go');
     bench.run();
     expect(bench.journal.checkpoints.map(({ covers }) => covers)).toEqual([7]);
   });
 
   test('that begins before the last one is durable stops the node', () => {
     const bench = new Bench();
-    const one = bench.add('one', (_, effects) => effects.checkpoint([], say('done')));
+    const one = bench.add('one', (_, effects) => effects.checkpoint([], textMessage('done')));
     bench.start();
-    bench.tell(one, 'a', 'b');
+    bench.deliver(one, 'a', 'b');
     bench.run();
     expect(bench.failures.map(({ message }) => message)).toEqual([
       'role one of group group failed: group/one started a checkpoint before its last one was durable',
     ]);
   });
 
-  test('that completes at once is told to the actor in the same turn', () => {
+  test('that completes synchronously notifies the actor in the same turn', () => {
     const bench = new Bench();
     bench.journal.mode = 'synchronous';
-    const one = bench.add('one', (said, effects) => {
-      if (said === 'go') effects.checkpoint([bytes('s')], say('done'));
+    const one = bench.add('one', (body, effects) => {
+      if (body === 'go') effects.checkpoint([bytes('s')], textMessage('done'));
     });
     bench.start();
-    bench.tell(one, 'go');
+    bench.deliver(one, 'go');
     bench.run();
     expect(bench.log).toEqual(['one < go', 'checkpoint one', 'one < done']);
   });

@@ -4,52 +4,52 @@ import { filter, map, retry, switchMap, tap } from 'rxjs';
 import { describe, expect, test } from 'vitest';
 import { ActorSystem } from '../../../packages/core/src/actor/system.js';
 import { Tracer } from '../../../packages/core/src/actor/tracer.js';
-import { Bench, bytes, handling, type Say, say } from './harness.js';
+import { Bench, bytes, handling, type TextMessage, textMessage } from './harness.js';
 
 describe('fail-stop', () => {
   test('a throw in a handler stops the node before another message is handled', () => {
     const bench = new Bench();
-    const one = bench.add('one', (said, effects) => {
-      effects.send(bench.address('other', 'there'), say(`about to ${said}`));
-      if (said === 'fail') throw new Error('no more');
+    const one = bench.add('one', (body, effects) => {
+      effects.send(bench.address('other', 'there'), textMessage(`about to ${body}`));
+      if (body === 'fail') throw new Error('no more');
     });
     const two = bench.add('two', () => {});
     bench.start();
-    bench.tell(one, 'go', 'fail', 'never');
-    bench.tell(two, 'never');
+    bench.deliver(one, 'go', 'fail', 'never');
+    bench.deliver(two, 'never');
     bench.run();
     expect(bench.failures.map(({ message }) => message)).toEqual(['role one of group group failed: no more']);
     expect(bench.log).toEqual(['one < go', 'one < fail']);
-    bench.tell(two, 'later');
+    bench.deliver(two, 'later');
     bench.scheduler.runUntil(1000);
     expect(bench.log).toHaveLength(2);
   });
 
-  test('a message for which its role has no method is named', () => {
+  test('the error names a message kind that the role has no method for', () => {
     const bench = new Bench();
     const one = bench.addActor(
       'one',
       react<Message>(() => ({}) as Role<Message>),
     );
     bench.start();
-    bench.tell(one, 'go');
+    bench.deliver(one, 'go');
     bench.run();
     expect(bench.failures.map(({ message }) => message)).toEqual([
       'role one of group group failed: the role one has no method say to handle that message',
     ]);
   });
 
-  test('what a handler does after its node has failed has no effect', () => {
+  test('effects that a handler emits after its node has failed are discarded', () => {
     const bench = new Bench();
     const one = bench.add('one', (_, effects) => {
-      effects.checkpoint([], say('done'));
-      effects.checkpoint([], say('done'));
+      effects.checkpoint([], textMessage('done'));
+      effects.checkpoint([], textMessage('done'));
       effects.persist(bytes('x'));
-      effects.send(bench.address('other', 'there'), say('x'));
-      effects.startTimer('t', 1, say('t'));
+      effects.send(bench.address('other', 'there'), textMessage('x'));
+      effects.startTimer('t', 1, textMessage('t'));
     });
     bench.start();
-    bench.tell(one, 'go');
+    bench.deliver(one, 'go');
     bench.scheduler.runUntil(100);
     expect(bench.failures).toHaveLength(1);
     expect(bench.log).toEqual(['one < go', 'checkpoint one']);
@@ -84,14 +84,14 @@ describe('fail-stop', () => {
     const one = bench.addActor(
       'one',
       decorate(
-        handling((said, effects) => {
-          handled.push(said);
-          effects.send(bench.address('other', 'there'), say(`re ${said}`));
+        handling((body, effects) => {
+          handled.push(body);
+          effects.send(bench.address('other', 'there'), textMessage(`re ${body}`));
         }),
       ),
     );
     bench.start();
-    bench.tell(one, 'good', 'bad', 'never');
+    bench.deliver(one, 'good', 'bad', 'never');
     bench.run();
     expect(bench.failures.map(({ message }) => message)).toEqual(['role one of group group failed: operator']);
     expect(handled).not.toContain('never');
@@ -111,7 +111,7 @@ describe('fail-stop', () => {
     expect(bench.failures.map(({ message }) => message)).toEqual(['role one of group group failed: cannot start']);
   });
 
-  test('a throw while an actor is made stops the node', () => {
+  test('a throw while an actor is created stops the node', () => {
     const bench = new Bench();
     bench.addActor(
       'one',
@@ -126,9 +126,9 @@ describe('fail-stop', () => {
   test.each<[string, (actor: Actor) => Actor]>([
     ['late', (actor) => (mailbox$, context) => mailbox$.pipe(switchMap(() => actor(mailbox$, context)))],
     ['again', (actor) => (mailbox$, context) => actor(mailbox$, context).pipe(retry(1))],
-  ])('an actor that is subscribed to %s stops the node: what it persisted before is not there any more', (_, decorate) => {
+  ])('an actor that is subscribed to %s stops the node, because its recovered records are gone', (_, decorate) => {
     const bench = new Bench();
-    const actor = react<Say>((context) => {
+    const actor = react<TextMessage>((context) => {
       const records = [...context.recovered.records];
       return {
         say() {
@@ -138,21 +138,21 @@ describe('fail-stop', () => {
     }) as Actor;
     const one = bench.addActor('one', decorate(actor));
     bench.start();
-    bench.tell(one, 'go');
+    bench.deliver(one, 'go');
     bench.run();
     expect(bench.failures).toMatchObject([{ name: 'ConfigurationError', code: 'LATE_ACTOR' }]);
   });
 
-  test('an append that fails stops the node, and what waited for it never leaves', () => {
+  test('a failed append stops the node, and the sends that waited for it are never released', () => {
     const bench = new Bench();
-    const one = bench.add('one', (said, effects) => {
-      effects.persist(bytes(said));
-      effects.send(bench.address('other', 'there'), say(said));
+    const one = bench.add('one', (body, effects) => {
+      effects.persist(bytes(body));
+      effects.send(bench.address('other', 'there'), textMessage(body));
     });
     bench.start();
-    bench.tell(one, 'a');
+    bench.deliver(one, 'a');
     bench.run();
-    bench.tell(one, 'b');
+    bench.deliver(one, 'b');
     bench.run();
     bench.journal.breakDown(new Error('EIO'));
     bench.scheduler.runUntil(100);
@@ -162,7 +162,7 @@ describe('fail-stop', () => {
     expect(bench.log).toEqual(['one < a', 'append one:a', 'one < b']);
   });
 
-  test('a throw of the journal itself, of the outbox or of the transport under it stops the node too', () => {
+  test('a throw in the journal or in the outbox stops the node', () => {
     for (const broken of ['append', 'flush'] as const) {
       const bench = new Bench();
       const failures: string[] = [];
@@ -186,17 +186,17 @@ describe('fail-stop', () => {
       const handled: string[] = [];
       system.add(
         one,
-        handling((said, effects) => {
-          handled.push(said);
-          effects.send(bench.address('other', 'there'), say('x'));
+        handling((body, effects) => {
+          handled.push(body);
+          effects.send(bench.address('other', 'there'), textMessage('x'));
           effects.persist(bytes('r'));
         }),
       );
       system.start();
-      system.deliver({ from: one, to: one, message: say('a') });
+      system.deliver({ from: one, to: one, message: textMessage('a') });
       expect(() => bench.run()).not.toThrow();
       expect(failures).toEqual([expect.stringContaining(broken)]);
-      system.deliver({ from: one, to: one, message: say('b') });
+      system.deliver({ from: one, to: one, message: textMessage('b') });
       bench.run();
       expect(handled).toEqual(['a']);
     }
@@ -206,10 +206,10 @@ describe('fail-stop', () => {
     const bench = new Bench();
     const one = bench.add('one', (_, effects) => {
       effects.persist(bytes('x'));
-      effects.checkpoint([], say('done'));
+      effects.checkpoint([], textMessage('done'));
     });
     bench.start();
-    bench.tell(one, 'go');
+    bench.deliver(one, 'go');
     bench.run();
     bench.journal.checkpoint = () => {
       throw new Error('no room');
@@ -218,49 +218,49 @@ describe('fail-stop', () => {
     expect(bench.failures).toMatchObject([{ code: 'STORAGE_FAILED', message: expect.stringContaining('no room') }]);
   });
 
-  test('is told once, whatever else goes wrong afterwards', () => {
+  test('only the first failure is reported', () => {
     const bench = new Bench();
-    const one = bench.add('one', (said, effects) => {
-      effects.persist(bytes(said));
-      if (said === 'fail') throw new Error('first');
+    const one = bench.add('one', (body, effects) => {
+      effects.persist(bytes(body));
+      if (body === 'fail') throw new Error('first');
     });
     bench.start();
-    bench.tell(one, 'a');
+    bench.deliver(one, 'a');
     bench.run();
-    bench.tell(one, 'fail');
+    bench.deliver(one, 'fail');
     bench.run();
     bench.journal.breakDown(new Error('second'));
     bench.scheduler.runUntil(100);
     expect(bench.failures.map(({ message }) => message)).toEqual(['role one of group group failed: first']);
   });
 
-  test('a halted node takes no more, and an append that ends later changes nothing', () => {
+  test('a halted node accepts no messages, and ignores an append that completes later', () => {
     const bench = new Bench();
-    const one = bench.add('one', (said, effects) => {
-      effects.persist(bytes(said));
-      effects.send(bench.address('other', 'there'), say(said));
+    const one = bench.add('one', (body, effects) => {
+      effects.persist(bytes(body));
+      effects.send(bench.address('other', 'there'), textMessage(body));
     });
     bench.start();
-    bench.tell(one, 'a');
+    bench.deliver(one, 'a');
     bench.run();
     bench.system.halt();
     bench.journal.durable();
     bench.scheduler.runUntil(100);
     expect(bench.log).toEqual(['one < a', 'append one:a', 'durable']);
-    expect(bench.system.deliver({ from: one, to: one, message: say('b') })).toBe(false);
+    expect(bench.system.deliver({ from: one, to: one, message: textMessage('b') })).toBe(false);
     expect(bench.failures).toEqual([]);
   });
 });
 
 describe('an actor', () => {
-  test('is an operator, so that Rx composes around it', () => {
+  test('is an RxJS operator, so other operators can wrap it', () => {
     const bench = new Bench();
-    const inner = handling((said, effects) => effects.send(bench.address('other', 'there'), say(said)));
+    const inner = handling((body, effects) => effects.send(bench.address('other', 'there'), textMessage(body)));
     const one = bench.addActor('one', (mailbox$, context) =>
       inner(mailbox$.pipe(filter(({ message }) => (message as { text?: string }).text !== 'noise')), context),
     );
     bench.start();
-    bench.tell(one, 'signal', 'noise', 'signal');
+    bench.deliver(one, 'signal', 'noise', 'signal');
     bench.run();
     expect(bench.log).toEqual(['frame signal signal']);
   });

@@ -4,7 +4,6 @@ import {
   type ActorContext,
   type Address,
   AddressBook,
-  type Effect,
   type Effects,
   type Envelope,
   type Message,
@@ -16,23 +15,23 @@ import type { Journal, JournalRecord } from '../../../packages/core/src/actor/du
 import { ActorSystem } from '../../../packages/core/src/actor/system.js';
 import { Tracer, type Tracing } from '../../../packages/core/src/actor/tracer.js';
 
-export interface Say extends Message {
+export interface TextMessage extends Message {
   readonly kind: 'say';
   readonly text: string;
 }
 
-export const say = (text: string): Say => ({ kind: 'say', text });
+export const textMessage = (text: string): TextMessage => ({ kind: 'say', text });
 
-/** What an actor of a test does with what it is told. */
+/** Handles one text message in a test actor. */
 export type Handler = (text: string, effects: Effects, context: ActorContext, from: Address) => void;
 
 export const handling = (handle: Handler, start?: (effects: Effects, context: ActorContext) => void): Actor =>
-  react<Say>((context, effects) => ({
+  react<TextMessage>((context, effects) => ({
     start: () => start?.(effects, context),
     say: ({ text }, from) => handle(text, effects, context, from),
   })) as Actor;
 
-/** A journal whose appends and checkpoints become durable when the test says so, or at once. */
+/** A journal whose appends and checkpoints become durable on request, or at once. */
 export class HeldJournal implements Journal {
   readonly appends: string[][] = [];
   readonly checkpoints: { role: string; covers: number; state: string }[] = [];
@@ -80,7 +79,7 @@ export class HeldJournal implements Journal {
 
   #take(held: Subject<never>[]): Subject<never> {
     const outcome = held.shift();
-    if (outcome === undefined) throw new Error('nothing is under way at the journal');
+    if (outcome === undefined) throw new Error('the journal has no pending write');
     return outcome;
   }
 }
@@ -88,7 +87,7 @@ export class HeldJournal implements Journal {
 export const bytes = (value: string): Uint8Array => new TextEncoder().encode(value);
 export const text = (value: Uint8Array): string => new TextDecoder().decode(value);
 
-/** One actor system in virtual time. `log` tells, in order, what was handled, what left for other nodes, and what was made durable. */
+/** One actor system in virtual time. `log` lists, in order, the handled messages, the outgoing frames and the journal writes. */
 export class Bench {
   readonly scheduler = new VirtualScheduler();
   readonly addresses = new AddressBook(['here', 'there']);
@@ -98,7 +97,7 @@ export class Bench {
   readonly dead: Envelope[] = [];
   readonly system: ActorSystem;
   readonly tracer: Tracer;
-  /** ms that handlers have taken, as the system's clock shows them. */
+  /** The time in ms that handlers have taken. It is added to the clock of the system. */
   spent = 0;
   #outbox: Envelope[] = [];
 
@@ -131,9 +130,9 @@ export class Bench {
   }
 
   add(role: string, handle: Handler, start?: (effects: Effects, context: ActorContext) => void): Address {
-    const logged: Handler = (said, ...rest) => {
-      this.log.push(`${role} < ${said}`);
-      handle(said, ...rest);
+    const logged: Handler = (body, ...rest) => {
+      this.log.push(`${role} < ${body}`);
+      handle(body, ...rest);
     };
     return this.addActor(role, handling(logged, start));
   }
@@ -144,12 +143,12 @@ export class Bench {
     return address;
   }
 
-  /** From outside, as a frame or a client would. */
-  tell(to: Address, ...texts: string[]): void {
-    for (const one of texts) this.system.deliver({ from: this.address('outside', 'there'), to, message: say(one) });
+  /** Delivers messages from outside, as a frame or a client would. */
+  deliver(to: Address, ...texts: string[]): void {
+    for (const one of texts) this.system.deliver({ from: this.address('outside', 'there'), to, message: textMessage(one) });
   }
 
-  /** Everything that is due now: turns, but no time passes. */
+  /** Runs all turns that are due, without advancing time. */
   run(): void {
     this.scheduler.runUntil(this.scheduler.now());
   }
@@ -161,10 +160,8 @@ export class Bench {
   }
 
   #flush(): void {
-    const frame = this.#outbox.map(({ message }) => (message as Say).text);
+    const frame = this.#outbox.map(({ message }) => (message as TextMessage).text);
     this.#outbox = [];
     this.log.push(`frame ${frame.join(' ')}`);
   }
 }
-
-export type { Effect };

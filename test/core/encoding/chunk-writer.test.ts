@@ -20,16 +20,16 @@ const parts = fc.array(
   { maxLength: 40 },
 );
 
-test('pieces are what a writer of one array writes, and large blobs are among them as they were', () => {
+test('the chunks contain the same bytes as ByteWriter writes, and large blobs are not copied', () => {
   fc.assert(
     fc.property(parts, (written) => {
-      const [whole, inPieces] = [new ByteWriter(written.reduce((sum, { size }) => sum + size, 0)), new ChunkWriter()];
+      const [whole, chunked] = [new ByteWriter(written.reduce((sum, { size }) => sum + size, 0)), new ChunkWriter()];
       for (const part of written) {
         part.write(whole);
-        part.write(inPieces);
-        expect(inPieces.length).toBe(whole.length);
+        part.write(chunked);
+        expect(chunked.length).toBe(whole.length);
       }
-      expect(Buffer.compare(Buffer.concat(inPieces.chunks), whole.bytes)).toBe(0);
+      expect(Buffer.compare(Buffer.concat(chunked.chunks), whole.bytes)).toBe(0);
     }),
     { numRuns: 50 },
   );

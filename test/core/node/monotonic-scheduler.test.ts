@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { monotonicScheduler } from '../../../packages/core/src/node/monotonic-scheduler.js';
 
-test('work that never runs out leaves the event loop its turns, and is done in order', async () => {
+test('endless work runs in order, and does not starve the event loop', async () => {
   const over = performance.now() + 20_000;
   let turns = 0;
   const again = (): void => {
@@ -92,15 +92,15 @@ test('fake timers run a timer and the turn that it requests, and an abandoned fa
   expect(await turnsFor([5])).toEqual([[0]]);
 });
 
-test('long delays end together, no sooner than asked and a second later at most, and not at all once they are given up', () => {
+test('long delays are coalesced, end at most a second late and never early, and can be cancelled', () => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
   vi.setSystemTime(1_000_000_250);
   const began = Date.now();
   const ended: [delay: number, after: number][] = [];
   const wait = (delay: number) => monotonicScheduler.schedule(() => ended.push([delay, Date.now() - began]), delay);
-  const [, , , , givenUp] = [10_700, 10_100, 10_750, 10_751, 10_200].map(wait);
-  givenUp?.unsubscribe();
+  const [, , , , cancelled] = [10_700, 10_100, 10_750, 10_751, 10_200].map(wait);
+  cancelled?.unsubscribe();
   vi.advanceTimersByTime(10_749);
   expect(ended).toEqual([]);
   vi.advanceTimersByTime(1);
@@ -115,7 +115,7 @@ test('long delays end together, no sooner than asked and a second later at most,
   expect(vi.getTimerCount()).toBe(0);
 });
 
-test('a delay of months ends after months, though no timer of the platform can count it, and one without an end never does', () => {
+test('a delay beyond the range of platform timers ends on time, and an infinite delay never ends', () => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
   const month = 30 * 24 * 60 * 60 * 1000;

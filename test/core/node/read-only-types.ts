@@ -1,6 +1,6 @@
 /**
- * What compilers accept of a definition, and what they refuse. Nothing runs this: the build checks its types, and fails if an error that is expected
- * here is none. Each definition is on one line, since compilers differ in where on it they report an error.
+ * Type tests: which definitions compile, and which do not. This file never runs; the type check fails if an expected error is missing.
+ * Each definition is on one line, because compilers differ in where they report its error.
  */
 import { type DeepReadonly, entries, group, multiPaxos, type Node, type OwnCopy, replicated, state } from '@synod/core';
 
@@ -52,7 +52,7 @@ const board = replicated({
   },
 });
 
-/** The answer is the caller's own, so it goes wherever he has use for it. */
+/** A result is a mutable copy that belongs to the caller. */
 export const answers = async (node: Node) => {
   const calls = node.of(board);
   const total: number = await calls.total();
@@ -68,7 +68,7 @@ export const answers = async (node: Node) => {
   const isDone: boolean = await calls.isDone();
   // @ts-expect-error It takes the name of a tenant.
   await calls.ownerOf(1);
-  // @ts-expect-error Nobody knows what it is.
+  // @ts-expect-error The type of the result is unknown.
   const unknown: string = await calls.unknown();
   return { sum, owner, best, tagged, tasks, pair, json, bytes, byName, isDone, unknown };
 };
@@ -87,7 +87,7 @@ export const cellOf = <Item>(item: Item) =>
   state({ initial: { item }, apply: (value, next: Item) => (value.item = next), read: (value) => value.item });
 export const firstOf = (node: Node): Promise<Task | undefined> => node.of(listOf<Task>([])).first();
 
-// ── What it may not.
+// ── What a read may not do.
 
 // @ts-expect-error It sorts the value of one replica.
 replicated({ initial, commands, reads: { best: (value) => value.scores.sort().slice(0, 3) } });
@@ -121,7 +121,7 @@ replicated({ initial, commands, reads: { fill: (value) => value.bytes.fill(1) } 
 // @ts-expect-error
 replicated({ initial, commands, reads: { byte: (value) => (value.bytes[0] = 1) } });
 
-/** Whoever takes a date or bytes gets them, and callers get their own. */
+/** Reads can pass dates and bytes to functions that take them, and callers get mutable copies. */
 const dated = replicated({
   initial: { ...initial, sizes: new Float32Array(1), seen: new Map([['a', new Date(0)]]) },
   commands: {},
@@ -233,7 +233,7 @@ state<number, number, number, number, number>({ initial: 0, apply: () => 0, quer
 // @ts-expect-error One of them is enough.
 replicated({ initial, commands, reads: { total }, queries: { best: (value: typeof initial) => value.scores } });
 
-// ── What has something private keeps its type: no copy of it would do for those who take it.
+// ── A class with private members keeps its type, because a structural copy is not assignable to it.
 
 class Money {
   #cents = 0;

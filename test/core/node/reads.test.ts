@@ -1,29 +1,22 @@
-import { colocated, group, MemoryNetwork, memoryStorage, memoryTransport, multiPaxos, replicated, startNode, state } from '@synod/core';
-import type { ContainerModule } from 'inversify';
-import { describe, expect, onTestFinished, test } from 'vitest';
-import { LONG_DEADLINE } from '../../support/single-node.js';
-
-const started = async (part: ContainerModule) => {
-  const node = await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), memoryStorage(), part);
-  onTestFinished(() => node.stop());
-  return node;
-};
+import { group, multiPaxos, replicated, state } from '@synod/core';
+import { describe, expect, test } from 'vitest';
+import { startSingleNode } from '../../support/virtual-cluster.js';
 
 const initial = { scores: [3, 1, 2] };
 const push = (value: typeof initial, score: number): number => value.scores.push(score);
 const best = (value: { readonly scores: readonly number[] }): readonly number[] => value.scores.toSorted((a, b) => b - a);
 
-test('"reads" and "queries" of replicated({ … }) are called alike', async () => {
+test('"reads" and "queries" of replicated({ … }) are equivalent', async () => {
   const now = replicated({ initial, commands: { push }, reads: { best } });
   const older = replicated({ initial, commands: { push }, queries: { best } });
   for (const part of [now, older]) {
-    const client = (await started(part)).of(part);
-    expect(await client.push(4, LONG_DEADLINE)).toBe(4);
-    expect(await client.best(undefined, LONG_DEADLINE)).toEqual([4, 3, 2, 1]);
+    const client = (await startSingleNode(part)).of(part);
+    expect(await client.push(4)).toBe(4);
+    expect(await client.best()).toEqual([4, 3, 2, 1]);
   }
 });
 
-test('"read" and "query" of state({ … }) are called alike, also in a later version', async () => {
+test('"read" and "query" of state({ … }) are equivalent, also in a later version', async () => {
   const first = state({ initial, apply: push, read: best });
   const migrate = (value: typeof initial): typeof initial => value;
   for (const machine of [
@@ -33,9 +26,9 @@ test('"read" and "query" of state({ … }) are called alike, also in a later ver
     state({ version: 2, before: first, migrate, apply: push, query: best }),
   ]) {
     const scores = group('scores', multiPaxos(), machine);
-    const client = (await started(scores)).of(scores);
-    expect(await client.submit(4, LONG_DEADLINE)).toBe(4);
-    expect(await client.query(undefined, LONG_DEADLINE)).toEqual([4, 3, 2, 1]);
+    const client = (await startSingleNode(scores)).of(scores);
+    expect(await client.submit(4)).toBe(4);
+    expect(await client.query(undefined)).toEqual([4, 3, 2, 1]);
   }
 });
 
@@ -84,26 +77,27 @@ describe('a definition is refused', () => {
   });
 });
 
-test.each(['reads', 'queries'])('a function of "%s" that returns a promise fails by its name, and the node goes on', async (kind) => {
-  const late = (): Promise<never> => Promise.reject(new Error('too late'));
-  const part = replicated({ initial, commands: { push }, [kind]: { late } });
-  const node = await started(part);
-  const calls = node.of(part) as unknown as { late(argument: undefined, options: typeof LONG_DEADLINE): Promise<unknown> };
-  await expect(calls.late(undefined, LONG_DEADLINE)).rejects.toThrow(`replicated({ … }): ${kind}.late returned a promise`);
-  expect(await node.of(part).push(4, LONG_DEADLINE)).toBe(4);
-});
+test.each(['reads', 'queries'])(
+  'a function in "%s" that returns a promise fails with its name, and the node keeps running',
+  async (kind) => {
+    const late = (): Promise<never> => Promise.reject(new Error('too late'));
+    const part = replicated({ initial, commands: { push }, [kind]: { late } });
+    const node = await startSingleNode(part);
+    const calls = node.of(part) as unknown as { late(): Promise<unknown> };
+    await expect(calls.late()).rejects.toThrow(`replicated({ … }): ${kind}.late returned a promise`);
+    expect(await node.of(part).push(4)).toBe(4);
+  },
+);
 
-test.each(['read', 'query'])('a "%s" that returns a promise fails by its name', async (kind) => {
+test.each(['read', 'query'])('a "%s" that returns a promise fails with its name', async (kind) => {
   const scores = group('scores', multiPaxos(), state({ initial, apply: push, [kind]: () => Promise.resolve(1) } as never));
-  const node = await started(scores);
-  await expect(node.of(scores).query(undefined as never, LONG_DEADLINE)).rejects.toThrow(`state({ … }): ${kind} returned a promise`);
+  const node = await startSingleNode(scores);
+  await expect(node.of(scores).query(undefined as never)).rejects.toThrow(`state({ … }): ${kind} returned a promise`);
 });
 
 test('a state machine without "read" accepts commands, and rejects queries with the reason', async () => {
   const scores = group('scores', multiPaxos(), state({ initial, apply: push } as never));
-  const node = await started(scores);
-  expect(await node.of(scores).submit(4 as never, LONG_DEADLINE)).toBe(4);
-  await expect(node.of(scores).query(undefined as never, LONG_DEADLINE)).rejects.toThrow(
-    'state({ … }) has no function "read", so it cannot be queried',
-  );
+  const node = await startSingleNode(scores);
+  expect(await node.of(scores).submit(4 as never)).toBe(4);
+  await expect(node.of(scores).query(undefined as never)).rejects.toThrow('state({ … }) has no function "read", so it cannot be queried');
 });

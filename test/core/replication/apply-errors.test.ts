@@ -2,17 +2,17 @@ import { silentLogger } from '@synod/core';
 import { expect, test } from 'vitest';
 import { reportCommandFailures, rollBackAfterThrow } from '../../../packages/core/src/replication/apply-errors.js';
 
-test('of a batch that throws again and again for one reason, a single line is written', () => {
-  const said: string[] = [];
+test('commands of one batch that throw the same error are logged in one line', () => {
+  const lines: string[] = [];
   const notices: unknown[] = [];
   const threw = [3, 4, 7, 9].map((command) => ({ command, cause: new Error(command === 7 ? 'no money' : 'no such tenant') }));
   reportCommandFailures(
-    { logger: { ...silentLogger, warn: (message) => void said.push(message) } },
+    { logger: { ...silentLogger, warn: (message) => void lines.push(message) } },
     { notify: (notice: unknown) => void notices.push(notice) } as never,
     12,
     threw,
   );
-  expect(said).toEqual([
+  expect(lines).toEqual([
     expect.stringMatching(
       /^the state machine threw at slot 12, command 3 of its batch, and at 2 more of that batch: Error: no such tenant\. /,
     ),
@@ -21,7 +21,7 @@ test('of a batch that throws again and again for one reason, a single line is wr
   expect(notices).toHaveLength(2);
 });
 
-test('where a command cannot be repeated, it is said what such a thing comes from', () => {
+test('a failed rollback reports its cause and the remedy', () => {
   const history = {
     rollback: () => {
       throw new Error('no such file');

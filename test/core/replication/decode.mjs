@@ -1,4 +1,4 @@
-// Started by msgpack.more.test.ts: decodes each line, MessagePack in base64, and tells what it found as JSON.
+// Decodes each input line (MessagePack in base64), and prints the result as JSON.
 import { createInterface } from 'node:readline';
 import { msgpack } from '../../../packages/core/dist/index.js';
 

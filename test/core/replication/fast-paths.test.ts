@@ -14,7 +14,7 @@ import { Adopter } from '../../../packages/core/src/replication/values/copy-in.j
 import { TrackedValue } from '../../../packages/core/src/replication/values/tracked-value.js';
 import { argumentCodec } from '../../../packages/core/src/replication/values/value-codecs.js';
 
-test('the written-out codecs of phase 2 equal the generic ones', () => {
+test('the specialized phase 2 codecs produce the same bytes as the generic ones', () => {
   const check = <M>(value: M, codec: Field<M>, generic: Field<M>): void => {
     const bytes = recordOf(0, generic, value);
     expect(recordOf(0, codec, value)).toEqual(bytes);

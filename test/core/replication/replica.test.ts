@@ -10,14 +10,14 @@ import { Replica, type RolledBackBatch, type SlotOutcome } from '../../../packag
 
 type Command = { add: number } | { fail: string } | { half: number } | { wake: number };
 
-/** Adds, remembers when it was told the time, and can be told to wake at some log time. */
+/** A counter that records the slot and log time of each call, and can set deadlines in log time. */
 class Adder implements StateMachine<Command, number, 'total', number> {
   total = 0;
   wakes: number[] = [];
-  readonly told: string[] = [];
+  readonly calls: string[] = [];
 
   apply(command: Command, { index, time }: { index: number; time: number }): number {
-    this.told.push(`${index}@${time}`);
+    this.calls.push(`${index}@${time}`);
     if ('fail' in command) throw new Error(command.fail);
     if ('half' in command) {
       this.total += command.half;
@@ -40,7 +40,7 @@ class Adder implements StateMachine<Command, number, 'total', number> {
     return this.wakes.length === 0 ? undefined : Math.min(...this.wakes);
   }
   advance(time: number): void {
-    this.told.push(`advance@${time}`);
+    this.calls.push(`advance@${time}`);
     this.wakes = this.wakes.filter((wake) => wake > time);
   }
 }
@@ -72,16 +72,16 @@ const outcomes = (outcome: SlotOutcome | RolledBackBatch | undefined): unknown[]
   return results.outcomes.map(({ ok, bytes }) => (ok ? msgpack().decode(bytes) : new TextDecoder().decode(bytes)));
 };
 
-/** Executes it, without what the state machine throws at. */
-const passing = (replica: Replica, entry: Entry): SlotOutcome | RolledBackBatch | undefined => {
+/** Executes an entry, and again without the commands that throw. */
+const executeSkipping = (replica: Replica, entry: Entry): SlotOutcome | RolledBackBatch | undefined => {
   const outcome = replica.execute(entry);
   if (outcome?.outcome !== 'threw') return outcome;
   expect(replica.execute(entry)).toEqual(outcome);
   return replica.execute(entry, new Set(outcome.threw.map(({ command }) => command)));
 };
 
-/** What the caller of a command that threw is told. */
-const told = (slot: number, command: number): unknown =>
+/** Matches the error that the caller of a throwing command receives. */
+const threwAt = (slot: number, command: number): unknown =>
   expect.stringContaining(`threw at slot ${slot}, command ${command} of its batch, so this command has no effect`);
 
 const replicaWith = (machine: Adder): Replica => {
@@ -91,14 +91,14 @@ const replicaWith = (machine: Adder): Replica => {
 };
 
 describe('a replica', () => {
-  test('executes a batch command by command under its session, and tells the results in order', () => {
+  test('executes the commands of a batch in order, and returns their results', () => {
     const replica = replicaOf();
     expect(replica.execute(open())).toEqual({ outcome: 'opened', session: 0 });
     expect(outcomes(replica.execute(batch(1, [{ add: 2 }, { add: 3 }])))).toEqual([2, 5]);
     expect(replica.next).toBe(2);
   });
 
-  test('executes a batch that stands in two slots once, with the same results', () => {
+  test('executes a batch that is in two slots once, and returns the same results', () => {
     const adder = new Adder();
     const replica = replicaOf(adder as StateMachine);
     replica.execute(open());
@@ -108,14 +108,14 @@ describe('a replica', () => {
     expect(adder.total).toBe(12);
   });
 
-  test('executes nothing for no-ops and ticks, and answers nobody', () => {
+  test('returns no outcome for no-ops and ticks', () => {
     const replica = replicaOf();
     expect(replica.execute(emptyEntry(EntryType.Noop, 1))).toBeUndefined();
     expect(replica.execute(emptyEntry(EntryType.Tick, 2))).toBeUndefined();
     expect(replica.next).toBe(2);
   });
 
-  test('refuses a batch with a command that cannot be decoded, in the same words everywhere, and executes none of it', () => {
+  test('refuses a whole batch with a fixed message if one command cannot be decoded', () => {
     const adder = new Adder();
     const replica = replicaOf(adder as StateMachine);
     replica.execute(open());
@@ -125,7 +125,7 @@ describe('a replica', () => {
     expect(adder.total).toBe(0);
   });
 
-  test('refuses a whole batch that is no batch with one outcome, and remembers that it did', () => {
+  test('refuses a malformed batch with one outcome, and repeats that outcome for a retry', () => {
     const replica = replicaOf();
     replica.execute(open());
     const broken = { ...batch(1, []), payload: Uint8Array.of(1, 2, 3) };
@@ -133,7 +133,7 @@ describe('a replica', () => {
     expect(outcomes(replica.execute(batch(1, [{ add: 5 }])))).toEqual(['the command cannot be decoded']);
   });
 
-  test('withholds a result that is too large to be told, though its command was executed', () => {
+  test('withholds a result that is too large, although its command was executed', () => {
     const adder = new Adder();
     const replica = new Replica(
       adder as StateMachine,
@@ -143,8 +143,8 @@ describe('a replica', () => {
     );
     replica.execute(open());
     const outcome = replica.execute(batch(1, [{ add: 15 }, { add: 1 }, { add: -12 }]));
-    const told = outcome?.outcome === 'executed' ? readResults(outcome.results) : undefined;
-    expect((told as { outcomes: readonly Outcome[] }).outcomes.map(({ ok, withheld }) => [ok, withheld])).toEqual([
+    const decoded = outcome?.outcome === 'executed' ? readResults(outcome.results) : undefined;
+    expect((decoded as { outcomes: readonly Outcome[] }).outcomes.map(({ ok, withheld }) => [ok, withheld])).toEqual([
       [true, undefined],
       [false, true],
       [true, undefined],
@@ -159,24 +159,24 @@ describe('a replica', () => {
     replica.execute(barrierEntry(0, '1.a', 7));
     replica.execute({ ...open(), firstBallot: '1.a' });
     const outcome = replica.execute({ ...batch(1, [{ add: 15 }, { add: -10 }, { add: 1 }], 0, 1), firstBallot: '1.a' });
-    const told = outcome?.outcome === 'executed' ? readResults(outcome.results) : undefined;
-    expect((told as { outcomes: readonly Outcome[] }).outcomes.map(({ ok }) => ok)).toEqual([false, true, true]);
+    const decoded = outcome?.outcome === 'executed' ? readResults(outcome.results) : undefined;
+    expect((decoded as { outcomes: readonly Outcome[] }).outcomes.map(({ ok }) => ok)).toEqual([false, true, true]);
   });
 
-  test('passes over a command at which apply throws: it has no effect, and the others of its batch have theirs', () => {
+  test('skips a command that throws, and executes the rest of its batch', () => {
     const adder = new Adder();
     const replica = replicaOf(adder as StateMachine);
     replica.execute(open());
-    passing(replica, batch(1, [{ add: 1 }]));
-    const outcome = passing(replica, batch(2, [{ add: 1 }, { half: 5 }, { add: 2 }, { fail: 'cannot' }, { add: 3 }]));
-    expect(outcomes(outcome)).toEqual([2, told(2, 1), 4, told(2, 3), 7]);
+    executeSkipping(replica, batch(1, [{ add: 1 }]));
+    const outcome = executeSkipping(replica, batch(2, [{ add: 1 }, { half: 5 }, { add: 2 }, { fail: 'cannot' }, { add: 3 }]));
+    expect(outcomes(outcome)).toEqual([2, threwAt(2, 1), 4, threwAt(2, 3), 7]);
     expect(adder.total).toBe(7);
-    expect(outcomes(passing(replica, batch(2, [])))).toEqual([2, told(2, 1), 4, told(2, 3), 7]);
-    expect(outcomes(passing(replica, batch(3, [{ half: 1 }])))).toEqual([told(4, 0)]);
+    expect(outcomes(executeSkipping(replica, batch(2, [])))).toEqual([2, threwAt(2, 1), 4, threwAt(2, 3), 7]);
+    expect(outcomes(executeSkipping(replica, batch(3, [{ half: 1 }])))).toEqual([threwAt(4, 0)]);
     expect(adder.total).toBe(7);
   });
 
-  test('gets back, at a throw, all that was done since its state was copied, advances of log time and earlier throws included', () => {
+  test('keeps everything since its last state copy in a rollback, including advances of log time and earlier throws', () => {
     const [adder, other] = [new Adder(), new Adder()];
     const [replica, calm] = [replicaOf(adder as StateMachine), replicaOf(other as StateMachine)];
     const script = [
@@ -186,15 +186,15 @@ describe('a replica', () => {
       emptyEntry(EntryType.Tick, 11),
       batch(3, [{ wake: 20 }], 12),
     ];
-    for (const entry of script) for (const each of [replica, calm]) passing(each, entry);
-    passing(replica, batch(4, [{ half: 1 }], 13));
+    for (const entry of script) for (const each of [replica, calm]) executeSkipping(each, entry);
+    executeSkipping(replica, batch(4, [{ half: 1 }], 13));
     expect([adder.total, adder.wakes]).toEqual([other.total, other.wakes]);
     expect([adder.total, adder.wakes]).toEqual([3, [20]]);
   });
 
-  test('lets log time advance once for a slot, though its batch be executed again after a throw', () => {
+  test('advances log time once per slot, even if the batch is executed again after a throw', () => {
     const [adder, other] = [new Adder(), new Adder()];
-    // They do a part of what is due each time.
+    // Each call handles only one of the due deadlines.
     for (const each of [adder, other]) each.advance = () => each.wakes.shift();
     const [replica, late] = [replicaWith(adder), replicaWith(other)];
     for (const each of [replica, late]) each.execute(batch(1, [{ wake: 1 }, { wake: 2 }, { wake: 3 }]));
@@ -202,7 +202,7 @@ describe('a replica', () => {
     expect(replica.execute(bad)).toMatchObject({ outcome: 'threw' });
     expect([adder.wakes, replica.time]).toEqual([[1, 2, 3], 0]);
     replica.execute(bad, new Set([0]));
-    // This one knows already that the command has no effect.
+    // This replica already knows that the command has no effect.
     late.execute(bad, new Set([0]));
     expect([adder.wakes, other.wakes]).toEqual([
       [2, 3],
@@ -210,7 +210,7 @@ describe('a replica', () => {
     ]);
   });
 
-  test('gets back what a snapshot brought, whether it was restored in one go or piece by piece', () => {
+  test('rolls back to a restored snapshot, whether it was restored at once or in chunks', () => {
     const first = replicaOf();
     for (const entry of [open(), batch(1, [{ add: 4 }])]) first.execute(entry);
     const pieces = [...first.snapshot()];
@@ -221,12 +221,12 @@ describe('a replica', () => {
     for (const piece of pieces) state.add(piece);
     state.finish();
     for (const [i, replica] of [atOnce, slowly].entries()) {
-      expect(outcomes(passing(replica, batch(2, [{ half: 1 }, { add: 1 }])))).toEqual([told(2, 0), 5]);
+      expect(outcomes(executeSkipping(replica, batch(2, [{ half: 1 }, { add: 1 }])))).toEqual([threwAt(2, 0), 5]);
       expect(adders[i]?.total).toBe(5);
     }
   });
 
-  test('gets back what a snapshot brought, though the state before was still being read', () => {
+  test('rolls back to a restored snapshot, although a snapshot of the earlier state was still being read', () => {
     const ahead = replicaOf();
     for (const entry of [open(), batch(1, [{ add: 4 }])]) ahead.execute(entry);
     const adder = new Adder();
@@ -235,11 +235,11 @@ describe('a replica', () => {
     reading.next();
     replica.restore([...ahead.snapshot()]);
     while (!reading.next().done);
-    expect(outcomes(passing(replica, batch(2, [{ half: 1 }, { add: 1 }])))).toEqual([told(2, 0), 5]);
+    expect(outcomes(executeSkipping(replica, batch(2, [{ half: 1 }, { add: 1 }])))).toEqual([threwAt(2, 0), 5]);
     expect(adder.total).toBe(5);
   });
 
-  test('passes over a command whose result cannot be encoded', () => {
+  test('skips a command whose result cannot be encoded', () => {
     const adder = new Adder();
     const encode = (sum: unknown): Uint8Array => {
       if (sum === 3) throw new TypeError('not 3');
@@ -247,7 +247,7 @@ describe('a replica', () => {
     };
     const replica = new Replica(adder as StateMachine, { ...CODECS, result: { encode, decode: CODECS.result.decode } });
     replica.execute(open());
-    expect(outcomes(passing(replica, batch(1, [{ add: 1 }, { add: 2 }, { add: 4 }])))).toEqual([1, told(1, 1), 5]);
+    expect(outcomes(executeSkipping(replica, batch(1, [{ add: 1 }, { add: 2 }, { add: 4 }])))).toEqual([1, threwAt(1, 1), 5]);
     expect(adder.total).toBe(5);
   });
 
@@ -268,7 +268,7 @@ describe('a replica', () => {
     );
   });
 
-  test('tells by a digest of its answers that its program has other rules than that of another replica', () => {
+  test('has a digest of its results that differs from that of a replica with another program', () => {
     const odd = new Adder();
     odd.apply = (command) => ('add' in command && command.add === 3 ? 0 : 1);
     const even = new Adder();
@@ -280,7 +280,7 @@ describe('a replica', () => {
     for (const replica of replicas) replica.execute(batch(2, [{ add: 3 }]));
     const [first, second, third] = digests();
     expect([first === second, second === third]).toEqual([false, true]);
-    // Whoever has not given all of these answers says nothing of them.
+    // A restored replica has not produced all of these results, so it has no digest of them.
     const late = replicaOf();
     late.restore([...(replicas[1] as Replica).snapshot()]);
     expect(late.digests).toEqual([]);
@@ -297,13 +297,13 @@ describe('a replica', () => {
     expect(() => replica.execute(emptyEntry(EntryType.Tick, 10))).toThrow(expect.objectContaining({ code: 'ADVANCE_FAILED' }));
   });
 
-  test('never lets log time go back, though a slot be stamped earlier than the one before', () => {
+  test('never moves log time backward, even if a slot has an earlier timestamp', () => {
     const adder = new Adder();
     const replica = replicaOf(adder as StateMachine);
     replica.execute(open(NONCE, 100));
     replica.execute(batch(1, [{ add: 1 }], 50));
     replica.execute(batch(2, [{ add: 1 }], 200));
-    expect(adder.told).toEqual(['1@100', '2@200']);
+    expect(adder.calls).toEqual(['1@100', '2@200']);
     expect(replica.time).toBe(200);
   });
 
@@ -315,15 +315,15 @@ describe('a replica', () => {
     expect(replica.deadline).toBe(100);
     replica.execute(batch(2, [{ add: 1 }], 99));
     replica.execute(batch(3, [{ add: 1 }], 120));
-    expect(adder.told).toEqual(['1@10', '2@99', 'advance@120', '3@120']);
+    expect(adder.calls).toEqual(['1@10', '2@99', 'advance@120', '3@120']);
     expect(replica.deadline).toBeUndefined();
   });
 
-  test('is asked for a tick again as long as not all is done that was due', () => {
+  test('requests another tick while due work remains', () => {
     class Slow extends Adder {
       override advance(time: number): void {
         this.wakes = this.wakes.slice(1);
-        this.told.push(`${this.wakes.length} left@${time}`);
+        this.calls.push(`${this.wakes.length} left@${time}`);
       }
     }
     const machine = new Slow();
@@ -334,11 +334,11 @@ describe('a replica', () => {
       expect(replica.deadline).toBeGreaterThan(replica.time);
       replica.execute(emptyEntry(EntryType.Tick, replica.deadline!));
     }
-    expect(machine.told.slice(3)).toEqual(['2 left@100', '1 left@110', '0 left@120']);
+    expect(machine.calls.slice(3)).toEqual(['2 left@100', '1 left@110', '0 left@120']);
     expect(replica.deadline).toBeUndefined();
   });
 
-  test('tells a throwing query as a refusal, and stops nothing', () => {
+  test('returns the error of a throwing query as its outcome', () => {
     const adder = new Adder();
     adder.query = () => {
       throw new Error('what total?');
@@ -347,7 +347,7 @@ describe('a replica', () => {
     expect([ok, new TextDecoder().decode(bytes)]).toEqual([false, 'what total?']);
   });
 
-  test('goes on from a snapshot as the replica that made it: sessions, log time and state', () => {
+  test('continues from a snapshot with the same sessions, log time and state', () => {
     const command = fc.oneof(fc.record({ add: fc.nat(9) }), fc.record({ wake: fc.nat(300) }));
     const slot = fc.record({ seq: fc.integer({ min: 1, max: 6 }), commands: fc.array(command, { maxLength: 3 }), time: fc.nat(400) });
     fc.assert(
@@ -379,7 +379,7 @@ describe('a replica', () => {
     const [head, ...rest] = [...replicaAt(3).snapshot()] as [Uint8Array];
     expect(() => replicaOf().restore([])).toThrow(MalformedError);
     expect(() => replicaOf().restore([Uint8Array.of(255, ...head.subarray(1)), ...rest])).toThrow(StorageError);
-    // Older versions leave out what comes last: the changes, and what had no effect.
+    // Earlier releases omit the last two fields: the retained changes and the skipped commands.
     const older = [head.length - 16, head.length - 32];
     for (let length = 0; length < head.length; length++)
       if (!older.includes(length)) expect(() => replicaOf().restore([head.subarray(0, length), ...rest])).toThrow();
@@ -393,7 +393,7 @@ const replicaAt = (next: number): Replica => {
   return replica;
 };
 
-test('a replica remembers digests of its state after the same slots as others do, and forgets them with the state', () => {
+test('a replica keeps state digests at fixed slots, and drops them when it restores a snapshot', () => {
   class Digesting extends Adder {
     digest(): string {
       return String(this.total);
@@ -413,7 +413,7 @@ test('a replica remembers digests of its state after the same slots as others do
   expect(replicaOf().digests).toEqual([{ at: 0, digest: '0' }]);
 });
 
-test('what was executed is remembered once, and not what had no effect', () => {
+test('the change feed has each executed batch once, and no batch without effect', () => {
   const replica = replicaOf();
   const again = batch(1, [{ add: 1 }], 5);
   const late = { ...batch(2, [{ add: 2 }], 20), until: 10 };

@@ -1,61 +1,70 @@
 import { multiPaxosPhrases, type TracedEvent, type TranscriptOptions, transcriptOf } from '@synod/core/tracing';
 import { describe, expect, test } from 'vitest';
 
-const place = (node: string, role: string) => ({ node, group: 'g', role });
+const address = (node: string, role: string) => ({ node, group: 'g', role });
 
 const send = (node: string, to: string, message: object, more: object = {}): TracedEvent => ({
   ...{ at: 12.35, node, event: 'send', group: 'g', role: 'leader' },
-  ...{ to: place(to, 'acceptor'), message, ...more },
+  ...{ to: address(to, 'acceptor'), message, ...more },
 });
 
-/** The transcript, without the spaces that make columns of it. */
-const told = (events: readonly TracedEvent[], options?: TranscriptOptions): string[] =>
+/** Returns the transcript without its column padding. */
+const linesOf = (events: readonly TracedEvent[], options?: TranscriptOptions): string[] =>
   transcriptOf(events, options).map((line) => line.trim().replace(/ {2,}/g, '  '));
 
 const entry = (seq: number) => ({ type: 3, time: 0, session: 5, seq, floor: 0, origin: 'a', learner: '', payload: new Uint8Array(9) });
 const ballot = { round: 3, node: 'a' };
 
 describe('a transcript', () => {
-  test('has columns for the time, for who, and for what', () => {
+  test('has columns for the time, the nodes and the event', () => {
     const events = [send('a', 'b', { kind: 'poke', slot: 4 }), { at: 1000, node: 'b', event: 'crash', how: 'power cut' }];
     expect(transcriptOf(events)).toEqual(['    12.350  a → b       poke slot 4', '  1000.000  b           CRASH (power cut)']);
   });
 
-  test('tells messages that it does not know by their kind and their most telling fields', () => {
+  test('describes an unknown message by its kind and its main fields', () => {
     const message = { kind: 'catchUp', first: 17, ballot, entries: [1, 2], payload: new Uint8Array(7), last: true, sure: false };
-    expect(told([send('a', 'b', message)])).toEqual(['12.350  a → b  catch up 3.a slots 17-18 payload 7 bytes last not sure']);
+    expect(linesOf([send('a', 'b', message)])).toEqual(['12.350  a → b  catch up 3.a slots 17-18 payload 7 bytes last not sure']);
   });
 
-  test('tells short lists by what is in them, and others by their length', () => {
+  test('shows the items of short lists, and the length of others', () => {
     const message = { kind: 'pass', ring: ['b', 'c'], votes: [ballot], entries: [entry(2)], rest: [] };
-    expect(told([send('a', 'b', message)])).toEqual(['12.350  a → b  pass ring b, c votes 3.a 1 entries 0 rest']);
-    expect(told([send('a', 'b', message)], { phrasebook: { messages: { pass: 'by {ring}, {entries}' } } })).toEqual([
+    expect(linesOf([send('a', 'b', message)])).toEqual(['12.350  a → b  pass ring b, c votes 3.a 1 entries 0 rest']);
+    expect(linesOf([send('a', 'b', message)], { phrasebook: { messages: { pass: 'by {ring}, {entries}' } } })).toEqual([
       '12.350  a → b  by b, c, [1]',
     ]);
   });
 
-  test('takes a ballot as text or as its parts', () => {
-    const lines = ['3.a', ballot].map((one) => told([{ at: 1, node: 'b', event: 'promise', role: 'acceptor', ballot: one }])[0]);
+  test('accepts a ballot as a string or as an object', () => {
+    const lines = ['3.a', ballot].map((one) => linesOf([{ at: 1, node: 'b', event: 'promise', role: 'acceptor', ballot: one }])[0]);
     expect(lines).toEqual(['1.000  b  acceptor promise 3.a', '1.000  b  acceptor promise 3.a']);
-    expect(told([send('a', 'b', { kind: 'x', ballot: { round: 0, node: '' } })])).toEqual(['12.350  a → b  x ⊥']);
-    expect(told([send('a', 'b', { kind: 'x', ballot: { round: 3, node: 'a', step: -2 } })])).toEqual(['12.350  a → b  x 3.a-2']);
+    expect(linesOf([send('a', 'b', { kind: 'x', ballot: { round: 0, node: '' } })])).toEqual(['12.350  a → b  x ⊥']);
+    expect(linesOf([send('a', 'b', { kind: 'x', ballot: { round: 3, node: 'a', step: -2 } })])).toEqual(['12.350  a → b  x 3.a-2']);
   });
 
-  test("speaks in the protocol's own phrases, texts with fields in them or functions", () => {
+  test('uses the phrasebook of the protocol, whose entries are templates or functions', () => {
     const phrasebook = { messages: { x: 'says {word} of {ballot}', y: ({ word }: { word?: unknown }) => `shouts ${String(word)}` } };
     const events = [send('a', 'b', { kind: 'x', word: 'yes', ballot }), send('a', 'b', { kind: 'y', word: 'NO' })];
-    expect(told(events, { phrasebook })).toEqual(['12.350  a → b  says yes of 3.a', '12.350  a → b  shouts NO']);
+    expect(linesOf(events, { phrasebook })).toEqual(['12.350  a → b  says yes of 3.a', '12.350  a → b  shouts NO']);
   });
 
-  test('marks what waited for a disk, and says why a message came to nothing', () => {
+  test('marks messages that waited for the disk, and gives the reason for each drop', () => {
     const message = { kind: 'accept', ballot, first: 1, entries: [entry(2)], commit: 1 };
     const events = [
       send('a', 'b', message, { awaited: 8 }),
       { ...send('a', 'b', message), event: 'drop', reason: 'the link is cut' },
-      { at: 13, node: 'b', event: 'drop', group: 'g', role: 'acceptor', from: place('a', 'leader'), message, reason: 'the queue is full' },
+      {
+        at: 13,
+        node: 'b',
+        event: 'drop',
+        group: 'g',
+        role: 'acceptor',
+        from: address('a', 'leader'),
+        message,
+        reason: 'the queue is full',
+      },
       { at: 14, node: 'b', event: 'drop', reason: 'malformed: not a frame' },
     ];
-    expect(told(events, { phrasebook: multiPaxosPhrases })).toEqual([
+    expect(linesOf(events, { phrasebook: multiPaxosPhrases })).toEqual([
       '12.350  a → b  ▣ accept 3.a slot 1 = batch 2 of session 5 (commit 1)',
       '12.350  a ✗ b  accept 3.a slot 1 = batch 2 of session 5 (commit 1) (the link is cut)',
       '13.000  b  drops what a sent: accept 3.a slot 1 = batch 2 of session 5 (commit 1) (the queue is full)',
@@ -63,18 +72,18 @@ describe('a transcript', () => {
     ]);
   });
 
-  test('makes one line of what is said to several nodes, or several times, in one moment', () => {
+  test('merges simultaneous copies of a message into one line', () => {
     const poke = { kind: 'poke' };
-    expect(told([send('a', 'b', poke), send('a', 'c', poke)])).toEqual(['12.350  a → b, c  poke']);
-    expect(told([send('a', 'b', poke), send('a', 'b', poke), send('a', 'b', poke)])).toEqual(['12.350  a → b  poke (3 times)']);
-    expect(told([send('a', 'b', poke), send('a', 'c', poke), send('a', 'b', poke)])).toEqual([
+    expect(linesOf([send('a', 'b', poke), send('a', 'c', poke)])).toEqual(['12.350  a → b, c  poke']);
+    expect(linesOf([send('a', 'b', poke), send('a', 'b', poke), send('a', 'b', poke)])).toEqual(['12.350  a → b  poke (3 times)']);
+    expect(linesOf([send('a', 'b', poke), send('a', 'c', poke), send('a', 'b', poke)])).toEqual([
       '12.350  a → b, c  poke',
       '12.350  a → b  poke',
     ]);
-    expect(told([send('a', 'b', poke), { ...send('a', 'c', poke), at: 13 }])).toEqual(['12.350  a → b  poke', '13.000  a → c  poke']);
+    expect(linesOf([send('a', 'b', poke), { ...send('a', 'c', poke), at: 13 }])).toEqual(['12.350  a → b  poke', '13.000  a → c  poke']);
   });
 
-  test('leaves out what a story does not need, unless all is asked for', () => {
+  test('omits routine events, unless `shows` selects them', () => {
     const events: TracedEvent[] = [
       {
         at: 1,
@@ -82,7 +91,7 @@ describe('a transcript', () => {
         event: 'deliver',
         group: 'g',
         role: 'leader',
-        from: place('b', 'acceptor'),
+        from: address('b', 'acceptor'),
         message: { kind: 'accepted', first: 1, count: 1 },
       },
       { at: 1, node: 'a', event: 'persist', group: 'g', role: 'acceptor', position: 4, record: new Uint8Array(3) },
@@ -92,8 +101,8 @@ describe('a transcript', () => {
       send('a', 'b', { kind: 'heartbeat', ballot }),
     ];
     const beat = send('a', 'b', { kind: 'beat' }, { group: '@pulses', role: 'heart' });
-    expect(told([...events, beat], { phrasebook: multiPaxosPhrases })).toEqual([]);
-    expect(told(events, { shows: () => true })).toEqual([
+    expect(linesOf([...events, beat], { phrasebook: multiPaxosPhrases })).toEqual([]);
+    expect(linesOf(events, { shows: () => true })).toEqual([
       '1.000  a ← b  accepted slot 1',
       '1.000  a  acceptor persists 3 bytes at 4',
       '2.000  a  ▣ durable below 5',
@@ -103,7 +112,7 @@ describe('a transcript', () => {
     ]);
   });
 
-  test('tells what befalls the world', () => {
+  test('describes faults, restarts and client operations', () => {
     const world = (event: string, fields: object = {}, node = 'b'): TracedEvent => ({ at: 5, node, event, ...fields });
     const events = [
       world('boot', { life: 2 }),
@@ -124,7 +133,7 @@ describe('a transcript', () => {
       world('answer', { id: 'client-0:8', outcome: 'unknown', reason: 'the node died' }),
       world('failure', { reason: 'EIO' }),
     ];
-    expect(told(events).map((line) => line.replace('5.000  ', ''))).toEqual([
+    expect(linesOf(events).map((line) => line.replace('5.000  ', ''))).toEqual([
       'b  BOOT (life 2)',
       'b  PAUSE (500 ms)',
       'b ┤ c  CUT',

@@ -16,17 +16,17 @@ export type RoleName = (typeof ROLES)[number];
 const FIRST: Record<RoleName, object> = { proposer: proposerWire, leader: leaderWire, acceptor: acceptorWire, learner: learnerWire };
 const codecsOf = (wire: object) => Object.entries(wire) as [string, MessageCodec][];
 
-/** Read as JSON, it tells both of quorums and of members. */
+/** JSON that is valid both as quorums and as a membership. */
 const JSON_TEXT = '{"name":"counts","given":{"phase1":2},"newest":{"version":1,"era":1,"members":[]},"settled":{"era":0,"floor":0}}';
 
-/** Reads whatever chance says, so that each codec makes messages of all forms that it knows. */
-class Chance extends ByteReader {
+/** A reader that returns random values, so that each codec generates every form of its message. */
+class RandomReader extends ByteReader {
   constructor(private state: number) {
     super(new Uint8Array(0));
   }
 
   #below(end: number): number {
-    // A step of a generator by Lehmer.
+    // One step of a Lehmer RNG.
     this.state = (this.state * 48_271) % 0x7fff_ffff;
     return Math.floor((this.state / 0x7fff_ffff) * end);
   }
@@ -68,17 +68,17 @@ class Chance extends ByteReader {
   }
 }
 
-/** What a codec makes of this chance, or the next one of which it makes a message. */
+/** Returns the message that a codec reads from this seed, or from the next seed that gives a valid one. */
 const madeBy = (codec: MessageCodec, seed: number): Message => {
   for (let next = seed; ; next++)
     try {
-      return codec.read(new Chance(1 + (next % 0x7fff_fffe)));
+      return codec.read(new RandomReader(1 + (next % 0x7fff_fffe)));
     } catch (error) {
       if (!(error instanceof MalformedError || error instanceof StorageError) || next > seed + 1000) throw error;
     }
 };
 
-/** Only who is told the log time is told that something was late. */
+/** A "late" status is only sent together with the log time. */
 const isSent = ({ status, time }: Message & { readonly status?: string; readonly time?: number }): boolean =>
   status !== 'late' || time !== undefined;
 
@@ -88,7 +88,7 @@ const messagesOf = (codec: MessageCodec): fc.Arbitrary<Message> =>
     .map((seed) => madeBy(codec, seed))
     .filter(isSent);
 
-/** Every message that goes over the wire, in each of its forms, by the role that takes it. */
+/** Every message kind on the wire, with its receiving role and a generator of all its forms. */
 export const WIRED = ROLES.flatMap((role) =>
   [...codecsOf(FIRST[role]), ...codecsOf(laterWire[role])].map(([kind, codec]) => ({ role, kind, arbitrary: messagesOf(codec) })),
 );

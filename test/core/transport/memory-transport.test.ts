@@ -10,23 +10,23 @@ const joined = (...nodes: string[]) => {
   const network = new MemoryNetwork();
   const transports = nodes.map((node) => {
     const transport = new MemoryTransport(node, network, scheduler);
-    const heard: number[] = [];
-    transport.inbound$.subscribe(([first]) => heard.push(first as number));
+    const received: number[] = [];
+    transport.inbound$.subscribe(([first]) => received.push(first as number));
     transport.start();
-    return { transport, heard };
+    return { transport, received };
   });
   return { scheduler, network, transports };
 };
 
 describe('the memory transport', () => {
-  test('hands frames over in order and later, never within send', () => {
+  test('delivers frames in order and asynchronously', () => {
     const { scheduler, transports } = joined('a', 'b');
     const [a, b] = transports as [(typeof transports)[0], (typeof transports)[0]];
     for (const byte of [1, 2, 3]) expect(a.transport.send('b', Uint8Array.of(byte))).toBe(true);
-    expect(b.heard).toEqual([]);
+    expect(b.received).toEqual([]);
     scheduler.flush();
-    expect(b.heard).toEqual([1, 2, 3]);
-    expect(a.heard).toEqual([]);
+    expect(b.received).toEqual([1, 2, 3]);
+    expect(a.received).toEqual([]);
   });
 
   test('drops frames that are for an unknown node or itself, too large, or sent before start or after stop', () => {
@@ -40,12 +40,12 @@ describe('the memory transport', () => {
     a.transport.send('b', Uint8Array.of(9));
     b.transport.stop();
     scheduler.flush();
-    expect(b.heard).toEqual([]);
+    expect(b.received).toEqual([]);
     expect(a.transport.send('b', Uint8Array.of(1))).toBe(false);
     expect(b.transport.send('a', Uint8Array.of(1))).toBe(false);
   });
 
-  test('is bounded: a node that takes nothing is sent no more after a while', () => {
+  test('bounds the number of frames in the queue of a node', () => {
     const { transports } = joined('a', 'b');
     const [a] = transports as [(typeof transports)[0]];
     const frame = Uint8Array.of(1);
@@ -54,7 +54,7 @@ describe('the memory transport', () => {
     expect(taken).toBe(65_536);
   });
 
-  test('is bounded in bytes too, and takes more once that was handed over', () => {
+  test('bounds the bytes in the queue of a node, and accepts more after delivery', () => {
     const { scheduler, transports } = joined('a', 'b');
     const [a] = transports as [(typeof transports)[0]];
     const sendMany = (): number => {
@@ -67,11 +67,11 @@ describe('the memory transport', () => {
     expect(sendMany()).toBe(64);
   });
 
-  test('lets timers and the event loop have their turn while two nodes answer each other without end, and keeps the order', () => {
+  test('does not starve the event loop during an endless exchange, and keeps the order', () => {
     const network = new MemoryNetwork();
     const [a, b] = ['a', 'b'].map((node) => new MemoryTransport(node, network, monotonicScheduler)) as [MemoryTransport, MemoryTransport];
     const over = performance.now() + 20_000;
-    const heard: number[] = [];
+    const received: number[] = [];
     return new Promise<void>((done) => {
       let turns = 0;
       const again = (): void => {
@@ -83,15 +83,15 @@ describe('the memory transport', () => {
         for (let i = 0; i < 3; i++) a.send('b', new Uint8Array(Float64Array.of(sent++).buffer));
       };
       b.inbound$.subscribe((frame) => {
-        heard.push(new Float64Array(frame.buffer)[0] as number);
-        if (heard.length % 3 === 0) b.send('a', frame);
+        received.push(new Float64Array(frame.buffer)[0] as number);
+        if (received.length % 3 === 0) b.send('a', frame);
       });
       a.inbound$.subscribe(() => {
         if (turns < 3 && performance.now() < over) return ask();
         a.stop();
         b.stop();
         expect(turns).toBe(3);
-        expect(heard).toEqual(heard.map((_, i) => i));
+        expect(received).toEqual(received.map((_, i) => i));
         done();
       });
       a.start();
@@ -112,7 +112,7 @@ describe('the memory transport', () => {
     expect(network.find('a')).toBe(third);
   });
 
-  test('is not started again once it was stopped, and may be started twice before', () => {
+  test('cannot be restarted after a stop, but may be started twice before', () => {
     const { network, transports } = joined('a');
     const [a] = transports as [(typeof transports)[0]];
     a.transport.start();
@@ -125,13 +125,13 @@ describe('the memory transport', () => {
   test('reports drop counts asynchronously', () => {
     const { scheduler, transports } = joined('a', 'b');
     const [a] = transports as [(typeof transports)[0]];
-    const told: TransportStatus[] = [];
-    a.transport.status$.subscribe((status) => told.push(status));
+    const reports: TransportStatus[] = [];
+    a.transport.status$.subscribe((status) => reports.push(status));
     for (const node of ['nobody', 'a', 'nobody']) a.transport.send(node, Uint8Array.of(1));
     a.transport.send('b', new Uint8Array(a.transport.capabilities.maxFrameBytes + 1));
-    expect(told).toEqual([]);
+    expect(reports).toEqual([]);
     scheduler.flush();
-    expect(told).toEqual([
+    expect(reports).toEqual([
       { status: 'dropped', node: 'nobody', count: 2, reason: 'unknown node' },
       { status: 'dropped', node: 'a', count: 1, reason: 'unknown node' },
       { status: 'dropped', node: 'b', count: 1, reason: 'frame too large' },
@@ -141,10 +141,10 @@ describe('the memory transport', () => {
   test('replies to an unknown node at its source address, until another address is set', () => {
     const { scheduler, network, transports } = joined('a');
     const [a] = transports as [(typeof transports)[0]];
-    const heard: string[] = [];
+    const received: string[] = [];
     const [here, there] = ['here', 'there'].map((at) => {
       const d = new MemoryTransport('d', network, scheduler, at);
-      d.inbound$.subscribe(() => heard.push(at));
+      d.inbound$.subscribe(() => received.push(at));
       d.start();
       return d;
     }) as [MemoryTransport, MemoryTransport];
@@ -157,17 +157,17 @@ describe('the memory transport', () => {
     there.stop();
     expect(a.transport.send('d', Uint8Array.of(1))).toBe(false);
     scheduler.flush();
-    expect(heard).toEqual(['here']);
+    expect(received).toEqual(['here']);
   });
 
   test('reports no drops for a forgotten node', () => {
     const { scheduler, transports } = joined('a');
     const [a] = transports as [(typeof transports)[0]];
-    const told: TransportStatus[] = [];
-    a.transport.status$.subscribe((status) => told.push(status));
+    const reports: TransportStatus[] = [];
+    a.transport.status$.subscribe((status) => reports.push(status));
     for (const node of ['b', 'c']) a.transport.send(node, Uint8Array.of(1));
     a.transport.forget('b');
     scheduler.flush();
-    expect(told).toMatchObject([{ node: 'c' }]);
+    expect(reports).toMatchObject([{ node: 'c' }]);
   });
 });

@@ -1,23 +1,10 @@
-import {
-  colocated,
-  createNode,
-  group,
-  LOGGER,
-  MemoryNetwork,
-  MemoryStorage,
-  memoryStorage,
-  memoryTransport,
-  multiPaxos,
-  silentLogger,
-  startNode,
-  state,
-} from '@synod/core';
+import { colocated, group, multiPaxos, type RunningNode, state } from '@synod/core';
 import { epaxos } from '@synod/epaxos';
 import { fastPaxos } from '@synod/fast-paxos';
 import { speculativePaxos } from '@synod/speculative-paxos';
-import { ContainerModule } from 'inversify';
 import { firstValueFrom, lastValueFrom } from 'rxjs';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { startSingleNode, VirtualCluster } from '../../../support/virtual-cluster.js';
 
 const machine = {
   initial: { total: 0 },
@@ -32,31 +19,17 @@ const counter = state(machine);
 /** A program that does not throw. */
 const other = state({ ...machine, apply: (value, add: number) => (value.total += add) });
 
-const silence = new ContainerModule(({ bind }) => {
-  bind(LOGGER).toConstantValue(silentLogger);
-});
-const cluster = colocated(['a', 'b', 'c']);
-const alone = colocated(['a']);
-
-/** A cluster that can be stopped and started again, as another program. */
+/** A cluster of three whose `start` stops all nodes gracefully, and starts them with the given program. */
 const deployed = () => {
-  const disks = new Map(cluster.nodes.map((node) => [node, new MemoryStorage()]));
-  let nodes: { stop(): Promise<void> }[] = [];
-  const stop = () => Promise.all(nodes.map((node) => node.stop()));
-  onTestFinished(async () => {
-    await stop();
-  });
+  const cluster = new VirtualCluster().autoAdvance();
+  let nodes: readonly RunningNode[] = [];
   return {
     start: async (counters: typeof bad) => {
-      await stop();
-      const network = new MemoryNetwork();
-      const started = await Promise.all(
-        cluster.nodes.map((self) =>
-          startNode({ self, cluster }, memoryTransport(network), memoryStorage(disks.get(self)), counters, silence),
-        ),
-      );
+      await Promise.all(nodes.map((node) => node.stop()));
+      const start = (id: string) => cluster.startAsync(id, { parts: [counters] });
+      const started = await Promise.all([start('a'), start('b'), start('c')]);
       nodes = started;
-      return started as [(typeof started)[0], (typeof started)[0], (typeof started)[0]];
+      return started;
     },
   };
 };
@@ -67,33 +40,30 @@ const repaired = group('counters', multiPaxos(), other);
 test.each([
   ['multiPaxos', bad],
   ['fastPaxos', group('counters', fastPaxos(), counter)],
-])(
-  'by %s a command at which the state machine throws has no effect, its caller is told so, and the cluster goes on',
-  async (_, counters) => {
-    const { start } = deployed();
-    const nodes = await start(counters);
-    const reasons: unknown[] = [];
-    for (const node of nodes) node.events$.subscribe(({ event, reason }) => event === 'command threw' && reasons.push(reason));
-    const first = nodes[0].of(counters);
-    expect(await first.submit(2)).toBe(2);
-    const [failed, done] = await Promise.allSettled([first.submit(6), first.submit(1)]);
-    expect(failed).toMatchObject({
-      reason: { name: 'RefusedError', code: 'COMMAND_THREW', message: expect.stringMatching(/threw at slot \d+.* no effect/) },
-    });
-    expect(done).toEqual({ status: 'fulfilled', value: 3 });
-    expect(reasons[0]).toMatch(/threw at .*: Error: too much\.$/);
-    expect(await nodes[2].of(counters).submit(4)).toBe(7);
-    const again = await start(counters);
-    expect(await Promise.all(again.map((node) => node.of(counters).query('total')))).toEqual([7, 7, 7]);
-    expect(again.map((node) => node.status().state)).toEqual(['running', 'running', 'running']);
-  },
-);
+])('under %s, a command that throws has no effect, its caller gets an error, and the cluster keeps running', async (_, counters) => {
+  const { start } = deployed();
+  const nodes = await start(counters);
+  const reasons: unknown[] = [];
+  for (const node of nodes) node.events$.subscribe(({ event, reason }) => event === 'command threw' && reasons.push(reason));
+  const first = nodes[0].of(counters);
+  expect(await first.submit(2)).toBe(2);
+  const [failed, done] = await Promise.allSettled([first.submit(6), first.submit(1)]);
+  expect(failed).toMatchObject({
+    reason: { name: 'RefusedError', code: 'COMMAND_THREW', message: expect.stringMatching(/threw at slot \d+.* no effect/) },
+  });
+  expect(done).toEqual({ status: 'fulfilled', value: 3 });
+  expect(reasons[0]).toMatch(/threw at .*: Error: too much\.$/);
+  expect(await nodes[2].of(counters).submit(4)).toBe(7);
+  const again = await start(counters);
+  expect(await Promise.all(again.map((node) => node.of(counters).query('total')))).toEqual([7, 7, 7]);
+  expect(again.map((node) => node.status().state)).toEqual(['running', 'running', 'running']);
+});
 
-test('a program that is repaired does not execute a command of which the caller was told that it has no effect', async () => {
+test('a fixed program does not execute a command that was reported as having no effect', async () => {
   const { start } = deployed();
   const earlier = await start(bad);
   const answers = await Promise.allSettled([1, 6, 2, 7].map((add) => earlier[0].of(bad).submit(add)));
-  // A node that has not heard yet at what the others threw would execute that, hear of it, and stop.
+  // The reads make every node learn which commands threw. Otherwise a node would execute them after the fix, and then stop.
   expect(await Promise.all(earlier.map((node) => node.of(bad).query('total')))).toEqual([3, 3, 3]);
   expect(answers.map(({ status }) => status)).toEqual(['fulfilled', 'rejected', 'fulfilled', 'rejected']);
   const nodes = await start(repaired);
@@ -101,37 +71,32 @@ test('a program that is repaired does not execute a command of which the caller 
   expect(await Promise.all(nodes.map((node) => node.of(repaired).query('total')))).toEqual([9, 9, 9]);
 });
 
-test('a program that throws at what another has executed stops, and nothing of that is lost', async () => {
-  const disk = new MemoryStorage();
-  const partsOf = (counters: typeof bad) =>
-    [{ self: 'a', cluster: alone }, memoryTransport(new MemoryNetwork()), memoryStorage(disk), counters, silence] as const;
-  const first = createNode(...partsOf(repaired));
-  await lastValueFrom(first.start$(), { defaultValue: undefined });
+test('a program that throws at a command that its predecessor executed stops the node, and loses no data', async () => {
+  const cluster = new VirtualCluster({ topology: colocated(['a']) }).autoAdvance();
+  const first = cluster.start('a', { parts: [repaired] });
   for (const add of [1, 6, 2]) await first.of(repaired).submit(add);
-  // As if it were killed: its state is not saved.
-  await lastValueFrom(first.stop$(), { defaultValue: undefined });
-  const second = createNode(...partsOf(bad));
+  // A crash saves no snapshot.
+  cluster.crash('a');
+  const second = cluster.create('a', { parts: [bad] });
   const failure = firstValueFrom(second.failure$);
   await lastValueFrom(second.start$(), { defaultValue: undefined });
   expect(await failure).toMatchObject({
     code: 'APPLY_FAILED',
     message: expect.stringMatching(/another version of your program may have executed it/),
   });
-  const third = await startNode(...partsOf(repaired));
+  const third = await cluster.startAsync('a', { parts: [repaired] });
   expect(await third.of(repaired).query('total')).toBe(9);
   await third.stop();
-  // It was stopped properly, and leaves nothing that is to be executed again.
-  const fourth = await startNode(...partsOf(bad));
-  onTestFinished(() => fourth.stop());
+  // The graceful stop left nothing to replay.
+  const fourth = await cluster.startAsync('a', { parts: [bad] });
   expect(await fourth.of(bad).query('total')).toBe(9);
 });
 
 test.each([
   ['epaxos', group('counters', epaxos(counter, undefined, { upgrade: 'never' }))],
   ['speculativePaxos', group('counters', speculativePaxos(counter, { upgrade: 'never' }))],
-])('by %s a throw in format 7 stops the node, and the caller is told where, why, and what to do', async (_, counters) => {
-  const node = await startNode({ self: 'a', cluster: alone }, memoryTransport(new MemoryNetwork()), memoryStorage(), counters, silence);
-  onTestFinished(() => node.stop());
+])('under %s in format 7, a throw stops the node, and the error gives the position, the cause and the remedy', async (_, counters) => {
+  const node = await startSingleNode(counters);
   const client = node.of(counters);
   expect(await client.submit(2)).toBe(2);
   expect(await client.submit(6).catch((thrown: Error) => thrown)).toMatchObject({

@@ -2,7 +2,7 @@ import { colocated, createNode, group, multiPaxos, type Node, stateMachine, type
 import { calm, quickDisk, simulated, World } from '@synod/core/simulation';
 import { logStorage } from '@synod/storage-file/log';
 import { expect } from 'vitest';
-import { follow } from '../cluster.js';
+import { follow } from '../../../support/follow.js';
 import { ORIGINAL, type Program, VerifiedList } from './verified-list.js';
 
 export const IDS = ['a', 'b', 'c'];
@@ -15,7 +15,7 @@ const listWith = (program: Program) =>
     stateMachine(() => new VerifiedList(program)),
   );
 
-/** A simulated cluster whose nodes can be restarted with other programs. */
+/** A `World` of the simulator whose nodes can be restarted with other programs. Recorded regression seeds depend on its schedule. */
 export class Deployment {
   readonly world: World;
   readonly acknowledged: string[] = [];
@@ -90,7 +90,7 @@ export class Deployment {
     expect(this.world.runUntil(() => this.acknowledged.length >= count, 20_000, 0.1)).toBe(true);
   }
 
-  stopInOrder(id: string): void {
+  stopGracefully(id: string): void {
     if (!this.world.up.includes(id)) return;
     const stopped = follow((this.node(id) as Node & { stopGracefully$: Node['stop$'] }).stopGracefully$());
     expect(this.world.runUntil(() => stopped.completed || !this.world.up.includes(id), 60_000, 1)).toBe(true);

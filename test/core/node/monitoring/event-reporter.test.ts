@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { EventReporter } from '../../../../packages/core/src/node/monitoring/event-reporter.js';
 
-test('a leader that answers none of many groups is one line in the log, and another while it lasts', () => {
+test('an unresponsive leader of many groups is logged once, and again if the problem persists', () => {
   const lines: string[] = [];
   const log = (line: string): void => void lines.push(line);
   const reports = new EventReporter({ debug: log, info: log, warn: log, error: log });

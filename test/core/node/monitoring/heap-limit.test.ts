@@ -4,7 +4,7 @@ import { oldSpaceLimit } from '../../../../packages/core/src/node/monitoring/hea
 const MB = 1024 * 1024;
 const [NODE_20, NODE_24] = ['11.3.244.8-node.38', '13.6.233.17-node.53'];
 
-/** As these versions of Node tell it, on machines of 1 to 24 GB. */
+/** The limits that these versions of Node report on machines with 1 to 24 GB. */
 test.each([
   [NODE_20, 4144, [], 4096],
   [NODE_24, 4288, [], 4096],
@@ -16,6 +16,6 @@ test.each([
   [NODE_24, 304, ['--min-semi-space-size=16', '--max_old_space_size=256'], 256],
   [NODE_24, 448, ['--max-old-space-size=128', '--max-old-space-size=256'], 256],
   [NODE_24, 4192, ['--max-semi-space-size=20'], 4096],
-])('V8 %s with a limit of %i MB and %j keeps %i MB', (version, limit, flags, old) => {
+])('V8 %s with a heap limit of %i MB and flags %j has %i MB of old space', (version, limit, flags, old) => {
   expect(oldSpaceLimit({ limit: limit * MB, version, flags }) / MB).toBe(old);
 });

@@ -1,22 +1,25 @@
-import { createNode, memoryStorage, memoryTransport, SCHEDULER, TRACING, type Tracing } from '@synod/core';
+import { colocated, createNode, MemoryNetwork, memoryStorage, memoryTransport, TRACING, type Tracing, tracing } from '@synod/core';
 import type { TracedEvent } from '@synod/core/tracing';
 import { TRANSPORT } from '@synod/core/transport';
 import { EMPTY, filter, NEVER, Subject } from 'rxjs';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { isMessageEvent, Tracer } from '../../../../packages/core/src/actor/tracer.js';
-import { Cluster, colocatedOne, counters, follow, part } from '../cluster.js';
+import { counters } from '../../../support/counters.js';
+import { follow } from '../../../support/follow.js';
+import { part } from '../../../support/part.js';
+import { VirtualCluster } from '../../../support/virtual-cluster.js';
 
-const TELLING = ['rule', 'send', 'deliver', 'drop', 'dropFrame', 'persist', 'durable'] as const;
+const TRACER_METHODS = ['rule', 'send', 'deliver', 'drop', 'dropFrame', 'persist', 'durable'] as const;
 
-/** Three nodes that execute one command, and all that they traced. */
-const traced = (tracing: Tracing) => {
-  const cluster = new Cluster(undefined, tracing);
+/** Executes one command on three nodes, and returns their trace. */
+const traced = (level: Tracing) => {
+  const cluster = new VirtualCluster({ parts: [counters, tracing(level)] });
   const events: TracedEvent[] = [];
-  for (const self of ['a', 'b', 'c']) cluster.add(self).trace$.subscribe((event) => events.push(event));
+  for (const self of ['a', 'b', 'c']) cluster.start(self).trace$.subscribe((event) => events.push(event));
   cluster.run(2000);
-  const { leader } = cluster;
+  const leader = cluster.leader();
   events.length = 0;
-  const answer = follow(cluster.client(leader).submit$({ add: 2 }));
+  const answer = follow(cluster.node(leader).of(counters).submit$({ add: 2 }));
   cluster.run(100);
   expect(answer.value).toBe(2);
   return { cluster, events, leader };
@@ -27,23 +30,20 @@ describe('tracing that is off', () => {
     vi.restoreAllMocks();
   });
 
-  test('builds nothing for all that three nodes do', () => {
-    const built = TELLING.map((method) =>
+  test('never calls the tracer', () => {
+    const built = TRACER_METHODS.map((method) =>
       vi.spyOn(Tracer.prototype, method).mockImplementation(() => {
-        throw new Error(`${method} was told, and nobody asked`);
+        throw new Error(`${method} was called although tracing is off`);
       }),
     );
     const { cluster } = traced('off');
     expect(built.every((spy) => spy.mock.calls.length === 0)).toBe(true);
-    for (const { node } of cluster.nodes.values()) expect(node.status().state).toBe('running');
+    expect(cluster.running).toEqual(['a', 'b', 'c']);
   });
 
-  test('is what a node does unless told', () => {
-    const cluster = new Cluster(colocatedOne);
-    const time = part(({ bind }) => {
-      bind(SCHEDULER).toConstantValue(cluster.scheduler);
-    });
-    const node = createNode({ self: 'a', cluster: colocatedOne }, time, memoryTransport(cluster.network), memoryStorage(), counters('a'));
+  test('is the default', () => {
+    const cluster = new VirtualCluster({ topology: colocated(['a']), parts: [counters] });
+    const node = cluster.create('a');
     const events: TracedEvent[] = [];
     node.trace$.subscribe((event) => events.push(event));
     follow(node.start$());
@@ -54,7 +54,7 @@ describe('tracing that is off', () => {
 });
 
 describe('tracing of rules', () => {
-  test('tells who promised, voted, chose and executed, on its own clock', () => {
+  test('records which nodes voted and chose, with their time', () => {
     const { events, leader } = traced('rules');
     expect(events.some(isMessageEvent)).toBe(false);
     expect(events.filter(({ event }) => event === 'vote').map(({ node, group, role }) => `${node} ${group} ${role}`)).toEqual(
@@ -66,7 +66,7 @@ describe('tracing of rules', () => {
 });
 
 describe('tracing of messages', () => {
-  test('tells, at both ends, every message, and every record until it is durable', () => {
+  test('records each message at both ends, and each record until it is durable', () => {
     const { events, leader } = traced('messages');
     const kinds = (name: string, role: string) =>
       events.filter(({ event, role: at }) => event === name && at === role).map(({ message }) => (message as { kind: string }).kind);
@@ -76,7 +76,7 @@ describe('tracing of messages', () => {
     expect(kinds('deliver', 'client')).toContain('settled');
     const votes = events.filter(({ event, role }) => event === 'persist' && role === 'acceptor');
     expect(new Set(votes.map(({ node }) => node))).toEqual(new Set(['a', 'b', 'c']));
-    // An acceptor's answer binds only once its vote is durable.
+    // An acceptor replies only after its vote is durable.
     for (const node of ['a', 'b', 'c']) {
       const own = events.filter((event) => event.node === node);
       const answer = own.findIndex(({ event, role, message }) => event === 'send' && role === 'acceptor' && isKind(message, 'accepted'));
@@ -87,9 +87,9 @@ describe('tracing of messages', () => {
     }
   });
 
-  test('tells of a frame that the node cannot read', () => {
+  test('records a frame that the node cannot decode', () => {
     const inbound$ = new Subject<Uint8Array>();
-    const cluster = new Cluster(colocatedOne, 'messages');
+    const cluster = new VirtualCluster({ topology: colocated(['a']) });
     const transport = part(({ bind }) => {
       bind(TRANSPORT).toConstantValue({
         inbound$,
@@ -101,7 +101,7 @@ describe('tracing of messages', () => {
         unwrap: () => undefined,
       });
     });
-    const node = createNode({ self: 'a', cluster: colocatedOne }, cluster.time(), transport, memoryStorage(), counters('a'));
+    const node = cluster.create('a', { parts: [counters, transport, tracing('messages')] });
     const dropped: TracedEvent[] = [];
     node.trace$.pipe(filter(({ event }) => event === 'drop')).subscribe((event) => dropped.push(event));
     follow(node.start$());
@@ -110,10 +110,10 @@ describe('tracing of messages', () => {
     expect(dropped).toEqual([{ at: 10, node: 'a', event: 'drop', reason: 'malformed: not a frame of this protocol' }]);
   });
 
-  test('tells of messages that the transport did not take', () => {
-    const cluster = new Cluster(undefined, 'messages');
+  test('records messages that the transport refused', () => {
+    const cluster = new VirtualCluster({ parts: [counters, tracing('messages')] });
     const events: TracedEvent[] = [];
-    cluster.add('a').trace$.subscribe((event) => events.push(event));
+    cluster.start('a').trace$.subscribe((event) => events.push(event));
     cluster.run(2000);
     const dropped = events.filter(({ event }) => event === 'drop');
     expect(dropped.length).toBeGreaterThan(0);
@@ -124,14 +124,14 @@ describe('tracing of messages', () => {
     }
   });
 
-  test('asked for in a way that there is none of is refused, with what there is', () => {
+  test('refuses an unknown level, and lists the valid ones', () => {
     const wrong = part(({ bind }) => {
       bind(TRACING).toConstantValue('everything' as Tracing);
     });
-    const { network } = new Cluster();
-    expect(() => createNode({ self: 'a', cluster: colocatedOne }, wrong, memoryTransport(network), memoryStorage(), counters('a'))).toThrow(
-      expect.objectContaining({ code: 'BAD_TRACING', message: expect.stringContaining('"off", "samples", "rules", "messages"') }),
-    );
+
+    expect(() =>
+      createNode({ self: 'a', cluster: colocated(['a']) }, wrong, memoryTransport(new MemoryNetwork()), memoryStorage(), counters),
+    ).toThrow(expect.objectContaining({ code: 'BAD_TRACING', message: expect.stringContaining('"off", "samples", "rules", "messages"') }));
   });
 });
 

@@ -5,8 +5,8 @@ import { unavailableReason } from '../../../../packages/core/src/node/monitoring
 const topology = colocated(['a', 'b', 'c']);
 const identity = (self: string) => ({ self, cluster: 'synod', topology });
 
-describe('what is in the way of a group', () => {
-  test('is what its roles say, with the nodes that the transport has lost, and why frames were refused', () => {
+describe('the reason why a group is unavailable', () => {
+  test('combines the report of its roles, the disconnected peers and the cause of refused frames', () => {
     const peers = { b: 'disconnected', c: 'connected' } as const;
     const connections = { peers, whyDisconnected: { b: 'ECONNREFUSED' } };
     expect(unavailableReason(identity('a'), { obstacle: 'no node leads' }, connections, 'a frame of another cluster')).toBe(
@@ -14,17 +14,17 @@ describe('what is in the way of a group', () => {
     );
   });
 
-  test('names the members of today, not those that the cluster began with', () => {
+  test('names the current members, and not the initial ones', () => {
     const peers = { b: 'disconnected', d: 'disconnected' } as const;
     const status = { obstacle: 'no node leads', members: ['a', 'c', 'd'] };
     expect(unavailableReason(identity('a'), status, { peers }, undefined)).toBe('no node leads; not connected to d');
   });
 
-  test('is nothing while somebody leads, whoever is away', () => {
+  test('is undefined while there is a leader, even if peers are disconnected', () => {
     expect(unavailableReason(identity('a'), { leader: 'c', obstacle: 'x' }, { peers: { b: 'disconnected' } }, undefined)).toBeUndefined();
   });
 
-  test('is for a client that it reaches no node at all', () => {
+  test('is set on a client only if it reaches no node', () => {
     const client = identity('elsewhere');
     expect(unavailableReason(client, {}, { peers: { a: 'disconnected', b: 'disconnected' } }, undefined)).toBe('not connected to a, b');
     expect(unavailableReason(client, {}, { peers: { a: 'connected', b: 'disconnected' } }, undefined)).toBeUndefined();

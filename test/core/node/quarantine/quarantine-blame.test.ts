@@ -1,13 +1,15 @@
 import { colocated, group, type MemoryStorage, multiPaxos, type StateMachine, state, stateMachine } from '@synod/core';
 import { expect, test, vi } from 'vitest';
-import { Cluster, follow } from '../cluster.js';
+import { counters } from '../../../support/counters.js';
+import { follow } from '../../../support/follow.js';
+import { VirtualCluster } from '../../../support/virtual-cluster.js';
 
 test.each([
   ['dies in the next slot', 'advance'],
   ['throws at it', 'apply'],
 ])('an acknowledged batch keeps its effect when a changed program %s', (_, brokenMethod) => {
-  const cluster = new Cluster(colocated(['a']));
-  const kill = (): void => void follow(cluster.node('a').stop$());
+  const cluster = new VirtualCluster({ topology: colocated(['a']) });
+  const kill = (): void => void cluster.crash('a');
   let isBroken = false;
   const machine = (): StateMachine<'book', number, 'count', number> => {
     let count = 0;
@@ -32,7 +34,7 @@ test.each([
   };
   const bookings = group('bookings', multiPaxos(), stateMachine(machine));
   const start = (): void => {
-    cluster.add('a', bookings);
+    cluster.start('a', { parts: [counters, bookings] });
     cluster.run(3000);
   };
   start();
@@ -68,13 +70,13 @@ test.each([
   ['harmless', 'poisoned'],
   ['poisoned', 'harmless'],
 ])('of the groups %s and %s, only the one whose command kills the node is quarantined', (...names) => {
-  const cluster = new Cluster(colocated(['a']));
+  const cluster = new VirtualCluster({ topology: colocated(['a']) });
   const status = () => cluster.node('a').status();
   let deaths = 0;
   const apply = (list: string[], command: string): number => {
     if (command === 'poisoned' && status().state === 'running') {
       deaths++;
-      follow(cluster.node('a').stop$());
+      cluster.crash('a');
     }
     return list.push(command);
   };
@@ -83,7 +85,7 @@ test.each([
   );
   const supervise = (seconds: number): void => {
     for (let i = 0; i < seconds; i++) {
-      if (!cluster.nodes.has('a') || status().state !== 'running') cluster.add('a', ...groups);
+      if (cluster.running.length === 0) cluster.start('a', { parts: [counters, ...groups] });
       cluster.run(1000);
     }
   };

@@ -10,7 +10,7 @@ const nothing = group('nothing', multiPaxos(), state({ initial: {}, apply: () =>
 const composed = (...parts: ReturnType<typeof memoryStorage>[]) => createNode({ self: 'a', cluster: colocated(['a']) }, ...parts, nothing);
 const network = () => memoryTransport(new MemoryNetwork());
 
-/** As a caller without types does. */
+/** Calls a function without its options, as an untyped caller might. */
 const without = <T>(part: (options: never) => T): T => (part as () => T)();
 
 test.each<[name: string, compose: () => unknown, wanted: string]>([
@@ -20,6 +20,6 @@ test.each<[name: string, compose: () => unknown, wanted: string]>([
   ['tcpTransport', () => composed(without(tcpTransport), memoryStorage()), 'listen'],
   ['natsTransport', () => composed(without(natsTransport), memoryStorage()), 'servers'],
   ['createNode', () => without(createNode), 'node id'],
-])('%s without options says what it needs', (_, compose, wanted) => {
+])('%s without options names the missing option', (_, compose, wanted) => {
   expect(compose).toThrow(expect.objectContaining({ name: 'ConfigurationError', message: expect.stringContaining(wanted) }));
 });

@@ -1,6 +1,7 @@
 import { entries, replicated } from '@synod/core';
 import { afterEach, expect, test, vi } from 'vitest';
-import { Cluster, type Followed, follow } from '../cluster.js';
+import { type Followed, follow } from '../../../support/follow.js';
+import { VirtualCluster } from '../../../support/virtual-cluster.js';
 
 afterEach(() => vi.unstubAllEnvs());
 
@@ -19,7 +20,7 @@ interface User {
   cart?: unknown;
 }
 
-/** What people write. */
+/** Commands and queries as users typically write them. */
 const users = () =>
   replicated({
     initial: { all: [] as User[] },
@@ -50,29 +51,27 @@ const users = () =>
 type Call = readonly [name: string, argument?: unknown];
 
 const deployed = (part = users() as ReturnType<typeof replicated>) => {
-  const cluster = new Cluster();
-  for (const self of ['a', 'b', 'c']) cluster.add(self, part);
-  cluster.run(2000);
-  const all = (begun: Followed<unknown>[]): unknown[] => {
+  const cluster = new VirtualCluster({ parts: [part] }).startAll();
+  const all = (calls: Followed<unknown>[]): unknown[] => {
     cluster.run(500);
-    return begun.map(({ value, error }) => error ?? value);
+    return calls.map(({ value, error }) => error ?? value);
   };
   const client = (self: string) => cluster.node(self).of(part.group);
   return {
     cluster,
-    /** At the same moment, so that they come in one batch. */
+    /** Submits the calls together, so that they form one batch. */
     submit: (...calls: Call[]) => all(calls.map((call) => follow(client('a').submit$(call)))),
     query: (self: string, ...call: Call) => all([follow(client(self).query$(call, { consistency: 'local' }))])[0],
     restart: (self: string): void => {
-      follow(cluster.node(self).stop$());
+      cluster.stop(self);
       cluster.run(1000);
-      cluster.add(self, part);
+      cluster.start(self);
       cluster.run(3000);
     },
   };
 };
 
-test('a constant of the program is no constant in the value, at no replica, whenever it has started', () => {
+test('a constant that a command stores is copied, so restarted and other replicas agree on its identity', () => {
   const { cluster, submit, restart } = deployed();
   submit(['join', 'ada'], ['promote', 'ada']);
   restart('b');
@@ -91,7 +90,7 @@ test('a command that puts a function into the value is refused, and others of it
   for (const self of ['a', 'b', 'c']) expect(query(self, 'names')).toEqual(['ada', 'eve']);
 });
 
-test('an instance of a class is data after its command, as after a restart, and the operator is told once', () => {
+test('a stored class instance becomes plain data after its command, and each node warns once', () => {
   const { cluster, submit } = deployed();
   expect(submit(['shop', 'ada'], ['count'])).toEqual([1, expect.objectContaining({ code: 'COMMAND_THREW' })]);
   expect(submit(['count'])).toEqual([expect.objectContaining({ code: 'COMMAND_THREW' })]);
@@ -105,7 +104,7 @@ test('an instance of a class is data after its command, as after a restart, and 
   ).toHaveLength(3);
 });
 
-test('a command that returns a Promise has no effect, and its caller is told so', () => {
+test('a command that returns a Promise has no effect, and its caller gets an error', () => {
   const { cluster, submit, query } = deployed();
   submit(['join', 'ada']);
   expect(submit(['later'])).toEqual([expect.objectContaining({ code: 'COMMAND_THREW' })]);
@@ -113,7 +112,7 @@ test('a command that returns a Promise has no effect, and its caller is told so'
   expect(query('a', 'names')).toEqual(['ada']);
 });
 
-test('a query that changes the value changes nothing, and is named', () => {
+test('a query that modifies the value has no effect, and is reported by name', () => {
   const { cluster, submit, query } = deployed();
   submit(['join', 'eve'], ['join', 'ada']);
   for (const self of ['a', 'b'])

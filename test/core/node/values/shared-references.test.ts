@@ -1,13 +1,14 @@
 import { group, multiPaxos, state } from '@synod/core';
 import { expect, test } from 'vitest';
-import { Cluster, follow } from '../cluster.js';
+import { follow } from '../../../support/follow.js';
+import { VirtualCluster } from '../../../support/virtual-cluster.js';
 
 interface User {
   readonly name: string;
   visits: number;
 }
 
-/** A visit counts for the user who came last. It uses no clock, no chance, and nothing from outside. */
+/** A visit counts for the most recent user. The state refers to that user twice. */
 const users = () =>
   group(
     'users',
@@ -30,21 +31,19 @@ const users = () =>
     }),
   );
 
-/** The cluster, and what a command is told. Ada has come, and 20 visits are in the snapshots of all. */
+/** Starts a cluster whose snapshots contain the user Ada with 20 visits. */
 const visited = () => {
-  const cluster = new Cluster();
   const handle = users();
-  for (const self of ['a', 'b', 'c']) cluster.add(self, handle);
-  cluster.run(2000);
+  const cluster = new VirtualCluster({ parts: [handle] }).startAll();
   const submit = (command: { readonly comes: string } | 'visit') => {
-    const told = follow(cluster.node('a').of(handle).submit$(command));
+    const call = follow(cluster.node('a').of(handle).submit$(command));
     cluster.run(200);
-    return told.value;
+    return call.value;
   };
   const restart = (self: string): void => {
-    follow(cluster.node(self).stop$());
+    cluster.stop(self);
     cluster.run(1000);
-    cluster.add(self, handle);
+    cluster.start(self);
     cluster.run(3000);
   };
   submit({ comes: 'ada' });
@@ -53,7 +52,7 @@ const visited = () => {
   return { cluster, handle, submit, restart };
 };
 
-test('replicas do the same after one has started again from its snapshot, also if the state has one object in two places', () => {
+test('a replica that restarts from its snapshot keeps an object that the state refers to twice', () => {
   const { cluster, handle, submit, restart } = visited();
   restart('b');
   expect(submit('visit')).toBe(21);
@@ -64,7 +63,7 @@ test('replicas do the same after one has started again from its snapshot, also i
   expect(visits.map(({ value }) => value)).toEqual([21, 21, 21]);
 });
 
-test('commands have the same effect after all nodes have started again, one after the other', () => {
+test('shared references survive a rolling restart of all nodes', () => {
   const { submit, restart } = visited();
   for (const self of ['b', 'c', 'a']) restart(self);
   expect([submit('visit'), submit('visit')]).toEqual([21, 22]);

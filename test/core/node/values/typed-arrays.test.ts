@@ -1,6 +1,6 @@
 import { group, multiPaxos, state } from '@synod/core';
 import { expect, test } from 'vitest';
-import { Cluster, follow } from '../cluster.js';
+import { VirtualCluster } from '../../../support/virtual-cluster.js';
 
 const points = () =>
   group(
@@ -16,19 +16,9 @@ const points = () =>
     }),
   );
 
-test('a command with numbers in a Float64Array is refused, or arrives as it was', () => {
-  const cluster = new Cluster();
+test('a Float64Array in a command arrives unchanged', () => {
   const handle = points();
-  for (const self of ['a', 'b', 'c']) cluster.add(self, handle);
-  cluster.run(2000);
+  const cluster = new VirtualCluster({ parts: [handle] }).startAll();
   const client = cluster.node('a').of(handle);
-  let told: ReturnType<typeof follow<number[]>> = { completed: false };
-  try {
-    told = follow(client.submit$({ at: new Float64Array([1.5, 2.5]) }));
-  } catch (error) {
-    told.error = error;
-  }
-  cluster.run(500);
-  if (told.error !== undefined) expect(told.error).toMatchObject({ code: 'NOT_PLAIN_DATA' });
-  else expect(told.value).toEqual([1.5, 2.5]);
+  expect(cluster.outcome(client.submit$({ at: new Float64Array([1.5, 2.5]) }))).toEqual([1.5, 2.5]);
 });

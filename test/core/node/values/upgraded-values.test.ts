@@ -1,29 +1,11 @@
-import {
-  colocated,
-  createNode,
-  decorate,
-  group,
-  LOGGER,
-  MemoryNetwork,
-  MemoryStorage,
-  memoryStorage,
-  memoryTransport,
-  type Node,
-  replicated,
-  type StateMachinePart,
-  silentLogger,
-  startNode,
-  state,
-} from '@synod/core';
+import { colocated, decorate, group, type Node, type Part, type RunningNode, replicated, type StateMachinePart, state } from '@synod/core';
 import { codecsOf, LogExecutor, type LoggedEntry } from '@synod/core/consensus';
 import { type EPaxosSettings, epaxos } from '@synod/epaxos';
 import { speculativePaxos } from '@synod/speculative-paxos';
-import type { ContainerModule } from 'inversify';
 import { firstValueFrom, lastValueFrom, Subject, tap } from 'rxjs';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { valueMachine } from '../../../../packages/core/src/replication/values/value-machine.js';
-import { LONG_DEADLINE } from '../../../support/single-node.js';
-import { part } from '../cluster.js';
+import { VirtualCluster } from '../../../support/virtual-cluster.js';
 
 interface Value {
   total: number;
@@ -66,38 +48,28 @@ const WITHOUT_FORMATS = [
   ['speculativePaxos', bySpeculativePaxos],
 ] as const;
 
-type Started = Awaited<ReturnType<typeof startNode>>;
-
 const NAMES = ['a', 'b', 'c'];
 const crash = (node: Node) => lastValueFrom(node.stop$(), { defaultValue: undefined });
 const formatOf = (node: Node): unknown => (node.status().groups.value as { valueFormat?: number }).valueFormat;
-const UNHURRIED = { timeout: 60_000, interval: 5 };
 const codeOf = (call: Promise<unknown>): Promise<unknown> => call.catch(({ code }) => code);
 
 /** Nodes that keep their storage across restarts. */
 const deployed = (names = NAMES) => {
-  const [cluster, network] = [colocated(names), new MemoryNetwork()];
-  const storages = new Map(names.map((name) => [name, new MemoryStorage()]));
+  const cluster = new VirtualCluster({ topology: colocated(names), mayFail: true }).autoAdvance();
   const synced$ = new Subject<void>();
   const watch = decorate(
     '*',
     (actor) => (mailbox$, context) =>
       actor(mailbox$.pipe(tap(({ message }) => message.kind === 'digestsSynced' && synced$.next())), context),
   );
-  const silence = part(({ bind }) => void bind(LOGGER).toConstantValue(silentLogger));
-  const partsOf = (self: string, program: ContainerModule) =>
-    [{ self, cluster }, memoryTransport(network), memoryStorage(storages.get(self)), silence, watch, program] as const;
-  const start = async (self: string, program: ContainerModule): Promise<Started> => {
-    const node = await startNode(...partsOf(self, program));
-    onTestFinished(() => crash(node));
-    return node;
-  };
+  const start = (id: string, program: Part) => cluster.startAsync(id, { parts: [watch, program] });
   return {
+    cluster,
     start,
-    startAll: (program: ContainerModule) => Promise.all(names.map((name) => start(name, program))) as Promise<[Started, Started, Started]>,
+    startAll: (program: Part) => Promise.all(names.map((name) => start(name, program))) as Promise<[RunningNode, RunningNode, RunningNode]>,
     digestsSynced: () => firstValueFrom(synced$),
-    async failureOf(self: string, program: ContainerModule): Promise<Error> {
-      const node = createNode(...partsOf(self, program));
+    async failureOf(self: string, program: Part): Promise<Error> {
+      const node = cluster.create(self, { parts: [watch, program] });
       const failure = firstValueFrom(node.failure$);
       await lastValueFrom(node.start$(), { defaultValue: undefined }).catch(() => {});
       return failure.finally(() => crash(node));
@@ -111,7 +83,7 @@ test.each(WITHOUT_FORMATS)('under %s, a new value has format 8 from its first co
   const first = await deployment.startAll(program);
   const client = first[1].of(program);
   const batch = [['throw'], ['add', 2], ['keep a function'], ['add', 3], ['return an error']] as const;
-  expect(await Promise.all(batch.map((command) => codeOf(client.submit(command, LONG_DEADLINE))))).toEqual([
+  expect(await Promise.all(batch.map((command) => codeOf(client.submit(command))))).toEqual([
     'COMMAND_THREW',
     2,
     'NOT_PLAIN_DATA',
@@ -119,16 +91,16 @@ test.each(WITHOUT_FORMATS)('under %s, a new value has format 8 from its first co
     'RESULT_TOO_LARGE',
   ]);
   const kept = new Map<unknown, unknown>([[1, new Set([Uint8Array.of(1)])]]);
-  expect(await client.submit(['keep', kept], LONG_DEADLINE)).toEqual(kept);
-  await expect(client.query(['throw', kept], LONG_DEADLINE)).rejects.toMatchObject({
+  expect(await client.submit(['keep', kept])).toEqual(kept);
+  await expect(client.query(['throw', kept])).rejects.toMatchObject({
     code: 'QUERY_FAILED',
     message: expect.stringContaining('a Map'),
   });
 
   await Promise.all([crash(first[0]), crash(first[1]), first[2].stop()]);
   for (const node of await deployment.startAll(program)) {
-    expect(await node.of(program).query(['total'], LONG_DEADLINE)).toBe(5);
-    expect(await node.of(program).query(['kept'], LONG_DEADLINE)).toEqual(kept);
+    expect(await node.of(program).query(['total'])).toBe(5);
+    expect(await node.of(program).query(['kept'])).toEqual(kept);
   }
 });
 
@@ -144,7 +116,7 @@ test.each([
   });
   const program = group('value', speculativePaxos(list, settings));
   const node = await deployed(['a']).start('a', program);
-  for (const item of ['x', 'y']) await node.of(program).submit(item, LONG_DEADLINE);
+  for (const item of ['x', 'y']) await node.of(program).submit(item);
   expect(formatOf(node)).toBe(format);
 });
 
@@ -154,23 +126,23 @@ describe.each(WITHOUT_FORMATS)('under %s', (_, programOf) => {
     const deployment = deployed();
     const [a, b, c] = await Promise.all([deployment.start('a', program), deployment.start('b', program), deployment.start('c', earlier)]);
     // Format 7 keeps the other writes of this command, where format 8 would roll them back.
-    await a.of(program).submit(['keep a function'], LONG_DEADLINE);
-    await expect(a.of(program).submit(['keep', new Set()], LONG_DEADLINE)).rejects.toMatchObject({ code: 'NOT_PLAIN_DATA' });
+    await a.of(program).submit(['keep a function']);
+    await expect(a.of(program).submit(['keep', new Set()])).rejects.toMatchObject({ code: 'NOT_PLAIN_DATA' });
     expect([a, b, c].map(formatOf)).toEqual([7, 7, 7]);
 
     await crash(c);
     const load = Array.from({ length: 20 }).reduce<Promise<unknown>>(
-      (last) => last.then(() => b.of(program).submit(['add', 1], LONG_DEADLINE)),
+      (last) => last.then(() => b.of(program).submit(['add', 1])),
       Promise.resolve(),
     );
     const nodes = [a, b, await deployment.start('c', program)];
-    await expect.poll(() => nodes.map(formatOf), UNHURRIED).toEqual([8, 8, 8]);
+    await deployment.cluster.until(() => nodes.every((node) => formatOf(node) === 8));
     expect(await load).toBe(19);
-    expect(await codeOf(a.of(program).submit(['throw'], LONG_DEADLINE))).toBe('COMMAND_THREW');
+    expect(await codeOf(a.of(program).submit(['throw']))).toBe('COMMAND_THREW');
 
     await Promise.all(nodes.map(crash));
     for (const node of await deployment.startAll(earlier))
-      expect([await node.of(earlier).query(['total'], LONG_DEADLINE), formatOf(node)]).toEqual([19, 8]);
+      expect([await node.of(earlier).query(['total']), formatOf(node)]).toEqual([19, 8]);
   });
 
   test('a node whose program lacks a command stops, instead of differing from the others', async () => {
@@ -178,7 +150,7 @@ describe.each(WITHOUT_FORMATS)('under %s', (_, programOf) => {
     const deployment = deployed();
     const [a, , c] = await Promise.all([deployment.start('a', newer), deployment.start('b', newer), deployment.start('c', older)]);
     const failure = firstValueFrom(c.failure$);
-    expect(await a.of(newer).submit(['add', 1], LONG_DEADLINE)).toBe(1);
+    expect(await a.of(newer).submit(['add', 1])).toBe(1);
     expect(await failure).toMatchObject({ code: 'APPLY_FAILED' });
   });
 
@@ -189,7 +161,7 @@ describe.each(WITHOUT_FORMATS)('under %s', (_, programOf) => {
     const [program, changed] = [programOf(machine()), programOf(machine({ fee: 1 }))];
     const deployment = deployed(['a']);
     const first = await deployment.start('a', program);
-    await first.of(program).submit([name, 10], LONG_DEADLINE);
+    await first.of(program).submit([name, 10]);
     await deployment.digestsSynced();
     await crash(first);
     expect(await deployment.failureOf('a', changed)).toMatchObject({
@@ -197,12 +169,12 @@ describe.each(WITHOUT_FORMATS)('under %s', (_, programOf) => {
       message: expect.stringMatching(new RegExp(`replaying (slot|instance) 1 \\(.*${name}.*\\) ${how}`)),
     });
 
-    // Both ways out.
+    // Cover both remedies: accepting the new outcome, and running the previous program once.
     const accepting = name === 'add' ? programOf(machine({ fee: 1 }), { changedReplay: 'accept' }) : program;
     const second = await deployment.start('a', accepting);
-    await second.of(accepting).query(['total'], LONG_DEADLINE);
+    await second.of(accepting).query(['total']);
     await second.stop();
-    expect(await (await deployment.start('a', changed)).of(changed).query(['total'], LONG_DEADLINE)).toBe(name === 'add' ? 11 : 10);
+    expect(await (await deployment.start('a', changed)).of(changed).query(['total'])).toBe(name === 'add' ? 11 : 10);
   });
 });
 
@@ -219,7 +191,7 @@ test('under epaxos, the commands of a batch get different random numbers though 
     },
   });
   const client = (await deployed(['a']).start('a', draws)).of(draws);
-  const [one, refused, other] = await Promise.all([false, true, false].map((throws) => codeOf(client.draw(throws, LONG_DEADLINE))));
+  const [one, refused, other] = await Promise.all([false, true, false].map((throws) => codeOf(client.draw(throws))));
   expect([typeof one, refused, typeof other, one === other]).toEqual(['number', 'COMMAND_THREW', 'number', false]);
 });
 

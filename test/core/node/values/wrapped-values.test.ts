@@ -2,7 +2,7 @@ import { group, MemoryStorage, memoryStorage, msgpack, multiPaxos, type StateMac
 import { STATE_MACHINE } from '@synod/core/consensus';
 import { ContainerModule } from 'inversify';
 import { expect, test, vi } from 'vitest';
-import { LONG_DEADLINE, quickPaxos, startAlone } from '../../../support/single-node.js';
+import { startSingleNode } from '../../../support/virtual-cluster.js';
 
 const wrapper = (overrides: (inner: StateMachine) => Partial<StateMachine> = () => ({})) =>
   new ContainerModule(({ onActivation }) =>
@@ -27,18 +27,18 @@ const list = (padding = 0) =>
   });
 
 /** The commands share a batch. */
-const outcomesOf = (client: { submit(command: string, options: object): Promise<unknown> }, commands: readonly string[]) =>
-  Promise.all(commands.map((command) => client.submit(command, LONG_DEADLINE).catch(({ code }) => code)));
+const outcomesOf = (client: { submit(command: string): Promise<unknown> }, commands: readonly string[]) =>
+  Promise.all(commands.map((command) => client.submit(command).catch(({ code }) => code)));
 
 test('a wrapped value has the rules of format 8, and is rolled back without a copy', async () => {
   const restore = vi.fn();
   const wrapped = group(
     'list',
-    quickPaxos(),
+    multiPaxos(),
     list(),
     wrapper(() => ({ restore })),
   );
-  const client = (await startAlone(memoryStorage(), wrapped)).of(wrapped);
+  const client = (await startSingleNode(wrapped)).of(wrapped);
   const outcomes = await outcomesOf(client, ['a', 'throw', 'function', 'b']);
   expect(outcomes).toEqual([new Set('a'), 'COMMAND_THREW', 'NOT_PLAIN_DATA', new Set('ab')]);
   expect(restore).not.toHaveBeenCalled();
@@ -62,15 +62,15 @@ test.each([7, 8])('a throw also rolls back the state of the wrapper, in a log th
   });
   const storage = memoryStorage(new MemoryStorage());
   const old = group('list', multiPaxos({ format }), list(1 << 20), counting);
-  const before = await startAlone(storage, old);
-  await before.of(old).submit('a', LONG_DEADLINE);
+  const before = await startSingleNode(storage, old);
+  await before.of(old).submit('a');
   await before.stop();
 
-  const wrapped = group('list', quickPaxos(), list(), counting);
-  const client = (await startAlone(storage, wrapped)).of(wrapped);
-  await client.upgrade(LONG_DEADLINE);
+  const wrapped = group('list', multiPaxos(), list(), counting);
+  const client = (await startSingleNode(storage, wrapped)).of(wrapped);
+  await client.upgrade();
   await outcomesOf(client, ['b', 'throw', 'c']);
-  expect(await client.query('all', LONG_DEADLINE)).toEqual([3, ['a', 'b', 'c']]);
+  expect(await client.query('all')).toEqual([3, ['a', 'b', 'c']]);
 });
 
 test.each([6, 7])('in format %i a wrapped value is never copied after a command, as in earlier releases', async (format) => {
@@ -85,6 +85,6 @@ test.each([6, 7])('in format %i a wrapped value is never copied after a command,
     read: () => 0,
   });
   const wrapped = group('keeping', multiPaxos({ format }), keeping, wrapper());
-  const client = (await startAlone(memoryStorage(), wrapped)).of(wrapped);
-  expect([await client.submit('store', LONG_DEADLINE), await client.submit('store', LONG_DEADLINE)]).toEqual([false, true]);
+  const client = (await startSingleNode(wrapped)).of(wrapped);
+  expect([await client.submit('store'), await client.submit('store')]).toEqual([false, true]);
 });

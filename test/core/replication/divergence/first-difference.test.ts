@@ -17,12 +17,12 @@ test.each([
   ['a member of a Set', { s: new Set([1, 2]) }, { s: new Set([1, 3]) }, '.s[…]: 2 | nothing'],
   ['an object in a Set', new Set([{ n: 1 }]), new Set([{ n: 2 }]), '[…].n: 1 | 2'],
   ['a key that is an object', new Map([[{ n: 1 }, 0]]), new Map([[{ n: 2 }, 0]]), '.get([object Object]).n: 1 | 2'],
-  ['a moment', new Date(0), new Date(1), ': 1970-01-01T00:00:00.000Z | 1970-01-01T00:00:00.001Z'],
+  ['a date', new Date(0), new Date(1), ': 1970-01-01T00:00:00.000Z | 1970-01-01T00:00:00.001Z'],
   ['a byte', new Uint8Array([1, 2]), new Uint8Array([1, 3]), '[1]: 2 | 3'],
   ['a number in a typed array', { a: new Float64Array([0.5]) }, { a: new Float64Array([1.5]) }, '.a[0]: 0.5 | 1.5'],
   ['the kind of a collection', { a: [] }, { a: {} }, '.a: [] | {}'],
   ['a sign', { n: 0 }, { n: -0 }, '.n: 0 | -0'],
-  ['nothing else than the order of keys', { b: 1, a: 2 }, { a: 2, b: 1 }, ': in the order b, a | in the order a, b'],
+  ['only the order of keys', { b: 1, a: 2 }, { a: 2, b: 1 }, ': in the order b, a | in the order a, b'],
   ['a value, and the order of keys before it', { o: { b: 1, a: 2 }, n: 1 }, { o: { a: 2, b: 1 }, n: 2 }, '.n: 1 | 2'],
 ])('the first difference is %s', (_, one, other, expected) => {
   expect(found(one, other)).toBe(expected);
@@ -39,7 +39,7 @@ test('a copy does not differ', () => {
   expect(found(value(), value())).toBeUndefined();
 });
 
-test('a value that contains itself is compared to its end', () => {
+test('cyclic values are compared completely', () => {
   const own = (last: number) => {
     const value: { self?: unknown; last: number } = { last: 0 };
     value.self = value;

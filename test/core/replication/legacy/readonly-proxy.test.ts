@@ -17,7 +17,7 @@ type Data = ReturnType<typeof data>;
 test.each<[string, (value: Data) => unknown, unknown]>([
   ['sorts a copy', ({ scores }) => scores.toSorted?.((a, b) => b.points - a.points)[0]?.who ?? 'bob', 'bob'],
   ['finds and maps', ({ scores }) => scores.filter(({ points }) => points > 3).map(({ who }) => who), ['bob']],
-  ['finds what it got again', ({ scores }) => [scores.indexOf(scores[1] as never), scores.includes({ ...scores[0] } as never)], [1, false]],
+  ['compares by identity', ({ scores }) => [scores.indexOf(scores[1] as never), scores.includes({ ...scores[0] } as never)], [1, false]],
   [
     'reads a Map',
     ({ seen }) => [seen.get('ada')?.times, seen.has('bob'), seen.size, [...seen.keys()], [...seen].length],
@@ -37,7 +37,7 @@ test.each<[string, (value: Data) => unknown, unknown]>([
   ['spreads', (value) => ({ ...value.scores[0] }), { who: 'ada', points: 3 }],
   ['writes JSON', ({ scores }) => JSON.stringify(scores[0]), '{"who":"ada","points":3}'],
   ['reads null', ({ none }) => none, null],
-])('who only reads gets what is there: %s', (_, read, expected) => {
+])('a function that %s sees the data through the view', (_, read, expected) => {
   const view = new ReadonlyProxy();
   expect(read(view.of(data()))).toEqual(expected);
   expect(view.wasRefused).toBe(false);
@@ -55,13 +55,13 @@ test.each<[string, (value: Data) => unknown]>([
   ['sets a date', ({ at }) => at.setTime(6)],
   ['writes to bytes', ({ bytes }) => (bytes[0] = 9)],
   ['reaches a part by its descriptor', (value) => (Object.getOwnPropertyDescriptor(value, 'scores') as { value: unknown[] }).value.pop()],
-])('who changes something is found, and the data stay: %s', (_, change) => {
+])('a function that %s is detected, and the data are unchanged', (_, change) => {
   const value = data();
   const view = new ReadonlyProxy();
   try {
     change(view.of(value));
   } catch {
-    // Most are told at once.
+    // Most writes also throw.
   }
   expect(view.wasRefused).toBe(true);
   expect(value).toEqual(data());

@@ -16,7 +16,7 @@ const table = (limits: Partial<SessionLimits> = {}) => {
     return 'execute';
   };
   const held = (...ids: number[]): boolean[] => {
-    // Asked on a copy: asking counts as use.
+    // Check a copy, because a lookup counts as a use.
     const copy = new SessionTable({ sessions: 100, bytes: 1 << 20, outstanding: 100 });
     copy.restore(sessions.snapshot());
     return ids.map((id) => copy.admit(id, Number.MAX_SAFE_INTEGER, 1).status !== 'no session');
@@ -25,7 +25,7 @@ const table = (limits: Partial<SessionLimits> = {}) => {
 };
 
 describe('a session', () => {
-  test('is named by the slot of its registration, and its nonce names it ever after', () => {
+  test('has the slot of its registration as its id, which its nonce returns again', () => {
     const { sessions } = table();
     expect(sessions.open('nonce', 5)).toBe(5);
     expect(sessions.open('nonce', 9)).toBe(5);
@@ -41,14 +41,14 @@ describe('a session', () => {
     expect(run(1, 1)).toBe('executed');
   });
 
-  test('executes what it has not seen at or above the floor in any order', () => {
+  test('executes new batches at or above the floor in any order', () => {
     const { sessions, run } = table();
     sessions.open('n', 1);
     expect([5, 2, 9, 1].map((seq) => run(1, seq))).toEqual(['execute', 'execute', 'execute', 'execute']);
     expect([9, 5, 2, 1].map((seq) => run(1, seq))).toEqual(['executed', 'executed', 'executed', 'executed']);
   });
 
-  test('calls stale what is below the floor, executed or not, and forgets the results there', () => {
+  test('reports every batch below the floor as stale', () => {
     const { sessions, run } = table();
     sessions.open('n', 1);
     run(1, 1);
@@ -66,7 +66,7 @@ describe('a session', () => {
     expect(run(1, 9, 1)).toBe('stale');
   });
 
-  test('that is not here executes nothing: whether it did before cannot be told', () => {
+  test('that is unknown executes nothing, because duplicates could not be detected', () => {
     const { run } = table();
     expect(run(7, 1)).toBe('no session');
   });
@@ -81,7 +81,7 @@ describe('a session', () => {
 });
 
 describe('eviction', () => {
-  test('by count takes the session that was longest unused in the log', () => {
+  test('by count removes the least recently used session', () => {
     const { sessions, run, held } = table({ sessions: 3 });
     for (const id of [1, 2, 3]) sessions.open(`n${id}`, id);
     run(1, 1);
@@ -89,7 +89,7 @@ describe('eviction', () => {
     expect(held(1, 2, 3, 4)).toEqual([true, false, true, true]);
   });
 
-  test('by bytes takes the longest unused until the results fit', () => {
+  test('by size removes the least recently used sessions until the results fit', () => {
     const { sessions, run, held } = table({ bytes: 100 });
     for (const id of [1, 2, 3]) sessions.open(`n${id}`, id);
     for (const id of [1, 2, 3]) run(id, 1, 1, 30);
@@ -100,7 +100,7 @@ describe('eviction', () => {
     expect(held(1, 2, 3)).toEqual([false, false, true]);
   });
 
-  test('never takes the session in use, though it alone be too large', () => {
+  test('never removes the session in use, even if it exceeds the limit by itself', () => {
     const { sessions, run, held } = table({ bytes: 100 });
     sessions.open('n', 1);
     expect(run(1, 1, 1, 500)).toBe('execute');
@@ -108,7 +108,7 @@ describe('eviction', () => {
     expect(run(1, 1)).toBe('executed');
   });
 
-  test('is by what is really kept: a result holds on to nothing that was written beside it', () => {
+  test('counts the real memory use, because a result does not retain a larger buffer', () => {
     const { sessions } = table();
     sessions.open('n', 1);
     sessions.executed(1, 1, new Uint8Array(new ArrayBuffer(1 << 20), 100, 16));
@@ -120,7 +120,7 @@ describe('eviction', () => {
     }
   });
 
-  test('counts results that the floor let go as gone', () => {
+  test('does not count results below the floor', () => {
     const { sessions, run, held } = table({ bytes: 100 });
     for (const id of [1, 2]) sessions.open(`n${id}`, id);
     for (let seq = 1; seq <= 20; seq++) expect(run(2, seq, seq, 60)).toBe('execute');
@@ -137,7 +137,7 @@ describe('eviction', () => {
   });
 });
 
-/** What a client, or the network in its place, may do to the table. */
+/** An operation that a client, or a duplicating network, may apply to the table. */
 const step = fc.oneof(
   { weight: 1, arbitrary: fc.record({ step: fc.constant('open' as const), nonce: fc.constantFrom('a', 'b', 'c', 'd', 'e') }) },
   {
@@ -155,7 +155,7 @@ const step = fc.oneof(
 describe('the session table', () => {
   const limits = { sessions: 3, bytes: 120, outstanding: 4 };
 
-  test('is the same at every replica, also at one that took it from a snapshot on the way', () => {
+  test('is identical on every replica, including one that was restored from a snapshot', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), fc.nat(60), (steps, at) => {
         const one = table(limits);
@@ -178,7 +178,7 @@ describe('the session table', () => {
     );
   });
 
-  test('executes no number of a session twice, and keeps within its bounds', () => {
+  test('never executes a sequence number twice, and stays within its limits', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 120 }), (steps) => {
         const { sessions, run } = table(limits);
@@ -197,7 +197,7 @@ describe('the session table', () => {
     );
   });
 
-  test('refuses bytes that are no snapshot of it', () => {
+  test('refuses a truncated or overlong snapshot', () => {
     const { sessions } = table();
     sessions.open('n', 1);
     const whole = sessions.snapshot();

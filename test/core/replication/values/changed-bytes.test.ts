@@ -1,7 +1,7 @@
 import { msgpack } from '@synod/core';
 import { expect, test } from 'vitest';
 
-test('a state that takes over bytes of a command and changes them leaves the command as it is in the log', () => {
+test('modifying the decoded bytes of a command does not change the command in the log', () => {
   const codec = msgpack<{ bits: Uint8Array }>();
   const logged = codec.encode({ bits: Uint8Array.of(1, 2, 3) });
   const batch = codec.batch?.join([logged]) as Uint8Array;

@@ -1,18 +1,7 @@
-import {
-  colocated,
-  Entries,
-  MemoryNetwork,
-  MemoryStorage,
-  entries as many,
-  memoryStorage,
-  memoryTransport,
-  multiPaxos,
-  replicated,
-  startNode,
-} from '@synod/core';
+import { Entries, MemoryStorage, entries as many, memoryStorage, multiPaxos, replicated } from '@synod/core';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { LONG_DEADLINE } from '../../../support/single-node.js';
+import { startSingleNode } from '../../../support/virtual-cluster.js';
 
 interface Counted {
   count: number;
@@ -41,7 +30,7 @@ const restored = (pieces: Iterable<Uint8Array>): Entries<Counted> => {
 
 const contents = (entries: Entries<Counted>) => JSON.stringify([...entries]);
 
-test('a snapshot has what there was when it was asked for, in its order, whatever changes while it is read', () => {
+test('a snapshot has the entries and the order from its start, despite changes while it is read', () => {
   fc.assert(
     fc.property(fc.array(change), fc.array(change), fc.array(change), (before, during, after) => {
       const entries = new Entries<Counted>();
@@ -58,7 +47,7 @@ test('a snapshot has what there was when it was asked for, in its order, whateve
   );
 });
 
-test('a large one comes in pieces, and can be changed between two of them', () => {
+test('a large snapshot is chunked, and the entries can change between chunks', () => {
   const entries = new Entries<Counted>();
   for (let i = 0; i < 20_000; i++) entries.set(`key ${i}`, { count: i });
   const expected = contents(entries);
@@ -75,7 +64,7 @@ test('a large one comes in pieces, and can be changed between two of them', () =
   expect(contents(other)).toBe(expected);
 });
 
-test('a replicated value of many entries is there again after a restart', async () => {
+test('a replicated value of entries survives a restart', async () => {
   const stock = replicated({
     initial: many<Counted>({ tea: { count: 1 } }),
     commands: {
@@ -86,11 +75,11 @@ test('a replicated value of many entries is there again after a restart', async 
     protocol: multiPaxos({ snapshot: { slots: 5, bytes: 4096 } }),
   });
   const kept = new MemoryStorage();
-  const start = () => startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), memoryStorage(kept), stock);
+  const start = () => startSingleNode(memoryStorage(kept), stock);
   let node = await start();
-  for (let i = 0; i < 20; i++) await node.of(stock).add(i % 2 === 0 ? 'tea' : 'milk', LONG_DEADLINE);
+  for (let i = 0; i < 20; i++) await node.of(stock).add(i % 2 === 0 ? 'tea' : 'milk');
   await node.stop();
   node = await start();
-  expect(await node.of(stock).all(undefined, LONG_DEADLINE)).toEqual({ tea: { count: 11 }, milk: { count: 10 } });
+  expect(await node.of(stock).all()).toEqual({ tea: { count: 11 }, milk: { count: 10 } });
   await node.stop();
 });

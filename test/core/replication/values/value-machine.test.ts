@@ -1,27 +1,16 @@
-import {
-  colocated,
-  group,
-  LOGGER,
-  MemoryNetwork,
-  memoryStorage,
-  memoryTransport,
-  multiPaxos,
-  silentLogger,
-  startNode,
-  state,
-} from '@synod/core';
+import { group, LOGGER, multiPaxos, silentLogger, state } from '@synod/core';
 import { ContainerModule } from 'inversify';
 import { expect, test } from 'vitest';
 import { managedStateOf, valueMachine } from '../../../../packages/core/src/replication/values/value-machine.js';
 import { VersionedMachine } from '../../../../packages/core/src/replication/versioned-machine.js';
-import { LONG_DEADLINE } from '../../../support/single-node.js';
+import { startSingleNode } from '../../../support/virtual-cluster.js';
 
 interface Total {
   total: number;
 }
 const at = { index: 0, time: 0 };
 
-/** How often the user is warned while these commands are applied. */
+/** Counts the warnings while these commands are applied. */
 const warnings = <State, Command>(initial: State, apply: (value: State, command: Command) => unknown, ...commands: Command[]): number => {
   let count = 0;
   const machine = valueMachine({ initial, apply, query: () => 0 }, () => count++);
@@ -35,15 +24,15 @@ test.each([
   [null, 'null'],
   [undefined, 'undefined'],
 ])('a state that no command can change is reported at startup: %j', (initial, kind) => {
-  const told: string[] = [];
-  valueMachine({ initial, apply: (value) => value, query: (value) => value }, (message) => told.push(message));
-  expect(told).toEqual([expect.stringContaining(`initial is ${kind}, which no command can change`)]);
-  // A sequencer has no state, and asks for none.
-  valueMachine({ initial, apply: (_value, _command, { index }) => index, query: () => null }, (message) => told.push(message));
-  expect(told).toHaveLength(1);
+  const logged: string[] = [];
+  valueMachine({ initial, apply: (value) => value, query: (value) => value }, (message) => logged.push(message));
+  expect(logged).toEqual([expect.stringContaining(`initial is ${kind}, which no command can change`)]);
+  // A machine that never uses its state, such as a sequencer, causes no warning.
+  valueMachine({ initial, apply: (_value, _command, { index }) => index, query: () => null }, (message) => logged.push(message));
+  expect(logged).toHaveLength(1);
 });
 
-test('a state begins with objects of its own, also where the program gives one for two places', () => {
+test('an object that appears twice in the initial value is copied separately', () => {
   const none = { count: 0 };
   const machine = valueMachine(
     { initial: { today: none, week: none, names: new Map([['a', 1]]) }, apply: (value) => ++value.today.count, query: (value) => value },
@@ -54,7 +43,7 @@ test('a state begins with objects of its own, also where the program gives one f
   expect(none).toEqual({ count: 0 });
 });
 
-test('a state has the same digest after it was read from a snapshot, even with half a character in it', () => {
+test('a state with a lone surrogate has the same digest after a snapshot', () => {
   const begin = () =>
     valueMachine(
       { initial: { names: [] as string[] }, apply: (value, name: string) => value.names.push(name.slice(0, 3)), query: () => 0 },
@@ -95,30 +84,22 @@ test('an async "apply" causes one warning', () => {
 });
 
 test('the warning reaches the logger of the node', async () => {
-  const told: string[] = [];
+  const logged: string[] = [];
   const logger = new ContainerModule(({ bind }) => {
-    bind(LOGGER).toConstantValue({ ...silentLogger, warn: (message) => told.push(message) });
+    bind(LOGGER).toConstantValue({ ...silentLogger, warn: (message) => logged.push(message) });
   });
   const counter = group(
     'counter',
     multiPaxos(),
     state({ initial: { total: 0 }, apply: (value, by: number) => ({ total: value.total + by }), query: ({ total }) => total }),
   );
-  const node = await startNode(
-    { self: 'a', cluster: colocated(['a']) },
-    memoryTransport(new MemoryNetwork()),
-    memoryStorage(),
-    counter,
-    logger,
-  );
-  expect(await node.of(counter).submit(2, LONG_DEADLINE)).toEqual({ total: 2 });
-  // A slow first election is also reported, as an outage.
-  const warnings = told.filter((line) => !/^group counter (has been unavailable|is available again)/.test(line));
-  expect(warnings).toEqual([expect.stringContaining('Modify it in place')]);
+  const node = await startSingleNode(counter, logger);
+  expect(await node.of(counter).submit(2)).toEqual({ total: 2 });
+  expect(logged).toEqual([expect.stringContaining('Modify it in place')]);
   await node.stop();
 });
 
-test('a program with a later version has the digest of the others as long as the first one is in force', () => {
+test('a program with a later version has the same digest as older programs while version 1 is active', () => {
   const create = () => valueMachine({ initial: { total: 1 }, apply: (value) => ++value.total, query: (value) => value.total }, () => {});
   const versioned = new VersionedMachine([
     { version: 1, create },

@@ -1,0 +1,39 @@
+import type { LockTable } from '@synod/coordination';
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { LockTableV2 } from '../../packages/coordination/src/lock-table-v2.js';
+
+const at = (time: number, index = 0) => ({ time, index });
+
+const advance = (table: LockTableV2 | LockTable, time: number): void => {
+  const deadline = table.deadline();
+  if (deadline !== undefined && deadline <= time) table.advance(time);
+};
+
+test('replicas return the same results, regardless of snapshots and of the number of ticks in their logs', () => {
+  const steps = fc.array(fc.record({ command: anyCommand, pause: fc.integer({ min: 0, max: 30 }), restarts: fc.boolean() }), {
+    minLength: 20,
+    maxLength: 80,
+  });
+  fc.assert(
+    fc.property(steps, (all) => {
+      const steady = new LockTableV2();
+      let other = new LockTableV2();
+      let time = 1;
+      for (const { command, pause, restarts } of all) {
+        for (let tick = 0; tick < pause; tick++) advance(steady, time + tick);
+        time += pause;
+        advance(steady, time);
+        advance(other, time);
+        if (restarts) {
+          const pieces = [...other.snapshot()];
+          other = new LockTableV2();
+          other.restore(pieces);
+        }
+        expect(other.apply(command, at(time))).toEqual(steady.apply(command, at(time)));
+        expect([other.query('x'), other.deadline()]).toEqual([steady.query('x'), steady.deadline()]);
+      }
+    }),
+    { numRuns: 300 },
+  );
+});

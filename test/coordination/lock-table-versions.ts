@@ -1,0 +1,12 @@
+import { type Held, LockTable, type QueueCommand, type QueueResult } from '@synod/coordination';
+import { type StateMachinePart, stateMachine } from '@synod/core';
+import { LockTableV2 } from '../../packages/coordination/src/lock-table-v2.js';
+
+export type LockPart = StateMachinePart<QueueCommand, QueueResult, string, Held | null>;
+
+/** The lock table of the first release. */
+export const version1 = (): LockPart => stateMachine(() => new LockTable()) as LockPart;
+
+/** The lock table of the release that added wait queues. */
+export const version2 = (): LockPart =>
+  stateMachine(() => new LockTableV2(), { version: 2, before: version1(), migrate: (before, now) => now.migrate(before as LockTable) });

@@ -1,0 +1,4 @@
+import { beforeEach } from 'vitest';
+import { fakeClocks } from './fake-timers.js';
+
+beforeEach(fakeClocks);

@@ -1,0 +1,233 @@
+import { group, multiPaxos, type Part, type RunningNode, replicated, type StateMachine, state, stateMachine } from '@synod/core';
+import { firstValueFrom } from 'rxjs';
+import { expect, test } from 'vitest';
+import { VirtualCluster } from '../../../support/virtual-cluster.js';
+
+/** Long enough for the replicas to compare their states. */
+const COMPARISON_MS = 10_000;
+
+type Claim = { readonly kind: string; readonly tenant: string; readonly owner: string };
+
+/** `rule` applies a command to the owners and returns its result. */
+const ledger = (rule: (owners: Record<string, string>, command: Claim) => unknown) =>
+  group(
+    'ledger',
+    multiPaxos(),
+    state({
+      initial: { owners: {} as Record<string, string> },
+      apply: (value, command: Claim) => rule(value.owners, command),
+      query: (value, tenant: string) => value.owners[tenant] ?? null,
+    }),
+  );
+
+/** Starts nodes a, b and c, each with its own program. */
+const deployed = async (...programs: readonly Part[]) => {
+  const cluster = new VirtualCluster({ mayFail: true }).autoAdvance();
+  const nodes = await Promise.all(cluster.topology.nodes.map((id, i) => cluster.startAsync(id, { parts: programs.slice(i, i + 1) })));
+  return { cluster, nodes };
+};
+
+const submit = (node: RunningNode | undefined, program: ReturnType<typeof ledger>, kind: string) =>
+  (node as RunningNode).of(program).submit({ kind, tenant: 't', owner: 'ada' });
+
+const claimOrRelease = (owners: Record<string, string>, { kind, tenant, owner }: Claim) => {
+  if (kind === 'claim') owners[tenant] = owner;
+  else delete owners[tenant];
+  return kind;
+};
+
+test('a node whose state diverges while its results match stops, and the others keep running', async () => {
+  const old = ledger(claimOrRelease);
+  // This program has one more command, but no new version.
+  const now = ledger((owners, command) => {
+    if (command.kind === 'transfer') owners[command.tenant] = command.owner;
+    else claimOrRelease(owners, command);
+    return command.kind;
+  });
+  const { nodes, cluster } = await deployed(old, old, now);
+  const failure = firstValueFrom((nodes[2] as RunningNode).failure$);
+  await submit(nodes[2], now, 'transfer');
+  await expect(failure).resolves.toMatchObject({
+    code: 'ANSWERED_ALONE',
+    message: expect.stringMatching(/diverged from a and b at .* and is stopping.*needs a new state machine version/),
+  });
+  expect(await submit(nodes[0], old, 'claim')).toBe('claim');
+  await cluster.sleep(COMPARISON_MS);
+  expect(nodes[0]?.status().groups.ledger?.alone).toEqual({ c: expect.stringMatching(/^slots? \d/) });
+});
+
+test('a node that differs only in its results keeps running, and the slot and the command are logged', async () => {
+  const old = ledger(claimOrRelease);
+  const now = ledger((owners, command) => `${claimOrRelease(owners, command)}ed`);
+  const { nodes, cluster } = await deployed(now, old, old);
+  await submit(nodes[1], old, 'claim');
+  await cluster.sleep(COMPARISON_MS);
+  expect(cluster.log.join('\n')).toMatch(/different results in slot \d+ .*kind: "claim", tenant: "t".*has the same state/);
+  expect(await submit(nodes[0], now, 'release')).toMatch(/^release/);
+  expect(nodes.map((node) => node.status().state)).toEqual(['running', 'running', 'running']);
+});
+
+test('replicas without a matching majority keep running, and log why they differ', async () => {
+  const random = ledger((owners, { tenant }) => (owners[tenant] = String(Math.random())));
+  const { nodes, cluster } = await deployed(random, random, random);
+  await submit(nodes[0], random, 'claim');
+  await cluster.sleep(COMPARISON_MS);
+  expect(cluster.log.join('\n')).toMatch(/a, b, c all diverged from each other at slot \d+ .*, first at value\.owners\.t: .*randomness/);
+  expect(nodes.map((node) => node.status().state)).toEqual(['running', 'running', 'running']);
+});
+
+/**
+ * A program for one node, with `size` initial scores. A query cannot change the value that it is given, so `best` sorts the scores that a command
+ * has leaked. That is possible up to format 7.
+ */
+const scoreboard = (size: number, stamp: (points: number) => unknown = () => 'added', format = 7) => {
+  let leaked: { points: number }[] = [];
+  return replicated({
+    protocol: multiPaxos({ format }),
+    initial: { scores: Array.from({ length: size }, (_, i) => ({ who: `player ${i}`, points: i })), added: 0 },
+    commands: {
+      add: (value, points: number) => {
+        value.added += points;
+        leaked = value.scores;
+        return stamp(points);
+      },
+      first: (value) => value.scores[0]?.who,
+    },
+    queries: {
+      best: () => void leaked.sort((a, b) => b.points - a.points),
+      added: (value) => value.added,
+    },
+  });
+};
+type Scoreboard = ReturnType<typeof scoreboard>;
+
+const scoreboards = async (...settings: Parameters<typeof scoreboard>) => {
+  const programs = [scoreboard(...settings), scoreboard(...settings), scoreboard(...settings)];
+  const { nodes, cluster } = await deployed(...programs);
+  const at = (i: number) => (nodes[i] as RunningNode).of(programs[i] as Scoreboard);
+  return { nodes, cluster, at };
+};
+
+const HERE = { consistency: 'sequential' } as const;
+
+const sortAt = async (board: ReturnType<Awaited<ReturnType<typeof scoreboards>>['at']>): Promise<void> => {
+  await board.add(1);
+  await board.added(undefined, HERE);
+  await board.best(undefined, HERE);
+};
+
+test.each([
+  ['small enough for a digest', 500, undefined],
+  ['too large for a digest', 5000, undefined],
+  ['in a log of format 6', 500, 6],
+])('a node whose state was changed by a query stops, and reports it, if the state is %s', async (_, size, format) => {
+  const { nodes, at } = await scoreboards(size, undefined, format);
+  const failure = firstValueFrom((nodes[2] as RunningNode).failure$);
+  await sortAt(at(2));
+  await at(0).first();
+  // A periodic comparison may find the difference one slot before that command does.
+  const last = size - 1;
+  await expect(failure).resolves.toMatchObject({
+    code: 'ANSWERED_ALONE',
+    message: expect.stringMatching(
+      new RegExp(
+        `first at value\\.scores\\[0\\]\\.who: it is "player ${last}" here, and "player 0" at [ab]\\. No command caused this.*query.*\\(the last queries here were best, added\\)`,
+      ),
+    ),
+  });
+  expect(await at(0).first()).toBe('player 0');
+});
+
+test('if queries have changed most nodes, the last one stops, and reports that its own state may be the right one', async () => {
+  const { nodes, at } = await scoreboards(500);
+  const failure = firstValueFrom((nodes[2] as RunningNode).failure$);
+  await sortAt(at(0));
+  await sortAt(at(1));
+  await at(2).first();
+  await expect(failure).resolves.toMatchObject({
+    code: 'ANSWERED_ALONE',
+    message: expect.stringMatching(
+      /who: it is "player 0" here, and "player 499" at [ab]\. Replaying the latest commands here reproduces this node's state, .*the state of a and b was modified, most often by a query.*keep its data/,
+    ),
+  });
+});
+
+/** Differing results start a comparison of the states. The command of `sortAt` must not, or the comparison would race with the sort. */
+const randomAboveOne = (points: number): unknown => (points > 1 ? Math.random() : 'added');
+
+test('if results never match, the node whose state differs from the majority is still found', async () => {
+  const { nodes, at } = await scoreboards(5000, randomAboveOne);
+  const failure = firstValueFrom((nodes[2] as RunningNode).failure$);
+  await sortAt(at(2));
+  await at(0).add(2);
+  await expect(failure).resolves.toMatchObject({ code: 'ANSWERED_ALONE', message: expect.stringContaining('No command caused this') });
+  expect(nodes.slice(0, 2).map((node) => node.status().state)).toEqual(['running', 'running']);
+});
+
+test('if results never match in a log of an older format, no node stops: other versions may have digested only part of their state', async () => {
+  const { nodes, cluster, at } = await scoreboards(5000, randomAboveOne, 6);
+  await sortAt(at(2));
+  await at(0).add(2);
+  await cluster.sleep(COMPARISON_MS);
+  expect(cluster.log).toHaveLength(3);
+  expect(cluster.log.join('\n')).toContain('a, b, c all diverged');
+  expect(nodes.map((node) => node.status().state)).toEqual(['running', 'running', 'running']);
+});
+
+test('for a state machine that is not a value, the error lists the usual causes', async () => {
+  class Counter implements StateMachine<number, number, string, number> {
+    #total = 0;
+    apply = (amount: number): number => (this.#total += amount);
+    query = (): number => this.#total++;
+    snapshot = () => [Uint8Array.of(this.#total)];
+    restore([piece]: Iterable<Uint8Array>): void {
+      this.#total = piece?.[0] ?? 0;
+    }
+  }
+  const counter = group(
+    'counter',
+    multiPaxos(),
+    stateMachine(() => new Counter()),
+  );
+  const { nodes } = await deployed(counter, counter, counter);
+  const failure = firstValueFrom((nodes[2] as RunningNode).failure$);
+  await nodes[2]?.of(counter).submit(1);
+  await nodes[2]?.of(counter).query('total', HERE);
+  await nodes[0]?.of(counter).submit(1);
+  await expect(failure).resolves.toMatchObject({
+    code: 'ANSWERED_ALONE',
+    message: expect.stringMatching(
+      /diverged from .* at slot \d+ \(1\) .*usual causes are: .*a query that modifies the state.*were total\)/,
+    ),
+  });
+});
+
+test('a clock that affects only results stops no node, and each node warns once', async () => {
+  const program = scoreboard(5000, Math.random, 8);
+  const { nodes, cluster } = await deployed(program, program, program);
+  for (let i = 0; i < 3; i++) await nodes[i]?.of(program).add(1);
+  await cluster.sleep(COMPARISON_MS);
+  expect(cluster.log).toHaveLength(3);
+  for (let i = 0; i < 3; i++) await nodes[i]?.of(program).add(1);
+  await cluster.sleep(COMPARISON_MS);
+  expect(cluster.log).toHaveLength(3);
+  expect(cluster.log.join('\n')).toMatch(/a, b, c returned different results in slot \d+ .*"add".* has the same state/);
+  expect(nodes.map((node) => node.status().state)).toEqual(['running', 'running', 'running']);
+});
+
+test('a node whose "apply" puts a clock into the state stops, and names that', async () => {
+  const right = ledger(claimOrRelease);
+  const clock = ledger((owners, command) => {
+    claimOrRelease(owners, command);
+    if (command.kind === 'claim') owners[command.tenant] = new Date().toISOString();
+    return command.kind;
+  });
+  const { nodes } = await deployed(right, right, clock);
+  const failure = firstValueFrom((nodes[2] as RunningNode).failure$);
+  await submit(nodes[0], right, 'claim');
+  await expect(failure).resolves.toMatchObject({
+    message: expect.stringMatching(
+      /kind: "claim".*value\.owners\.t: it is "20.*" here, and "ada" at [ab]\. .*a different outcome each time: "apply" uses a clock/,
+    ),
+  });
+});

@@ -1,0 +1,48 @@
+import { colocated, type Node } from '@synod/core';
+import { describe, expect, test } from 'vitest';
+import { follow } from '../../../support/follow.js';
+import { seeds } from '../../../support/tier.js';
+import { Deployment, IDS } from './verified-deployment.js';
+import { ORIGINAL, SKIPPING } from './verified-list.js';
+
+/** Has node `a` acknowledge three commands while the `absent` nodes are down. */
+const writeWithout = (deployment: Deployment, absent: readonly string[]): void => {
+  for (const id of absent) deployment.stopGracefully(id);
+  for (let i = 0; i < 3; i++) deployment.submit('a');
+  deployment.runUntilAcknowledged(3);
+};
+
+/** Requests a membership change, and starts `b` and `c` with a changed program. */
+const changeAndDeploy = (deployment: Deployment, change: Parameters<Node['members']['change$']>[0], delayMs: number): void => {
+  const changing = follow(deployment.node('a').members.change$(change));
+  deployment.world.runFor(delayMs);
+  deployment.deploy(SKIPPING, ['b', 'c']);
+  expect(deployment.world.runUntil(() => changing.completed, 60_000)).toBe(true);
+};
+
+describe.each(seeds(8))('a new majority with a changed program undoes no acknowledged write: seed %i', (seed) => {
+  const delayMs = (seed % 4) * 500;
+
+  test.each([[['d', 'e']], [['a', 'd', 'e']]])('after %j, which recorded it, are removed', (remove) => {
+    const deployment = new Deployment(seed, colocated([...IDS, 'd', 'e']));
+    writeWithout(deployment, ['b', 'c']);
+    for (const id of ['d', 'e']) deployment.world.crash(id);
+    changeAndDeploy(deployment, { remove }, delayMs);
+    expect(deployment.missing()).toEqual([[], [], []]);
+  });
+
+  test.each([[[]], [['a']]])('after two nodes join a single one, and %j leave', (remove) => {
+    const deployment = new Deployment(seed, colocated(['a']), () => ORIGINAL, ['b', 'c']);
+    writeWithout(deployment, ['b', 'c']);
+    changeAndDeploy(deployment, { add: ['b', 'c'], remove, force: true }, delayMs);
+    expect(deployment.missing()).toEqual([[], [], []]);
+  });
+
+  test('after a node that recorded it loses its disk', () => {
+    const deployment = new Deployment(seed);
+    writeWithout(deployment, ['c']);
+    deployment.world.wipe('b');
+    changeAndDeploy(deployment, { replace: ['b'] }, delayMs);
+    expect(deployment.missing()).toEqual([[], [], []]);
+  });
+});

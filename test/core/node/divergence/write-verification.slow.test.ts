@@ -1,0 +1,192 @@
+import { colocated, topology, weighted } from '@synod/core';
+import { calm, SeededRandom } from '@synod/core/simulation';
+import { describe, expect, test } from 'vitest';
+import { follow } from '../../../support/follow.js';
+import { seeds } from '../../../support/tier.js';
+import { Deployment, IDS } from './verified-deployment.js';
+import { CHANGED, ORIGINAL, SKIPPING } from './verified-list.js';
+
+describe('a program that skips writes is deployed without a new version', () => {
+  test.each(seeds(40))('after a power cut right after an acknowledgment, no read lacks it and a rollback has it: seed %i', (seed) => {
+    const deployment = new Deployment(seed);
+    deployment.startLoad();
+    deployment.runUntilAcknowledged(seed);
+    deployment.deploy(SKIPPING);
+    expect(deployment.missing().flat()).toEqual([]);
+    expect(deployment.failures.length).toBeGreaterThanOrEqual(2);
+    for (const failure of deployment.failures) expect(failure).toMatchObject({ code: 'REPLAY_DIFFERS' });
+
+    deployment.deploy(ORIGINAL);
+    expect(deployment.missing()).toEqual([[], [], []]);
+  });
+
+  test.each(seeds(40))('after orderly stops under load, one by one, every node has every acknowledged write: seed %i', (seed) => {
+    const deployment = new Deployment(seed);
+    deployment.startLoad();
+    deployment.runUntilAcknowledged(seed);
+    const [first, ...rest] = [...IDS.slice(seed % 3), ...IDS.slice(0, seed % 3)];
+    deployment.stopGracefully(first as string);
+    deployment.runUntilAcknowledged(20);
+    for (const id of rest) deployment.stopGracefully(id);
+    deployment.deploy(SKIPPING);
+    expect(deployment.missing()).toEqual([[], [], []]);
+    expect(deployment.missing('local')).toEqual([[], [], []]);
+    expect(deployment.failures).toEqual([]);
+  });
+
+  /**
+   * Stops a cluster whose leader has executed two more commands than one follower, and one more than the other. Then starts only the
+   * followers with the changed program, so that they differ and answer nothing.
+   */
+  const disagreeingFollowers = () => {
+    const deployment = new Deployment();
+    const { leader, world } = deployment;
+    const [behind, middle] = IDS.filter((id) => id !== leader) as [string, string];
+    deployment.stopGracefully(behind);
+    deployment.submit(leader);
+    deployment.runUntilAcknowledged(1);
+    const applied = world.host(leader).applied as number;
+    deployment.submit(leader);
+    world.runUntil(() => (world.host(leader).applied as number) > applied, 1000, 0.01);
+    world.network.cut(leader, middle);
+    for (const id of [middle, leader]) deployment.stopGracefully(id);
+    world.network.heal();
+    deployment.deploy(SKIPPING, [behind, middle]);
+    deployment.submit(behind);
+    expect(deployment.missing()).toEqual([]);
+    expect(deployment.logged).toContainEqual(expect.stringMatching(/are withheld until a majority.*wrote other data/));
+    return { deployment, leader, behind, middle };
+  };
+
+  test('if all three replicas then differ, one that has the acknowledged write repairs the others', () => {
+    const { deployment, leader } = disagreeingFollowers();
+    deployment.deploy(SKIPPING, [leader]);
+    expect(deployment.missing()).toEqual([[], [], []]);
+    expect(deployment.logged).toContainEqual(expect.stringContaining('a, b, c all diverged from each other'));
+  });
+
+  test('a replica that ran the changed program gains no precedence by being restarted again', () => {
+    const { deployment, leader, behind, middle } = disagreeingFollowers();
+    for (const id of [middle, behind]) deployment.stopGracefully(id);
+    deployment.deploy(SKIPPING, [behind, middle, leader]);
+    expect(deployment.missing()).toEqual([[], [], []]);
+  });
+
+  test('a replica is repaired although the log has only had empty slots since the last write', () => {
+    const deployment = new Deployment();
+    const { leader, world } = deployment;
+    const [changed, successor] = IDS.filter((id) => id !== leader) as [string, string];
+    deployment.stopGracefully(changed);
+    deployment.submit(leader);
+    deployment.runUntilAcknowledged(1);
+    void deployment.node(leader).transferLeadership({ to: successor });
+    world.runFor(2000);
+    expect(deployment.leader).toBe(successor);
+    deployment.deploy(SKIPPING, [changed]);
+    expect(deployment.missing()).toEqual([[], [], []]);
+    expect(deployment.logged).toContainEqual(expect.stringContaining('serves again'));
+  });
+
+  test('a leader with the old program does not acknowledge a write that the upgraded majority skips', () => {
+    const { leader } = new Deployment();
+    const deployment = new Deployment(1, colocated(IDS), (id) => (id === leader ? ORIGINAL : CHANGED));
+    expect(deployment.leader).toBe(leader);
+    let repairsBeforeResult: string[] | undefined;
+    deployment.submit(leader, () => {
+      repairsBeforeResult = deployment.logged.filter((line) => line.includes('sets its state aside'));
+    });
+    deployment.runUntilAcknowledged(1);
+    expect(repairsBeforeResult).toHaveLength(1);
+  });
+});
+
+describe('verification keeps the group available', () => {
+  test.each([
+    ['one of three nodes', colocated(IDS), ['c']],
+    ['two of five nodes', colocated([...IDS, 'd', 'e']), ['d', 'e']],
+    ['one of two learners beside a witness', topology({ a: ['*'], b: ['*'], c: ['acceptor'] }), ['b']],
+    ['both read replicas and a voter', topology({ a: ['*'], b: ['*'], c: ['*'], d: ['learner'], e: ['learner'] }), ['c', 'd', 'e']],
+  ])('without %s', (_, cluster, down) => {
+    const deployment = new Deployment(1, cluster);
+    for (const id of down) deployment.world.crash(id);
+    deployment.submit('a');
+    deployment.runUntilAcknowledged(1);
+    expect(deployment.missing()).toContainEqual([]);
+  });
+
+  test('without two of three nodes, if the third has a majority of the weight', () => {
+    const deployment = new Deployment();
+    const changed = follow(deployment.node('a').members.change$({ quorums: weighted({ weights: { a: 3, b: 1, c: 1 } }) }));
+    expect(deployment.world.runUntil(() => changed.completed, 20_000)).toBe(true);
+    for (const id of ['b', 'c']) deployment.world.crash(id);
+    deployment.submit('a');
+    deployment.runUntilAcknowledged(1);
+    expect(deployment.missing()).toEqual([[]]);
+  });
+
+  test('with a nondeterministic program, which is reported and stops no node', () => {
+    const deployment = new Deployment(1, colocated(IDS), (id) => (command) => `${command} on ${id}`);
+    for (const id of [...IDS, ...IDS]) {
+      deployment.submit(id);
+      deployment.runUntilAcknowledged(1);
+    }
+    deployment.world.crash('c');
+    deployment.stopGracefully('b');
+    deployment.deploy((command) => `${command} on b`, ['b']);
+    deployment.submit('b');
+    deployment.runUntilAcknowledged(1);
+    expect(deployment.missing()).toHaveLength(2);
+    expect(deployment.logged).toContainEqual(expect.stringContaining('are no longer verified'));
+    expect(deployment.failures).toEqual([]);
+  });
+
+  test.each(seeds(20))('under message loss and crashes, and repairs no replica: seed %i', (seed) => {
+    const deployment = new Deployment(seed);
+    deployment.world.heal({ ...calm, loss: 0.1 });
+    for (const id of IDS) {
+      deployment.startLoad();
+      deployment.runUntilAcknowledged(10 + seed);
+      deployment.deploy(ORIGINAL, [id]);
+    }
+    deployment.deploy(ORIGINAL);
+    deployment.world.heal();
+    expect(deployment.missing()).toEqual([[], [], []]);
+    expect(deployment.logged).not.toContainEqual(expect.stringContaining('differently'));
+  });
+});
+
+/** Seeds at which a lagging learner would copy a disputed snapshot, and the copies would outvote the right replicas. */
+const DISPUTED_COPY_SEEDS = [90, 164];
+
+test.each([...DISPUTED_COPY_SEEDS, ...seeds(40, 1000)])(
+  'a rolling deployment of a changed program, with outages, loses no acknowledged write: seed %i',
+  (seed) => {
+    const random = new SeededRandom(seed);
+    const ids = seed % 2 === 0 ? [...IDS, 'd', 'e'] : IDS;
+    const deployment = new Deployment(seed, colocated(ids));
+    const { world } = deployment;
+    const submitSome = (id: string, count: number): void => deployment.submit(id, () => count > 1 && submitSome(id, count - 1));
+    const runUnderLoad = (ms: number): void => {
+      for (const id of world.up) submitSome(id, 6);
+      world.runFor(ms);
+    };
+    const firstChangedStep = random.below(8);
+    for (let step = 0; step < 12; step++) {
+      runUnderLoad([1, 3, 8, 30, 400, 1500][random.below(6)] as number);
+      runUnderLoad(random.below(8));
+      const id = ids[random.below(ids.length)] as string;
+      if (world.up.includes(id)) deployment.stopGracefully(id);
+      else deployment.deploy(step < firstChangedStep ? ORIGINAL : CHANGED, [id]);
+    }
+    for (const id of world.up) deployment.stopGracefully(id);
+    // A node that stops with REPLAY_DIFFERS gets the other program.
+    for (const program of [CHANGED, ORIGINAL, CHANGED]) {
+      const stopped = ids.filter((id) => !world.up.includes(id));
+      deployment.deploy(program, stopped);
+      world.runFor(2000);
+    }
+    const missing = deployment.missing();
+    expect(missing.flat()).toEqual([]);
+    expect(missing.length).toBeGreaterThan(ids.length / 2);
+  },
+);

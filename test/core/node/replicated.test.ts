@@ -1,0 +1,122 @@
+import { MemoryStorage, memoryStorage, RefusedError, type Replicated, replicated } from '@synod/core';
+import { describe, expect, expectTypeOf, test } from 'vitest';
+import { startSingleNode, VirtualCluster } from '../../support/virtual-cluster.js';
+
+interface Claim {
+  readonly tenant: string;
+  readonly owner: string;
+}
+
+const tenants = () =>
+  replicated({
+    name: 'tenants',
+    initial: { owners: {} as Record<string, string>, drawn: [] as number[] },
+    commands: {
+      claim: (state, { tenant, owner }: Claim) => (state.owners[tenant] ??= owner),
+      draw: (state, _: undefined, { random }) => state.drawn.push(random()),
+      reset: (state) => {
+        state.owners = {};
+      },
+    },
+    reads: {
+      ownerOf: (state, tenant: string) => state.owners[tenant],
+      count: (state) => Object.keys(state.owners).length,
+      drawn: (state) => state.drawn,
+    },
+  });
+
+const three = <Client>(part: Replicated<Client>): readonly Client[] => {
+  const cluster = new VirtualCluster({ parts: [part] }).startAll().autoAdvance();
+  return cluster.running.map((id) => cluster.node(id).of(part));
+};
+
+test('commands and queries are called by their names, with the types of their functions', async () => {
+  const [a, b, c] = three(tenants());
+  expect(await a!.claim({ tenant: 't1', owner: 'ada' })).toBe('ada');
+  expect(await b!.claim({ tenant: 't1', owner: 'bob' })).toBe('ada');
+  expect(await c!.ownerOf('t1')).toBe('ada');
+  expect(await c!.count(undefined, { consistency: 'sequential' })).toBe(1);
+  await a!.reset();
+  expect(await b!.ownerOf('t1')).toBeUndefined();
+  expectTypeOf(a!.claim).parameter(0).toEqualTypeOf<Claim>();
+  expectTypeOf(a!.count).returns.resolves.toEqualTypeOf<number>();
+  expectTypeOf(a!.ownerOf).returns.resolves.toEqualTypeOf<string | undefined>();
+});
+
+test('random numbers are the same on every replica, and differ between commands', async () => {
+  const clients = three(tenants());
+  await Promise.all(Array.from({ length: 30 }, (_, i) => clients[i % 3]!.draw()));
+  // A linearizable read brings each replica up to date.
+  const drawn = await Promise.all(
+    clients.map(async (client) => {
+      await client.count();
+      return client.drawn(undefined, { consistency: 'local' });
+    }),
+  );
+  expect(drawn[0]).toHaveLength(30);
+  expect(new Set(drawn[0]).size).toBe(30);
+  expect(drawn[0]!.every((number) => number >= 0 && number < 1)).toBe(true);
+  expect(drawn[1]).toEqual(drawn[0]);
+  expect(drawn[2]).toEqual(drawn[0]);
+});
+
+describe('replicated({ … }) refuses', () => {
+  test('a command that this node does not know, before anything is sent', async () => {
+    const part = tenants();
+    const node = await startSingleNode(part);
+    await expect(node.of(part.group).submit(['toString'])).rejects.toThrow('there is no command "toString"; there are claim, draw, reset');
+    await expect(node.of(part.group).query(['claim'])).rejects.toThrow('there is no query "claim"; there are ownerOf, count, drawn');
+    await expect(node.of(part).claim((() => {}) as never)).rejects.toBeInstanceOf(RefusedError);
+    expect(() => node.of('tenants' as never)).toThrow('node.of was given "tenants". Pass the same part');
+    expect(() => node.of(part.group).changes('x/tenants/5.0' as never)).toThrow('Pass an options object, such as { after: position }');
+  });
+
+  test.each<[string, object, string]>([
+    ['an immutable initial value', { initial: 1, commands: {} }, 'initial is number'],
+    ['a command that is not a function', { initial: {}, commands: { add: 1 } }, 'commands.add is number; it must be a function'],
+    ['a command named "then"', { initial: {}, commands: Object.fromEntries([['then', () => 1]]) }, 'cannot be called "then"'],
+    [
+      'a command and a read with the same name',
+      { initial: {}, commands: { get: () => 1 }, reads: { get: () => 1 } },
+      'get is both a command and a read',
+    ],
+    [
+      'a command and a query with the same name',
+      { initial: {}, commands: { get: () => 1 }, queries: { get: () => 1 } },
+      'a command and a query',
+    ],
+    ['reads and queries', { initial: {}, commands: {}, reads: {}, queries: {} }, 'has both "reads" and "queries"'],
+    ['a definition without commands', { initial: {} }, 'commands is undefined'],
+    ['a later version without the one before', { version: 2, initial: {}, commands: {} }, 'version is 2, but "before" is missing'],
+    ['a migration without a previous version', { migrate: () => ({}), commands: {} }, '"migrate" is set, but "before" is missing'],
+    ['an undefined previous version', { version: 2, before: undefined, migrate: () => ({}), commands: {} }, 'before is undefined'],
+    [
+      'a version that is a string',
+      { version: '2', before: tenants(), migrate: () => ({}), commands: {} },
+      'version is "2", and the previous version is 1',
+    ],
+    [
+      'an unknown value of "inForce"',
+      { version: 2, inForce: 'later', before: tenants(), migrate: () => ({}), commands: {} },
+      'inForce is "later"; expected "by itself" or "by call"',
+    ],
+  ])('%s', (_, options, message) => {
+    expect(() => replicated(options as never)).toThrow(message);
+  });
+});
+
+test.each<[string, (old: { owners: Record<string, string> }) => unknown, string]>([
+  ['returns nothing', (old) => void Object.assign(old, { changes: 0 }), 'returned undefined'],
+  ['is async', async (old) => old, 'returned a Promise'],
+])('a migration that %s is refused at startup, because the state would be lost', async (_, migrate, message) => {
+  const first = tenants();
+  const disk = new MemoryStorage();
+  const started = (part: Replicated<never>) => startSingleNode(memoryStorage(disk), part);
+  const node = await started(first as never);
+  await node.of(first).claim({ tenant: 't1', owner: 'ada' });
+  await node.stop();
+  const second = replicated({ version: 2, before: first, migrate, commands: {} } as never);
+  await expect(started(second as never)).rejects.toMatchObject({ name: 'ConfigurationError', message: expect.stringContaining(message) });
+  const again = await started(first as never);
+  expect(await again.of(first).ownerOf('t1')).toBe('ada');
+});

@@ -1,0 +1,223 @@
+import { msgpack, multiPaxos, type Part, replicated } from '@synod/core';
+import { expect, test } from 'vitest';
+import { decodeOutcomes, encodeOutcomes } from '../../../../packages/core/src/replication/log/batch-encoding.js';
+import { type Followed, follow } from '../../../support/follow.js';
+import { VirtualCluster } from '../../../support/virtual-cluster.js';
+
+class Item {
+  readonly price = 5;
+  readonly describe = (): string => `for ${this.price}`;
+  isCheap(): boolean {
+    return this.price < 10;
+  }
+}
+
+const ada = { name: 'ada' };
+const itself: { inner?: object } = {};
+itself.inner = itself;
+
+/** JavaScript data that plain MessagePack does not preserve. */
+const DATA = {
+  map: new Map<unknown, unknown>([
+    ['ada', 1],
+    [ada, new Set([1, 'two'])],
+  ]),
+  set: new Set(['ada']),
+  bytes: new Uint8Array([1, 2]),
+  inBytes: { parts: [new Uint8Array([1]), new Uint8Array(0)], at: new Date(5) },
+  floats: new Float32Array([1.5]),
+  large: 2n ** 70n,
+  zero: -0,
+  hole: Object.assign(new Array(3), { 0: 1, 2: 3 }),
+  proto: JSON.parse('{"__proto__": {"a": 1}}'),
+  itself,
+  nothing: undefined,
+  half: '\ud83d',
+};
+
+const NO_DATA = {
+  function: [() => 1, 'answer is a function'],
+  method: [{ f: () => 1 }, 'answer.f is a function'],
+  error: [{ why: [new Error('bad')] }, 'answer.why[0] is an Error'],
+  symbol: [Symbol('s'), 'answer is a symbol'],
+  promise: [{ later: Promise.resolve(1) }, 'answer.later is a Promise'],
+  pattern: [new Map([['like', /x/]]), 'answer.get("like") is a RegExp'],
+} as const;
+
+/** The commands return each sample directly, and also as a part of the value. */
+interface Value {
+  count: number;
+  kept: Record<string, unknown>;
+}
+
+const OPTIONS = {
+  initial: { count: 0, kept: {} } as Value,
+  commands: {
+    tell: (value: Value, name: keyof typeof DATA) => {
+      value.count++;
+      return DATA[name];
+    },
+    keep: (value: Value, name: keyof typeof DATA) => {
+      value.kept[name] = DATA[name];
+      return value.kept[name];
+    },
+    tellNoData: (value: Value, name: keyof typeof NO_DATA) => {
+      value.count++;
+      return NO_DATA[name][0];
+    },
+    count: (value: Value) => ++value.count,
+    item: () => ({ item: new Item(), next: () => 1 }),
+    join: (value: Value, name: string) => ((value.kept.all ??= new Set()) as Set<string>).add(name),
+  },
+  reads: {
+    kept: (value: Value, name: string) => value.kept[name],
+    noData: (_: unknown, name: keyof typeof NO_DATA) => NO_DATA[name][0],
+    total: (value: Value) => value.count,
+  },
+};
+
+const answering = () => replicated(OPTIONS);
+
+const deployed = (part: Pick<ReturnType<typeof answering>, 'group'> & Part = answering()) => {
+  const cluster = new VirtualCluster({ parts: [part] }).startAll();
+  const all = (calls: Followed<unknown>[]): unknown[] => {
+    cluster.run(500);
+    return calls.map(({ value, error }) => error ?? value);
+  };
+  const client = cluster.node('a').of(part.group);
+  return {
+    cluster,
+    /** Submits the calls together, so that they form one batch. */
+    submit: (...calls: [string, unknown?][]) => all(calls.map((call) => follow(client.submit$(call)))),
+    query: (...calls: [string, unknown?][]) => all(calls.map((call) => follow(client.query$(call)))),
+    /** Returns the results in the change feed of another node. */
+    changes: async () => {
+      const results: unknown[] = [];
+      const reading = cluster
+        .node('b')
+        .of(part.group)
+        .changes$()
+        .subscribe(({ result }) => results.push(result));
+      for (let i = 0; i < 20; i++) {
+        cluster.run(100);
+        await Promise.resolve();
+      }
+      reading.unsubscribe();
+      return results;
+    },
+  };
+};
+
+test('commands and reads return every kind of JavaScript data unchanged', () => {
+  const { submit, query } = deployed();
+  const names = Object.keys(DATA) as (keyof typeof DATA)[];
+  for (const name of names) {
+    expect(submit(['tell', name])).toStrictEqual([DATA[name]]);
+    expect(submit(['keep', name])).toStrictEqual([DATA[name]]);
+  }
+  const values = Object.values(DATA);
+  expect(submit(...names.map((name): [string, unknown] => ['tell', name]))).toStrictEqual(values);
+  expect(query(...names.map((name): [string, unknown] => ['kept', name]))).toStrictEqual(values);
+});
+
+test('a result that is part of the value shows the value as that command left it', () => {
+  const { submit } = deployed();
+  expect(submit(['join', 'ada'], ['join', 'bob'], ['count'])).toEqual([new Set(['ada']), new Set(['ada', 'bob']), 1]);
+});
+
+test('a result that is not plain data is withheld with its path, although the command was executed', () => {
+  const { submit, query, cluster } = deployed();
+  const entries = Object.entries(NO_DATA);
+  const answers = submit(...entries.map(([name]): [string, unknown] => ['tellNoData', name]), ['count']);
+  expect(answers.pop()).toBe(entries.length + 1);
+  for (const [i, [name, [, place]]] of entries.entries()) {
+    expect(answers[i]).toMatchObject({ name: 'ResultWithheldError', code: 'RESULT_TOO_LARGE' });
+    expect((answers[i] as Error).message).toContain(
+      `the command ["tellNoData", "${name}"] has an answer that is no data: ${place}. Allowed`,
+    );
+    expect((answers[i] as Error).message).toContain('The command was executed');
+    const [asked] = query(['noData', name]) as [Error];
+    expect(asked).toMatchObject({ name: 'QueryError', code: 'QUERY_FAILED' });
+    expect(asked.message).toContain(`the query ["noData", "${name}"] has an answer that is no data: ${place}. Allowed`);
+  }
+  expect(query(['total'])).toEqual([entries.length + 1]);
+  expect(cluster.log.filter((line) => line.includes('threw'))).toEqual([]);
+});
+
+test('a class instance in a result arrives as its data, and functions beside data are omitted', () => {
+  const { submit } = deployed();
+  expect(submit(['item'])).toStrictEqual([{ item: { price: 5 } }]);
+});
+
+test('the change feed has lossless results', async () => {
+  const { submit, changes } = deployed();
+  submit(['tell', 'map'], ['tellNoData', 'error'], ['count'], ['tell', 'large']);
+  expect(await changes()).toStrictEqual([DATA.map, undefined, 3, DATA.large]);
+});
+
+test('until the log is upgraded, programs without "reads" get the answers of earlier releases', async () => {
+  const { reads: queries, ...rest } = OPTIONS;
+  const { submit, query, changes } = deployed(replicated({ ...rest, queries, protocol: multiPaxos({ format: 7 }) }));
+  expect(submit(['tell', 'set'], ['tell', 'zero'], ['tellNoData', 'error'], ['tellNoData', 'function'], ['tell', 'large'])).toEqual([
+    ['ada'],
+    0,
+    { why: [['Error', 'bad', undefined]] },
+    undefined,
+    DATA.large,
+  ]);
+  expect(query(['noData', 'method'])).toEqual([{ f: undefined }]);
+  expect(await changes()).toEqual([['ada'], 0, { why: [['Error', 'bad', undefined]] }, undefined, DATA.large]);
+});
+
+test('releases without lossless results can still decode the outcomes', () => {
+  const exact = new Uint8Array([1]);
+  const outcomes = [
+    { ok: true, bytes: Uint8Array.from(msgpack().encode({ a: 1 })), exact },
+    { ok: true, bytes: Uint8Array.from(msgpack().encode(2)) },
+    { ok: true, bytes: Uint8Array.from(msgpack().encode(undefined)), noData: exact },
+  ];
+  const encoded = encodeOutcomes(outcomes);
+  expect(decodeOutcomes(encoded)).toEqual(outcomes);
+  // After the count, the bytes are the same as in earlier releases.
+  const before = encodeOutcomes(outcomes.map(({ ok, bytes }) => ({ ok, bytes })));
+  expect([...encoded.subarray(4, before.length)]).toEqual([...before.subarray(4)]);
+  // Earlier releases do not mistake the following bytes for a result.
+  expect(encoded[before.length]).toBeGreaterThan(2);
+});
+
+test('a lossless result has the same size limit as any other', () => {
+  const answer = (size: number): Map<string, string> => new Map([['text', 'x'.repeat(size)]]);
+  const { submit, query } = deployed(
+    replicated({
+      protocol: multiPaxos({ resultBytes: 10_000 }),
+      initial: {},
+      commands: { tell: (_, size: number) => answer(size) },
+      reads: { read: (_, size: number) => answer(size) },
+    }),
+  );
+  // Both encodings together exceed the limit, so the one for earlier releases is omitted.
+  expect(submit(['tell', 9_900])).toEqual([answer(9_900)]);
+  expect(query(['read', 9_900], ['read', 10], ['read', 9_900])).toEqual([answer(9_900), answer(10), answer(9_900)]);
+  expect(submit(['tell', 10_000], ['tell', 10])).toEqual([expect.objectContaining({ code: 'RESULT_TOO_LARGE' }), answer(10)]);
+  expect(query(['read', 10_000])).toEqual([expect.objectContaining({ code: 'QUERY_FAILED' })]);
+});
+
+test('until the log is upgraded, a Map as an argument is refused, or arrives as an object in programs without "reads"', () => {
+  const protocol = multiPaxos({ format: 7 });
+  const names = new Map([['ada', 1]]);
+  const { submit, query } = deployed(replicated({ ...OPTIONS, protocol }));
+  const refused = (what: string) =>
+    expect.objectContaining({ code: 'NOT_PLAIN_DATA', message: expect.stringMatching(`^${what}\\[1\\] is a Map .*call upgrade\\(\\)`) });
+  expect(submit(['count'], ['join', names], ['count'])).toEqual([1, refused('command'), 2]);
+  expect(query(['kept', names])).toEqual([refused('query')]);
+  const older = deployed(
+    replicated({
+      protocol,
+      initial: { names: {} },
+      commands: { join: (value, all: Map<string, number>) => Object.keys(Object.assign(value.names, all)) },
+      queries: { keys: (_, all: Map<string, number>) => Object.keys(all) },
+    }) as never,
+  );
+  expect(older.submit(['join', names])).toEqual([['ada']]);
+  expect(older.query(['keys', names])).toEqual([['ada']]);
+});
