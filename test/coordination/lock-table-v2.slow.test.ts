@@ -1,4 +1,4 @@
-import type { LockTable } from '@synod/coordination';
+import type { LockTable, QueueCommand } from '@synod/coordination';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { LockTableV2 } from '../../packages/coordination/src/lock-table-v2.js';
@@ -9,6 +9,22 @@ const advance = (table: LockTableV2 | LockTable, time: number): void => {
   const deadline = table.deadline();
   if (deadline !== undefined && deadline <= time) table.advance(time);
 };
+
+/** Any command. Numbers up to 60 may match existing queue positions and tokens. */
+const anyCommand: fc.Arbitrary<QueueCommand> = (() => {
+  const lock = fc.constantFrom('x', 'y', 'job');
+  const ms = fc.integer({ min: 1, max: 80 });
+  const number = fc.integer({ min: 1, max: 60 });
+  const run = fc.option(fc.integer({ min: 1, max: 300 }), { nil: undefined });
+  const defined = <T extends object>(command: T): T => JSON.parse(JSON.stringify(command));
+  return fc.oneof(
+    fc.record({ do: fc.constant('acquire' as const), lock, holder: fc.constantFrom('a', 'b'), lease: ms, place: ms, run }).map(defined),
+    fc.record({ do: fc.constant('release' as const), lock, token: number, run }).map(defined),
+    fc.record({ do: fc.constant('renew' as const), lock, token: number, lease: ms }),
+    fc.record({ do: fc.constant('leave' as const), lock, place: number }),
+    fc.record({ do: fc.constant('stay' as const), places: fc.array(fc.tuple(lock, fc.array(number)), { maxLength: 3 }) }),
+  ) as fc.Arbitrary<QueueCommand>;
+})();
 
 test('replicas return the same results, regardless of snapshots and of the number of ticks in their logs', () => {
   const steps = fc.array(fc.record({ command: anyCommand, pause: fc.integer({ min: 0, max: 30 }), restarts: fc.boolean() }), {
