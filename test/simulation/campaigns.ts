@@ -1,18 +1,19 @@
 import { Campaign } from '../simulator/src/campaign.js';
 import { FAULT_KINDS } from '../simulator/src/options.js';
 import { turn } from '../simulator/src/yield-event-loop.js';
+import { FIRST_SEED } from '../support/tier.js';
 
 /** The usual sizes come first, since a short campaign reaches only these. */
 const SIZES = [3, 5, 2, 4, 1, 7, 3, 5];
 
-/** Runs histories one after another: what they came to, and each that did not pass. */
-export const live = async (
+/** Runs histories sequentially, and returns their totals and failures. */
+export const runCampaign = async (
   protocol: string,
   runs: number,
   duration: number,
   setting: { seed?: number; sizes?: readonly number[] } = {},
 ) => {
-  const options = { protocol, runs, duration, sizes: SIZES, seed: 1, clients: 4, kinds: FAULT_KINDS, ...setting };
+  const options = { protocol, runs, duration, sizes: SIZES, seed: FIRST_SEED, clients: 4, kinds: FAULT_KINDS, ...setting };
   const campaign = new Campaign(options);
   const failures: unknown[] = [];
   while (!campaign.done) {

@@ -43,25 +43,25 @@ type Asking = Partial<ClientsOptions<ListClient>> & { readonly reads?: number };
 
 export interface ClusterSetting {
   readonly seed: number;
-  /** Three nodes unless said. */
+  /** The number of nodes. Default: 3. */
   readonly size?: number;
   readonly settings?: MultiPaxosSettings;
   readonly network?: NetworkConditions;
   readonly disk?: DiskLatency;
-  /** Nodes besides, that play no role: clients of the cluster. */
+  /** Additional nodes without roles, which are clients of the cluster. */
   readonly others?: readonly string[];
-  /** Nodes besides, that are there to become members. */
+  /** Additional nodes that may become members. */
   readonly newcomers?: readonly string[];
-  /** Of the invariants, only those with these names; all unless said. */
+  /** The names of the standard invariants to check. Default: all. */
   readonly only?: readonly string[];
-  /** Watched besides. */
+  /** Additional invariants. */
   readonly invariants?: readonly Invariant[];
-  /** Parts of a node besides its storage and its group. */
+  /** Additional components of each node. */
   readonly parts?: (parts: NodeParts) => readonly Part[];
 }
 
-/** What a node told, and when, ms. */
-interface Told {
+/** An event that a node emitted, with its time in ms. */
+interface NodeEventAt {
   readonly at: number;
   readonly node: string;
   readonly event: NodeEvent;
@@ -71,7 +71,7 @@ const SILENT: ReplicaRecorder = { applied: () => {}, restored: () => {} };
 
 const GENERAL = [slotAgreement, prefixExec, logTime, exactlyOnce, linearizableList, boundedQueues()];
 
-/** Nodes that replicate a list by Multi-Paxos, on simulated disks and a simulated network, under every invariant. */
+/** Creates a simulated world whose nodes replicate a list by Multi-Paxos, and in which every invariant is checked. */
 export const cluster = (setting: ClusterSetting) => {
   const {
     seed,
@@ -87,12 +87,12 @@ export const cluster = (setting: ClusterSetting) => {
   const ids = 'abcdefg'.slice(0, size).split('');
   const topology = colocated(ids);
   const counts = { restored: 0 };
-  const events: Told[] = [];
-  /** Those of `events` in which somebody began or ceased to lead. */
-  const changes: Told[] = [];
+  const events: NodeEventAt[] = [];
+  /** The events in which a node gained or lost leadership. */
+  const changes: NodeEventAt[] = [];
   const groups = new WeakMap<object, ListGroup>();
   const create = (parts: NodeParts) => {
-    // Only the first is the replica. Others are made by who takes a copy of its state.
+    // Only the first instance is the replica. Later instances hold copies of its state.
     let recorder: ReplicaRecorder | undefined = parts.recorder;
     const machine = (): RecordingMachine => {
       const made = new RecordingMachine(recorder ?? SILENT);
@@ -101,14 +101,14 @@ export const cluster = (setting: ClusterSetting) => {
     };
     const list = withStateChecker(parts, group('list', multiPaxos(settings), stateMachine(machine)));
     const storage = logStorage({ disk: parts.disk, segmentBytes: 16_384 });
-    const heard = observeMessages(parts, checked);
-    const own = [simulated(parts), storage, ...more(parts), ...heard, interruptible(parts)];
+    const observers = observeMessages(parts, checked);
+    const own = [simulated(parts), storage, ...more(parts), ...observers, interruptible(parts)];
     const node = createNode({ self: parts.id, cluster: topology, joins: newcomers.includes(parts.id) }, ...own, list);
     groups.set(node, list);
     node.events$.subscribe((event) => {
-      const told = { at: world.now(), node: parts.id, event };
-      events.push(told);
-      if (event.event === 'leading' || event.event === 'stepped down') changes.push(told);
+      const timed = { at: world.now(), node: parts.id, event };
+      events.push(timed);
+      if (event.event === 'leading' || event.event === 'stepped down') changes.push(timed);
     });
     return node;
   };
@@ -126,7 +126,7 @@ export const cluster = (setting: ClusterSetting) => {
   const client = ({ node }: Host) => node!.of(groups.get(node!)!);
   const status = (id: string): Readonly<Record<string, unknown>> => world.host(id).node?.status().groups.list ?? {};
   const leaders = () => ids.filter((id) => status(id).phase === 'active');
-  /** Four clients that only append, at any node of the cluster, unless said. */
+  /** Starts clients. By default, four clients append at any node of the cluster. */
   const clients = ({ reads = 0, ...options }: Asking = {}) =>
     new Clients(world, {
       clients: 4,

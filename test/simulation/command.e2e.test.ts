@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { readRecording, recordingOf } from '@synod/playground/saved';
 import { afterAll, describe, expect, test } from 'vitest';
+import { MUTANTS } from '../simulator/src/mutants/index.js';
 import { PROTOCOLS } from '../simulator/src/protocols.js';
 import { Simulations } from '../simulator/src/simulations.js';
 
@@ -26,7 +27,7 @@ const run = (name: string, args: readonly string[]) => {
 const protocols = ['multi-paxos', 'multi-paxos-apart', 'multi-paxos-store'];
 
 describe('npm run simulate', () => {
-  test('passes on every cluster size, ends with 0, and its last line is what it came to', () => {
+  test('passes on every cluster size, exits with 0, and prints the totals as its last line', () => {
     const { status, last } = simulate('--nodes', '1,2,3,4,5,7', '--runs', '6', '--seed', '11', '--duration', '3', '--json');
     expect(status).toBe(0);
     expect(JSON.parse(last)).toMatchObject({
@@ -41,41 +42,42 @@ describe('npm run simulate', () => {
     expect(JSON.parse(last).commits).toBeGreaterThan(100);
   });
 
-  test('goes the same way in another process', () => {
+  test('produces the same history in another process', () => {
     const from = (seed: string) => JSON.parse(simulate('--runs', '1', '--seed', seed, '--duration', '2', '--json').last).hash as string;
     const once = from('5');
     expect(from('5')).toBe(once);
     expect(from('6')).not.toBe(once);
   });
 
-  test('lists what has a name', () => {
+  test('lists protocols, invariants, faults and mutants', () => {
     const { status, stdout } = simulate('--list');
     expect(status).toBe(0);
     for (const name of [...protocols, 'Agreement', 'EventualProgress', 'NoFailure', 'partition', 'accept-below-promise'])
       expect(stdout).toContain(name);
+    for (const { name, breaks } of MUTANTS) expect(stdout).toContain(`${name.padEnd(40)} ${breaks}`);
   });
 
   test.each([
     [['--nodes', 'three'], '--nodes: found "three"; expected a whole number from 1 to 26'],
     [['--protocol', 'raft'], `--protocol: found "raft"; allowed are ${Object.keys(PROTOCOLS).join(', ')}`],
     [['--faults', 'network,rain'], '--faults: found "rain"; allowed are network, disk, process, client with commas between, all or none'],
-    [['--mutant', 'none-such'], '--mutant: found "none-such"; --list tells what is allowed'],
+    [['--mutant', 'none-such'], '--mutant: found "none-such"; --list shows the allowed names'],
     [['--speed', '9'], '--speed: no such option'],
     [['--replay', join(directory, 'nothing.json')], 'could not be read as JSON'],
-  ])('called with %j ends with 2, and says what is allowed', (args, said) => {
+  ])('with %j exits with 2, and names the allowed values', (args, message) => {
     const { status, stderr } = simulate(...args);
     expect(status).toBe(2);
-    expect(stderr).toContain(said);
+    expect(stderr).toContain(message);
   });
 });
 
 describe('a violation', () => {
-  // It shows in the first of them, and not without a fault.
+  // The first of these seeds catches the mutant, and needs a fault to do so.
   const violated = simulate('--mutant', 'vote-not-persisted', '--runs', '50', '--duration', '3', '--seed', '20');
   const saved = (name: string): string => readFileSync(join(directory, `multi-paxos-3-${seed}`, name), 'utf8');
   const seed = /--seed (\d+)/.exec(violated.stderr)?.[1];
 
-  test('ends with 1, and tells the invariant, the seed, and how to see it again', () => {
+  test('exits with 1, and prints the invariant, the seed, and the command that reproduces it', () => {
     expect(violated.status).toBe(1);
     expect(violated.stderr).toMatch(/VIOLATION {2}\w+ does not hold: .* \(seed \d+, at [\d.]+ ms\)/);
     expect(violated.stderr).toMatch(/replay: +npm run simulate -- .*--seed \d+ --runs 1 .*--mutant vote-not-persisted/);
@@ -89,7 +91,7 @@ describe('a violation', () => {
       for (const line of saved(file).trimEnd().split('\n')) expect(JSON.parse(line)).toBeTypeOf('object');
   });
 
-  test('is recorded for the playground, which shows its last moment, and what it is about', async () => {
+  test('is recorded for the playground, with the state at the time of the violation', async () => {
     const file = join(directory, `multi-paxos-3-${seed}`, 'playground.json.gz');
     expect(violated.stderr).toContain(`look at it: npm run playground, and drop ${file} on the page`);
     const saved = await readRecording(new Blob([readFileSync(file)]));
@@ -102,13 +104,13 @@ describe('a violation', () => {
         .at(time)
         .nodes.find((view) => view.node === node)
         ?.cells.find(({ at }) => at === slot)?.vote;
-    // It had voted there, and in the end it does not know of that.
+    // The node voted in this slot before the crash, and has lost the vote at the end.
     const crash = saved.lines.findLast(({ text }) => text.includes(`${node}           CRASH`))?.at ?? 0;
     expect(voteOf(crash - 0.001)).toBeDefined();
     expect(voteOf(saved.to)).toBeUndefined();
   });
 
-  test('is told with the kinds of faults that it was drawn from, and is not lost where it cannot be saved', () => {
+  test('is reported with the selected fault kinds, even if it cannot be saved', () => {
     writeFileSync(join(directory, 'file'), '');
     const { status, stdout, stderr } = spawnSync(
       process.execPath,
@@ -133,7 +135,7 @@ describe('a violation', () => {
     expect(stdout).toContain('1 history: 1 violation, ');
   });
 
-  test('happens again when its schedule is replayed with the bug, and not without', () => {
+  test('recurs when its schedule is replayed with the mutant, and not without it', () => {
     const file = join(directory, `multi-paxos-3-${seed}`, 'schedule.json');
     const again = simulate('--replay', file);
     expect(again.status).toBe(1);
@@ -144,19 +146,19 @@ describe('a violation', () => {
     expect(mutant).toBe('vote-not-persisted');
     writeFileSync(file, JSON.stringify(healthy));
     expect(simulate('--replay', file).status).toBe(0);
-    for (const [wrong, said] of [
+    for (const [wrong, message] of [
       [{ plan: [{ number: 0, fault: 'rain', at: 1, lasts: 1 }] }, '--replay: found the fault "rain"; allowed are partition, '],
       [{ nodes: 27 }, 'holds no history'],
     ] as const) {
       writeFileSync(file, JSON.stringify({ ...healthy, ...wrong }));
       const { status, stderr } = simulate('--replay', file);
       expect(status).toBe(2);
-      expect(stderr).toContain(said);
+      expect(stderr).toContain(message);
     }
   });
 });
 
-test('what was stopped ends what runs, which has not failed by that, and begins nothing more', async () => {
+test('stopping the simulations kills the running process without reporting a failure, and starts no further one', async () => {
   const simulations = new Simulations();
   const running = simulations.run(['--runs', '1000000']);
   simulations.stop();

@@ -1,9 +1,10 @@
-import { expect, test } from 'vitest';
+import { afterAll, expect, test } from 'vitest';
 import type { Mutant } from '../simulator/src/mutants/index.js';
-import { huntFor } from './hunts.js';
+import { TrialRunner } from '../simulator/src/mutation/runner.js';
+import type { Outcome } from '../simulator/src/mutation/trial.js';
+import { seeds } from '../support/tier.js';
 
 const ACCEPTOR = 'packages/core/src/consensus/multi-paxos/acceptor';
-const HISTORIES = 20;
 
 /** Simulated commands are far smaller than the size from which acceptors defer a checkpoint, so these histories lower it. */
 const ALWAYS_DEFER: Mutant = {
@@ -14,11 +15,31 @@ const ALWAYS_DEFER: Mutant = {
   breaks: 'nothing',
 };
 
+const OMIT_VOTES: Mutant = {
+  name: 'omit-votes',
+  file: `${ACCEPTOR}/deferred-checkpoint.ts`,
+  find: 'of state.log.votes)',
+  replace: 'of [])',
+  breaks: 'a deferred checkpoint holds the votes of its acceptor',
+};
+
+const scenarios = seeds(10).flatMap((seed) =>
+  (['busy-restarts', 'all-faults'] as const).map((profile) => ({ protocol: 'multi-paxos', nodes: 3, seed, profile })),
+);
+const runner = new TrialRunner([ALWAYS_DEFER, OMIT_VOTES]);
+
+afterAll(() => runner.close());
+
 test('deferred acceptor checkpoints keep every invariant under all faults', async () => {
-  expect(await huntFor(ALWAYS_DEFER, HISTORIES)).toEqual({ runs: HISTORIES });
+  for (const scenario of scenarios)
+    expect(await runner.run({ active: [ALWAYS_DEFER.name], scenario }), JSON.stringify(scenario)).toMatchObject({ verdict: 'passed' });
 });
 
 test('the same histories catch a deferred checkpoint that omits its votes', async () => {
-  const also = { file: `${ACCEPTOR}/deferred-checkpoint.ts`, find: 'of state.log.votes)', replace: 'of [])' };
-  expect(await huntFor({ ...ALWAYS_DEFER, also }, HISTORIES)).toMatchObject({ by: expect.stringMatching(/^[A-Z]/) });
+  let outcome: Outcome | undefined;
+  for (const scenario of scenarios) {
+    outcome = await runner.run({ active: [ALWAYS_DEFER.name, OMIT_VOTES.name], scenario });
+    if (outcome.verdict !== 'passed') break;
+  }
+  expect(outcome).toMatchObject({ verdict: 'violated' });
 });

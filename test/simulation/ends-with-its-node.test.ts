@@ -2,8 +2,8 @@ import type { Operation } from '@synod/core/simulation';
 import { expect, test } from 'vitest';
 import { endsWithItsNode } from '../simulator/src/explore/ends-with-its-node.js';
 
-/** `a` executes `x` in the end, though its caller at `c` never heard of it. `readAt`: when somebody reads an empty list. */
-const judged = (readAt: number, held: readonly string[] = []): readonly string[] => {
+/** `a` finally executes `x`, whose caller at `c` never got a reply. `readAt` is the time at which a client reads an empty list. */
+const violationsOf = (readAt: number, held: readonly string[] = []): readonly string[] => {
   const violations: string[] = [];
   const at = { now: 0 };
   const observer = endsWithItsNode(
@@ -32,11 +32,11 @@ const judged = (readAt: number, held: readonly string[] = []): readonly string[]
   return violations;
 };
 
-test('a command does not happen any more if somebody has read without it after its node had ended', () => {
-  expect(judged(5000)).toEqual(['x is at 0 in the list of a, though r1 read 0 commands after the node of x had ended']);
+test('a command must not take effect after its node has stopped and a later read has missed it', () => {
+  expect(violationsOf(5000)).toEqual(['x is at 0 in the list of a, though r1 read 0 commands after the node of x had ended']);
 });
 
-test('it may as long as something that its node has said is under way', () => {
-  expect(judged(200)).toEqual([]);
-  expect(judged(5000, ['c'])).toEqual([]);
+test('a command may still take effect while a message from its node is in flight', () => {
+  expect(violationsOf(200)).toEqual([]);
+  expect(violationsOf(5000, ['c'])).toEqual([]);
 });

@@ -4,19 +4,19 @@ import { firstValueFrom } from 'rxjs';
 
 type Client = LogClient<Append, number, 'count', number>;
 
-/** What a subscriber may be told, whatever fails; then it goes on elsewhere. */
+/** The transient errors that a subscriber may receive under faults. It then continues at another node. */
 const PASSING = ['UNAVAILABLE', 'OVERLOADED', 'STATE_GONE'];
 
 /**
- * Follows a list at one node after another, always from where it was. Every command must come in its place: in order, once, and without a gap. The
- * result of a command is its place.
+ * Subscribes to the changes of a list at one node after another, resuming from its last position. Checks that commands arrive in order,
+ * once, and without gaps. The result of a command is its index in the list.
  */
 export class Follower {
-  /** The place of the next command. */
+  /** The index of the next command. */
   next = 0;
-  /** How often it was told the state instead of commands. */
+  /** The number of times that it received the state instead of commands. */
   states = 0;
-  /** How often it went on behind a position. */
+  /** The number of times that it resumed from a position. */
   resumed = 0;
   violation: string | undefined;
   #position: string | undefined;
@@ -45,16 +45,16 @@ export class Follower {
     }
   }
 
-  /** Until it has read enough there, or the node is gone. */
+  /** Reads a random number of changes from one node, or until that node stops. */
   async #followAt(host: Host): Promise<void> {
     const ended = firstValueFrom(host.ended$).then(() => undefined);
     try {
       const changes = this.of(host).changes({ after: this.#position });
       if (this.#position !== undefined) this.resumed++;
       for (let left = this.#random.between(1, 200); left > 0; left--) {
-        const told = await Promise.race([changes.next(), ended]);
-        if (told === undefined || told.done) return;
-        const { result, state, position } = told.value;
+        const change = await Promise.race([changes.next(), ended]);
+        if (change === undefined || change.done) return;
+        const { result, state, position } = change.value;
         if (state === undefined) this.#take(result as number);
         else this.#begin(state.query('count'));
         this.#position = position;
@@ -68,13 +68,13 @@ export class Follower {
   }
 
   #take(place: number): void {
-    if (place !== this.next) this.violation ??= `${this.name} was told command ${place} where ${this.next} comes next`;
+    if (place !== this.next) this.violation ??= `${this.name} received command ${place} where ${this.next} comes next`;
     this.next = place + 1;
   }
 
   #begin(count: number): void {
     this.states++;
-    if (count < this.next) this.violation ??= `${this.name} had ${this.next} commands, and was told a state of ${count}`;
+    if (count < this.next) this.violation ??= `${this.name} had ${this.next} commands, and received a state of ${count}`;
     this.next = count;
   }
 

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { linearizableLists } from '../simulator/src/linearizable-lists.js';
 import { Lists } from '../simulator/src/lists.js';
 
-/** Replicas of lists by key, and what clients ask for and are told. */
+/** Creates replicas of keyed lists, and records the requests and replies of clients. */
 const watch = () => {
   const violations: string[] = [];
   const observer = linearizableLists.watch((violation) => violations.push(violation));
@@ -35,8 +35,8 @@ const watch = () => {
   return { violations, observer, replica, ask };
 };
 
-describe('lists by key are linearizable', () => {
-  test('whatever the order of what touches different keys, and however many outcomes are unknown', () => {
+describe('the linearizability invariant for keyed lists', () => {
+  test('holds for any order of commands on different keys, and any number of unknown outcomes', () => {
     const { violations, observer, replica, ask } = watch();
     const [a, b] = [replica('a'), replica('b')];
     const unknown = Array.from({ length: 1000 }, (_, i) => ask(`unknown-${i}`));
@@ -50,7 +50,7 @@ describe('lists by key are linearizable', () => {
     expect(violations).toEqual([]);
   });
 
-  test('not if a read misses what was acknowledged before', () => {
+  test('is violated if a read misses an earlier acknowledged write', () => {
     const { violations, replica, ask } = watch();
     const one = ask('one');
     one.told(one.on(replica('a')));
@@ -58,7 +58,7 @@ describe('lists by key are linearizable', () => {
     expect(violations).toEqual(['read came after one was answered, but stands before it (at 0, not above 1)']);
   });
 
-  test('not if replicas differ in the order of a key, in a snapshot too', () => {
+  test('is violated if replicas or snapshots differ in the order of commands on one key', () => {
     const { violations, replica, ask } = watch();
     const [a, b, c] = [replica('a'), replica('b'), replica('c')];
     const [one, two] = [ask('one'), ask('two')];
@@ -69,7 +69,7 @@ describe('lists by key are linearizable', () => {
     expect(violations).toHaveLength(2);
   });
 
-  test('not if a command is executed twice, or though it was refused', () => {
+  test('is violated if a command is executed twice, or although it was refused', () => {
     const { violations, observer, replica, ask } = watch();
     const a = replica('a');
     const one = ask('one');

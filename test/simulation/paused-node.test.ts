@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { cluster } from './cluster.js';
 
-test('a node that stood still for long sends again soon what was lost just after that', () => {
+test('a node promptly retransmits messages that were lost just after a long pause', () => {
   const { world, clients, leaders } = cluster({ seed: 1 });
   world.boot();
   expect(world.runUntil(() => leaders().length === 1, 5000)).toBe(true);
@@ -15,7 +15,7 @@ test('a node that stood still for long sends again soon what was lost just after
   expect(served(node, 5000)).toBe(true);
   world.pause(node, 15_000);
   world.runFor(15_000.01);
-  // Its connections are gone, and come back while it reads what waited.
+  // Its connections have broken, and are restored while it processes its backlog.
   for (const each of [leader as string, other]) world.network.cut(node, each);
   client.ask(node);
   world.runFor(20);

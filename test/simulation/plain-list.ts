@@ -2,7 +2,7 @@ import { group, multiPaxos, stateMachine, type Topology } from '@synod/core';
 import { multiPaxosInvariants, type NodeParts, RecordingMachine } from '@synod/core/simulation';
 import { logStorage } from '@synod/storage-file/log';
 
-/** What `simulate` needs of a list that is replicated with the settings that users have. */
+/** Returns the options of `simulate` for a list that is replicated with the default settings. */
 export const plainList = (topology: Topology) => ({
   topology,
   group: (life: NodeParts) =>

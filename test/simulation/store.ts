@@ -16,7 +16,7 @@ import { KeyValueMachine } from '@synod/redis-store';
 import { logStorage } from '@synod/storage-file/log';
 import { type Draw, onOneKey, onSomeKeys, type StoreClient, storeWorkload } from '../simulator/src/store-workload.js';
 
-/** Three nodes that replicate the store of packages/redis-store, judged by a model that shares no code with it. */
+/** Three nodes that replicate the Redis store, checked against a model that shares no code with it. */
 const store = (draw: Draw<KeyValueInvocation>, machine: () => KeyValueMachine): Subject<StoreClient> => ({
   topology: colocated(['a', 'b', 'c']),
   group: () => group('store', multiPaxos({ snapshot: { slots: 40, bytes: 1 << 20 }, tail: 10 }), stateMachine(machine)),
@@ -29,7 +29,7 @@ const store = (draw: Draw<KeyValueInvocation>, machine: () => KeyValueMachine): 
 const FAULTS = { faults: [crashes, crashes, blackouts, partitions, oneWayCuts, pauses], network: rough };
 const sound = () => new KeyValueMachine();
 
-/** Few operations, many of which touch several keys: judged as a whole. */
+/** A history with few operations, many of which touch several keys, so that it is checked as a whole. */
 export const severalKeys = (seed: number, machine = sound): Subject<StoreClient> & History => ({
   ...store(onSomeKeys, machine),
   ...FAULTS,
@@ -38,7 +38,7 @@ export const severalKeys = (seed: number, machine = sound): Subject<StoreClient>
   think: between(50, 350),
 });
 
-/** Many operations, each on one key: judged key by key. */
+/** A history with many single-key operations, which is checked key by key. */
 export const singleKeys = (seed: number, machine = sound): Subject<StoreClient> & History => ({
   ...store(onOneKey, machine),
   ...FAULTS,

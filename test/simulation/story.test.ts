@@ -6,17 +6,17 @@ import { map } from 'rxjs';
 import { expect, test } from 'vitest';
 import { cluster } from './cluster.js';
 
-/** Forming the cluster is another story, and so is how clients are served. */
+/** Cluster bootstrap and client traffic are omitted from the transcript. */
 const RULES: readonly string[] = ['stand', 'lead', 'promise', 'vote', 'choose', 'apply'];
 const MESSAGES: readonly string[] = ['probe', 'probed', 'prepare', 'promise', 'nack', 'accept', 'accepted', 'reply'];
 
-/** Every message takes 1 ms and every disk as long as the others: who is first depends on nothing but the protocol. */
+/** All messages and disk operations take a fixed time, so that only the protocol determines the order of events. */
 const EVEN = {
   network: { delay: always(1), late: always(1), loss: 0, duplication: 0, reordering: 0 },
   disk: { name: always(0.1), read: always(0.1), write: always(0.1), sync: always(0.5) },
 };
 
-/** Who stands when, ms later than it would: a first, then b, and c only long after. */
+/** The extra delay in ms before each node campaigns: a is first, then b, and c much later. */
 const PATIENCE: Readonly<Record<string, number>> = { a: 0, b: 1000, c: 10_000 };
 
 const laterBy = (ms: number, effect: Effect): Effect =>
@@ -34,31 +34,31 @@ const tellStory = (seed: number): string => {
   world.trace.sink = (event) => events.push(event);
   world.boot();
   expect(world.runUntil(() => leaders().includes('a'), 5000)).toBe(true);
-  // Until what chose a leader has come to rest.
+  // Wait until the messages of the election have been delivered.
   world.runFor(20);
   const client = clients({ clients: 0 });
   client.ask('a');
   expect(world.runUntil(() => client.pending === 0, 1000, 0.1)).toBe(true);
-  // Before anybody else has learned that the command is chosen.
+  // No other node has learned yet that the command is chosen.
   world.crash('a');
   expect(world.runUntil(() => leaders().includes('b'), 5000)).toBe(true);
   world.runFor(20);
-  const told = story(multiPaxosPhrases);
+  const reported = story(multiPaxosPhrases);
   const matters = ({ event, role, message }: TracedEvent): boolean =>
     message === undefined ? role === undefined || RULES.includes(event) : MESSAGES.includes((message as { kind: string }).kind);
-  const shows = (event: TracedEvent): boolean => told(event) && matters(event);
+  const shows = (event: TracedEvent): boolean => reported(event) && matters(event);
   const lines = transcriptOf(events, { phrasebook: multiPaxosPhrases, shows });
-  // Without the times: timeouts are drawn.
+  // Times are omitted, because timeouts are random.
   return `${lines.map((line) => line.slice(12)).join('\n')}\n`;
 };
 
 /**
- * The file beside this one is what a reader should see: read it as a text. If a change of the protocol changes the story, and the
- * new one is right, `npx vitest run test/simulation/story.test.ts -u` writes it anew; read the difference before it is committed.
+ * The snapshot file is meant to be read as text. After an intended protocol change, `npx vitest run test/simulation/story.test.ts -u`
+ * rewrites it. Review the diff before you commit it.
  */
-test('three nodes elect a leader, execute a command, and lose the leader, and the next one finds what was chosen', async () => {
+test('the transcript shows an election, a command, the crash of the leader, and the recovery of the command by the next leader', async () => {
   const expected = tellStory(1);
   await expect(expected).toMatchFileSnapshot('story.txt');
-  // It is the protocol's story, and not that of a seed.
+  // The transcript does not depend on the seed.
   for (const seed of [2, 3, 7]) expect(tellStory(seed)).toBe(expected);
 });

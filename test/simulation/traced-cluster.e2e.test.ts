@@ -18,8 +18,8 @@ const append = state({
   query: (value, _all: 'all') => value.all,
 });
 
-/** Nodes that talk over TCP and write to a disk. What they trace goes to `heard`. */
-const startIn = async (place: Places, self: 'a' | 'b' | 'c', heard: (event: TracedEvent) => void) => {
+/** Starts a node with TCP and file storage, which passes its trace events to `onEvent`. */
+const startIn = async (place: Places, self: 'a' | 'b' | 'c', onEvent: (event: TracedEvent) => void) => {
   const list = group('list', multiPaxos(settings), append);
   const node = createNode(
     { self, cluster },
@@ -28,7 +28,7 @@ const startIn = async (place: Places, self: 'a' | 'b' | 'c', heard: (event: Trac
     new ContainerModule(({ bind }) => void bind(TRACING).toConstantValue('rules')),
     list,
   );
-  node.trace$.subscribe(heard);
+  node.trace$.subscribe(onEvent);
   await lastValueFrom(node.start$(), { defaultValue: undefined });
   return {
     self,
@@ -38,19 +38,19 @@ const startIn = async (place: Places, self: 'a' | 'b' | 'c', heard: (event: Trac
   };
 };
 
-test('each step of real nodes, over TCP and on disks, is one that the specification allows', async () => {
+test('the specification allows every step of real nodes that use TCP and file storage', async () => {
   const place = await places();
   const wrong: string[] = [];
   const steps: string[] = [];
   const [specified] = multiPaxosInvariants({ topology: cluster, settings }).filter(({ name }) => name === 'AsSpecified');
   const observer = specified?.watch((what) => void wrong.push(what));
-  const heard = (event: TracedEvent): void => {
+  const onEvent = (event: TracedEvent): void => {
     if (observer?.traces?.includes(event.event) !== true) return;
     steps.push(event.event);
     observer.traced?.(event.node, event);
   };
   const nodes = new Map(
-    await Promise.all((['a', 'b', 'c'] as const).map(async (self) => [self, await startIn(place, self, heard)] as const)),
+    await Promise.all((['a', 'b', 'c'] as const).map(async (self) => [self, await startIn(place, self, onEvent)] as const)),
   );
   const done: string[] = [];
   const submit = async (count: number): Promise<void> => {
@@ -69,7 +69,7 @@ test('each step of real nodes, over TCP and on disks, is one that the specificat
   await nodes.get(leader)?.stop();
   nodes.delete(leader);
   await submit(30);
-  nodes.set(leader, await startIn(place, leader, heard));
+  nodes.set(leader, await startIn(place, leader, onEvent));
   await submit(30);
   expect(new Set(await nodes.get(leader)?.list.query('all', UNHURRIED))).toEqual(new Set(done));
   await Promise.all([...nodes.values()].map(({ stop }) => stop()));

@@ -35,30 +35,26 @@ export const faultsOf = (kinds: readonly FaultKind[], names?: readonly string[])
 
 export const networkOf = (kinds: readonly FaultKind[]): NetworkConditions => (kinds.includes('network') ? rough : calm);
 
-/** The histories of a campaign, one after another. */
+/** Runs the histories of a campaign sequentially. */
 export class Campaign {
   readonly totals: Totals = emptyTotals();
   readonly #begun = performance.now();
 
-  /** `only`: the names of the invariants that are watched; all unless said. */
-  constructor(
-    private readonly options: CampaignOptions,
-    private readonly only?: readonly string[],
-  ) {}
+  constructor(private readonly options: CampaignOptions) {}
 
-  /** Lets the next history happen. Returns it if it did not pass. */
+  /** Runs the next history. Returns it if it did not pass. */
   next(): Failure | undefined {
-    const { protocol, sizes, seed, duration, clients, kinds, faults } = this.options;
+    const { protocol, sizes, seed, duration, clients, kinds } = this.options;
     const size = sizes[this.totals.runs % sizes.length] as number;
-    const wrong = { faults: faultsOf(kinds, faults), network: networkOf(kinds) };
-    const history: History = { seed: seed + this.totals.runs, duration, clients, ...wrong };
-    const run = this.#simulate(this.#subject(protocol, size), history, size);
+    const conditions = { faults: faultsOf(kinds), network: networkOf(kinds) };
+    const history: History = { seed: seed + this.totals.runs, duration, clients, ...conditions };
+    const run = this.#simulate(subjectOf(protocol, size), history, size);
     countIn(this.totals, run);
     this.totals.seconds = Math.round((performance.now() - this.#begun) / 10) / 100;
     return run.verdict.verdict === 'passed' ? undefined : { size, history, run };
   }
 
-  /** What is thrown out of a simulation ends the campaign; but nobody could look into it without the seed. */
+  /** An exception from the simulator ends the campaign. It is rethrown with the seed, so that it can be reproduced. */
   #simulate(subject: Subject<unknown>, history: History, size: number): Run {
     try {
       return simulate({ ...subject, ...history });
@@ -66,12 +62,6 @@ export class Campaign {
       const what = (error as Error)?.stack ?? error;
       throw new Error(`the simulation of ${this.options.protocol} itself failed, seed ${history.seed}, ${size} nodes: ${what}`);
     }
-  }
-
-  #subject(protocol: string, size: number): Subject<unknown> {
-    const subject = subjectOf(protocol, size);
-    const { only } = this;
-    return only === undefined ? subject : { ...subject, invariants: subject.invariants.filter(({ name }) => only.includes(name)) };
   }
 
   get done(): boolean {

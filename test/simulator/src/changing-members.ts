@@ -4,17 +4,17 @@ import { snapshotsOf } from '@synod/core/multi-paxos';
 import { between, type Coverage, eventCoverage, type Host, type SeededRandom, type World } from '@synod/core/simulation';
 import { outlives } from './placements.js';
 
-/** Between two changes, ms. */
-const PAUSE = between(0, 800);
-/** How long the operator waits for a change before asking another node for the same, ms. */
-const PATIENCE = 3000;
-/** A machine is empty for so long before its node starts, ms. */
-const EMPTY = between(20, 600);
+/** The time between two changes, in ms. */
+const CHANGE_INTERVAL_MS = between(0, 800);
+/** The time in ms that the operator waits for a change before it repeats the request at another node. */
+const CHANGE_TIMEOUT_MS = 3000;
+/** The time in ms for which a wiped machine stays down. */
+const WIPED_DOWNTIME_MS = between(20, 600);
 
-/** What a log offers to whoever runs it. */
+/** The operator's interface to a log. */
 export type Changeable = Pick<LogClient, 'changeMembers$'>;
 
-/** What each member plays, in the order in which the log lists them. */
+/** The roles of each member, in the order in which the log lists the members. */
 type Played = ReadonlyMap<string, readonly MemberRole[]>;
 
 const ROLES: readonly MemberRole[] = ['acceptor', 'leader', 'learner', 'proposer'];
@@ -22,7 +22,7 @@ const ROLES: readonly MemberRole[] = ['acceptor', 'leader', 'learner', 'proposer
 const playing = (members: Played, role: MemberRole): readonly string[] =>
   [...members.keys()].filter((id) => members.get(id)?.includes(role));
 
-/** As the members are after the change. */
+/** The members after the change. */
 const after = (members: Played, { add = [], remove = [], roles = {} }: MemberChanges): Played => {
   const next = new Map(members);
   for (const id of remove) next.delete(id);
@@ -31,7 +31,7 @@ const after = (members: Played, { add = [], remove = [], roles = {} }: MemberCha
   return next;
 };
 
-/** Any quorums that these acceptors can have. */
+/** Draws a random valid quorum rule for these acceptors. */
 export const drawQuorums = (random: SeededRandom, acceptors: readonly string[]): Quorums => {
   const { length } = acceptors;
   const [one, other] = [random.pick(acceptors), random.pick(acceptors)];
@@ -46,7 +46,7 @@ export const drawQuorums = (random: SeededRandom, acceptors: readonly string[]):
   ]);
 };
 
-/** Whether the rule makes quorums of these acceptors: some name nodes. */
+/** Returns true if the rule is valid for these acceptors. Some rules name specific nodes. */
 const fits = (rule: Quorums, acceptors: readonly string[]): boolean => {
   try {
     return rule(acceptors).members.length > 0;
@@ -55,11 +55,14 @@ const fits = (rule: Quorums, acceptors: readonly string[]): boolean => {
   }
 };
 
-/** Whether acceptors can go on without these: elect, choose, and, whatever the quorums, start again, which needs a majority. */
+/**
+ * Returns true if the remaining acceptors can elect a leader, choose entries, and restart. A restart needs a majority under any quorum
+ * rule.
+ */
 export const canDecideWithout = (nodes: readonly string[], acceptors: readonly string[], rule: Quorums): boolean =>
   [rule, majority].every((one) => outlives(one(acceptors))(new Set(nodes)));
 
-/** Whether the others can go on if this node is down and its disk lost: decide, and tell what is chosen. */
+/** Returns true if the other nodes can still decide and recover all chosen entries after this node loses its disk. */
 const canSpare = (members: Played, id: string, rule: Quorums): boolean => {
   const [acceptors, learners, leaders] = (['acceptor', 'learner', 'leader'] as const).map((role) => playing(members, role)) as [
     readonly string[],
@@ -76,10 +79,8 @@ const canSpare = (members: Played, id: string, rule: Quorums): boolean => {
 };
 
 /**
- * `quorumsOf` draws other quorums, where those can change.
- *
- * Whoever runs the cluster adds, removes and replaces members all the time, and changes what they play and their quorums, one change after the
- * other, and loses disks besides.
+ * A simulated operator that keeps adding, removing and replacing members, changing their roles and quorums, and losing disks. It makes one
+ * change at a time. `quorumsOf` draws new quorums, for protocols that can change them.
  */
 export const changeMembers =
   (beginWith: readonly string[], first: Quorums, quorumsOf?: typeof drawQuorums) =>
@@ -87,7 +88,7 @@ export const changeMembers =
     const random = world.random.split('operator');
     let members: Played = new Map(beginWith.map((id) => [id, ROLES]));
     let rule = first;
-    // Of a lone member's data, nobody could tell that they are an old copy. That fault needs two at the beginning.
+    // An old copy of a single member's data could not be detected, so that fault needs at least two initial members.
     const least = Math.min(2, beginWith.length);
     let ended = false;
     const later = (ms: number, act: () => void): void => {
@@ -96,7 +97,7 @@ export const changeMembers =
       }, ms);
     };
     const outside = (): readonly string[] => world.options.nodes.filter((id) => !members.has(id) && id !== 'outside');
-    /** A node without data finds the cluster by the names that this began with: one of them stays. */
+    /** A node without data finds the cluster through the initial members, so one of them always stays. */
     const changeable = (): readonly string[] => {
       const known = [...members.keys()].filter((id) => beginWith.includes(id));
       return known.length > 1 ? [...members.keys()] : [...members.keys()].filter((id) => !known.includes(id));
@@ -115,18 +116,19 @@ export const changeMembers =
       if (kind === 3 && quorumsOf !== undefined) return { quorums: quorumsOf(random, playing(members, 'acceptor')) };
       return { roles: { [random.pick([...members.keys()])]: random.chance(500) ? ROLES : someRoles() } };
     };
-    /** Whether the cluster can live with it, and say so. */
+    /** Returns true if the cluster can tolerate the change, and confirm it. */
     const isSound = (change: MemberChanges): boolean => {
       const next = after(members, change);
       return (
         playing(next, 'acceptor').length >= least &&
         playing(next, 'leader').length > 0 &&
-        // Of a lone learner's disk an older copy may come back, too: acceptors have forgotten what only its snapshot held.
+        // A single learner may restart on an older copy of its disk, after the acceptors have truncated the entries that only its
+        // snapshot held.
         snapshotsOf(playing(next, 'acceptor'), playing(next, 'learner')).needed >= least &&
         (change.replace ?? []).every((id) => canSpare(members, id, rule))
       );
     };
-    /** Newcomers that vote may be needed at once; they do not die for good. */
+    /** Voting newcomers may be needed immediately, so they never fail permanently. */
     const mustForce = (change: MemberChanges, rule: Quorums): boolean => {
       const acceptors = playing(after(members, change), 'acceptor');
       const newcomers = acceptors.filter((id) => !playing(members, 'acceptor').includes(id));
@@ -139,7 +141,7 @@ export const changeMembers =
       if (up.length === 0) return later(100, () => carryOut(change, then));
       let heard = false;
       const subscription = of(random.pick(up))
-        .changeMembers$(change, { deadline: PATIENCE })
+        .changeMembers$(change, { deadline: CHANGE_TIMEOUT_MS })
         .subscribe({
           complete: () => {
             heard = true;
@@ -150,8 +152,8 @@ export const changeMembers =
             later(100, () => carryOut(change, then));
           },
         });
-      // Its node may die with the question.
-      later(2 * PATIENCE, () => {
+      // The node may crash before it answers the request.
+      later(2 * CHANGE_TIMEOUT_MS, () => {
         subscription.unsubscribe();
         if (!heard) carryOut(change, then);
       });
@@ -159,30 +161,30 @@ export const changeMembers =
     const next = (): void => {
       const drawn = draw();
       const { remove = [], replace = [] } = drawn;
-      if (!isSound(drawn)) return later(PAUSE(random), next);
+      if (!isSound(drawn)) return later(CHANGE_INTERVAL_MS(random), next);
       const acceptors = playing(after(members, drawn), 'acceptor');
       const quorums = (drawn.quorums as Quorums | undefined) ?? (fits(rule, acceptors) ? undefined : quorumsOf?.(random, acceptors));
       const nextRule = quorums ?? rule;
       const change = { ...drawn, ...(quorums && { quorums }), force: mustForce(drawn, nextRule) };
       for (const id of replace) {
         world.wipe(id);
-        world.scheduler.schedule(() => world.restart(id), EMPTY(random));
+        world.scheduler.schedule(() => world.restart(id), WIPED_DOWNTIME_MS(random));
       }
-      // It may be dead already, which is why it is taken out.
+      // The node may be down already, which is why it is removed.
       for (const id of remove) if (random.chance(300) && canSpare(members, id, rule)) world.crash(id);
       carryOut(change, () => {
         members = after(members, change);
         rule = nextRule;
-        // What is left of a machine that was taken out may be deleted. If not, it comes in again with its data.
+        // A removed machine may be wiped. Otherwise it may rejoin with its data.
         for (const id of remove) {
           if (random.chance(500)) {
             world.restart(id);
             continue;
           }
           world.wipe(id);
-          world.scheduler.schedule(() => world.restart(id), EMPTY(random));
+          world.scheduler.schedule(() => world.restart(id), WIPED_DOWNTIME_MS(random));
         }
-        later(PAUSE(random), next);
+        later(CHANGE_INTERVAL_MS(random), next);
       });
     };
     later(1000, next);
@@ -191,15 +193,15 @@ export const changeMembers =
     };
   };
 
-/** Ballots of later eras are above all of the first. */
+/** Ballots of later eras are higher than all ballots of the first era. */
 export const SECOND_ERA = 2 ** 36;
 
 const isOfNewEra = ({ ballot }: LeadEvent): boolean => ballot.round > SECOND_ERA;
 
-/** The cluster began another era. */
+/** The cluster started a new era. */
 export const newEra: Coverage = eventCoverage<LeadEvent>('new era', 'lead', isOfNewEra);
 
-/** Copies of disks are made to restore another cluster from them, and the members are not those that the cluster began with. */
+/** Disks are copied for a restore after the membership has changed. */
 export const restoredLater: Coverage = {
   name: 'data restored after members changed',
   watch: (seen) => {
@@ -217,7 +219,7 @@ export const restoredLater: Coverage = {
   },
 };
 
-/** Its log has named other quorums. */
+/** The log has switched to other quorums. */
 export const newQuorums: Coverage = {
   name: 'new quorums',
   watch: (seen) => ({

@@ -3,7 +3,7 @@ import { type Coverage, type Host, type NodeParts, type Observer, registerCovera
 import { type Phrasebook, registerPhrases } from '@synod/core/tracing';
 import type { Changeable } from './changing-members.js';
 
-/** The logs that decide on the members of registers, one in each life of a node. */
+/** The logs that decide the membership of the registers, one per incarnation of a node. */
 export class LogsBeside {
   readonly #groups = new Map<string, Group<Changeable>>();
 
@@ -20,7 +20,7 @@ export class LogsBeside {
   }
 }
 
-/** The words for registers. What the log says has no key, and is told in a word. */
+/** The transcript phrases for registers. Messages of the membership log have no key, and are shown by kind only. */
 export const phrasesBeside = (): Phrasebook => {
   const ofRegisters = (phrases: Phrasebook['messages'] = {}): NonNullable<Phrasebook['messages']> =>
     Object.fromEntries(
@@ -32,7 +32,7 @@ export const phrasesBeside = (): Phrasebook => {
   return { messages: ofRegisters(registerPhrases.messages), events: ofRegisters(registerPhrases.events) };
 };
 
-/** What a log on the same nodes traces has no key. */
+/** Trace events of the membership log have no key. */
 const keyed = (observer: Observer): Observer => ({
   traces: observer.traces ?? [],
   traced: (node, event) => {
@@ -40,7 +40,7 @@ const keyed = (observer: Observer): Observer => ({
   },
 });
 
-/** What histories should contain, and that the states of registers were taken over by other members. */
+/** The coverage of registers, including the migration of their state to new members. */
 export const coverageBeside = (): readonly Coverage[] =>
   [...registerCoverage(), newTerm].map((one) => ({ ...one, watch: (seen) => keyed(one.watch(seen)) }));
 

@@ -4,12 +4,12 @@ import { COMPARED, costsOf } from './protocol-costs.js';
 
 const HELP = `npm run compare -- [--nats] [--seconds N]
 
-What a command costs by each protocol, on three and on five nodes, in virtual time with 5 ms from node to node: message delays at the node
-that leads (or serves best), at the others, and there while all nodes write the same key; frames and syncs of all nodes for a command from
-another node; and how long callers wait when a node dies.
+Prints the cost of a command for each protocol, on three and five nodes, in virtual time with 5 ms between nodes: the message delays at
+the leader (or fastest node), at the other nodes, and while all nodes write the same key; the frames and syncs of the whole cluster for a
+command from a non-leader; and the outage when a node crashes.
 
-With --nats instead: how long callers wait over a nats-server of this machine, at each of three nodes, by Speculative Paxos and by Multi-Paxos,
-in N seconds each; 6 unless said.
+With --nats, measures instead the latency of Speculative Paxos and Multi-Paxos at each of three nodes, over a local nats-server, for N
+seconds each (default: 6).
 `;
 
 const COLUMNS = ['nodes', 'protocol', 'leader', 'others', 'same key', 'frames', 'syncs', 'outage ms'];

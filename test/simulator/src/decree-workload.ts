@@ -1,12 +1,12 @@
 import type { SynodClient } from '@synod/core';
 import type { Model, Workload } from '@synod/core/simulation';
 
-/** ms that a question may take: most come before anything is decided, and a client that waits proposes nothing. */
-const QUESTION = 150;
+/** The timeout of a query in ms. It is short because most queries precede the decision, and a waiting client proposes nothing. */
+const QUERY_TIMEOUT_MS = 150;
 
 /**
- * Clients of one value, each of which may propose one of its own. Most operations ask, so that some time goes by, with faults, before
- * the first proposal; and what is decided is asked for again and again, of nodes that have restarted.
+ * Clients of a single decree, each of which may propose its own value. Most operations are queries, so that faults occur before the first
+ * proposal, and restarted nodes are asked for the decision repeatedly.
  */
 export const decreeWorkload: Workload<SynodClient<string>> = {
   next: (random, id) => {
@@ -18,12 +18,12 @@ export const decreeWorkload: Workload<SynodClient<string>> = {
     const value = arg as string;
     if (op === 'propose') return client.propose$(value, { deadline });
     if (op === 'learn or propose') return client.learn$({ deadline, lastResort: { propose: value } });
-    return client.learn$({ deadline: Math.min(deadline, QUESTION), lastResort: op === 'learn' ? 'finish' : 'nothing' });
+    return client.learn$({ deadline: Math.min(deadline, QUERY_TIMEOUT_MS), lastResort: op === 'learn' ? 'finish' : 'nothing' });
   },
   probe: (id) => ({ op: 'propose', arg: id }),
 };
 
-/** The first value that is proposed stands. */
+/** The first proposed value wins. */
 export const oneDecree: Model<string | null> = {
   initial: null,
   step: (decided, { op, arg }) => {

@@ -1,16 +1,16 @@
 import { between, leaderOf, type World } from '@synod/core/simulation';
 
-/** Between two leaders that are cut off, ms. */
-const PAUSE = between(200, 1000);
-/** How long one is away, ms: long enough for another to lead, and hardly for itself to notice. */
-const AWAY = between(100, 600);
+/** The time between two partitions, in ms. */
+const INTERVAL_MS = between(200, 1000);
+/** The length of a partition in ms: long enough to elect another leader, and barely long enough for the old one to notice. */
+const PARTITION_MS = between(100, 600);
 
-/** In so many of 1000 cases all others die in that moment, and live again at once: what they know of a leader by then is on their disks. */
+/** The probability, per mille, that all other nodes restart at that moment, and so know of the leader only from their disks. */
 const RESTARTS = 500;
 
 /**
- * Leaders are cut off from the others, again and again, and never from the clients of their own node: so there are often two that take
- * themselves for the leader, and are asked.
+ * Repeatedly partitions the leader from the other nodes, but not from its local clients. Two nodes then often act as leader and receive
+ * requests.
  */
 export const deposeLeaders = (world: World): (() => void) => {
   const random = world.random.split('cuts');
@@ -33,8 +33,8 @@ export const deposeLeaders = (world: World): (() => void) => {
       world.scheduler.schedule(() => {
         mend();
         next();
-      }, AWAY(random));
-    }, PAUSE(random));
+      }, PARTITION_MS(random));
+    }, INTERVAL_MS(random));
   };
   next();
   return () => {

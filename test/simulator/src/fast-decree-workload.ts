@@ -1,12 +1,12 @@
 import type { SynodClient } from '@synod/core';
 import type { Workload } from '@synod/core/simulation';
 
-/** ms before the last resort of who asks: by then, nodes are formed, a ballot is open, and faults have begun. */
-export const PATIENCE = 1000;
+/** The timeout in ms of the first query. By then the cluster has bootstrapped, a ballot is open, and faults have started. */
+export const LEARN_TIMEOUT_MS = 1000;
 
 /**
- * Clients of one value, most of which begin by asking and lose patience at the same time: votes collide only if proposals are on their way
- * at once, and a history has one decree. What is decided is asked for again and again, of nodes that have restarted.
+ * Clients of a single decree. Most start with a query and time out together, because votes collide only if proposals are concurrent, and a
+ * history has only one decree. Restarted nodes are asked for the decision repeatedly.
  */
 export const fastDecreeWorkload: Workload<SynodClient<string>> = {
   next: (random, id) => {
@@ -19,8 +19,8 @@ export const fastDecreeWorkload: Workload<SynodClient<string>> = {
     const value = arg as string;
     if (op === 'propose') return client.propose$(value, { deadline });
     if (op === 'learn or propose') return client.learn$({ deadline, lastResort: { propose: value } });
-    if (op === 'learn') return client.learn$({ deadline: Math.min(deadline, 2 * PATIENCE) });
-    return client.learn$({ deadline: Math.min(deadline, PATIENCE / 2), lastResort: 'nothing' });
+    if (op === 'learn') return client.learn$({ deadline: Math.min(deadline, 2 * LEARN_TIMEOUT_MS) });
+    return client.learn$({ deadline: Math.min(deadline, LEARN_TIMEOUT_MS / 2), lastResort: 'nothing' });
   },
   probe: (id) => ({ op: 'propose', arg: id }),
 };

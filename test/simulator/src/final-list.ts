@@ -2,19 +2,20 @@ import type { Applied, Invariant, Observer, Operation, Report, Restored } from '
 import { FinalLists } from './final-lists.js';
 
 /**
- * Linearizable (Herlihy and Wing, 1990), for a list whose replicas may take commands back: its order is what clients were told, and what all
- * replicas have in the end. The append at place p stands at 2p + 1, a read of length n at 2n, and an operation must not stand before one that
- * had been answered when it was invoked. Each command is in the list once at most, and if it was refused, never.
+ * Linearizable (Herlihy and Wing, 1990), for a list whose replicas may roll back commands. The order comes from the results that clients
+ * received, and from the final state of the replicas. The append at index p has rank 2p + 1, and a read of length n has rank 2n. An
+ * operation must not rank below one that was answered before it was invoked. Each command is in the list at most once, and a refused
+ * command never.
  */
 export const linearizableAtLast: Invariant = { name: 'Linearizable', watch: (report) => new LinearizableAtLast(report) };
 
 class LinearizableAtLast implements Observer {
   #reached = -1;
   #by = '';
-  /** By operation, the furthest standing answered before it was invoked. */
+  /** For each operation, the highest rank that had been answered when it was invoked. */
   readonly #floors = new Map<string, { readonly standing: number; readonly by: string }>();
   readonly #answered: Operation[] = [];
-  /** By place, who was told that it is there. */
+  /** For each index, the operation that returned it. */
   readonly #told = new Map<number, string>();
   readonly #lists = new FinalLists();
 
@@ -45,7 +46,7 @@ class LinearizableAtLast implements Observer {
     this.#compare(op === 'append' ? (arg as string) : id, standing);
     if (op === 'append') {
       const other = this.#told.get(place);
-      if (other !== undefined) this.report(`${arg} was told that its place is ${place}, and ${other} was told the same`);
+      if (other !== undefined) this.report(`${arg} and ${other} both returned index ${place}`);
       this.#told.set(place, arg as string);
     }
     if (standing > this.#reached) {
@@ -63,7 +64,7 @@ class LinearizableAtLast implements Observer {
         const place = places.get(arg as string);
         if (outcome === 'refused' && place !== undefined) this.report(`${arg} was refused, and yet is in the list of ${node}`);
         if (outcome === 'done' && place !== result)
-          this.report(`${arg} was told that its place is ${result}, and is at ${place} in the list of ${node}`);
+          this.report(`${arg} returned index ${result}, but is at ${place} in the list of ${node}`);
       }
     }
   }

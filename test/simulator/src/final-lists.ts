@@ -1,6 +1,6 @@
 import type { Applied, Observer, Restored } from '@synod/core/simulation';
 
-/** What each replica has executed, where it may take commands back. */
+/** The commands that each replica has executed, for replicas that may roll back. */
 export class FinalLists implements Pick<Observer, 'booted' | 'applied' | 'restored'> {
   readonly #lists = new Map<string, string[]>();
 

@@ -1,2 +1,2 @@
-/** What a program ends with that was told to stop by Ctrl-C. */
+/** The exit code after Ctrl-C. */
 export const INTERRUPTED = 130;

@@ -1,13 +1,13 @@
 import type { Applied, Invariant, Observer, Operation, Report, Restored } from '@synod/core/simulation';
 
 /**
- * Linearizable (Herlihy and Wing, 1990), for lists by key. As with one list, the replicas tell the order, so no search is needed: that would
- * take for ever where clients give up early, since nobody knows in which order their operations happened. Each is executed once at most,
- * and if it was refused, never.
+ * Linearizable (Herlihy and Wing, 1990), for keyed lists. As for a single list, the order is observed at the replicas. A search would take
+ * too long when many clients time out, since the order of their operations is unknown. Each command is executed at most once, and a refused
+ * command never.
  */
 export const linearizableLists: Invariant = { name: 'Linearizable', watch: (report) => new LinearizableLists(report) };
 
-/** The list of a key, as it was first executed, and where the furthest operation stands that was answered. */
+/** The list of a key as it was first executed, and the highest rank of an answered operation. */
 interface Known {
   readonly ops: string[];
   readonly places: Map<string, number>;
@@ -15,16 +15,16 @@ interface Known {
   by: string;
 }
 
-/** What an operation adds, or the operation itself if it adds nothing. */
+/** Returns the value that an operation appends, or the id of an operation that appends nothing. */
 const nameOf = ({ arg, id }: Operation): string => String(arg ?? id);
 
 class LinearizableLists implements Observer {
   readonly #lists = new Map<string, Known>();
-  /** By what an operation adds, its key. */
+  /** The key of each appended value. */
   readonly #keys = new Map<string, string>();
-  /** By the same, or by the operation if it adds nothing, where the furthest one stood that had been answered before it was invoked. */
+  /** For each appended value or read, the highest rank that had been answered when it was invoked. */
   readonly #floors = new Map<string, { readonly standing: number; readonly by: string }>();
-  /** By node, how long its lists are. */
+  /** The lengths of each node's lists. */
   readonly #lengths = new Map<string, Map<string, number>>();
   readonly #refused: Operation[] = [];
 
@@ -59,8 +59,7 @@ class LinearizableLists implements Observer {
     const isRead = op === 'length';
     const standing = isRead ? 2 * (result as number) : 2 * (result as number) + 1;
     if (isRead) this.#compare(id, standing);
-    else if (known.places.get(id) !== result)
-      this.report(`${id} was told that its place is ${result}, and was executed at ${known.places.get(id)}`);
+    else if (known.places.get(id) !== result) this.report(`${id} returned index ${result}, but was executed at ${known.places.get(id)}`);
     if ((result as number) > known.ops.length) this.report(`${id} read length ${result}, but only ${known.ops.length} were executed`);
     if (standing > known.reached) Object.assign(known, { reached: standing, by: id });
   }

@@ -1,11 +1,11 @@
 import { allFaults } from '@synod/core/simulation';
 import { subjectOf } from './campaign.js';
-import { BUILT_IN } from './mutant-table.js';
 import { MUTANTS } from './mutants/index.js';
+import { BUILT_IN } from './mutation/report.js';
 import { ABOUT } from './protocol-descriptions.js';
 import { PROTOCOLS } from './protocols.js';
 
-/** All that has a name. */
+/** Returns the output of `--list`. */
 export const listing = (): string => {
   const protocols = Object.keys(PROTOCOLS).flatMap((protocol) => {
     const { invariants, coverage = [], model } = subjectOf(protocol, 3);

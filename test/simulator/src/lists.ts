@@ -1,13 +1,13 @@
 import type { At, StateMachine } from '@synod/core';
 import type { ReplicaRecorder } from '@synod/core/simulation';
 
-/** Adds `op`, which is unique, to the list of this key. */
+/** Appends the unique value `op` to the list of this key. */
 export interface AddTo {
   readonly key: string;
   readonly op: string;
 }
 
-/** Lists by key, which only grow: each command adds to one of them and tells its place there, each query tells how long one is. */
+/** Append-only lists by key. A command appends to one list and returns the index, and a query returns the length of one list. */
 export class Lists implements StateMachine<AddTo, number, string, number> {
   #lists = new Map<string, string[]>();
   #count = 0;
@@ -25,7 +25,7 @@ export class Lists implements StateMachine<AddTo, number, string, number> {
     return this.#lists.get(key)?.length ?? 0;
   }
 
-  /** In the order of the keys: replicas may have come to them in any. */
+  /** Sorted by key, since replicas may have created the lists in different orders. */
   snapshot(): Iterable<Uint8Array> {
     const sorted = [...this.#lists].sort(([a], [b]) => (a < b ? -1 : 1));
     return [new TextEncoder().encode(JSON.stringify(sorted))];
@@ -46,7 +46,7 @@ export class Lists implements StateMachine<AddTo, number, string, number> {
     if (list === undefined) this.#lists.set(key, (list = []));
     const place = list.push(op) - 1;
     this.#count++;
-    // The same in whatever order the lists grew.
+    // Independent of the order in which the lists grew.
     this.#digest = (this.#digest + digestOf(`${key} ${place} ${op}`)) >>> 0;
     return place;
   }

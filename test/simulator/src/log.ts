@@ -1,4 +1,6 @@
-/** For people: standard output belongs to results. */
-export const tell = (text: string): void => {
+/** Writes a line to standard error, because standard output is reserved for results. */
+export const log = (text: string): void => {
   process.stderr.write(`${text}\n`);
 };
+
+export { log as tell };

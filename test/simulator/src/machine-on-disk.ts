@@ -2,24 +2,24 @@ import { type At, msgpack, type Restoring, type StateMachine, type StateOnDisk, 
 import type { Crash, Invariant } from '@synod/core/simulation';
 import { concat, defer, EMPTY, type ObservableInput } from 'rxjs';
 
-/** What callers were told since the last checkpoint but one, by slot. */
+/** The results returned since the second-to-last checkpoint, by slot. */
 type Told = ReadonlyMap<number, readonly unknown[]>;
 
 interface Contents {
   readonly next: number;
-  /** What callers were told before this slot is forgotten. */
+  /** The results below this slot have been discarded. */
   readonly knows: number;
   readonly state: readonly Uint8Array[];
   readonly told: Told;
 }
 
-/** The files that machines of one node have. */
+/** The state machine files of one node. */
 export class MachineDisk {
-  /** What is durable of each. */
+  /** The durable contents of each file. */
   readonly synced = new Map<number, Contents>();
-  /** What a process that was killed has left. */
+  /** The contents that a killed process left. */
   readonly written = new Map<number, Contents>();
-  /** Has that written which uses the disk now. */
+  /** Flushes the state machine that currently uses the disk. */
   flush: () => void = () => {};
 
   crash(how: Crash): void {
@@ -34,7 +34,7 @@ export class MachineDisk {
   }
 }
 
-/** What such a machine can do wrong. */
+/** The bugs that such a state machine can be given. */
 export type Bug =
   | 'executes what comes again'
   | 'does not sync'
@@ -48,27 +48,27 @@ export type Bug =
 
 const textOf = (piece: Uint8Array): string => new TextDecoder().decode(piece);
 const CHECKPOINT = 'checkpoint ';
-/** What comes before the state that another node gets. */
+/** The header of a state that is transferred to another node. */
 const given = msgpack<[come: number, told: [slot: number, results: unknown[]][]]>();
 
-/** Another machine, whose state lies on a disk, as that of a database does: the smallest one that keeps the rules of the port. */
+/** Wraps a state machine so that its state is on a disk, like that of a database. It is the smallest implementation of the interface. */
 export class MachineOnDisk<Command, Result, Query, Answer> implements StateMachine<Command, Result, Query, Answer> {
   #file = 1;
   #next = 0;
   #found = 0;
   #knows = 0;
   #told = new Map<number, unknown[]>();
-  /** Of slots that may come again, how many of their commands have. */
+  /** For slots that may be applied again, the number of their commands already applied. */
   readonly #again = new Map<number, number>();
-  /** The slot up to which everything has come. */
+  /** The slot up to which all commands have been applied. */
   #come = 0;
   #named = { file: 1, next: 0 };
   #syncs: () => void = () => {};
-  /** Before that it has no file: a start that fails must leave the one of the last life alone. */
+  /** There is no file until then, because a failed start must not touch the file of the previous incarnation. */
   #isInUse = false;
   #isSyncing = false;
 
-  /** `syncing`: how long the disk takes. */
+  /** `syncing` simulates the latency of the disk. */
   constructor(
     private readonly inner: StateMachine<Command, Result, Query, Answer>,
     private readonly disk: MachineDisk,
@@ -87,7 +87,7 @@ export class MachineOnDisk<Command, Result, Query, Answer> implements StateMachi
       const nth = this.#again.get(at.index) ?? 0;
       const known = this.#told.get(at.index);
       if (known === undefined || known.length <= nth) throw new StorageError('STATE_LOST', `nobody knows what came of slot ${at.index}`);
-      // It may come once more, after another start.
+      // The command may be applied again after another restart.
       this.#again.set(at.index, nth + 1);
       return known[nth] as Result;
     }
@@ -109,7 +109,7 @@ export class MachineOnDisk<Command, Result, Query, Answer> implements StateMachi
   snapshot(): Iterable<Uint8Array> {
     const { inner } = this;
     const state = this.bug === 'shows later commands' ? { [Symbol.iterator]: () => inner.snapshot()[Symbol.iterator]() } : inner.snapshot();
-    // Where it is ahead, the same commands come at the other node, too.
+    // If this state is ahead of the log, the receiving node replays the same commands.
     const isAhead = this.#come < this.#found && this.bug !== 'gives no results with its state';
     const told = isAhead ? [...this.#told].filter(([slot]) => slot >= this.#come) : [];
     const head = given.encode([this.#come, told]);
@@ -122,7 +122,7 @@ export class MachineOnDisk<Command, Result, Query, Answer> implements StateMachi
   readonly onDisk: StateOnDisk = {
     checkpoint: () => {
       this.#isInUse = true;
-      // The log goes on where the replica is, and the state may be further.
+      // The log continues at the replica's position, and the state may be ahead of it.
       const isAhead = this.#come < this.#found && this.bug !== 'forgets what is still to come again';
       this.#named = { file: this.#file, next: isAhead ? this.#come : this.#next };
       if (this.bug === 'forgets before it is saved') this.#forget();
@@ -146,7 +146,7 @@ export class MachineOnDisk<Command, Result, Query, Answer> implements StateMachi
       this.#forget();
       this.#remove(this.#named.file);
     },
-    // During every other checkpoint, so that commands come during some.
+    // Only for every second checkpoint, so that commands arrive during some checkpoints.
     isBusy: () => this.#isSyncing && this.#named.next % 2 === 0,
     bytes: () => 0,
     close: () => {},
@@ -212,7 +212,7 @@ export class MachineOnDisk<Command, Result, Query, Answer> implements StateMachi
   }
 }
 
-/** The disks of all nodes of a history, to which the same happens as to the simulated ones. */
+/** The state machine disks of all nodes, which suffer the same faults as the simulated disks. */
 export class MachineDisks {
   readonly #disks = new Map<string, MachineDisk>();
 
@@ -226,7 +226,7 @@ export class MachineDisks {
     name: 'MachineDisks',
     watch: () => ({
       traces: [],
-      // A process that ended by itself has left what it had written, as one that was killed.
+      // A process that exits by itself leaves its writes behind, like a killed one.
       booted: (node) => this.of(node).crash('kill'),
       crashed: (node, how) => this.of(node).crash(how),
       wiped: (node) => this.of(node).wipe(),

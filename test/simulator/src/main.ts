@@ -1,5 +1,6 @@
 import { exitOnBrokenPipe, exitWithError } from '../../../packages/redis-store/dist/cli-helpers.js';
-import { checkPlanted, mutantOf, plant } from './mutate.js';
+import { mutantOf } from './mutants/index.js';
+import { loadWith } from './mutation/load-with.js';
 import { HELP, readOptionsOf } from './options.js';
 import { readSaved } from './saved.js';
 
@@ -11,10 +12,7 @@ try {
     const saved = options.replay === undefined ? undefined : readSaved(options.replay);
     const mutant = options.mutant ?? saved?.mutant;
     const planted = mutant === undefined || mutant === 'all' ? undefined : mutantOf(mutant);
-    if (planted !== undefined) plant(planted);
-    // Only now: a bug must be planted before the code that it is in is loaded.
-    const { run } = await import('./run.js');
-    if (planted !== undefined) checkPlanted(planted);
+    const { run } = await loadWith<typeof import('./run.js')>(planted, new URL('run.js', import.meta.url));
     process.exitCode = await run(options, saved);
   }
 } catch (error) {

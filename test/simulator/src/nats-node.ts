@@ -3,16 +3,16 @@ import { natsTransport } from '@synod/transport-nats';
 import { exitWithError } from '../../../packages/redis-store/dist/cli-helpers.js';
 import { type Compared, groupOf } from './protocol-costs.js';
 
-/** What one caller of this node found in a while. */
+/** The measurements of this node's caller in one period. */
 export interface Heard {
-  /** ms that each of its commands took. */
+  /** The latency of each command, in ms. */
   readonly took: readonly number[];
   readonly leader: string | undefined;
-  /** Commands that this node has executed and then taken back, since it started. */
+  /** The number of commands that this node has executed and then rolled back since it started. */
   readonly takenBack: number;
 }
 
-/** A node in a process of its own, and its caller, who writes one command after the other for as many ms as a message says. */
+/** A child process with one node and one caller, which submits commands sequentially for the number of ms that the parent sends. */
 const [self = '', protocol = '', servers = ''] = process.argv.slice(2);
 const served = groupOf(protocol as Compared);
 

@@ -10,6 +10,7 @@ export const OPTIONS = {
   clients: { type: 'string' },
   faults: { type: 'string' },
   mutant: { type: 'string' },
+  record: { type: 'boolean' },
   replay: { type: 'string' },
   out: { type: 'string' },
   json: { type: 'boolean' },
@@ -19,48 +20,49 @@ export const OPTIONS = {
 
 export const HELP = `npm run simulate -- [options]
 
-Runs whole clusters in virtual time, each history from a seed, with faults, under all invariants.
+Runs whole clusters in virtual time, with faults, and checks all invariants. A seed determines each history.
 
-  --protocol NAME   what runs; multi-paxos unless said
-  --nodes N,N,...   cluster sizes, taken in turn; 3 unless said
-  --seed N          the first seed; 1 unless said
-  --runs N          how many seeds; 100 unless said
-  --duration S      seconds of virtual time with load and faults; 10 unless said
-  --clients N       clients that ask at once; 4 unless said
-  --faults KINDS    network,disk,process,client in any combination, all or none; all unless said
-  --mutant NAME     plants a bug in the code, and ends at the first history that shows it; all runs every one and prints a table
-  --replay FILE     plays a saved history again, with the bug that was planted in it, and prints its transcript
-  --out DIR         where a history that fails is saved; .synod/simulate unless said. With --replay, where its recording is saved for the playground
-  --json            ends with one line of JSON on standard output; with --replay that is all
-  --list            prints protocols, faults, invariants, kinds of coverage, and mutants
+  --protocol NAME   the protocol to simulate (default: multi-paxos)
+  --nodes N,N,...   cluster sizes, used in rotation (default: 3)
+  --seed N          the first seed (default: 1)
+  --runs N          the number of histories (default: 100)
+  --duration S      seconds of virtual time with load and faults (default: 10)
+  --clients N       the number of concurrent clients (default: 4)
+  --faults KINDS    any combination of network,disk,process,client, or all, or none (default: all)
+  --mutant NAME     plants a bug in the code, and stops at the first history that catches it
+  --mutant all      replays the recorded catch of every mutant, tries up to --runs other histories if that fails, and prints a table
+  --record          with --mutant all, saves new catches in test/simulator/mutant-records.jsonl
+  --replay FILE     replays a saved history, including its planted bug, and prints its transcript
+  --out DIR         the directory for failing histories (default: .synod/simulate). With --replay, the directory for the recording
+  --json            prints the result as a final line of JSON. With --replay, prints nothing else
+  --list            prints the protocols, faults, invariants, counted situations and mutants
 
-Ends with 0 if every history passed and was decided, with 1 if one did not, with 2 if it was called wrongly.
-A mutant ends with 1 when it is caught, as any violation does, and with 0 when it is not; --mutant all ends with 0 if all are caught, and every
-invariant catches one.`;
+Exits with 0 if every history passed, with 1 if one failed or was undecided, and with 2 on a usage error.
+A caught mutant is a failure, and so exits with 1. --mutant all exits with 0 if every mutant is caught and every invariant catches one.`;
 
 export const FAULT_KINDS: readonly FaultKind[] = ['network', 'disk', 'process', 'client'];
 
-/** What a campaign is made of. */
+/** The options of a campaign. */
 export interface CampaignOptions {
   readonly protocol: string;
   readonly sizes: readonly number[];
   readonly seed: number;
   readonly runs: number;
-  /** ms. */
+  /** The length of each history, in ms. */
   readonly duration: number;
   readonly clients: number;
   readonly kinds: readonly FaultKind[];
-  /** Only these of them, by name; all unless said. */
-  readonly faults?: readonly string[];
 }
 
 export interface SimulateOptions extends CampaignOptions {
-  /** Where histories that fail are saved. */
+  /** The directory in which failing histories are saved. */
   readonly out: string;
-  /** Where a history that is played again is recorded, if that is wanted. */
+  /** The directory for the recording of a replayed history, if one is wanted. */
   readonly recordsIn: string | undefined;
   readonly json: boolean;
   readonly mutant: string | undefined;
+  /** With `--mutant all`, updates the records of the scenarios that catch the mutants. */
+  readonly record: boolean;
   readonly replay: string | undefined;
   readonly list: boolean;
   readonly help: boolean;
@@ -88,6 +90,7 @@ export const readOptionsOf = (args?: readonly string[]): SimulateOptions => {
     recordsIn: given.replay === undefined ? undefined : given.out,
     json: given.json ?? false,
     mutant: given.mutant,
+    record: given.record ?? false,
     replay: given.replay,
     list: given.list ?? false,
     help: given.help ?? false,

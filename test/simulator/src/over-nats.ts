@@ -7,29 +7,29 @@ import type { Compared } from './protocol-costs.js';
 
 const NODES = ['a', 'b', 'c'];
 const PROTOCOLS: readonly Compared[] = ['speculativePaxos', 'multiPaxos'];
-/** Each protocol is measured so often, in turn with the other. */
+/** The number of measurements of each protocol. The protocols alternate. */
 const ROUNDS = 10;
-/** ms before that in which nothing is counted: programs get faster. */
-const WARM_UP = 2000;
+/** The length in ms of the unmeasured warm-up for the JIT compiler. */
+const WARM_UP_MS = 2000;
 
-/** What callers wait for over a real broker. */
+/** The latencies over a real broker. */
 export interface OverNats {
   readonly protocol: Compared;
-  /** The median time of a command, ms: of the caller at the node that leads, and of the others. */
+  /** The median command latency in ms, at the leader and at the other nodes. */
   readonly leader: number;
   readonly others: number;
   readonly commands: number;
-  /** Commands that a node had executed and took back, on all nodes together. */
+  /** The number of commands that were executed and rolled back, summed over all nodes. */
   readonly takenBack: number;
 }
 
 const median = (of: readonly number[]): number => of.toSorted((a, b) => a - b)[of.length >> 1] ?? Number.NaN;
 
-/** The next message of a node. Rejects if it ends before. */
+/** Resolves with the next message from a node, or rejects if the node exits first. */
 const next = async <T>(node: ChildProcess): Promise<T> => {
   const ended = new AbortController();
   const exit = once(node, 'exit', { signal: ended.signal }).then(() => {
-    throw new Error('a node has ended; it has said why');
+    throw new Error('a node has exited; see its output above');
   });
   try {
     return (await Promise.race([once(node, 'message', { signal: ended.signal }), exit]))[0] as T;
@@ -39,7 +39,7 @@ const next = async <T>(node: ChildProcess): Promise<T> => {
   }
 };
 
-/** All nodes call for so long. */
+/** Runs the callers of all nodes for the given time. */
 const call = (nodes: readonly ChildProcess[], ms: number): Promise<readonly Heard[]> =>
   Promise.all(
     nodes.map((node) => {
@@ -50,8 +50,8 @@ const call = (nodes: readonly ChildProcess[], ms: number): Promise<readonly Hear
   );
 
 /**
- * Speculative Paxos, whose commands go to all nodes by one subject, beside Multi-Paxos: over one NATS server of this machine, three nodes each,
- * in processes of their own and without disks, and a caller at every node.
+ * Compares Speculative Paxos, which publishes commands to all nodes on one subject, with Multi-Paxos. Both use a local NATS server, and
+ * three diskless nodes in separate processes, with one caller per node.
  */
 export const measureOverNats = async (seconds: number): Promise<readonly OverNats[]> => {
   const server = await NatsServer.start();
@@ -62,7 +62,7 @@ export const measureOverNats = async (seconds: number): Promise<readonly OverNat
       const nodes = NODES.map((node) => fork(program, [node, protocol, server.url]));
       clusters.set(protocol, nodes);
       await Promise.all(nodes.map((node) => next(node)));
-      await call(nodes, WARM_UP);
+      await call(nodes, WARM_UP_MS);
     }
     const heard = new Map<Compared, (readonly Heard[])[]>(PROTOCOLS.map((protocol) => [protocol, []]));
     for (let round = 0; round < ROUNDS; round++)

@@ -1,7 +1,7 @@
 import { counts, grid, type QuorumSystem, type Quorums, type Topology, topology } from '@synod/core';
 import { type FastQuorums, fastCounts } from '@synod/fast-paxos';
 
-/** Acceptors on nodes of their own; one leader without a learner, one with; learners where nobody votes. Everyone proposes. */
+/** Dedicated acceptor nodes, one leader with a learner and one without, and learners that do not vote. Every node proposes. */
 export const apart = (acceptors: readonly string[]): Topology =>
   topology({
     ...Object.fromEntries(acceptors.map((node) => [node, ['acceptor', 'proposer']])),
@@ -10,7 +10,7 @@ export const apart = (acceptors: readonly string[]): Topology =>
     'learner-1': ['learner', 'proposer'],
   });
 
-/** Who is left can still elect and choose. */
+/** Returns true if the remaining nodes have quorums for both phases. */
 export const outlives =
   ({ members, isPhase1, isPhase2 }: QuorumSystem) =>
   (lost: ReadonlySet<string>): boolean => {
@@ -18,7 +18,7 @@ export const outlives =
     return isPhase1(left) && isPhase2(left);
   };
 
-/** Quorums that are no majorities: few choose and many elect; with an even number of acceptors two elections need not even meet. */
+/** Flexible quorums: small in phase 2, and large in phase 1. With an even number of acceptors, two phase-1 quorums need not intersect. */
 export const flexible: Quorums = (members) => {
   const half = Math.floor(members.length / 2);
   if (members.length === 4) return grid([members.slice(0, 2), members.slice(2)])(members);
@@ -27,7 +27,7 @@ export const flexible: Quorums = (members) => {
   return counts(members.length % 2 === 0 ? { phase1: few, phase2: many } : { phase1: many, phase2: few })(members);
 };
 
-/** The same, and as few of them fast as there may be: a read needs more than choose at a classic step. */
+/** Flexible quorums with the smallest valid fast quorum. A read then needs more acceptors than a classic phase 2. */
 export const flexibleFast: FastQuorums = (members) => {
   const { length } = members;
   const phase2 = Math.max(1, Math.floor(length / 2));
@@ -35,7 +35,7 @@ export const flexibleFast: FastQuorums = (members) => {
   return fastCounts({ phase1, phase2, fast: Math.floor((2 * length - phase1) / 2) + 1 })(members);
 };
 
-/** Acceptors on nodes of their own, two proposers, and learners of which acceptors tell some. */
+/** Dedicated acceptor nodes, two proposers, and learners of which only some receive votes directly. */
 export const decreeApart = (acceptors: readonly string[]): Topology =>
   topology({
     ...Object.fromEntries(acceptors.map((node) => [node, ['acceptor', 'learner']])),

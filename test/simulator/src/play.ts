@@ -9,13 +9,13 @@ import type { Saved } from './saved.js';
 import { historyFrom } from './saved-history.js';
 import { verdictIn } from './verdict.js';
 
-/** Hears all that happens. */
+/** Receives all events of a replay. */
 export interface Listener {
   tell(event: TracedEvent): void;
   depart?(flight: Flight): void;
 }
 
-/** Lets a saved history happen with everything traced, and hands each line of its transcript to `write`. */
+/** Replays a saved history with full tracing, and passes each line of its transcript to `write`. */
 export const play = (saved: Saved, write: (line: string) => void, listeners: readonly Listener[] = []): HistoryResult => {
   const { phrasebook, ...subject } = subjectOf(saved.protocol, saved.nodes);
   const transcript = new Transcript(write, phrasebook && { phrasebook });
@@ -34,7 +34,7 @@ export const play = (saved: Saved, write: (line: string) => void, listeners: rea
   return run;
 };
 
-/** What `save` wrote. */
+/** The output of `save`. */
 export interface SavedPlay {
   /** The last lines of the transcript. */
   readonly last: readonly string[];
@@ -42,7 +42,9 @@ export interface SavedPlay {
   readonly recording: string;
 }
 
-/** As `play`, and writes all that it told to files in `directory`. `lines`: how many lines of the transcript are returned. */
+/**
+ * Replays a saved history, and writes its transcript, trace and recording to `directory`. Returns the last `lines` lines of the transcript.
+ */
 export const save = (saved: Saved, directory: string, lines: number): SavedPlay => {
   mkdirSync(directory, { recursive: true });
   const [trace, transcript] = ['trace.jsonl', 'transcript.txt'].map((name) => openSync(join(directory, name), 'w')) as [number, number];
@@ -54,7 +56,7 @@ export const save = (saved: Saved, directory: string, lines: number): SavedPlay 
   };
   const recorder = recorderOf(saved);
   const run = play(saved, write, [recorder, { tell: (event) => writeSync(trace, `${traceLine(event)}\n`) }]);
-  // Copies of disks are judged apart from that.
+  // Restored copies of disks are checked separately.
   if (run.verdict.verdict !== 'passed') writeSync(transcript, `\n${verdictIn(run)}\n`);
   for (const file of [trace, transcript]) closeSync(file);
   writeFileSync(join(directory, 'schedule.json'), `${JSON.stringify(saved, undefined, 2)}\n`);

@@ -11,17 +11,17 @@ export type Compared = keyof typeof CHOICES;
 export const groupOf = (protocol: Compared): Counters => groupFor(CHOICES[protocol]);
 export const COMPARED = Object.keys(CHOICES) as Compared[];
 
-/** What a protocol costs on a quiet network. */
+/** The costs of a protocol on an otherwise idle network. */
 export interface Costs {
-  /** Message delays that a command takes, the median: at the node that leads, or serves best, and at the others. */
+  /** The median command latency in message delays, at the leader or fastest node, and at the other nodes. */
   readonly best: number;
   readonly others: number;
-  /** The same at the others while all nodes write the same key at the same time. */
+  /** The latency at the other nodes while all nodes write the same key concurrently. */
   readonly contended: number;
-  /** For each command of a lone caller who does not sit at the leader, of all nodes together. */
+  /** The cluster-wide cost per command of a single caller that is not at the leader. */
   readonly frames: number;
   readonly syncs: number;
-  /** ms for which callers of the others wait at most when the machine of any one node dies. */
+  /** The longest wait in ms for callers at the other nodes when any one machine crashes. */
   readonly outage: number;
 }
 

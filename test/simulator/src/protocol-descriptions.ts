@@ -1,14 +1,14 @@
-/** What runs under each name of `PROTOCOLS`. In each, some clients use a node outside the cluster. */
+/** A description of each entry of `PROTOCOLS`. In each, some clients use a node outside the cluster. */
 export const ABOUT: Readonly<Record<string, string>> = {
   'multi-paxos': 'a list, on nodes that play every role',
   'multi-paxos-apart': 'the same list. There are as many acceptors as --nodes says, and leaders and learners run on separate nodes',
   'multi-paxos-flexible': 'like multi-paxos-apart, with quorums that are not majorities',
-  'multi-paxos-store': 'the store that speaks Redis, judged by a model of it',
-  'multi-paxos-locks': 'locks that callers are given for a while',
+  'multi-paxos-store': 'the Redis store, checked against a model',
+  'multi-paxos-locks': 'locks with leases',
   'multi-paxos-on-disk': 'the list, which each node keeps on its disk itself, beside the log',
   'multi-paxos-upgraded': 'the list, in a log of format 1. During the faults, newer nodes replace the old ones, and the log is upgraded',
   'multi-paxos-throws': 'the list, whose state machine throws at some commands',
-  'multi-paxos-versions': 'the same, while nodes get a program with the next version of the state machine, and some go back',
+  'multi-paxos-versions': 'the same, while nodes get a program with the next version of the state machine, and some roll back',
   'multi-paxos-members': 'the list, while members are added, removed and replaced, get other roles and quorums, and lose their disks',
   'multi-paxos-members-flexible': 'the same, but the first quorums are not majorities',
   'multi-paxos-leases':
@@ -16,10 +16,10 @@ export const ABOUT: Readonly<Record<string, string>> = {
   'multi-paxos-leases-members': 'the same, while members are added, removed and replaced',
   'multi-paxos-quorum-reads': 'the list, mostly read by quorum. Leaders are cut off',
   'multi-paxos-quorum-reads-members': 'the same, while members are added, removed and replaced',
-  'multi-paxos-connected': 'the list, on a transport that tells nodes at once when a connection is lost, sometimes wrongly',
+  'multi-paxos-connected': 'the list, on a transport that reports lost connections at once, sometimes wrongly',
   'multi-paxos-threads': 'the list, on nodes that run their groups in another thread than callers, sockets and the disk',
   'multi-paxos-cut-off':
-    'the list, mostly read. Leaders are away for seconds while commands are running, and come back when the next leader goes',
+    'the list, mostly read. Leaders with pending commands are partitioned for seconds, and return when their successor is partitioned',
   'multi-paxos-replaced-parts': 'like multi-paxos-leases, with another election, back-off, phase 2 and confirmation of reads',
   'fast-paxos': 'the list with Fast Paxos, on nodes that play every role',
   'fast-paxos-members': 'the same, while members are added, removed and replaced, and lose their disks',
@@ -39,7 +39,7 @@ export const ABOUT: Readonly<Record<string, string>> = {
   'speculative-paxos-broker': 'the list, with commands that go through a broker, which loses, repeats and reorders them',
   'fast-synod': 'one value with Fast Paxos',
   'fast-synod-uncoordinated': 'the same, with acceptors that recover by themselves',
-  register: 'registers without a log, judged key by key',
+  register: 'registers without a log, checked key by key',
   'register-flexible': 'the same, with quorums that are not majorities',
   'register-members': 'registers beside a log, while members are added, removed and replaced, and lose their disks',
   'register-members-flexible': 'the same, with quorums that are not majorities',

@@ -17,7 +17,7 @@ import { speculativeListOn } from './subjects/speculative-paxos.js';
 import { storeOn } from './subjects/store.js';
 import { throwingListOn, versionedListOn } from './subjects/versioned-lists.js';
 
-/** The protocols that can be simulated, by name: each makes of the nodes what is put through a history. */
+/** The protocols that can be simulated, by name. Each function returns the system under test for the given nodes. */
 export const PROTOCOLS: Readonly<Record<string, (nodes: readonly string[]) => Subject<unknown>>> = {
   'multi-paxos': (nodes) => listOn(colocated(nodes)),
   'multi-paxos-apart': (nodes) => {

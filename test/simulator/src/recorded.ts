@@ -19,10 +19,10 @@ import { speculativePaxosStage } from '@synod/speculative-paxos/simulation';
 import { subjectOf } from './campaign.js';
 import type { Saved } from './saved.js';
 
-/** What the playground opens. */
+/** The name of the file that the playground opens. */
 export const RECORDING = 'playground.json.gz';
 
-/** How the playground reads what is traced. Violations tell of instances by their numbers, so these are what its cells are called here. */
+/** The playground adapters. Violations refer to instances by number, so the cells are labelled with these numbers. */
 const readingOf = (protocol: string, { topology, phrasebook = {} }: Subject<unknown>): Reading & Partial<Pick<ProtocolAdapter, 'idle'>> => {
   const own = [epaxosStage, speculativePaxosStage].find(({ name }) => protocol.startsWith(name));
   const reading = own?.among?.(topology.nodes);
@@ -35,7 +35,7 @@ const readingOf = (protocol: string, { topology, phrasebook = {} }: Subject<unkn
   return { phrasebook, cellsIn: (event) => [...slotsIn(event), ...registerStage.cellsIn(event)] };
 };
 
-/** Records a history that is played, for the playground. `most`: as of `Recorder`. */
+/** Returns a recorder of a replayed history for the playground. `most` is passed to `Recorder`. */
 export const recorderOf = ({ protocol, nodes, seed }: Saved, most?: number): Recorder => {
   const subject = subjectOf(protocol, nodes);
   const { topology, newcomers = [], clientNodes = [] } = subject;
@@ -58,5 +58,5 @@ export const saveRecording = (recorder: Recorder, { verdict, time }: HistoryResu
   return file;
 };
 
-/** What to do with it. */
+/** Returns the instructions for opening a recording. */
 export const lookAt = (recording: string): string => `look at it: npm run playground, and drop ${resolve(recording)} on the page`;

@@ -2,22 +2,22 @@ import { RefusedError, type RegisterClient, type RegisterParts, reject, type Ver
 import type { Invocation, Model, Workload } from '@synod/core/simulation';
 import { catchError, map, of, throwError } from 'rxjs';
 
-/** The longest text that a register holds: what is appended to it pushes out the oldest. */
+/** The maximum length of a register's string. An append drops the oldest characters. */
 const LONGEST = 60;
 const FEW = ['a', 'b', 'c', 'd'];
-/** So many that some are not touched for a while: what is not taken over is missed. */
+/** Enough keys that some stay untouched for a while, which exposes a key that is not migrated. */
 export const MANY = Array.from({ length: 40 }, (_, i) => `k${i}`);
 
 const append = (text: string | null | undefined, more: string): string => `${text ?? ''}${more}`.slice(-LONGEST);
 
-/** What clients outside the topology name. */
+/** The changes, by the names that clients outside the topology use. */
 export const registeredChanges: RegisterParts<string>['changes'] = {
   append: (text, more: string) => append(text, more),
-  /** Only where nothing is: a rejection tells what is there, so it must never tell of what was not chosen. */
+  /** Writes only an empty register. A rejection returns the current value, which must be a chosen one. */
   claim: (text, name: string) => (text === undefined ? name : reject(text)),
 };
 
-/** Clients of registers that hold texts. */
+/** Clients of registers that hold strings. */
 export const registerWorkload = (keys: readonly string[] = FEW): Workload<RegisterClient<string>> => ({
   next: (random, id) => {
     const key = random.pick(keys);
@@ -44,7 +44,7 @@ export const registerWorkload = (keys: readonly string[] = FEW): Workload<Regist
         return client.call$(key, op, arg, options).pipe(catchError(rejection));
     }
   },
-  readResult: (told) => ('rejected' in (told as object) ? told : ((told as Versioned<string>).value ?? null)),
+  readResult: (result) => ('rejected' in (result as object) ? result : ((result as Versioned<string>).value ?? null)),
   settledBy: 'read',
   probe: (id) => ({ op: 'append', key: keys[0] as string, arg: `<${id}>` }),
 });
@@ -52,7 +52,7 @@ export const registerWorkload = (keys: readonly string[] = FEW): Workload<Regist
 const rejection = (error: unknown) =>
   error instanceof RefusedError && error.code === 'REJECTED' ? of({ rejected: error.message }) : throwError(() => error);
 
-/** A text for each key; null where nothing is. */
+/** The model: a string for each key, or null for an empty register. */
 export const textRegisters: Model<string | null> = {
   initial: null,
   step: (text, { op, arg }) => {

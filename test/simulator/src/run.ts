@@ -4,8 +4,8 @@ import { played } from './explore/replay-schedule.js';
 import { reportFailure } from './failure.js';
 import { INTERRUPTED } from './interrupted.js';
 import { listing } from './list.js';
-import { tell } from './log.js';
-import { runAllMutants } from './mutant-table.js';
+import { log } from './log.js';
+import { runAllMutants } from './mutation/report.js';
 import type { SimulateOptions } from './options.js';
 import { play } from './play.js';
 import { lookAt, recorderOf, saveRecording } from './recorded.js';
@@ -14,10 +14,10 @@ import { rate, summary, type Totals } from './totals.js';
 import { verdictIn } from './verdict.js';
 import { turn } from './yield-event-loop.js';
 
-/** ms of real time between two lines of progress. */
-const TELL_EVERY = 2000;
+/** The interval between progress lines, in ms of real time. */
+const PROGRESS_INTERVAL_MS = 2000;
 
-/** Does what the options ask for. Resolves with what the program ends with. */
+/** Runs the command that the options select, and resolves with the exit code. */
 export const run = async (options: SimulateOptions, saved: Saved | undefined): Promise<number> => {
   if (options.list) {
     console.log(listing());
@@ -34,21 +34,21 @@ const replay = async (saved: Saved, { json, recordsIn }: SimulateOptions): Promi
     if (!json) process.stdout.write(`${line}\n`);
   };
   const run = play(saved, write, recorder && [recorder]);
-  if (recorder !== undefined && recordsIn !== undefined) tell(`\n${lookAt(saveRecording(recorder, run, recordsIn))}\n`);
-  // What is made of copies of disks is judged after a walk, apart from what happened in it.
-  const trouble = run.verdict.verdict === 'passed' && 'steps' in saved ? await played(saved) : undefined;
+  if (recorder !== undefined && recordsIn !== undefined) log(`\n${lookAt(saveRecording(recorder, run, recordsIn))}\n`);
+  // Restored copies of disks are checked separately, after the walk.
+  const violation = run.verdict.verdict === 'passed' && 'steps' in saved ? await played(saved) : undefined;
   const judged: Verdict =
-    trouble === undefined ? run.verdict : { verdict: 'violated', invariant: trouble.rule, what: trouble.what, at: run.time };
+    violation === undefined ? run.verdict : { verdict: 'violated', invariant: violation.rule, what: violation.what, at: run.time };
   const verdict = JSON.stringify({ ...judged, hash: run.hash, time: run.time });
   if (json) console.log(verdict);
-  else tell(judged.verdict === 'passed' ? verdict : `${verdict}\n\n${verdictIn({ ...run, verdict: judged })}`);
+  else log(judged.verdict === 'passed' ? verdict : `${verdict}\n\n${verdictIn({ ...run, verdict: judged })}`);
   return judged.verdict === 'passed' ? 0 : 1;
 };
 
 const simulateAll = async (options: SimulateOptions): Promise<number> => {
   const campaign = new Campaign(options);
   const { totals } = campaign;
-  let told = performance.now();
+  let reportedAt = performance.now();
   let failed = false;
   let interrupted = false;
   process.once('SIGINT', () => {
@@ -58,15 +58,15 @@ const simulateAll = async (options: SimulateOptions): Promise<number> => {
     const failure = campaign.next();
     await turn();
     if (failure !== undefined) {
-      // The first is told in full; the others are most likely the same again.
+      // Only the first failure is reported in full, since the others probably have the same cause.
       if (!failed) await reportFailure(failure, options);
-      else tell(`seed ${failure.history.seed}, ${failure.size} nodes: ${JSON.stringify(failure.run.verdict)}`);
+      else log(`seed ${failure.history.seed}, ${failure.size} nodes: ${JSON.stringify(failure.run.verdict)}`);
       failed = true;
       if (options.mutant !== undefined) break;
     }
-    if (performance.now() - told < TELL_EVERY) continue;
-    told = performance.now();
-    tell(progress(totals, options.runs));
+    if (performance.now() - reportedAt < PROGRESS_INTERVAL_MS) continue;
+    reportedAt = performance.now();
+    log(progress(totals, options.runs));
   }
   if (options.json) console.log(JSON.stringify(totals));
   else console.log(summary(totals));

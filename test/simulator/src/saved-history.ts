@@ -13,7 +13,7 @@ export const savedFrom = (setting: Pick<SavedPlan, 'protocol' | 'nodes' | 'mutan
   plan: [...(history.plan ?? [])] as PlannedFault[],
 });
 
-/** Throws `UsageError` if its plan names a fault that there is not. */
+/** Throws `UsageError` if the plan names an unknown fault. */
 export const historyFrom = ({ seed, duration, clients, network, plan }: SavedPlan): History => {
   const faults = faultsOf(FAULT_KINDS);
   for (const { fault } of plan)

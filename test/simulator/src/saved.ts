@@ -14,13 +14,13 @@ const PLANNED = z.strictObject({
 const SETTING = z.strictObject({
   protocol: z.string(),
   nodes: z.int().min(1).max(MAX_NODES),
-  /** The bug that was planted. */
+  /** The name of the planted bug. */
   mutant: z.string().optional(),
   seed: z.int().min(0),
 });
 
 const PLAN = SETTING.extend({
-  /** ms. */
+  /** The length of the history, in ms. */
   duration: z.number().positive(),
   clients: z.int().min(1),
   network: z.enum(['calm', 'rough']),
@@ -29,12 +29,12 @@ const PLAN = SETTING.extend({
 
 const WALK = SETTING.extend({ steps: STEPS });
 
-/** A history as it lies in a file: with the faults that happen in it, or the steps of a walk. */
+/** The contents of a schedule file: a plan of faults, or the steps of a walk. */
 export type Saved = SavedPlan | SavedWalk;
 export type SavedPlan = z.infer<typeof PLAN>;
 export type SavedWalk = z.infer<typeof WALK>;
 
-/** Throws `UsageError` if the file is not there or holds no history. */
+/** Throws `UsageError` if the file is missing or invalid. */
 export const readSaved = (file: string): Saved => {
   let content: unknown;
   try {

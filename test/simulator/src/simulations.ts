@@ -3,12 +3,12 @@ import { fileURLToPath } from 'node:url';
 
 const PROGRAM = fileURLToPath(new URL('../dist/main.js', import.meta.url));
 
-/** Runs the simulate command in processes of its own. */
+/** Runs the simulate command in child processes. */
 export class Simulations {
   readonly #running = new Set<ChildProcess>();
   stopped = false;
 
-  /** `output`: what it printed, without what it told meanwhile, which is told here if it failed; nothing if it was stopped. */
+  /** `output` is the standard output of the process. Its standard error is printed only if it fails. */
   run(args: readonly string[]): Promise<{ readonly output: string; readonly failed: boolean }> {
     if (this.stopped) return Promise.resolve({ output: '', failed: false });
     return new Promise((resolve, reject) => {
@@ -32,7 +32,7 @@ export class Simulations {
     });
   }
 
-  /** Nothing more begins, and what runs is killed. */
+  /** Kills the running processes, and starts no new ones. */
   stop(): void {
     this.stopped = true;
     for (const child of this.#running) child.kill();

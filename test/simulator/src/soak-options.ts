@@ -2,17 +2,17 @@ import { numberFrom, onlyOptions, UsageError, wholeNumberFrom } from '../../../p
 
 export const SOAK_HELP = `npm run soak -- [options]
 
-Simulates all protocols in turn, at all sizes, with all faults, seed after seed, on every core, and first hunts every mutant.
+Checks that every mutant is caught. Then simulates all protocols in rotation, at all sizes and with all faults, on every core.
 
-  --minutes N      how long; 10 unless said. What was begun is finished
-  --seeds N        ends after so many seeds, if that comes earlier
-  --seed N         the first seed; 1 unless said
-  --duration S     seconds of virtual time a history; 10 unless said
-  --mutants yes|no whether mutants are hunted first; yes unless said
-  --out DIR        where histories that fail are saved; .synod/simulate unless said
-  --json           ends with one line of JSON on standard output
+  --minutes N      the time limit; running histories are completed (default: 10)
+  --seeds N        stops after this many seeds, if that is earlier
+  --seed N         the first seed (default: 1)
+  --duration S     seconds of virtual time per history (default: 10)
+  --mutants yes|no whether to check the mutants first (default: yes)
+  --out DIR        the directory for failing histories (default: .synod/simulate)
+  --json           prints the totals as a final line of JSON
 
-Ends with 0 if every history passed and every mutant was caught, with 1 if not, with 2 if it was called wrongly.`;
+Exits with 0 if every history passed and every mutant was caught, with 1 otherwise, and with 2 on a usage error.`;
 
 const OPTIONS = {
   minutes: { type: 'string' },
@@ -29,7 +29,7 @@ export interface SoakOptions {
   readonly minutes: number;
   readonly seeds: number;
   readonly seed: number;
-  /** s. */
+  /** The length of each history, in seconds. */
   readonly duration: number;
   readonly mutants: boolean;
   readonly out: string;

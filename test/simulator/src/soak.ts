@@ -1,17 +1,17 @@
 import { availableParallelism } from 'node:os';
 import { EXIT_FAILURE, exitOnBrokenPipe, exitWithError } from '../../../packages/redis-store/dist/cli-helpers.js';
 import { INTERRUPTED } from './interrupted.js';
-import { tell } from './log.js';
+import { log } from './log.js';
 import { PROTOCOLS } from './protocols.js';
 import { Simulations } from './simulations.js';
 import { readSoakOptions, SOAK_HELP, type SoakOptions } from './soak-options.js';
 import { addTo, emptyTotals, summary, type Totals } from './totals.js';
 
 const SIZES = '1,2,3,4,5,7';
-/** Seeds that one process plays, all with one protocol. */
+/** The number of seeds per process. Each process runs one protocol. */
 const SHARE = 120;
-/** Histories until a mutant counts as not caught. */
-const MAX_HUNTED = 400;
+/** The number of histories after which a mutant counts as not caught. */
+const MAX_RUNS_PER_MUTANT = 400;
 
 const soak = async (options: SoakOptions): Promise<number> => {
   const simulations = new Simulations();
@@ -20,9 +20,9 @@ const soak = async (options: SoakOptions): Promise<number> => {
   const end = performance.now() + options.minutes * 60_000;
   let failed = false;
   if (options.mutants) {
-    const hunted = await simulations.run(['--mutant', 'all', '--runs', String(MAX_HUNTED)]);
-    tell(hunted.output);
-    failed = hunted.failed;
+    const checked = await simulations.run(['--mutant', 'all', '--runs', String(MAX_RUNS_PER_MUTANT)]);
+    log(checked.output);
+    failed = checked.failed;
   }
   const protocols = Object.keys(PROTOCOLS);
   const share = Math.min(SHARE, Math.ceil(options.seeds / protocols.length));
@@ -40,7 +40,7 @@ const soak = async (options: SoakOptions): Promise<number> => {
       if (result.output === '') continue;
       addTo(totals, JSON.parse(result.output.split('\n').at(-1) as string) as Totals);
       const { runs: histories, violations, undecided } = totals;
-      tell(`seeds ${seed} to ${seed + runs - 1}, ${protocol}: ${histories} histories, ${violations} violations, ${undecided} undecided`);
+      log(`seeds ${seed} to ${seed + runs - 1}, ${protocol}: ${histories} histories, ${violations} violations, ${undecided} undecided`);
     }
   };
   await Promise.all(Array.from({ length: availableParallelism() }, work));

@@ -22,7 +22,7 @@ export const onOneKey: Draw<KeyValueCommand> = (random, id) => {
   ]);
 };
 
-/** Of which half touch several keys, or all. */
+/** Commands of which half touch several keys, or all keys. */
 export const onSomeKeys: Draw<KeyValueInvocation> = (random, id) => {
   const two = [random.pick(KEYS), random.pick(KEYS)];
   return random.pick<KeyValueInvocation>([
@@ -60,7 +60,7 @@ const resultOf = (reply: Reply): KeyValueResult => {
   return reply === null || typeof reply !== 'object' ? reply : reply.map(resultOf);
 };
 
-/** Clients of the store of packages/redis-store. */
+/** Clients of the Redis store. */
 export const storeWorkload = (next: Draw<KeyValueInvocation>): Workload<StoreClient> => ({
   next,
   ask: (client, invocation, deadline) => {

@@ -1,27 +1,27 @@
 import type { Run } from '@synod/core/simulation';
 
-/** What many histories came to. */
+/** The totals of many histories. */
 export interface Totals {
   runs: number;
   violations: number;
   undecided: number;
-  /** Of the traces. */
+  /** The number of trace events. */
   events: number;
-  /** Messages that actors took from their mailboxes. */
+  /** The number of messages that actors handled. */
   delivered: number;
-  /** Frames that came to nodes. */
+  /** The number of frames delivered to nodes. */
   frames: number;
-  /** Operations that were done. */
+  /** The number of completed operations. */
   commits: number;
-  /** How often each fault began. */
+  /** The number of times that each fault was started. */
   readonly faults: Record<string, number>;
-  /** How often nodes refused to go on because of their disks, by the code of the error. */
+  /** The number of times that nodes stopped because of their disks, by error code. */
   readonly refusals: Record<string, number>;
-  /** In how many histories each kind of thing was seen. */
+  /** The number of histories in which each counted situation occurred. */
   readonly coverage: Record<string, number>;
-  /** Of real time; of several processes, their sum. */
+  /** Real time, summed over all processes. */
   seconds: number;
-  /** Of the traces of all histories: the same for the same seeds and options, in whatever order and wherever they happened. */
+  /** A hash of all traces. It depends only on the seeds and options, and not on the order of the histories. */
   hash: string;
 }
 
@@ -78,8 +78,8 @@ export const summary = (totals: Totals): string => {
     `${counted(runs, 'history', 'histories')}: ${counted(violations, 'violation', 'violations')}, ${undecided} undecided`,
     `${commits} operations done, ${events} events, ${seconds} s, ${rate(totals)}`,
     `faults\n${counts(faults)}`,
-    `nodes that refused to go on, because of their disks\n${counts(refusals)}`,
-    `histories in which there was\n${counts(coverage)}`,
+    `nodes that stopped because of their disks\n${counts(refusals)}`,
+    `histories with each situation\n${counts(coverage)}`,
   ].join('\n');
 };
 

@@ -2,33 +2,33 @@ import type { LogClient } from '@synod/core';
 import { type ApplyEvent, EntryType, formatOf, NEWEST_FORMAT } from '@synod/core/consensus';
 import { between, type Coverage, type Host, type World } from '@synod/core/simulation';
 
-/** Within so long all nodes are replaced, ms. */
-const REPLACED_WITHIN = 3000;
-/** From one call of `upgrade` to the next. */
-const ASK_AGAIN = between(50, 600);
-/** How long each call may take, ms. */
-const PATIENCE = 500;
+/** All nodes are restarted within this many ms. */
+const RESTART_WINDOW_MS = 3000;
+/** The interval between calls of `upgrade`, in ms. */
+const RETRY_INTERVAL_MS = between(50, 600);
+/** The timeout of each call, in ms. */
+const CALL_TIMEOUT_MS = 500;
 
-/** What a log offers to whoever runs it. */
+/** The operator's interface to a log. */
 export type Upgradable = Pick<LogClient, 'upgrade'>;
 
-/** Whoever runs the cluster starts each node once more, as of a newer version, and asks for the newest format from the beginning until the log has it. */
+/** A simulated operator that restarts each node once with a newer version, and requests the newest format until the log has switched. */
 export const replaceAndUpgrade = (world: World, of: (host: Host) => Upgradable): undefined => {
   const random = world.random.split('operator');
   for (const id of world.members)
     world.scheduler.schedule(() => {
       world.crash(id, 'kill');
       world.restartSoon(id);
-    }, random.below(REPLACED_WITHIN));
+    }, random.below(RESTART_WINDOW_MS));
   const upgrade = (): void => {
     const hosts = world.members.map((id) => world.host(id)).filter(({ up, paused }) => up && !paused);
     if (hosts.some(hasNewestFormat)) return;
-    // What comes of it shows in the log: no promise is settled while virtual time goes on.
+    // The result is observed in the log, because promises do not settle while virtual time advances.
     if (hosts.length > 0)
       of(random.pick(hosts))
-        .upgrade({ deadline: PATIENCE })
+        .upgrade({ deadline: CALL_TIMEOUT_MS })
         .catch(() => {});
-    world.scheduler.schedule(upgrade, ASK_AGAIN(random));
+    world.scheduler.schedule(upgrade, RETRY_INTERVAL_MS(random));
   };
   upgrade();
 };
@@ -36,7 +36,7 @@ export const replaceAndUpgrade = (world: World, of: (host: Host) => Upgradable):
 const hasNewestFormat = ({ node }: Host): boolean =>
   Object.values(node?.status().groups ?? {}).some(({ format }) => format === NEWEST_FORMAT);
 
-/** Commands take effect in both formats, so the log was switched between them. */
+/** Commands take effect in both formats, which shows that the log was switched. */
 export const commandsOfBothFormats: Coverage = {
   name: 'commands of both formats',
   watch: (seen) => {

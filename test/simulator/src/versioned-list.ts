@@ -1,7 +1,7 @@
 import type { At, StateMachine } from '@synod/core';
 import { type Append, RecordingMachine, type ReplicaRecorder } from '@synod/core/simulation';
 
-/** What stands behind a command in the list that was begun and not ended. */
+/** The suffix in the list of a command that was only partly applied. */
 const HALF = 'half';
 
 /** The rules of a version throw at a command. */
@@ -16,17 +16,17 @@ export class NoPlaceError extends Error {
   }
 }
 
-/** What becomes of a command. */
+/** The effect of a command. */
 export interface Rules {
   throwsAt(op: string): boolean;
-  /** It is answered with `refusal`, and changes nothing. */
+  /** The command returns `refusal`, and changes nothing. */
   refuses(op: string): boolean;
   readonly refusal: number;
 }
 
 /**
- * A list whose rules have versions. Each throws at some commands, when it has already changed the list. The list keeps by which version a command was
- * executed, so replicas that execute one by different rules hold different states.
+ * A list whose rules have versions. Each version throws at some commands after it has changed the list. The list records the version that
+ * executed each command, so replicas that use different rules diverge.
  */
 export class RuledList extends RecordingMachine {
   constructor(
@@ -38,7 +38,7 @@ export class RuledList extends RecordingMachine {
     super(withoutRules(recorder, telling));
   }
 
-  /** Takes the state of the version before. Nothing happens to the list by that. */
+  /** Migrates the state of the previous version, which leaves the list unchanged. */
   goOnFrom(before: Pick<StateMachine, 'snapshot'>): void {
     this.telling.isOn = false;
     this.restore(before.snapshot());
@@ -54,7 +54,7 @@ export class RuledList extends RecordingMachine {
   }
 }
 
-/** Invariants know commands by what clients call them. One that was not ended is told only if it stays in the list. */
+/** Invariants identify commands by their client ids. A partly applied command is reported only if it stays in the list. */
 const withoutRules = (recorder: ReplicaRecorder, telling: { readonly isOn: boolean }): ReplicaRecorder => ({
   applied: (at, entry, position, digest) => {
     if (!entry.endsWith(HALF)) recorder.applied(at, opOf(entry), position, digest);

@@ -1,23 +1,23 @@
 import { always } from '@synod/core/simulation';
 
-/** How long a frame takes, ms. */
-const TRAVELS = 0.2;
+/** The latency of a frame, in ms. */
+const FRAME_LATENCY_MS = 0.2;
 
 const FAST_DISK = { read: always(0), write: always(0), sync: always(0), name: always(0) };
 
-/** Network and disks of a walk: what happens follows from its steps, and not from what takes how long. */
+/** The network and disks of a walk have fixed latencies, so that only the steps determine the history. */
 export const CONDITIONS = {
-  network: { delay: always(TRAVELS), late: always(TRAVELS), loss: 0, duplication: 0, reordering: 0 },
+  network: { delay: always(FRAME_LATENCY_MS), late: always(FRAME_LATENCY_MS), loss: 0, duplication: 0, reordering: 0 },
   disk: FAST_DISK,
-  /** A node that refuses its data is not started again and again: that takes long, and changes nothing. */
+  /** A node that refuses its data is restarted rarely, because further restarts cost time and change nothing. */
   restart: always(30_000),
 };
 
 /**
- * With such a disk a node may die between what it decides and what it has written: with an even number before anybody can have heard of it, with an odd
- * one after that, if it says too early what it does.
+ * Returns a disk on which a node can crash between a decision and its sync. For an even `number` the sync completes before any frame can
+ * arrive. For an odd one it completes later, which exposes messages that are sent too early.
  */
 export const slowDisk = (number: number): typeof FAST_DISK => ({
   ...FAST_DISK,
-  sync: always(number % 2 === 0 ? TRAVELS / 2 : 10 * TRAVELS),
+  sync: always(number % 2 === 0 ? FRAME_LATENCY_MS / 2 : 10 * FRAME_LATENCY_MS),
 });

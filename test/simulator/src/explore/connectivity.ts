@@ -3,10 +3,10 @@ import { ALL, type NarrowLink, type Step } from './step.js';
 
 type Hear = Extract<Step, { do: 'hear' }>;
 
-/** Who hears whom in a walk, and how late. */
-export class Hearing {
+/** The connectivity and the link delays in a walk. */
+export class Connectivity {
   #now: Hear;
-  /** All links take the same time again. */
+  /** Resets the extra delays of all links. */
   #near = (): void => {};
 
   constructor(private readonly world: World) {
@@ -17,39 +17,40 @@ export class Hearing {
     return [...this.world.hosts.keys()];
   }
 
-  /** From now on. */
+  /** Replaces the connectivity. */
   hear(now: Hear): void {
     this.#now = now;
     this.link();
   }
 
-  /** Everything is healed in the world. */
+  /** Connects all nodes. */
   all(): void {
     this.#now = { do: 'hear', among: [[...this.nodes]], but: [] };
   }
 
-  /** Whoever is new hears those whom `asked` hears. */
+  /** Gives new nodes the same connectivity as `asked`. */
   comes(newcomer: string, asked: string): void {
     this.hear({ ...this.#now, among: this.#now.among.map((group) => (group.includes(asked) ? [...group, newcomer] : group)) });
   }
 
-  /** `silent`: nobody hears anybody until the next call. */
+  /** Applies the connectivity. If `silent` is true, all links are down until the next call. */
   link(silent = false): void {
     const { network } = this.world;
     const { among, but } = this.#now;
     for (const from of this.nodes)
       for (const to of this.nodes) {
         if (from === to) continue;
-        const hears = !silent && among.some((group) => group.includes(from) && group.includes(to));
-        network.narrow([from, to], hears ? Number.POSITIVE_INFINITY : 0, 'lost');
+        const isConnected = !silent && among.some((group) => group.includes(from) && group.includes(to));
+        network.narrow([from, to], isConnected ? Number.POSITIVE_INFINITY : 0, 'lost');
       }
     if (!silent) for (const link of but) this.narrow(link);
   }
 
   narrow({ from, to, frames, beyond, kind, role }: NarrowLink): void {
     const are = (name: string): readonly string[] => (name === ALL ? this.nodes : [name]);
-    for (const speaker of are(from))
-      for (const hearer of are(to)) if (speaker !== hearer) this.world.network.narrow([speaker, hearer], frames, beyond, { kind, role });
+    for (const sender of are(from))
+      for (const receiver of are(to))
+        if (sender !== receiver) this.world.network.narrow([sender, receiver], frames, beyond, { kind, role });
   }
 
   far({ nodes, ms }: Extract<Step, { do: 'far' }>): void {

@@ -2,7 +2,7 @@ import type { ConsensusEvent } from '@synod/core/consensus';
 import type { Coverage } from '@synod/core/simulation';
 import { restoredLater, SECOND_ERA } from '../changing-members.js';
 
-/** A leader finds votes that only its own acceptor has cast, and proposes anew what nobody else has heard of. */
+/** A leader recovers and proposes again entries for which only its own acceptor has voted. */
 const ownVotes: Coverage = {
   name: 'elected on its own unheard votes',
   watch: (seen) => {
@@ -26,7 +26,7 @@ const ownVotes: Coverage = {
   },
 };
 
-/** A log has nothing to do, and its members are not those that it began with. */
+/** A log is idle after its membership has changed. */
 const quietAfterChange: Coverage = {
   name: 'at rest with other members',
   watch: (seen) => ({
@@ -38,5 +38,5 @@ const quietAfterChange: Coverage = {
   }),
 };
 
-/** What random faults under load hardly ever bring about, and walks do. */
+/** Situations that walks reach, and random faults under load rarely do. */
 export const walkCoverage: readonly Coverage[] = [ownVotes, quietAfterChange, restoredLater];

@@ -1,6 +1,6 @@
 import type { World } from '@synod/core/simulation';
 
-/** Who the members are, as far as the node knows that has heard most of it; and whether no node has a change under way. */
+/** Returns the members according to the most up-to-date node, and whether no node has a change in progress. */
 export const membersOf = (world: World): { readonly members: readonly string[]; readonly isSettled: boolean } => {
   let newest = -1;
   let members = world.members;

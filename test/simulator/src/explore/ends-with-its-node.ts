@@ -1,20 +1,20 @@
 import type { Applied, Invariant, Observer, Operation, Report, Restored } from '@synod/core/simulation';
 import { FinalLists } from '../final-lists.js';
 
-/** ms for which what a node has said can be under way, unless it is held. */
-const UNDER_WAY = 1000;
+/** The maximum time in ms for which a frame is in flight, unless it is held. */
+const MAX_IN_FLIGHT_MS = 1000;
 
 interface Unknown {
-  /** The command in the list. */
+  /** The command as it appears in the list. */
   readonly command: string;
   readonly node: string;
-  /** Since when the life of its node is over, ms; undefined while it goes on. */
+  /** The time in ms at which the incarnation of its node ended, or undefined while it runs. */
   endedAt?: number;
 }
 
 /**
- * EndsWithItsNode: a command whose outcome is unknown does not happen any more once its node has ended, nothing that it said is under way, and somebody has read
- * without the command. `isHeld`: whether anything is held that this node has said.
+ * EndsWithItsNode: a command with an unknown outcome does not take effect once its node has stopped, none of that node's frames is in
+ * flight, and a read has missed the command. `isHeld` returns true if a frame from the node is held.
  */
 export const endsWithItsNode = (now: () => number, isHeld: (node: string) => boolean): Invariant => ({
   name: 'EndsWithItsNode',
@@ -25,9 +25,9 @@ class EndsWithItsNode implements Observer {
   readonly traces = [];
   readonly #lists = new FinalLists();
   readonly #unknown = new Map<string, Unknown>();
-  /** By read, the commands that no longer had a node when it began. */
+  /** For each read, the commands whose nodes had stopped when it started. */
   readonly #before = new Map<string, readonly Unknown[]>();
-  /** By command, how long the list was when somebody read it, and whom to name. */
+  /** For each command, the length of the list at the read that missed it, and the name of that read. */
   readonly #read = new Map<string, { readonly length: number; readonly by: string }>();
 
   constructor(
@@ -56,7 +56,9 @@ class EndsWithItsNode implements Observer {
     if (op === 'append') this.#unknown.set(id, { command: arg as string, node });
     if (op !== 'length') return;
     const { now, isHeld } = this;
-    const ended = [...this.#unknown.values()].filter(({ endedAt = now(), node: its }) => now() - endedAt > UNDER_WAY && !isHeld(its));
+    const ended = [...this.#unknown.values()].filter(
+      ({ endedAt = now(), node: its }) => now() - endedAt > MAX_IN_FLIGHT_MS && !isHeld(its),
+    );
     if (ended.length > 0) this.#before.set(id, ended);
   }
 

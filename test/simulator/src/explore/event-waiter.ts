@@ -3,10 +3,10 @@ import type { SeededRandom } from '@synod/core/simulation';
 import type { TracedEvent } from '@synod/core/tracing';
 
 const NAMES = new Map(Object.entries(EntryType).map(([name, type]) => [type, name.toLowerCase()]));
-/** There are entries of these types all the time. */
+/** These entry types are too common to distinguish events. */
 const USUAL: readonly EntryType[] = [EntryType.Batch, EntryType.Noop];
 
-/** What a role does, in words that are the same for all nodes and ballots; undefined for what is no moment of its own. */
+/** Names an event of a role, independently of nodes and ballots. Returns undefined for events that steps cannot wait for. */
 const momentIn = (event: TracedEvent): string | undefined => {
   const {
     event: name,
@@ -28,41 +28,41 @@ const momentIn = (event: TracedEvent): string | undefined => {
   return `${name}${about}${reason === undefined ? '' : `: ${reason.replace(/[\d.:]+/g, '#').slice(0, 40)}`}`;
 };
 
-/** What protocols trace when a node leads. */
+/** The events that protocols trace when a node becomes leader. */
 export const LEADS: readonly string[] = ['lead', 'begin'];
 
-/** Hears all that happens in a walk, and can be waited for. */
-export class Moments {
+/** Observes all events of a walk, and lets steps wait for them. */
+export class EventWaiter {
   readonly seen = new Set<string>();
   /** The kinds of message that nodes have sent to each other. */
   readonly kinds = new Set<string>();
-  #told: ((event: TracedEvent, moment: string) => void) | undefined;
+  #onMoment: ((event: TracedEvent, moment: string) => void) | undefined;
 
-  heard(event: TracedEvent): void {
+  observe(event: TracedEvent): void {
     if (event.event === 'send' && (event.to as { readonly node: string }).node !== event.node)
       this.kinds.add((event.message as Message).kind);
     const moment = momentIn(event);
     if (moment === undefined) return;
     this.seen.add(moment);
-    this.#told?.(event, moment);
+    this.#onMoment?.(event, moment);
   }
 
-  /** `tell` is called at each moment as long as `happens` takes. */
-  during<T>(tell: (event: TracedEvent, moment: string) => void, happens: () => T): T {
-    this.#told = tell;
+  /** Runs `happens`, and calls `onMoment` for each named event meanwhile. */
+  during<T>(onMoment: (event: TracedEvent, moment: string) => void, happens: () => T): T {
+    this.#onMoment = onMoment;
     try {
       return happens();
     } finally {
-      this.#told = undefined;
+      this.#onMoment = undefined;
     }
   }
 }
 
-/** Of so many that are drawn the rarest is taken. */
+/** The rarest of this many random draws is taken. */
 const DRAWN = 3;
 
-/** In how many walks something was seen. What is rare is worth more: little was tried there. */
-export class Rarities {
+/** Counts the walks in which each item occurred. Rare items are preferred, because they are less explored. */
+export class Frequencies {
   readonly #walks = new Map<string, number>();
 
   get isEmpty(): boolean {
@@ -77,7 +77,7 @@ export class Rarities {
     for (const one of seen) this.#walks.set(one, (this.#walks.get(one) ?? 0) + 1);
   }
 
-  /** Any of them: what is seen in every walk is as likely as what is rare. */
+  /** Draws an item uniformly, regardless of its frequency. */
   any(random: SeededRandom): string {
     return random.pick([...this.#walks.keys()]);
   }

@@ -1,7 +1,7 @@
 import type { Invariant } from '@synod/core/simulation';
 
 /** All commands that replicas have executed, in order, each with its slot. */
-export class Chronicle {
+export class ExecutedCommands {
   readonly ops: string[] = [];
 
   readonly invariant: Invariant = {

@@ -1,13 +1,13 @@
 import { describeStep, span } from './step.js';
 import type { Finding, Schedule } from './task.js';
 
-/** What was found, for people: the steps in words, then a test that repeats them. */
-export const storyOf = ({ rule, what, schedule, before, took, mayBeLonger, saved }: Finding, planted?: string): string => {
+/** Formats a finding: the steps as text, followed by a test that replays them. */
+export const reportOf = ({ rule, what, schedule, before, took, mayBeLonger, saved }: Finding, planted?: string): string => {
   const { protocol, nodes, steps } = schedule;
   return [
     `FOUND after ${span(Math.round(took / 1000) * 1000)}: ${what}`,
     '',
-    `${protocol} on ${nodes} nodes, ${steps.length} of ${before} steps${mayBeLonger ? ' (fewer may do: there was no time to try that)' : ''}:`,
+    `${protocol} on ${nodes} nodes, ${steps.length} of ${before} steps${mayBeLonger ? ' (shrinking ran out of time)' : ''}:`,
     ...steps.map((step, i) => `${String(i + 1).padStart(4)}. ${describeStep(step)}`),
     '',
     ...(saved === undefined ? [] : [saved, '']),

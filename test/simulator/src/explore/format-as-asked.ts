@@ -1,7 +1,10 @@
 import { type ApplyEvent, EntryType, formatOf } from '@synod/core/consensus';
 import type { Invariant } from '@synod/core/simulation';
 
-/** FormatAsAsked: a log keeps its format until somebody asks for another, since some nodes may run older programs that do not read it. */
+/**
+ * FormatAsAsked: a log keeps its format until an upgrade is requested, since some nodes may run older programs that cannot read the new
+ * one.
+ */
 export const formatAsAsked = (isUpgraded: () => boolean): Invariant => ({
   name: 'FormatAsAsked',
   watch: (report) => {

@@ -5,26 +5,26 @@ import { formatAsAsked } from './format-as-asked.js';
 import { LateHosts } from './late-hosts.js';
 import { LogTimeSteady } from './log-time-steady.js';
 import { Restless } from './message-storm.js';
-import { ToldInTime } from './no-early-timeout.js';
+import { NoEarlyTimeout } from './no-early-timeout.js';
 import { isOneList, sequentialRead } from './read-invariants.js';
 import type { Step } from './step.js';
 import { WriteAhead } from './write-ahead.js';
 
-/** What is looked at from time to time, which costs more than it finds in a few large steps. */
+/** The invariants that sample the nodes periodically, which costs more than it finds in a walk. */
 const SAMPLED = ['BoundedQueues', 'BoundedLog'];
 
-/** All rules that a walk is held to: those of its subject, and those that few large steps can break. For one walk. */
-export class Judge {
-  readonly toldInTime = new ToldInTime();
+/** The invariants of one walk: the subject's, plus the ones that are specific to walks. */
+export class InvariantChecker {
+  readonly noEarlyTimeout = new NoEarlyTimeout();
   readonly invariants: readonly Invariant[];
-  /** Whether anybody has asked for another format of the log. */
+  /** True once an upgrade of the log format has been requested. */
   isUpgraded = false;
   readonly #lateHosts: LateHosts;
   readonly #logTime: LogTimeSteady;
   readonly #restless: Restless;
   readonly #writeAhead = new WriteAhead();
 
-  /** `scene`: there is one once events happen. */
+  /** `scene` is called only after the cluster has been created. */
   constructor(
     subject: Subject<unknown>,
     private readonly scene: () => SimulatedCluster<unknown>,
@@ -37,8 +37,8 @@ export class Judge {
     this.invariants = [
       this.#lateHosts.invariant,
       ...subject.invariants.filter(({ name }) => !SAMPLED.includes(name)),
-      // Where members change, calls on those that leave end at once.
-      ...(subject.newcomers === undefined ? [this.toldInTime.invariant] : []),
+      // During a membership change, calls at leaving nodes end immediately.
+      ...(subject.newcomers === undefined ? [this.noEarlyTimeout.invariant] : []),
       ...(subject.ownTimes ? [] : [this.#logTime.invariant]),
       ...(isOneList(subject) ? [sequentialRead] : []),
       ...(subject.workload.settledBy === 'read after its node' ? [endsWithItsNode(now, isHeld)] : []),
@@ -46,16 +46,16 @@ export class Judge {
     ];
   }
 
-  heard(event: TracedEvent): void {
+  observe(event: TracedEvent): void {
     const report = (rule: string, what: string | undefined): void => {
       if (what !== undefined) this.scene().world.report(rule, what);
     };
-    report('Restless', this.#restless.heard(event));
-    report('LogTimeSteady', this.#logTime.heard(event));
-    report('WriteAhead', this.#writeAhead.heard(event));
+    report('Restless', this.#restless.observe(event));
+    report('LogTimeSteady', this.#logTime.observe(event));
+    report('WriteAhead', this.#writeAhead.observe(event));
   }
 
-  /** This step comes next. Some leave nodes without the time. */
+  /** Called before each step. Some steps invalidate the nodes' knowledge of the time. */
   comes(step: Step): void {
     if (step.do === 'clock') this.#logTime.misled(step.nodes);
     else if (step.do === 'lose disk' || step.do === 'put back') this.#logTime.misled([step.node]);

@@ -2,12 +2,13 @@ import type { Invariant, Operation } from '@synod/core/simulation';
 import { legacyText } from '@synod/core/text';
 
 /**
- * The one exception to "a read settles it" (docs/calls.md): a node that works for a caller on another node stops by its own clock, so it continues for as
- * long as that clock stood still. It reports nothing, but postpones the time from which such outcomes count as settled. For one walk.
+ * Models the one exception to "a read settles it" (docs/calls.md): a node that works for a remote caller stops by its own clock, and so
+ * continues for as long as that clock was stalled. This class reports nothing, but postpones the time at which such outcomes count as
+ * settled. Each walk has its own instance.
  */
 export class LateHosts {
   readonly #unknown: Operation[] = [];
-  /** By node, the ms for which its clock has nearly stood still. */
+  /** For each node, the total time in ms for which its clock was stalled. */
   readonly #stood = new Map<string, number>();
 
   constructor(
@@ -15,7 +16,7 @@ export class LateHosts {
     private readonly proposes: (node: string) => boolean,
   ) {}
 
-  /** Neither the caller's own clock nor a standstill after the work has ended excuses anything. */
+  /** A stall of the caller's own clock does not count, nor does a stall after the work has ended. */
   slowed(node: string, ms: number): void {
     this.#stood.set(node, (this.#stood.get(node) ?? 0) + ms);
     for (const operation of this.#unknown) {
@@ -30,10 +31,10 @@ export class LateHosts {
       traces: [],
       answered: (operation) => {
         const { settledBy, node, reason = '' } = operation;
-        // A member that has lost its data asks others, too.
+        // A member that has lost its data also forwards its calls.
         if (settledBy !== 'read' || (this.proposes(node) && !reason.includes(legacyText.NO_PROPOSER_ANSWERED))) return;
         this.#unknown.push(operation);
-        // The caller may have read the clock of its host before that stood still.
+        // The caller may have read the clock of its host before that clock stalled.
         postpone(operation, Math.max(0, ...[...this.#stood].map(([host, ms]) => (host === node ? 0 : ms))));
       },
     }),

@@ -1,6 +1,6 @@
 import type { Invariant } from '@synod/core/simulation';
 
-/** The part of a lease on which its holder relies. */
+/** The fraction of a lease on which its holder relies. */
 const CERTAIN = 0.8;
 
 interface Hold {
@@ -10,8 +10,8 @@ interface Hold {
 }
 
 /**
- * LeaseKept: mutual exclusion of locks, in real time. A caller holds a lock from the answer that grants or renews it until `CERTAIN` of the lease has passed
- * since the request. No two holds with different tokens overlap, whatever wall clocks and log time do.
+ * LeaseKept: mutual exclusion of locks, in real time. A caller holds a lock from the reply that grants or renews it until `CERTAIN` of the
+ * lease has passed since the request. No two holds with different tokens overlap, regardless of wall clocks and log time.
  */
 export const leaseKept: Invariant = {
   name: 'LeaseKept',

@@ -5,9 +5,9 @@ import type { TracedEvent } from '@synod/core/tracing';
 
 /** The resolution of the check: correct wall clocks differ by up to 4 s in a walk, and log time with them. */
 const TOLERANCE_MS = 5000;
-/** By this part of real time, log time may gain on it or lose to it. */
+/** The maximum relative difference between the rates of log time and real time. */
 const MAX_SLEW = 1 / 8;
-/** After this long a vote is on disk. */
+/** A vote is durable after this many ms. */
 const DURABLE_MS = 10;
 
 const { invariants } = logTimeSpecification({ clocks: {}, quorum: 0, tick: 1, most: MAX_SLEW });
@@ -15,7 +15,7 @@ const { invariants } = logTimeSpecification({ clocks: {}, quorum: 0, tick: 1, mo
 type Entries = { readonly entries?: readonly Entry[] };
 type Heard = TracedEvent & Entries & { readonly ballot?: Ballot; readonly message?: Entries };
 
-/** How far log time was ahead, and when. */
+/** The offset of log time, and the time at which it was observed. */
 interface Offset {
   readonly at: number;
   readonly ahead: number;
@@ -64,7 +64,7 @@ export class LogTimeSteady {
   }
 
   /** Returns the violation, in words. */
-  heard({ event, node, role, at, ballot, entries, message }: Heard): string | undefined {
+  observe({ event, node, role, at, ballot, entries, message }: Heard): string | undefined {
     if (event === 'send' && role === 'leader') for (const { time } of message?.entries ?? []) this.#ofLeaders.add(time);
     if (event === 'crash' && at - (this.#votedAt.get(node) ?? Number.NEGATIVE_INFINITY) < DURABLE_MS) this.#wrongClocks.add(node);
     if (ballot === undefined || entries === undefined) return undefined;

@@ -1,18 +1,18 @@
 import { availableParallelism } from 'node:os';
 import { EXIT_FAILURE, exitOnBrokenPipe, exitWithError } from '../../../../packages/redis-store/dist/cli-helpers.js';
 import { INTERRUPTED } from '../interrupted.js';
-import { tell } from '../log.js';
+import { log } from '../log.js';
 import { MUTANTS } from '../mutants/index.js';
 import type { Mutant } from '../mutants/mutant.js';
 import { ABOUT } from '../protocol-descriptions.js';
 import { PROTOCOLS } from '../protocols.js';
 import { Explorers } from './explorers.js';
-import { storyOf } from './failure-report.js';
+import { reportOf } from './failure-report.js';
 import { type ExploreOptions, HELP, readExploreOptions } from './options.js';
 import type { Finding, Progress } from './task.js';
 
-/** ms between two lines of progress. */
-const TELL_EVERY = 5000;
+/** The interval between progress lines, in ms. */
+const PROGRESS_INTERVAL_MS = 5000;
 
 const protocolOf = ({ protocol = 'multi-paxos' }: Mutant): string => protocol;
 
@@ -28,27 +28,27 @@ const listing = (): string =>
     ]),
   ].join('\n');
 
-/** On all cores at once, until one of them has found something. */
+/** Explores on all cores, until one process has a finding. */
 const exploreOne = async (protocol: string, share: number, options: ExploreOptions, explorers: Explorers): Promise<Finding | undefined> => {
   const { sizes, seed, planted, out } = options;
   const cores = Array.from({ length: availableParallelism() }, (_, core) => core);
   const progress = new Map<number, Progress>();
   const sum = (of: keyof Progress): number => [...progress.values()].reduce((all, each) => all + each[of], 0);
   const soFar = (): string => `${protocol}: ${sum('walks')} walks, ${sum('states')} states, ${sum('undecided')} undecided`;
-  const telling = setInterval(() => tell(soFar()), TELL_EVERY);
+  const progressTimer = setInterval(() => log(soFar()), PROGRESS_INTERVAL_MS);
   let first: Finding | undefined;
   const work = async (core: number): Promise<void> => {
     const task = { protocol, sizes, seed: seed * cores.length + core, lasts: share, out, ...(planted !== undefined && { planted }) };
     const found = await explorers.send(task, {
       progress: (each) => void progress.set(core, each),
-      trouble: ({ what }) => tell(`${protocol}: found that ${what}\n${protocol}: looks for fewer steps that show it, for a minute at most`),
+      violation: ({ what }) => log(`${protocol}: found that ${what}\n${protocol}: shrinking the schedule for up to a minute`),
     });
     if (found === undefined) return;
     first ??= found;
     explorers.stop();
   };
-  await Promise.all(cores.map(work)).finally(() => clearInterval(telling));
-  tell(`${soFar()}${first === undefined ? ', and nothing found' : ', and trouble'}`);
+  await Promise.all(cores.map(work)).finally(() => clearInterval(progressTimer));
+  log(`${soFar()}${first === undefined ? ', no violation' : ', one violation'}`);
   return first;
 };
 
@@ -63,7 +63,7 @@ const run = async (options: ExploreOptions): Promise<number> => {
   for (const protocol of protocols) {
     const found = await exploreOne(protocol, (minutes * 60_000) / protocols.length, options, explorers);
     if (found !== undefined) {
-      console.log(json ? JSON.stringify(found) : storyOf(found, planted));
+      console.log(json ? JSON.stringify(found) : reportOf(found, planted));
       return EXIT_FAILURE;
     }
     if (interrupted) return INTERRUPTED;

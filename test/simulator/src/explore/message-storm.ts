@@ -1,14 +1,16 @@
 import type { Message } from '@synod/core/consensus';
 import type { TracedEvent } from '@synod/core/tracing';
 
-/** ms in which it is counted how often messages of one kind leave on a link. What leaves together counts once: it may answer what was held. */
+/**
+ * The window in ms in which messages are counted, per kind and link. Simultaneous messages count once, since they may answer held frames.
+ */
 const SPAN = 100;
-/** So often timers may make somebody say something in that time, and parts of a state follow each other. */
+/** The number of messages per window that timers and snapshot transfers may cause. */
 const BY_ITSELF = 30;
-/** So often each call may. */
+/** The number of further messages that each call may cause. */
 const BY_CALL = 2;
 
-/** Calls of clients: how many there were, and how many of them wait for an answer. */
+/** The number of client calls, and how many of them are pending. */
 export interface Calls {
   readonly made: number;
   readonly open: number;
@@ -16,25 +18,25 @@ export interface Calls {
 
 interface Counted {
   readonly since: number;
-  /** Calls that were answered well before that: whoever is far away still answers those that others have answered since. */
+  /** Counts only calls that were answered well before the window, since a distant node still replies to calls that are already answered. */
   readonly answered: number;
   last: number;
   count: number;
 }
 
 /**
- * Restless: no two nodes say the same kind of thing to each other again and again without a pause, more often than clients have asked for anything.
- * Such a storm may end by itself, and does no harm to what is stored; but under load each makes more of it. Returns what is wrong, in words.
+ * Restless: two nodes must not exchange one kind of message continuously, far more often than clients make calls. Such a message storm may
+ * end by itself and corrupts nothing, but it amplifies an overload. Violations are returned as text.
  */
 export class Restless {
   readonly #links = new Map<string, Counted>();
-  /** How many calls were answered at two moments, of which the first was more than `SPAN` ago. */
+  /** The number of answered calls at two instants, the first of which is more than a window ago. */
   #before = 0;
   #lately = { at: 0, answered: 0 };
 
   constructor(private readonly calls: () => Calls) {}
 
-  heard({ event, node, at, to, message }: TracedEvent): string | undefined {
+  observe({ event, node, at, to, message }: TracedEvent): string | undefined {
     if (event !== 'send') return undefined;
     const { node: other } = to as { readonly node: string };
     const { kind } = message as Message;

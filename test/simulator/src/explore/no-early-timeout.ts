@@ -1,11 +1,11 @@
 import type { Invariant } from '@synod/core/simulation';
 
-/** Clocks go wrong by a fifth at most, but for moments. */
+/** Clocks drift by at most 20%, except for short stalls. */
 const CLOCKS = 0.8;
 
-/** ToldInTime: nobody is told that he waited in vain before he has waited for as long as he said. For one walk. */
-export class ToldInTime {
-  /** By operation, how long its caller said that it would wait, ms. */
+/** ToldInTime: no call times out before the deadline that its caller set. Each walk has its own instance. */
+export class NoEarlyTimeout {
+  /** The timeout of each operation, in ms. */
   readonly #deadlines = new Map<string, number>();
 
   asked(id: string, deadline: number): void {

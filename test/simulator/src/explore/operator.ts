@@ -1,47 +1,47 @@
 import { majority } from '@synod/core';
 import { type DiskCopy, isFormed, isOnRecord, type Subject, type World } from '@synod/core/simulation';
 import { canDecideWithout } from '../changing-members.js';
-import type { Hearing } from './connectivity.js';
+import type { Connectivity } from './connectivity.js';
 import { membersOf } from './current-members.js';
 import { type Copies, isRestorable, someOf } from './restored.js';
 import { ALL, describeStep, type Step } from './step.js';
 
-/** ms in which a change of members ends when all is well, and every member gets its vote. */
-const ENDS = 60_000;
-/** Disks are copied for a restore at most so many times in a walk. */
-const MOST_COPIES = 2;
-/** Within so many ms the others have recorded that a node has started, if they hear it. */
-const RECORDS = 1000;
+/** Without faults, a membership change completes and every member can vote within this many ms. */
+const CHANGE_TIMEOUT_MS = 60_000;
+/** The maximum number of restores in one walk. */
+const MAX_RESTORES = 2;
+/** Connected nodes record the restart of a node within this many ms. */
+const RECORD_TIMEOUT_MS = 1000;
 
 type Of<Kind extends Step['do']> = Extract<Step, { do: Kind }>;
 
-/** Whoever runs the cluster: changes its members, loses disks and copies them, as far as the others can go on meanwhile. */
+/** The simulated operator, which changes the membership and loses or copies disks, as far as the remaining nodes can tolerate. */
 export class Operator {
-  /** Members whose disks were lost, and that were not taken in again. */
+  /** Members that lost their disks, and have not been replaced. */
   readonly #lost = new Set<string>();
-  /** Changes of members that were asked for, and are not done: in words, and whether machines come with them. */
+  /** The pending membership changes, each with a description and whether it adds machines. */
   readonly #changes = new Map<string, boolean>();
-  /** Nodes that were to play other roles alone, whether they have done so since or not. */
+  /** Nodes for which a change of roles was requested, whether or not it completed. */
   readonly #voteless = new Set<string>();
-  /** What is to be restored after the walk. */
+  /** The copies to restore after the walk. */
   readonly copies: Copies[] = [];
-  /** By node, copies of its disk, the last one first. */
+  /** The copies of each node's disk, newest first. */
   readonly #copies = new Map<string, readonly DiskCopy[]>();
-  /** What was on the disks of nodes that run on copies. */
+  /** The newest data of the nodes that currently run on copies. */
   readonly #disks = new Map<string, DiskCopy>();
 
   constructor(
     private readonly world: World,
     private readonly subject: Subject<unknown>,
-    private readonly hearing: Hearing,
+    private readonly connectivity: Connectivity,
   ) {}
 
-  /** Whether a node may die: until a lost one is taken in again, all others are needed. */
+  /** True if a node may crash. Until a lost member is replaced, all other members are needed. */
   get mayDie(): boolean {
     return this.#lost.size === 0;
   }
 
-  /** All run on the newest data that they have had. */
+  /** Gives every node its newest data back. */
   mend(): void {
     for (const [node, newest] of this.#disks) {
       this.world.crash(node, 'kill');
@@ -73,7 +73,7 @@ export class Operator {
     const { node: asked } = world.host(node);
     if (asked === undefined) return false;
     const { do: _, ...wished } = changes;
-    // Newcomers have recorded nobody's past life, so an old copy may find a majority that does not know better. (`consensus/RULES.md` §10)
+    // Newcomers have no record of earlier incarnations, so a majority might accept an old copy. (`consensus/RULES.md` §10)
     const come = wished.add.length + wished.replace.length > 0;
     if (come && this.#disks.size > 0) return false;
     for (const newcomer of wished.add) this.#come(newcomer, node);
@@ -82,13 +82,13 @@ export class Operator {
     const wish = describeStep({ ...changes, node, deadline, waits: 0 });
     this.#changes.set(wish, come);
     const end = (): void => void this.#changes.delete(wish);
-    // Its node may die with the question.
+    // The node may crash before it answers the request.
     world.host(node).ended$.subscribe(end);
     asked.members.change$(wished, { deadline }).subscribe({
       error: end,
       complete: () => {
         end();
-        // Who was taken in anew has data that count again.
+        // The data of a replaced or added member counts again.
         for (const name of [...wished.replace, ...wished.remove]) this.#lost.delete(name);
       },
     });
@@ -96,18 +96,18 @@ export class Operator {
     return true;
   }
 
-  /** A new machine, unless it is there already. */
+  /** Adds a machine, unless it exists. */
   #come(newcomer: string, asked: string): void {
     const { world } = this;
     if (world.hosts.has(newcomer)) return;
     world.add(newcomer);
     world.restart(newcomer);
-    this.hearing.comes(newcomer, asked);
+    this.connectivity.comes(newcomer, asked);
   }
 
   /**
-   * Whether the others can go on without these data: all run and vote, and no change is under way that may need them. A node that starts needs a
-   * majority of the others, so where members change nobody dies either until this one is taken in again.
+   * Returns true if the cluster can continue without this node's data: all nodes run and vote, and no pending change may need it. A
+   * restarting node needs a majority of the others, so if the membership can change, no node may crash until this one is replaced.
    */
   #mayLose(node: string): boolean {
     const { world } = this;
@@ -120,7 +120,7 @@ export class Operator {
       return false;
     const vote = members.every((id) => {
       const groups = Object.values(world.host(id).node?.status().groups ?? {});
-      // One that came later is never formed.
+      // A node that joined later never takes part in the bootstrap.
       return world.host(id).running && groups.every(({ formed, admitted = formed }) => admitted !== false);
     });
     if (vote) this.#lost.add(node);
@@ -132,13 +132,13 @@ export class Operator {
     const { disk } = world.host(node);
     const old = this.#copies.get(node)?.[copy];
     if (old === undefined || this.#lost.size > 0 || [...this.#changes.values()].includes(true)) return false;
-    // Nobody has the lives of a node on record that has no vote. If it gets one, it is taken in with what it has then.
+    // No member records the incarnations of a non-voting node. If it becomes a voter, it is admitted with its data at that time.
     if (this.#voteless.has(node)) return false;
     if (!this.#disks.has(node)) {
-      // Only a life that all have recorded tells them that the copy is old.
+      // The other nodes can detect the old copy only if all of them have recorded a later incarnation.
       world.crash(node, 'kill');
       world.restart(node);
-      if (!world.runUntil(() => isOnRecord(world, node), RECORDS)) return true;
+      if (!world.runUntil(() => isOnRecord(world, node), RECORD_TIMEOUT_MS)) return true;
     }
     world.crash(node, 'kill');
     if (!this.#disks.has(node)) this.#disks.set(node, disk.copy());
@@ -147,10 +147,10 @@ export class Operator {
     return true;
   }
 
-  /** Copies disks. What becomes of them is looked at after the walk: it takes a while in real time. */
+  /** Copies disks. They are restored and checked after the walk, because that is asynchronous. */
   restore(nodes: readonly string[], executed: number): boolean {
     const { world } = this;
-    if (!isRestorable(this.subject) || this.#disks.size > 0 || this.copies.length >= MOST_COPIES) return false;
+    if (!isRestorable(this.subject) || this.#disks.size > 0 || this.copies.length >= MAX_RESTORES) return false;
     const there = nodes.filter((id) => world.hosts.has(id));
     const disks = new Map(there.map((id) => [id, world.host(id).disk.copy()]));
     const random = world.random.split(`restored ${this.copies.length}`);
@@ -159,10 +159,10 @@ export class Operator {
     return true;
   }
 
-  /** Whether all others can decide, whatever they have lost before. */
+  /** Returns true if the other nodes can still decide, given their earlier losses. */
   canGoOnWithout(nodes: readonly string[]): boolean {
     const { topology, quorums = majority, newcomers, mayFail, mayLose } = this.subject;
-    // Where roles are apart, or somebody must repair programs, more than a majority is needed.
+    // More than a majority is needed if roles are on separate nodes, or if programs must be repaired.
     if (mayFail !== undefined || this.#disks.size > 0 || !topology.nodes.every((id) => topology.roles(id).includes(ALL))) return false;
     if (newcomers === undefined) {
       const missing = new Set([...this.world.wiped, ...nodes]);
@@ -173,10 +173,10 @@ export class Operator {
     return canDecideWithout(nodes, members, quorums);
   }
 
-  /** A change of members that nobody gave up ends once all is well. */
+  /** ChangesEnd: after the faults, every membership change that was not abandoned completes. */
   changesEnd(): void {
     const { world } = this;
-    if (this.#lost.size > 0 || world.runUntil(() => this.#changes.size === 0, ENDS, 50)) return;
+    if (this.#lost.size > 0 || world.runUntil(() => this.#changes.size === 0, CHANGE_TIMEOUT_MS, 50)) return;
     const waits = [...world.hosts.values()].flatMap(({ id, node }) =>
       Object.values(node?.status().groups ?? {}).flatMap(({ change }) => (change === undefined ? [] : [`${id}: ${change}`])),
     );
@@ -187,7 +187,7 @@ export class Operator {
     world.runFor(0);
   }
 
-  /** Every member that has its data votes, once all is well. */
+  /** AllVote: after the faults, every member that has its data votes. */
   allVote(): void {
     const { world } = this;
     if (this.#changes.size > 0 || this.#copies.size > 0) return;
@@ -197,7 +197,7 @@ export class Operator {
       whole.flatMap((id) =>
         Object.values(world.host(id).node?.status().groups ?? {}).flatMap(({ noVote }) => (noVote ? [`${id}: ${noVote}`] : [])),
       );
-    if (world.runUntil(() => without().length === 0, ENDS, 50)) return;
+    if (world.runUntil(() => without().length === 0, CHANGE_TIMEOUT_MS, 50)) return;
     world.report('AllVote', `a member has its data, and no vote after a minute in which all was well\n  ${without().join('\n  ')}`);
     world.runFor(0);
   }

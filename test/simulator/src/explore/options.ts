@@ -1,23 +1,23 @@
 import { numberFrom, onlyOptions, UsageError, wholeNumberFrom } from '../../../../packages/redis-store/dist/cli-helpers.js';
-import { mutantOf } from '../mutate.js';
+import { mutantOf } from '../mutants/index.js';
 import { MAX_NODES } from '../options.js';
 import { PROTOCOLS } from '../protocols.js';
 
 export const HELP = `npm run explore -- [options]
 
-Looks for bugs that need a few rare events in one particular order. Runs whole clusters in virtual time, on every core, and lets large steps
-happen to them, one after the other: a node dies, another stands for election, a clock is set.
+Searches for bugs that need a few rare events in a specific order. Runs whole clusters in virtual time, on every core, through random
+sequences of coarse steps: a node crashes, another node campaigns, a clock jumps.
 
-  --protocol NAME   what runs; unless said all, one after the other, for an equal share of the time
-  --minutes N       how long it searches; 10 unless said. For up to a minute more, it looks for fewer steps that show what it found
-  --planted NAME    plants a bug in the code; then the protocol that has the bug runs, unless --protocol says another
-  --seed N          another number leads to another search; 1 unless said
-  --nodes N,N,...   cluster sizes, taken in turn; 3,5,4 unless said
-  --out DIR         where what is found is saved; .synod/explore unless said
-  --json            tells what was found as one line of JSON on standard output
-  --list            prints the protocols, and the bugs that can be planted, with the rule that each breaks
+  --protocol NAME   the protocol to explore (default: all, each for an equal share of the time)
+  --minutes N       the length of the search (default: 10). Shrinking a finding takes up to another minute
+  --planted NAME    plants a bug in the code, and explores the protocol of that bug unless --protocol is given
+  --seed N          the seed of the search (default: 1)
+  --nodes N,N,...   cluster sizes, used in rotation (default: 3,5,4)
+  --out DIR         the directory for findings (default: .synod/explore)
+  --json            prints the finding as one line of JSON
+  --list            prints the protocols, and the bugs that can be planted with the rule that each breaks
 
-Ends with 1 at the first rule that is broken, and prints the steps; with 0 if none was; with 2 if it was called wrongly.`;
+Exits with 1 at the first violation and prints its steps, with 0 if there is none, and with 2 on a usage error.`;
 
 const OPTIONS = {
   protocol: { type: 'string' },

@@ -3,86 +3,86 @@ import type { Invocation, SimulatedCluster, Subject, World } from '@synod/core/s
 import type { TracedEvent } from '@synod/core/tracing';
 import { serves } from './availability.js';
 import { CONDITIONS } from './conditions.js';
-import { Hearing } from './connectivity.js';
-import { LEADS, type Moments } from './event-waiter.js';
-import type { Chronicle } from './executed-commands.js';
-import type { Judge } from './invariant-checker.js';
+import { Connectivity } from './connectivity.js';
+import { type EventWaiter, LEADS } from './event-waiter.js';
+import type { ExecutedCommands } from './executed-commands.js';
+import type { InvariantChecker } from './invariant-checker.js';
 import { Operator } from './operator.js';
 import type { Copies } from './restored.js';
 import { ALL, type Step } from './step.js';
 
-/** ms after each step, in which messages that follow from it go to and fro: many times as long as one takes. */
-const SETTLES = 3;
-/** Nothing follows from these by itself, and what comes next may have to come at once. */
+/** The time in ms after each step in which the resulting messages are exchanged. It covers many round trips. */
+const SETTLE_MS = 3;
+/** These steps have no effects of their own, so the next step follows immediately. */
 const AT_ONCE: readonly Step['do'][] = ['until', 'take', 'hear'];
-/** What they wait for may follow from the step before. */
+/** These steps may wait for an effect of the previous step. */
 const WAITING: readonly Step['do'][] = ['until', 'take'];
-/** The longest that somebody stands for election while the clocks of the others stand nearly still, ms. */
-const STANDS = 1500;
-/** ms after which whoever asks for promises asks again at the latest. */
-const ASKS_AGAIN = 200;
-/** Of 1000 ticks, so many that such a clock makes. */
-const NEARLY_STILL = 100;
+/** The maximum length in ms of a campaign during which the clocks of the other nodes are stalled. */
+const MAX_CAMPAIGN_MS = 1500;
+/** The maximum time in ms after which a candidate repeats its Prepare. */
+const PREPARE_RETRY_MS = 200;
+/** The rate of a stalled clock, per mille. */
+const STALLED_RATE_PER_MILLE = 100;
 /**
- * Callers are told how long a command may still happen, which is true of clocks that go nearly right. So a clock goes wrong only once while the
- * same callers may wait, ms.
+ * The expiry that callers are given assumes nearly correct clocks. So a clock stalls at most once in this many ms, which is the longest
+ * that a caller waits.
  */
-const CLOCKS_GO_RIGHT = 60_000;
+const STALL_INTERVAL_MS = 60_000;
 
-/** So often something else than a command is drawn, until it is about what commands are about, or until few draws are left. */
+/** The maximum number of draws for a read on the usual key. The last `FEW_DRAWS` accept any key. */
 const DRAWS = 60;
 const FEW_DRAWS = 20;
 
 type Of<Kind extends Step['do']> = Extract<Step, { do: Kind }>;
 
-/** What protocols trace when a node asks for the promises that it needs to lead. */
+/** The events that protocols trace when a node starts phase 1. */
 const STANDS_NOW = ['stand'];
 
-/** ms for which nodes that run are watched in one step: an outage that could not happen would come to millions of events. */
-const MOST_WATCHED = 120_000;
+/** The maximum length in ms of a step while nodes are running. Otherwise a skipped outage would produce millions of events. */
+const MAX_STEP_MS = 120_000;
 
-/** Makes the steps of a walk happen. Each returns whether it could. */
+/** Performs the steps of a walk. */
 export class Player {
   readonly #world: World;
-  readonly #hearing: Hearing;
+  readonly #connectivity: Connectivity;
   readonly #operator: Operator;
   #asked = 0;
-  /** Until then no clock is slow again, ms. */
+  /** No clock stalls again before this time, in ms. */
   #rightUntil = 0;
 
-  /** Messages that follow from the last step may still go to and fro. */
+  /** False while messages caused by the last step may be in flight. */
   #isSettled = true;
   constructor(
     private readonly scene: SimulatedCluster<unknown>,
     private readonly subject: Subject<unknown>,
-    private readonly moments: Moments,
-    private readonly chronicle: Chronicle,
-    private readonly judge: Judge,
+    private readonly moments: EventWaiter,
+    private readonly executedCommands: ExecutedCommands,
+    private readonly checker: InvariantChecker,
   ) {
     this.#world = scene.world;
-    this.#hearing = new Hearing(scene.world);
-    this.#operator = new Operator(scene.world, subject, this.#hearing);
+    this.#connectivity = new Connectivity(scene.world);
+    this.#operator = new Operator(scene.world, subject, this.#connectivity);
   }
 
   get nodes(): readonly string[] {
-    return this.#hearing.nodes;
+    return this.#connectivity.nodes;
   }
 
-  /** What is to be restored after the walk. */
+  /** The copies to restore after the walk. */
   get copies(): readonly Copies[] {
     return this.#operator.copies;
   }
 
-  /** Lets happen what follows from the last step, unless `next` waits for some of that. */
+  /** Runs the effects of the last step, unless `next` waits for one of them. */
   settle(next: Step): void {
     if (this.#isSettled || WAITING.includes(next.do)) return;
     this.#isSettled = true;
-    this.#world.runFor(SETTLES);
+    this.#world.runFor(SETTLE_MS);
   }
 
-  /** False if nothing came of it. */
+  /** Returns false if the step could not be performed, or had no effect. */
   perform(step: Step): boolean {
-    // Of a walk that was changed, the step that added it may be gone.
+    // Shrinking may have removed the step that added this node.
     if ('node' in step && step.node !== undefined && !this.#world.hosts.has(step.node)) return false;
     const done = this.#perform(step);
     if (done) this.#isSettled = AT_ONCE.includes(step.do);
@@ -93,7 +93,7 @@ export class Player {
     const world = this.#world;
     switch (step.do) {
       case 'hear':
-        this.#hearing.hear(step);
+        this.#connectivity.hear(step);
         return true;
       case 'release': {
         const held = world.network.holding.filter(([from, to]) => [from, ALL].includes(step.from) && [to, ALL].includes(step.to));
@@ -103,10 +103,10 @@ export class Player {
       case 'ask':
         return this.#ask(step);
       case 'pass':
-        world.runFor(this.nodes.some((node) => world.host(node).up) ? Math.min(step.ms, MOST_WATCHED) : step.ms);
+        world.runFor(this.nodes.some((node) => world.host(node).up) ? Math.min(step.ms, MAX_STEP_MS) : step.ms);
         return true;
       case 'far':
-        this.#hearing.far(step);
+        this.#connectivity.far(step);
         return true;
       case 'until':
         return this.#until(step);
@@ -143,13 +143,13 @@ export class Player {
       case 'upgrade': {
         const client = world.host(step.node).up && (this.scene.of(world.host(step.node)) as Partial<LogClient>);
         if (!client || client.upgrade === undefined) return false;
-        this.judge.isUpgraded = true;
-        // What comes of it shows in the log: no promise is settled while virtual time goes on.
+        this.checker.isUpgraded = true;
+        // The result is observed in the log, because promises do not settle while virtual time advances.
         client.upgrade({ deadline: 2000 }).catch(() => {});
         return true;
       }
       case 'serve':
-        return serves(this.scene, this.#hearing, this.#operator, step);
+        return serves(this.scene, this.#connectivity, this.#operator, step);
       case 'crash':
         if (!world.host(step.node).up || !this.#operator.mayDie) return false;
         world.crash(step.node, step.how);
@@ -170,12 +170,12 @@ export class Player {
       case 'put back':
         return this.#operator.putBack(step);
       case 'restore':
-        return this.#operator.restore(step.nodes, this.chronicle.ops.length);
+        return this.#operator.restore(step.nodes, this.executedCommands.ops.length);
       case 'mend':
         this.#operator.mend();
-        this.#hearing.all();
+        this.#connectivity.all();
         world.heal(CONDITIONS.network);
-        // Before anybody asks for anything: a change must not need the commands of others.
+        // This is checked before any further command, because a change must complete without client traffic.
         this.#operator.changesEnd();
         this.scene.checkRecovery();
         this.#operator.allVote();
@@ -219,7 +219,7 @@ export class Player {
           for (let left = DRAWS; left > 0 && !isWanted(invocation, left); left--) invocation = workload.next(random, name);
         const waits = i % 2 === 0 ? deadline : others;
         const asked = clients.ask(id, invocation, { deadline: waits, retries: again, ...(pause !== undefined && { pause }) });
-        if (again === 0) this.judge.toldInTime.asked(asked, waits);
+        if (again === 0) this.checker.noEarlyTimeout.asked(asked, waits);
       }
       if (apart > 0) this.#world.runFor(apart);
     }
@@ -229,8 +229,8 @@ export class Player {
   #slow({ node, ms }: Of<'slow'>): boolean {
     const world = this.#world;
     if (world.options.mostDrift !== undefined || world.now() < this.#rightUntil) return false;
-    this.#rightUntil = world.now() + CLOCKS_GO_RIGHT;
-    world.scheduler.schedule(world.host(node).drift(NEARLY_STILL), ms);
+    this.#rightUntil = world.now() + STALL_INTERVAL_MS;
+    world.scheduler.schedule(world.host(node).drift(STALLED_RATE_PER_MILLE), ms);
     return true;
   }
 
@@ -239,26 +239,26 @@ export class Player {
     if (!world.host(node).up) return false;
     const others = this.nodes.filter((other) => other !== node);
     const slow = (): (() => void)[] =>
-      world.options.mostDrift === undefined ? others.map((other) => world.host(other).drift(NEARLY_STILL)) : [];
+      world.options.mostDrift === undefined ? others.map((other) => world.host(other).drift(STALLED_RATE_PER_MILLE)) : [];
     let ends: readonly (() => void)[] = [];
     let stands = false;
     if (silence > 0) {
-      this.#hearing.link(true);
+      this.#connectivity.link(true);
       const hasStood = this.#happens(node, STANDS_NOW, () => world.runFor(silence));
       ends = slow();
-      // Where nobody is asked before, others have stood as well: the last one has the highest ballot, and goes on asking.
-      stands = hasStood && this.#happens(node, STANDS_NOW, (isThere) => world.runUntil(isThere, STANDS, 5));
-      this.#hearing.link();
+      // Without a pre-vote, other nodes have campaigned too. The last candidate has the highest ballot, and keeps retrying.
+      stands = hasStood && this.#happens(node, STANDS_NOW, (isThere) => world.runUntil(isThere, MAX_CAMPAIGN_MS, 5));
+      this.#connectivity.link();
     } else ends = slow();
     const stood = (): void => this.#stood(node, unheard, late);
     if (late === 'promises' && stands) stood();
-    else this.#happens(node, late === 'promises' ? STANDS_NOW : LEADS, (isThere) => world.runUntil(isThere, STANDS, 5), stood);
+    else this.#happens(node, late === 'promises' ? STANDS_NOW : LEADS, (isThere) => world.runUntil(isThere, MAX_CAMPAIGN_MS, 5), stood);
     for (const end of ends) end();
-    if (late === 'promises') world.runUntil(() => world.network.holding.some(([, to]) => to === node), ASKS_AGAIN, 1);
+    if (late === 'promises') world.runUntil(() => world.network.holding.some(([, to]) => to === node), PREPARE_RETRY_MS, 1);
     return true;
   }
 
-  /** Lets something `happen`, and returns whether the node did one of these meanwhile; `then` is called at that very moment. */
+  /** Runs `happen`, and returns true if the node traced one of these events meanwhile. `then` is called at the instant of the event. */
   #happens(node: string, events: readonly string[], happen: (isThere: () => boolean) => void, then?: () => void): boolean {
     let isThere = false;
     const look = ({ event, node: at }: TracedEvent): void => {
@@ -271,8 +271,8 @@ export class Player {
   }
 
   #stood(node: string, unheard: boolean, late: Of<'stand'>['late']): void {
-    if (late === 'promises') this.#hearing.narrow({ from: ALL, to: node, frames: 0, beyond: 'held' });
-    else if (late === 'words') this.#hearing.narrow({ from: node, to: ALL, frames: 0, beyond: 'held' });
-    else if (unheard) this.#hearing.narrow({ from: node, to: ALL, frames: 0, beyond: 'lost' });
+    if (late === 'promises') this.#connectivity.narrow({ from: ALL, to: node, frames: 0, beyond: 'held' });
+    else if (late === 'words') this.#connectivity.narrow({ from: node, to: ALL, frames: 0, beyond: 'held' });
+    else if (unheard) this.#connectivity.narrow({ from: node, to: ALL, frames: 0, beyond: 'lost' });
   }
 }

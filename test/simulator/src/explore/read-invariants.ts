@@ -1,18 +1,18 @@
 import type { Invariant, ListClient, Observer, Operation, Report, Subject, Workload } from '@synod/core/simulation';
 
-/** A read that sees at least what callers of this node were told: it may cost no message. */
+/** A sequential read, which sees at least the results returned to callers on this node, and may need no message. */
 export const GLANCE = 'glance';
 
-/** Of 1000 reads, so many are such ones. */
+/** The share of sequential reads, per mille. */
 const GLANCES = 300;
 
-/** Whether callers read the length of one list. */
+/** Returns true if the clients read the length of a single list. */
 export const isOneList = ({ workload, model }: Subject<unknown>): boolean => {
   const { op, key } = workload.probe('');
   return model === undefined && op === 'append' && key === undefined;
 };
 
-/** Callers of a list that read it in this way, too. */
+/** Adds sequential reads to a list workload. */
 export const glancing = (workload: Workload<ListClient>): Workload<ListClient> => ({
   ...workload,
   next: (random, id) => {
@@ -23,14 +23,14 @@ export const glancing = (workload: Workload<ListClient>): Workload<ListClient> =
     asked.op === GLANCE ? client.query$('count', { deadline, consistency: 'sequential' }) : workload.ask(client, asked, deadline),
 });
 
-/** SequentialRead: a sequential read sees all that callers of its node were told before it began, in this life of the node. */
+/** SequentialRead: a sequential read reflects every result that the same incarnation of its node returned before the read started. */
 export const sequentialRead: Invariant = { name: 'SequentialRead', watch: (report) => new SequentialRead(report) };
 
 class SequentialRead implements Observer {
   readonly traces = [];
-  /** By node, how long the list is at least, as its callers know. */
+  /** For each node, the minimum length of the list that its callers have observed. */
   readonly #known = new Map<string, number>();
-  /** By operation, what callers of its node knew when it began. */
+  /** For each operation, that minimum at the time of its call. */
   readonly #before = new Map<string, number>();
 
   constructor(private readonly report: Report) {}
@@ -47,7 +47,7 @@ class SequentialRead implements Observer {
     if (outcome !== 'done' || typeof result !== 'number') return;
     const before = this.#before.get(id) ?? 0;
     if (op === GLANCE && result < before)
-      this.report(`a sequential read at ${node} sees ${result} commands, where callers of this node were told of ${before} before`);
+      this.report(`a sequential read at ${node} sees ${result} commands, although callers of this node had already seen ${before}`);
     this.#known.set(node, Math.max(this.#known.get(node) ?? 0, op === 'append' ? result + 1 : result));
   }
 }

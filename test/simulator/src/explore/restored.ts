@@ -14,27 +14,29 @@ import { FileStorage } from '@synod/storage-file/log';
 import { firstValueFrom, from, map } from 'rxjs';
 import { SMALL_LOG } from '../subjects/common.js';
 import { CONDITIONS } from './conditions.js';
-import type { Trouble } from './task.js';
+import type { Violation } from './task.js';
 
-/** Copies of disks that were made at one moment. */
+/** Copies of disks that were made at the same instant. */
 export interface Copies {
   readonly disks: ReadonlyMap<string, DiskCopy>;
-  /** Some of these nodes, and whether the specification says that their copies hold all that was chosen: see `Observer.holdAll`. */
+  /**
+   * Subsets of these nodes, each with the specification's answer to whether their copies hold all chosen entries. See `Observer.holdAll`.
+   */
   readonly sets: readonly { readonly nodes: readonly string[]; readonly holdAll: boolean | undefined }[];
-  /** How many commands had been executed by then. */
+  /** The number of commands executed at that time. */
   readonly executed: number;
 }
 
-/** Whether the state of this subject can be put together from copies, and told: it is a list that its replicas record. */
+/** Returns true if the state of this subject can be restored and inspected, which requires a recording list. */
 export const isRestorable = ({ workload, model }: Subject<unknown>): boolean => model === undefined && workload.probe('').op === 'append';
 
-/** At most so many sets of copies are restored of those that were made at one moment. */
-const MOST_SETS = 16;
+/** The maximum number of subsets that are restored from one set of copies. */
+const MAX_SETS = 16;
 
-/** Sets of these nodes, of any size. */
+/** Returns subsets of these nodes, of all sizes. */
 export const someOf = (nodes: readonly string[], random: SeededRandom): readonly (readonly string[])[] => {
   const all = Array.from({ length: 2 ** nodes.length - 1 }, (_, i) => nodes.filter((_, at) => ((i + 1) & (1 << at)) !== 0));
-  return random.shuffle(all).slice(0, MOST_SETS);
+  return random.shuffle(all).slice(0, MAX_SETS);
 };
 
 const copyFrom = (id: string, copy: DiskCopy): DataCopy => {
@@ -45,21 +47,24 @@ const copyFrom = (id: string, copy: DiskCopy): DataCopy => {
   return { label: id, read: () => storage.open({ ...whose, newGeneration: '' }).pipe(map((recovered) => ({ ...recovered, ...whose }))) };
 };
 
-/** Why nothing can be made of copies: this protocol or these roles do not allow it, a machine was new, or the program must be repaired first. */
+/**
+ * The legitimate reasons for a restore to fail: the protocol or the roles do not support it, a machine was empty, or the program must be
+ * repaired first.
+ */
 const isOutOfQuestion = ({ mayFail }: Subject<unknown>, error: unknown): boolean =>
   error instanceof ConfigurationError ||
   (error instanceof StorageError && error.code === 'NO_DATA') ||
   (error instanceof Error && mayFail?.(error) === true);
 
 /**
- * Restored: what is made of copies of disks is said to hold all if they are of enough nodes, and only then; and what was chosen is not replaced by
- * something else. `ops`: all that the cluster has ever executed, in order.
+ * Restored: a restore is reported as complete exactly if the copies come from enough nodes, and it never replaces a chosen entry. `ops`
+ * lists all commands that the cluster has executed, in order.
  */
 export const wrongWith = async (
   subject: Subject<unknown>,
   { disks, sets, executed }: Copies,
   ops: readonly string[],
-): Promise<Trouble | undefined> => {
+): Promise<Violation | undefined> => {
   for (const { nodes, holdAll } of sets) {
     const what = `copies of the disks of ${nodes.join(', ')}`;
     const wrong = await wrongIn(subject, new Map(nodes.map((id) => [id, disks.get(id) as DiskCopy])), { holdAll, executed }, ops);
@@ -78,10 +83,10 @@ const wrongIn = async (
     const copies = [...disks].map(([id, copy]) => copyFrom(id, copy));
     const { isQuorum, next, unproven, commands } = await restore(subject, copies);
     if (isQuorum === !holdAll && holdAll !== undefined)
-      return isQuorum ? 'are said to hold all, and are too few for that' : 'hold all, and are not said to';
+      return isQuorum ? 'are reported as complete, but are too few' : 'are complete, but are not reported as complete';
     const different = ops.slice(0, executed).findIndex((op, i) => op !== commands[i]);
     if (isQuorum && different >= 0)
-      return `are said to hold all, and have ${commands[different] ?? 'nothing'} for command ${different}, which was ${ops[different]}`;
+      return `are reported as complete, but have ${commands[different] ?? 'nothing'} for command ${different}, which was ${ops[different]}`;
     if (unproven === 0) return undefined;
     const floor = await settledBelow(copies);
     if (unproven <= next - floor) return undefined;
@@ -91,7 +96,7 @@ const wrongIn = async (
   }
 };
 
-/** Below it something is chosen in each slot, whether they have votes there or not. */
+/** Every slot below this one is chosen, whether or not the copies have votes for it. */
 const settledBelow = async (copies: readonly DataCopy[]): Promise<number> => {
   const floors = copies.map(async (copy) => {
     const { roles } = await firstValueFrom(from(copy.read()));
@@ -105,7 +110,7 @@ interface Made extends Pick<SalvageReport, 'isQuorum' | 'next' | 'unproven'> {
   readonly commands: readonly string[];
 }
 
-/** What is restored of these copies, and whether they are said to hold all. */
+/** Restores these copies, and returns the state and whether it was reported as complete. */
 const restore = async (subject: Subject<unknown>, copies: readonly DataCopy[]): Promise<Made> => {
   let commands: string[] = [];
   const recorder: NodeParts['recorder'] = {

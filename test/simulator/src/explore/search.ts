@@ -1,30 +1,30 @@
 import { SeededRandom, type Subject } from '@synod/core/simulation';
-import { Rarities } from './event-waiter.js';
+import { Frequencies } from './event-waiter.js';
 import type { Step } from './step.js';
-import { Atlas } from './visited-states.js';
+import { VisitedStates } from './visited-states.js';
 import { type Walked, walk } from './walk.js';
 
-/** Of 1000 walks, so many begin from the beginning: the others first go where few have been, which costs time each time. */
+/** The share of walks, per mille, that start from scratch. The rest first replay the path to a rarely visited state, which costs time. */
 const AFRESH = 700;
 
-/** So many steps are drawn for a walk at least, and at most, about. To begin, to mend all and to judge costs as much as ten. */
+/** The approximate range of the number of steps drawn for a walk. Booting, healing and checking cost as much as ten steps. */
 const STEPS = { least: 20, most: 40 };
-/** Where the whole history is judged. */
+/** The range for subjects whose whole history is checked for linearizability. */
 const FEW_STEPS = { least: 10, most: 20 };
 
-/** Hears of a walk while it happens: it may never end. */
-export interface Onlooker {
+/** Is notified during a walk, which may never end. */
+export interface SearchListener {
   begins(seed: number, steps: readonly Step[]): void;
-  /** A step was drawn, and happens now. */
-  goesOn(step: Step): void;
+  /** Called before a drawn step is performed. */
+  onStep(step: Step): void;
 }
 
-/** Walks, one after the other, each from where few have been. */
+/** Runs walks sequentially, some of which continue from rarely visited states. */
 export class Search {
-  readonly #atlas = new Atlas();
+  readonly #visited = new VisitedStates();
   readonly #random: SeededRandom;
-  readonly #moments = new Rarities();
-  readonly #kinds = new Rarities();
+  readonly #moments = new Frequencies();
+  readonly #kinds = new Frequencies();
   walks = 0;
 
   constructor(
@@ -34,19 +34,19 @@ export class Search {
     this.#random = new SeededRandom(seed);
   }
 
-  /** How many states were seen. */
+  /** The number of distinct states seen. */
   get states(): number {
-    return this.#atlas.size;
+    return this.#visited.size;
   }
 
-  next(onlooker?: Onlooker): Walked & { readonly seed: number } {
+  next(listener?: SearchListener): Walked & { readonly seed: number } {
     const random = this.#random.split(`walk ${this.walks++}`);
-    const place = random.chance(AFRESH) ? undefined : this.#atlas.draw(random);
+    const place = random.chance(AFRESH) ? undefined : this.#visited.draw(random);
     const seed = place?.seed ?? this.seed + random.below(1_000_000);
     const steps = place?.steps ?? [];
-    onlooker?.begins(seed, steps);
+    listener?.begins(seed, steps);
     const { least, most } = this.subject.model === undefined ? STEPS : FEW_STEPS;
-    const drawn = (step: Step): void => onlooker?.goesOn(step);
+    const drawn = (step: Step): void => listener?.onStep(step);
     const walked = walk(this.subject, seed, steps, {
       random,
       steps: random.between(least, most),
@@ -56,7 +56,7 @@ export class Search {
     });
     this.#moments.add(walked.moments.seen);
     this.#kinds.add(walked.moments.kinds);
-    this.#atlas.enter(seed, walked);
+    this.#visited.enter(seed, walked);
     return { ...walked, seed };
   }
 }

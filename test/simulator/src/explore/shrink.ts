@@ -25,7 +25,7 @@ export const shrinkSchedule = async (schedule: Schedule, fails: (less: Schedule)
   return best;
 };
 
-/** As if this node had never been there. The last one has its name from then on. */
+/** Removes a node from a schedule, and gives its name to the last node. */
 const without = (schedule: Schedule, node: string): Schedule => {
   const last = nodesOf(schedule.nodes).at(-1) as string;
   const renamed = (name: string): string => (name === last ? node : name);

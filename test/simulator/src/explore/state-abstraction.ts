@@ -1,20 +1,20 @@
 import type { Step as Ballot, TraceEvent } from '@synod/core/consensus';
 import type { Invariant } from '@synod/core/simulation';
 
-/** What is known of a node. */
+/** The observed state of a node. */
 interface Standing {
   up: boolean;
   promised: string;
   leads: string;
 }
 
-/** What the events of all protocols have in common that tell of ballots, and of what these are for. */
+/** The fields that the ballot events of all protocols have in common. */
 interface Told extends TraceEvent {
-  /** A number where ballots belong to an instance. */
+  /** Set if ballots belong to an instance. */
   readonly ballot?: Ballot | number;
   readonly view?: number;
   readonly reason?: string;
-  /** Where something is voted for: in slots from `first` or `from` on, in a slot, an instance, a register; or there is only one place. */
+  /** The position of a vote: slots starting at `first` or `from`, one slot, an instance or a register. A single decree has none. */
   readonly first?: number;
   readonly from?: number;
   readonly slot?: number;
@@ -25,10 +25,10 @@ interface Told extends TraceEvent {
   readonly hash?: unknown;
 }
 
-/** What a node says of a place for which it votes, commits or executes something. */
+/** The state of a node at a position where it votes, commits or executes. */
 const SAYS: readonly string[] = ['vote', 'commit', 'execute'];
 
-/** A ballot as text that sorts as ballots do. */
+/** Formats a ballot as a string that sorts in ballot order. */
 const named = (ballot: Ballot | number | undefined): string => {
   if (ballot === undefined) return '';
   if (typeof ballot === 'number') return String(ballot).padStart(15, '0');
@@ -36,21 +36,21 @@ const named = (ballot: Ballot | number | undefined): string => {
   return `${String(round).padStart(15, '0')}.${node}${step}`;
 };
 
-/** So many places count at which nodes say different things: what lies below them is older. */
+/** Only this many of the newest positions at which nodes differ are considered. */
 const PLACES = 8;
-/** An entry of the log that holds commands. */
+/** A log entry that holds commands. */
 const BATCH = 3;
 
 /**
- * Names the states that a world passes through, so that a search knows where it has not been. A name says how the votes, the promises and the
- * leaders of all nodes stand to each other; not which nodes these are, nor how many votes.
+ * State abstraction: names the states of a world, so that a search can recognize new ones. A name describes how the votes, promises and
+ * leaders of the nodes relate to each other. It omits node names and the number of votes.
  */
-export class Landmarks {
+export class StateAbstraction {
   readonly #nodes = new Map<string, Standing>();
-  /** By place, what each node says of it, as long as they do not all say the same. */
+  /** The state of each node, for each position at which the nodes differ. */
   readonly #places = new Map<number | string, Map<string, string>>();
   readonly #happened = new Set<string>();
-  /** All slots below it are chosen. */
+  /** All slots below this one are chosen. */
   #chosen = 0;
 
   readonly invariant: Invariant = {
@@ -68,7 +68,7 @@ export class Landmarks {
     }),
   };
 
-  /** The names of the states that the world is in after a step of this kind. */
+  /** Returns the names of the world's states after a step of this kind. */
   after(kind: string): readonly string[] {
     const names = [this.#shape(), ...[...this.#happened].map((what) => `${kind}: ${what}`)];
     this.#happened.clear();
@@ -107,7 +107,7 @@ export class Landmarks {
     for (; this.#chosen < end; this.#chosen++) this.#places.delete(this.#chosen);
   }
 
-  /** How the nodes stand to each other, whoever they are. */
+  /** Describes the relations between the nodes, without their names. */
   #shape(): string {
     const places = [...this.#places.values()].slice(-PLACES);
     const all = [...this.#nodes.values()].flatMap(({ promised, leads }) => [promised, leads]);

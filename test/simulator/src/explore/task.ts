@@ -1,19 +1,19 @@
 import type { Step } from './step.js';
 
-/** What one process looks through. */
+/** The work of one explorer process. */
 export interface Task {
   readonly protocol: string;
   readonly sizes: readonly number[];
   readonly seed: number;
-  /** ms of real time. */
+  /** The length of the search, in ms of real time. */
   readonly lasts: number;
-  /** The name of the bug that is planted, if any. */
+  /** The name of the planted bug, if any. */
   readonly planted?: string;
-  /** Where what is found is saved. */
+  /** The directory in which a finding is saved. */
   readonly out: string;
 }
 
-/** A walk, to be repeated. */
+/** A reproducible walk. */
 export interface Schedule {
   readonly protocol: string;
   readonly nodes: number;
@@ -21,36 +21,36 @@ export interface Schedule {
   readonly steps: readonly Step[];
 }
 
-/** Something is wrong: which rule was broken, and how in words. */
-export interface Trouble {
+/** A violation: the name of the invariant, and a description. */
+export interface Violation {
   readonly rule: string;
   readonly what: string;
 }
 
-export interface Finding extends Trouble {
+export interface Finding extends Violation {
   readonly schedule: Schedule;
-  /** How many steps it took before some were left out. */
+  /** The number of steps before shrinking. */
   readonly before: number;
-  /** ms of real time until it was found. */
+  /** The time until the violation was found, in ms of real time. */
   readonly took: number;
-  /** There was no time to try whether each of the steps is needed. */
+  /** True if shrinking ran out of time. */
   readonly mayBeLonger: boolean;
-  /** What was saved of it, or why nothing was. */
+  /** A description of the saved files, or the reason why saving failed. */
   readonly saved?: string;
 }
 
-/** What a process has done so far. */
+/** The progress of one process. */
 export interface Progress {
   readonly walks: number;
   readonly states: number;
-  /** Walks whose histories had too many orders to try them all. */
+  /** The number of walks whose linearizability search exceeded its budget. */
   readonly undecided: number;
 }
 
-/** What a process tells, a line each: that a walk begins, and each step that is drawn for it; how far it is; what is wrong, and that once more with the fewest steps. */
-export type Told =
+/** A line of output from an explorer process: the start of a walk, a drawn step, the progress, a violation, or the shrunk finding. */
+export type WorkerMessage =
   | { readonly begins: Schedule }
   | { readonly step: Step }
   | { readonly progress: Progress }
-  | { readonly trouble: Trouble }
+  | { readonly violation: Violation }
   | { readonly found: Finding };

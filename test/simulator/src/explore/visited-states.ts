@@ -2,28 +2,28 @@ import type { SeededRandom } from '@synod/core/simulation';
 import type { Step } from './step.js';
 import type { Walked } from './walk.js';
 
-/** How to come to a state. */
+/** The path to a state. */
 interface Place {
   readonly seed: number;
   readonly steps: readonly Step[];
-  /** How often walks came here or began from here. */
+  /** The number of walks that reached this state or started from it. */
   visits: number;
-  /** How many dangers the specification sees here. */
+  /** The number of dangers that the specification reports in this state. */
   readonly dangers: number;
 }
 
-/** Of so many states that are drawn, a walk begins from one that is near, and was hardly visited. */
+/** A walk starts from the closest and least visited of this many random states. */
 const LOOKED_AT = 12;
 
-/** A long way costs time each time. So many steps count as much as a visit. */
+/** Replaying a path costs time, so this many steps weigh as much as one visit. */
 const STEPS = 8;
 const dearness = ({ visits, steps, dangers }: Place): number => (visits + steps.length / STEPS) / (1 + dangers);
 
 /**
- * All states that walks have come to, each with the shortest way there. A walk that goes on from where few have been comes further than one from the
- * beginning. (Ecoffet et al., First return, then explore, 2021)
+ * All states that walks have reached, each with its shortest path. A walk that continues from a rarely visited state gets further than one
+ * that starts from scratch (Ecoffet et al., First return, then explore, 2021).
  */
-export class Atlas {
+export class VisitedStates {
   readonly #places = new Map<string, Place>();
   readonly #names: string[] = [];
 
@@ -31,7 +31,7 @@ export class Atlas {
     return this.#names.length;
   }
 
-  /** Returns how many states are new. */
+  /** Returns the number of new states. */
   enter(seed: number, { steps, states, dangers }: Walked): number {
     const before = this.size;
     for (const [i, names] of states.entries())
@@ -45,7 +45,7 @@ export class Atlas {
     return this.size - before;
   }
 
-  /** Where few have been: with each danger, more walks than elsewhere are worth it. */
+  /** Draws a rarely visited state. Each danger makes a state worth more visits. */
   draw(random: SeededRandom): Place | undefined {
     let best: Place | undefined;
     for (let i = 0; i < LOOKED_AT && this.size > 0; i++) {

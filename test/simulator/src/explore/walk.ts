@@ -11,134 +11,137 @@ import type { TracedEvent } from '@synod/core/tracing';
 import { CONDITIONS, slowDisk } from './conditions.js';
 import { walkCoverage } from './coverage.js';
 import { drawSteps, firstSteps } from './draw/draw.js';
-import { Moments, type Rarities } from './event-waiter.js';
-import { Chronicle } from './executed-commands.js';
-import { Judge } from './invariant-checker.js';
+import { EventWaiter, type Frequencies } from './event-waiter.js';
+import { ExecutedCommands } from './executed-commands.js';
+import { InvariantChecker } from './invariant-checker.js';
 import { Player } from './player.js';
 import { glancing, isOneList } from './read-invariants.js';
 import type { Copies } from './restored.js';
-import { Landmarks } from './state-abstraction.js';
+import { StateAbstraction } from './state-abstraction.js';
 import { describeStep, type Step } from './step.js';
 
-/** What a walk came to. */
+/** The result of a walk. */
 export interface Walked {
   readonly steps: readonly Step[];
-  /** By step, the names of the states in which it left the world. */
+  /** The names of the world's states after each step. */
   readonly states: readonly (readonly string[])[];
-  /** By step, how many dangers the specification sees there. */
+  /** The number of dangers that the specification reports after each step. */
   readonly dangers: readonly number[];
   readonly result: HistoryResult;
-  readonly moments: Moments;
-  /** What another cluster could be made of. */
+  readonly moments: EventWaiter;
+  /** The copies of disks to restore. */
   readonly copies: readonly Copies[];
   /** All commands that were executed, in order. */
   readonly ops: readonly string[];
 }
 
-/** A cluster has begun to work by then, ms. */
-const BEGINS = 1000;
-/** Bounds the events of a walk, ms: as many as a history of this length may have. */
-const AS_LONG_AS = 20_000;
-/** Whoever is no member any more, and missed much, asks for it that seldom, ms. */
-const COMES_BACK = 60_000;
-/** The same if programs are repaired meanwhile: somebody starts a node again for each command at which it stops. */
-const IS_REPAIRED = 3 * COMES_BACK;
+/** The time in ms that a cluster gets to boot before the first step. */
+const BOOT_MS = 1000;
+/** A walk may have as many events as a history of this length, in ms. */
+const EVENT_BUDGET_MS = 20_000;
+/** The recovery timeout in ms. It is long because a removed member that lags far behind polls rarely. */
+const RECOVERY_MS = 60_000;
+/** The recovery timeout if programs must be repaired, where each failing command needs a restart of a node. */
+const RECOVERY_WITH_REPAIRS_MS = 3 * RECOVERY_MS;
 
-/** One walk in some thousands has two dozen calls at once, whose order takes long to find. */
-const MOST_STEPS = 10_000_000;
+/** The budget of the linearizability search. One walk in a few thousand has two dozen concurrent calls. */
+const MAX_SEARCH_STEPS = 10_000_000;
 
-/** Of so many seeds one begins with clocks that are ahead. With every other of these they are set right at once: then log time runs slower than real time. */
+/**
+ * One in this many seeds starts with clocks that are ahead. For half of these the clocks are corrected at once, so that log time runs
+ * slower than real time.
+ */
 const SEEDS_AHEAD = 4;
-/** ms. */
-const AHEAD = 600_000;
+/** The offset of such clocks, in ms. */
+const CLOCK_OFFSET_MS = 600_000;
 
-/** Of so many seeds one has a node outside the cluster, which asks the others. */
+/** One in this many seeds has a client node outside the cluster. */
 const SEEDS_OUTSIDE = 3;
 
-/** Of so many seeds one has disks that take a moment. */
+/** One in this many seeds has disks with a sync latency. */
 const SEEDS_SLOW = 5;
 
-/** How a walk goes on after the steps that are given. */
+/** The options for extending a walk with random steps. */
 export interface Further {
   readonly random: SeededRandom;
-  /** How many steps are drawn at least. */
+  /** The minimum number of steps to draw. */
   readonly steps: number;
-  /** What happened in walks so far, and the kinds of message that there are. */
-  readonly moments: Rarities;
-  readonly kinds: Rarities;
-  /** Called before each of them. */
+  /** The events and the kinds of message seen in earlier walks. */
+  readonly moments: Frequencies;
+  readonly kinds: Frequencies;
+  /** Called before each drawn step. */
   drawn(step: Step): void;
 }
 
-/** Hears every event, and of every frame that leaves. */
-export interface Listening {
+/** Receives every event, and every frame that is sent. */
+export interface WalkListener {
   listen(event: TracedEvent): void;
   follow(flight: Flight): void;
 }
 
 /**
- * Lets `steps` happen one after the other, and after them others that are drawn, with whatever happens in the world in mind. Then all is mended,
- * and judged.
+ * Performs `steps`, and then optionally further steps that are drawn based on the state of the world. Finally ends all faults, and checks
+ * the history.
  */
 export const walk = (
   subject: Subject<unknown>,
   seed: number,
   steps: readonly Step[],
   further?: Further,
-  { listen, follow }: Partial<Listening> = {},
+  { listen, follow }: Partial<WalkListener> = {},
 ): Walked => {
-  const landmarks = new Landmarks();
-  const chronicle = new Chronicle();
-  const moments = new Moments();
-  const judge = new Judge(subject, () => scene);
-  const invariants = [...judge.invariants, landmarks.invariant, chronicle.invariant];
+  const abstraction = new StateAbstraction();
+  const executedCommands = new ExecutedCommands();
+  const moments = new EventWaiter();
+  const checker = new InvariantChecker(subject, () => scene);
+  const invariants = [...checker.invariants, abstraction.invariant, executedCommands.invariant];
   const workload = isOneList(subject) ? glancing(subject.workload as Workload<ListClient>) : subject.workload;
   const how = {
     seed,
     clients: 0,
-    duration: AS_LONG_AS,
-    recovery: subject.mayFail === undefined ? COMES_BACK : IS_REPAIRED,
+    duration: EVENT_BUDGET_MS,
+    recovery: subject.mayFail === undefined ? RECOVERY_MS : RECOVERY_WITH_REPAIRS_MS,
     ...(seed % SEEDS_SLOW === 0 && { disk: slowDisk(seed / SEEDS_SLOW) }),
-    linearizability: { steps: MOST_STEPS },
+    linearizability: { steps: MAX_SEARCH_STEPS },
     newcomersCome: true,
     workload,
     clientNodes: seed % SEEDS_OUTSIDE === 0 ? (subject.clientNodes ?? []) : [],
     coverage: walkCoverage,
   };
-  const heard = (event: TracedEvent): void => {
-    moments.heard(event);
-    judge.heard(event);
+  const observe = (event: TracedEvent): void => {
+    moments.observe(event);
+    checker.observe(event);
     listen?.(event);
   };
-  const scene = new SimulatedCluster({ ...subject, ...CONDITIONS, ...how, invariants }, heard, follow);
+  const scene = new SimulatedCluster({ ...subject, ...CONDITIONS, ...how, invariants }, observe, follow);
   const { world } = scene;
-  if (seed % SEEDS_AHEAD === 0) for (const host of world.hosts.values()) host.clockOffset = AHEAD;
-  const player = new Player(scene, { ...subject, workload }, moments, chronicle, judge);
+  if (seed % SEEDS_AHEAD === 0) for (const host of world.hosts.values()) host.clockOffset = CLOCK_OFFSET_MS;
+  const player = new Player(scene, { ...subject, workload }, moments, executedCommands, checker);
   const taken: Step[] = [];
   const states: (readonly string[])[] = [];
   const dangers: number[] = [];
-  /** Lets what follows from the last step happen, and looks where that has led. */
-  const goOn = (next: Step): void => {
+  /** Runs the effects of the last step, and records the resulting state. */
+  const settle = (next: Step): void => {
     player.settle(next);
     const last = taken.at(-1);
     if (last === undefined || states.length === taken.length) return;
-    states.push(landmarks.after(last.do));
+    states.push(abstraction.after(last.do));
     dangers.push(world.observers.dangers().length);
   };
-  /** Says in the transcript what comes next. */
+  /** Writes the next step to the transcript. */
   const announce = (step: Step, number?: number): void =>
     listen?.({ at: world.now(), node: '*', event: 'step', number, does: describeStep(step) });
   const take = (step: Step): void => {
     const before = world.now();
-    goOn(step);
+    settle(step);
     taken.push(step);
     announce(step, taken.length);
-    judge.comes(step);
-    // Whoever repeats the walk must let as much time pass.
+    checker.comes(step);
+    // A step that failed but took time must stay in the schedule, so that a replay takes the same time.
     if (!player.perform(step) && world.now() === before) taken.pop();
   };
   const result = scene.play(() => {
-    world.runFor(BEGINS);
+    world.runFor(BOOT_MS);
     if (seed % (2 * SEEDS_AHEAD) === 0) for (const host of world.hosts.values()) host.clockOffset = 0;
     for (const step of steps) take(step);
     if (further !== undefined) {
@@ -167,9 +170,9 @@ export const walk = (
         );
     }
     const end: Step = { do: 'mend' };
-    goOn(end);
+    settle(end);
     announce(end);
     player.perform(end);
   });
-  return { steps: taken, states, dangers, result, moments, copies: player.copies, ops: chronicle.ops };
+  return { steps: taken, states, dangers, result, moments, copies: player.copies, ops: executedCommands.ops };
 };

@@ -1,17 +1,15 @@
-import { checkPlanted, mutantOf, plant } from '../mutate.js';
-import type { Task, Told } from './task.js';
+import { mutantOf } from '../mutants/index.js';
+import { loadWith } from '../mutation/load-with.js';
+import type { Task, WorkerMessage } from './task.js';
 
-/** Looks for trouble in a process of its own, and tells what it does on standard output. */
+/** An explorer process, which reports on standard output. */
 const task = JSON.parse(process.argv[2] as string) as Task;
-const tell = (told: Told): void => {
-  process.stdout.write(`${JSON.stringify(told)}\n`);
+const send = (message: WorkerMessage): void => {
+  process.stdout.write(`${JSON.stringify(message)}\n`);
 };
-// Whoever started it ends it.
+// The parent process handles Ctrl-C, and kills this one.
 process.on('SIGINT', () => {});
 const mutant = task.planted === undefined ? undefined : mutantOf(task.planted);
-if (mutant !== undefined) plant(mutant);
-// Only now: a bug must be planted before the code that it is in is loaded.
-const { explore } = await import('./explore.js');
-if (mutant !== undefined) checkPlanted(mutant);
-await explore(task, tell);
+const { explore } = await loadWith<typeof import('./explore.js')>(mutant, new URL('explore.js', import.meta.url));
+await explore(task, send);
 process.stdout.end(() => process.exit());

@@ -2,15 +2,15 @@ import type { Message } from '@synod/core/consensus';
 import type { TracedEvent } from '@synod/core/tracing';
 
 /**
- * Answers of acceptors that others rely on for good. Not `fastAccepted`: in one turn an acceptor votes for one entry after the other, and writes and tells
- * each.
+ * The replies of acceptors that other nodes rely on permanently. `fastAccepted` is excluded, because an acceptor alternates between writing
+ * and sending several such votes in one turn.
  */
 const BINDING: readonly string[] = [
   ...['promise', 'promised', 'accepted', 'preAccepted', 'leaseGranted', 'enrolled'],
   ...['reported', 'executed', 'synced', 'surveyed'],
 ];
 
-/** With these a life of a node ends. */
+/** The events that end an incarnation of a node. */
 const ENDS: readonly string[] = ['crash', 'failure'];
 
 interface Actor {
@@ -20,23 +20,23 @@ interface Actor {
 }
 
 /**
- * WriteAhead: what a node says leaves when all is durable that was written before, so an actor writes first, and then speaks. One that speaks first shows it
- * only if it dies at that very moment.
+ * WriteAhead: a message leaves once all earlier writes are durable, so an actor must write before it sends. Otherwise the wrong order would
+ * show only in a crash at exactly that instant.
  */
 export class WriteAhead {
-  /** By actor, what it has said to another node in its present turn. */
-  readonly #said = new Map<string, string>();
+  /** For each actor, the reply that it has sent to another node in its current turn. */
+  readonly #sent = new Map<string, string>();
 
-  /** Returns what is wrong, in words. */
-  heard(event: TracedEvent): string | undefined {
+  /** Returns a description of the violation, if any. */
+  observe(event: TracedEvent): string | undefined {
     const { event: name, node, to, message } = event as TracedEvent & { readonly to?: Actor; readonly message?: Message };
     const { group, role } = event as unknown as Actor;
     const actor = `${node} ${group} ${role}`;
-    if (ENDS.includes(name)) this.#said.clear();
-    else if (name === 'deliver') this.#said.delete(actor);
+    if (ENDS.includes(name)) this.#sent.clear();
+    else if (name === 'deliver') this.#sent.delete(actor);
     else if (name === 'send' && to?.node !== node && message !== undefined && BINDING.includes(message.kind))
-      this.#said.set(actor, message.kind);
-    else if (name === 'persist' && this.#said.has(actor)) return `the ${role} of ${node} says "${this.#said.get(actor)}" before it writes`;
+      this.#sent.set(actor, message.kind);
+    else if (name === 'persist' && this.#sent.has(actor)) return `the ${role} of ${node} sends "${this.#sent.get(actor)}" before it writes`;
     return undefined;
   }
 }

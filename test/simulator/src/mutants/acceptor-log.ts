@@ -1,12 +1,12 @@
 import type { Mutant } from './mutant.js';
 
 /*
- * No mutants, since no rule breaks without them:
- * - `first + i >= truncatedBelow` where votes are read again: what is chosen may be remembered too long.
- * - `commit <= this.#commit`: every commit index that a leader ever told is true.
- * - `below > this.#commit` in `truncate`: what the leader says may be forgotten is chosen, whether this acceptor knows or not.
- * - `!sameBallot` in `noveltyOf`: what a leader proposes again it proposes with its barrier, for which nobody has voted.
- * - All of Handover: what is handed over twice is executed once, and what is not is asked for.
+ * These guards have no mutant, because no simulated history violates an invariant without them:
+ * - `first + i >= truncatedBelow` during recovery: keeping chosen entries too long is harmless.
+ * - `commit <= this.#commit`: every commit index that a leader ever sent is true.
+ * - `below > this.#commit` in `truncate`: the leader truncates only chosen slots, whether or not this acceptor knows that.
+ * - `!sameBallot` in `noveltyOf`: a leader proposes recovered entries together with its barrier, which has no earlier votes.
+ * - The feed to the learner: duplicates are executed once, and missing entries are requested.
  */
 
 const file = 'packages/core/src/consensus/multi-paxos/acceptor/acceptor-log.ts';
@@ -18,14 +18,14 @@ export const acceptorLogMutants: readonly Mutant[] = [
     file,
     find: 'state.promised = higherBallot(state.promised, ballotField.read(reader));',
     replace: '',
-    breaks: 'an acceptor begins a life with the promise of the one before',
+    breaks: 'an acceptor recovers its promise after a restart',
   },
   {
     name: 'promise-of-votes-not-recovered',
     file,
     find: 'state.promised = higherBallot(state.promised, ballotOf(at));',
     replace: '',
-    breaks: 'a vote is a promise too, in the next life as well',
+    breaks: 'a vote also counts as a promise after a restart',
   },
   {
     name: 'promise-not-in-checkpoint',
@@ -46,7 +46,7 @@ export const acceptorLogMutants: readonly Mutant[] = [
     file,
     find: 'state.log.truncate(truncatedBelow);',
     replace: '',
-    breaks: 'an acceptor remembers that it has forgotten: what is not there any more is not free',
+    breaks: 'a checkpoint of an acceptor holds its truncation point, so that truncated slots do not look free',
   },
   {
     name: 'generations-not-in-checkpoint',
@@ -60,14 +60,14 @@ export const acceptorLogMutants: readonly Mutant[] = [
     file: 'packages/core/src/consensus/multi-paxos/acceptor/voting-state.ts',
     find: 'if (sameBallot(ballot, this.promised))',
     replace: 'if (true)',
-    breaks: 'an acceptor that has kept slots for its learner forgets them only while it follows the leader that let it',
+    breaks: 'an acceptor performs a deferred truncation only while it follows the leader that allowed it',
   },
   {
     name: 'repetition-by-its-first-slot',
     file: log,
     find: 'for (let i = 0; i < entries.length; i++) {\n            const existing',
     replace: 'for (let i = 0; i < 1; i++) {\n            const existing',
-    breaks: 'a repetition was voted for in whole',
+    breaks: 'an Accept is a duplicate only if all its slots have votes',
   },
   {
     name: 'commit-index-without-ballot',
@@ -81,7 +81,7 @@ export const acceptorLogMutants: readonly Mutant[] = [
     file: log,
     find: 'this.#earlierCommits.find(({ commit }) => slot < commit)',
     replace: 'this.#earlierCommits.at(0)',
-    breaks: 'what an earlier leader said proves votes below its commit index alone',
+    breaks: 'the commit index of an earlier leader confirms only the votes below it',
   },
   {
     name: 'commit-index-of-no-ballot',
@@ -95,7 +95,7 @@ export const acceptorLogMutants: readonly Mutant[] = [
     file: log,
     find: 'if (below <= this.#truncatedBelow || below > this.#commit)',
     replace: 'if (below > this.#commit)',
-    breaks: 'what was forgotten stays forgotten: it must not look free',
+    breaks: 'the truncation point never decreases',
   },
   {
     name: 'promise-without-chosen-slots',
@@ -109,13 +109,13 @@ export const acceptorLogMutants: readonly Mutant[] = [
     file: log,
     find: 'slot < this.#commit; slot++',
     replace: 'this.#votes.has(slot); slot++',
-    breaks: 'a learner is handed only what is chosen',
+    breaks: 'an acceptor passes only chosen entries to its learner',
   },
   {
     name: 'gap-handed-over',
     file: log,
     find: 'break;\n            entries.push',
     replace: 'continue;\n            entries.push',
-    breaks: 'entries are handed over in order, up to a gap',
+    breaks: 'an acceptor passes entries to its learner in order, and stops at a gap',
   },
 ];

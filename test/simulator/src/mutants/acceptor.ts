@@ -1,20 +1,20 @@
 import type { Mutant } from './mutant.js';
 
 /*
- * No mutants, since no rule breaks without them:
- * - `isPlausible`: who keeps the rules sends nothing else, and frames do not lie here.
- * - `slot >= this.#truncatedBelow` in `VotedLog.vote`: whoever proposes below it has found these votes, so it proposes what was chosen. The
- *   guard saves memory.
- * - `probe`: an election is a hint.
- * - The record that a node was formed: asked again, the others confirm the generation that they know. It saves a round trip.
- * - Other quorums than at formation: a topology does not change in a history; test/core has that.
+ * These guards have no mutant, because no simulated history violates an invariant without them:
+ * - `isPlausible`: correct nodes send only plausible messages, and simulated frames are not forged.
+ * - `slot >= this.#truncatedBelow` in `VotedLog.vote`: a leader that proposes below it has recovered the chosen value. The guard saves
+ *   memory.
+ * - `probe`: the pre-vote is only a hint.
+ * - The record of a completed bootstrap: the other nodes would confirm the generation again. It saves a round trip.
+ * - The check for changed quorums: the topology is fixed within a history. test/core covers it.
  */
 
 const file = 'packages/core/src/consensus/multi-paxos/acceptor/acceptor.ts';
 const voting = 'packages/core/src/consensus/multi-paxos/acceptor/voting-state.ts';
 const admission = 'packages/core/src/consensus/enrolment/voter-admission.ts';
 
-/** The heartbeat in the frame of a leader's first Accept makes an acceptor promise, whatever the Accept does. */
+/** The heartbeat in the frame of a leader's first Accept would make an acceptor promise, regardless of the Accept. */
 const UNPROMISED_HEARD = {
   file: voting,
   find: `if (!sameBallot(ballot, this.promised))
@@ -57,7 +57,7 @@ export const acceptorMutants: readonly Mutant[] = [
     file: voting,
     find: 'this.effects.persist(promiseRecord(ballot));',
     replace: '',
-    breaks: 'a promise is durable before it is told',
+    breaks: 'a promise is durable before it is sent',
   },
   {
     name: 'promise-not-kept',
@@ -72,14 +72,14 @@ export const acceptorMutants: readonly Mutant[] = [
     find: 'if (compareBallots(commitBallot, this.promised) > 0)',
     replace: 'if (false)',
     protocol: 'multi-paxos-members',
-    breaks: 'an acceptor puts no promise on record that it has not made',
+    breaks: 'an acceptor records no promise that it has not made',
   },
   {
     name: 'vote-not-persisted',
     file: voting,
     find: 'this.effects.persist(record);',
     replace: '',
-    breaks: 'a vote is durable before it is told',
+    breaks: 'a vote is durable before it is sent',
   },
   {
     name: 'vote-told-before-persisted',
@@ -129,12 +129,12 @@ export const acceptorMutants: readonly Mutant[] = [
     file: voting,
     find: 'if (this.#checkpointing || ',
     replace: 'if (',
-    breaks: 'an actor has one checkpoint under way at a time',
+    breaks: 'an actor has at most one checkpoint in progress',
   },
   {
     name: 'unpromised-heard',
     ...UNPROMISED_HEARD,
-    breaks: 'who confirms a leader has promised its ballot',
+    breaks: 'an acceptor that confirms a leader has promised its ballot',
   },
   {
     name: 'skipped-slots',
@@ -158,7 +158,7 @@ export const acceptorMutants: readonly Mutant[] = [
       },
     ],
     nodes: 5,
-    breaks: 'what an acceptor forgets for a later leader says nothing of what an earlier one proposed there',
+    breaks: 'slots that are truncated for a later leader do not count as votes for an earlier one',
   },
   {
     name: 'vote-raises-no-promise',
@@ -176,7 +176,7 @@ export const acceptorMutants: readonly Mutant[] = [
     also: {
       file: 'packages/core/src/consensus/multi-paxos/leader/phase-2/commander.ts',
       find: 'propose(entry, now, slot = this.#next) {',
-      replace: 'propose(entry, now, slot = this.#open.size === 3 ? this.#next - 1 : this.#next) {',
+      replace: 'propose(entry, now, slot = this.#next) { if (this.#open.size === 3 && arguments.length < 3) slot--;',
     },
     breaks: 'an acceptor votes for one value in a slot at a ballot',
   },

@@ -1,26 +1,26 @@
 import type { Mutant } from './mutant.js';
 
 /*
- * No mutants, since no rule breaks without them:
- * - `isPlausible`: no node that keeps the rules leaps, and frames do not lie here.
- * - That only members count in a quorum: nobody else answers.
- * - The record that a node was formed (RoundLog.begin): asked again, the others confirm.
- * - One checkpoint at a time in RoundLog: a node seldom stands twice while one is written, and the gate refuses a second one of any
- *   role (two-checkpoints-of-a-role).
+ * These guards have no mutant, because no simulated history violates an invariant without them:
+ * - `isPlausible`: correct nodes do not skip far ahead, and simulated frames are not forged.
+ * - Counting only members toward a quorum: no other node replies.
+ * - The record of a completed bootstrap (RoundLog.begin): the other nodes would confirm it again.
+ * - One checkpoint at a time in RoundLog: a node rarely campaigns twice during one, and the durability gate refuses a second checkpoint of
+ *   any role (two-checkpoints-of-a-role).
  */
 
 const ballot = 'packages/core/src/consensus/ballot.ts';
 const quorum = 'packages/core/src/consensus/quorums/majority.ts';
 const rounds = 'packages/core/src/consensus/round-log.ts';
 
-/** A candidate hears of the rounds that others have promised before it stands: of its own former ones too. */
+/** Before it campaigns, a candidate learns the promised rounds from other nodes, including its own earlier rounds. */
 const PROBED = {
   file: 'packages/core/src/consensus/multi-paxos/leader/leader-state.ts',
   find: 'if (this.seen(promised) && ',
   replace: 'if (',
 };
 
-/** A node looks at its quorums before it starts, and refuses those that do not meet. */
+/** A node refuses to start with quorums that do not intersect. */
 const UNCHECKED = { file: 'packages/core/src/consensus/quorums/quorum-module.ts', find: 'if (gap !== undefined)', replace: 'if (false)' };
 
 export const ballotMutants: readonly Mutant[] = [
@@ -43,7 +43,6 @@ export const ballotMutants: readonly Mutant[] = [
     file: ballot,
     find: 'a.round - b.round || ',
     replace: '(String(a.round) < String(b.round) ? -1 : String(a.round) > String(b.round) ? 1 : 0) || ',
-    duration: 30_000,
     breaks: 'rounds compare as numbers',
   },
   {
@@ -59,7 +58,7 @@ export const ballotMutants: readonly Mutant[] = [
     find: 'Math.floor(members.length / 2) + 1',
     replace: 'Math.ceil(members.length / 2)',
     also: UNCHECKED,
-    breaks: 'any two quorums meet',
+    breaks: 'any two quorums intersect',
     nodes: 4,
   },
   {
@@ -68,7 +67,7 @@ export const ballotMutants: readonly Mutant[] = [
     find: 'isPhase1: isMajority',
     replace: 'isPhase1: (nodes) => nodes.size > 0',
     also: UNCHECKED,
-    breaks: 'every phase-1 quorum meets every phase-2 quorum',
+    breaks: 'every phase-1 quorum intersects every phase-2 quorum',
   },
   {
     name: 'one-vote-chooses',
@@ -76,7 +75,7 @@ export const ballotMutants: readonly Mutant[] = [
     find: 'isPhase2: isMajority',
     replace: 'isPhase2: (nodes) => nodes.size > 0',
     also: UNCHECKED,
-    breaks: 'every phase-2 quorum meets every phase-1 quorum',
+    breaks: 'every phase-2 quorum intersects every phase-1 quorum',
   },
   {
     name: 'round-of-an-earlier-life',
@@ -84,7 +83,7 @@ export const ballotMutants: readonly Mutant[] = [
     find: 'Math.max(this.#highestRound, seen) + 1',
     replace: 'seen + 1',
     also: PROBED,
-    breaks: 'a node uses a round once, whatever lives it has',
+    breaks: 'a node uses each round once, across restarts',
   },
   {
     name: 'round-not-persisted',

@@ -1,10 +1,10 @@
 import type { Mutant } from './mutant.js';
 
 /*
- * No mutants, since no rule breaks without them:
- * - That a candidate is formed: its round is above the promises of a quorum, which it asks for before it stands.
- * - MAX_EPOCHS, `trimEpochs`, `met`, the pauses between questions: they save memory and time.
- * - That no start pushes an epoch out: no history has a thousand starts; test/core has that.
+ * These guards have no mutant, because no simulated history violates an invariant without them:
+ * - That a candidate has completed the bootstrap: its round is above the promises of a quorum, which it queries before it campaigns.
+ * - MAX_EPOCHS, `trimEpochs`, `met` and the pauses between requests: they save memory and time.
+ * - That a restart never evicts an epoch: no history has a thousand restarts. test/core covers it.
  */
 
 const admission = 'packages/core/src/consensus/enrolment/voter-admission.ts';
@@ -24,14 +24,14 @@ export const formationMutants: readonly Mutant[] = [
     file: admission,
     find: 'this.members.isFirst?.(answer.changes) === true',
     replace: 'true',
-    breaks: 'a node whose new data the log lists is none of those with which the cluster began',
+    breaks: 'a replaced node does not count as an initial member',
   },
   {
     name: 'formed-under-another-generation',
     file: enrolment,
     find: 'if (generation !== this.context.generation)',
     replace: 'if (false)',
-    breaks: 'a node that another generation is on record for does not vote',
+    breaks: 'a node does not vote if another generation is recorded for it',
   },
   {
     name: 'old-copy-not-refused',
@@ -46,14 +46,14 @@ export const formationMutants: readonly Mutant[] = [
     file: admission,
     find: 'record.generation === generation && record.epoch.epoch < epoch.epoch && includesEpoch(epochs, record.epoch)',
     replace: 'record.generation === generation && record.epoch.epoch < epoch.epoch',
-    breaks: 'an epoch on record gives way only to data that knows of it',
+    breaks: 'a recorded epoch is replaced only by data that includes it',
   },
   {
     name: 'admitted-before-asking',
     file: enrolment,
     find: 'return this.#granted;',
     replace: "return this.#granted || this.needs === 'a majority';",
-    breaks: 'an acceptor votes in a life that a majority has on record',
+    breaks: 'an acceptor votes only once a majority has recorded its incarnation',
   },
   {
     name: 'epoch-not-persisted',

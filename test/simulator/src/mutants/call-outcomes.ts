@@ -2,14 +2,14 @@ import type { Mutant } from './mutant.js';
 
 const outcome = 'packages/core/src/consensus/calls/unknown-outcome.ts';
 
-/** Bugs in what callers are told, of every protocol. */
-export const toldMutants: readonly Mutant[] = [
+/** Bugs in the outcomes that callers receive, in all protocols. */
+export const callOutcomeMutants: readonly Mutant[] = [
   {
     name: 'refused-question-told-as-refusal',
     file: outcome,
     find: "return this.resolverPort.soon(() => this.#settleWaiters((settle) => settle.reject(this.unknown('no node could be queried for the outcome', error))));",
     replace: 'return this.resolverPort.soon(() => this.#settleWaiters((settle) => settle.reject(error)));',
-    breaks: 'that a question is refused says nothing of what it asks about',
+    breaks: 'a refused retry does not show that the original call had no effect',
     protocol: 'register',
   },
   {
@@ -22,7 +22,7 @@ export const toldMutants: readonly Mutant[] = [
       find: 'const { until: deadline = now + patience } = request;',
       replace: 'const deadline = now + patience;',
     },
-    breaks: 'a proposer begins no change whose caller has given up',
+    breaks: 'a proposer starts no change whose caller has timed out',
     protocol: 'register',
   },
   {
@@ -30,7 +30,7 @@ export const toldMutants: readonly Mutant[] = [
     file: 'packages/core/src/consensus/calls/batched-calls.ts',
     find: 'return this.#requeue(batch);',
     replace: 'return this.ended(batch.first, new Array(batch.size).fill(TOO_LATE));',
-    breaks: 'who gives up ends no other call that travels with his',
+    breaks: 'the timeout of one call does not end other calls in its batch',
     protocol: 'epaxos',
   },
   {
@@ -38,7 +38,7 @@ export const toldMutants: readonly Mutant[] = [
     file: 'packages/epaxos/src/leader/leader.ts',
     find: 'if (this.#isMember && !this.#callersAheadTracker.isAhead)',
     replace: 'if (this.#isMember)',
-    breaks: 'a sequential read sees what callers of this node were told, also where others lead its commands',
+    breaks: 'a sequential read sees all results returned at its node, even if other nodes lead its commands',
     protocol: 'epaxos',
   },
   {
@@ -47,7 +47,7 @@ export const toldMutants: readonly Mutant[] = [
     find: 'if (ballot > promised && leader.node !== this.context.self.node)',
     replace:
       'this.#recoveryTimers.restart(instance, this.context.now());\n        if (ballot > promised && leader.node !== this.context.self.node)',
-    breaks: 'that somebody asks once more is no news, so others go on without him',
+    breaks: 'retransmissions from a node that receives nothing do not postpone recovery',
     protocol: 'epaxos',
   },
   {
@@ -55,7 +55,7 @@ export const toldMutants: readonly Mutant[] = [
     file: 'packages/speculative-paxos/src/acceptor/view-change.ts',
     find: "this.effects.send(candidate, { kind: 'reported', view, ...this.log.reportFrom(first) });",
     replace: "this.resetElectionTimer();\n        this.effects.send(candidate, { kind: 'reported', view, ...this.log.reportFrom(first) });",
-    breaks: 'that somebody asks once more gives him no more time: he may hear no answers',
+    breaks: 'retransmissions from a node that receives nothing do not postpone a view change',
     protocol: 'speculative-paxos',
   },
   {
@@ -71,7 +71,7 @@ export const toldMutants: readonly Mutant[] = [
     file: 'packages/core/src/consensus/multi-paxos/leader/phase-2/leader-first-entry.ts',
     find: 'if (end === 0 && this.#format < options.format)',
     replace: 'if (this.#format < options.format)',
-    breaks: 'a log keeps its format until somebody asks for another',
+    breaks: 'a log keeps its format until an upgrade is requested',
     protocol: 'multi-paxos-upgraded',
   },
   {
@@ -79,14 +79,14 @@ export const toldMutants: readonly Mutant[] = [
     file: 'packages/core/src/consensus/multi-paxos/time/log-time-estimator.ts',
     find: 'this.context.wallClock() + (this.state.ahead ?? 0)',
     replace: '0',
-    breaks: 'log time goes on while nodes are down',
+    breaks: 'log time advances while nodes are down',
   },
   {
     name: 'fast-vote-after-the-last-moment',
     file: 'packages/fast-paxos/src/log/acceptor.ts',
     find: "if (role === 'proposer' && entries.some(({ until }) => until !== undefined && until < this.voting.logTime))",
     replace: 'if (false)',
-    breaks: 'an acceptor votes for nothing that comes after its last moment, also while nobody leads',
+    breaks: 'an acceptor does not vote for an expired command, even without a leader',
     protocol: 'fast-paxos',
   },
 ];

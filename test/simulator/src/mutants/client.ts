@@ -1,13 +1,13 @@
 import type { Mutant } from './mutant.js';
 
 /*
- * No mutants, since no rule breaks without them, or no history comes there:
- * - What Outstanding keeps for callers that come back: of what it has let go they are told again that it is unknown.
- * - 'stale' and 'too many outstanding': a replica says so only to numbers that a client has given up, or beyond the span that it keeps.
- * - The floor that is told: were it too high, replicas would not know what became of a batch, and its caller be told so.
- * - `shown`: sequential and local reads, of which the list's clients have none.
- * - `waiting.delete(call)`: who has been answered is told no more by the client either.
- * - LeaderBelief: whom to ask is a hint. Bounds of queue, window and rounds save memory.
+ * These guards have no mutant, because no simulated history violates an invariant without them:
+ * - Keeping batches for callers that retry: for a dropped batch, the outcome is unknown again.
+ * - 'stale' and 'too many outstanding': a replica returns these only for abandoned sequence numbers, or beyond the range that it keeps.
+ * - The floor that a client sends: if it were too high, the outcome of a batch would be unknown, and reported as such.
+ * - `shown`: it concerns sequential and local reads, which the list workload does not use.
+ * - `waiting.delete(call)`: the client ignores a second outcome for a call.
+ * - The leader hint, and the limits on queue, window and rounds: they save time and memory.
  */
 
 const session = 'packages/core/src/consensus/multi-paxos/proposer/client-session.ts';
@@ -20,7 +20,7 @@ export const clientMutants: readonly Mutant[] = [
     file: 'packages/core/src/consensus/multi-paxos/proposer/leader-hint.ts',
     find: 'return ++this.#redirects <= MAX_REDIRECTS_PER_WINDOW;',
     replace: 'return true;',
-    breaks: 'a proposer that two nodes send to each other pauses',
+    breaks: 'a proposer backs off if two nodes redirect it to each other',
   },
   {
     name: 'session-of-an-earlier-life',
@@ -34,7 +34,7 @@ export const clientMutants: readonly Mutant[] = [
     file: session,
     find: '() => randomBelow(random, 256)',
     replace: '() => 7',
-    breaks: 'every life of a client has a nonce of its own',
+    breaks: 'every incarnation of a client has its own nonce',
   },
   {
     name: 'reply-of-another-session',
@@ -48,28 +48,28 @@ export const clientMutants: readonly Mutant[] = [
     file: session,
     find: "{ status: 'unknown', reason: 'the session was evicted",
     replace: "{ status: 'refused', reason: 'the session was evicted",
-    breaks: 'what was sent under an evicted session may have happened',
+    breaks: 'a batch sent under an evicted session may have taken effect',
   },
   {
     name: 'sent-again-under-a-new-session',
     file: session,
     find: 'this.#inFlightBatches = this.#newInFlightBatches();\n        if',
     replace: 'if',
-    breaks: 'what was sent under an evicted session is not sent under another',
+    breaks: 'a batch sent under an evicted session is not sent under another',
   },
   {
     name: 'timeout-told-as-refusal',
     file: session,
     find: "{ status: 'unknown', reason: 'no outcome in time'",
     replace: "{ status: 'refused', reason: 'no outcome in time'",
-    breaks: 'what was sent may have happened',
+    breaks: 'a batch that was sent may have taken effect',
   },
   {
     name: 'asked-again-under-a-new-number',
     file: session,
     find: 'const retryResult = this.#inFlightBatches.resume(unknown, call);',
     replace: 'return this.add([call]);',
-    breaks: 'who asks again asks under the same number',
+    breaks: 'a retry uses the original sequence number',
   },
   {
     name: 'numbers-not-counted-up',
@@ -83,7 +83,7 @@ export const clientMutants: readonly Mutant[] = [
     file: outstanding,
     find: 'if (hasWaitingCaller(oldest))\n                return false;',
     replace: '',
-    breaks: 'a batch that somebody waits for is not let go',
+    breaks: 'a batch with a waiting caller is not dropped',
   },
   {
     name: 'two-flushes-for-one',
@@ -92,7 +92,7 @@ export const clientMutants: readonly Mutant[] = [
     replace: `flush() {
         this.effects.send(this.context.self, { kind: 'flush' });
         this.effects.send(this.context.self, { kind: 'flush' });`,
-    breaks: 'what an actor sends to itself comes to an end',
+    breaks: 'the messages that an actor sends to itself do not multiply',
   },
   {
     name: 'read-at-any-learner',
@@ -104,10 +104,9 @@ export const clientMutants: readonly Mutant[] = [
   {
     name: 'answers-to-an-earlier-life',
     protocol: 'multi-paxos-apart',
-    faults: ['old replay', 'client restart', 'delay burst'],
     file: reads,
     find: 'this.#nextId = context.random.uint32() * 2 ** 20 + 1;',
     replace: 'this.#nextId = 1;',
-    breaks: 'an answer is to a question of this life',
+    breaks: 'a reply counts only for a request of the current incarnation',
   },
 ];

@@ -1,12 +1,13 @@
 import type { Mutant } from './mutant.js';
 
 /*
- * No mutants, since no rule breaks without them, or no history comes there:
- * - What a halted ActorSystem refuses: a simulated life ends in the instant in which its node fails.
- * - Sends to oneself that wait for nothing, turns that end early, bounds of the queue: they save time and memory.
- * - Which old records a checkpoint covers in a life without new ones: read again over it, they change nothing. It saves disk.
- * - A checkpoint that fails: the storage takes nothing more after it, so the node stops at its next record.
- * - A checkpoint that does not wait for a state elsewhere: if that is lost, the node fetches it from another (test/core/actor/durability-gate.more.test.ts).
+ * These guards have no mutant, because no simulated history violates an invariant without them:
+ * - The refusals of a halted ActorSystem: a simulated incarnation ends at the instant at which its node fails.
+ * - Undelayed sends to the same node, turns that end early, and the queue limit: they save time and memory.
+ * - The old records that a checkpoint covers in an incarnation without new records: replaying them changes nothing. It saves disk space.
+ * - The handling of a failed checkpoint: the storage then rejects all writes, so the node stops at its next record.
+ * - Waiting for an external state before a checkpoint: if that state is lost, the node fetches it from another node. test/core/actor covers
+ *   it.
  */
 
 const file = 'packages/core/src/actor/durability-gate.ts';
@@ -17,7 +18,7 @@ export const gateMutants: readonly Mutant[] = [
     file,
     find: 'if (this.holds(owner))\n            owner.batch?.sends.push(envelope);',
     replace: 'if (false)\n            owner.batch?.sends.push(envelope);',
-    breaks: 'what is sent waits for what was persisted before it',
+    breaks: 'a message waits for the writes that precede it',
   },
   {
     name: 'released-when-begun',

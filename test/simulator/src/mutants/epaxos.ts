@@ -1,15 +1,15 @@
 import type { Mutant } from './mutant.js';
 
 /*
- * No mutants, since no rule breaks without them:
- * - What a command depends on is remembered with it, and the owner's own instances are left out where acceptors compare: only fewer
- *   commands would take the fast path.
- * - Patience, and who is silent: they only decide when.
- *
- * None of what histories seldom meet with either. test/epaxos shows it: random ways of the roles (random-walk.more.test.ts) what breaks if the fast
- * path is taken after an Accept, if an Accept or a commit is forgotten, if who has changed something counts as
- * unchanged, if a node without its data votes or tells reads what it knows, and if a late refusal is believed; other tests there the order within a circle, a floor that
- * falls, a state that goes back, and decisions that are given up with a state that was taken over.
+ * These guards have no mutant:
+ * - Remembering the dependencies of a command, and omitting the owner's instances when acceptors compare them: fewer commands would take
+ *   the fast path.
+ * - Timeouts and failure detection: they affect only timing.
+ * - Guards that simulated histories rarely reach, and that the random walks in test/epaxos cover: no fast path after an Accept, durable
+ *   Accepts and commits, counting a changed reply as changed, no votes or read replies from a node without its data, and ignoring a late
+ *   refusal.
+ * - Guards that other tests in test/epaxos cover: the order within a cycle, a monotone floor, a monotone state, and keeping decisions when
+ *   a snapshot is installed.
  */
 
 const protocol = 'epaxos';
@@ -25,7 +25,7 @@ export const epaxosMutants: readonly Mutant[] = [
     file: 'packages/core/src/consensus/calls/batched-calls.ts',
     find: "inFlight.call = undefined;\n        this.#settle(call, { outcome: 'unknown', number });",
     replace: 'inFlight.call = undefined;\n        this.#settle(call, TOO_LATE);',
-    breaks: 'what was led may have happened',
+    breaks: 'a command that was proposed may have taken effect',
   },
   {
     name: 'epaxos-one-ballot',
@@ -65,7 +65,7 @@ export const epaxosMutants: readonly Mutant[] = [
     file: acceptor,
     find: 'this.#persist(voteRecord(instance, vote));',
     replace: '',
-    breaks: 'a vote is durable before it is told',
+    breaks: 'a vote is durable before it is sent',
   },
   {
     name: 'epaxos-promise-told-first',
@@ -74,7 +74,7 @@ export const epaxosMutants: readonly Mutant[] = [
     find: "if (before.promised < ballot)\n            this.#promise(instance, ballot);\n        this.effects.send(leader, { kind: 'promised', instance, ballot, ...reportOf(before) });",
     replace:
       "this.effects.send(leader, { kind: 'promised', instance, ballot, ...reportOf(before) });\n        if (before.promised < ballot)\n            this.#promise(instance, ballot);",
-    breaks: 'a promise is durable before it is told',
+    breaks: 'a promise is durable before it is sent',
   },
   {
     name: 'epaxos-answers-not-added-up',
@@ -86,7 +86,7 @@ export const epaxosMutants: readonly Mutant[] = [
   },
   {
     name: 'epaxos-queries-interfere-with-nothing',
-    // Those of one key have no instance.
+    // Queries on a single key have no instance.
     protocol: 'epaxos-any-key',
     file: `${dir}/acceptor/conflict-index.ts`,
     find: "if (type === 'command')",
@@ -99,7 +99,7 @@ export const epaxosMutants: readonly Mutant[] = [
     file: `${dir}/leader/quorum-reads.ts`,
     find: 'read.told.size < majorityOf(this.placement.members.length)',
     replace: 'false',
-    breaks: 'a read has heard from a majority which commands there are',
+    breaks: 'a read collects its dependencies from a majority',
   },
   {
     name: 'epaxos-read-does-not-wait',
@@ -123,7 +123,7 @@ export const epaxosMutants: readonly Mutant[] = [
     file: `${dir}/acceptor/conflict-index.ts`,
     find: 'classes.includes(WILDCARD_CLASS) ?',
     replace: 'false ?',
-    breaks: 'what may touch any key depends on everything before it',
+    breaks: 'an operation that may touch any key depends on all earlier ones',
   },
   {
     name: 'epaxos-fast-path-by-a-majority',
@@ -140,6 +140,6 @@ export const epaxosMutants: readonly Mutant[] = [
     file: acceptor,
     find: 'promised > OWNERS_BALLOT',
     replace: 'false',
-    breaks: 'an owner commits nothing on the fast path that it has promised to somebody else',
+    breaks: 'an owner does not commit on the fast path after it has promised a higher ballot',
   },
 ];

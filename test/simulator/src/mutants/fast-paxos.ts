@@ -1,19 +1,17 @@
 import type { Mutant } from './mutant.js';
 
 /*
- * No mutants, since no rule breaks without them:
- * - That a coordinator waits until earlier ballots are settled: it opens only slots that it has proposed nothing in.
- * - That acceptors which recover by themselves wait for a collision: what a phase-1 quorum of votes leads to is safe anyway.
- * - That losers are proposed again: their proposers send them to the leader after a while.
- * - That learners count the votes of each ballot anew: an entry is proposed at a fast step once.
- * - That the votes at a ballot are counted by the quorums of its era: once the log has other members, the next ballot begins within
- *   milliseconds; test/fast-paxos has that.
- * - That acceptors take no proposal after its last moment: as long as nobody leads, only that replica could tell which has executed it, and afterwards it
- *   comes before all that others have asked for. `test/fast-paxos/log/late-without-leader.test.ts` looks at that replica.
- * - What it shares with Multi-Paxos: records, admission, elections, sessions, snapshots.
- *
- * None of what histories seldom meet with either. test/fast-paxos/log shows what comes of it if an acceptor votes beyond the window, and if one settles
- * a collision whose life is not on record with the others.
+ * These guards have no mutant, because no simulated history violates an invariant without them:
+ * - A coordinator waits until earlier ballots are settled: it opens only slots in which it has proposed nothing.
+ * - Uncoordinated recovery waits for a collision: the value picked from a phase-1 quorum of votes is always safe.
+ * - Losing commands are proposed again: their proposers send them to the leader after a timeout.
+ * - Learners count the votes of each ballot separately: an entry is proposed only once at a fast step.
+ * - Votes are counted by the quorums of their era: after a membership change, the next ballot starts within milliseconds. test/fast-paxos
+ *   covers it.
+ * - Acceptors refuse expired proposals: without a leader, only the replica that executed one could notice. test/fast-paxos/log covers it.
+ * - The code shared with Multi-Paxos: records, admission, elections, sessions and snapshots.
+ * - An acceptor votes only within the window, and resolves collisions only once its incarnation is recorded. test/fast-paxos/log covers
+ *   both.
  */
 
 const protocol = 'fast-paxos';
@@ -24,9 +22,13 @@ const pick = 'packages/fast-paxos/src/safe-value-selection.ts';
 const tally = 'packages/fast-paxos/src/fast-vote-tally.ts';
 const phase2 = `${log}/phase-2.ts`;
 
-/** A pick that is free is the most popular value, which hides what is wrong with those that are not; the least popular is as good. */
+/** A free pick takes the most frequent value, which would hide a wrong forced pick. The least frequent value is equally safe. */
 const leastPopular = { file: pick, find: '{ forced: false, value: top.value }', replace: '{ forced: false, value: values.at(-1).value }' };
-const leastPopularGoesOn = { file: `${log}/strategies.ts`, find: '({ votes: [top] }) => top', replace: '({ votes }) => votes.at(-1)' };
+const leastPopularGoesOn = {
+  file: `${log}/strategies.ts`,
+  find: 'const chosen = rule(collision);',
+  replace: 'const chosen = collision.votes.at(-1);',
+};
 
 export const fastPaxosMutants: readonly Mutant[] = [
   {
@@ -45,7 +47,7 @@ export const fastPaxosMutants: readonly Mutant[] = [
     replace: '2 * voters.size > quorum.members.length',
     also: [leastPopular, leastPopularGoesOn],
     nodes: 4,
-    breaks: 'what may be chosen with those that were not asked must be picked, however few told of it (S6.1)',
+    breaks: 'a value that may be chosen with the acceptors that did not reply must be picked (S6.1)',
   },
   {
     name: 'fast-values-compared-by-identity',
@@ -74,7 +76,7 @@ export const fastPaxosMutants: readonly Mutant[] = [
     replace: 'const names = new Set(eraQuorums.quorum.members);',
     also: leastPopular,
     nodes: 4,
-    breaks: 'who was not asked may have voted',
+    breaks: 'an acceptor outside the phase-1 quorum may have voted',
   },
   {
     name: 'fast-second-vote-at-a-step',
@@ -125,7 +127,7 @@ export const fastPaxosMutants: readonly Mutant[] = [
     replace: 'pickAt(LAST_FAST_STEP, this.#votes, new Set(this.quorum.members),',
     also: leastPopularGoesOn,
     nodes: 4,
-    breaks: 'who was not heard may have voted in the slot',
+    breaks: 'an acceptor whose vote has not arrived may have voted',
   },
   {
     name: 'fast-read-at-the-commit-index',
@@ -133,7 +135,7 @@ export const fastPaxosMutants: readonly Mutant[] = [
     file: phase2,
     find: 'return Math.max(commit, end);',
     replace: 'return commit;',
-    breaks: 'a read sees what others were told of before the coordinator was',
+    breaks: 'a read includes entries that other learners saw chosen before the coordinator did',
   },
   {
     name: 'fast-read-from-a-classic-quorum',
@@ -149,7 +151,7 @@ export const fastPaxosMutants: readonly Mutant[] = [
     file: phase2,
     find: 'if (this.#openBallot.from === undefined)\n            return this.#classic.propose(entries);',
     replace: 'return this.#classic.propose(entries);',
-    breaks: 'in a slot that is open a coordinator proposes as others do',
+    breaks: 'a coordinator proposes in an open slot like any other proposer',
   },
   {
     name: 'unheard-fast-vote',
@@ -158,7 +160,7 @@ export const fastPaxosMutants: readonly Mutant[] = [
     find: 'this.#advanceLogTime();',
     replace: '',
     nodes: 5,
-    breaks: 'the time of an open log goes on, so that a vote of which its coordinator never heard has no late effect',
+    breaks: 'log time advances in an open log, so that a vote that the coordinator missed has no late effect',
   },
   {
     name: 'dropped-when-full',
@@ -175,7 +177,7 @@ export const fastPaxosMutants: readonly Mutant[] = [
     find: 'compareSteps(vote.ballot, ballot) < 0',
     replace: 'compareBallots(vote.ballot, ballot) < 0',
     nodes: 4,
-    breaks: 'that a slot is chosen does not say that what this acceptor voted for at a fast step is',
+    breaks: 'a vote at a fast step may differ from the entry that is chosen in the slot',
   },
   {
     name: 'fast-votes-counted-across-steps',

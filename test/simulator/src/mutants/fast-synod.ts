@@ -1,12 +1,11 @@
 import type { Mutant } from './mutant.js';
 
 /*
- * No mutants, since no rule breaks without them:
- * - That acceptors which recover by themselves pick by the votes of a phase-1 quorum: where votes collided, nothing can be chosen at that step,
- *   whoever votes yet.
- * - That a coordinator opens a ballot only where nobody had voted: it might wherever it is free to pick.
- * - Whose turn it is to propose, and how long acceptors wait for each other's votes.
- * - What it shares with the Synod: admission, first ballots, rounds.
+ * These guards have no mutant, because no simulated history violates an invariant without them:
+ * - Uncoordinated recovery picks from a phase-1 quorum of votes: after a collision, no value can be chosen at that step.
+ * - A coordinator opens a ballot only if no acceptor has voted: it could do so whenever its pick is free.
+ * - The order in which proposers take turns, and the time that acceptors wait for each other's votes.
+ * - The code shared with single-decree Paxos: admission, first ballots and rounds.
  */
 
 const protocol = 'fast-synod';
@@ -16,7 +15,7 @@ const acceptor = 'packages/fast-paxos/src/synod/acceptor.ts';
 const tally = 'packages/fast-paxos/src/fast-vote-tally.ts';
 const votes = 'packages/core/src/consensus/synod/learner/vote-tally.ts';
 
-/** A pick that is free to be anything is, for safety, as good as the most popular value; without that, what is wrong with the rest shows. */
+/** A free pick takes the most frequent value, which would hide a wrong forced pick. Any other value is equally safe. */
 const anything = { file: pick, find: '{ forced: false, value: top.value }', replace: 'FREE' };
 
 export const fastSynodMutants: readonly Mutant[] = [
@@ -44,7 +43,7 @@ export const fastSynodMutants: readonly Mutant[] = [
     replace: '2 * voters.size > quorum.members.length',
     also: anything,
     nodes: 4,
-    breaks: 'what may be chosen with those that were not asked must be picked, however few told of it (S6.1)',
+    breaks: 'a value that may be chosen with the acceptors that did not reply must be picked (S6.1)',
   },
   {
     name: 'fast-synod-values-compared-by-identity',
@@ -89,7 +88,7 @@ export const fastSynodMutants: readonly Mutant[] = [
     file: acceptor,
     find: 'this.#openBallot = ballot;',
     replace: 'this.#openBallot = ballot; this.#voter.state.voted = NO_BALLOT;',
-    breaks: 'who is told again that a step is open remembers that it voted there',
+    breaks: 'an acceptor keeps its vote when a step is opened again',
   },
   {
     name: 'fast-synod-votes-unasked',
@@ -105,7 +104,7 @@ export const fastSynodMutants: readonly Mutant[] = [
     file: 'packages/core/src/consensus/synod/acceptor/rules.ts',
     find: 'this.#persist(voteRecord(at, value));',
     replace: '',
-    breaks: 'a vote is durable before it is told',
+    breaks: 'a vote is durable before it is sent',
   },
   {
     name: 'fast-synod-votes-counted-across-steps',
@@ -130,8 +129,10 @@ export const fastSynodMutants: readonly Mutant[] = [
     file: tally,
     find: 'pickAt(LAST_FAST_STEP, this.#votes, voters,',
     replace: 'pickAt(LAST_FAST_STEP, this.#votes, new Set(this.quorum.members),',
+    // Here a pick without a value would only start a new ballot, which is safe.
+    also: { ...anything, replace: '{ forced: false, value: values.at(-1).value }' },
     nodes: 5,
-    breaks: 'who was not heard may have voted',
+    breaks: 'an acceptor whose vote has not arrived may have voted',
   },
   {
     name: 'fast-synod-votes-again-without-collision',

@@ -1,8 +1,9 @@
+import { UsageError } from '../../../../packages/redis-store/dist/cli-helpers.js';
 import { acceptorMutants } from './acceptor.js';
 import { acceptorLogMutants } from './acceptor-log.js';
 import { ballotMutants } from './ballots.js';
 import { formationMutants } from './bootstrap.js';
-import { toldMutants } from './call-outcomes.js';
+import { callOutcomeMutants } from './call-outcomes.js';
 import { clientMutants } from './client.js';
 import { gateMutants } from './durability-gate.js';
 import { epaxosMutants } from './epaxos.js';
@@ -38,7 +39,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...clientMutants,
   ...sessionMutants,
   ...lateCommandMutants,
-  ...toldMutants,
+  ...callOutcomeMutants,
   ...stateMachineMutants,
   ...memberMutants,
   ...gateMutants,
@@ -50,3 +51,10 @@ export const MUTANTS: readonly Mutant[] = [
   ...epaxosMutants,
   ...speculativePaxosMutants,
 ];
+
+/** Throws a `UsageError` about `option` if there is no such mutant. */
+export const mutantOf = (name: string, option = 'mutant'): Mutant => {
+  const mutant = MUTANTS.find((one) => one.name === name);
+  if (mutant === undefined) throw new UsageError(`--${option}: found ${JSON.stringify(name)}; --list shows the allowed names`);
+  return mutant;
+};

@@ -13,9 +13,9 @@ const EXPIRES_BY_LOG_TIME: Piece = {
 };
 
 /*
- * No mutants, since no invariant can tell; `test/core/consensus/multi-paxos/time/late-commands.more.test.ts` does:
- * - That an entry has no effect after its last moment in log time: only older versions rely on that, and Fast Paxos while nobody leads.
- * - That a batch which came too late is not proposed again for those who do not wait any more: they are told so a moment later anyway.
+ * These guards have no mutant, because no invariant can observe them. The tests in test/core/consensus/multi-paxos/time cover them:
+ * - An entry has no effect after its expiry in log time: only older versions rely on that, and Fast Paxos while it has no leader.
+ * - A late batch is not proposed again for callers that no longer wait: they time out a moment later anyway.
  */
 
 const reign = 'packages/core/src/replication/log/leader-fence.ts';
@@ -27,14 +27,14 @@ export const lateCommandMutants: readonly Mutant[] = [
     file: reign,
     find: 'if (type === EntryType.Batch || type === EntryType.Tick)\n            return firstBallot !== this.ballot;',
     replace: 'if (type === EntryType.Batch || type === EntryType.Tick)\n            return false;',
-    breaks: 'what an earlier leader proposed, and the one after it did not find, has no effect',
+    breaks: 'a proposal of an earlier leader that its successor did not recover has no effect',
   },
   {
     name: 'old-barrier',
     file: reign,
     find: "return isLowerBallot(firstBallot ?? '', this.ballot);",
     replace: 'return false;',
-    breaks: 'an old barrier that is found again brings nothing back',
+    breaks: 'a recovered old barrier does not make old proposals valid again',
   },
   {
     name: 'request-for-another-leader',
@@ -48,42 +48,42 @@ export const lateCommandMutants: readonly Mutant[] = [
     file: leaderAge,
     find: 'return !isExpired;',
     replace: 'return true;',
-    breaks: 'a leader proposes no commands after their last moment',
+    breaks: 'a leader does not propose expired commands',
   },
   {
     name: 'asked-before-the-last-moment',
     file: leaderAge,
     find: 'return isExpired && this.barrier.firstBallot !== undefined;',
     replace: 'return this.barrier.firstBallot !== undefined;',
-    breaks: 'the question what has become of commands is proposed only after their last moment',
+    breaks: 'a query for the outcome of commands is proposed only after they have expired',
   },
   {
     name: 'late-at-a-lower-ballot',
     file: 'packages/core/src/consensus/multi-paxos/time/batch-deadlines.ts',
     find: '(lateAt === undefined || isLowerBallot(lateAt, last.ballot))',
     replace: 'lateAt === undefined',
-    breaks: 'that a copy came too late says nothing of those for higher ballots',
+    breaks: 'a late copy of a command does not settle the copies sent to higher ballots',
   },
   {
     name: 'reign-told-too-long',
     file: leaderAge,
     find: 'time: this.#age',
     replace: 'time: this.#age + 1000',
-    breaks: 'a leader tells no more than for how long it has led',
+    breaks: 'a leader does not overstate how long it has led',
   },
   {
     name: 'last-moment-after-the-deadline',
     file: 'packages/core/src/consensus/multi-paxos/time/proposal-deadlines.ts',
     find: 'until: tenure.time',
     replace: 'until: tenure.time + 1000',
-    breaks: 'a request names no later moment than the deadline of its callers',
+    breaks: 'a request expires no later than the deadline of its callers',
   },
   {
     name: 'log-time-jumps-with-the-clocks',
     file: 'packages/core/src/consensus/log-clock.ts',
     find: 'Math.min(wall, this.#time + elapsed * MAX_LOG_TIME_RATE)',
     replace: 'wall',
-    breaks: 'log time gains only an eighth on the clock of the leader, so that clocks that jump end nothing at once',
+    breaks: 'log time runs at most an eighth faster than real time, so that a clock jump expires nothing at once',
   },
   {
     name: 'late-proposal-tells-time',
@@ -97,7 +97,7 @@ export const lateCommandMutants: readonly Mutant[] = [
     file: 'packages/core/src/consensus/multi-paxos/time/new-leader-log-time.ts',
     find: 'return Math.min(median, ',
     replace: 'return Math.max(...estimates.map(({ time }) => time), ',
-    breaks: 'a new leader begins at the lower median of what acceptors reckon, so that one wrong clock sets nothing ahead',
+    breaks: 'a new leader starts at the lower median of the estimates of acceptors, so that one wrong clock has no effect',
   },
   {
     name: 'newest-voters-outvoted',

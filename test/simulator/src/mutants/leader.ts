@@ -1,18 +1,19 @@
 import type { Mutant } from './mutant.js';
 
 /*
- * No mutants, since no rule breaks without them:
- * - Following, ElectionTimer, ElectionTimeout, Contact, the pre-vote, check-quorum, hops, the wait for a learner that comes on, and stepping down at a
- *   higher ballot: they decide who leads and how soon. Ballots keep that safe, and what they cost is not judged while faults last.
- * - `isPlausible`, `chunk >= chunks`, FURTHEST, `round > this.#round`: who keeps the rules sends nothing else, and frames do not lie here.
- * - Which answer of an acceptor a piece of a promise belongs to: a promise has one piece up to 256 KiB; test/core has the others.
- * - Either of what a scout hears is chosen, and what is forgotten, does for the other; the mutant drops both.
- * - Taking a round above those seen: a candidate comes there in the end, one nack after another.
- * - That reads do not join the heartbeat before them: it is younger than any election can be.
- * - `round <= answered` in ReadIndexRounds: an older answer confirms less, not more.
- * - LogClock: that log time never falls the replica sees to.
- * - `isOpen`, `proposal.chosen` and what is sent again too early: sessions and sets of votes make repetition harmless.
- * - Bounds on what waits, and the steps of Truncation: they save memory. The tail saves transfers.
+ * These guards have no mutant, because no simulated history violates an invariant without them:
+ * - Election timers, the pre-vote, check-quorum, the hop limit, waiting for a learner that is catching up, and stepping down at a higher
+ *   ballot: they decide which node leads, and when. Ballots keep that safe, and delays are not checked during faults.
+ * - `isPlausible`, `chunk >= chunks`, FURTHEST and `round > this.#round`: correct nodes send only plausible messages, and simulated frames
+ *   are not forged.
+ * - Matching the chunks of a promise: a promise of up to 256 KiB has one chunk. test/core covers larger ones.
+ * - The commit index and the truncation point in a promise: either one suffices, so the mutant drops both.
+ * - Choosing a round above all seen rounds: a candidate gets there eventually, one rejection at a time.
+ * - Reads do not join the previous heartbeat: it is more recent than any election could be.
+ * - `round <= answered` in ReadIndexRounds: an older reply confirms less, not more.
+ * - LogClock: the replica also keeps log time monotone.
+ * - `isOpen`, `proposal.chosen` and the retransmission delay: sessions and vote sets make duplicates harmless.
+ * - Queue limits and the truncation steps save memory, and the log tail saves snapshot transfers.
  */
 
 const picks = 'packages/core/src/consensus/multi-paxos/leader/phase-1/value-selection.ts';
@@ -22,7 +23,7 @@ const barrier = 'packages/core/src/consensus/multi-paxos/leader/phase-2/leader-f
 const backlog = 'packages/core/src/consensus/multi-paxos/leader/phase-2/backlog.ts';
 const commander = 'packages/core/src/consensus/multi-paxos/leader/phase-2/commander.ts';
 
-/** A leader that does not hear from a quorum steps down about when another may stand: hardly ever are there two. */
+/** A leader without a quorum steps down at about the time when another node may campaign, so there are rarely two leaders. */
 const NO_CHECK_QUORUM = {
   file: 'packages/core/src/consensus/multi-paxos/leader/election/check-quorum.ts',
   find: 'if (!quorum.isPhase2(this.since(now - timeoutMs)))',
@@ -72,7 +73,7 @@ export const leaderMutants: readonly Mutant[] = [
     file: scout,
     find: 'end = Math.max(end, slot + 1);',
     replace: '',
-    breaks: 'new commands go above every slot that anyone voted in (S4.3)',
+    breaks: 'new commands are proposed above every slot that has a vote (S4.3)',
   },
   {
     name: 'votes-found-not-proposed',
@@ -100,7 +101,7 @@ export const leaderMutants: readonly Mutant[] = [
     file: 'packages/core/src/consensus/multi-paxos/reads/leader-read-confirmation.ts',
     find: 'this.#rounds.begin(reads, commit)',
     replace: 'this.#rounds.begin(reads, 0)',
-    breaks: 'a read is served from the commit index of when it came, or later',
+    breaks: 'a read is served at or above the commit index at its arrival',
   },
   {
     name: 'accept-sent-once',
@@ -135,7 +136,7 @@ export const leaderMutants: readonly Mutant[] = [
     name: 'two-values-in-a-slot',
     file: commander,
     find: 'propose(entry, now, slot = this.#next) {',
-    replace: 'propose(entry, now, slot = this.#open.size === 3 ? this.#next - 1 : this.#next) {',
+    replace: 'propose(entry, now, slot = this.#next) { if (this.#open.size === 3 && arguments.length < 3) slot--;',
     breaks: 'a ballot proposes one value in a slot',
   },
   {
@@ -143,7 +144,7 @@ export const leaderMutants: readonly Mutant[] = [
     file: commander,
     find: 'proposal.chosen = this.quorum.isPhase2(proposal.votes);',
     replace: 'proposal.count = (proposal.count ?? 0) + 1; proposal.chosen = proposal.count > this.quorum.members.length / 2;',
-    breaks: 'a vote counts once, however often it is told',
+    breaks: 'a duplicated vote counts once',
   },
   {
     name: 'chosen-by-one-vote',
@@ -180,7 +181,7 @@ export const leaderMutants: readonly Mutant[] = [
     file: 'packages/core/src/consensus/multi-paxos/snapshots/log-truncation-policy.ts',
     find: 'snapshotSlots[this.needed - 1]',
     replace: 'snapshotSlots[0]',
-    breaks: 'what may be forgotten is in the durable snapshots of a majority',
+    breaks: 'only slots in the durable snapshots of a majority are truncated',
   },
   {
     name: 'forgotten-bytes-still-counted',
@@ -203,7 +204,7 @@ export const leaderMutants: readonly Mutant[] = [
     file: 'packages/core/src/consensus/multi-paxos/leader/leader.ts',
     find: 'this.#state.leadingAt(ballot)?.accepted(node, first, count);',
     replace: 'this.#leading?.accepted(node, first, count);',
-    breaks: 'a vote counts at its own ballot alone',
+    breaks: 'a vote counts only at its own ballot',
   },
   {
     name: 'promise-of-an-earlier-ballot',
@@ -211,6 +212,6 @@ export const leaderMutants: readonly Mutant[] = [
     find: 'phase1 === undefined || !sameBallot(message.ballot, phase1.ballot)',
     replace: 'phase1 === undefined',
     also: { file: scout, find: 'nonce !== this.nonce', replace: 'false' },
-    breaks: 'a promise counts for its own ballot alone',
+    breaks: 'a promise counts only for its own ballot',
   },
 ];

@@ -1,18 +1,18 @@
 import type { Mutant } from './mutant.js';
 
 /*
- * No mutants, since no rule breaks without them:
- * - Who answers (`answeringBelow`): the outcome is the same wherever it is told.
- * - `next >= replica.next` in `catchUp`, `next <= replica.next` in `offered`, `forgetBelow`: they save work.
- * - The number of a transfer: a fragment would have to come late from the same donor, and be the very one that is expected;
- *   test/simulation has snapshot-transfer.long.test.ts.
- * - The number of a cut: the donor would have to start again in the midst, and an early request come late (1 in 23,000 histories).
- * - All of SnapshotSender, and `donor !== node`: a receiver takes the fragment that it expects of the transfer that it drew the number
- *   of; what does not fit costs it time, and in the end it turns to another donor.
- * - `learnCommit` in `#install`: who is ahead of the commit index that it knows is not behind.
- * - `installed`: a snapshot from elsewhere is written a little sooner.
- * - What is kept of a state on its way: it begins at 2 MiB, more than a state has here; test/core/consensus has state-on-its-way.test.ts.
- * - Bounds of EarlyEntries, LogTail, Queries and SnapshotSender: they save memory.
+ * These guards have no mutant, because no simulated history violates an invariant without them:
+ * - Which learner replies (`answeringBelow`): the outcome is the same at every learner.
+ * - `next >= replica.next` in `catchUp`, `next <= replica.next` in `offered`, and `forgetBelow`: they save work.
+ * - The transfer number: a late fragment would have to come from the same donor, and have exactly the expected index. The snapshot transfer
+ *   tests in test/simulation cover it.
+ * - The cut number: the donor would have to restart during a transfer, and then receive an old request (1 in 23,000 histories).
+ * - SnapshotSender, and `donor !== node`: a receiver accepts only the expected fragment of its own transfer, and eventually switches
+ *   donors.
+ * - `learnCommit` in `#install`: a learner that is ahead of its commit index does not count as behind.
+ * - `installed`: a received snapshot is written slightly sooner.
+ * - Saving a partial transfer: it starts at 2 MiB, which no simulated state reaches. test/core/consensus covers it.
+ * - The limits of EarlyEntries, LogTail, Queries and SnapshotSender: they save memory.
  */
 
 const learner = 'packages/core/src/consensus/multi-paxos/learner/learner.ts';
@@ -50,14 +50,14 @@ export const learnerMutants: readonly Mutant[] = [
     file: logState,
     find: 'this.#leaderFence.ballot = ballot;',
     replace: '',
-    breaks: 'whoever takes over a state knows which leader counts: what others had proposed has no effect',
+    breaks: 'a snapshot includes the ballot of the last barrier, so that proposals of earlier leaders have no effect',
   },
   {
     name: 'snapshot-without-its-members',
     file: logState,
     find: 'this.#membership = membership;',
     replace: '',
-    breaks: 'whoever takes over a state knows the members that the log has named',
+    breaks: 'a snapshot includes the membership',
     protocol: 'multi-paxos-members',
   },
   {
@@ -65,28 +65,28 @@ export const learnerMutants: readonly Mutant[] = [
     file: 'packages/core/src/consensus/multi-paxos/acceptor/acceptor.ts',
     find: 'this.#learnerFeed.resume(next);',
     replace: 'this.#learnerFeed.resume(next); this.voting.truncate(next);',
-    breaks: 'an acceptor keeps its votes until a leader lets it forget them, whatever its learner takes over',
+    breaks: 'an acceptor keeps its votes until a leader truncates them, even if its learner installs a snapshot',
   },
   {
     name: 'tail-kept-over-a-snapshot',
     file: execution,
     find: 'this.tail.reset(this.replica.next);',
     replace: '',
-    breaks: 'entries that were executed before a snapshot was installed do not stand at slots behind it',
+    breaks: 'installing a snapshot clears the log tail',
   },
   {
     name: 'tail-without-its-front',
     file: 'packages/core/src/consensus/multi-paxos/snapshots/catch-up-server.ts',
     find: 'next < this.tail.first ? [] :',
     replace: '',
-    breaks: 'who is behind the tail is offered a snapshot',
+    breaks: 'a learner that is behind the log tail is offered a snapshot',
   },
   {
     name: 'snapshot-not-restored',
     file: learner,
     find: 'checkpoint && this.#restore(',
     replace: 'undefined && this.#restore(',
-    breaks: 'a learner begins a life with its snapshot: the slots in it may be forgotten everywhere',
+    breaks: 'a learner restores its snapshot after a restart, since its slots may be truncated everywhere',
   },
   {
     name: 'query-answered-at-once',
@@ -100,7 +100,7 @@ export const learnerMutants: readonly Mutant[] = [
     file: catchingUp,
     find: 'if (this.#isTimerRunning || this.behind === 0)',
     replace: 'if (true)',
-    breaks: 'who missed something asks for it',
+    breaks: 'a learner requests the entries that it missed',
   },
   {
     name: 'silent-donor-kept',
@@ -128,6 +128,6 @@ export const learnerMutants: readonly Mutant[] = [
     file: writer,
     find: 'if (this.#writingBelow !== undefined || ',
     replace: 'if (',
-    breaks: 'an actor has one checkpoint under way at a time',
+    breaks: 'an actor has at most one checkpoint in progress',
   },
 ];

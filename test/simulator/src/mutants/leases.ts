@@ -1,26 +1,22 @@
 import type { Mutant } from './mutant.js';
 
 /*
- * No mutants, since no rule breaks without them, or hardly ever:
- * - That a lease is granted for a promised ballot alone: the heartbeat in the same frame has made the acceptor promise it.
- * - That a leader ends its own lease alone: its `endLease` would have to be late by an election, and another lease at stake then. test/core has
- *   that.
- * - `isSilent`, and who ends a lease at all: they save messages and time.
+ * These guards have no mutant, because no simulated history violates an invariant without them:
+ * - A lease is granted only for the promised ballot: the heartbeat in the same frame has already raised the promise.
+ * - A leader ends only its own lease: its `endLease` would have to be delayed past an election. test/core covers it.
+ * - `isSilent`, and ending a lease early: they save messages and time.
  */
 
 const acceptor = 'packages/core/src/consensus/multi-paxos/acceptor/acceptor.ts';
 const lease = 'packages/core/src/consensus/multi-paxos/reads/leader-lease.ts';
 
-/** Acceptors support a candidate when they have heard no leader for as long as a lease lasts, so few others stand before that. */
+/** Acceptors support a candidate only after a full lease period without a leader, so few nodes campaign earlier. */
 const NO_PRE_VOTE = {
   file: acceptor,
   find: 'const silent = (isLost || this.context.now() - this.#lastContactAt >= silence) && !this.voting.lease.blocks(candidate.node);',
   replace: 'const silent = true;',
 };
 const protocol = 'multi-paxos-leases';
-/** Nodes come back within a lease only where nothing else holds them up. */
-const faults = ['clock drift'];
-
 export const leaseMutants: readonly Mutant[] = [
   {
     name: 'lease-without-end',
@@ -28,7 +24,7 @@ export const leaseMutants: readonly Mutant[] = [
     find: 'return this.leader.context.now() - this.#since < this.#durationMs;',
     replace: 'return this.#since > 0;',
     protocol,
-    breaks: 'a leader looks at its clock before it reads by its lease',
+    breaks: 'a leader checks its clock before each lease read',
   },
   {
     name: 'lease-without-room-for-drift',
@@ -70,7 +66,6 @@ export const leaseMutants: readonly Mutant[] = [
     find: 'this.#until = context.now() + longestMs;',
     replace: 'this.#until = 0;',
     protocol,
-    faults,
     breaks: 'an acceptor that starts waits out what it may have granted before',
   },
   {
@@ -79,7 +74,7 @@ export const leaseMutants: readonly Mutant[] = [
     find: 'this.effects.persist(leaseRecord(durationMs));',
     replace: '',
     protocol,
-    breaks: 'that an acceptor grants leases is durable before it is told',
+    breaks: 'the fact that an acceptor grants leases is durable before a grant is sent',
   },
   {
     name: 'lease-not-in-checkpoint',
@@ -87,7 +82,6 @@ export const leaseMutants: readonly Mutant[] = [
     find: 'if (longestLease !== undefined)',
     replace: 'if (false)',
     protocol,
-    faults,
-    breaks: 'a checkpoint says that an acceptor grants leases',
+    breaks: 'a checkpoint records that an acceptor grants leases',
   },
 ];

@@ -1,20 +1,19 @@
 import type { Mutant } from './mutant.js';
 
 /*
- * No mutants, since no rule breaks without them, or no history comes there:
- * - That a leader uses only a configuration below which nothing is open: it learns of one from a learner, which executes in order.
- * - That a change is done only once its era is settled: one acceptor alone that is turned off too early is hardly ever missed; test/core has
- *   that.
- * - That there is one change at a time, and that a leader has acceptors forget only what it knows to be chosen: an operator would have to ask
- *   again within milliseconds, and a leader of the past to last for seconds; test/core has both.
- * - That an acceptor looks for its own data among the members, and that those of the era before only promise: others do not have other data on
- *   record, and a leader sends its proposals to the members of its era.
- * - That learners on whose snapshots acceptors forget leave with an era: what they hold stays on their machines for a while; test/core has that.
- * - What NextEra asks, the refusal of changes after which those who stay are no quorum, and whom a learner asks: they keep it going.
+ * These guards have no mutant, because no simulated history violates an invariant without them:
+ * - A leader uses a configuration only if all earlier slots are chosen: it gets the configuration from a learner, which executes in order.
+ * - A change completes only once its era is settled: stopping one acceptor too early rarely matters. test/core covers it.
+ * - One change at a time, and truncating only slots known to be chosen: an operator would have to repeat a request within milliseconds, or
+ *   a deposed leader would have to last for seconds. test/core covers both.
+ * - An acceptor checks that its own data directory is listed, and acceptors of the previous era only promise: no other data directory is
+ *   recorded, and a leader sends proposals only to the members of its era.
+ * - The snapshots of removed learners stop counting for truncation: they stay on their machines for a while. test/core covers it.
+ * - The readiness checks, refusing a change that leaves no quorum, and the choice of a donor: they affect only liveness.
  */
 
 const protocol = 'multi-paxos-members';
-/** Where two quorums that elect need not meet, and fewer choose than elect: by majorities these faults change nothing. */
+/** Here two phase-1 quorums need not intersect, and phase-2 quorums are smaller. With majorities these mutants have no effect. */
 const flexible = 'multi-paxos-members-flexible';
 const roster = 'packages/core/src/consensus/multi-paxos/members/membership-view.ts';
 const electorate = 'packages/core/src/consensus/membership/joint-quorum.ts';
@@ -26,7 +25,7 @@ const state = 'packages/core/src/consensus/multi-paxos/leader/leader-state.ts';
 const salvage = 'packages/core/src/consensus/multi-paxos/disaster-recovery.ts';
 const phase1 = 'packages/core/src/consensus/multi-paxos/leader/phase-1/phase-1.ts';
 
-/** Another guard against the same. */
+/** A second guard against the same bug. */
 const GOES_AT_ONCE = {
   file: 'packages/core/src/consensus/multi-paxos/proposer/leader-hint.ts',
   find: 'return ++this.#redirects <= MAX_REDIRECTS_PER_WINDOW;',
@@ -56,7 +55,7 @@ export const memberMutants: readonly Mutant[] = [
     file: 'packages/core/src/consensus/membership/membership-view.ts',
     find: 'return quorums(acceptors, configuration.quorums);',
     replace: 'return quorums(acceptors);',
-    breaks: 'once the log names quorums, they count whatever the program says',
+    breaks: 'quorums in the log take precedence over the configured ones',
   },
   {
     name: 'silent-era-left-out',
@@ -72,7 +71,7 @@ export const memberMutants: readonly Mutant[] = [
     file: electorate,
     find: 'generation === FOUNDER_GENERATION ? node : ',
     replace: 'true ? node : ',
-    breaks: 'a node that lost its data does not count as the one that had them',
+    breaks: 'a node that lost its data does not count as the previous member of that name',
   },
   {
     name: 'new-log-taken-for-free',
@@ -121,7 +120,7 @@ export const memberMutants: readonly Mutant[] = [
     file: 'packages/core/src/replication/log/leader-fence.ts',
     find: 'return this.format >= GIVEN_UP_FORMAT && firstBallot !== this.ballot;',
     replace: 'return false;',
-    breaks: 'a change of members that was given up stays so',
+    breaks: 'an abandoned membership change never takes effect',
   },
   {
     name: 'admitted-under-one-configuration',
@@ -145,7 +144,7 @@ export const memberMutants: readonly Mutant[] = [
     file: voting,
     find: 'if (eraOf(ballot) < settled.era)',
     replace: 'if (false)',
-    breaks: 'nobody votes in an era before the settled one',
+    breaks: 'no acceptor votes in an era before the settled one',
   },
   {
     name: 'forgotten-era',
@@ -175,7 +174,7 @@ export const memberMutants: readonly Mutant[] = [
     file: state,
     find: 'if (this.seen(promised) && ',
     replace: 'if ((this.seen(promised), true) && ',
-    breaks: 'a promise in an era that is not known here does not tell which rounds were used',
+    breaks: 'a promise in an unknown era does not show which rounds were used',
   },
   {
     name: 'old-machine',
@@ -191,7 +190,7 @@ export const memberMutants: readonly Mutant[] = [
     file: 'packages/core/src/consensus/multi-paxos/leader/learner-tracker.ts',
     find: '(data === FOUNDER_GENERATION || data === (report.by ?? data))',
     replace: 'true',
-    breaks: 'a newcomer is taken in once it has caught up, whatever another with its name had',
+    breaks: 'a new machine is added only after it has caught up itself',
   },
   {
     name: 'snapshot-of-another-machine',
@@ -199,7 +198,7 @@ export const memberMutants: readonly Mutant[] = [
     file: 'packages/core/src/consensus/multi-paxos/learner/progress-reporter.ts',
     find: 'const snapshot = this.#isAdmitted',
     replace: 'const snapshot = true',
-    breaks: 'an era is settled, and the log forgotten, by what members hold, not others with their names',
+    breaks: 'only snapshots of members count for settling and truncation, not those of other machines with their names',
   },
   {
     name: 'endless-change',
@@ -207,7 +206,7 @@ export const memberMutants: readonly Mutant[] = [
     file: 'packages/core/src/consensus/multi-paxos/members/member-change-validator.ts',
     find: 'next.era === newest.era ? undefined : ',
     replace: 'true ? undefined : ',
-    breaks: 'a change begins only if those answer without whom it would never end',
+    breaks: 'a change starts only if the nodes that it needs are responding',
   },
   {
     name: 'move-without-electors',
@@ -216,7 +215,7 @@ export const memberMutants: readonly Mutant[] = [
     file: 'packages/core/src/consensus/multi-paxos/members/reconfiguration-readiness.ts',
     find: 'return this.#isNextReady && this.#isPreviousReady;',
     replace: 'return this.#isNextReady;',
-    breaks: 'a leader goes on in its era until enough acceptors of both answer to elect it in the next',
+    breaks: 'a leader stays in its era until enough acceptors of both eras respond to elect it in the next',
   },
   {
     name: 'callers-sent-to-and-fro',
@@ -228,7 +227,7 @@ export const memberMutants: readonly Mutant[] = [
       { file: 'packages/core/src/consensus/multi-paxos/leader/request-forwarder.ts', find: 'node: knownLeader', replace: 'node: leader' },
       GOES_AT_ONCE,
     ],
-    breaks: 'nobody is said to lead who merely may: callers would be sent to and fro without a pause',
+    breaks: 'a node redirects callers only to a known leader, so that they do not bounce between nodes',
   },
   {
     name: 'restore-first-members',
@@ -236,7 +235,7 @@ export const memberMutants: readonly Mutant[] = [
     file: salvage,
     find: "if (this.purpose === 'restore' && membership !== undefined)",
     replace: 'if (false)',
-    breaks: 'copies hold all if they are of a quorum of those who were members last',
+    breaks: 'a restore is complete if it has copies from a quorum of the latest members',
   },
   {
     name: 'restore-without-newcomers',
@@ -252,7 +251,7 @@ export const memberMutants: readonly Mutant[] = [
     file: salvage,
     find: 'replica.next < compactedBelow ? undefined : ',
     replace: '',
-    breaks: 'votes below what was forgotten or settled make no state: others may have been chosen there',
+    breaks: 'votes below the truncation point or the floor are not restored, since other entries may have been chosen there',
   },
   {
     name: 'restore-by-promises-alone',

@@ -1,26 +1,22 @@
-/** A piece of the compiled code, and what it is replaced by. */
+/** A piece of the compiled code, and its replacement. The changed text must be inside a function body. */
 export interface Piece {
-  /** Its source, below the repository. */
+  /** The path of the source file, relative to the repository. */
   readonly file: string;
-  /** Must stand exactly once in the compiled file. */
+  /** Must occur exactly once in the compiled file. */
   readonly find: string;
   readonly replace: string;
 }
 
 /** A planted bug. */
 export interface Mutant extends Piece {
-  /** Unique; words with hyphens. */
+  /** A unique name in kebab case. */
   readonly name: string;
-  /** The rule that it breaks, in words. */
+  /** The rule that the bug breaks. */
   readonly breaks: string;
-  /** Other guards, behind which it would not show: dropped with it. */
+  /** Further guards that would mask the bug, and so are removed with it. */
   readonly also?: Piece | readonly Piece[];
-  /** The cluster size at which it shows; 3 unless said. */
+  /** The cluster size that exposes the bug. Default: 3. */
   readonly nodes?: number;
-  /** The protocol, as the command knows it, at which it shows; the one that the command is given unless said. */
+  /** The protocol that exposes the bug. Default: multi-paxos. */
   readonly protocol?: string;
-  /** How long a history with load and faults lasts in which it shows, ms; as the command is told unless said. */
-  readonly duration?: number;
-  /** The faults among which it shows before long, by name; all unless said. */
-  readonly faults?: readonly string[];
 }

@@ -1,9 +1,9 @@
 import type { Mutant } from './mutant.js';
 
 /*
- * No mutants, since no rule breaks without them: when a group may go to rest, that all acceptors have answered by then, and what wakes a
- * leader. Whoever hears no leader asks the acceptors, and the next election ends whatever went wrong; how soon that is,
- * test/core/consensus/multi-paxos/leader/quiescence.more.test.ts judges.
+ * These guards have no mutant: the conditions for quiescence, waiting for all acceptors before it, and the events that wake a leader. A
+ * node without a leader asks the acceptors, and the next election repairs any mistake. The quiescence tests in
+ * test/core/consensus/multi-paxos/leader check how soon.
  */
 
 export const restMutants: readonly Mutant[] = [
@@ -12,7 +12,6 @@ export const restMutants: readonly Mutant[] = [
     file: 'packages/core/src/node/failure-detector/failure-detector.ts',
     find: 'for (const listener of this.listeners)',
     replace: 'for (const listener of [])',
-    faults: ['lull', 'wiped disk'],
-    breaks: 'a group at rest hears that the node of its leader is silent, or has begun anew',
+    breaks: 'a quiescent group is notified when the node of its leader is silent or has restarted',
   },
 ];

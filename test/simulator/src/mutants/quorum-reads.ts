@@ -1,12 +1,12 @@
 import type { Mutant } from './mutant.js';
 
 /*
- * No mutant, since no rule breaks without it, or hardly ever:
- * - That acceptors do not answer after a long silence: a command of a leader that is gone would have to be found again after seconds in which
- *   nobody led. test/core has that.
- * - That a learner does not answer if it knows of later acceptors than were asked: it would have to hear of them between question and answer,
- *   when others have voted in the new era. test/core has that, and the exploration of the specification shows what comes of it.
- * - That a read asks the leader while members change: that learner does not answer, either.
+ * These guards have no mutant, because no simulated history violates an invariant without them:
+ * - Acceptors do not reply after a long silence: a command of a dead leader would have to be recovered after seconds without a leader.
+ *   test/core covers it.
+ * - A learner does not reply if it knows a later configuration than the one queried: it would have to learn it between request and reply,
+ *   after votes in the new era. test/core and the model checker cover it.
+ * - Reads go to the leader during a membership change: the learner does not reply then either.
  */
 
 const read = 'packages/core/src/consensus/multi-paxos/reads/quorum-read.ts';
@@ -20,7 +20,7 @@ export const quorumReadMutants: readonly Mutant[] = [
     find: 'return this.quorum.isPhase1(this.by);',
     replace: 'return true;',
     protocol,
-    breaks: 'a read by quorum hears acceptors of every phase-2 quorum',
+    breaks: 'a quorum read has replies from acceptors of every phase-2 quorum',
   },
   {
     name: 'quorum-read-of-what-is-known-to-be-chosen',

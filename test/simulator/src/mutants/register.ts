@@ -3,7 +3,7 @@ import type { Mutant } from './mutant.js';
 const dir = 'packages/core/src/consensus/register';
 const protocol = 'register';
 
-/** An acceptor that has erased a tombstone votes above it only. */
+/** An acceptor that has erased a tombstone votes only at higher ballots. */
 const keepsPromise = {
   file: `${dir}/acceptor/acceptor-log.ts`,
   find: "promised: { round: erased + 1, node: '' }",
@@ -11,12 +11,13 @@ const keepsPromise = {
 };
 
 /*
- * No mutants, since no rule breaks without them:
- * - `isPlausible`: who keeps the rules sends nothing else, and frames do not lie here.
- * - `registerOf`: ages do the same, unless a proposer comes back on an old copy of its disk in the middle of a deletion, which is too rare.
- * - `outdated`: it only tells that a repetition is due.
- * - `isPhase1(this.promisedNext)`: a phase-1 quorum of any ballot between the two meets whoever voted, who refuses one or the other.
- * - `stands`: whoever has promised more since has promised the next ballot all the same. The guard saves an Accept that is refused.
+ * These guards have no mutant, because no simulated history violates an invariant without them:
+ * - `isPlausible`: correct nodes send only plausible messages, and simulated frames are not forged.
+ * - `registerOf`: proposer ages have the same effect, unless a proposer restarts on an old copy of its disk during a deletion, which is too
+ *   rare.
+ * - `outdated`: it only triggers a retry.
+ * - `isPhase1(this.promisedNext)`: a phase-1 quorum of any ballot between the two includes a voter, which refuses one of them.
+ * - `stands`: an acceptor with a higher promise has also promised the next ballot. The guard saves a rejected Accept.
  */
 export const registerMutants: readonly Mutant[] = [
   {
@@ -26,7 +27,7 @@ export const registerMutants: readonly Mutant[] = [
     find: 'const state = decision.state === found ? bytes',
     replace:
       "if (decision.outcome.status === 'rejected') return this.#settle(decision.outcome);\n        const state = decision.state === found ? bytes",
-    breaks: 'a rejection is told only once what it saw is chosen (S3.1)',
+    breaks: 'a rejection is returned only once the state that it saw is chosen (S3.1)',
   },
   {
     name: 'register-read-told-from-phase-1',
@@ -75,7 +76,7 @@ export const registerMutants: readonly Mutant[] = [
     file: `${dir}/acceptor/acceptor.ts`,
     find: 'const promised = compareBallots(next, ballot) > 0 ? next : ballot;',
     replace: 'const promised = ballot;',
-    breaks: 'who votes promises the next ballot with it (S3.4)',
+    breaks: 'an acceptor that votes also promises the next ballot (S3.4)',
   },
   {
     name: 'register-cache-used-twice',
@@ -91,7 +92,7 @@ export const registerMutants: readonly Mutant[] = [
     file: `${dir}/proposer/phase-tallies.ts`,
     find: 'return this.quorum.isPhase2(this.#accepted);',
     replace: 'return this.#accepted.size > 0;',
-    breaks: 'every phase-1 quorum meets every phase-2 quorum',
+    breaks: 'every phase-1 quorum intersects every phase-2 quorum',
   },
   {
     name: 'register-lowest-vote',
@@ -99,7 +100,7 @@ export const registerMutants: readonly Mutant[] = [
     file: `${dir}/proposer/phase-tallies.ts`,
     find: 'compareBallots(accepted, this.#highest) > 0',
     replace: '(this.#highest.round === 0 || compareBallots(accepted, this.#highest) < 0)',
-    breaks: 'a proposer goes on from the vote at the highest ballot',
+    breaks: 'a proposer continues from the vote at the highest ballot',
   },
   {
     name: 'register-accept-below-promise',
@@ -115,7 +116,7 @@ export const registerMutants: readonly Mutant[] = [
     file: `${dir}/acceptor/acceptor.ts`,
     find: 'this.effects.persist(record);\n        this.admission.used();',
     replace: 'this.admission.used();',
-    breaks: 'what an acceptor promised and voted is durable before it is told',
+    breaks: 'promises and votes are durable before they are sent',
   },
   {
     name: 'register-proposer-does-not-forget',
@@ -156,7 +157,7 @@ export const registerMutants: readonly Mutant[] = [
     file: `${dir}/client/request-router.ts`,
     find: 'if (pending.life !== UNKNOWN_INCARNATION && pending.work.change !== READ)',
     replace: 'if (false)',
-    breaks: 'a request that an earlier life of a proposer may have run is not run by another',
+    breaks: 'a request that an earlier incarnation of a proposer may have run is not run again',
   },
   {
     name: 'late-register-promise',
@@ -164,7 +165,7 @@ export const registerMutants: readonly Mutant[] = [
     file: `${dir}/proposer/key-queue.ts`,
     find: 'if (round.term !== this.shared.term())',
     replace: 'if (false)',
-    breaks: 'a proposer goes on with a ballot only in the term that it belongs to',
+    breaks: 'a proposer uses a ballot only in the term that it belongs to',
   },
   {
     name: 'register-keys-left-behind',
@@ -180,6 +181,6 @@ export const registerMutants: readonly Mutant[] = [
     file: 'packages/core/src/consensus/membership/inherited-membership.ts',
     find: 'votersBefore === undefined ? [voters] : [voters, votersBefore]',
     replace: '[voters]',
-    breaks: 'while states are taken over, phase 1 needs a quorum of the members before, too',
+    breaks: 'during a migration, phase 1 also needs a quorum of the previous members',
   },
 ];

@@ -1,11 +1,11 @@
 import type { Mutant } from './mutant.js';
 
 /*
- * No mutants, since no rule breaks without them, or no history comes there:
- * - `existing !== undefined`: a nonce that opened two sessions has one that nobody uses.
- * - Which session goes first: any order that all replicas share will do.
- * - 'too many outstanding' bounds memory; `session === undefined` in `executed` cannot be, right after `admit`.
- * - Deadlines, results that are withheld, commands that cannot be decoded: the list has none; test/core has them.
+ * These guards have no mutant, because no simulated history violates an invariant without them:
+ * - `existing !== undefined`: if a nonce opens two sessions, one stays unused.
+ * - The order of eviction: any order works that all replicas share.
+ * - 'too many outstanding' limits memory, and `session === undefined` in `executed` cannot occur right after `admit`.
+ * - Deadlines, withheld results and undecodable commands: the list has none. test/core covers them.
  */
 
 const sessions = 'packages/core/src/replication/log/sessions.ts';

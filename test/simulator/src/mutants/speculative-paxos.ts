@@ -1,16 +1,18 @@
 import type { Mutant } from './mutant.js';
 
 /*
- * Tests in test/speculative-paxos show what breaks if the logs of older views are counted when a view begins (pick.test.ts), and if a state is
- * taken over by who has voted for more (late-state.test.ts). The same for reports for another view (views.test.ts), for acceptors that had another log, and for
- * a view that would take back what is chosen (late-view-start.test.ts): no schedule of a few steps comes there.
+ * No short schedule reaches these guards, so they have no mutant. Tests in test/speculative-paxos cover them:
+ * - A new view ignores the logs of older views.
+ * - A node does not install a state if it has voted for more.
+ * - Reports for another view are ignored.
+ * - Acceptors that had another log are handled, and a view never rolls back a chosen entry.
  */
 
 const protocol = 'speculative-paxos';
 const dir = 'packages/speculative-paxos/src';
 const acceptor = `${dir}/acceptor/acceptor.ts`;
 
-/** As it is compiled, where a leader asks for more than its view allows. */
+/** The compiled rejection of a leader whose view is below the promise. */
 const refusesBelowPromise = `if (view < viewState.promised)
             return this.effects.send(leader, { kind: 'outdated', promised: viewState.promised });
         `;
@@ -38,7 +40,7 @@ export const speculativePaxosMutants: readonly Mutant[] = [
     file: acceptor,
     find: 'viewState.promised === viewState.view && !isInstalling',
     replace: '!isInstalling',
-    breaks: 'who has promised a view executes nothing more in an older one (S8.4)',
+    breaks: 'an acceptor that has promised a view executes nothing more in an older one (S8.4)',
   },
   {
     name: 'speculative-enters-below-promise',
@@ -54,7 +56,7 @@ export const speculativePaxosMutants: readonly Mutant[] = [
     file: acceptor,
     find: `${refusesBelowPromise}this.#viewChange.resetElectionTimer();`,
     replace: 'this.#viewChange.resetElectionTimer();',
-    breaks: 'an acceptor tells the leader of an older view nothing of its log (S8.4)',
+    breaks: 'an acceptor does not report its log to the leader of an older view (S8.4)',
   },
   {
     name: 'speculative-reports-below-promise',
@@ -70,7 +72,7 @@ export const speculativePaxosMutants: readonly Mutant[] = [
     file: acceptor,
     find: "|| (viewState.order === 'leader' && this.#leadership === undefined)",
     replace: '',
-    breaks: 'in a view that its leader orders, nobody else executes what the network delivers (S8.7)',
+    breaks: 'in a view that its leader orders, no other node executes commands in network order (S8.7)',
   },
   {
     name: 'speculative-follows-any-view',
@@ -118,7 +120,7 @@ export const speculativePaxosMutants: readonly Mutant[] = [
     file: 'packages/core/src/consensus/log-executor.ts',
     find: 'undoSessions();',
     replace: '',
-    breaks: 'what is known of callers goes back with the state, so a command that was taken back can happen again',
+    breaks: 'sessions are rolled back with the state, so that a rolled-back command can be executed again',
   },
   {
     name: 'speculative-dropped-command-comes-back',

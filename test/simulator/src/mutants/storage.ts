@@ -1,20 +1,21 @@
 import type { Mutant } from './mutant.js';
 
 /*
- * No mutants, since no rule breaks without them, or no history comes there:
- * - The lock, and data of another node or format: every simulated disk has one process and one owner; test/storage-file has them.
- * - `removeTemporary`: files that nobody looks at.
- * - That records below a checkpoint are not read: read again over it, they change nothing.
- * - That a new segment is full of zeros: what is not on the disk reads as zeros; it saves time.
- * - What shows only where the power fails between two certain operations of the disk: test/storage-file/crash-points.more.test.ts fails it
- *   at each. Such are the names that a killed process left, that of the identity, which of two checkpoints counts, which
- *   goes first, and what recovery writes again or over.
- * - Rows 6 to 8 of recovery, a missing segment, and a checkpoint above the end: where bit rot strikes, a mark mostly speaks first (row
- *   5), and no fault takes whole files; test/storage-file/recovery.test.ts has a case for every row.
- * - Row 2 of recovery: what recovery leaves nothing of cannot continue the log; test/storage-file/recovery.test.ts puts it there.
- * - Gaps: no role of Multi-Paxos leaves a record in front of the log for long.
- * - The checksum of a frame's header: what rot changes there breaks the chain of frames too.
- * - Lifecycle: a node stops at the first error of its storage, and asks it for nothing more.
+ * These guards have no mutant, because no simulated history violates an invariant without them:
+ * - The lock, and the checks for another node's data or format: every simulated disk has one process and one owner. test/storage-file
+ *   covers them.
+ * - `removeTemporary`: these files are never read.
+ * - Skipping records below a checkpoint: replaying them changes nothing.
+ * - Filling a new segment with zeros: unwritten ranges read as zeros anyway. It saves time.
+ * - Guards that matter only in a power cut between two specific disk operations: the directory entries left by a killed process, that of
+ *   the identity file, the choice between two checkpoints, the order of deletions, and the rewrites during recovery. The crash-point tests
+ *   in test/storage-file cut the power at every operation.
+ * - Rows 6 to 8 of recovery, a missing segment, and a checkpoint beyond the end: a durability mark usually detects bit rot first (row 5),
+ *   and no fault removes whole files. The recovery tests in test/storage-file cover every row.
+ * - Row 2 of recovery: data that recovery has erased cannot continue the log. The recovery tests construct that case.
+ * - Gaps: no role of Multi-Paxos keeps an old record at the front of the log for long.
+ * - The checksum of a frame header: corruption there also breaks the chain of frames.
+ * - Lifecycle: a node stops at the first storage error, and makes no further requests.
  */
 
 const log = 'packages/storage-file/src/log/log-writer.ts';
@@ -96,7 +97,7 @@ export const storageMutants: readonly Mutant[] = [
     file: dropper,
     find: `facts.from = next;`,
     replace: '',
-    breaks: 'it is on record that the log begins later before segments of its front are dropped: no crash leaves a hole',
+    breaks: 'the new start of the log is recorded before segments are dropped, so that a crash leaves no hole',
   },
   {
     name: 'checkpoint-not-synced',

@@ -1,13 +1,13 @@
 import type { Mutant } from './mutant.js';
 
 /*
- * No mutants, since no rule breaks without them:
- * - `isPlausible`: who keeps the rules sends nothing else, and frames do not lie here.
- * - The record that a proposer was formed, and that it must be: it asks acceptors before its first ballot, which is above all of theirs.
- * - BackOff, ProposerBelief, and whom acceptors and distinguished learners tell: who is told nothing asks.
- * - What comes of `leaderIs`: a hint.
- * - All of Attempt, and that answers are to its ballot: a history has one decree, and votes for two values at two ballots are too seldom in
- *   it. The schedules of test/core/synod have them.
+ * These guards have no mutant, because no simulated history violates an invariant without them:
+ * - `isPlausible`: correct nodes send only plausible messages, and simulated frames are not forged.
+ * - The bootstrap of a proposer, and its record: a proposer queries the acceptors before its first ballot, which is above all of theirs.
+ * - The backoff, the proposer hint, and the recipients of votes and decisions: a node that misses the decision asks for it.
+ * - `leaderIs`: it is only a hint.
+ * - Attempt, and matching replies to its ballot: a history has one decree, and votes for two values at two ballots are too rare. The
+ *   schedules in test/core/synod cover them.
  */
 
 const protocol = 'synod';
@@ -23,7 +23,7 @@ export const synodMutants: readonly Mutant[] = [
     file: rules,
     find: 'this.#persist(promiseRecord(ballot));',
     replace: '',
-    breaks: 'a promise is durable before it is told',
+    breaks: 'a promise is durable before it is sent',
   },
   {
     name: 'synod-vote-not-persisted',
@@ -31,7 +31,7 @@ export const synodMutants: readonly Mutant[] = [
     file: rules,
     find: 'this.#persist(voteRecord(at, value));',
     replace: '',
-    breaks: 'a vote is durable before it is told',
+    breaks: 'a vote is durable before it is sent',
   },
   {
     name: 'synod-late-vote',
@@ -63,7 +63,7 @@ export const synodMutants: readonly Mutant[] = [
     file: rules,
     find: 'if (reason !== undefined)\n            this.ignore(message, reason);\n        else if',
     replace: 'if',
-    breaks: 'an acceptor promises and votes only once it is formed, in a life that a majority has on record',
+    breaks: 'an acceptor promises and votes only after the bootstrap, and once a majority has recorded its incarnation',
   },
   {
     name: 'synod-promise-not-in-checkpoint',
@@ -116,7 +116,6 @@ export const synodMutants: readonly Mutant[] = [
       find: 'this.quorum.members.includes(node) && !this.#survey.has(node)',
       replace: 'false',
     },
-    faults: ['old copy', 'pause', 'one-way cut'],
     breaks: 'a proposer whose data is an old copy takes no ballot that it used before',
   },
   {

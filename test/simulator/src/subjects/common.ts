@@ -2,8 +2,8 @@ import type { MultiPaxosSettings, Topology } from '@synod/core';
 import type { Coverage } from '@synod/core/simulation';
 
 /**
- * Elections, snapshots, checkpoints, truncation and eviction within seconds: a history that never forgets tests little. A learner
- * keeps some thirty slots for others, so who was away for a second takes a snapshot; and one session too few is kept.
+ * Settings that cause elections, snapshots, checkpoints, truncation and session eviction within seconds. A learner retains about thirty
+ * slots, so a node that is away for a second needs a snapshot. The session limit is one too low.
  */
 export const small = ({ nodes }: Topology): MultiPaxosSettings => ({
   election: { least: 150, most: 1500 },
@@ -13,10 +13,10 @@ export const small = ({ nodes }: Topology): MultiPaxosSettings => ({
   sessions: { sessions: Math.max(1, nodes.length - 1), outstanding: 8 },
 });
 
-/** Segments of some thirty frames, begun, left and dropped every second; and a mark wherever the log falls idle for a moment. */
+/** Segments of about thirty frames, which are created and dropped every second, and a durability mark after every short idle period. */
 export const SMALL_LOG = { segmentBytes: 4096, markDelay: 20 };
 
-/** A node that comes back finds that a crash has torn the last write to its log, and cuts it off. */
+/** A restarted node truncates a write to its log that a crash has torn. */
 export const tornTail: Coverage = {
   name: 'torn tail',
   watch: (seen) => ({
@@ -26,5 +26,5 @@ export const tornTail: Coverage = {
   }),
 };
 
-/** Nodes outside the cluster, which only ask. */
+/** Client nodes outside the cluster. */
 export const OUTSIDE = ['outside'];

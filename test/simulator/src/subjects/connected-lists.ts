@@ -2,10 +2,10 @@ import type { Topology } from '@synod/core';
 import type { ListClient, Subject, World } from '@synod/core/simulation';
 import { listOn } from './lists.js';
 
-/** ms between two false alarms, on average. */
-const FALSE_ALARMS = 700;
+/** The mean time in ms between spurious connection losses. */
+const FALSE_ALARM_INTERVAL_MS = 700;
 
-/** As over TCP: the others hear at once of a process that has ended. Some connections are lost for no such reason. */
+/** As with TCP, the other nodes notice at once when a process ends. Some connections also break without a reason. */
 const tellLostConnections = (world: World): (() => void) => {
   const random = world.random.split('connections');
   const hosts = [...world.hosts.values()];
@@ -14,14 +14,14 @@ const tellLostConnections = (world: World): (() => void) => {
   const alarm = (): void => {
     if (ended) return;
     world.network.lose(random.pick(hosts).id);
-    world.scheduler.schedule(alarm, random.between(1, 2 * FALSE_ALARMS));
+    world.scheduler.schedule(alarm, random.between(1, 2 * FALSE_ALARM_INTERVAL_MS));
   };
-  world.scheduler.schedule(alarm, FALSE_ALARMS);
+  world.scheduler.schedule(alarm, FALSE_ALARM_INTERVAL_MS);
   return () => {
     ended = true;
     for (const ending of endings) ending.unsubscribe();
   };
 };
 
-/** The list, on a transport that tells when it loses a connection. */
+/** The list, on a transport that reports lost connections. */
 export const connectedListOn = (placed: Topology): Subject<ListClient> => ({ ...listOn(placed), operate: tellLostConnections });

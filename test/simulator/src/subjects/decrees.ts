@@ -5,15 +5,15 @@ import { type FastQuorums, type FastSynodSettings, fastSynod, fastSynodPhrases }
 import { fastSynodCoverage, fastSynodInvariants } from '@synod/fast-paxos/simulation';
 import { logStorage } from '@synod/storage-file/log';
 import { decreeWorkload, oneDecree } from '../decree-workload.js';
-import { fastDecreeWorkload, PATIENCE } from '../fast-decree-workload.js';
+import { fastDecreeWorkload, LEARN_TIMEOUT_MS } from '../fast-decree-workload.js';
 import { outlives } from '../placements.js';
 import { OUTSIDE, SMALL_LOG, tornTail } from './common.js';
 import { besideChangingLog, LOG } from './dependent-groups.js';
 
-/** Proposers back at each other within a few round trips, and learners that lose patience before their callers do. */
+/** Proposers retry within a few round trips, and learners time out before their callers do. */
 export const QUICK: SynodSettings<string> = { retry: 100, backOff: { least: 20, most: 1000 }, patience: 80 };
 
-/** One value, which all clients must be told. */
+/** A single decree, whose value must be the same for all clients. */
 export const decreeOn = (placed: Topology, settings: SynodSettings<string>, rule: Quorums = majority): Subject<SynodClient<string>> => ({
   topology: placed,
   group: () => group('decree', synod(settings), quorums(rule)),
@@ -26,7 +26,7 @@ export const decreeOn = (placed: Topology, settings: SynodSettings<string>, rule
   mayLose: outlives(rule(placed.playing('acceptor'))),
 });
 
-/** The same while members change. */
+/** A single decree with membership changes. */
 export const changingDecreeOn = (placed: Topology, rule: Quorums = majority): Subject<SynodClient<string>> => ({
   ...decreeOn(placed, QUICK, rule),
   ...besideChangingLog(placed, rule),
@@ -36,9 +36,13 @@ export const changingDecreeOn = (placed: Topology, rule: Quorums = majority): Su
   model: oneDecree,
 });
 
-/** The same of Fast Paxos. `uncoordinated`: how often acceptors recover from collisions by themselves. */
+/** A single decree by Fast Paxos. `uncoordinated` is the number of collisions that acceptors resolve without the coordinator. */
 export const fastDecreeOn = (placed: Topology, rule: FastQuorums, uncoordinated: number): Subject<SynodClient<string>> => {
-  const settings: FastSynodSettings<string> = { ...QUICK, patience: PATIENCE, ...(uncoordinated > 0 && { recovery: { uncoordinated } }) };
+  const settings: FastSynodSettings<string> = {
+    ...QUICK,
+    patience: LEARN_TIMEOUT_MS,
+    ...(uncoordinated > 0 && { recovery: { uncoordinated } }),
+  };
   return {
     topology: placed,
     group: () => group('decree', fastSynod(settings), quorums(rule)),

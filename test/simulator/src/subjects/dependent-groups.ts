@@ -5,10 +5,10 @@ import { LogsBeside } from '../changing-registers.js';
 
 import { small } from './common.js';
 
-/** The name of that log. */
+/** The name of the membership log. */
 export const LOG = 'log';
 
-/** What happens to a group beside a log whose members change, from three to seven nodes: so do its own. */
+/** Returns the options for a group that follows the membership of a log, which varies between three and seven nodes. */
 export const besideChangingLog = (placed: Topology, rule: Quorums) => {
   const settings = { ...small(placed), sessions: { sessions: 10, outstanding: 8 } };
   const logs = new LogsBeside(() => group(LOG, multiPaxos(settings), state({ initial: { count: 0 }, apply: () => 0, query: () => 0 })));

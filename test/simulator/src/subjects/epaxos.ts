@@ -15,7 +15,7 @@ import { linearizableLists } from '../linearizable-lists.js';
 import { type AddTo, Lists } from '../lists.js';
 import { OUTSIDE, SMALL_LOG, tornTail } from './common.js';
 
-/** Recovery, snapshots, checkpoints and truncation within seconds. */
+/** Settings that cause recovery, snapshots, checkpoints and truncation within seconds. */
 const SMALL: EPaxosSettings = { retry: 30, patience: 100, snapshot: 40, logBytes: 4096 };
 
 const common = (nodes: readonly string[]) =>
@@ -28,7 +28,7 @@ const common = (nodes: readonly string[]) =>
     ownTimes: true,
   }) satisfies Partial<Subject<never>>;
 
-/** The list by Egalitarian Paxos: all of its commands interfere. */
+/** The list by Egalitarian Paxos. All of its commands interfere. */
 export const egalitarianListOn = (nodes: readonly string[]): Subject<ListClient> => ({
   ...common(nodes),
   group: ({ recorder }) =>
@@ -44,10 +44,10 @@ export const egalitarianListOn = (nodes: readonly string[]): Subject<ListClient>
   invariants: [exactlyOnce, linearizableList, boundedQueues(), ...epaxosInvariants],
 });
 
-/** As if whoever touches everybody's list touched all others too. */
+/** Treats a command on the shared list as touching all lists. */
 export const anyWithEverybodys = (key: string): TouchedKeys => (key === 'everybody' ? EVERY_KEY : key);
 
-/** Lists by key, of which clients touch one that is everybody's in so many of 1000 operations, and otherwise one of their own. */
+/** Keyed lists. Clients use the shared list at the given rate per mille, and otherwise their own. */
 export const egalitarianListsOn = (
   nodes: readonly string[],
   conflicts: number,

@@ -32,7 +32,7 @@ export const fastListOn = (
   coverage: [...fastPaxosCoverage, ...multiPaxosCoverage({ isRead: ({ op }) => op === 'length' }), tornTail],
 });
 
-/** The same over Fast Paxos, where acceptors try once to settle a collision themselves. */
+/** The list over Fast Paxos with membership changes. Acceptors try once to resolve a collision themselves. */
 export const changingFastListOn = (placed: Topology): Subject<ListClient & Changeable> => {
   const settings: FastPaxosSettings = { ...small(placed), sessions: { sessions: 10, outstanding: 8 }, fast: { steps: 2, patience: 60 } };
   const subject = changingListOn(placed, fastMajority);

@@ -1,24 +1,24 @@
 import { type ApplyEvent, type LeadEvent, type Step, sameBallot, type VoteEvent } from '@synod/core/consensus';
 import type { Coverage } from '@synod/core/simulation';
 
-/** A role is told so by its timer. */
+/** Coverage of the expiry of a role's timer. */
 const timed = (name: string, role: string, kind: string): Coverage => ({
   name,
   overhears: [role],
   watch: (seen) => ({ traces: [], hears: [kind], received: () => seen() }),
 });
 
-/** So many callers ask at one node that their commands wait for each other. */
+/** A node has so many callers that it delays commands to batch them. */
 export const gathered: Coverage = timed('commands gather', 'proposer', 'gatherTimer');
 
-/** Acceptors that no quorum needed got proposals later, several at once. */
+/** Acceptors that no quorum needed received their proposals later, in a batch. */
 export const spared: Coverage = timed('proposals gather for spare acceptors', 'leader', 'spareTimer');
 
-/** A node leads again, and proposes what it alone had voted for when it led before. */
+/** A node leads again, and recovers proposals for which only it had voted. */
 export const unheardVotes: Coverage = {
-  name: 'elected again by votes that nobody else heard of',
+  name: 're-elected with votes that no other node received',
   watch: (seen) => {
-    /** By slot, the highest ballot at which anybody voted, and who did. */
+    /** For each slot, the highest ballot with a vote, and its voters. */
     const votes = new Map<number, { readonly ballot: Step; readonly by: Set<string> }>();
     return {
       traces: ['vote', 'lead'],
@@ -42,10 +42,10 @@ export const unheardVotes: Coverage = {
   },
 };
 
-/** ms of log time in which no other command was chosen. */
-const QUIET = 1000;
+/** The log time in ms without a chosen command that counts as idle. */
+const IDLE_MS = 1000;
 
-/** After a while in which clients asked for nothing, a command comes that had been given up. */
+/** An abandoned command arrives after an idle period. */
 export const lateInQuiet: Coverage = {
   name: 'a late command ends a quiet time',
   watch: (seen) => {
@@ -54,9 +54,9 @@ export const lateInQuiet: Coverage = {
       traces: ['apply'],
       traced: (_node, event) => {
         const { entry, late } = event as ApplyEvent;
-        // An entry of the leader's own.
+        // An internal entry of the leader.
         if (entry.seq === 0) return;
-        if (late === true && entry.time - last >= QUIET) seen();
+        if (late === true && entry.time - last >= IDLE_MS) seen();
         last = entry.time;
       },
     };

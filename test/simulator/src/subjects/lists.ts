@@ -26,7 +26,9 @@ import { commandsOfBothFormats, replaceAndUpgrade, type Upgradable } from '../up
 import { OUTSIDE, SMALL_LOG, small, tornTail } from './common.js';
 import { gathered, lateInQuiet, spared, unheardVotes } from './idle-clients.js';
 
-/** A log that is soon full: where learners are apart from acceptors, commands are chosen while no learner takes snapshots. */
+/**
+ * Settings for a log that fills quickly. If learners are separate from acceptors, commands can be chosen while no learner takes snapshots.
+ */
 export const smallLog = (placed: Topology): MultiPaxosSettings => ({
   ...small(placed),
   window: { slots: 8, bytes: 512 },
@@ -36,10 +38,10 @@ export const smallLog = (placed: Topology): MultiPaxosSettings => ({
   logBytes: 4096,
 });
 
-/** What holds of the list, however its log is replicated. */
+/** The invariants of the list that hold for every protocol. */
 export const listInvariants = [slotAgreement, prefixExec, logTime, exactlyOnce, noLateEffect, linearizableList, boundedQueues()];
 
-/** Parts of a group, made anew for each life of a node. */
+/** Creates the components of a group for each incarnation of a node. */
 export type Parts = () => readonly ReturnType<typeof quorums>[];
 
 const replicated =
@@ -53,7 +55,7 @@ const replicated =
       ...parts(),
     );
 
-/** The list, whose order and whose every command invariants know. */
+/** The list by Multi-Paxos. The invariants observe every command, and their order. */
 export const listOn = (placed: Topology, settings = small(placed), rule: Quorums = majority, parts?: Parts): Subject<ListClient> => ({
   topology: placed,
   group: replicated(settings, rule, parts),
@@ -66,7 +68,7 @@ export const listOn = (placed: Topology, settings = small(placed), rule: Quorums
   mayLose: outlives(rule(placed.playing('acceptor'))),
 });
 
-/** The same where each node keeps the list on a disk of its own, beside the log. */
+/** The list, which each node keeps on a separate disk from the log. */
 export const listOnDisk = (placed: Topology): Subject<ListClient> => {
   const disks = new MachineDisks();
   const subject = listOn(placed);
@@ -78,19 +80,19 @@ export const listOnDisk = (placed: Topology): Subject<ListClient> => {
         multiPaxos(small(placed)),
         stateMachine(() => new MachineOnDisk(new RecordingMachine(recorder), disks.of(id), undefined, () => disk.syncDirectory())),
       ),
-    // The list may be further than the snapshot that names it.
+    // The list may be ahead of the snapshot that refers to it.
     invariants: [...subject.invariants.filter(({ name }) => name !== 'SnapshotSound'), disks.watched],
   };
 };
 
-/** The same on nodes that run their groups in another thread than callers, sockets and the disk. */
+/** The list, on nodes that run their groups in a worker thread. */
 export const listInThreads = (placed: Topology): Subject<ListClient> => {
   const subject = listOn(placed);
-  // The list is further by the time when the other thread hears what was traced of a snapshot.
+  // The list has advanced by the time that the main thread receives the trace event of a snapshot.
   return { ...subject, threads: 1, invariants: subject.invariants.filter(({ name }) => name !== 'SnapshotSound') };
 };
 
-/** The same in a log that older nodes began: what a node begins with after its first life is a newer version. */
+/** The list, in a log that older nodes created. A node runs the newer version after its first restart. */
 export const upgradedListOn = (placed: Topology): Subject<ListClient & Upgradable> => {
   const subject = listOn(placed);
   return {
@@ -106,7 +108,7 @@ export const upgradedListOn = (placed: Topology): Subject<ListClient & Upgradabl
   };
 };
 
-/** The same while its members change, from three to seven nodes. */
+/** The list, with a membership that varies between three and seven nodes. */
 export const changingListOn = (
   placed: Topology,
   rule: Quorums = majority,
@@ -126,7 +128,7 @@ export const changingListOn = (
   };
 };
 
-/** The same with leaders that are away for seconds, and clients that mostly read. Sessions outlast that. */
+/** The list, with leaders that are partitioned for seconds, and clients that mostly read. Sessions outlast the partitions. */
 export const cutOffListOn = (placed: Topology): Subject<ListClient> => {
   const subject = listOn(placed, { ...small(placed), sessions: { sessions: 100, outstanding: 64 } });
   return {

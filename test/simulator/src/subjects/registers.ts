@@ -8,7 +8,7 @@ import { MANY, registeredChanges, registerWorkload, textRegisters } from '../reg
 import { OUTSIDE, SMALL_LOG, tornTail } from './common.js';
 import { besideChangingLog, LOG } from './dependent-groups.js';
 
-/** Registers that hold texts, judged key by key. */
+/** Registers that hold strings, checked key by key. */
 export const registersOn = (placed: Topology, rule: Quorums = majority): Subject<RegisterClient<string>> => ({
   topology: placed,
   group: () =>

@@ -7,18 +7,18 @@ import { fastListOn } from './fast-lists.js';
 
 // The replacements that packages/fast-paxos/README.md shows.
 
-/** Where commands collide, one from this node goes on, if there is one. */
+/** A recovery rule that prefers a command from the given node in a collision. */
 export const favouring =
   (node: string): RecoveryRule =>
   ({ votes }) =>
     votes.find(({ value }) => value.origin === node) ?? votes[0];
 
-/** Ends with the first collision, and begins again after a pause. */
+/** A fast mode that is disabled at the first collision, and enabled again after a pause. */
 export class UntilTheFirst implements FastMode {
   #hasCollided = false;
   #closedAt = Number.NEGATIVE_INFINITY;
 
-  /** `pause`: ms. */
+  /** `pause` is in ms. */
   constructor(private readonly pause: number) {}
 
   reasonToClose(now: number): string | undefined {
@@ -36,9 +36,9 @@ export class UntilTheFirst implements FastMode {
   }
 }
 
-/** Counts how often two nodes propose in one slot, for the metrics. If they do so all the time, clients should use one of them. */
+/** Counts the slots in which two nodes propose, as a metric. If that happens constantly, clients should use a single node. */
 export class CountsRivals extends FastPhase2 {
-  /** By slot, who proposed there first. */
+  /** The first proposer of each slot. */
   readonly #first = new Map<number, string>();
 
   constructor(private readonly term: CoordinatorContext) {
@@ -56,7 +56,7 @@ export class CountsRivals extends FastPhase2 {
   }
 }
 
-/** The list over Fast Paxos, with all of them in place of ours. */
+/** The list over Fast Paxos, with all these replacements. */
 export const replacedFastListOn = (nodes: readonly string[]): Subject<ListClient> => {
   const placed = colocated(nodes);
   const parts = () => [recovery(favouring('b')), fastMode(() => new UntilTheFirst(200)), coordinator((term) => new CountsRivals(term))];

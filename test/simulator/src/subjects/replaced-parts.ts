@@ -20,10 +20,10 @@ import { leasedListOn } from './leased-lists.js';
 
 // The replacements that docs/write-a-protocol.md shows.
 
-/** Whoever has executed most stands first: it has the least to catch up with before it serves. */
+/** The node that has executed the most slots campaigns first, since it has the least to catch up on. */
 export const furthestFirst: Election = ({ nodes, executed }) => [...nodes].sort((one, other) => executed(other) - executed(one));
 
-/** Waits twice as long after each duel, and as little as at first once something is chosen. */
+/** Exponential backoff: doubles the delay after each lost election, and resets it once an entry is chosen. */
 export class Doubling implements TimeoutPolicy {
   time: number;
   #least: number;
@@ -54,7 +54,7 @@ export class Doubling implements TimeoutPolicy {
   }
 }
 
-/** Tells how many slots the last leader had left open. */
+/** Reports the number of slots that the previous leader left open. */
 export class Told extends HighestVotes {
   constructor(private readonly tell: (open: number) => void) {
     super();
@@ -91,13 +91,13 @@ export class Measured extends Proposals {
   }
 }
 
-/** Leases rely on clocks: while that of this machine is not synchronized, a quorum confirms each read. */
+/** Uses a quorum instead of a lease for reads while the clock of this machine is not synchronized. */
 export const whileSynchronized =
   (isSynchronized: () => boolean): Confirmation =>
   () =>
     isSynchronized() ? 'lease' : 'index';
 
-/** Takes no more than so many batches a second from one node, and shows who waits. */
+/** Limits the batches per second from each node, and exposes the waiting nodes as a gauge. */
 export class RateLimit implements Guard {
   readonly #taken = new Map<string, number>();
   #second = 0;
@@ -118,7 +118,7 @@ export class RateLimit implements Guard {
   }
 }
 
-/** The list, mostly read by leases, with all of them in place of ours. */
+/** The list with lease reads, and with all these replacements. */
 export const replacedListOn = (nodes: readonly string[]): Subject<ListClient> =>
   leasedListOn(colocated(nodes), () => {
     let asked = 0;

@@ -6,13 +6,13 @@ import { logStorage } from '@synod/storage-file/log';
 import { linearizableAtLast } from '../final-list.js';
 import { OUTSIDE, SMALL_LOG, tornTail } from './common.js';
 
-/** Views, snapshots, checkpoints and truncation within seconds. */
+/** Settings that cause view changes, snapshots, checkpoints and truncation within seconds. */
 const SMALL: SpeculativePaxosSettings = { retry: 30, sync: 10, patience: 100, calm: 200, tail: 20, logBytes: 4096 };
 
 interface Setting {
-  /** Whether there is one that commands can go through. */
+  /** True if commands can go through a broker. */
   readonly broker?: boolean;
-  /** How replicas go back; by copies of the list unless said. */
+  /** How replicas roll back. Default: by copies of the list. */
   readonly back?: 'by undo';
 }
 

@@ -7,7 +7,7 @@ import { onOneKey, type StoreClient, storeWorkload } from '../store-workload.js'
 
 import { OUTSIDE, SMALL_LOG, small, tornTail } from './common.js';
 
-/** The store of packages/redis-store, judged by a model that shares no code with it. */
+/** The Redis store, checked against a model that shares no code with it. */
 export const storeOn = (placed: Topology): Subject<StoreClient> => ({
   topology: placed,
   group: () =>

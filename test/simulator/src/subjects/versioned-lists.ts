@@ -26,7 +26,7 @@ import { NoPlaceError, RuledList } from '../versioned-list.js';
 import { small } from './common.js';
 import { listOn } from './lists.js';
 
-/** One of so many commands makes the rules of a version throw: another one in each. */
+/** One in this many commands throws. Each version throws at different commands. */
 const ONE_OF = 16;
 
 const throwsIn =
@@ -43,10 +43,10 @@ const commandThrew: Coverage = {
   }),
 };
 
-/** The answer of rules that were repaired: they refuse a command at which they threw before. */
+/** The result of repaired rules, which refuse a command at which they used to throw. */
 const REFUSED = -1;
 
-/** Ends a refused command as an error that promises the same as the rules: nothing happened. */
+/** Turns a refused command into an error with the same guarantee: the command had no effect. */
 const refusing = (answer$: Observable<unknown>): Observable<unknown> =>
   answer$.pipe(
     map((place) => {
@@ -70,7 +70,7 @@ class Programs {
   readonly #repaired = new Set<string>();
 
   list({ life, recorder }: NodeParts, version: number): RuledList {
-    // The first lives belong to another history.
+    // A first incarnation means that a new history has started.
     if (life === 1) this.#repaired.clear();
     const repaired = new Set(this.#repaired);
     return new RuledList(recorder, version, { throwsAt: throwsIn(version), refuses: (op) => repaired.has(op), refusal: REFUSED });
@@ -128,7 +128,7 @@ const throwing = (placed: Topology, programs: Programs): Subject<ListClient> => 
 /** The list, with rules that throw at some commands. */
 export const throwingListOn = (placed: Topology): Subject<ListClient> => throwing(placed, new Programs());
 
-/** The same, while nodes get a program that has the next version of the rules, and some of them go back. */
+/** The list with throwing rules, while nodes are upgraded to the next version and some roll back. */
 export const versionedListOn = (placed: Topology): Subject<ListClient> => {
   const programs = new Programs();
   const changing = new ChangingPrograms();

@@ -5,8 +5,8 @@ import { linked } from './links.js';
 import { ask, atOnce, command, members, wish } from './member-changes.js';
 
 /**
- * Whoever is cut off, perhaps the leader, is asked in vain, and comes back once its callers were told that nothing will happen any more, or a little
- * earlier. Meanwhile the others do little: what comes later would hide a late effect.
+ * A partitioned node, possibly the leader, receives commands, and reconnects around the time at which they expire. The other nodes do
+ * little meanwhile, since later entries would hide a late effect.
  */
 export const inVain: Act = (view) => {
   const { random, nodes } = view;
@@ -28,10 +28,13 @@ export const inVain: Act = (view) => {
   ];
 };
 
-/** The messages that tell a leader of votes. */
+/** The kinds of message that report votes to a leader. */
 const TELL_OF_VOTES = ['accepted', 'fastAccepted'];
 
-/** Everybody hears late of votes, so that a leader has more under way than its window holds, perhaps in the middle of a change. Then all is quiet. */
+/**
+ * Votes are delayed until the leader has more proposals pending than its window holds, possibly during a membership change. Then the load
+ * stops.
+ */
 export const full: Act = (view) => {
   const { random, nodes, newcomers } = view;
   const node = someNode(view);
@@ -52,8 +55,8 @@ export const full: Act = (view) => {
 };
 
 /**
- * Few hear of a command, and nobody of their votes. Whoever was asked is away from then on, and all others are well for so long that callers were told
- * that nothing will happen any more. Then somebody leads who finds these votes.
+ * A few acceptors receive a command, and their votes are lost. The proposing node stays away until the command has expired. Then a leader
+ * is elected that finds these votes.
  */
 export const unheardVotes: Act = (view) => {
   const { random, nodes } = view;
@@ -75,7 +78,7 @@ export const unheardVotes: Act = (view) => {
   ];
 };
 
-/** What a node says comes just when its callers are given up, and perhaps ask again. The clock of a leader may be late by then. */
+/** The messages of a node arrive just when its callers time out and possibly retry. The leader's clock may be slow by then. */
 export const atTheLastMoment: Act = (view) => {
   const { random, nodes, leaders } = view;
   const node = one(view, nodes);
@@ -83,7 +86,7 @@ export const atTheLastMoment: Act = (view) => {
   const [leader] = random.shuffle(leaders.filter((other) => other !== node));
   const isLate = leader !== undefined && random.chance(400);
   return [
-    // It has a session from now on, or whatever it needs to ask.
+    // This opens a session, if the protocol needs one.
     command(node, 2000),
     { do: 'hear', among: [[...nodes]], but: [{ from: node, to: ALL, frames: 0, beyond: 'held' }] },
     random.chance(500) ? command(node, deadline) : { do: 'ask', node, what: 'command', times: 1, apart: 0, deadline, again: 1 },
@@ -94,12 +97,12 @@ export const atTheLastMoment: Act = (view) => {
   ];
 };
 
-/** ms after which callers are told that nothing will happen any more, at most: a read settles it, or so much time. */
-const SETTLED = [1, 1, 9000] as const;
+/** The maximum time in ms until a command with an unknown outcome expires, unless a read settles it earlier. */
+const EXPIRY_MS = [1, 1, 9000] as const;
 
 /**
- * What a node says comes when its callers were told that the outcome is unknown, and others have looked what came of it: then it is settled. The node may be
- * outside the cluster.
+ * The messages of a node arrive after its callers have got an unknown outcome, and reads have settled that outcome. The node may be outside
+ * the cluster.
  */
 export const comesTooLate: Act = (view) => {
   const { random, nodes, members: now } = view;
@@ -113,14 +116,14 @@ export const comesTooLate: Act = (view) => {
   const isOrphaned = leader !== undefined && random.chance(400);
   return [
     all,
-    // Whoever is asked tells the time when it answers.
+    // The reply includes a reading of the replying node's clock.
     command(node, 2000),
     { do: 'pass', ms: random.pick([50, 50, 1500]) },
     { ...all, but: [{ from: node, to: ALL, frames: random.pick([0, 0, 0, 1]), beyond: 'held' }] },
     command(node, deadline),
-    // Nobody leads when the command comes.
+    // There is no leader when the command arrives.
     ...(isOrphaned ? [{ do: 'crash', node: leader, how: 'kill' } as const] : []),
-    { do: 'pass', ms: deadline + (isOrphaned ? 9000 : random.pick(SETTLED)) },
+    { do: 'pass', ms: deadline + (isOrphaned ? 9000 : random.pick(EXPIRY_MS)) },
     looks,
     { do: 'pass', ms: 12 },
     ...(view.elects && !isOrphaned && random.chance(400)
@@ -133,7 +136,7 @@ export const comesTooLate: Act = (view) => {
   ];
 };
 
-/** A node is read from just when it hears what has become of its command. If it has lost its disk, others see to that. */
+/** A node receives a read just when it learns the outcome of its command. If it has lost its disk, other nodes lead that command. */
 export const readWhileTold: Act = (view) => {
   const { random, nodes, moments } = view;
   const node = one(view, nodes);
@@ -148,7 +151,7 @@ export const readWhileTold: Act = (view) => {
   ];
 };
 
-/** A node, mostly the leader, is heard by few or nobody, and asked. */
+/** A node, usually the leader, receives commands while its messages reach few nodes or none. */
 export const unheard: Act = (view) => {
   const { random, nodes } = view;
   const node = someNode(view);
@@ -161,8 +164,8 @@ export const unheard: Act = (view) => {
 };
 
 /**
- * Whoever was asked hears no answer, and its caller asks again when it takes no question: its queue is full, or it is being stopped. What was asked for may have
- * happened all the same.
+ * A reply is lost, and the caller retries while the node refuses requests because its queue is full or it is stopping. The command may have
+ * taken effect nevertheless.
  */
 export const askedAgainInVain: Act = (view) => {
   const { random, nodes } = view;

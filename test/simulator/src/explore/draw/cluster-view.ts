@@ -1,48 +1,48 @@
 import type { SeededRandom, World } from '@synod/core/simulation';
-import type { Rarities } from '../event-waiter.js';
+import type { Frequencies } from '../event-waiter.js';
 import type { Step } from '../step.js';
 
-/** What the next steps are drawn from. */
+/** The state from which the next steps are drawn. */
 export interface View {
   readonly random: SeededRandom;
   readonly world: World;
   readonly nodes: readonly string[];
-  /** Nodes that may come in, where members can change. */
+  /** Nodes that may join, if the membership can change. */
   readonly newcomers: readonly string[] | undefined;
-  /** The node that most of this walk is about: a fault often needs several things to happen to the same one. */
+  /** The node that most steps of this walk target, since a bug often needs several events at the same node. */
   readonly focus: string;
   /**
-   * Few callers ask at once: the whole history is judged, which takes exponentially longer with what clients were not told, or nodes stop at some commands,
-   * and somebody must see to each of these.
+   * Limits the number of concurrent callers. Either the whole history is checked, which is exponential in the number of unknown outcomes,
+   * or some commands stop nodes and each needs the operator.
    */
   readonly few: boolean;
-  /** What nodes have done so far, and the kinds of message between them. */
-  readonly moments: Rarities;
-  readonly kinds: Rarities;
+  /** The events seen so far, and the kinds of message between nodes. */
+  readonly moments: Frequencies;
+  readonly kinds: Frequencies;
 }
 
 export interface Sight extends View {
   readonly leaders: readonly string[];
-  /** Only these can lead: whoever else is there has left, or would come in. */
+  /** The nodes that can lead. Any other node has left, or has not joined yet. */
   readonly members: readonly string[];
-  /** Whether any node has ever led, as far as is known. */
+  /** True if any node is known to have led. */
   readonly elects: boolean;
 }
 
-/** A few steps that make sense one after the other. */
+/** A short sequence of related steps. */
 export type Act = (sight: Sight) => readonly Step[];
 
-/** Of 1000 times that a node is drawn, it is the one that the walk is about so often at least. */
+/** The minimum probability, per mille, that a drawn node is the focus of the walk. */
 const FOCUS = 500;
 
-/** Draws one of these, as often as its weight says. */
+/** Draws one of the choices by weight. */
 export const weighted = <T>(random: SeededRandom, kinds: readonly (readonly [weight: number, kind: T])[]): T => {
   let left = random.below(kinds.reduce((sum, [weight]) => sum + weight, 0));
   for (const [weight, kind] of kinds) if ((left -= weight) < 0) return kind;
   throw new RangeError('no kind has a weight');
 };
 
-/** The nodes that take themselves for the leader. */
+/** Returns the nodes that consider themselves the leader. */
 export const leadersIn = (world: World, nodes: readonly string[]): readonly string[] =>
   nodes.filter((id) =>
     Object.values(world.host(id).node?.status().groups ?? {}).some(
@@ -50,23 +50,23 @@ export const leadersIn = (world: World, nodes: readonly string[]): readonly stri
     ),
   );
 
-/** One of these, often the one that the walk is about. */
+/** Draws one of these nodes, often the focus of the walk. */
 export const one = ({ random, focus }: View, from: readonly string[]): string =>
   from.includes(focus) && random.chance(FOCUS) ? focus : random.pick(from);
 
-/** One that leads, more often than not. */
+/** Draws a node, usually a leader. */
 export const someNode = (view: Sight): string => {
   const { random, nodes, leaders } = view;
   return leaders.length > 0 && random.chance(500) ? random.pick(leaders) : one(view, nodes);
 };
 
-/** So many that one of them may lead, and some of those who are there besides. */
+/** Draws enough nodes to elect a leader, plus some of the others. */
 export const enough = ({ random, members, nodes }: Sight): string[] => {
   const voting = random.shuffle(members).slice(0, random.between(Math.floor(members.length / 2) + 1, members.length));
   return [...voting, ...nodes.filter((node) => !members.includes(node) && random.chance(500))];
 };
 
-/** One of the members among these, if there are any. */
+/** Draws one of these nodes, preferring members. */
 export const oneWhoMayLead = (view: Sight, among: readonly string[]): string => {
   const may = among.filter((node) => view.members.includes(node));
   return one(view, may.length > 0 ? may : among);

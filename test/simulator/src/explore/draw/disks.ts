@@ -4,8 +4,8 @@ import { allWell, restart } from './links.js';
 import { ask, carriedOut, command, members } from './member-changes.js';
 
 /**
- * Copies are made of all disks after a majority went on without the others, of which one was asked in vain. These may be members no more, and may have
- * heard of it, and of nothing else.
+ * All disks are copied after a majority has continued without the other nodes, one of which received commands. Those nodes may have been
+ * removed, and may have learned only that.
  */
 export const copiesBehind: Act = (view) => {
   const { random, nodes, members: now, leaders, newcomers } = view;
@@ -29,7 +29,7 @@ export const copiesBehind: Act = (view) => {
   ];
 };
 
-/** A machine is replaced, and comes back: its data were copied, or it was thought dead. */
+/** A machine is replaced, and then returns, because its data was copied or it was only presumed dead. */
 export const comesBack: Act = (view) => {
   const { random } = view;
   const { members: now } = view;
@@ -53,7 +53,7 @@ export const comesBack: Act = (view) => {
   return [...replaced, ...(random.chance(600) ? replaced : []), ...goesOn, ...copies.map((copy): Step => ({ do: 'put back', node, copy }))];
 };
 
-/** A machine is lost. Somebody asks for another one in its place before that is there, or after; its clock may be late. */
+/** A machine is lost. Its replacement is requested before or after the new machine starts, whose clock may be slow. */
 export const loseDisk: Act = (view) => {
   const { random } = view;
   const node = one(view, view.members);
@@ -76,13 +76,18 @@ export const loseDisk: Act = (view) => {
   ];
 };
 
-/** Of one kind of message the others hear nothing of a node, perhaps: what they knew of its last machine may pass for what they lack. */
+/**
+ * One kind of message from the node may be lost, so that other nodes could mistake the state of its previous machine for the current one.
+ */
 const halfHeard = ({ random, nodes, kinds }: View, node: string): readonly Step[] => {
   if (kinds.isEmpty || random.chance(600)) return [];
   return [{ do: 'hear', among: [[...nodes]], but: [{ from: node, to: ALL, frames: 0, beyond: 'lost', kind: kinds.any(random) }] }];
 };
 
-/** A node misses a command, and so much about other things that all others begin again from checkpoints. Then it is asked about the first. */
+/**
+ * A node misses a command, and so many commands on other keys that all other nodes restart from checkpoints. Then it is asked about the
+ * first command.
+ */
 export const afterCheckpoints: Act = (view) => {
   const { random, nodes } = view;
   const node = one(view, nodes);
@@ -103,7 +108,9 @@ export const afterCheckpoints: Act = (view) => {
   ];
 };
 
-/** A node loses power just after it did something, perhaps before that is durable. When it is back, what it said of it must be true. */
+/**
+ * A node loses power just after an event, possibly before the event is durable. After the restart, its earlier messages must still be true.
+ */
 export const fallsAfterItsWords: Act = (view) => {
   const { random, nodes, moments } = view;
   const node = one(view, nodes);

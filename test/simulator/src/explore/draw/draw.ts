@@ -12,7 +12,7 @@ import { ask, members, pass, wish } from './member-changes.js';
 import { goesOnWithout, otherPrograms, outage } from './operators.js';
 import { latePromises, oldRequest, oneWrongClock, rightClocks, timeFallsBack, twoMajorities, wrongClocks } from './time.js';
 
-/** Something goes wrong at the very moment when a node does what is seldom seen. */
+/** A fault occurs at the instant of a rare event at a node. */
 const interrupted: Act = (view) => {
   const { random, nodes, moments } = view;
   const then = weighted<Act>(random, [
@@ -27,19 +27,22 @@ const interrupted: Act = (view) => {
   return [{ do: 'until', moment: moments.draw(random), within: random.pick([50, 500, 500, 500, 5000]) }, ...then(view)];
 };
 
-/** A node is late with all that it does by its clock, so it goes on with what others have given up long ago. */
+/** The timers of a node are late, so that it continues work that the other nodes abandoned long ago. */
 const slow: Act = (view) => [{ do: 'slow', node: someNode(view), ms: view.random.pick([500, 2000]) }];
 
-/** Of 1000 walks, so many begin with nodes that are at different distances: whoever counts too few answers has hardly more when it decides. */
+/**
+ * The share of walks, per mille, that start with unequal link delays. Replies then arrive one by one, which exposes a quorum that is too
+ * small.
+ */
 const AT_DISTANCES = 500;
-/** How much further one is than the one before, ms. A step lasts longer than a message and its answer. */
-const FURTHER = 0.4;
+/** The difference between consecutive link delays, in ms. A step still lasts longer than a round trip. */
+const DELAY_STEP_MS = 0.4;
 
-/** What a walk begins with that comes from nowhere else. */
+/** Draws the initial steps of a walk that starts from scratch. */
 export const firstSteps = ({ random, nodes, focus }: Pick<View, 'random' | 'nodes' | 'focus'>): readonly Step[] =>
-  random.chance(AT_DISTANCES) ? [{ do: 'far', nodes: random.shuffle(nodes.filter((node) => node !== focus)), ms: FURTHER }] : [];
+  random.chance(AT_DISTANCES) ? [{ do: 'far', nodes: random.shuffle(nodes.filter((node) => node !== focus)), ms: DELAY_STEP_MS }] : [];
 
-/** The next steps. */
+/** Draws the next steps. */
 export const drawSteps = (from: View): readonly Step[] => {
   const { random, world, nodes } = from;
   const elects = from.moments.isEmpty || LEADS.some((moment) => from.moments.has(moment));
@@ -89,7 +92,7 @@ export const drawSteps = (from: View): readonly Step[] => {
     [nodes.length > 2 ? 6 : 0, oneWrongClock],
     [nodes.length > 1 ? 5 : 0, timeFallsBack],
     [nodes.length > 4 && view.leaders.length > 0 ? 15 : 0, twoMajorities],
-    // If it is the only one that may lead, nobody can tell it the time.
+    // If it is the only possible leader, no other node can correct its time.
     [now.length > 2 && elects ? 6 : 0, oldRequest],
     [nodes.length > 2 && view.leaders.length > 0 ? 10 : 0, latePromises],
     [2, () => [{ do: 'clock', nodes: random.chance(500) ? [...nodes] : [random.pick(nodes)], ms: random.pick([0, 0, 600_000, -600_000]) }]],

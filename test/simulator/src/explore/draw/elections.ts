@@ -3,7 +3,7 @@ import { type Act, enough, oneWhoMayLead, some } from './cluster-view.js';
 import { linked } from './links.js';
 import { ask, command, wish } from './member-changes.js';
 
-/** Some nodes hear each other, one of them is elected by these, and asked. */
+/** Some nodes are connected and elect one of them, which then receives commands. */
 export const reign: Act = (view) => {
   const { random, nodes } = view;
   const group = random.chance(850) ? enough(view) : some(view, nodes, 2);
@@ -17,8 +17,8 @@ export const reign: Act = (view) => {
 };
 
 /**
- * Nobody hears what a leader proposes, at one ballot or two. Others lead without it, for longer than its callers wait, perhaps. Then it leads again, and finds
- * its own proposals.
+ * The proposals of a leader are lost, at one or two ballots. Other nodes lead, possibly until its callers time out. Then it leads again,
+ * and recovers its own proposals.
  */
 export const proposedInVain: Act = (view) => {
   const { random, nodes, few } = view;
@@ -46,7 +46,9 @@ export const proposedInVain: Act = (view) => {
   ];
 };
 
-/** A leader dies, and starts again at once. So others still take it for their leader, and it hears late what the one before it said. */
+/**
+ * A leader crashes and restarts at once. Other nodes still consider it the leader, and it receives late messages from the previous leader.
+ */
 export const forgetful: Act = (view) => {
   const { random, nodes } = view;
   const [old, node] = random.shuffle(nodes) as [string, string];
@@ -65,7 +67,7 @@ export const forgetful: Act = (view) => {
   ];
 };
 
-/** After a quiet time a node leads that has just started, and knows only what it is told. */
+/** After an idle period, a node that has just restarted becomes leader, and depends on the state that other nodes report. */
 export const newLife: Act = (view) => {
   const { random, nodes, leaders } = view;
   const node = random.pick(nodes.filter((other) => !leaders.includes(other)));

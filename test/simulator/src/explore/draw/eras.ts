@@ -4,7 +4,7 @@ import { unanswered } from './late.js';
 import { allWell, linked } from './links.js';
 import { ask, atOnce, LESS, members, notNeeded, type Played, thereAfter } from './member-changes.js';
 
-/** What happens from one era to the next. */
+/** The events of a transition from one era to the next. */
 export const BETWEEN_ERAS = [
   'propose members',
   'vote members',
@@ -16,7 +16,7 @@ export const BETWEEN_ERAS = [
   'choose settled',
 ];
 
-/** A change of members comes as far as this, and others lead from here on. */
+/** A membership change proceeds to one of these events, and then other nodes take over the leadership. */
 export const betweenEras: Act = (view) => {
   const { random } = view;
   const change = atOnce(members(view, someNode(view), 600_000));
@@ -34,12 +34,12 @@ export const betweenEras: Act = (view) => {
   ];
 };
 
-/** When ballots are still of the era that ends, and when they are of the one that is not settled yet. */
+/** The events at which ballots still belong to the old era, and the ones at which they belong to the new, unsettled era. */
 const IN_EITHER_ERA = ['choose members', 'choose barrier'];
 
 /**
- * A node asks for something while members change, mostly to be elected, and is answered only when the change is done. By then it may have heard of that,
- * of others than the leader.
+ * A node sends a request, usually to be elected, during a membership change. The reply arrives after the change, which the node may have
+ * learned from a node other than the leader.
  */
 export const lateBetweenEras: Act = (view) => {
   const { random, nodes } = view;
@@ -65,7 +65,7 @@ export const lateBetweenEras: Act = (view) => {
   ];
 };
 
-/** Two operators want different things of the same node, one a moment after the other. Each hears that it is done, sooner or later. */
+/** Two operators request different changes for the same node in quick succession. Both must eventually complete. */
 export const twoWishes: Act = (view) => {
   const { random, members: now, world } = view;
   const [node] = random.shuffle(now.filter((id) => !world.members.slice(0, 2).includes(id)));

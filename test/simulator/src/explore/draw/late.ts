@@ -3,12 +3,12 @@ import { type Act, one, oneWhoMayLead, type Sight, some, someNode, type View, we
 import { linked } from './links.js';
 import { ask, carriedOut, command, members, thereAfter } from './member-changes.js';
 
-/** Of 1000 nodes that stand for election, so many have just missed what others did. */
+/** The share of candidates, per mille, that have just missed some activity of the other nodes. */
 const MISSED = 400;
 
 /**
- * A node has stood for election, or begun with a command, and is answered only when what is held for it comes. `stands`: of 1000 times, so often it stands. Where
- * the whole history is judged, clients mostly need no leader.
+ * A node campaigns or starts a command, and the replies are held. `stands` is the probability of a campaign, per mille. Protocols whose
+ * whole history is checked mostly need no leader.
  */
 export const unanswered = (view: Sight, node: string, stands = view.few ? 200 : 500): readonly Step[] => {
   const { random, nodes } = view;
@@ -24,10 +24,7 @@ export const unanswered = (view: Sight, node: string, stands = view.few ? 200 : 
   ];
 };
 
-/**
- * What a node has asked for is answered after the world has moved on: it has stood for election or begun with a command, and others had another
- * leader or other members since.
- */
+/** The replies to a campaign or command of a node arrive after the other nodes have changed their leader or membership. */
 export const lateAnswers: Act = (view) => {
   const { random, nodes } = view;
   const node = oneWhoMayLead(view, nodes);
@@ -38,13 +35,13 @@ export const lateAnswers: Act = (view) => {
     return [...(random.chance(600) ? [{ do: 'stand', node: other, silence: 0, unheard: false } as const] : []), ask(view, other)];
   }).flat();
   const all: Step = { do: 'hear', among: [thereAfter(nodes, goOn)], but: [] };
-  // So much that the node cannot be told all of it one by one.
+  // Enough commands that the node needs a snapshot to catch up.
   const isFar = !view.few && random.chance(300);
   const much: Step = { do: 'ask', node: random.pick(others), what: 'command', times: 45, apart: 1, deadline: 30_000 };
   const little: NarrowLink = { from: ALL, to: node, frames: random.pick([1, 1, 2]), beyond: 'lost' };
   const heard = isFar ? all : random.pick([all, all, linked(view, [node, ...some(view, others, 1)], 0), { ...all, but: [little] }]);
   return [
-    // What is under way by then may be chosen without that node.
+    // The pending proposals may be chosen without that node.
     ...(random.chance(500) ? [ask(view, random.pick(nodes))] : []),
     ...unanswered(view, node),
     ...(random.chance(700) ? [{ do: 'slow', node, ms: 2000 } as const] : []),
@@ -57,7 +54,7 @@ export const lateAnswers: Act = (view) => {
   ];
 };
 
-/** A node hears again what is going on; what comes next comes while it has heard some of it. */
+/** A node reconnects, and the next step occurs while it has received only some of the traffic. */
 const amidNews = ({ random, kinds }: View, node: string): readonly Step[] =>
   weighted<readonly Step[]>(random, [
     [30, [{ do: 'take', node, messages: random.pick([1, 2, 3, 4, 6, 8]), within: 500 }]],
@@ -67,7 +64,7 @@ const amidNews = ({ random, kinds }: View, node: string): readonly Step[] =>
     [15, []],
   ]);
 
-/** What a leader says to a node comes once others have replaced that leader; of its successor the node may have heard little. */
+/** The messages of a leader reach a node after that leader has been replaced. The node may know little about the successor. */
 export const lateWords: Act = (view) => {
   const { random, nodes } = view;
   const node = one(view, nodes);
@@ -88,7 +85,10 @@ export const lateWords: Act = (view) => {
   ];
 };
 
-/** A node has begun something with few, and misses how others get a leader. What that says comes to it once they have another. */
+/**
+ * A node starts an operation with a few nodes, and misses an election. The new leader's messages reach it after the next leader has been
+ * elected.
+ */
 export const lateNews: Act = (view) => {
   const { random, nodes } = view;
   const node = someNode(view);
@@ -115,8 +115,8 @@ export const lateNews: Act = (view) => {
 };
 
 /**
- * A node asks for something, and then for something else, mostly as the leader of another ballot, or in another life. Of that nobody hears yet when the answers
- * to its first question come: these must not count for the second.
+ * A node sends two requests, usually at different ballots or in different incarnations. The replies to the first arrive before the second
+ * is delivered, and must not count for it.
  */
 export const askedAgain: Act = (view) => {
   const { random, nodes, moments } = view;
@@ -149,8 +149,8 @@ export const askedAgain: Act = (view) => {
 };
 
 /**
- * One kind of message comes late to a node, perhaps more than once, at moments when that node does something or is told something. All else goes on, but
- * for the node itself, which perhaps nobody hears any more.
+ * One kind of message reaches a node late, possibly several times, at the instant of an event at that node. The other nodes continue,
+ * possibly without receiving from that node.
  */
 export const oneKindLate: Act = (view) => {
   const { random, nodes, kinds, moments } = view;
@@ -181,8 +181,8 @@ export const oneKindLate: Act = (view) => {
 };
 
 /**
- * What a node says when it is asked comes once, and again after it was asked for something else. Perhaps others see to its commands by then, since it has lost its
- * disk or is no member.
+ * The messages that a node sends for a command are delivered once, and again after a later command. Other nodes may lead its commands by
+ * then, because it has lost its disk or was removed.
  */
 export const comesTwice: Act = (view) => {
   const { random, nodes, members: now, newcomers, kinds } = view;

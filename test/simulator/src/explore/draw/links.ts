@@ -1,10 +1,10 @@
 import { ALL, type NarrowLink, type Step } from '../step.js';
 import { type Act, some, type View } from './cluster-view.js';
 
-/** What an acceptor, a leader and so on of some node says or is told can be lost while all else arrives. */
+/** The roles whose messages can be dropped selectively. */
 const ROLES = ['acceptor', 'leader', 'learner', 'proposer'] as const;
 
-/** A link on which little or nothing goes as it would, or messages of one kind do not, perhaps anywhere. */
+/** Draws a link restriction: most or all frames, or one kind of message, are lost or held, on one link or on all. */
 const narrow = ({ random, kinds }: View, among: readonly string[]): NarrowLink => {
   const [from, to] = random.shuffle(among) as [string, string];
   const link: NarrowLink = { from, to, frames: random.pick([0, 0, 0, 1, 1, 2, 4]), beyond: random.chance(600) ? 'held' : 'lost' };
@@ -27,7 +27,7 @@ export const release: Act = ({ random, world }) => {
   return [{ do: 'release', from, to, again: random.chance(200) }];
 };
 
-/** All run, and hear each other. Otherwise members can hardly change, and nobody can afford to lose a disk. */
+/** Starts and connects all nodes, which membership changes and disk losses usually require. */
 export const allWell = ({ nodes, world }: View): readonly Step[] => [
   ...nodes.filter((node) => !world.host(node).up).map((node): Step => ({ do: 'start', node })),
   { do: 'hear', among: [[...nodes]], but: [] },

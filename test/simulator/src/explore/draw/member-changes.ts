@@ -23,14 +23,14 @@ export const ask = ({ random, nodes, few }: View, node: string, what?: 'command'
   };
 };
 
-/** A single caller asks for a command. */
+/** A single caller submits a command. */
 export const command = (node: string, deadline = 30_000): Step => ({ do: 'ask', node, what: 'command', times: 1, apart: 0, deadline });
 
-/** With so many events a millisecond until now a cluster never rests, and long times are dear. */
-const RESTLESS = 0.2;
+/** Above this number of events per ms, a cluster never goes idle, and long waits are expensive. */
+const BUSY_EVENTS_PER_MS = 0.2;
 
 export const pass = ({ random, world }: View): Step => {
-  const rests = world.scheduler.executed < RESTLESS * world.now();
+  const rests = world.scheduler.executed < BUSY_EVENTS_PER_MS * world.now();
   return {
     do: 'pass',
     ms: weighted(random, [
@@ -45,15 +45,15 @@ export const pass = ({ random, world }: View): Step => {
   };
 };
 
-/** What a node is asked for: commands, and where members can change often that. */
+/** Draws requests for a node: commands, and often membership changes if the protocol has them. */
 export const wish = (view: Sight, node: string): readonly Step[] =>
   view.newcomers !== undefined && view.random.chance(350) ? members(view, node) : [ask(view, node)];
 
 export type Played = ('acceptor' | 'leader' | 'learner' | 'proposer' | '*')[];
-/** What a node may be asked to play. */
+/** The sets of roles that a node may be given. */
 export const LESS: readonly Played[] = [['leader', 'learner', 'proposer'], ['learner', 'proposer'], ['*']];
 
-/** The members change, or ought to. At least two of those that the cluster began with stay, and vote. */
+/** Draws a membership change. At least two of the initial members remain voters. */
 export const members = (view: Sight, node: string, deadline?: number): readonly Step[] => {
   const { random, world, members: now } = view;
   const outside = [...new Set([...world.members, ...(view.newcomers ?? [])])].filter((id) => !now.includes(id));
@@ -63,7 +63,7 @@ export const members = (view: Sight, node: string, deadline?: number): readonly 
   const kind = random.below(5);
   if (lost.length > 0 && random.chance(700)) wish.replace.push(random.pick(lost));
   else if (kind <= 1 && outside.length > 0) {
-    // If most were new, a leader would refuse it.
+    // A leader would refuse a change after which most members are new.
     wish.add = some(view, outside, 1).slice(0, Math.max(1, now.length - 1));
     if (random.chance(300)) wish.roles = { [wish.add[0] as string]: random.pick(LESS) };
   } else if (kind <= 3 && may.length > 0) wish.remove = random.chance(500) ? [one(view, may)] : some(view, may, 1);
@@ -72,20 +72,22 @@ export const members = (view: Sight, node: string, deadline?: number): readonly 
   return [{ do: 'members', ...wish, node, ...until }];
 };
 
-/** Nobody gives up what was asked for, and it is waited for. */
+/** The change is awaited, and never abandoned. */
 export const carriedOut = (steps: readonly Step[]): readonly Step[] =>
   steps.map((step) => (step.do === 'members' ? { ...step, deadline: 600_000, waits: 5000 } : step));
 
-/** What was asked for goes on, and nobody waits for it. */
+/** The change continues, but is not awaited. */
 export const atOnce = (steps: readonly Step[]): readonly Step[] =>
   steps.map((step) => (step.do === 'members' ? { ...step, waits: 0 } : step));
 
-/** These nodes, and those that come with these steps. */
+/** Returns these nodes, plus the nodes that these steps add. */
 export const thereAfter = (nodes: readonly string[], steps: readonly Step[]): string[] => [
   ...new Set([...nodes, ...steps.flatMap((step) => (step.do === 'members' ? step.add : []))]),
 ];
 
-/** The members without whom the others can go on and carry this change out: of two that would be left, neither is one. */
+/**
+ * Returns the members without which the other members can continue and complete this change. If only two would remain, neither qualifies.
+ */
 export const notNeeded = ({ members: now, nodes }: Sight, steps: readonly Step[]): readonly string[] => {
   const leaving = new Set(steps.flatMap((step) => (step.do === 'members' ? [...step.remove, ...voteless(step.roles)] : [])));
   const left = thereAfter(now, steps).filter((node) => !leaving.has(node));

@@ -3,13 +3,13 @@ import { type Act, one, oneWhoMayLead, type Sight, some } from './cluster-view.j
 import { restart } from './links.js';
 import { ask, command } from './member-changes.js';
 
-/** So many that a majority is left. */
+/** Draws a minority of the nodes. */
 const few = (view: Sight, node: string): string[] => {
   const others = view.members.filter((other) => other !== node);
   return some(view, others, 1).slice(0, Math.floor((view.members.length - 1) / 2));
 };
 
-/** Some hear nobody, or are not heard, and are asked all the same: that must not keep the others from their work. */
+/** Some nodes cannot receive or cannot send, and still get requests. They must not block the other nodes. */
 export const goesOnWithout: Act = (view) => {
   const { random, nodes } = view;
   const node = one(view, nodes);
@@ -27,10 +27,10 @@ export const goesOnWithout: Act = (view) => {
   ];
 };
 
-/** ms for which the power is out. */
-const OUTAGES = [60_000, 7_200_000] as const;
+/** The lengths of a power outage, in ms. */
+const OUTAGES_MS = [60_000, 7_200_000] as const;
 
-/** All machines are down for long, and then some come back. Deadlines must not be late by that. */
+/** All machines are down for a long time, and then some restart. The outage must not postpone deadlines. */
 export const outage: Act = (view) => {
   const { random, nodes } = view;
   const begins = random.shuffle(nodes);
@@ -39,14 +39,14 @@ export const outage: Act = (view) => {
     command(one(view, nodes)),
     { do: 'pass', ms: 50 },
     ...nodes.map((node): Step => ({ do: 'crash', node, how: random.pick(['kill', 'power cut']) })),
-    { do: 'pass', ms: random.pick(OUTAGES) },
+    { do: 'pass', ms: random.pick(OUTAGES_MS) },
     ...first.map((node): Step => ({ do: 'start', node })),
     { do: 'pass', ms: 1500 },
     ask(view, random.pick(first), 'command'),
   ];
 };
 
-/** Nodes get another program, one after the other, and some go back; perhaps somebody asks for an upgrade. */
+/** Nodes switch to another program one by one, and some roll back. An upgrade may be requested. */
 export const otherPrograms: Act = (view) => {
   const { random, nodes } = view;
   return some(view, nodes, 1).flatMap((node): readonly Step[] => {

@@ -3,7 +3,7 @@ import { type Act, oneWhoMayLead, type Sight, someNode } from './cluster-view.js
 import { allWell, restart } from './links.js';
 import { ask, command } from './member-changes.js';
 
-/** The clock of one node goes wrong, and that one is asked, or leads. It must not set the time for all. */
+/** The clock of one node is wrong, and that node receives commands or leads. It must not determine log time. */
 export const oneWrongClock: Act = (view) => {
   const { random } = view;
   const node = someNode(view);
@@ -15,7 +15,7 @@ export const oneWrongClock: Act = (view) => {
   ];
 };
 
-/** All clocks go wrong, and then all nodes start again, with what they know of that. */
+/** All clocks are set wrong, and then all nodes restart with whatever they have recorded about the error. */
 export const wrongClocks: Act = (view) => [
   { do: 'clock', nodes: [...view.nodes], ms: view.random.pick([600_000, -600_000]) },
   command(someNode(view)),
@@ -24,14 +24,14 @@ export const wrongClocks: Act = (view) => [
   ask(view, someNode(view), 'command'),
 ];
 
-/** All clocks are set right. If they were ahead, log time runs slower than real time from now on. */
+/** All clocks are corrected. If they were ahead, log time then runs slower than real time. */
 export const rightClocks: Act = (view) => [
   { do: 'clock', nodes: [...view.nodes], ms: 0 },
   { do: 'pass', ms: 7000 },
   ask(view, someNode(view)),
 ];
 
-/** Log time is far ahead of the clocks from now on, perhaps because it was so already. This node is asked for a command meanwhile. */
+/** Puts log time far ahead of the clocks, unless it already is. The node receives a command meanwhile. */
 const timeAhead = (view: Sight, node: string): readonly Step[] => {
   const { random, nodes } = view;
   const isNew = random.chance(700);
@@ -46,8 +46,8 @@ const timeAhead = (view: Sight, node: string): readonly Step[] => {
 };
 
 /**
- * Log time is far ahead of the clocks when all but one start again. That one was cut off, and has told its callers meanwhile that nothing will happen any
- * more. Now the others hear its commands.
+ * Log time is far ahead of the clocks when all nodes but one restart. That node was partitioned, and its commands have expired. Now the
+ * other nodes receive them.
  */
 export const timeFallsBack: Act = (view) => {
   const { random, nodes } = view;
@@ -55,7 +55,7 @@ export const timeFallsBack: Act = (view) => {
   const others = nodes.filter((other) => other !== node);
   const [next] = random.shuffle(others);
   if (next === undefined) return [];
-  // Longer than until its commands are sent again: log time must not have come so far by then.
+  // Longer than the retransmission interval of its commands, so that log time has not reached their deadline by then.
   const deadline = random.pick([2000, 6000, 6000]);
   return [
     ...timeAhead(view, node),
@@ -64,7 +64,7 @@ export const timeFallsBack: Act = (view) => {
     { do: 'pass', ms: deadline + 7000 },
     ...restart(others),
     { do: 'stand', node: next, silence: 500, unheard: false },
-    // Whatever callers were told of comes before that, or never.
+    // The commands take effect before this read, or never.
     command(next, 2000),
     { do: 'hear', among: [[...nodes]], but: [] },
     { do: 'pass', ms: 4000 },
@@ -72,7 +72,8 @@ export const timeFallsBack: Act = (view) => {
 };
 
 /**
- * A node that has just started leads, and hears at this very moment what a caller gave up long ago, and others have read since that it did not happen.
+ * A node that has just restarted becomes leader, and at that instant receives a command that expired long ago and that later reads have
+ * missed.
  */
 export const oldRequest: Act = (view) => {
   const { random, nodes } = view;
@@ -99,8 +100,8 @@ export const oldRequest: Act = (view) => {
 };
 
 /**
- * What others have promised to a leader for a while comes to it when that while is almost over, and nobody hears it any more. Then another leads, and is
- * asked for something, and so is the old one.
+ * Lease grants reach a leader just before they expire, and then the leader is partitioned. Another node is elected, and both receive
+ * requests.
  */
 export const latePromises: Act = (view) => {
   const { random, nodes, kinds } = view;
@@ -122,7 +123,9 @@ export const latePromises: Act = (view) => {
   ];
 };
 
-/** Votes come late to one majority, whose log time falls behind. Then another majority forms, which shares only one acceptor with it. */
+/**
+ * Votes reach one majority late, so that its log time falls behind. Then another majority forms, which shares only one acceptor with it.
+ */
 export const twoMajorities: Act = (view) => {
   const { random, nodes, leaders } = view;
   const leader = random.pick(leaders);

@@ -1,0 +1,53 @@
+import { colocated, logger, MemoryNetwork, memoryStorage, memoryTransport, replicated, silentLogger, startNode } from '@synod/core';
+import { appliedTwice } from '@synod/core/simulation';
+import { expect, onTestFinished, test } from 'vitest';
+
+/** Mutable state outside the replicated state. */
+let counted = 0;
+
+test('the determinism check rejects a nondeterministic command, and a deterministic command is executed once', async () => {
+  const notes = replicated(
+    {
+      initial: { all: [] as unknown[] },
+      commands: {
+        add: (value, text: string) => value.all.push(text),
+        stamp: (value) => value.all.push(Math.random()),
+        collect: (value) => value.all.push(new Set([new Uint8Array([1])])),
+        count: () => ++counted,
+        answer: () => Math.random(),
+        now: () => Date.now(),
+        date: (value) => value.all.push(new Date()),
+        day: () => new Date().toISOString().slice(0, 10),
+        hour: () => Date().slice(0, 18),
+        isDate: (value) => [new Date(5), ...value.all].map((each) => each instanceof Date && each.constructor === Date),
+        sign: (value, bytes: Buffer) => value.all.push(bytes.toString('hex')),
+      },
+      queries: { all: (value) => value.all },
+    },
+    appliedTwice(),
+  );
+  const warnings: string[] = [];
+  const logs = logger({ ...silentLogger, warn: (message) => void warnings.push(message) });
+  const node = await startNode(
+    { self: 'a', cluster: colocated(['a']) },
+    memoryTransport(new MemoryNetwork()),
+    memoryStorage(),
+    notes,
+    logs,
+  );
+  onTestFinished(() => node.stop());
+  const client = node.of(notes);
+  expect(await client.add('one')).toBe(1);
+  for (const name of ['stamp', 'count', 'answer', 'now', 'date', 'day', 'hour'] as const) {
+    await expect(client[name]()).rejects.toMatchObject({ code: 'COMMAND_THREW' });
+    expect(warnings.join('\n')).toMatch(
+      new RegExp(`the command \\["${name}"\\] (answers|leaves) .* (when it is executed again|after a restart)`),
+    );
+  }
+  expect(Math.abs(Date.now() - performance.timeOrigin - performance.now())).toBeLessThan(60_000);
+  expect(await client.isDate()).toEqual([true, false]);
+  expect(await client.add('two')).toBe(2);
+  expect(await client.collect()).toBe(3);
+  expect(await client.sign(Buffer.from('a'))).toBe(4);
+  expect(await client.all()).toMatchObject(['one', 'two', expect.anything(), '61']);
+});

@@ -1,0 +1,130 @@
+import { allFaults } from '@synod/core/simulation';
+import { describe, expect, test } from 'vitest';
+import { PROTOCOLS } from '../simulator/src/protocols.js';
+import { addTo, emptyTotals } from '../simulator/src/totals.js';
+import { byTier, isDeep } from '../support/tier.js';
+import { runCampaign } from './campaigns.js';
+
+describe('under every fault, in all cluster sizes', () => {
+  const all = emptyTotals();
+
+  /** Histories in `npm run test:deep`. CI runs an eighth of them, and at least two. */
+  const deepRuns: readonly [protocol: string, runs: number][] = [
+    ['multi-paxos', 40],
+    ['multi-paxos-apart', 8],
+    ['multi-paxos-flexible', 8],
+    ['multi-paxos-store', 8],
+    ['multi-paxos-locks', 8],
+    ['multi-paxos-on-disk', 4],
+    ['multi-paxos-upgraded', 4],
+    ['multi-paxos-throws', 12],
+    ['multi-paxos-versions', 24],
+    ['multi-paxos-members', 24],
+    ['multi-paxos-members-flexible', 12],
+    ['multi-paxos-leases', 24],
+    ['multi-paxos-leases-members', 12],
+    ['multi-paxos-quorum-reads', 24],
+    ['multi-paxos-quorum-reads-members', 12],
+    ['multi-paxos-connected', 12],
+    ['multi-paxos-threads', 12],
+    ['multi-paxos-cut-off', 4],
+    ['multi-paxos-replaced-parts', 8],
+    ['fast-paxos', 16],
+    ['fast-paxos-members', 12],
+    ['fast-paxos-apart', 8],
+    ['fast-paxos-replaced-parts', 8],
+    ['synod', 8],
+    ['synod-apart', 8],
+    ['synod-members', 8],
+    ['epaxos', 16],
+    ['epaxos-keys-25', 16],
+    ['epaxos-keys-2', 8],
+    ['epaxos-keys-0', 8],
+    ['epaxos-any-key', 8],
+    ['speculative-paxos', 16],
+    ['speculative-paxos-broker', 16],
+    ['speculative-paxos-undo', 16],
+    ['fast-synod', 40],
+    ['fast-synod-uncoordinated', 16],
+    ['register', 8],
+    ['register-flexible', 8],
+    ['register-members', 12],
+    ['register-members-flexible', 6],
+  ];
+
+  const shares = deepRuns.map(([protocol, runs]) => [protocol, byTier(Math.max(2, Math.ceil(runs / 8)), runs)] as const);
+
+  test.each(shares)('%s holds every invariant and serves again, in %i histories', async (protocol, runs) => {
+    const { totals, failures } = await runCampaign(protocol, runs, 4000);
+    expect(failures).toEqual([]);
+    expect(totals.commits).toBeGreaterThan(byTier(100, 400) * runs);
+    addTo(all, totals);
+  });
+
+  test('every protocol of the simulator is in this list', () => {
+    expect(Object.keys(PROTOCOLS)).toEqual(deepRuns.map(([protocol]) => protocol));
+  });
+
+  // This is rare, so the seed is pinned: the proposer and every node that received the command must be down.
+  test('a command that no node knows any more becomes a no-op, and blocks no other command', async () => {
+    const { totals, failures } = await runCampaign('epaxos-any-key', 8, 2000, { seed: 17, sizes: [3, 5] });
+    expect(failures).toEqual([]);
+    expect(totals.coverage['recovery as a no-op']).toBeGreaterThan(0);
+    addTo(all, totals);
+  });
+
+  // Leaders are away for longer than other histories last.
+  test('returning leaders recover proposals that no other node received, and idle logs accept late commands', async () => {
+    // A late command in a quiet log is rare, and every change of timing moves it to other seeds.
+    const needsMore = (seed: number): boolean => isDeep && seed <= 60 && !all.coverage['a late command ends a quiet time'];
+    for (let seed = 1; seed <= byTier(3, 8) || needsMore(seed); seed++) {
+      const { totals, failures } = await runCampaign('multi-paxos-cut-off', 1, 30_000, { seed, sizes: [3] });
+      expect(failures).toEqual([]);
+      addTo(all, totals);
+    }
+  });
+
+  test('every fault was injected', async () => {
+    // Faults are drawn at random, and some need five nodes. Further histories run until each has been drawn.
+    for (let seed = 101; seed <= 140 && Object.keys(all.faults).length < allFaults.length; seed++) {
+      const { totals, failures } = await runCampaign('multi-paxos', 1, 4000, { seed, sizes: [5] });
+      expect(failures).toEqual([]);
+      addTo(all, totals);
+    }
+    expect(Object.keys(all.faults).toSorted()).toEqual(allFaults.map(({ name }) => name).toSorted());
+  });
+
+  test('the counted situations occurred', () => {
+    const common = ['leader change', 'torn tail', 'snapshot install', 'session retry executed once'];
+    // Rare situations need all histories of the deep tier.
+    expect(byTier(common, Object.keys(all.coverage)).filter((situation) => !all.coverage[situation])).toEqual([]);
+    expect(Object.keys(all.refusals)).toEqual(expect.arrayContaining(byTier([], ['DAMAGED_LOG', 'OLD_DATA', 'STORAGE_FAILED'])));
+  });
+});
+
+test.each([1, 2, 3, 4, 5, 7])('the seed determines the history on %i nodes', async (size) => {
+  const hash = async (seed: number) => (await runCampaign('multi-paxos', 1, 2000, { seed, sizes: [size] })).totals.hash;
+  const [one, two, other] = [await hash(9), await hash(9), await hash(10)];
+  expect(one).toBe(two);
+  expect(one).not.toBe(other);
+});
+
+test('an exception from a simulation is reported with its seed', async () => {
+  const broken = (nodes: readonly string[]) => {
+    const subject = (PROTOCOLS['multi-paxos'] as (typeof PROTOCOLS)[string])(nodes);
+    const next = (): never => {
+      throw new RangeError('no such operation');
+    };
+    return { ...subject, workload: { ...subject.workload, next } };
+  };
+  const protocols = PROTOCOLS as Record<string, typeof broken>;
+  protocols.broken = broken;
+  try {
+    const seeded = () => runCampaign('broken', 1, 1000, { seed: 77, sizes: [5] });
+    await expect(seeded()).rejects.toThrow(
+      /the simulation of broken itself failed, seed 77, 5 nodes: RangeError: no such operation\n +at /,
+    );
+  } finally {
+    delete protocols.broken;
+  }
+});

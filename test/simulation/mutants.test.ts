@@ -1,0 +1,61 @@
+import { expect, test } from 'vitest';
+import { MUTANTS } from '../simulator/src/mutants/index.js';
+import { editsOf } from '../simulator/src/mutation/edits.js';
+import { REFRESH_COMMAND, readRecords } from '../simulator/src/mutation/records.js';
+
+/** Planted bugs for which no catching history has been found yet, so CI does not test them. This list may only shrink. */
+const WITHOUT_RECORD: readonly string[] = [
+  'two-checkpoints-at-once',
+  'skipped-slots',
+  'promise-without-chosen-slots',
+  'formed-after-it-was-replaced',
+  'no-barrier',
+  'log-without-end',
+  'slots-counted-again',
+  'lease-without-room-for-drift',
+  'older-snapshot-installed',
+  'tail-kept-over-a-snapshot',
+  'silent-donor-kept',
+  'nonce-of-an-evicted-session-kept',
+  'snapshot-of-what-comes-later',
+  'late-proposal-tells-time',
+  'version-switched-too-early',
+  'quorums-of-the-program',
+  'counted-by-name',
+  'new-log-taken-for-free',
+  'late-members',
+  'past-era-still-voted-in',
+  'round-again',
+  'old-machine',
+  'endless-change',
+  'move-without-electors',
+  'callers-sent-to-and-fro',
+  'frame-says-that-it-is-durable',
+  'durable-mark-ignored',
+  'segment-dropped-with-its-last-record',
+  'fast-recovers-twice',
+  'fast-picked-by-the-newest-quorums',
+  'fast-synod-picks-by-half-of-all',
+  'speculative-answers-below-promise',
+  'speculative-counts-any-view',
+  'speculative-unrecorded-vote',
+  'speculative-writes-while-installing',
+];
+
+const names = MUTANTS.map(({ name }) => name);
+
+test('planted bugs have unique names in kebab case', () => {
+  expect(new Set(names).size).toBe(names.length);
+  for (const name of names) expect(name).toMatch(/^[a-z0-9]+(-[a-z0-9]+)+$/);
+});
+
+test('the search text of every planted bug occurs exactly once in the compiled code', () => {
+  for (const mutant of MUTANTS) expect(() => editsOf(mutant)).not.toThrow();
+});
+
+test('every planted bug has a recorded history that catches it, except for the listed ones', () => {
+  const records = readRecords();
+  const missing = names.filter((name) => !records.has(name));
+  expect(missing, `run "${REFRESH_COMMAND}"`).toEqual(WITHOUT_RECORD);
+  expect([...records.keys()].filter((name) => !names.includes(name))).toEqual([]);
+});
