@@ -1,4 +1,4 @@
-import { inspect } from 'node:util';
+import { inspect, isDeepStrictEqual } from 'node:util';
 import { msgpack, type StateMachine } from '@synod/core';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -159,7 +159,9 @@ test.each<[string, unknown]>([
         })),
       ];
       for (const entry of log) {
-        expect(execute(now, entry)).toEqual(execute(always, entry));
+        const [actual, expected] = [execute(now, entry), execute(always, entry)];
+        // `toEqual` is slow on large byte arrays, so it only runs to explain a difference.
+        if (!isDeepStrictEqual(actual, expected)) expect(actual).toEqual(expected);
         expect(inspect(machines[1]?.query(undefined), SHOWN)).toBe(inspect(machines[0]?.query(undefined), SHOWN));
         if (restarts.next().value !== true) continue;
         machines[1] = program(filler);
