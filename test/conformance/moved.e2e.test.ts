@@ -37,14 +37,14 @@ describe.each(storages)('the storage on %s', (_, at, locks) => {
     return { path, storage };
   };
 
-  test('finds its directory in use also without lock files: a second start is refused before it changes anything', async () => {
+  test('refuses a second start without changing any file, even if the lock files were deleted', async () => {
     const { path, storage } = await started();
     for (const name of readdirSync(path)) if (locks.test(name)) rmSync(join(path, name));
     await expect(start(path)).rejects.toMatchObject({
       code: 'STORAGE_LOCKED',
       message: expect.stringMatching(/(?:IDENTITY|MANIFEST-\d+) is in use by another process/),
     });
-    // Through several segments: those that were prepared are there, too.
+    // Write several segments, to check that the preallocated ones still exist.
     for (let i = 0; i < 8; i++) await append(storage, 'x'.repeat(30_000));
     await append(storage, 'after');
     await done(storage.close());
@@ -62,7 +62,7 @@ describe.each(storages)('the storage on %s', (_, at, locks) => {
         copyDirectory(`${path}-elsewhere`, path);
       },
     ],
-  ])('acknowledges nothing more once its directory was %s', async (_, act) => {
+  ])('stops acknowledging writes once its directory was %s', async (_, act) => {
     const { path, storage } = await started();
     act(path);
     const appending = async (): Promise<never> => {
@@ -72,7 +72,7 @@ describe.each(storages)('the storage on %s', (_, at, locks) => {
     await expect(append(storage, 'later')).rejects.toMatchObject({ code: 'DATA_MOVED' });
   });
 
-  test('has all that was acknowledged when its directory is back in its place', async () => {
+  test('keeps every acknowledged record if its directory is moved back', async () => {
     const { path, storage } = await started();
     renameSync(path, `${path}-elsewhere`);
     let acknowledged = 1;

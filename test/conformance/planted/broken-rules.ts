@@ -1,27 +1,27 @@
 import type { TestRunner } from '@synod/core/testing';
 
-/** ms that a case may wait. One that finds out a broken part waits in full; the others wait only while the machine is busy. */
-const PATIENCE = { broken: 3_000, sound: 60_000 };
+/** A case that detects a planted bug often waits for its whole timeout. The others wait only while the machine is busy. */
+const TIMEOUT_MS = { broken: 3_000, sound: 60_000 };
 
 interface Case {
   readonly name: string;
   readonly body: () => Promise<void>;
 }
 
-/** Runs all cases of a suite, one after another, and tells which failed. `expected`: those that find out what was planted. */
+/** Runs all cases of a suite in order, and returns the titles of the failed ones. `expected` lists the cases that should detect the bug. */
 export const brokenRules = async (
-  register: (runner: TestRunner, patience: number) => void,
+  register: (runner: TestRunner, timeoutMs: number) => void,
   expected: readonly string[],
 ): Promise<string[]> => {
-  const casesWith = (patience: number): readonly Case[] => {
+  const casesWith = (timeoutMs: number): readonly Case[] => {
     const cases: Case[] = [];
-    register({ describe: (_, body) => body(), it: (name, body) => cases.push({ name, body }) }, patience);
+    register({ describe: (_, body) => body(), it: (name, body) => cases.push({ name, body }) }, timeoutMs);
     return cases;
   };
-  const hasty = casesWith(PATIENCE.broken);
+  const withShortTimeout = casesWith(TIMEOUT_MS.broken);
   const broken: string[] = [];
-  for (const [i, { name, body }] of casesWith(PATIENCE.sound).entries())
-    if (await fails(expected.includes(name) ? (hasty[i] as Case).body : body)) broken.push(name);
+  for (const [i, { name, body }] of casesWith(TIMEOUT_MS.sound).entries())
+    if (await fails(expected.includes(name) ? (withShortTimeout[i] as Case).body : body)) broken.push(name);
   return broken;
 };
 

@@ -1,3 +1,4 @@
+import { StoppedError } from '@synod/core';
 import { type SqlClient, sqliteDatabase } from '@synod/sqlite';
 import { beforeAll, expect, test } from 'vitest';
 import { LONG_DEADLINE } from '../../support/single-node.js';
@@ -36,8 +37,8 @@ test('when the holder of the write turn stops, its transaction fails and the oth
   const tx = await c.begin();
   await tx.execute('UPDATE accounts SET balance = 1');
   cluster.stopGracefully('c');
-  await expect(tx.commit()).rejects.toMatchObject({ code: 'STOPPED' });
-  await expect(c.execute('DELETE FROM accounts')).rejects.toMatchObject({ code: 'STOPPED' });
+  await expect(tx.commit()).rejects.toBeInstanceOf(StoppedError);
+  await expect(c.execute('DELETE FROM accounts')).rejects.toBeInstanceOf(StoppedError);
   await a.execute('UPDATE accounts SET balance = balance + 5');
   expect(await balances(a)).toEqual([5, 5, 5]);
 });
@@ -47,7 +48,8 @@ test('every node reports the holder of the write turn', async () => {
   const turns = () => cluster.running.map((id) => cluster.node(id).status().groups.sqlite?.writeTurn);
   const tx = await clients[1].begin();
   await cluster.sleep(2000);
-  expect(turns()).toMatchObject(Array(3).fill({ holder: 'b', heldMs: expect.toSatisfy((ms: number) => ms >= 2000) }));
+  // Followers apply the grant a few ms after the leader.
+  expect(turns()).toMatchObject(Array(3).fill({ holder: 'b', heldMs: expect.closeTo(2000, -2) }));
   await tx.rollback();
   await cluster.sleep(1000);
   expect(turns()).toEqual([undefined, undefined, undefined]);

@@ -1,5 +1,5 @@
 import { transportSuite } from '@synod/core/testing';
-import { beforeAll, expect, test, vi } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { broadcastBugs } from './broadcast-bugs.js';
 import { brokenRules } from './broken-rules.js';
 import { type Fault, faultyNetwork } from './faulty-network.js';
@@ -23,17 +23,16 @@ const brokenBy = (fault: Fault, expected: readonly string[]): Promise<string[]> 
     expected,
   );
 
-// Most bugs are detected by a timeout. The transport is in memory, so the suite can run in virtual time.
-beforeAll(() => {
-  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval', 'performance', 'Date'] });
-  vi.setTimerTickMode('nextTimerAsync');
-  return () => void vi.useRealTimers();
-});
+// Most bugs are detected by a timeout, so the tests wait concurrently.
+vi.setConfig({ maxConcurrency: 10 });
 
 test('a correct transport passes every case', async () => {
   expect(await brokenBy(() => ({}), [])).toEqual([]);
 });
 
-test.each([...broadcastBugs, ...frameBugs, ...lifecycleBugs, ...memberBugs])('a transport that %s is detected', async (_, fault, cases) => {
-  expect(await brokenBy(fault, cases)).toEqual(cases);
-});
+test.concurrent.each([...broadcastBugs, ...frameBugs, ...lifecycleBugs, ...memberBugs])(
+  'a transport that %s is detected',
+  async (_, fault, cases) => {
+    expect(await brokenBy(fault, cases)).toEqual(cases);
+  },
+);
