@@ -54,12 +54,8 @@ describe('a command', () => {
 
   test('from a node outside the group is led by a member', () => {
     const cluster = new Cluster(THREE).startAll([...THREE.nodes, 'outside']);
-    const added = cluster.add('outside', 'x', 3);
-    cluster.run(100);
-    expect(added.value).toBe(3);
-    const read = cluster.read('outside', 'x');
-    cluster.run(100);
-    expect(read.value).toBe(3);
+    expect(cluster.outcome(cluster.client('outside').submit$({ to: 'x', add: 3 }))).toBe(3);
+    expect(cluster.outcome(cluster.client('outside').query$('x'))).toBe(3);
   });
 
   test('is refused if its node could never propose it, and does not take effect later', () => {

@@ -26,7 +26,7 @@ const NECESSARY_RULES: readonly (readonly [action: string, rule: string, world: 
   ['fail', 'no leader is suspended again and again while a request is under way', 'failures'],
   ['goOn', 'it was suspended', 'failures'],
   ['hear', 'no more than the clock of that leader has shown', 'failures'],
-  ['send', 'until its deadline', 'failures'],
+  ['send', 'until its deadline', 'questions and failures'],
   ['send', 'with a last moment that is not after its deadline', 'failures'],
   ['send', 'with a last moment that is not before its deadline', 'failures'],
   ['ask', 'once it sends no commands any more', 'questions'],
