@@ -27,12 +27,18 @@ describe('an invariant catches the planted bug, in a history that passes without
   }
 });
 
-test.each(['window-without-end', 'log-without-end'])('BoundedLog catches %s without the other invariants', async (name) => {
-  const found = await searchFor(runner, mutantOf(name), { known: records.get(name)?.scenario, runs: MAX_RUNS, only: 'BoundedLog' });
+test.each([
+  ['window-without-end', 'multi-paxos', 102],
+  ['log-without-end', 'multi-paxos-apart', 114],
+])('BoundedLog catches %s without the other invariants', async (name, protocol, seed) => {
+  const known = { protocol, nodes: 3, seed, profile: 'standard' } as const;
+  const found = await searchFor(runner, mutantOf(name), { known, runs: MAX_RUNS, firstSeed: seed + 1, only: 'BoundedLog' });
   expect(found).toMatchObject({ invariant: 'BoundedLog' });
+  if (found?.scenario.seed !== seed) process.stderr.write(`BoundedLog now catches ${name} in ${JSON.stringify(found?.scenario)}.\n`);
 });
 
 test('the search replaces a record that no longer catches its mutant', async () => {
+  // This walk has no crash.
   const known = { protocol: 'multi-paxos', nodes: 3, seed: 1, steps: [] };
   const found = await searchFor(runner, mutantOf('vote-not-persisted'), { known, runs: MAX_RUNS });
   expect(found?.scenario).toBeDefined();

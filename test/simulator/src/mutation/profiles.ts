@@ -54,4 +54,5 @@ export const PROFILES = {
   'all-faults': { ...LIGHT, durationMs: 10_000, maxGapMs: 800, maxFaultMs: 2000 },
 } satisfies Record<string, Profile>;
 
-export type ProfileName = keyof typeof PROFILES;
+/** `standard` is the history that `npm run simulate` runs by default. It is the most general one, and the most expensive. */
+export type ProfileName = keyof typeof PROFILES | 'standard';

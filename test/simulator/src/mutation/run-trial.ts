@@ -1,4 +1,15 @@
-import { between, Nemesis, planFaults, rough, SeededRandom, SimulatedCluster } from '@synod/core/simulation';
+import {
+  between,
+  type History,
+  type HistoryResult,
+  Nemesis,
+  planFaults,
+  rough,
+  SeededRandom,
+  SimulatedCluster,
+  type Subject,
+  simulate,
+} from '@synod/core/simulation';
 import { faultsOf, subjectOf } from '../campaign.js';
 import { violationIn } from '../explore/replay-schedule.js';
 import { Search } from '../explore/search.js';
@@ -28,17 +39,24 @@ export const runTrial = async ({ scenario, only }: Trial): Promise<Outcome> => {
 
 const runHistory = (scenario: RandomHistory, only: readonly string[] | undefined): Outcome => {
   const { protocol, nodes, seed, profile } = scenario;
-  const { durationMs: duration, clients, maxThinkMs, faults: names, maxGapMs, maxFaultMs }: Profile = PROFILES[profile];
   const subject = subjectOf(protocol, nodes);
   const invariants = subject.invariants.filter(({ name }) => only?.includes(name) ?? true);
+  const options = { ...subject, invariants, coverage: [], seed, network: rough };
+  const { verdict, hash } = profile === 'standard' ? simulate({ ...options, faults: faultsOf(FAULT_KINDS) }) : runProfile(options, profile);
+  if (verdict.verdict === 'passed') return { verdict: 'passed', hash };
+  if (verdict.verdict === 'undecided') return { verdict: 'undecided', message: verdict.why };
+  return { verdict: 'violated', invariant: verdict.invariant, message: verdict.what, scenario };
+};
+
+const runProfile = (options: Subject<unknown> & History, profile: keyof typeof PROFILES): HistoryResult => {
+  const { durationMs: duration, clients, maxThinkMs, faults: names, maxGapMs, maxFaultMs }: Profile = PROFILES[profile];
   const faults = faultsOf(FAULT_KINDS, names);
   const timing = { duration, pause: between(1, maxGapMs), lasts: between(10, maxFaultMs) };
-  const plan = planFaults(new SeededRandom(seed).split(profile), { faults, ...timing });
-  const load = { duration, clients, think: between(0, maxThinkMs) };
-  const cluster = new SimulatedCluster({ ...subject, ...load, invariants, coverage: [], seed, faults, network: rough });
+  const plan = planFaults(new SeededRandom(options.seed).split(profile), { faults, ...timing });
+  const cluster = new SimulatedCluster({ ...options, duration, clients, think: between(0, maxThinkMs), faults });
   const { world } = cluster;
-  const { verdict, hash } = cluster.play(() => {
-    const stopOperator = subject.operate?.(world, cluster.of);
+  return cluster.play(() => {
+    const stopOperator = options.operate?.(world, cluster.of);
     const nemesis = new Nemesis(world, faults, plan);
     world.runFor(duration);
     nemesis.stop();
@@ -47,9 +65,6 @@ const runHistory = (scenario: RandomHistory, only: readonly string[] | undefined
     world.runFor(LOAD_AFTER_FAULTS_MS);
     cluster.clients.stop();
   });
-  if (verdict.verdict === 'passed') return { verdict: 'passed', hash };
-  if (verdict.verdict === 'undecided') return { verdict: 'undecided', message: verdict.why };
-  return { verdict: 'violated', invariant: verdict.invariant, message: verdict.what, scenario };
 };
 
 const outcomeOf = async (scenario: Schedule, walked: Walked): Promise<Outcome> => {

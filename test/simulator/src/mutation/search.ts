@@ -15,7 +15,7 @@ export interface SearchOptions {
 }
 
 /** A profile of random histories, or undefined for random walks. */
-const KINDS: readonly (ProfileName | undefined)[] = [...(Object.keys(PROFILES) as ProfileName[]), undefined];
+const KINDS: readonly (ProfileName | undefined)[] = [...(Object.keys(PROFILES) as ProfileName[]), 'standard', undefined];
 
 /**
  * Returns the first scenario that violates an invariant with the mutant and passes without it, or undefined if there is none. A trial that
