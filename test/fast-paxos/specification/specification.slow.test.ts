@@ -49,6 +49,7 @@ test.each<[keyof typeof MODELS, number]>([
   ['four acceptors and three ballots', 14_878],
   ['reads', 5854],
   ['reads at another leader', 5869],
+  ['acceptor replacement', 205_518],
 ])('Fast Paxos violates no invariant (model: %s)', (name, states) => {
   const [specification, model] = MODELS[name];
   expectSafe(specification, model, states);
