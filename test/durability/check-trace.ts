@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statfsSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { SeededRandom } from '@synod/core/simulation';
@@ -15,8 +15,9 @@ export class DurabilityViolation extends Error {}
 const RANDOM_FAILURES_PER_MOMENT = byTier(1, 8);
 /** The fraction of syncs during which the power fails in a sampled workload. */
 const SAMPLED_SYNCS_PER_MILLE = byTier(150, 1000);
-/** Recovery syncs many files, which costs nothing in memory. */
-const IMAGE_PARENT = existsSync('/dev/shm') ? '/dev/shm' : tmpdir();
+/** Recovery syncs many files, which costs nothing in memory. A container's `/dev/shm` may be too small for the storages' reserves. */
+const IMAGE_PARENT =
+  existsSync('/dev/shm') && statfsSync('/dev/shm').bavail * statfsSync('/dev/shm').bsize > 2 ** 30 ? '/dev/shm' : tmpdir();
 
 type Failure = readonly [description: string, survives: Survives];
 

@@ -85,3 +85,9 @@ test('a key ring that is corrupted in place leaves the last valid keys in use, a
   }
   expect(errors).toEqual(Array(2).fill(expect.stringContaining('key one has 16 bytes')));
 });
+
+test('the counter does not wrap around after one byte', () => {
+  const cipher = new Cipher(keys);
+  for (let i = 0; i < 256; i++) cipher.encrypt(SECRET, 'here');
+  expect(decryptByHand(cipher.encrypt(SECRET, 'here'), one, 'here').counter).toBe(257);
+});

@@ -116,3 +116,15 @@ test.each([
   const found = now(new EncryptedStorage(storageOn(disk).storage, keys).open(IDENTITY));
   expect(checkpointOf(found, 'g/learner')?.map(({ length }) => length)).toEqual([200 * KB, 200 * KB]);
 });
+
+test('the wrapped storage can iterate a checkpoint repeatedly only if the state allows that', () => {
+  const chunkCounts: number[][] = [];
+  const checkpoint: Storage['checkpoint'] = (_role, _covers, chunks) =>
+    of(chunkCounts.push([[...chunks].length, [...chunks].length, Number('next' in chunks)]));
+  const storage = new EncryptedStorage({ ...holding({ records: [] }), checkpoint }, keys);
+  for (const chunks of [pieces('a', 'b'), pieces('a', 'b').values()]) now(storage.checkpoint(ROLE, 0, chunks));
+  expect(chunkCounts).toEqual([
+    [2, 2, 0],
+    [2, 0, 1],
+  ]);
+});

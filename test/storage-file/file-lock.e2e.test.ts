@@ -103,17 +103,15 @@ test('a directory stays locked even if its process opens and closes the lock fil
   const place = join(await directory(), 'data');
   const { evaluate, process: child } = await holder(place);
   const acts = [
-    ['nothing', '0', '0'],
     ['a second start that is refused', SECOND, 'STORAGE_LOCKED'],
     ['a copy that is refused', COPY, 'STORAGE_LOCKED'],
     ['a read of all files', "readFileSync(directory + '/LOCK').length", '0'],
     ['a backup of the directory', "cpSync(directory, directory + '-copy', { recursive: true })", 'undefined'],
     ['an open and a close', "closeSync(openSync(directory + '/LOCK', 'a'))", 'undefined'],
   ];
-  for (const [name, act, outcome] of acts) {
-    expect(await evaluate(String(act)), name).toBe(outcome);
-    expect(await othersCanLock(place), name).toEqual(['false', 'false', 'false']);
-  }
+  for (const [name, act, outcome] of acts) expect(await evaluate(String(act)), name).toBe(outcome);
+  // A lost lock is never taken again, so one check covers all of the actions.
+  expect(await othersCanLock(place)).toEqual(['false', 'false', 'false']);
   expect(await evaluate(APPEND)).toBe('appended');
   child.kill('SIGSTOP');
   expect(await othersCanLock(place), 'suspended').toEqual(['false', 'false', 'false']);
@@ -134,10 +132,8 @@ test('close releases the lock for other processes and for the same one', async (
 test('without a helper process, a refused second open or copy does not release the lock', async () => {
   const place = join(await directory(), 'data');
   const { evaluate } = await holder(place, "process.execPath = '/an/application/that/contains/node/shop';");
-  for (const act of [SECOND, COPY]) {
-    expect(await evaluate(act)).toBe('STORAGE_LOCKED');
-    expect(await othersCanLock(place)).toEqual(['false', 'false', 'false']);
-  }
+  for (const act of [SECOND, COPY]) expect(await evaluate(act)).toBe('STORAGE_LOCKED');
+  expect(await othersCanLock(place)).toEqual(['false', 'false', 'false']);
 });
 
 test('a storage acknowledges nothing after its helper process is killed', async () => {

@@ -135,3 +135,9 @@ test('close interrupts recovery, and the storage can be opened again', async () 
   await Promise.all([expect(opening).rejects.toMatchObject({ code: 'STOPPED' }), storage.close()]);
   await withStorage(at, (_, recovered) => expect(contents(recovered)).toEqual(['one', 'two']));
 });
+
+test('recovery restores the size of the state', async () => {
+  const at = directory();
+  await withStorage(at, (storage) => done(storage.checkpoint(ACCEPTOR, 0, pieces('four', 'three'))));
+  await withStorage(at, (storage) => expect(storage.stateBytes()).toBe(9));
+});

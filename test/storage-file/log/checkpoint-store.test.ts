@@ -84,3 +84,28 @@ test.each<[string, (disk: MemoryDisk) => void]>([
     message: expect.stringContaining(file(2)),
   });
 });
+
+test.each([
+  [file(2), 'DAMAGED_CHECKPOINT'],
+  ['IDENTITY', 'DAMAGED_IDENTITY'],
+])('a flipped bit in any byte of %s is refused', (name, code) => {
+  const { disk } = withCheckpoints();
+  for (let at = 0; at < disk.contents(name).length; at++) {
+    const after = disk.afterCrash(() => true);
+    after.put(
+      name,
+      disk.contents(name).map((byte, i) => (i === at ? byte ^ 1 : byte)),
+    );
+    expect(failure(storageOn(after).storage.open(IDENTITY)).code, `byte ${at}`).toBe(code);
+  }
+});
+
+test('recovery restores the size of the state, and no checkpoint file stays open', () => {
+  const { disk, storage } = withCheckpoints();
+  now(storage.close());
+  const restarted = storageOn(disk);
+  restarted.open();
+  expect(restarted.storage.stateBytes()).toBe(disk.contents(file(1)).length + disk.contents(file(2)).length);
+  const count = (operation: string): number => disk.history.filter((each) => each.startsWith(`${operation} checkpoint`)).length;
+  expect(count('close')).toBe(count('open'));
+});

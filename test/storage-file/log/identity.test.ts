@@ -80,3 +80,9 @@ test('an open that fails at any operation closes its files and releases the lock
     expect([...names('close ').sort(), done.at(-1)], disk.history[began + failsAt - 1]).toEqual([...names('open ').sort(), 'unlock']);
   }
 });
+
+test('without an identity file, even an empty segment is refused unless it is the first', () => {
+  const disk = new MemoryDisk();
+  disk.put('segment-0000000002', new Uint8Array(1024));
+  expect(failure(storageOn(disk).storage.open(IDENTITY)).code).toBe('DAMAGED_IDENTITY');
+});

@@ -17,7 +17,7 @@ import {
 } from '../support.js';
 import { diskAfter, flipBit, frameAt, long, NAMES, oldFrame, QUARTER, single, table } from './recovery-table.js';
 
-test.each(table)('row $row', ({ arrange, found, warns }) => {
+test.each(table.map((row) => [row.row, row] as const))('row %s', (_, { arrange, found, warns }) => {
   const disk = arrange();
   const before = new Map([...disk.names.keys()].map((name) => [name, disk.contents(name).slice()]));
   const { storage, warnings } = storageOn(disk);
