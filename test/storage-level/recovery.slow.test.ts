@@ -270,3 +270,9 @@ test('format 1 data is upgraded only once a rollback to an older release is rule
   rmSync(join(at, 'CONTENTS'));
   expect(await outcome(at)).toBe('DAMAGED_LOG');
 });
+
+test('a checkpoint counts only the records of its own role', async () => {
+  const at = await stopped();
+  await withStorage(at, (storage) => done(storage.checkpoint(LEARNER, 5, pieces('state'))));
+  expect(await outcome(at)).toEqual({ checkpoint: ['state', 'of both'], records: ['three', 'four'], position: 5 });
+});
